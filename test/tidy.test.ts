@@ -39,7 +39,7 @@ const sources = code.filter(({ path }) => /^packages\/[^/]+\/src\//.test(path));
 const core = sources.filter(
   ({ path }) =>
     /^packages\/(common|seed|peer|simulator)\/src\//.test(path) &&
-    !/\/main\.ts$|\/peer\/src\/(options\.ts|commands\/)/.test(path),
+    !/\/(seed|peer)\/src\/((main|options|setup)\.ts|commands\/)/.test(path),
 );
 
 /** The lines that match, as `path:line: text`; comments are left out. */

@@ -2,8 +2,8 @@
 import { commandOutput, interruptible, jsonSetting } from '@hearsay/lab/commands/run-settings';
 import { defineSubcommand } from '@hearsay/lab/commands/subcommand';
 import { isWritable } from '@hearsay/lab/commands/writable';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/command-line';
 import { integer, path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { closest } from 'fastest-levenshtein';
 import { benchmarks } from './benchmarks.js';

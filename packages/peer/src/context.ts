@@ -1,5 +1,6 @@
 /** The settings of a peer, and what its parts share. */
 import type { NodeId } from '@hearsay/common/address';
+import { LIMITS } from '@hearsay/common/limits';
 import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import type { MessageFormat } from './gossip/message-format.js';
@@ -11,6 +12,11 @@ export interface PeerSettings {
   readonly gossipIntervalMs: number;
   /** Number of automatic messages (A7: 10); 0 = unlimited. */
   readonly gossipCount: number;
+  /**
+   * Send the first automatic message as soon as all chosen neighbors have answered. Plans of the
+   * simulator leave it off, so that stored runs and studies replay as they were recorded.
+   */
+  readonly startsEarly?: boolean | undefined;
   /** Fetch the messages of the last minutes when joining. */
   readonly wantsHistory?: boolean | undefined;
   /** Send no automatic messages. Typed messages are still sent. */
@@ -37,6 +43,11 @@ export interface PeerSettings {
   readonly refusesClassic?: boolean | undefined;
   /** Time between two status records. */
   readonly statusIntervalMs: number;
+}
+
+/** Neighbors that a peer accepts by default. */
+export function defaultNeighborsMax(overlay: 'ranked' | 'mesh'): number {
+  return overlay === 'mesh' ? LIMITS.peerLinksMax / 2 : 64;
 }
 
 export interface PeerContext extends NodeContext {

@@ -4,7 +4,7 @@
  */
 import type { Address } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
-import type { PeerSettings } from './context.js';
+import { defaultNeighborsMax, type PeerSettings } from './context.js';
 import type { DiscoveryFactory } from './discovery/discovery.js';
 import { memberDiscovery } from './discovery/member-discovery.js';
 import { meshDiscovery } from './discovery/mesh-discovery.js';
@@ -87,11 +87,6 @@ export function createPeer(options: PeerOptions): Peer {
   });
 }
 
-/** Neighbors that a peer accepts by default. */
-export function defaultNeighborsMax(overlay: 'ranked' | 'mesh'): number {
-  return overlay === 'mesh' ? LIMITS.peerLinksMax / 2 : 64;
-}
-
 function withDefaults(
   settings: Partial<PeerSettings>,
   transport: 'tcp' | 'tls' | 'udp',
@@ -101,6 +96,7 @@ function withDefaults(
     gossipIntervalMs: settings.gossipIntervalMs ?? 5_000,
     gossipCount: settings.gossipCount ?? 10,
     wantsHistory: settings.wantsHistory,
+    startsEarly: settings.startsEarly,
     forwardsOnly: settings.forwardsOnly,
     diffusionMs: settings.diffusionMs,
     limitsAuthors: settings.limitsAuthors ?? transport === 'udp',

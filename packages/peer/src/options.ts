@@ -2,18 +2,13 @@
 import type { Address } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import {
-  type Program,
-  type Settings,
-  setting,
-  type Values,
-} from '@hearsay/runtime/cli/command-line';
-import {
   certSetting,
   configSetting,
   keySetting,
   logDirSetting,
   logFormatSetting,
   quietSetting,
+  randomSeedMax,
   statusIntervalSetting,
 } from '@hearsay/runtime/cli/common-settings';
 import { type Endpoint, parseEndpoints } from '@hearsay/runtime/cli/endpoints';
@@ -24,14 +19,13 @@ import {
   integer,
   ip,
   oneOf,
+  orOff,
   path,
   port,
 } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting, type Values } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
-import { defaultNeighborsMax } from './create-peer.js';
-
-/** Largest random seed. */
-export const randomSeedMax = 2 ** 31 - 1;
+import { defaultNeighborsMax } from './context.js';
 
 export const peerProgram = {
   name: 'peer',
@@ -175,11 +169,12 @@ export const peerProgram = {
       heading: 'Gossip:',
       meaning: 'read messages and commands from standard input, even if it is not a terminal',
     },
-    gossipInterval: setting({
+    gossipInterval: setting<number | 'off'>({
       flag: '--gossip-interval',
       value: 'TIME',
-      meaning: 'time between automatic messages: 500ms, 5s, 2m (a bare number is seconds)',
-      parse: duration({ min: 1, max: 3_600_000, example: 5_000 }),
+      meaning:
+        'time between automatic messages: 500ms, 5s, 2m (a bare number is seconds); off = none',
+      parse: orOff(duration({ min: 1, max: 3_600_000, example: 5_000 })),
       fallback: 5_000,
       fallbackText: '5s',
     }),
@@ -266,10 +261,15 @@ export const peerProgram = {
   },
 } as const satisfies Program<Settings>;
 
-type PeerValues = Values<(typeof peerProgram)['settings']>;
+export type PeerValues = Values<(typeof peerProgram)['settings']>;
 
 const isUdp = ({ transport }: PeerValues) => transport === 'udp';
 const isMesh = ({ overlay }: PeerValues) => overlay === 'mesh';
+
+export function usesSeeds(values: PeerValues): boolean {
+  const hasPeers = values.neighbors.length + values.connect.length > 0;
+  return !isUdp(values) && !isMesh(values) && !values.noSeeds && !hasPeers;
+}
 
 export function neighborsMaxOf({ neighborsMax, overlay }: PeerValues): number {
   return neighborsMax ?? defaultNeighborsMax(overlay);

@@ -283,6 +283,10 @@ export class Peer extends BaseNode {
   private neighborAdded(neighbor: Neighbor): void {
     this.liveness.watch(neighbor);
     this.startGossip();
+    if (this.parts.settings.startsEarly !== true || this.neighbors.isConnecting) return;
+    // A classic program answers before it is ready, and a peer that dialed may be one of many.
+    const isReady = ({ kind, isDialedByUs }: Neighbor) => kind === 'hearsay' && isDialedByUs;
+    if ([...this.neighbors.list()].every(isReady)) this.gossip.skipFirstWait();
   }
 
   private startGossip(): void {

@@ -3,7 +3,6 @@
  * starts all containers at once.
  */
 import type { LookupAddress, LookupAllOptions } from 'node:dns';
-import { lookup as systemLookup } from 'node:dns/promises';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { isLoopbackIp, parseIp } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
@@ -13,6 +12,8 @@ export interface ResolveOptions {
   readonly family: 0 | 4 | 6;
   /** Receives one line before the first retry. */
   readonly onRetry: (line: string) => void;
+  /** Ends the retries. */
+  readonly signal?: AbortSignal | undefined;
   readonly retryForMs?: number;
   readonly retryPauseMs?: number;
   readonly lookup?: (host: string, options: LookupAllOptions) => Promise<LookupAddress[]>;
@@ -32,6 +33,7 @@ export async function resolveHost(
   {
     family,
     onRetry,
+    signal,
     retryForMs = 10_000,
     retryPauseMs = 500,
     lookup = systemLookup,
@@ -49,11 +51,16 @@ export async function resolveHost(
     } catch (error) {
       const kind = family === 0 ? 'IP' : `IPv${family} address`;
       const unknown = `no ${kind} of ${host} is known (${(error as NodeJS.ErrnoException).code})`;
-      if (performance.now() >= untilMs) return failure(unknown);
+      if (performance.now() >= untilMs || signal?.aborted) return failure(unknown);
       if (isFirst) onRetry(`${unknown}: trying again for ${retryForMs / 1_000} s`);
       await elapsed(retryPauseMs);
     }
   }
+}
+
+/** Loaded on demand, since most nodes are given only IPs. */
+async function systemLookup(host: string, options: LookupAllOptions): Promise<LookupAddress[]> {
+  return (await import('node:dns/promises')).lookup(host, options);
 }
 
 function warningOf(host: string, ip: string, others: readonly string[]): { warning?: string } {

@@ -1,9 +1,9 @@
 /**
- * Reads config.txt and the key files when a node starts. If they cannot be used, it prints one line
- * with the cause and the fix and exits with code 2.
+ * Reads what the options of a node name: seeds, addresses of other peers, key files. What cannot be
+ * used is a {@link StartError}.
  */
 
-import { type Address, formatAddress } from '@hearsay/common/address';
+import { type Address, formatAddress, isWildcardIp } from '@hearsay/common/address';
 import {
   type ConfigProblem,
   type ConfigSeed,
@@ -11,17 +11,58 @@ import {
   parseConfig,
 } from '@hearsay/common/config-text';
 import { failure, type Result, success } from '@hearsay/common/result';
+import type { Endpoint } from './cli/endpoints.js';
 import { type FileUse, readTextFile } from './files/text-file.js';
 import { type ResolveOptions, resolveHost } from './host-names.js';
-import { type Credentials, makeCredentials } from './keys/credentials.js';
+import type { Credentials } from './keys/credentials.js';
 import { readCredentials } from './keys/credentials-file.js';
+import type { Machine } from './machine.js';
+import { StartError, valueOrThrow } from './start-error.js';
 
-export async function seedsOrExit(program: string, path: string): Promise<ConfigFile> {
-  const warn = (line: string): void => void process.stderr.write(`${program}: ${line}\n`);
-  const config = await readConfigFile(path, warn);
-  if (!config.ok) return exitWith(program, config.error);
-  config.value.warnings.forEach(warn);
-  return config.value;
+export interface SeedSource {
+  /** The config file; with `seeds`, only the name for messages. */
+  readonly config: string;
+  /** Replaces the lines of the file. */
+  readonly seeds?: readonly string[] | undefined;
+}
+
+export async function readSeeds(
+  { config, seeds }: SeedSource,
+  { warn, resolveOptions }: Machine,
+): Promise<ConfigFile> {
+  if (seeds?.length === 0) return { seeds: [], seedCount: 0, warnings: [] };
+  const read =
+    seeds === undefined
+      ? await readConfigFile(config, warn, resolveOptions)
+      : await resolveConfig(seeds.join('\n'), (line) => `seeds[${line - 1}]`, warn, resolveOptions);
+  const file = valueOrThrow(read, 'INVALID_CONFIG');
+  for (const line of file.warnings) warn(line);
+  return file;
+}
+
+/**
+ * Resolves endpoints and removes duplicates.
+ *
+ * @param flag the flag to name in errors.
+ * @param ownIp the IP for ports without a host.
+ */
+export async function resolveEndpoints(
+  flag: string,
+  named: readonly Endpoint[],
+  ownIp: string,
+  machine: Machine,
+): Promise<readonly Address[]> {
+  const warn = (line: string): void => machine.warn(`${flag}: ${line}`);
+  const family = ownIp.includes(':') && !isWildcardIp(ownIp) ? 6 : 4;
+  const resolve = async ({ host = ownIp, port }: Endpoint): Promise<Address> => {
+    const found = await resolveHost(host, { family, onRetry: warn, ...machine.resolveOptions });
+    if (!found.ok) throw new StartError('UNKNOWN_HOST', `${flag}: ${found.error}; give its IP`);
+    const { ip, warning } = found.value;
+    if (warning !== undefined) warn(warning);
+    return { ip: isWildcardIp(ip) ? '127.0.0.1' : ip, port };
+  };
+  const found = await Promise.all(named.map(resolve));
+  return [...new Map(found.map((address) => [formatAddress(address), address])).values()];
 }
 
 interface CredentialFlags {
@@ -31,28 +72,22 @@ interface CredentialFlags {
 }
 
 /** Reads the key and certificate, or creates temporary ones. Undefined in plain text. */
-export async function credentialsOrExit(
-  program: string,
+export async function credentialsFor(
   { transport, key, cert }: CredentialFlags,
+  machine: Machine,
 ): Promise<Credentials | undefined> {
+  if (key === undefined && cert === undefined) {
+    return transport === 'tls' ? machine.makeCredentials() : undefined;
+  }
+  const [given, other] = key === undefined ? ['--cert', '--key'] : ['--key', '--cert'];
   if (transport !== 'tls') {
-    if (key === undefined && cert === undefined) return undefined;
-    const flag = key === undefined ? '--cert' : '--key';
-    return exitWith(program, `${flag} needs --transport tls: add it, or remove this flag`);
+    const line = `${given} needs --transport tls: add it, or leave ${given} out`;
+    throw new StartError('INVALID_OPTION', line);
   }
-  if (key === undefined && cert === undefined) return makeCredentials();
   if (key === undefined || cert === undefined) {
-    const [givenFlag, missingFlag] = key === undefined ? ['--cert', '--key'] : ['--key', '--cert'];
-    return exitWith(program, `${givenFlag} needs ${missingFlag}: give both files, or neither`);
+    throw new StartError('INVALID_OPTION', `${given} needs ${other}: give both files, or neither`);
   }
-  const warn = (line: string) => void process.stderr.write(`${program}: ${line}\n`);
-  const credentials = readCredentials(key, cert, warn);
-  return credentials.ok ? credentials.value : exitWith(program, credentials.error);
-}
-
-export function exitWith(program: string, line: string): never {
-  process.stderr.write(`${program}: ${line}\n`);
-  process.exit(2);
+  return valueOrThrow(readCredentials(key, cert, machine.warn), 'INVALID_FILE');
 }
 
 export interface ConfigFile {
@@ -81,30 +116,42 @@ export async function readConfigFile(
 ): Promise<Result<ConfigFile, string>> {
   const text = readTextFile(path, configUse);
   if (!text.ok) return text;
-  const config = parseConfig(text.value);
+  return resolveConfig(text.value, (line) => `${path}:${line}`, warn, resolveOptions);
+}
+
+/** Names a line of the config in messages. */
+type PlaceOf = (line: number) => string;
+
+async function resolveConfig(
+  text: string,
+  placeOf: PlaceOf,
+  warn: (line: string) => void,
+  resolveOptions: Partial<ResolveOptions>,
+): Promise<Result<ConfigFile, string>> {
+  const config = parseConfig(text);
   if (!config.ok)
-    return failure(firstWithCount(config.error.map((problem) => describe(path, problem))));
-  const warnings = config.value.warnings.map((warning) => describe(path, warning));
+    return failure(firstWithCount(config.error.map((problem) => describe(placeOf, problem))));
+  const warnings = config.value.warnings.map((warning) => describe(placeOf, warning));
   const seeds = new Map<string, ConfigSeed & Address>();
   const unknown: string[] = [];
   const resolved = config.value.seeds.map(async (seed) => {
-    const onRetry = (line: string): void => warn(`${path}:${seed.line}: ${line}`);
+    const onRetry = (line: string): void => warn(`${placeOf(seed.line)}: ${line}`);
     return { seed, found: await resolveHost(seed.host, { family: 0, onRetry, ...resolveOptions }) };
   });
   for (const { seed, found } of await Promise.all(resolved)) {
     const { host, port, line } = seed;
     if (!found.ok) {
-      unknown.push(`${path}:${line}: ${found.error}`);
+      unknown.push(`${placeOf(line)}: ${found.error}`);
       continue;
     }
     const { ip, warning } = found.value;
-    if (warning !== undefined) warnings.push(`${path}:${line}: ${warning}`);
+    if (warning !== undefined) warnings.push(`${placeOf(line)}: ${warning}`);
     const id = formatAddress({ ip, port });
     const first = seeds.get(id);
     if (first === undefined) seeds.set(id, { ...seed, ip });
     else {
       const problem = { line, text: `${host}:${port}`, fix: duplicateFix(first) };
-      warnings.push(describe(path, { code: 'duplicate', ...problem }));
+      warnings.push(describe(placeOf, { code: 'duplicate', ...problem }));
     }
   }
   if (unknown.length >= config.value.seeds.length / 2) {
@@ -124,8 +171,8 @@ function firstWithCount([first = '', ...more]: readonly string[]): string {
   return more.length === 0 ? first : `${first} (and ${more.length} more like it)`;
 }
 
-function describe(path: string, problem: ConfigProblem): string {
-  const place = `${path}:${problem.line}`;
+function describe(placeOf: PlaceOf, problem: ConfigProblem): string {
+  const place = placeOf(problem.line);
   const quoted = JSON.stringify(problem.text);
   switch (problem.code) {
     case 'bad-address':

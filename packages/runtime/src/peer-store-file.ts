@@ -46,7 +46,7 @@ export function openPeerStoreFile(
   path: string,
   warn: (line: string) => void,
   limits: Limits = LIMITS,
-): Result<PeerStore, string> {
+): Result<PeerStore & { close(): void }, string> {
   try {
     makeFolder(dirname(path));
     const isThere = statSync(path, { throwIfNoEntry: false }) !== undefined;
@@ -73,7 +73,7 @@ class PeerStoreFile implements PeerStore {
   readonly messages: readonly StoredMessage[];
   /** The current peers, for the next time the file is replaced. */
   private readonly currentStore: InMemoryPeerStore;
-  /** Undefined after a write error. */
+  /** Undefined after a write error or `close`. */
   private file: number | undefined;
   private bytes = 0;
   /** The size and time of the last rewrite. Entries after this offset are newer. */
@@ -107,6 +107,11 @@ class PeerStoreFile implements PeerStore {
     this.append(messageLine(message));
   }
 
+  close(): void {
+    if (this.file !== undefined) closeSync(this.file);
+    this.file = undefined;
+  }
+
   private append(line: string): void {
     if (this.file === undefined) return;
     try {
@@ -114,8 +119,7 @@ class PeerStoreFile implements PeerStore {
       this.bytes += line.length;
       if (this.isRewriteDue) this.rewrite(this.file);
     } catch (error) {
-      closeSync(this.file);
-      this.file = undefined;
+      this.close();
       const lost = 'new peers and messages will be forgotten when this peer ends';
       this.warn(`${this.path}: ${describeError(error)}: ${lost}`);
     }

@@ -9,50 +9,26 @@
  */
 import { createInterface } from 'node:readline';
 import { setTimeout as elapsed } from 'node:timers/promises';
-import {
-  type Address,
-  formatAddress,
-  formatIp,
-  isWildcardIp,
-  type NodeRole,
-} from '@hearsay/common/address';
-import type { Limits } from '@hearsay/common/limits';
+import { type Address, formatAddress } from '@hearsay/common/address';
 import type { EventName } from '@hearsay/common/log/records';
 import type { Node } from '@hearsay/common/node/runtime';
 import { colorsFor } from './cli/colors.js';
 import { discardInput, isInteractive, makeNonBlocking, Prompt, Screen } from './cli/terminal.js';
-import type { Credentials } from './keys/credentials.js';
 import { type LogFormat, NodeLog } from './log/node-log.js';
+import { bindPorts, type NodeSetup } from './node-setup.js';
 import { endBySignal, hasTerminal, isStartedByNpm, onParentExit } from './other-process.js';
-import { type DatagramPort, describeListenErrors, listen } from './sockets/listen.js';
 import { SocketRuntime } from './sockets/socket-runtime.js';
+import { orExit } from './start-error.js';
 
-export interface RunOptions {
-  readonly role: NodeRole;
-  /** Tried in order; port 0 chooses a free one. */
-  readonly listen: readonly Address[];
-  /** Undefined for nodes without datagrams. */
-  readonly datagramPort?: DatagramPort | undefined;
-  /** Enables encryption. */
-  readonly credentials?: Credentials | undefined;
-  /** Returns the address that other nodes use; undefined if there is none. */
-  readonly advertise: (listenAddress: Address) => Address | undefined;
+export interface RunOptions extends NodeSetup {
   readonly logDir: string;
   readonly logFormat: LogFormat;
-  readonly limits: Limits;
   /** Print only answers to the user's commands. */
   readonly quiet: boolean;
-  /** What to do if all addresses are in use, if there is more to say than to choose another. */
-  readonly inUseFix?: string | undefined;
   /** Shown to a person at the terminal after such an event. */
   readonly advice?: Partial<Record<EventName, string>>;
   /** Read commands from standard input even if it is not a terminal. */
   readonly readsInput?: boolean;
-  /**
-   * @param ownAddress the advertised address.
-   * @param logFile the path of the log.
-   */
-  readonly makeNode: (runtime: SocketRuntime, ownAddress: Address, logFile: string) => Node;
 }
 
 /** Runs a node until the process ends. */
@@ -67,20 +43,6 @@ export async function runNode(options: RunOptions): Promise<void> {
   } catch (error) {
     await run.crash(error as Error);
   }
-}
-
-/** Exits if other nodes could not dial the advertised address. */
-function addressOrExit(options: RunOptions, listenAddress: Address): Address {
-  const ownAddress = options.advertise(listenAddress);
-  if (ownAddress !== undefined && !isWildcardIp(ownAddress.ip)) return ownAddress;
-  const ip = formatIp((ownAddress ?? listenAddress).ip);
-  warn(options, `other nodes cannot dial ${ip}: ${wildcardFix(options.role)}`);
-  process.exit(2);
-}
-
-function wildcardFix(role: RunOptions['role']): string {
-  const host = 'set an address of this machine with --host';
-  return role === 'peer' ? `set the public address with --advertise IP:PORT, or ${host}` : host;
 }
 
 function warn(options: RunOptions, line: string): void {
@@ -110,16 +72,11 @@ class NodeRun {
 
   async start(): Promise<void> {
     const { limits, credentials } = this.options;
-    const listening = await listen(this.options.listen, this.options.datagramPort);
-    if (!listening.ok) {
-      warn(this.options, describeListenErrors(listening.error, this.options.inUseFix));
-      process.exit(2);
-    }
-    const { listenAddress } = listening.value;
-    const ownAddress = addressOrExit(this.options, listenAddress);
+    const listening = await orExit(this.options.role, bindPorts(this.options));
+    const { listenAddress, ownAddress } = listening;
     // Binding the port ensures that no other run of this node writes the file.
     const log = this.openLog(ownAddress, listenAddress.port);
-    new SocketRuntime(listening.value, {
+    new SocketRuntime(listening, {
       credentials,
       limits,
       log,

@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/command-line';
 import { path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { findingsOf, isAllFound } from '../adapt/findings.js';
 import { findingLines, startLines } from '../adapt/findings-lines.js';

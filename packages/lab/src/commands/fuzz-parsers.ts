@@ -1,8 +1,8 @@
 /** `lab fuzz-parsers`: gives each parser many almost valid texts. */
 import { Random } from '@hearsay/common/random';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/command-line';
 import { integer } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { mutate } from '../parser-fuzzing/mutate.js';
 import { type Parser, parsers } from '../parser-fuzzing/parsers.js';

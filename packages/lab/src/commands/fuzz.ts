@@ -1,8 +1,8 @@
 /** `lab fuzz`: simulates random networks, and shrinks the plan of each run that fails. */
 import { availableParallelism } from 'node:os';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/command-line';
 import { duration, integer, path } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { type FuzzResult, fuzzPlans, fuzzSummary } from '../plan-fuzzing/fuzz-plans.js';
 import { shardFolder, shardLine, shardSetting } from '../shards/shard.js';

@@ -2,8 +2,8 @@
 import { mkdirSync, statSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/command-line';
 import { path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { loadAdapter } from '../adapters/load-adapter.js';
 import {

@@ -1,7 +1,7 @@
 /** `lab grade`: grades one submission by a rubric. */
 import { join, relative } from 'node:path';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/command-line';
 import { path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import {
   durationText,

@@ -1,8 +1,8 @@
 /** `lab merge`: puts the parts of a class, a study or a fuzzing run together. */
 import { copyFileSync, existsSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/command-line';
 import { path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
 import { version } from '@hearsay/runtime/version';
 import {

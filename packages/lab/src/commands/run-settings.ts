@@ -1,6 +1,7 @@
 /** The settings that all subcommands running scenarios share. */
-import { setting } from '@hearsay/runtime/cli/command-line';
+
 import { integer, path } from '@hearsay/runtime/cli/option-values';
+import { setting } from '@hearsay/runtime/cli/settings';
 import { endNow, onInterrupt } from '../interrupt.js';
 import { terminalStyleOf } from '../reports/scenario-lines.js';
 import type { TerminalStyle } from '../start/node-tables.js';

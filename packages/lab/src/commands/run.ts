@@ -1,7 +1,7 @@
 /** `lab run`: runs scenarios with Hearsay or any other program. */
 import { join, relative, resolve } from 'node:path';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/command-line';
 import { path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { loadAdapter } from '../adapters/load-adapter.js';
 import { ownAdapterFile } from '../grading/grading-setup.js';

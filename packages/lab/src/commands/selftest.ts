@@ -1,8 +1,8 @@
 /** `lab selftest`: checks the grader itself. */
 import { join, relative } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/command-line';
 import { integer, path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { loadAdapter } from '../adapters/load-adapter.js';
 import { loadRubric } from '../grading/rubric.js';

@@ -1,14 +1,9 @@
 /** `lab sim`: runs seeds and peers in a simulated network. */
 import { writeFileSync } from 'node:fs';
-import {
-  type Program,
-  type Settings,
-  setting,
-  type Values,
-  variableOf,
-} from '@hearsay/runtime/cli/command-line';
+import { variableOf } from '@hearsay/runtime/cli/command-line';
 import { decimal, duration, integer, oneOf, path } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
+import { type Program, type Settings, setting, type Values } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import type { Distribution } from '@hearsay/simulator/distribution';
 import { withExplicitFaults } from '@hearsay/simulator/faults/fault-schedule';

@@ -1,6 +1,7 @@
 /** `lab start`, which `npm start` runs: starts a network and shows it live. */
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/command-line';
+
 import { duration, integer, oneOf, path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import type { Overlay } from '../start/network-state.js';
 import type { Timing, TransportName } from '../start/node-flags.js';

@@ -1,9 +1,9 @@
 /** `lab study`: answers a question about gossip with simulations. */
 import { availableParallelism } from 'node:os';
 import { pluralize } from '@hearsay/common/pluralize';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/command-line';
 import { integer, path } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { closest } from 'fastest-levenshtein';
 import { studyListLines } from '../reports/study-lines.js';

@@ -1,12 +1,8 @@
 /**
  * A subcommand of `lab`. It reads its own arguments in the same way as all programs of the project.
  */
-import {
-  type Program,
-  readCommandLine,
-  type Settings,
-  type Values,
-} from '@hearsay/runtime/cli/command-line';
+import { readCommandLine } from '@hearsay/runtime/cli/command-line';
+import type { Program, Settings, Values } from '@hearsay/runtime/cli/settings';
 
 /** One subcommand. */
 export interface Subcommand {

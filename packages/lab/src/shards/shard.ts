@@ -3,7 +3,7 @@
  * can start the parts, since they need nothing from one another.
  */
 import { failure, type Result, success } from '@hearsay/common/result';
-import { setting } from '@hearsay/runtime/cli/command-line';
+import { setting } from '@hearsay/runtime/cli/settings';
 
 /** One part of a job. */
 export interface Shard {

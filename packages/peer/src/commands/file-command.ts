@@ -1,9 +1,11 @@
 /** What `peer get` and `peer search` have in common. */
 import type { Address } from '@hearsay/common/address';
-import { type ArgumentsSetting, setting } from '@hearsay/runtime/cli/command-line';
-import { addressesOrExit, type Endpoint, parseEndpoints } from '@hearsay/runtime/cli/endpoints';
-import { exitWith } from '@hearsay/runtime/node-config';
+import { type Endpoint, parseEndpoints } from '@hearsay/runtime/cli/endpoints';
+import { type ArgumentsSetting, setting } from '@hearsay/runtime/cli/settings';
+import { commandMachine } from '@hearsay/runtime/machine';
+import { resolveEndpoints } from '@hearsay/runtime/node-config';
 import { DatagramClient } from '@hearsay/runtime/sockets/datagram-client';
+import { exitWith, orExit } from '@hearsay/runtime/start-error';
 import { FileClient } from '../files/file-client.js';
 
 export const connectSetting = setting<readonly Endpoint[]>({
@@ -34,7 +36,9 @@ export async function openSessionOrExit(
   program: string,
   givenEndpoints: readonly Endpoint[],
 ): Promise<FileCommandSession> {
-  const addresses = await addressesOrExit(program, '--connect', givenEndpoints, '127.0.0.1', 0);
+  const machine = commandMachine(program, { retryForMs: 0 });
+  const resolved = resolveEndpoints('--connect', givenEndpoints, '127.0.0.1', machine);
+  const addresses = await orExit(program, resolved);
   if (addresses.length === 0) exitWith(program, 'name a peer to ask: --connect HOST:PORT');
   const datagramClient = await DatagramClient.open(addresses[0] as Address);
   const fileClient = new FileClient(datagramClient, addresses, datagramClient.secret);

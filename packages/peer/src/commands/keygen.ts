@@ -1,9 +1,10 @@
 /** The `peer keygen` command: creates a key and a certificate. */
-import { commandLineOrExit, setting } from '@hearsay/runtime/cli/command-line';
+import { commandLineOrExit } from '@hearsay/runtime/cli/command-line';
 import { integer, path } from '@hearsay/runtime/cli/option-values';
+import { setting } from '@hearsay/runtime/cli/settings';
 import { certificateDays, makeCredentials } from '@hearsay/runtime/keys/credentials';
 import { writeNewFiles } from '@hearsay/runtime/keys/credentials-file';
-import { exitWith } from '@hearsay/runtime/node-config';
+import { exitWith } from '@hearsay/runtime/start-error';
 import { version } from '@hearsay/runtime/version';
 
 const name = 'peer keygen';

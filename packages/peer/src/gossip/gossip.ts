@@ -86,6 +86,13 @@ export class Gossip {
     this.sendTimer.set(this.nextSendMs);
   }
 
+  /** No more neighbors are expected, so the first automatic message need not wait for them. */
+  skipFirstWait(): void {
+    if (this.sendTimer.atMs === undefined || this.automaticCount > 0) return;
+    this.nextSendMs = this.context.runtime.monotonicMs();
+    this.sendTimer.set(this.nextSendMs);
+  }
+
   /** Sends a message, with the text that a user typed or without. Returns an error, if any. */
   publish(text?: string): string | undefined {
     const { runtime, limits, self, selfId, messageFormat } = this.context;

@@ -77,6 +77,11 @@ export class Neighbors {
     return this.all.size;
   }
 
+  /** Whether a connect request of this peer waits for its answer. */
+  get isConnecting(): boolean {
+    return this.attempts.size > 0;
+  }
+
   /** Oldest first. */
   list(): Iterable<Neighbor> {
     return this.all.values();

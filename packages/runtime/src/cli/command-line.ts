@@ -6,65 +6,11 @@
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { isPastedFlag, type KnownFlag, suggestReplacement, suggestValue } from './did-you-mean.js';
-import { path, type ValueParser } from './option-values.js';
+import { path } from './option-values.js';
+import type { Program, Setting, Settings, Values } from './settings.js';
 
 /** The minimum width of terminals. */
 const helpColumns = 80;
-
-interface CommonSetting {
-  /** Starts a new group in the help text. */
-  readonly heading?: `${string}:`;
-}
-
-export interface ValueSetting<T> extends CommonSetting {
-  readonly flag: `--${string}`;
-  /** A common short form, such as `-o`. */
-  readonly short?: `-${string}`;
-  /** The name of the value in the help text, such as `IP:PORT`. */
-  readonly value: string;
-  readonly meaning: string;
-  readonly parse: ValueParser<T>;
-  readonly fallback: T;
-  /** The default as shown in the help text. */
-  readonly fallbackText: string;
-  /** Whether this flag is never suggested for a value without a flag. */
-  readonly isNeverGuessed?: true;
-}
-
-/** A flag without a value. Its environment variable is `1` or `true`, `0` or `false`. */
-export interface SwitchSetting extends CommonSetting {
-  readonly flag: `--${string}`;
-  readonly meaning: string;
-}
-
-type Setting = ValueSetting<unknown> | SwitchSetting;
-
-export type Settings = Readonly<Record<string, Setting>>;
-
-export type Values<S extends Settings> = {
-  readonly [K in keyof S]: S[K] extends ValueSetting<infer T> ? T : boolean;
-};
-
-export interface Program<S extends Settings> {
-  readonly name: string;
-  readonly version: string;
-  readonly meaning: string;
-  /** Commands that work in the project folder, with a description. */
-  readonly examples: readonly { readonly command: string; readonly does: string }[];
-  /** Positional arguments; without this, none are accepted. */
-  readonly args?: ArgumentsSetting;
-  /** Subcommands with their own program, such as `keygen`, with a description. */
-  readonly commands?: Readonly<Record<string, string>>;
-  readonly settings: S;
-}
-
-export interface ArgumentsSetting {
-  /** The name in the help text, such as `FILE`. */
-  readonly value: string;
-  readonly meaning: string;
-  readonly isRequired: boolean;
-  readonly allowsMany: boolean;
-}
 
 /** The parsed values, or text to print before exiting. */
 export type CommandLine<S extends Settings> =
@@ -75,11 +21,6 @@ export type CommandLine<S extends Settings> =
       readonly stdout: string;
       readonly stderr: string;
     };
-
-/** Declares a flag with a value and infers its type. */
-export function setting<T>(declared: ValueSetting<T>): ValueSetting<T> {
-  return declared;
-}
 
 /**
  * Parses a command line and the environment.

@@ -1,8 +1,11 @@
 /** Flags shared by seed and peer. */
 
 import type { LogFormat } from '../log/node-log.js';
-import { type SwitchSetting, setting } from './command-line.js';
 import { duration, oneOf, path } from './option-values.js';
+import { type SwitchSetting, setting } from './settings.js';
+
+/** Largest random seed. */
+export const randomSeedMax = 2 ** 31 - 1;
 
 export const configSetting = setting({
   flag: '--config',

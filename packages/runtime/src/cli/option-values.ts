@@ -88,3 +88,11 @@ export function oneOf<const T extends string>(words: readonly T[]): ValueParser<
     return word === undefined ? failure(`Use one of ${words.join(', ')}.`) : success(word);
   };
 }
+
+/** Also accepts the word `off`. */
+export function orOff<T>(parse: ValueParser<T>): ValueParser<T | 'off'> {
+  return (text) => {
+    const parsed = text === 'off' ? success('off' as const) : parse(text);
+    return parsed.ok ? parsed : failure(parsed.error.replace(/\.$/, ', or off.'));
+  };
+}

@@ -43,17 +43,17 @@ export function openFilesMax(): number | undefined {
   }
 }
 
-/** Warns on stderr if the process can accept fewer connections than usual. */
-export function limitsOrWarn(role: NodeRole): Limits {
+/** Warns if the process can accept fewer connections than usual. */
+export function limitsOrWarn(role: NodeRole, warn: (line: string) => void): Limits {
   const openFiles = openFilesMax();
   const limits = limitsForOpenFiles(openFiles);
   const limitName = role === 'seed' ? 'seedLinksMax' : 'peerLinksMax';
   // Only warn if the difference can be noticed.
   if (limits[limitName] < Math.min(LIMITS[limitName], LIMITS.seedVisitorLinksMax)) {
-    process.stderr.write(
-      `${role}: this process may open ${openFiles} files, ` +
+    warn(
+      `this process may open ${openFiles} files, ` +
         `so it takes ${limits[limitName]} connections instead of ${LIMITS[limitName]}: ` +
-        `raise the limit with ulimit -n\n`,
+        'raise the limit with ulimit -n',
     );
   }
   return limits;

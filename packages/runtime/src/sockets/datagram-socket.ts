@@ -32,7 +32,10 @@ export class DatagramSocket {
   static open({ ip, port }: Address): Promise<DatagramSocket> {
     const socket = createSocket(ip.includes(':') ? 'udp6' : 'udp4');
     return new Promise((resolve, reject) => {
-      socket.once('error', reject);
+      socket.once('error', (error) => {
+        socket.close();
+        reject(error);
+      });
       socket.bind({ address: ip, port, exclusive: true }, () => {
         socket.removeAllListeners('error');
         resolve(new DatagramSocket(socket));

@@ -1,7 +1,8 @@
 import { homedir } from 'node:os';
 import { afterEach, describe, expect, expectTypeOf, test, vi } from 'vitest';
-import { type CommandLine, readCommandLine, setting } from '../../src/cli/command-line.js';
+import { type CommandLine, readCommandLine } from '../../src/cli/command-line.js';
 import { duration, formatDuration, path, port } from '../../src/cli/option-values.js';
+import { setting } from '../../src/cli/settings.js';
 
 const program = {
   name: 'peer',

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { addressesOrExit, parseEndpoints } from '../../src/cli/endpoints.js';
+import { parseEndpoints } from '../../src/cli/endpoints.js';
+import { commandMachine } from '../../src/machine.js';
+import { resolveEndpoints } from '../../src/node-config.js';
 
 test.each([
   ['5010', '127.0.0.9:5010'],
@@ -9,11 +11,11 @@ test.each([
   ['localhost:5010, 5020', '127.0.0.1:5010 127.0.0.9:5020'],
 ])('%s means %s for a node at 127.0.0.9', async (text, expected) => {
   const named = parseEndpoints(text);
-  const addresses = await addressesOrExit(
-    'peer',
+  const addresses = await resolveEndpoints(
     '--connect',
     named.ok ? named.value : [],
     '127.0.0.9',
+    commandMachine('peer'),
   );
   expect(addresses.map(({ ip, port }) => `${ip}:${port}`).join(' ')).toBe(expected);
 });

@@ -1,0 +1,223 @@
+/** Turns the options of a peer into a node that is ready to run: for the command and the library. */
+import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { type Address, formatAddress, isLoopbackIp, sameAddress } from '@hearsay/common/address';
+import type { Limits } from '@hearsay/common/limits';
+import type { RecordOf } from '@hearsay/common/log/records';
+import { Random } from '@hearsay/common/random';
+import { folderTarget } from '@hearsay/runtime/files/download-target';
+import { openSharedFolder } from '@hearsay/runtime/files/shared-folder';
+import type { Machine } from '@hearsay/runtime/machine';
+import {
+  credentialsFor,
+  readSeeds,
+  resolveEndpoints,
+  type SeedSource,
+} from '@hearsay/runtime/node-config';
+import type { NodeSetup } from '@hearsay/runtime/node-setup';
+import { openPeerStoreFile } from '@hearsay/runtime/peer-store-file';
+import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
+import { version } from '@hearsay/runtime/version';
+import type { PeerSettings } from './context.js';
+import { createPeer } from './create-peer.js';
+import { signerOf } from './gossip/signatures.js';
+import { conflictIn, neighborsMaxOf, type PeerValues, usesSeeds } from './options.js';
+import type { Peer } from './peer.js';
+
+/** The nodes that the options name. */
+interface Contacts {
+  /** Undefined in a network without seeds. */
+  readonly seeds: readonly Address[] | undefined;
+  readonly seedCount: number | undefined;
+  readonly neighbors: readonly Address[];
+  readonly connect: readonly Address[];
+}
+
+/** Throws a {@link StartError}. */
+export async function setUpPeer(
+  values: PeerValues & SeedSource,
+  machine: Machine,
+): Promise<NodeSetup<Peer>> {
+  const conflict = conflictIn(values);
+  if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
+  const { transport, overlay, alpha, share, knownPeers } = values;
+  const contacts = await findContacts(values, machine);
+  const listen = { ip: await chooseIp(values, contacts, machine), port: values.port };
+  refuseOwnAddress(values, contacts, listen);
+  const credentials = await credentialsFor(values, machine);
+  const limits = machine.limitsFor('peer');
+  const folder = share === undefined ? undefined : openFolder(share, values, machine);
+  // Last, so that no error leaves the file open.
+  const peerStore =
+    knownPeers === undefined
+      ? undefined
+      : valueOrThrow(openPeerStoreFile(knownPeers, machine.warn, limits), 'INVALID_FILE');
+  const settings = settingsOf(values, contacts, limits);
+  const rng = values.rng ?? machine.randomSeed();
+  const secret = machine.secret();
+  return {
+    role: 'peer',
+    listen: [listen],
+    datagramPort: transport === 'udp' || folder ? (values.sharePort ?? 'same') : undefined,
+    credentials,
+    advertise: (bound) => values.advertise ?? bound,
+    limits,
+    close: () => peerStore?.close(),
+    makeNode: (runtime, self, logFile) => {
+      const sharePort = values.sharePort ?? self.port;
+      runtime.record({
+        ...startRecord(values, contacts, settings, rng),
+        ...(credentials && { fingerprint: credentials.fingerprint }),
+        ...(share !== undefined && { share, sharePort }),
+      });
+      // With diffusion the name must not show the address.
+      const name = values.diffusion ? machine.secret().slice(0, 8) : formatAddress(self);
+      const namedPeers = [...contacts.neighbors, ...contacts.connect];
+      return createPeer({
+        runtime,
+        random: new Random(rng),
+        self,
+        ...contacts,
+        overlay,
+        alpha,
+        transport,
+        udp: { secret, name, utcOffsetMsAt: machine.utcOffsetMsAt },
+        settings,
+        signer: credentials && signerOf(credentials.privateKey),
+        peerStore,
+        files: folder && { ...folder, port: sharePort, namedPeers, secret },
+        limits,
+        isQuiet: values.quiet,
+        logFile,
+      });
+    },
+  };
+}
+
+async function findContacts(values: PeerValues & SeedSource, machine: Machine): Promise<Contacts> {
+  const ownIp = values.advertise?.ip ?? values.host;
+  const neighbors = await resolveEndpoints('--neighbors', values.neighbors, ownIp, machine);
+  const connect = await resolveEndpoints('--connect', values.connect, ownIp, machine);
+  const config = usesSeeds(values) ? await readSeeds(values, machine) : undefined;
+  return { seeds: config?.seeds, seedCount: config?.seedCount, neighbors, connect };
+}
+
+function settingsOf(values: PeerValues, contacts: Contacts, limits: Limits): PeerSettings {
+  const { gossipInterval, gossipCount } = values;
+  // Seeds and clients need connections too.
+  const neighborsMax = Math.min(neighborsMaxOf(values), Math.ceil(limits.peerLinksMax / 2));
+  // With fixed neighbors the peer connects to all of them, and looks for no others.
+  const wanted = usesSeeds(values) || contacts.connect.length > 0 ? values.neighborsMin : 1;
+  // In these modes people type, so automatic messages are sent only on request. They also go on
+  // to exchange keys or members after the first neighbor has answered.
+  const isUdpOrMesh = values.transport === 'udp' || values.overlay === 'mesh';
+  return {
+    gossipIntervalMs: gossipInterval === 'off' ? Number.POSITIVE_INFINITY : gossipInterval,
+    gossipCount: gossipCount ?? 10,
+    forwardsOnly: gossipInterval === 'off' || (isUdpOrMesh && gossipCount === undefined),
+    startsEarly: !isUdpOrMesh,
+    livenessIntervalMs: values.period ?? values.livenessInterval,
+    strikesMax: values.strikes,
+    neighborsMin: Math.min(Math.max(wanted, contacts.neighbors.length), neighborsMax),
+    neighborsMax,
+    diffusionMs: values.diffusion,
+    detectsFast: values.detect === 'fast',
+    logsPings: values.period !== undefined,
+    wantsHistory: values.history,
+    statusIntervalMs: values.statusInterval,
+  };
+}
+
+function startRecord(
+  { config, transport, overlay, detect, alpha }: PeerValues,
+  { seeds, neighbors, connect }: Contacts,
+  settings: PeerSettings,
+  rng: number,
+): RecordOf<'peer-started'> {
+  const { diffusionMs, gossipIntervalMs, gossipCount } = settings;
+  return {
+    event: 'peer-started',
+    version,
+    node: process.version,
+    process: process.pid,
+    ...(seeds && { config, seeds: seeds.map(formatAddress) }),
+    ...(neighbors.length > 0 && { given: neighbors.map(formatAddress) }),
+    ...(connect.length > 0 && { connect: connect.map(formatAddress) }),
+    ...(transport !== 'tcp' && { transport }),
+    ...(overlay === 'mesh' ? { overlay } : { alpha }),
+    ...(diffusionMs !== undefined && { diffusionMs }),
+    ...(!settings.forwardsOnly && { gossipIntervalMs, gossipCount }),
+    livenessIntervalMs: settings.livenessIntervalMs,
+    strikesMax: settings.strikesMax,
+    neighborsMin: settings.neighborsMin,
+    neighborsMax: settings.neighborsMax,
+    ...(detect === 'fast' && { detect }),
+    rng,
+  };
+}
+
+/** The IP to listen on. Warns if other nodes cannot connect to it. */
+async function chooseIp(
+  { host, advertise }: PeerValues,
+  { seeds, neighbors, connect }: Contacts,
+  { warn, ipToward }: Machine,
+): Promise<string> {
+  if (advertise !== undefined && !isReachable(host, advertise.ip)) {
+    warn(
+      `${formatAddress(advertise)} cannot be reached if the peer listens on ${host}: ` +
+        'one is IPv4 and the other IPv6; --host :: accepts both',
+    );
+  }
+  const known = [...(seeds ?? []), ...neighbors, ...connect];
+  const remote = known.some(({ ip }) => isLoopbackIp(ip)) ? undefined : known[0];
+  if (remote === undefined || !isLoopbackIp(host)) return host;
+  const chosen = await ipToward?.(remote);
+  if (chosen === undefined && advertise === undefined) {
+    warn(
+      `${seeds ? 'the seeds' : 'the others'} are on other machines, which cannot reach ` +
+        `${host}: set --host to the IP of this machine`,
+    );
+  }
+  return chosen ?? host;
+}
+
+/** Throws if the peer would connect to itself. */
+function refuseOwnAddress({ config, advertise }: PeerValues, contacts: Contacts, listen: Address) {
+  const others = [
+    { addresses: contacts.seeds ?? [], what: `a seed in ${config}` },
+    { addresses: contacts.neighbors, what: 'one of the --neighbors' },
+    { addresses: contacts.connect, what: 'a --connect peer' },
+  ];
+  for (const { addresses, what } of others) {
+    const own = [listen, advertise].find((one) => addresses.some((other) => isSame(one, other)));
+    if (own === undefined) continue;
+    throw new StartError(
+      'INVALID_OPTION',
+      `${formatAddress(own)} is the address of ${what}: ` +
+        `give this peer another with ${own === listen ? '--port' : '--advertise'}`,
+    );
+  }
+}
+
+function openFolder(dir: string, { logDir, key, knownPeers }: PeerValues, { warn }: Machine) {
+  const store = valueOrThrow(openSharedFolder(dir, warn), 'INVALID_FILE');
+  for (const own of [logDir, key, knownPeers]) {
+    if (!own || !isInside(dir, own)) continue;
+    warn(`${own} is in the --share folder, so others can fetch it: move one of them`);
+  }
+  return { store, downloadTarget: folderTarget(dir, 'use: peer get … -o FILE') };
+}
+
+/** Whether a path is in the folder, and not in a hidden part of it, which is not shared. */
+function isInside(dir: string, path: string): boolean {
+  const relativePath = relative(resolve(dir), resolve(path));
+  return !isAbsolute(relativePath) && !relativePath.split(sep).some((part) => part.startsWith('.'));
+}
+
+function isSame(own: Address | undefined, other: Address): boolean {
+  return own !== undefined && sameAddress(own, other);
+}
+
+/** Whether connections to one IP arrive at the other: same family, or `::`, which takes both. */
+function isReachable(host: string, advertised: string): boolean {
+  return host === '::' || host.includes(':') === advertised.includes(':');
+}

@@ -1,0 +1,43 @@
+/** What the start of a node takes from the machine. `hearsay/testing` has a simulated one. */
+import { randomBytes, randomInt } from 'node:crypto';
+import type { Address, NodeRole } from '@hearsay/common/address';
+import type { Limits } from '@hearsay/common/limits';
+import { randomSeedMax } from './cli/common-settings.js';
+import type { ResolveOptions } from './host-names.js';
+import { type Credentials, makeCredentials } from './keys/credentials.js';
+import { limitsOrWarn } from './sockets/connection-limits.js';
+
+export interface Machine {
+  /** Tells the user of a problem that does not stop the node. */
+  readonly warn: (line: string) => void;
+  readonly resolveOptions: Partial<ResolveOptions>;
+  readonly limitsFor: (role: NodeRole) => Limits;
+  readonly makeCredentials: () => Promise<Credentials>;
+  readonly randomSeed: () => number;
+  /** 32 hexadecimal digits. Not derived from the random seed, which is in the log. */
+  readonly secret: () => string;
+  /** Offset of the local time zone from UTC at a time. */
+  readonly utcOffsetMsAt: (wallMs: number) => number;
+  /** The own IP from which another machine is reached. Given if a peer may choose its IP. */
+  readonly ipToward?: ((other: Address) => Promise<string | undefined>) | undefined;
+}
+
+export function realMachine(
+  warn: Machine['warn'],
+  resolveOptions: Machine['resolveOptions'] = {},
+): Machine {
+  return {
+    warn,
+    resolveOptions,
+    limitsFor: (role) => limitsOrWarn(role, warn),
+    makeCredentials,
+    randomSeed: () => randomInt(randomSeedMax),
+    secret: () => randomBytes(16).toString('hex'),
+    utcOffsetMsAt: (wallMs) => -60_000 * new Date(wallMs).getTimezoneOffset(),
+  };
+}
+
+/** The real machine, with warnings on stderr. */
+export function commandMachine(program: string, resolveOptions?: Machine['resolveOptions']) {
+  return realMachine((line) => process.stderr.write(`${program}: ${line}\n`), resolveOptions);
+}

@@ -1,0 +1,72 @@
+/**
+ * A node whose options are checked and whose files are read. It can run as a process (`runNode`),
+ * inside another program, or in a simulated network.
+ */
+import { type Address, formatIp, isWildcardIp, type NodeRole } from '@hearsay/common/address';
+import type { Limits } from '@hearsay/common/limits';
+import type { Node, Runtime } from '@hearsay/common/node/runtime';
+import type { Credentials } from './keys/credentials.js';
+import {
+  type DatagramPort,
+  describeListenErrors,
+  type ListenError,
+  type Listening,
+  listen,
+} from './sockets/listen.js';
+import { StartError } from './start-error.js';
+
+export interface NodeSetup<N extends Node = Node> {
+  readonly role: NodeRole;
+  /** Tried in order; port 0 chooses a free one. */
+  readonly listen: readonly Address[];
+  /** Undefined for nodes without datagrams. */
+  readonly datagramPort?: DatagramPort | undefined;
+  /** Enables encryption. */
+  readonly credentials?: Credentials | undefined;
+  /** Returns the address that other nodes use; undefined if there is none. */
+  readonly advertise: (listenAddress: Address) => Address | undefined;
+  readonly limits: Limits;
+  /** What to do if all addresses are in use, if there is more to say than to choose another. */
+  readonly inUseFix?: string | undefined;
+  /**
+   * @param ownAddress the advertised address.
+   * @param logFile the path of the log.
+   */
+  readonly makeNode: (runtime: Runtime, ownAddress: Address, logFile?: string) => N;
+  /** Closes the node's files, for a process that outlives the node. */
+  readonly close?: () => void;
+}
+
+/** Binds the node's ports. Throws a {@link StartError}. */
+export async function bindPorts(setup: NodeSetup): Promise<Listening & { ownAddress: Address }> {
+  const listening = await listen(setup.listen, setup.datagramPort);
+  if (!listening.ok) throw cannotListen(setup, listening.error);
+  try {
+    return { ...listening.value, ownAddress: ownAddressOf(setup, listening.value.listenAddress) };
+  } catch (error) {
+    releasePorts(listening.value);
+    throw error;
+  }
+}
+
+export function releasePorts({ server, datagrams }: Listening): void {
+  server.close();
+  datagrams?.close();
+}
+
+export function cannotListen({ inUseFix }: NodeSetup, errors: readonly ListenError[]): StartError {
+  const isTaken = errors.some(({ failure }) => failure === 'taken');
+  const line = describeListenErrors(errors, inUseFix);
+  return new StartError(isTaken ? 'ADDRESS_IN_USE' : 'CANNOT_LISTEN', line);
+}
+
+/** Throws a {@link StartError} if other nodes could not dial the advertised address. */
+export function ownAddressOf({ role, advertise }: NodeSetup, listenAddress: Address): Address {
+  const ownAddress = advertise(listenAddress);
+  if (ownAddress !== undefined && !isWildcardIp(ownAddress.ip)) return ownAddress;
+  const ip = formatIp((ownAddress ?? listenAddress).ip);
+  const host = 'set an address of this machine with --host';
+  const fix =
+    role === 'peer' ? `set the public address with --advertise IP:PORT, or ${host}` : host;
+  throw new StartError('INVALID_OPTION', `other nodes cannot dial ${ip}: ${fix}`);
+}

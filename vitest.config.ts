@@ -1,8 +1,8 @@
 // `npm test` runs `core` (the protocol, in virtual time), `tidy` (rules for sources and documents)
-// and `quick` (a network of real processes, and the commands of README.md and START.md). `npm run
-// test:all` adds `tools` (pure parts of the lab and the benchmarks), `unit` (sockets, files,
+// and `quick` (a network of real processes, the library, the commands of README.md and START.md).
+// `test:all` adds `tools` (pure parts of the lab and the benchmarks), `unit` (sockets, files,
 // processes), `lab` (other people's programs), `e2e` (networks, and all documents) and `crowd`
-// (networks that need the whole machine).
+// (networks and installs that need the whole machine).
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
@@ -21,8 +21,11 @@ const tools = [
 const programs = [
   'packages/lab/test/{class-grading,sandbox,submission,reference,scenarios,proxy}/**/*.test.ts',
 ];
-const quick = ['test/e2e/{first-network,documents,documents-flags}.test.ts'];
-const crowded = ['test/e2e/{attacks,thirty-peers}.test.ts'];
+const quick = [
+  'test/e2e/{first-network,documents,documents-flags}.test.ts',
+  'packages/library/test/*.test.ts',
+];
+const crowded = ['test/e2e/{attacks,package,thirty-peers}.test.ts'];
 
 /** With more workers, the intervals of real programs would be too late on two processors. */
 const realTime = {

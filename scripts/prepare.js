@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { isBuilt, isInstalled, nodeProblem } from './readiness.js';
+import { isBuilt, isBundled, isInstalled, nodeProblem } from './readiness.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -56,6 +56,9 @@ if (!isBuilt(root)) {
   process.stderr.write('prepare: building (npm run build)\n');
   const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
   await run(process.execPath, [compiler, '-b'], 'the errors above must be mended first');
+}
+if (!isBundled(root)) {
+  await run(process.execPath, ['scripts/bundle.js'], 'the errors above must be mended first');
 }
 // From here on Ctrl-C is for the program that follows, in this process or the next.
 process.off('SIGINT', leaveToChild);

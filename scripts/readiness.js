@@ -60,7 +60,20 @@ export function isBuilt(folder) {
   });
 }
 
-function filesBelow(folder) {
+/** Written when dist/ is complete. */
+export const bundleStamp = join('dist', '.bundled');
+
+/** Whether dist/ is newer than all that it is made of. */
+export function isBundled(folder) {
+  const sources = readdirSync(join(folder, 'packages'))
+    .map((name) => join(folder, 'packages', name, 'src'))
+    .flatMap((src) => (existsSync(src) ? filesBelow(src) : []));
+  const settings = ['package.json', 'scripts/bundle.js', 'node_modules/.package-lock.json'];
+  const newest = Math.max(newestMs(folder, settings), newestMs('', sources));
+  return newestMs(folder, [bundleStamp]) >= newest;
+}
+
+export function filesBelow(folder) {
   return readdirSync(folder, { withFileTypes: true, recursive: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath ?? entry.path, entry.name));

@@ -25,6 +25,12 @@ mkdirSync('packages/a/dist', { recursive: true });
 writeFileSync('packages/a/dist/.tsbuildinfo', '');
 `;
 
+const bundler = `
+import { writeFileSync } from 'node:fs';
+process.stdout.write('bundled\\n');
+writeFileSync('dist/.bundled', '');
+`;
+
 function lock(version: string): string {
   const packages = {
     '': { name: 'project' },
@@ -62,6 +68,8 @@ beforeEach(() => {
   write('node_modules/typescript/package.json', '{"type":"module"}');
   write('packages/a/dist/.tsbuildinfo', '');
   installed('1.0.0');
+  write('scripts/bundle.js', bundler);
+  write('dist/.bundled', '');
   write('tools/npm', '#!/bin/sh\necho "npm $*"\n');
   spawnSync('chmod', ['+x', join(project, 'tools/npm')]);
 });
@@ -105,7 +113,25 @@ test('builds once if there is no build', () => {
 test('builds if a source is newer than the build', () => {
   const built = statSync(join(project, 'packages/a/dist/.tsbuildinfo')).mtimeMs / 1_000;
   utimesSync(join(project, 'packages/a/src/a.ts'), built + 10, built + 10);
-  expect(prepare().stderr).toContain('compiled -b');
+  expect(prepare().stderr).toContain('compiled -b\nbundled\n');
+});
+
+test('bundles once if only the compiler has run', () => {
+  rmSync(join(project, 'dist/.bundled'));
+  expect([prepare().stderr, prepare().stderr]).toEqual(['bundled\n', '']);
+});
+
+test.each([
+  ['esbuild', 'bundled\n'],
+  ['no-bundler', ''],
+])("npm's prepare hook, with %s installed, prints %j", (tool, stdout) => {
+  rmSync(join(project, 'dist/.bundled'));
+  write(`node_modules/${tool}/package.json`, '{}');
+  const run = spawnSync(process.execPath, ['scripts/npm-prepare.js'], {
+    cwd: project,
+    encoding: 'utf8',
+  });
+  expect(run).toMatchObject({ status: 0, stdout });
 });
 
 const { scripts } = JSON.parse(

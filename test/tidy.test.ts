@@ -27,12 +27,14 @@ interface SourceFile {
 
 const files: SourceFile[] = filesBelow(root)
   .map((path) => relative(root, path).split(sep).join('/'))
-  .filter((path) => /\.(ts|js|mjs|json|md|txt)$|^\.ci\//.test(path) && path !== 'package-lock.json')
+  .filter(
+    (path) => /\.(ts|js|mjs|cjs|json|md|txt)$|^\.ci\//.test(path) && path !== 'package-lock.json',
+  )
   .map((path) => {
     const text = readFileSync(join(root, path), 'utf8');
     return { path, text, lines: text.split('\n') };
   });
-const code = files.filter(({ path }) => /\.(ts|js|mjs)$/.test(path));
+const code = files.filter(({ path }) => /\.(ts|js|mjs|cjs)$/.test(path));
 const sources = code.filter(({ path }) => /^packages\/[^/]+\/src\//.test(path));
 
 /** The pure core: it reaches clocks, random numbers and sockets only through its Runtime. */

@@ -12,7 +12,8 @@ import { codeIn, documents, root } from '../markdown.js';
 
 /** What a program's `--help` prints. */
 async function helpText([program, ...words]: readonly string[]): Promise<string> {
-  const launcher = join(root, 'packages', `${program}`, 'bin', `${program}.js`);
+  const workspace = program === 'hearsay' ? 'lab' : `${program}`;
+  const launcher = join(root, 'packages', workspace, 'bin', `${program}.js`);
   const { stdout } = await promisify(execFile)(process.execPath, [launcher, ...words, '--help']);
   return stdout;
 }
@@ -26,6 +27,7 @@ const labCommands = [
 const programs = await Promise.all(
   [
     ...[
+      ['hearsay'],
       ['seed'],
       ['peer', 'keygen'],
       ['peer', 'search'],
@@ -52,7 +54,7 @@ const cliPage = `# Commands
 
 This page is what \`--help\` prints. \`npm start\`, \`npm run soak\` and \`npm run bench\` take
 their options behind \`--\`: \`npm start -- --peers 8\`. Type the other commands in the project's
-folder, after \`npm ci\` and \`npm run build\`.
+folder, after \`npm ci\`, or in a project that has [installed Hearsay](../README.md#install).
 
 - Every option has an environment variable: \`--log-dir\` is \`HEARSAY_LOG_DIR\`. The option counts
   before the variable, and an empty variable counts as not set.
@@ -65,7 +67,7 @@ ${programs
 
 /** The nodes first, then what `npm` starts, then the lab. */
 function order([program = '', part = '']: readonly string[]): number {
-  if (program !== 'lab') return ['seed', 'peer', 'bench'].indexOf(program);
+  if (program !== 'lab') return ['hearsay', 'seed', 'peer', 'bench'].indexOf(program) - 1;
   return ['start', 'soak', 'graph'].includes(part) ? 1.5 : 3;
 }
 
@@ -113,7 +115,8 @@ function callOf(command: string): string | undefined {
   if (script === 'bench') return `bench ${words}`;
   if (script === 'example:datagram') return `lab graph ${words}`;
   if (script !== undefined) return `lab ${script} ${words}`;
-  return /^npx --no-install (.+)$/.exec(command)?.[1];
+  const called = /^npx (?:--no-install |(?=hearsay))(.+)$/.exec(command)?.[1];
+  return called?.replace(/^hearsay start/, 'lab start').replace(/^hearsay (?=[a-z])/, '');
 }
 
 /** Whether npm knows a command, and the program that it calls each of its flags. */
@@ -122,7 +125,7 @@ function canBeTyped(command: string): boolean {
   if (call === undefined) {
     const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
     const [, script] = /^npm (?:run )?([a-z]+(?:[:-][a-z]+)*)$/.exec(command) ?? [];
-    return script === 'ci' || Object.hasOwn(scripts, script ?? '');
+    return /^npm (ci|pack|install \S+)$/.test(command) || Object.hasOwn(scripts, script ?? '');
   }
   const program = programs.find(({ words }) => `${call} `.startsWith(`${words.join(' ')} `));
   if (program === undefined) return false;

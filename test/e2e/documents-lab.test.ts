@@ -10,7 +10,15 @@ import { type Block, documents, root } from '../markdown.js';
 import { Session } from './documents-harness.js';
 
 /** Linked into the session's folder, where the commands run and write. */
-const needed = ['adapters', 'node_modules', 'package.json', 'packages', 'rubrics', 'scenarios'];
+const needed = [
+  'adapters',
+  '.npmrc',
+  'node_modules',
+  'package.json',
+  'packages',
+  'rubrics',
+  'scenarios',
+];
 const documentMs = 900_000;
 
 const followed = documents().filter(({ blocks }) => blocks.some(({ info }) => info === 'sh lab'));

@@ -7,6 +7,7 @@
  * - `nc`: beside a running network
  * - `files`: beside a peer that shares files; so is a program in a `js` block
  * - `lab`: with the files that the document shows (documents-lab.test.ts)
+ * - `installed`: in a project that has installed Hearsay, as are `ts` blocks (package.test.ts)
  * - `yours`: not at all, since it needs files of the reader, or takes minutes
  *
  * `npm test` types those of README.md and START.md, `npm run test:all` also all others. Ports,
@@ -52,7 +53,7 @@ const fenced = documents().flatMap(({ path, blocks }) =>
   blocks.map((block) => ({ ...block, place: `${path}:${block.line}` })),
 );
 const shown = fenced
-  .filter(({ info }) => info !== '' && !/^(yaml|bash|js|python)\b/.test(info))
+  .filter(({ info }) => info !== '' && !/^(yaml|bash|js|ts|python)\b/.test(info))
   .map((block) => ({
     ...block,
     commands: block.lines
@@ -99,7 +100,9 @@ async function withSharingPeer(act: (session: Session) => Promise<void>): Promis
 }
 
 test('every block of commands says how it is run', () => {
-  const ways = ['run', 'watch', 'logs', 'nc', 'files', 'lab', 'yours'].map((how) => `sh ${how}`);
+  const ways = ['run', 'watch', 'logs', 'nc', 'files', 'lab', 'installed', 'yours'].map(
+    (how) => `sh ${how}`,
+  );
   const odd = shown.filter(({ info }) => !ways.includes(info));
   expect(odd.map(({ place, info }) => `${place}: ${info}`)).toEqual([]);
   expect(new Set(shown.map(({ info }) => info))).toEqual(new Set(ways));

@@ -24,7 +24,14 @@ beforeEach(() => {
   session = new Session();
   project = join(session.folder, 'hearsay');
   for (const folder of [project, join(session.folder, 'class')]) mkdirSync(folder);
-  for (const name of ['node_modules', 'package.json', 'packages', 'rubrics', 'scenarios']) {
+  for (const name of [
+    '.npmrc',
+    'node_modules',
+    'package.json',
+    'packages',
+    'rubrics',
+    'scenarios',
+  ]) {
     symlinkSync(join(root, name), join(project, name));
   }
   for (const student of ['Ann', 'Bo', 'Cy']) {

@@ -1,15 +1,5 @@
 #!/usr/bin/env node
-// The launcher is committed, so that npm links it before anything is built. It runs the build.
-import { existsSync } from 'node:fs';
-import { isatty } from 'node:tty';
+// The `lab` command.
+import { launch } from '../../runtime/bin/launch.cjs';
 
-// Node forgets that nohup has had SIGHUP ignored. What nohup leaves is a lack of terminals.
-if (![0, 1, 2].some((file) => isatty(file))) process.on('SIGHUP', () => {});
-
-const build = new URL('../dist/main.js', import.meta.url);
-if (existsSync(build)) {
-  await import(build.href);
-} else {
-  process.stderr.write('lab: not built yet. In the project folder, run: npm ci && npm run build\n');
-  process.exitCode = 2;
-}
+await launch('lab', 'lab');

@@ -1,7 +1,6 @@
 /** The `lab` command, with one file in `commands/` for each subcommand. */
-import { readCommandLine } from '@hearsay/runtime/cli/command-line';
 import { version } from '@hearsay/runtime/version';
-import type { Subcommand } from './commands/subcommand.js';
+import { printHelpOrError, type Subcommand } from './commands/subcommand.js';
 
 /** Loaded on demand, since all of their libraries together take half a second. */
 const loaders: Readonly<Record<string, () => Promise<Subcommand>>> = {
@@ -27,12 +26,12 @@ const typed = process.argv.slice(2);
 const args = typed[0] === 'help' ? [...typed.slice(1, 2), '--help'] : typed;
 const [name = '', ...rest] = args;
 const load = Object.hasOwn(loaders, name) ? loaders[name] : undefined;
-process.exitCode = load === undefined ? await printHelpOrError() : await (await load()).run(rest);
+process.exitCode =
+  load === undefined ? printHelpOrError(await describeLab(), args) : await (await load()).run(rest);
 
-/** Prints the help or the error in the arguments. Returns the exit code. */
-async function printHelpOrError(): Promise<number> {
+async function describeLab() {
   const subcommands = await Promise.all(Object.values(loaders).map((one) => one()));
-  const program = {
+  return {
     name: 'lab',
     version,
     meaning: 'Starts, tests and grades networks of the assignment.',
@@ -45,11 +44,6 @@ async function printHelpOrError(): Promise<number> {
     commands: Object.fromEntries(subcommands.map((one) => [one.name, one.meaning])),
     settings: {},
   };
-  const read = readCommandLine(program, args.length === 0 ? ['--help'] : args);
-  if (read.kind === 'run') return 0;
-  (args.length === 0 ? process.stderr : process.stdout).write(read.stdout);
-  process.stderr.write(read.stderr);
-  return args.length === 0 ? 2 : read.code;
 }
 
 // Node 20 sometimes waits forever in a busy loop for connections that were reset while they closed.

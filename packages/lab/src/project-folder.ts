@@ -1,4 +1,4 @@
-/** The path of the project, with its scenarios, adapters, rubrics and programs. */
+/** The checkout, or the installed package. scripts/bundle.js replaces this module. */
 import { fileURLToPath } from 'node:url';
 
 /** The project's folder. */

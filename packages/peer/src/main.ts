@@ -1,27 +1,26 @@
 /** The `peer` command. */
 import { commandLineOrExit } from '@hearsay/runtime/cli/command-line';
+import { commandMachine } from '@hearsay/runtime/machine';
+import { runNode } from '@hearsay/runtime/run-node';
+import { orExit } from '@hearsay/runtime/start-error';
 import { peerProgram } from './options.js';
+import { setUpPeer } from './setup.js';
 
 const values = commandLineOrExit(peerProgram);
 
-// Loaded only now, so that the help, the version and errors in the options come at once.
-const [{ setUpPeer }, { commandMachine }, { runNode }, { orExit }] = await Promise.all([
-  import('./setup.js'),
-  import('@hearsay/runtime/machine'),
-  import('@hearsay/runtime/run-node'),
-  import('@hearsay/runtime/start-error'),
-]);
-
-await runNode({
-  ...(await orExit('peer', setUpPeer(values, commandMachine('peer')))),
-  logDir: values.logDir,
-  logFormat: values.logFormat,
-  quiet: values.quiet,
-  readsInput: values.stdin,
-  advice: {
-    'majority-lacking': `Too few seeds answer. Start one in another terminal: ${seedCommand()}`,
-  },
-});
+// No `await`, since this is bundled as CommonJS.
+void orExit('peer', setUpPeer(values, commandMachine('peer'))).then((setup) =>
+  runNode({
+    ...setup,
+    logDir: values.logDir,
+    logFormat: values.logFormat,
+    quiet: values.quiet,
+    readsInput: values.stdin,
+    advice: {
+      'majority-lacking': `Too few seeds answer. Start one in another terminal: ${seedCommand()}`,
+    },
+  }),
+);
 
 /** Starts a seed that this peer can use. */
 function seedCommand(): string {

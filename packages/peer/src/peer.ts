@@ -32,6 +32,7 @@ import { BanList } from './neighbors/ban-list.js';
 import { KnownKeys } from './neighbors/known-keys.js';
 import type { Neighbor, NeighborSource, ProtocolExtension } from './neighbors/neighbor.js';
 import { Neighbors } from './neighbors/neighbors.js';
+import { PeerControl } from './peer-control.js';
 import type { PeerParts } from './peer-parts.js';
 import { type ReceivedDatagram, UdpGossip } from './udp/udp-gossip.js';
 
@@ -42,6 +43,7 @@ type Source =
   | ReceivedDatagram;
 
 export class Peer extends BaseNode {
+  readonly control: PeerControl;
   private readonly context: PeerContext;
   private readonly discovery: Discovery;
   private readonly neighbors: Neighbors;
@@ -141,11 +143,11 @@ export class Peer extends BaseNode {
     });
     const { context, discovery, neighbors, messages, gossip, repair, udpGossip, files } = this;
     const { liveness } = this;
-    this.console = new PeerConsole(
-      { context, discovery, neighbors, messages, gossip, repair, udpGossip, files, liveness },
-      parts,
-      { leave: () => this.leave(), quit: () => this.stopping('quit') },
-    );
+    const sending = { messages, gossip, repair, udpGossip };
+    const all = { context, discovery, neighbors, files, liveness, ...sending };
+    const leave = () => this.leave();
+    this.console = new PeerConsole(all, parts, { leave, quit: () => this.stopping('quit') });
+    this.control = new PeerControl(all, leave, () => this.scheduleWake());
     this.statusTimer = timers.create((nowMs) => this.writeStatus(nowMs));
     this.intervalTimer = timers.create((nowMs) => this.runIntervalTasks(nowMs));
     this.leaveTimer = timers.create(() => this.finishLeaving());
@@ -226,6 +228,7 @@ export class Peer extends BaseNode {
     if (message.kind !== 'liveness-request') {
       return this.drop(`${message.kind} at a peer`, text, source.from);
     }
+    if (source.neighbor === undefined) this.control.probesAnswered += 1;
     this.selfCheck.livenessRequested(formatEndpoint(message.ip, message.port), message);
     this.replyToLivenessRequest(source.connection, message, this.parts.self);
   }

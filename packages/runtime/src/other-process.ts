@@ -64,12 +64,15 @@ export function processStatus(pid: number): string[] | undefined {
  */
 export const hasTerminal = [0, 1, 2].some((file) => isatty(file));
 
-const checkMs = 250;
+/** Each check wakes an idle node. */
+const checkMs = 500;
+/** A SIGHUP that ended the parent has arrived after this time. */
+const hangUpMs = 250;
 
 /** Whether npm or npx runs only this program. */
 export function isStartedByNpm(program: string): boolean {
   const script = process.env.npm_lifecycle_script ?? '';
-  return new RegExp(`^['"]?${program}['"]?( [^&|;]*)?$`).test(script);
+  return new RegExp(`^['"]?(${program}|hearsay)['"]?( [^&|;]*)?$`).test(script);
 }
 
 /**
@@ -84,15 +87,13 @@ function isOrphaned(): boolean {
 /** Calls back once when the parent process has ended. Returns a function that stops this. */
 export function onParentExit(callback: () => void): () => void {
   const parent = isOrphaned() ? undefined : process.ppid;
-  let isGone = false;
-  const checking = setInterval(() => {
+  let checking = setInterval(() => {
     if (process.ppid === parent) return;
-    // Waits for one more check: a SIGHUP that ended the parent has arrived by then.
-    if (isGone) {
+    clearInterval(checking);
+    checking = setTimeout(() => {
       stop();
       callback();
-    }
-    isGone = true;
+    }, hangUpMs).unref();
   }, checkMs).unref();
   const stop = (): void => {
     clearInterval(checking);

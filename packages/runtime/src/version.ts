@@ -1,4 +1,4 @@
-/** The version of Hearsay, shared by all programs. */
+/** The version of Hearsay, shared by all programs. scripts/bundle.js makes it a constant. */
 import { readFileSync } from 'node:fs';
 
 const packageFile = new URL('../package.json', import.meta.url);

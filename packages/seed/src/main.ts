@@ -1,20 +1,19 @@
 /** The `seed` command. */
 import { commandLineOrExit } from '@hearsay/runtime/cli/command-line';
+import { commandMachine } from '@hearsay/runtime/machine';
+import { runNode } from '@hearsay/runtime/run-node';
+import { orExit } from '@hearsay/runtime/start-error';
 import { seedProgram } from './options.js';
+import { setUpSeed } from './setup.js';
 
 const values = commandLineOrExit(seedProgram);
 
-// Loaded only now, so that the help, the version and errors in the options come at once.
-const [{ setUpSeed }, { commandMachine }, { runNode }, { orExit }] = await Promise.all([
-  import('./setup.js'),
-  import('@hearsay/runtime/machine'),
-  import('@hearsay/runtime/run-node'),
-  import('@hearsay/runtime/start-error'),
-]);
-
-await runNode({
-  ...(await orExit('seed', setUpSeed(values, commandMachine('seed')))),
-  logDir: values.logDir,
-  logFormat: values.logFormat,
-  quiet: values.quiet,
-});
+// No `await`, since this is bundled as CommonJS.
+void orExit('seed', setUpSeed(values, commandMachine('seed'))).then((setup) =>
+  runNode({
+    ...setup,
+    logDir: values.logDir,
+    logFormat: values.logFormat,
+    quiet: values.quiet,
+  }),
+);

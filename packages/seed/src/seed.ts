@@ -89,6 +89,10 @@ export class Seed extends BaseNode {
       .map((seed) => new ReportForwarder(context, seed));
   }
 
+  get listedPeers(): readonly NodeId[] {
+    return this.membership.list.listedIds;
+  }
+
   protected onStart(): void {
     for (const address of this.options.peers ?? []) this.membership.admit(address, 'hearsay');
     this.writeStatus(this.runtime.monotonicMs());

@@ -93,6 +93,11 @@ export class Simulator {
     );
   }
 
+  /** Whether a process listens at this address. */
+  isTaken(address: Address): boolean {
+    return this.network.isTaken(address);
+  }
+
   /** Connects as a raw client, from an ephemeral port. */
   connect(to: Address, options: RawClientOptions & { readonly fromIp?: string } = {}): RawClient {
     return dialRawClient(this.network, options.fromIp ?? '127.0.0.1', to, options);

@@ -1,10 +1,10 @@
 /** The process of one trial: starts programs, leaves them idle, and measures what they use. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import type { NodeProcess } from '@hearsay/lab/cluster/node-process';
-import { meanOf } from '@hearsay/lab/statistics/averages';
+import { launcherPath, type NodeProcess } from '@hearsay/lab/cluster/node-process';
+import { meanOf, medianOf } from '@hearsay/lab/statistics/averages';
 import { runAsChild, trialFolder } from '../child.js';
 import { withSerf } from '../processes/serf.js';
 import { cpuShareDuring, residentMbOf } from '../processes/usage.js';
@@ -28,6 +28,8 @@ export interface RestResult {
    * agent knows another one to which it could send.
    */
   readonly firstMessageMs: number | null;
+  /** The time of `--version` against that of a Node that does nothing. */
+  readonly versionRatio?: number | null;
 }
 
 /** Each peer sends one message and is silent afterwards. */
@@ -82,9 +84,23 @@ async function networkAtRest(
       // Only the last peer finds others at once; the first must wait for a second one.
       const last = nodes.at(-1) as NodeProcess;
       const firstMessageMs = (made.get(last.address) ?? Number.NaN) - last.startedMs;
-      return { ...used, firstMessageMs: program === 'peer' ? firstMessageMs : null };
+      return {
+        ...used,
+        firstMessageMs: program === 'peer' ? firstMessageMs : null,
+        versionRatio: versionRatioOf(program),
+      };
     },
   );
+}
+
+function versionRatioOf(program: 'peer' | 'seed'): number | null {
+  const msOf = (...words: string[]) => {
+    const beganMs = performance.now();
+    execFileSync(process.execPath, words);
+    return performance.now() - beganMs;
+  };
+  const ratio = () => msOf(launcherPath(program), '--version') / msOf('-e', '0');
+  return medianOf(Array.from({ length: 5 }, ratio));
 }
 
 async function usageOf(pids: readonly number[], restMs: number) {

@@ -27,6 +27,7 @@ export const rest: Benchmark = {
     mb: { title: 'MB of memory' },
     cpu: { title: 'of a CPU core', isShare: true },
     firstMessageMs: { title: 'ms from start to first message' },
+    versionRatio: { title: '--version against node -e 0' },
   },
   trials: (size) =>
     programs.map((program) => ({
@@ -35,7 +36,7 @@ export const rest: Benchmark = {
       measure: async () => {
         const options: RestOptions = { program, ...amounts[size] };
         const module = new URL('./child.js', import.meta.url);
-        return [{ ...(await runInChild<RestResult>(module, options)) }];
+        return [{ versionRatio: null, ...(await runInChild<RestResult>(module, options)) }];
       },
     })),
   conclude: (rows) => {
@@ -62,6 +63,12 @@ export const rest: Benchmark = {
       must: { atMost: 1.2 },
       of: ratioOf('mb', { program: 'peer' }, { program: 'empty' }),
     },
+    {
+      name: 'peer --version against node -e 0',
+      unit: '×',
+      must: { atMost: 1.5 },
+      of: (rows) => medianAt(rows, 'versionRatio', { program: 'peer' }),
+    },
     idleGoal('peer'),
     idleGoal('seed'),
   ],
@@ -71,7 +78,7 @@ function idleGoal(program: RestOptions['program']): Goal {
   return {
     name: `idle ${program}: share of a CPU core`,
     unit: '',
-    must: { atMost: 0.003 },
+    must: { atMost: 0.002 },
     of: (rows) => medianAt(rows, 'cpu', { program }),
   };
 }

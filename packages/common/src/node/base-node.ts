@@ -164,7 +164,7 @@ export abstract class BaseNode implements Node {
     this.scheduleWake();
   }
 
-  private scheduleWake(): void {
+  protected scheduleWake(): void {
     const nextDueMs = this.timers.nextDueMs();
     if (nextDueMs === this.nextWakeMs) return;
     this.nextWakeMs = nextDueMs;

@@ -4,16 +4,17 @@
  */
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { Adapter } from '../adapters/adapter.js';
 import { loadAdapter } from '../adapters/load-adapter.js';
 import { ownAdapterFile } from '../grading/grading-setup.js';
+import { projectFolder } from '../project-folder.js';
 import type { NamedScenario } from '../scenarios/load-scenarios.js';
 import { findProgramFolder } from '../submission/program-folder.js';
 import { contentHash, removeFolder } from '../submission/submission-files.js';
 import { formatProblem } from '../yaml/problem.js';
 import type { StudentSubmission } from './find-submissions.js';
+import { hashJudge } from './judge-hash.js';
 import { jsonHash, loadSavedGrading, type RunHashes, type SavedGrading } from './saved-grading.js';
 import { unpackSubmission } from './unpack-submission.js';
 
@@ -25,7 +26,7 @@ const firstJudgeHash = '0dccaea0bd0726b414417799977d1543507641c384b69c72c5465ab4
 
 /** Titles and descriptions of scenarios, by id, as they were when `runHash` covered them. */
 const formerTexts: Readonly<Record<string, { readonly title: string; readonly about?: string }>> =
-  JSON.parse(readFileSync(new URL('../../former-scenario-texts.json', import.meta.url), 'utf8'));
+  JSON.parse(readFileSync(join(projectFolder, 'packages/lab/former-scenario-texts.json'), 'utf8'));
 
 /** The scenarios with their former texts, as earlier versions hashed them. */
 function withFormerTexts(scenarios: readonly NamedScenario[]): readonly NamedScenario[] {
@@ -167,7 +168,7 @@ async function makeRunnable(
     const root = ownAdapter === undefined ? unpacked.value : dirname(ownAdapter);
     const submission = await findProgramFolder(root, adapter);
     const content = await contentHash(submission);
-    const judgeHash = await contentHash(fileURLToPath(new URL('../judge', import.meta.url)));
+    const judgeHash = await hashJudge();
     const hashOf = (hashed: readonly unknown[]) =>
       jsonHash({ content, adapter, scenarios: hashed, judge: firstJudgeHash });
     const runHash = hashOf(scenarios.map(withoutTexts));

@@ -3,13 +3,13 @@
  *
  * It runs in its own session, so that Ctrl-C reaches only the lab, which then ends its nodes in
  * order. It also holds an IPC channel to the lab and exits when that closes
- * (`bin/end-with-parent.js`); only a suspended process cannot notice.
+ * (`bin/end-with-parent.cjs`); only a suspended process cannot notice.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
+import { projectFolder } from '../project-folder.js';
 import { type ExitStatus, RunningProcess } from '../sandbox/running-process.js';
 
 export interface NodeProcessOptions {
@@ -33,10 +33,10 @@ const stderrCharactersMax = 8_192;
 /** Time to write the last records after SIGTERM. */
 const graceMs = 3_000;
 
-const endWithParentHook = new URL('../../bin/end-with-parent.js', import.meta.url).href;
+const endWithParentHook = join(projectFolder, 'packages/lab/bin/end-with-parent.cjs');
 
-function launcherPath(role: NodeRole): string {
-  return fileURLToPath(new URL(`../../../${role}/bin/${role}.js`, import.meta.url));
+export function launcherPath(role: NodeRole): string {
+  return join(projectFolder, `packages/${role}/bin/${role}.js`);
 }
 
 /**
@@ -74,7 +74,7 @@ export class NodeProcess extends RunningProcess {
       ...(options.takesInput === true ? ['--stdin'] : []),
       ...(options.flags ?? []),
     ];
-    this.child = spawn(process.execPath, ['--import', endWithParentHook, program, ...flags], {
+    this.child = spawn(process.execPath, ['--require', endWithParentHook, program, ...flags], {
       stdio: [options.takesInput === true ? 'pipe' : 'ignore', 'ignore', 'pipe', 'ipc'],
       detached: true,
       env: inheritedEnvironment(),

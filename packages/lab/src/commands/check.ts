@@ -1,8 +1,8 @@
 /** `lab check`: tests whether an adapter fits its program. */
+
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { path } from '@hearsay/runtime/cli/option-values';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { findingsOf, isAllFound } from '../adapt/findings.js';
@@ -15,6 +15,7 @@ import type { ScenarioReport } from '../scenarios/outcome.js';
 import { createRunFolder } from '../scenarios/run-folder.js';
 import { runSuite } from '../scenarios/suite-run.js';
 import { commandOutput, interruptible, runsSetting } from './run-settings.js';
+import { shippedPath } from './shipped-path.js';
 import { defineSubcommand } from './subcommand.js';
 import { loadSubmission } from './submission.js';
 
@@ -48,7 +49,7 @@ const program = {
       flag: '--adapter',
       value: 'FILE',
       meaning: 'adapter: how to start the program and read its output',
-      parse: path,
+      parse: shippedPath,
       fallback: undefined,
       fallbackText: "the submission's own adapter.yaml",
     }),

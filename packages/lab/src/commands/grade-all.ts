@@ -1,4 +1,5 @@
 /** `lab grade-all`: grades a class, from a folder of archives to a table of marks. */
+
 import { mkdirSync, statSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -37,6 +38,7 @@ import {
   processesSetting,
   rngSetting,
 } from './run-settings.js';
+import { shippedPath } from './shipped-path.js';
 import { defineSubcommand } from './subcommand.js';
 
 /** The default folder for the marks and reports of a class. */
@@ -86,7 +88,7 @@ const program = {
       flag: '--adapter',
       value: 'FILE',
       meaning: 'adapter for submissions without their own adapter.yaml',
-      parse: path,
+      parse: shippedPath,
       fallback: undefined,
       fallbackText: 'that of the last time, or none',
     }),

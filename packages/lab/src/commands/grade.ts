@@ -1,4 +1,5 @@
 /** `lab grade`: grades one submission by a rubric. */
+
 import { join, relative } from 'node:path';
 import { path } from '@hearsay/runtime/cli/option-values';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
@@ -29,6 +30,7 @@ import {
   rngSetting,
   runsSetting,
 } from './run-settings.js';
+import { shippedPath } from './shipped-path.js';
 import { defineSubcommand } from './subcommand.js';
 import { loadSubmission } from './submission.js';
 
@@ -37,7 +39,7 @@ export const rubricSetting = setting({
   flag: '--rubric',
   value: 'FILE',
   meaning: 'rubric with the requirements and their points',
-  parse: path,
+  parse: shippedPath,
   fallback: join(projectFolder, 'rubrics/2025.yaml'),
   fallbackText: 'rubrics/2025.yaml',
 });
@@ -84,7 +86,7 @@ const program = {
       flag: '--adapter',
       value: 'FILE',
       meaning: 'adapter: how to start the program and read its output',
-      parse: path,
+      parse: shippedPath,
       fallback: undefined,
       fallbackText: "the submission's own adapter.yaml",
     }),

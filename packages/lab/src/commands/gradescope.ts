@@ -1,4 +1,5 @@
 /** `lab gradescope`: makes the archive of an autograder for Gradescope. */
+
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { failure, success } from '@hearsay/common/result';
@@ -11,6 +12,7 @@ import { loadRubric } from '../grading/rubric.js';
 import { type ArchiveFile, autograderFiles } from '../platforms/gradescope-archive.js';
 import { rubricSetting } from './grade.js';
 import { failWith, printProblems } from './run-settings.js';
+import { shippedPath } from './shipped-path.js';
 import { defineSubcommand } from './subcommand.js';
 
 const packagesPattern = /^[a-z\d][a-z\d+.-]*(?: +[a-z\d][a-z\d+.-]*)*$/;
@@ -35,7 +37,7 @@ const program = {
       flag: '--adapter',
       value: 'FILE',
       meaning: 'adapter for all submissions',
-      parse: path,
+      parse: shippedPath,
       fallback: undefined,
       fallbackText: "each submission's own adapter.yaml",
     }),

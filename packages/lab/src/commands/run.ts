@@ -1,4 +1,5 @@
 /** `lab run`: runs scenarios with Hearsay or any other program. */
+
 import { join, relative, resolve } from 'node:path';
 import { path } from '@hearsay/runtime/cli/option-values';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
@@ -23,6 +24,7 @@ import {
   rngSetting,
   runsSetting,
 } from './run-settings.js';
+import { ownOrShipped, shippedPath } from './shipped-path.js';
 import { defineSubcommand } from './subcommand.js';
 
 const program = {
@@ -48,7 +50,7 @@ const program = {
       flag: '--adapter',
       value: 'FILE',
       meaning: 'adapter: how to start the program and read its output',
-      parse: path,
+      parse: shippedPath,
       fallback: undefined,
       fallbackText: "the program's own adapter.yaml, or adapters/hearsay.yaml",
     }),
@@ -70,7 +72,7 @@ const program = {
 export const runCommand = defineSubcommand(program, async (settings, words) => {
   const adapter = loadAdapter(settings.adapter ?? (await defaultAdapter(settings.submission)));
   if (!adapter.ok) return printProblems(adapter.error);
-  const selection = loadScenarios(words);
+  const selection = loadScenarios(words.map(ownOrShipped));
   if (!selection.ok) return printProblems(selection.error);
   const { scenarios, skippedFiles } = selection.value;
   const beganMs = performance.now();

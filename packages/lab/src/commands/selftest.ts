@@ -1,4 +1,5 @@
 /** `lab selftest`: checks the grader itself. */
+
 import { join, relative } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { integer, path } from '@hearsay/runtime/cli/option-values';
@@ -34,6 +35,7 @@ import {
   rngSetting,
   runsSetting,
 } from './run-settings.js';
+import { shippedPath } from './shipped-path.js';
 import { defineSubcommand } from './subcommand.js';
 
 /** Scenarios between two lines of progress in a log, about one a minute. */
@@ -61,7 +63,7 @@ const program = {
       flag: '--reference',
       value: 'DIR',
       meaning: 'folder of the correct submission, with adapter.yaml and mutants.yaml',
-      parse: path,
+      parse: shippedPath,
       fallback: join(projectFolder, 'packages/lab/reference'),
       fallbackText: 'packages/lab/reference',
     }),

@@ -15,14 +15,24 @@ const program = {
   version,
   meaning: 'Starts the seeds of config.txt and some peers, and shows the network live.',
   examples: [
-    { command: 'npm start', does: 'five peers, until Ctrl-C' },
+    { command: 'npx --no-install hearsay start', does: 'five peers, until Ctrl-C' },
+    { command: 'npm start', does: 'the same in the checkout of Hearsay' },
     {
-      command: 'npm start -- --peers 8 --for 30s --kill-one',
+      command: 'npx --no-install hearsay start --peers 8 --for 30s --kill-one',
       does: 'kills one peer, and ends after 30 s',
     },
-    { command: 'npm start -- --timing assignment', does: 'the intervals of the assignment' },
-    { command: 'npm start -- --transport tls', does: 'with encrypted connections' },
-    { command: 'npm start -- --overlay mesh', does: 'a full mesh, without seeds' },
+    {
+      command: 'npx --no-install hearsay start --timing assignment',
+      does: 'the intervals of the assignment',
+    },
+    {
+      command: 'npx --no-install hearsay start --transport tls',
+      does: 'with encrypted connections',
+    },
+    {
+      command: 'npx --no-install hearsay start --overlay mesh',
+      does: 'a full mesh, without seeds',
+    },
   ],
   settings: {
     peers: setting({
@@ -73,13 +83,13 @@ const program = {
       fallback: undefined,
       fallbackText: 'tcp, or tls in a mesh',
     }),
-    config: setting({
+    config: setting<string | undefined>({
       flag: '--config',
       value: 'FILE',
       meaning: 'file that lists the seeds',
       parse: path,
-      fallback: 'config.txt',
-      fallbackText: 'config.txt',
+      fallback: undefined,
+      fallbackText: 'config.txt, or three local seeds if there is none',
     }),
     logDir: setting({
       flag: '--log-dir',

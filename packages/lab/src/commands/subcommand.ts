@@ -30,3 +30,12 @@ export function defineSubcommand<const S extends Settings>(
     },
   };
 }
+
+/** For arguments that name no subcommand. Returns the exit code. */
+export function printHelpOrError(program: Program<Settings>, args: readonly string[]): number {
+  const read = readCommandLine(program, args.length === 0 ? ['--help'] : args);
+  if (read.kind === 'run') return 0;
+  (args.length === 0 ? process.stderr : process.stdout).write(read.stdout);
+  process.stderr.write(read.stderr);
+  return args.length === 0 ? 2 : read.code;
+}

@@ -1,6 +1,6 @@
 /**
- * Collects the files of an autograder for Gradescope: its scripts, this project without tests and
- * results, and the course's rubric, scenarios and adapter.
+ * Collects the files of an autograder for Gradescope: its scripts, the bundled commands,
+ * and the course's rubric, scenarios and adapter.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -31,10 +31,11 @@ export interface AutograderParts {
 
 /** What the lab needs to run; anything else in the folder may be private. */
 const projectFiles = [
-  ...(['.npmrc', 'package.json', 'package-lock.json', 'tsconfig.base.json'] as const),
-  ...(['tsconfig.json', 'adapters', 'packages', 'rubrics', 'scenarios'] as const),
+  ...['package.json', 'dist', 'adapters', 'rubrics', 'scenarios'],
+  ...['runtime', 'seed', 'peer', 'lab'].map((name) => `packages/${name}/bin`),
+  ...['packages/lab/reference-graph', 'packages/lab/former-scenario-texts.json'],
 ];
-const leftOut = /^(node_modules|dist|test|runs|coverage|__pycache__)$|\.(tsbuildinfo|key|crt|log)$/;
+const leftOut = /^(runs|__pycache__)$|\.(key|crt|log)$/;
 
 /** All files. Throws if one cannot be read. */
 export function autograderFiles(parts: AutograderParts): ArchiveFile[] {

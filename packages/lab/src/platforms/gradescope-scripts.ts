@@ -58,10 +58,6 @@ apt-get install -y ${all.join(' ')}
 case $(uname -m) in aarch64) cpu=arm64 ;; *) cpu=x64 ;; esac
 curl -fsSL "https://nodejs.org/dist/${nodeVersion}/node-${nodeVersion}-linux-$cpu.tar.xz" |
   tar -xJ -C /usr/local --strip-components=1
-
-cd ${projectPath}
-npm ci
-npm run build
 `;
 }
 
@@ -72,7 +68,7 @@ export function runScript(hasAdapter: boolean): string {
 # Gradescope runs this for each submission. What it prints is shown to staff.
 cd ${projectPath} || exit 1
 runs=$(mktemp -d)
-npx --no-install lab grade /autograder/submission \\
+node packages/lab/bin/lab.js grade /autograder/submission \\
   --rubric ${courseFolder}/rubric.yaml${adapter} --runs-dir "$runs"
 # Without a grade the lab ends with 1, and the file says why.
 cp "$runs/latest/results.json" /autograder/results/results.json

@@ -5,7 +5,7 @@
  */
 import { chmodSync, copyFileSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { projectFolder } from '../project-folder.js';
 import { LogFollower } from './log-follower.js';
 
 export interface PingCall {
@@ -19,7 +19,7 @@ export interface PingCall {
 /** Identifies the caller. */
 export const callerVariable = 'PING_CALLER';
 
-const script = fileURLToPath(new URL('../../bin/ping.sh', import.meta.url));
+const script = join(projectFolder, 'packages/lab/bin/ping.sh');
 
 export class FakePing {
   private readonly calls: LogFollower;

@@ -2,10 +2,12 @@
  * Kills the remaining nodes if the lab itself dies, even by SIGKILL. It is one small process per
  * lab process (`bin/watchdog.sh`).
  */
-import { type ChildProcess, spawn } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
 
-const script = fileURLToPath(new URL('../../bin/watchdog.sh', import.meta.url));
+import { type ChildProcess, spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { projectFolder } from '../project-folder.js';
+
+const script = join(projectFolder, 'packages/lab/bin/watchdog.sh');
 
 export class Watchdog {
   private child: ChildProcess | undefined;

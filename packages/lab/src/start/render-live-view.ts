@@ -26,7 +26,7 @@ export interface LiveSnapshot {
   readonly nowMs: number;
   readonly startedMs: number;
   readonly logDir: string;
-  /** Last line, for example how to end the network. */
+  /** Last lines, for example how to end the network. */
   readonly hint?: string;
 }
 
@@ -162,7 +162,7 @@ function footLines(
   const seedLogs = network.isMesh ? '' : `${logDir}/seedlog_<port>.txt · `;
   const lines = [`logs: ${seedLogs}${logDir}/peerlog_<port>.txt`];
   if (peer !== undefined) lines.push(killHint(peer, width, nameOf));
-  if (hint !== undefined) lines.push(hint);
+  if (hint !== undefined) lines.push(...hint.split('\n'));
   return lines.map((line) => clip(line, width));
 }
 

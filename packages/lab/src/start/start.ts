@@ -7,18 +7,18 @@
  * others know the key of the old address, and would refuse another one there.
  */
 import { relative, resolve } from 'node:path';
-import type { Address } from '@hearsay/common/address';
 import { pluralize } from '@hearsay/common/pluralize';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
 import { makeNonBlocking } from '@hearsay/runtime/cli/terminal';
 import { LocalCluster, type StartError } from '../cluster/local-cluster.js';
 import type { NodeProcess } from '../cluster/node-process.js';
 import { onInterrupt } from '../interrupt.js';
+import { shellWord } from '../reports/shell-word.js';
 import { createLiveView, type LiveView, type OutputStream, PlainTextView } from './live-view.js';
 import { NetworkState } from './network-state.js';
 import { type NodeSettings, peerFlags, seedFlags } from './node-flags.js';
 import { type Notice, noticeFor } from './notice.js';
-import { portTakenMessage, preflight } from './preflight.js';
+import { type PreflightResult, portTakenMessage, preflight } from './preflight.js';
 import { renderTables } from './render-live-view.js';
 import { formatSummary, summarizeNetwork } from './summary.js';
 
@@ -28,7 +28,8 @@ export interface StartOptions extends NodeSettings {
   readonly forMs: number;
   /** Whether to kill a random peer once the network has formed. */
   readonly killOne: boolean;
-  readonly config: string;
+  /** Undefined: config.txt, or the default seeds. */
+  readonly config: string | undefined;
   readonly logDir: string;
   /** Print the summary as JSON on stdout, and all else on stderr. */
   readonly json: boolean;
@@ -53,13 +54,14 @@ export async function start(options: StartOptions): Promise<number> {
     process.stderr.write('lab: a mesh needs at least one peer: use --peers 1 or more\n');
     return 2;
   }
-  const checked = await preflight(isMesh ? undefined : options.config, options.logDir);
+  const checked = await preflight(options.config, options.logDir, !isMesh);
   if (!checked.ok) {
     process.stderr.write(`lab: ${checked.error}\n`);
     return 2;
   }
-  for (const note of checked.value.notes) process.stderr.write(`lab: ${note}\n`);
-  return new LiveNetwork(options, checked.value.seeds).run();
+  const notes = [...checked.value.notes, ...defaultSeedLines(checked.value, options)];
+  for (const note of notes) process.stderr.write(`lab: ${note}\n`);
+  return new LiveNetwork(options, checked.value).run();
 }
 
 class LiveNetwork {
@@ -82,7 +84,7 @@ class LiveNetwork {
 
   constructor(
     private readonly options: StartOptions,
-    private readonly seeds: readonly Address[],
+    private readonly checked: PreflightResult,
   ) {
     this.out = options.json ? process.stderr : process.stdout;
     makeNonBlocking(this.out);
@@ -91,7 +93,8 @@ class LiveNetwork {
       : createLiveView(this.out, colorsFor(process.stdout, process.env), process.env);
     this.network = new NetworkState(options.peers, options.overlay);
     this.logDir = displayPath(options.logDir);
-    this.cluster = new LocalCluster(options, {
+    const files = { config: checked.config, logDir: options.logDir };
+    this.cluster = new LocalCluster(files, {
       onEntry: (entry) => {
         this.network.apply(entry);
         const notice = this.isEnding ? undefined : noticeFor(entry);
@@ -153,7 +156,9 @@ class LiveNetwork {
   /** @returns the first error. */
   private async startNodes(): Promise<StartError | undefined> {
     this.notify('plain', `log files are in ${this.logDir}`);
-    const seeds = this.seeds.map((seed) => this.cluster.startSeed(seed, seedFlags(this.options)));
+    const seeds = this.checked.seeds.map((seed) =>
+      this.cluster.startSeed(seed, seedFlags(this.options)),
+    );
     for (const seed of await Promise.all(seeds)) {
       if (!seed.ok) return this.isEnding ? undefined : seed.error;
     }
@@ -177,7 +182,7 @@ class LiveNetwork {
   }
 
   private peerAddresses(): { ip: string; portFrom: number } {
-    const [seed] = this.seeds;
+    const [seed] = this.checked.seeds;
     if (seed === undefined) return meshAddresses;
     const { ip, port } = seed;
     const isHigh = port + 2 * peerPortOffset > portMax;
@@ -194,7 +199,8 @@ class LiveNetwork {
     }
     this.replaceDead(nowMs);
     const { network, startedMs, logDir } = this;
-    this.view.refresh({ network, nowMs, startedMs, logDir, hint: this.hint(nowMs) });
+    const hint = [...defaultSeedLines(this.checked, this.options), this.hint(nowMs)].join('\n');
+    this.view.refresh({ network, nowMs, startedMs, logDir, hint });
   }
 
   /** Announces it when the mesh first forms, and again after each death. */
@@ -290,7 +296,7 @@ class LiveNetwork {
     const { code, node, stderr } = error;
     const [firstLine] = stderr.trim().split('\n');
     if (code === 'port-taken') {
-      process.stderr.write(`lab: ${portTakenMessage(node, this.options.config)}\n`);
+      process.stderr.write(`lab: ${portTakenMessage(node, this.checked)}\n`);
       return 2;
     }
     const reasons = {
@@ -303,6 +309,15 @@ class LiveNetwork {
     );
     return 1;
   }
+}
+
+function defaultSeedLines({ isDefault, config }: PreflightResult, { transport }: NodeSettings) {
+  if (!isDefault) return [];
+  const tls = transport === 'tls' ? ' --transport tls' : '';
+  return [
+    'no config.txt here: using the three default seeds, 127.0.0.1:5001 to 5003',
+    `to join: npx hearsay peer --config ${shellWord(displayPath(config))}${tls}`,
+  ];
 }
 
 /** Relative to the current folder, or absolute if it lies outside. */

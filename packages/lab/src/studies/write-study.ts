@@ -5,7 +5,6 @@ import { makeFolder } from '@hearsay/runtime/files/make-folder';
 import { stringify } from 'csv-stringify/sync';
 import { studyLines } from '../reports/study-lines.js';
 import type { TerminalStyle } from '../start/node-tables.js';
-import { drawFigure } from './figure.js';
 import type { Row, Study } from './study.js';
 
 export interface StudyFilesOptions {
@@ -29,6 +28,8 @@ export async function writeStudy(
   { name, isQuick, out, style }: StudyFilesOptions,
 ): Promise<StudyOutput> {
   const conclusion = study.conclude(rows);
+  // Loaded only here, since Vega is larger than all the rest of the lab.
+  const { drawFigure } = await import('./figure.js');
   const figure = await drawFigure(study, rows, conclusion, isQuick);
   makeFolder(out);
   const [table, picture] = [join(out, `${name}.csv`), join(out, `${name}.svg`)];

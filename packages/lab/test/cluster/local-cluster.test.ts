@@ -176,7 +176,7 @@ test('ending the cluster during a start leaves no process', async () => {
 
 test('nodes exit when their parent process is killed', async () => {
   const program = writeFakeNode(folder, 'runs');
-  const hook = new URL('../../bin/end-with-parent.js', import.meta.url).href;
+  const hook = new URL('../../bin/end-with-parent.cjs', import.meta.url).href;
   const port = range.portFrom;
   const flags = ['--port', String(port), '--host', ip, '--log-dir', folder];
   const parentScript = join(folder, 'parent.mjs');

@@ -36,18 +36,18 @@ function unpack(files: readonly ArchiveFile[], root: string): void {
   }
 }
 
-test('the archive has both scripts at its root, and the project without results and tests', () => {
+test('the archive has both scripts at its root, and a lab that runs without an install, results and tests', () => {
   const files = archiveFor(join(projectFolder, 'rubrics/2025.yaml'));
   const paths = files.map(({ path }) => path);
   const programs = files.flatMap(({ path, isProgram }) =>
     isProgram && !path.includes('/') ? path : [],
   );
   expect(programs).toEqual(['setup.sh', 'run_autograder']);
-  expect(paths).toContain('hearsay/package-lock.json');
-  expect(paths).toContain('hearsay/packages/lab/src/main.ts');
-  expect(paths.filter((path) => /node_modules|\/(dist|runs|test)\/|\.git\//.test(path))).toEqual(
-    [],
-  );
+  const root = folderWith();
+  unpack(files, root);
+  const lab = join(root, 'source/hearsay/packages/lab/bin/lab.js');
+  expect(`${execFileSync(process.execPath, [lab, 'grade', '--help'])}`).toContain('--rubric');
+  expect(paths.filter((path) => /node_modules|\/(src|runs|test)\/|\.git\//.test(path))).toEqual([]);
   expect(new Set(paths).size).toBe(paths.length);
 });
 
@@ -84,20 +84,20 @@ test('the setup installs what the commands of the adapter need', () => {
 test('the script for each submission passes the result on, and fails without one', () => {
   const root = folderWith({ 'submission/seed.py': '', 'results/stdout': '' });
   unpack(archiveFor(join(projectFolder, 'rubrics/2025.yaml')), root);
-  // Takes the place of npx: the lab itself is tested elsewhere.
-  const npx =
+  // Takes the place of node: the lab itself is tested elsewhere.
+  const node =
     '#!/usr/bin/env bash\necho "$*" > "$ROOT/args"\n' +
     '[ -e "$ROOT/submission/seed.py" ] || exit 2\n' +
     'while [ $# -gt 1 ]; do shift; done\nmkdir "$1/latest"\n' +
     'echo "{}" > "$1/latest/results.json"\nexit 1\n';
-  const tools = folderWith({ npx });
-  chmodSync(join(tools, 'npx'), 0o755);
+  const tools = folderWith({ node });
+  chmodSync(join(tools, 'node'), 0o755);
   const env = { ...process.env, PATH: `${tools}:${process.env.PATH}`, ROOT: root };
   const run = () => spawnSync(join(root, 'source/run_autograder'), { env, cwd: root }).status;
   expect(run()).toBe(0);
   expect(readFileSync(join(root, 'results/results.json'), 'utf8')).toBe('{}\n');
   expect(readFileSync(join(root, 'args'), 'utf8')).toContain(
-    `lab grade ${root}/submission --rubric course/rubric.yaml --adapter course/adapter.yaml`,
+    `lab.js grade ${root}/submission --rubric course/rubric.yaml --adapter course/adapter.yaml`,
   );
   execFileSync('rm', [join(root, 'submission/seed.py')]);
   expect(run()).toBe(1);

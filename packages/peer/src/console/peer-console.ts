@@ -21,7 +21,7 @@ import {
   parseCommand,
 } from './command-parser.js';
 
-interface ConsoleParts {
+export interface ConsoleParts {
   readonly context: PeerContext;
   readonly discovery: Discovery;
   readonly neighbors: Neighbors;

@@ -11,6 +11,8 @@ export interface Discovery {
   knows(id: NodeId): boolean;
   /** Whether a newer list can be requested. */
   readonly canRefresh: boolean;
+  /** Whether the peer waits for its first lists. */
+  readonly isJoining?: boolean;
   readonly registeredSeeds: readonly NodeId[];
   /** Lines for `/seeds`. */
   describe(): string[];

@@ -64,6 +64,10 @@ class MemberDiscovery implements Discovery {
     return this.ids;
   }
 
+  get isJoining(): boolean {
+    return this.request !== undefined && this.known.size === 0;
+  }
+
   knows(id: NodeId): boolean {
     return this.known.has(id);
   }

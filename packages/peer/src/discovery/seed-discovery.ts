@@ -77,6 +77,10 @@ class SeedDiscovery implements Discovery, RegistrationEvents {
     return this.registrations.some(({ kind }) => kind === 'hearsay');
   }
 
+  get isJoining(): boolean {
+    return !this.isFirstRoundDone;
+  }
+
   get registeredSeeds(): readonly NodeId[] {
     return this.inState('registered').map(({ seed }) => seed);
   }

@@ -16,12 +16,23 @@ import type {
   MessageSource,
   OutgoingMessage,
 } from './gossip-target.js';
-import type { MessageInfo } from './message-format.js';
+import { type MessageInfo, typedTextOf } from './message-format.js';
 import type { HistoryEntry, MessageCheck, MessageList, MessageStatus } from './message-list.js';
 
 /** A message to forward, with the nodes that have it: its author, and those that sent a copy. */
 interface ForwardedMessage extends OutgoingMessage {
   readonly alreadyHave: (GossipTarget | undefined)[];
+}
+
+/** A message at its first receipt. */
+export interface DeliveredMessage {
+  /** Empty in a numbered message without a text. */
+  readonly text: string;
+  readonly author: NodeId | undefined;
+  readonly receivedFrom: string;
+  readonly sentAt: number;
+  readonly id: string;
+  readonly signer: string | undefined;
 }
 
 export interface GossipEvents {
@@ -42,6 +53,8 @@ export class Gossip {
   refused = 0;
   /** Copies sent, of own and forwarded messages. With diffusion, some are still waiting. */
   sent = 0;
+  /** Must not call the peer. */
+  onDelivered: ((message: DeliveredMessage) => void) | undefined;
   private automaticCount = 0;
   private nextSendMs = 0;
   private readonly rateLimits: GossipRateLimits;
@@ -155,6 +168,14 @@ export class Gossip {
       const isPlain = logFields === undefined && signer === undefined;
       runtime.record(isPlain ? received : { ...received, ...logFields, ...(signer && { signer }) });
       this.context.peerStore?.saveMessage({ hash, stampMs });
+      this.onDelivered?.({
+        text: typedTextOf(message, info),
+        author,
+        receivedFrom: from,
+        sentAt: stampMs,
+        id: hash,
+        signer,
+      });
       // A message from before this peer joined is not forwarded: most others have it, and repair
       // brings it to the rest.
       if (

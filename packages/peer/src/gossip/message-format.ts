@@ -154,3 +154,9 @@ export function datedFormat(
     },
   };
 }
+
+/** The text that the author has given to a message, without header and signature. */
+export function typedTextOf(message: Message, { logFields, proof }: MessageInfo): string {
+  const isNumbered = message.kind === 'gossip' && proof === undefined;
+  return (isNumbered ? message.text : logFields?.text) ?? '';
+}

@@ -40,6 +40,10 @@ export class Acknowledgements {
     this.sendTimer = context.timers.create(() => this.acknowledgeAll());
   }
 
+  get areOutstanding(): boolean {
+    return [...this.byNeighbor.values()].some(({ unacknowledged }) => unacknowledged.size > 0);
+  }
+
   /** @param resend sends the message once more. */
   expectAck(neighbor: Neighbor, text: string, resend: () => void): void {
     let sent = 1;

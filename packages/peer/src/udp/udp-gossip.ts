@@ -63,7 +63,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
   /** Neighbors by the key that they were given. */
   private readonly byKey = new Map<string, Neighbor>();
   private keyCount = 0;
-  private readonly acknowledgements: Acknowledgements;
+  readonly acknowledgements: Acknowledgements;
   private readonly indirectProbes: IndirectProbes;
   private readonly silenceTimer: Timer;
 

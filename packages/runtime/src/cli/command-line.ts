@@ -6,7 +6,6 @@
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { isPastedFlag, type KnownFlag, suggestReplacement, suggestValue } from './did-you-mean.js';
-import { path } from './option-values.js';
 import type { Program, Setting, Settings, Values } from './settings.js';
 
 /** The minimum width of terminals. */
@@ -181,7 +180,8 @@ function knownFlags({ settings }: Program<Settings>): KnownFlag[] {
     if (!('parse' in declared)) return declared;
     const { flag, parse, isNeverGuessed = false } = declared;
     // Any text is a valid path, so only suggest values that look like one.
-    const isLikely = (value: string) => parse !== path || /^[^:]*[./][^:]*$/.test(value);
+    const isPath = /^(FILE|DIR|NAME)$/.test(declared.value);
+    const isLikely = (value: string) => !isPath || /^[^:]*[./][^:]*$/.test(value);
     return { flag, isNeverGuessed, accepts: (value) => isLikely(value) && parse(value).ok };
   });
   return [...own, { flag: '--help' }, { flag: '--version' }];

@@ -1,5 +1,5 @@
 /** Creates folders. */
-import { mkdirSync, statSync } from 'node:fs';
+import { accessSync, constants, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /**
@@ -19,4 +19,16 @@ export function makeFolder(path: string): void {
 
 function isFolder(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
+}
+
+/** Creates a log folder. Returns one line if it cannot be written. */
+export function unwritableReason(logDir: string): string | undefined {
+  try {
+    makeFolder(logDir);
+    accessSync(logDir, constants.W_OK);
+    return undefined;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    return `cannot write logs to ${logDir} (${code}): choose another folder with --log-dir`;
+  }
 }

@@ -27,8 +27,7 @@ export const certificateDays = 3_650;
  */
 export async function makeCredentials(days = certificateDays): Promise<Credentials> {
   // Loaded on demand, because it takes longer than the rest of the node's start.
-  await import('reflect-metadata');
-  const { X509CertificateGenerator } = await import('@peculiar/x509');
+  const { X509CertificateGenerator } = await import('./x509.js');
   const algorithm = { name: 'Ed25519' };
   const keys = (await webcrypto.subtle.generateKey(algorithm, true, [
     'sign',

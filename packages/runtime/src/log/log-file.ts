@@ -5,7 +5,18 @@
  * Lines are never split: a line cut by a full disk is completed later, or written again if the file
  * was replaced.
  */
-import { close, constants, fstatSync, openSync, type Stats, stat, statSync, write } from 'node:fs';
+import {
+  close,
+  constants,
+  fstatSync,
+  openSync,
+  type Stats,
+  stat,
+  statSync,
+  unwatchFile,
+  watchFile,
+  write,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { makeFolder } from '../files/make-folder.js';
 import { findLogOwner, isRegularFile, rotateLog } from './log-rotation.js';
@@ -51,13 +62,17 @@ export class LogFile {
   /** Called when the queue is empty or the last attempt has failed. */
   private onEnded: (() => void) | undefined;
   private retryTimer: NodeJS.Timeout | undefined;
-  private readonly checkTimer = setInterval(() => this.check(), checkMs).unref();
+  private checkTimer: NodeJS.Timeout | undefined;
+  private readonly onChange = () => this.check();
 
   constructor(
     private readonly path: string,
     private readonly ownAddress: string,
     private readonly listener: LogFileListener,
-  ) {}
+  ) {
+    // It polls without running JavaScript, which is most of what an idle node would do.
+    watchFile(path, { interval: checkMs, persistent: false }, this.onChange);
+  }
 
   get waitingBytes(): number {
     return this.queue.reduce((sum, { length }) => sum + length, -this.writtenBytes);
@@ -87,12 +102,22 @@ export class LogFile {
 
   /** Resolves when the system has accepted all lines, or cannot. */
   async end(): Promise<void> {
-    clearInterval(this.checkTimer);
+    unwatchFile(this.path, this.onChange);
+    clearTimeout(this.checkTimer);
     await new Promise<void>((resolve) => {
       this.onEnded = resolve;
       this.writeNext();
     });
     this.close();
+  }
+
+  /** For what `watchFile` cannot see: a disk with room again, a write undone between two polls. */
+  private checkSoon(): void {
+    if (this.onEnded !== undefined) return;
+    this.checkTimer ??= setTimeout(() => {
+      this.checkTimer = undefined;
+      this.check();
+    }, checkMs).unref();
   }
 
   private writeNext(): void {
@@ -127,6 +152,7 @@ export class LogFile {
   }
 
   private advance(bytes: number): void {
+    this.checkSoon();
     this.hasWritten = true;
     this.writtenBytes += bytes;
     this.size += bytes;
@@ -151,6 +177,7 @@ export class LogFile {
     }
     if (!this.hasFailed) this.listener.failed(error);
     this.hasFailed = true;
+    this.checkSoon();
     this.onEnded?.();
   }
 

@@ -12,6 +12,7 @@ import type { NodeRole } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import { formatJsonLine, formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import { type EventName, type LogRecord, RECORDS } from '@hearsay/common/log/records';
+import { deathEvents, warningEvents } from '@hearsay/common/log/severity';
 import winston from 'winston';
 import Transport from 'winston-transport';
 import type { Colors } from '../cli/colors.js';
@@ -34,6 +35,8 @@ export interface NodeLogOptions {
   readonly colors: Colors;
   /** What a person can do after an event, shown on the screen below its line. */
   readonly advice?: Partial<Record<EventName, string>> | undefined;
+  /** Replaces the clock of the machine. */
+  readonly wallMs?: () => number;
   /** Receives lines about the log itself. */
   readonly warn: (line: string) => void;
 }
@@ -138,8 +141,8 @@ export class NodeLog {
   }
 
   private toLine(record: LogRecord): LogLine {
-    const { role, address } = this.options;
-    const text = this.formatLine({ wallMs: Date.now(), role, address, record });
+    const { role, address, wallMs = Date.now } = this.options;
+    const text = this.formatLine({ wallMs: wallMs(), role, address, record });
     return { event: record.event, text };
   }
 
@@ -149,23 +152,6 @@ export class NodeLog {
     this.transports.push(transport);
   }
 }
-
-const deathEvents = new Set<EventName>(['dead-reported', 'removed']);
-const warningEvents = new Set<EventName>([
-  'dropped',
-  'dropped-more',
-  'left-out',
-  'evicted',
-  'woke-late',
-  'register-refused',
-  'report-refused',
-  'majority-lacking',
-  'seed-lost',
-  'neighbor-refused',
-  'neighbor-lost',
-  'gossip-refused',
-  'strike',
-]);
 
 /** Colors the event name: red for dead peers, yellow for problems, else cyan. */
 function colorizeLine({ event, text }: LogLine, colors: Colors): string {

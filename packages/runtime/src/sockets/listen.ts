@@ -90,7 +90,9 @@ function listenOn(address: Address): Promise<Result<Listening, ListenError>> {
       const code = error.code ?? 'unknown';
       resolve(failure({ address, failure: failureOf(code), code }));
     });
-    server.listen({ host: address.ip, port: address.port, backlog: backlogMax }, () => {
+    // Exclusive, or the workers of `node:cluster` would share one port, and so one identity.
+    const options = { host: address.ip, port: address.port, backlog: backlogMax, exclusive: true };
+    server.listen(options, () => {
       server.removeAllListeners('error');
       // Later errors concern single connections, such as EMFILE if the process has too many open
       // files.

@@ -195,6 +195,11 @@ export class SocketRuntime implements Runtime {
     await Promise.race([flushing, elapsed(this.limits.lingerMs, undefined, { ref: false })]);
   }
 
+  /** Whether the other side has yet to close a connection that the node has closed. */
+  get isLingering(): boolean {
+    return this.lingering.size > 0;
+  }
+
   /** Closes everything at once. */
   destroy(): void {
     this.halt();

@@ -1,0 +1,37 @@
+/** The `hearsay` command: all other commands under a name that no other package has. */
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { version } from '@hearsay/runtime/version';
+import { projectFolder } from './project-folder.js';
+
+const program = {
+  name: 'hearsay',
+  version,
+  meaning: 'Runs, tests and grades gossip networks.',
+  examples: [
+    { command: 'npx --no-install hearsay start', does: 'a live network on this machine' },
+    { command: 'npx --no-install hearsay peer --port 6010', does: 'one peer' },
+    { command: 'npx --no-install hearsay peer --help', does: 'the options of a command' },
+  ],
+  commands: {
+    start: 'starts seeds and peers, and shows them live',
+    seed: 'keeps the list of peers',
+    peer: 'joins a network, sends and forwards messages',
+    lab: 'tests, grades and simulates networks',
+  },
+  settings: {},
+};
+
+const typed = process.argv.slice(2);
+// `hearsay help peer` is `hearsay peer --help`.
+const args = typed[0] === 'help' ? [...typed.slice(1), '--help'] : typed;
+
+if (Object.hasOwn(program.commands, args[0] ?? '')) {
+  const [command, ...rest] = args[0] === 'start' ? ['lab', ...args] : args;
+  const launcher = join(projectFolder, `packages/${command}/bin/${command}.js`);
+  process.argv = [process.execPath, launcher, ...rest];
+  await import(pathToFileURL(launcher).href);
+} else {
+  const { printHelpOrError } = await import('./commands/subcommand.js');
+  process.exitCode = printHelpOrError(program, args);
+}

@@ -1,0 +1,40 @@
+/** Where the nodes of the library run: on this machine, or in a simulated network. */
+import type { Address, NodeRole } from '@hearsay/common/address';
+import type { LogRecord } from '@hearsay/common/log/records';
+import type { Node } from '@hearsay/common/node/runtime';
+import type { Machine } from '@hearsay/runtime/machine';
+import type { NodeSetup } from '@hearsay/runtime/node-setup';
+
+export interface Environment {
+  machine(warn: Machine['warn'], signal: AbortSignal | undefined): Machine;
+  /** The seeds of a node whose options name none; undefined for those of config.txt. */
+  defaultSeeds(role: NodeRole): readonly string[] | undefined;
+  /** Listens and starts the node. Rejects with a `StartError`. */
+  start<N extends Node>(setup: NodeSetup<N>, listener: NodeListener): Promise<RunningNode<N>>;
+  monotonicMs(): number;
+  wallMs(): number;
+  /** Resolves when the condition holds (true) or the time is over (false). */
+  waitUntil(condition: () => boolean, withinMs: number): Promise<boolean>;
+  /** A virtual clock stands still meanwhile. */
+  waitForDisk<T>(work: Promise<T>): Promise<T>;
+  /**
+   * Runs code of the user soon and in order, outside of the node's own calls. So a listener can
+   * call the node, and its exception cannot leave the node half updated.
+   */
+  defer(callback: () => void): void;
+}
+
+export interface NodeListener {
+  /** Called before the first record. May throw, which ends the start. */
+  listening(ownAddress: Address, port: number): void;
+  record(record: LogRecord): void;
+  /** A test has killed the simulated process. */
+  crashed(): void;
+}
+
+export interface RunningNode<N> {
+  readonly node: N;
+  readonly hasExited: boolean;
+  /** Frees the sockets after the node's exit. */
+  release(): Promise<void>;
+}

@@ -1,0 +1,117 @@
+/** The options of `createPeer` and `createSeed`: those of the commands, and where they differ. */
+import { LIMITS } from '@hearsay/common/limits';
+import { type PeerValues, peerProgram, usesSeeds } from '@hearsay/peer/options';
+import { integer } from '@hearsay/runtime/cli/option-values';
+import type { Settings } from '@hearsay/runtime/cli/settings';
+import type { SeedSource } from '@hearsay/runtime/node-config';
+import { type SeedValues, seedProgram } from '@hearsay/seed/options';
+import type { Environment } from './environment.js';
+import { ConfigError } from './errors.js';
+import { checkNames, invalidOption, readSettings, readValue } from './option-reader.js';
+import type { PeerOptions, SeedOptions } from './types.js';
+
+export interface EmbeddedPeerValues extends PeerValues, SeedSource {
+  readonly queueSize: number;
+  readonly publishRate: number;
+  readonly publishBurst: number;
+}
+
+export const seedOptionNames = optionNames(seedProgram.settings);
+export const peerOptionNames = [...optionNames(peerProgram.settings), 'queueSize', 'publishRate'];
+
+function optionNames(settings: Settings): string[] {
+  // A library has no terminal.
+  const shared = Object.keys(settings).filter((name) => name !== 'quiet' && name !== 'stdin');
+  return ['seeds', ...shared, 'logger', 'signal'];
+}
+
+export function readSeedOptions(
+  options: SeedOptions,
+  environment: Environment,
+): SeedValues & SeedSource {
+  checkCommonOptions(options, seedOptionNames);
+  const values = readSettings(seedProgram.settings, options);
+  // A seed on any free port is in no config.txt.
+  const source = seedSource(options, values.port === 0 ? [] : environment.defaultSeeds('seed'));
+  const isAlone = source.seeds?.length === 0;
+  return { ...values, ...source, port: values.port ?? (isAlone ? 0 : undefined) };
+}
+
+export function readPeerOptions(
+  options: PeerOptions,
+  environment: Environment,
+): EmbeddedPeerValues {
+  checkCommonOptions(options, peerOptionNames);
+  const values = readSettings(peerProgram.settings, options);
+  const source = seedSource(options, environment.defaultSeeds('peer'));
+  if (usesSeeds(values) && source.seeds?.length === 0) {
+    throw new ConfigError(
+      'INVALID_OPTION',
+      "this peer has no seeds: name them, like `seeds: ['127.0.0.1:5001']`, " +
+        "or use `overlay: 'mesh'`, which needs none",
+    );
+  }
+  if (!usesSeeds(values) && (options.seeds?.length ?? 0) > 0) {
+    throw new ConfigError(
+      'INVALID_OPTION',
+      "a peer with `overlay: 'mesh'`, `transport: 'udp'`, `neighbors`, `connect` or `noSeeds` " +
+        'uses no seeds: leave `seeds` out, and name other peers with `connect`',
+    );
+  }
+  const isAutomatic = options.gossipInterval !== undefined || options.gossipCount !== undefined;
+  const queueSizes = integer({ min: 1, max: 1_000_000, example: 1_024 });
+  return {
+    ...values,
+    ...source,
+    ...publishLimits(values, options),
+    logDir: options.logDir ?? '',
+    gossipInterval: isAutomatic ? values.gossipInterval : 'off',
+    gossipCount: values.gossipCount ?? 10,
+    queueSize: readValue('queueSize', options.queueSize ?? 1_024, queueSizes),
+  };
+}
+
+function checkCommonOptions(options: PeerOptions | SeedOptions, names: readonly string[]): void {
+  checkNames(options, names);
+  const { seeds, config, logger, signal } = options;
+  const isText = (seed: unknown) => typeof seed === 'string' && seed.trim() !== '';
+  if (seeds !== undefined && !(Array.isArray(seeds) && seeds.every(isText))) {
+    throw invalidOption('seeds', seeds, "Use a list of addresses, like ['127.0.0.1:5001'].");
+  }
+  if (seeds !== undefined && config !== undefined) {
+    const line = '`seeds` and `config` exclude each other: leave one of them out';
+    throw new ConfigError('INVALID_OPTION', line);
+  }
+  const canLog = typeof logger?.info === 'function' && typeof logger.warn === 'function';
+  if (logger !== undefined && !canLog) {
+    throw invalidOption('logger', logger, 'Use an object with the methods info and warn.');
+  }
+  if (signal !== undefined && typeof signal?.addEventListener !== 'function') {
+    throw invalidOption('signal', signal, 'Use the signal of an AbortController.');
+  }
+}
+
+/** Empty if the seeds are read from a file. */
+function seedSource(
+  { seeds, config }: PeerOptions | SeedOptions,
+  defaultSeeds: readonly string[] | undefined,
+): Partial<SeedSource> {
+  const named = seeds ?? (config === undefined ? defaultSeeds : undefined);
+  return named === undefined ? {} : { seeds: named, config: '`seeds`' };
+}
+
+/**
+ * By default a peer publishes no faster than its neighbors accept. Outside of a mesh, they may not
+ * have it on their lists yet. With datagrams they limit each author, and ban one that goes on.
+ */
+function publishLimits({ transport, overlay }: PeerValues, { publishRate }: PeerOptions) {
+  const isUdp = transport === 'udp';
+  const max = isUdp ? LIMITS.ownMessagesPerSecondMax : LIMITS.neighborMessagesPerSecondMax;
+  const accepted = isUdp || overlay === 'mesh' ? max : LIMITS.strangerMessagesPerSecondMax;
+  const rates = integer({ min: 1, max, example: accepted });
+  return {
+    publishRate: readValue('publishRate', publishRate ?? accepted, rates),
+    // The rest is for messages that were delayed and arrive together.
+    publishBurst: 0.8 * (isUdp ? LIMITS.ownMessagesMax : LIMITS.strangerMessagesMax),
+  };
+}

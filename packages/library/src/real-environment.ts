@@ -1,0 +1,88 @@
+/** Runs the nodes of the library with real sockets and clocks. */
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { setTimeout as elapsed } from 'node:timers/promises';
+import type { Address } from '@hearsay/common/address';
+import type { Node } from '@hearsay/common/node/runtime';
+import { configSetting } from '@hearsay/runtime/cli/common-settings';
+import { realMachine } from '@hearsay/runtime/machine';
+import { bindPorts, type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
+import { socketIp } from '@hearsay/runtime/sockets/socket-address';
+import { SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
+import type { Environment, NodeListener, RunningNode } from './environment.js';
+
+/** Conditions are polled only while a node joins, leaves or holds back messages. */
+const pollMs = 2;
+
+export const realEnvironment: Environment = {
+  machine: (warn, signal) => ({ ...realMachine(warn, { signal }), ipToward }),
+  defaultSeeds: () => (existsSync(configSetting.fallback) ? undefined : []),
+  start,
+  monotonicMs: () => performance.now(),
+  wallMs: () => Date.now(),
+  waitUntil,
+  waitForDisk: (work) => work,
+  defer: (callback) => void setImmediate(callback),
+};
+
+async function start<N extends Node>(
+  setup: NodeSetup<N>,
+  listener: NodeListener,
+): Promise<RunningNode<N>> {
+  const listening = await bindPorts(setup);
+  try {
+    listener.listening(listening.ownAddress, listening.listenAddress.port);
+  } catch (error) {
+    releasePorts(listening);
+    throw error;
+  }
+  let node: N | undefined;
+  const runtime = new SocketRuntime(listening, {
+    credentials: setup.credentials,
+    limits: setup.limits,
+    log: listener,
+    makeNode: (own) => {
+      node = setup.makeNode(own, listening.ownAddress);
+      return node;
+    },
+    print: () => {},
+    onExit: () => {
+      running.hasExited = true;
+    },
+  });
+  const running = {
+    node: node as N,
+    hasExited: false,
+    release: async () => {
+      await runtime.flushed();
+      // A socket that is closed with unread bytes is reset, which can discard the last sent ones.
+      await waitUntil(() => !runtime.isLingering, setup.limits.leaveMs);
+      runtime.destroy();
+    },
+  };
+  return running;
+}
+
+async function waitUntil(condition: () => boolean, withinMs: number): Promise<boolean> {
+  const untilMs = performance.now() + withinMs;
+  while (!condition()) {
+    if (performance.now() >= untilMs) return false;
+    await elapsed(pollMs);
+  }
+  return true;
+}
+
+/** Asks the routing table: connecting a UDP socket sends nothing. Undefined without a route. */
+async function ipToward({ ip, port }: Address): Promise<string | undefined> {
+  const socket = createSocket(ip.includes(':') ? 'udp6' : 'udp4');
+  try {
+    socket.bind({ exclusive: true }, () => socket.connect(port, ip));
+    await once(socket, 'connect');
+    return socketIp(socket.address().address);
+  } catch {
+    return undefined;
+  } finally {
+    socket.close();
+  }
+}

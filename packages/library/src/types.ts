@@ -1,0 +1,194 @@
+/** The public types. They use nothing of the other packages, whose types are not shipped. */
+/// <reference types="node" preserve="true" />
+import type { EventEmitter } from 'node:events';
+
+/** Milliseconds, or a text such as `'500ms'`, `'5s'`, `'2m'`. */
+export type Duration = number | `${number}${'ms' | 's' | 'm' | 'h'}`;
+
+/** A winston logger, `console`, or any object with these methods. */
+export interface Logger {
+  info(line: string, details: LogDetails): unknown;
+  warn(line: string, details: LogDetails): unknown;
+  debug?(line: string, details: LogDetails): unknown;
+}
+
+export interface LogDetails {
+  /** The event and its fields, as in a log file. Absent in a warning about the options or files. */
+  readonly record?: { readonly event: string; readonly [field: string]: unknown };
+}
+
+/** An option that is `undefined` has its default. */
+type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };
+
+interface NodeSettings {
+  /** The seeds of the network as `HOST:port`, instead of a config file. */
+  seeds: readonly string[];
+  /** File with the seeds, one per line. Default: `config.txt`. */
+  config: string;
+  /** Port to listen on; 0 = any free port. */
+  port: number;
+  /** IP to listen on. Default: 127.0.0.1, or the machine's own IP if the seeds are elsewhere. */
+  host: string;
+  /** File with the private key for `transport: 'tls'`. Default: a temporary key. */
+  key: string;
+  /** File with the certificate of that key. */
+  cert: string;
+  /** Folder for a log file. Default: no file. */
+  logDir: string;
+  /** Format of that file. Default: `text`. */
+  logFormat: 'text' | 'json';
+  /** Receives each log record. Default: none. */
+  logger: Logger;
+  /** Time between status records in the log. Default: 10 s. */
+  statusInterval: Duration;
+  /** Ends the start, or closes the node. */
+  signal: AbortSignal;
+}
+
+interface SeedSettings extends NodeSettings {
+  /** All nodes of a network use the same. Default: `tcp`. */
+  transport: 'tcp' | 'tls';
+  /** Remove reported peers without probing them. Default: false. */
+  trustReports: boolean;
+  /** Time without an answer before a listed peer is probed. Default: 1 min. */
+  probeInterval: Duration;
+}
+
+interface PeerSettings extends NodeSettings {
+  /** `tls`: encrypted, with signed messages; `udp`: datagrams, without seeds. Default: `tcp`. */
+  transport: 'tcp' | 'tls' | 'udp';
+  /** `ranked`: a few neighbors; `mesh`: all peers, without seeds. Default: `ranked`. */
+  overlay: 'ranked' | 'mesh';
+  /** `IP:port` that other nodes connect to. Default: the listening address. */
+  advertise: string;
+  /** Fixed neighbors instead of seeds: local ports or `HOST:port`. */
+  neighbors: readonly (string | number)[];
+  /** Peers to join through instead of seeds: local ports or `HOST:port`. */
+  connect: readonly (string | number)[];
+  /** Start without seeds: alone, or through `connect`. Default: false. */
+  noSeeds: boolean;
+  /** Neighbors to connect to. Default: 4. */
+  neighborsMin: number;
+  /** Neighbors to accept. Default: 64, or 512 in a mesh. */
+  neighborsMax: number;
+  /** Preference for older peers as neighbors; 0 = none. Default: 0.5. */
+  alpha: number;
+  /** File that keeps the known peers and their keys, with `transport: 'tls'`. */
+  knownPeers: string;
+  /** Folder of files that other nodes can fetch. */
+  share: string;
+  /** UDP port for requests for files. Default: the same as `port`. */
+  sharePort: number;
+  /** Average random delay in ms that hides the sender, with `transport: 'udp'`. */
+  diffusion: number;
+  /** Time between automatic messages. Default: `off`, or 5 s if `gossipCount` is given. */
+  gossipInterval: Duration | 'off';
+  /** Number of automatic messages, if they are on; 0 = unlimited. Default: 10. */
+  gossipCount: number;
+  /** Fetch the messages of the last minutes after joining. Default: false. */
+  history: boolean;
+  /** Time between liveness requests to each neighbor. Default: 13 s. */
+  livenessInterval: Duration;
+  /** The same as `livenessInterval`, and logs each answer. */
+  period: Duration;
+  /** Unanswered requests in a row before a neighbor counts as dead. Default: 3. */
+  strikes: number;
+  /** `fast`: probe a neighbor at once when its connection closes. Default: `interval`. */
+  detect: 'interval' | 'fast';
+  /** Random seed. Default: random. */
+  rng: number;
+  /** Unread messages to keep for `for await`; of more, the oldest is dropped. Default: 1,024. */
+  queueSize: number;
+  /** Messages per second after a burst. Default: 50; 1,000 in a mesh; 20 with `udp`. */
+  publishRate: number;
+}
+
+export interface SeedOptions extends Optional<SeedSettings> {}
+
+export interface PeerOptions extends Optional<PeerSettings> {}
+
+/** A message of another peer. A peer does not receive its own. */
+export interface Message {
+  /** Empty in automatic messages, except with `udp`. */
+  readonly text: string;
+  /** Address of the peer that published it. Datagrams may not name one. */
+  readonly author: string | undefined;
+  /** Address of the neighbor that passed it on. */
+  readonly receivedFrom: string;
+  /** Milliseconds since 1970, by the author's clock. */
+  readonly sentAt: number;
+  /** The same at every peer; `hash` in the logs. */
+  readonly id: string;
+  /** Fingerprint of the key that signed it, with `transport: 'tls'`. */
+  readonly signer: string | undefined;
+}
+
+export interface Member {
+  /** `IP:port` */
+  readonly address: string;
+}
+
+export interface Neighbor extends Member {
+  /** Fingerprint of its key, with `transport: 'tls'`. */
+  readonly fingerprint: string | undefined;
+}
+
+export interface LostMember extends Member {
+  readonly reason: string;
+}
+
+export interface PublishResult {
+  /** The number of neighbors that it was sent to; 0 if the peer is alone. */
+  readonly sentTo: number;
+}
+
+export interface NodeEvents {
+  /** A problem that does not stop the node, with its fix. */
+  warning: [text: string];
+  /** The last event. */
+  close: [];
+}
+
+export interface PeerEvents extends NodeEvents {
+  message: [message: Message];
+  /** A neighbor is connected. */
+  neighbor: [neighbor: Member];
+  /** A neighbor is gone. The reason is `dead`, `left`, or another text for people. */
+  'neighbor-lost': [neighbor: LostMember];
+  /** A neighbor no longer answers. */
+  'peer-dead': [peer: Member];
+}
+
+export interface SeedEvents extends NodeEvents {
+  'peer-listed': [peer: Member];
+  'peer-removed': [peer: LostMember];
+}
+
+interface Node extends AsyncDisposable {
+  /** `IP:port` at which other nodes reach this one. */
+  readonly address: string;
+  /** Fingerprint of its key, with `transport: 'tls'`. */
+  readonly fingerprint: string | undefined;
+  /** True from the call of `close` on. */
+  readonly closed: boolean;
+  /** Leaves the network and frees ports, files and timers. May be called again. */
+  close(): Promise<void>;
+}
+
+export interface Peer extends Node, EventEmitter<PeerEvents>, AsyncIterable<Message> {
+  /** Bytes of the longest text that `publish` takes: 1,024 less header and signature. */
+  readonly textBytesMax: number;
+  /** Messages that were dropped because `for await` did not read them in time. */
+  readonly droppedMessages: number;
+  /** Sends one line of text to all other peers. Rejects with a `PublishError`. */
+  publish(text: string): Promise<PublishResult>;
+  /** This peer, its neighbors, and the peers that its seeds have listed. */
+  members(): Member[];
+  /** The peers that this one is connected to. */
+  neighbors(): Neighbor[];
+}
+
+export interface Seed extends Node, EventEmitter<SeedEvents> {
+  /** The listed peers. */
+  members(): Member[];
+}

@@ -1,0 +1,121 @@
+/** What `publish` accepts, arrives; and which messages a peer sends by itself. */
+import { LIMITS } from '@hearsay/common/limits';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { PeerOptions } from '../src/index.js';
+import { createNetwork } from '../src/testing/index.js';
+import { modes, numbers, pair, textsOf } from './nodes.js';
+
+test.each(modes)('%s: a loop that publishes as fast as it can loses nothing', async (_, mode) => {
+  const network = createNetwork();
+  const { sender, receiver } = await pair(network, mode);
+  const texts = textsOf(receiver);
+  for (const text of numbers(1_200)) await sender.publish(text);
+  await network.run('100ms');
+  expect(texts).toEqual(numbers(1_200));
+  expect(receiver.droppedMessages).toBe(0);
+});
+
+test.each(modes)('%s: any text is refused or arrives unchanged', async (_, mode) => {
+  const network = createNetwork();
+  const { sender, receiver } = await pair(network, mode);
+  const [texts, accepted] = [textsOf(receiver), [] as string[]];
+  const any = fc.oneof(
+    fc.string({ unit: 'binary', maxLength: 300, size: 'max' }),
+    fc.string({ unit: 'binary-ascii' }),
+  );
+  for (const text of fc.sample(any, { seed: 1, numRuns: 150 })) {
+    await sender.publish(text).then(
+      () => accepted.push(text),
+      ({ code }) => expect(['INVALID_TEXT', 'TEXT_TOO_LONG']).toContain(code),
+    );
+  }
+  await network.run('1s');
+  expect(accepted.length).toBeGreaterThan(50);
+  expect(texts).toEqual(accepted);
+});
+
+test.each([
+  ['a line break', 'a\nDead Node:127.0.0.1', 'U+000A (at index 1)'],
+  ['half a character', '😀'.slice(1), 'U+DE00'],
+  ['invisible characters', '\u0085'.repeat(450), 'too many invisible characters'],
+  ['nothing', '', 'empty'],
+  ['an object', {}, 'takes a string, not object'],
+])('a text of %s is refused', async (_, text, cause) => {
+  const { sender } = await pair(createNetwork());
+  const error = { code: 'INVALID_TEXT', message: expect.stringContaining(cause) };
+  await expect(sender.publish(text as string)).rejects.toMatchObject(error);
+});
+
+test('without await, 400 texts are sent, 4,096 wait in order, and the next is refused', async () => {
+  const network = createNetwork();
+  const { sender, receiver } = await pair(network, { overlay: 'mesh' });
+  const texts = textsOf(receiver);
+  const published = numbers(4_496).map((text) => sender.publish(text));
+  await expect(sender.publish('more')).rejects.toMatchObject({ code: 'TOO_MANY_MESSAGES' });
+  await Promise.all(published);
+  await network.run('100ms');
+  expect(texts).toEqual(numbers(4_496));
+});
+
+test('publishRate sets the pace after the burst', async () => {
+  const network = createNetwork();
+  const { sender } = await pair(network, { publishRate: 10 });
+  const startMs = network.elapsed;
+  for (const text of numbers(430)) await sender.publish(text);
+  expect(network.elapsed - startMs).toBeCloseTo(3_000, -1);
+});
+
+test('a peer that is alone says that it has sent to no neighbor', async () => {
+  const peer = await createNetwork().createPeer({ noSeeds: true });
+  expect(await peer.publish('hello')).toEqual({ sentTo: 0 });
+});
+
+test('close refuses the texts that still wait', async () => {
+  const peer = await createNetwork().createPeer({ noSeeds: true });
+  const waiting = peer.publish('hello').catch(({ code }) => code);
+  await peer.close();
+  expect(await waiting).toBe('CLOSED');
+});
+
+test('close waits until lost datagrams have been sent again', async () => {
+  const network = createNetwork();
+  const { sender, receiver } = await pair(network, { transport: 'udp' });
+  const texts = textsOf(receiver);
+  network.setConditions({ loss: 1 });
+  await sender.publish('last');
+  network.setConditions({ loss: 0 });
+  await sender.close();
+  expect(texts).toEqual(['last']);
+});
+
+test.each<[PeerOptions, number]>([
+  [{}, 0],
+  [{ gossipCount: 3 }, 3],
+  [{ gossipInterval: '1s', overlay: 'mesh', transport: 'tls' }, 10],
+  [{ gossipInterval: 'off', gossipCount: 0 }, 0],
+])('A7: with %j a peer sends %i automatic messages', async (options, count) => {
+  const network = createNetwork();
+  const texts = textsOf((await pair(network, options)).sender);
+  await network.run('2m');
+  expect(texts).toEqual(Array(count).fill(''));
+});
+
+test('A7: the first automatic message goes out when the last chosen neighbor has answered', async () => {
+  const network = createNetwork({ delay: [1, 15] });
+  await pair(network);
+  await network.createPeer();
+  const records: { event: string; atMs: number }[] = [];
+  await network.createPeer({
+    gossipCount: 1,
+    logger: {
+      info: (_, { record }) => record && records.push({ ...record, atMs: network.elapsed }),
+      warn() {},
+    },
+  });
+  await network.run(2 * LIMITS.gossipSettleMs);
+  const atMs = records.findLast(({ event }) => event === 'neighbor')?.atMs;
+  expect(records.filter(({ event }) => event === 'gossip-made')).toMatchObject([
+    { neighbors: 3, atMs },
+  ]);
+});

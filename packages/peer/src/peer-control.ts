@@ -1,0 +1,95 @@
+/** What a program can ask of a peer in its own process. The console is the same for people. */
+import type { NodeId } from '@hearsay/common/address';
+import { decode } from '@hearsay/common/protocol/codec';
+import { failure, type Result, success } from '@hearsay/common/result';
+import type { ConsoleParts } from './console/peer-console.js';
+import type { DeliveredMessage } from './gossip/gossip.js';
+import type { EncodedMessage } from './gossip/message-format.js';
+
+export class PeerControl {
+  /** Liveness requests of nodes that are not neighbors. */
+  probesAnswered = 0;
+
+  /** @param timersChanged must follow each call that may have set a timer. */
+  constructor(
+    private readonly parts: ConsoleParts,
+    private readonly startLeaving: () => void,
+    private readonly timersChanged: () => void,
+  ) {}
+
+  onMessage(listener: (message: DeliveredMessage) => void): void {
+    this.parts.gossip.onDelivered = listener;
+  }
+
+  /** Whether the first lists have arrived, and each chosen neighbor has answered or failed. */
+  get hasJoined(): boolean {
+    const { discovery, neighbors } = this.parts;
+    if (discovery.isJoining === true || neighbors.isConnecting) return false;
+    return [...neighbors.list()].every(
+      ({ kind, hasAnswered }) => hasAnswered || kind === 'classic',
+    );
+  }
+
+  /** Whether each seed has dialed back, after which it names this peer to others. */
+  get isListed(): boolean {
+    return this.probesAnswered >= this.parts.discovery.registeredSeeds.length;
+  }
+
+  get neighbors(): { address: NodeId; fingerprint: string | undefined }[] {
+    const { neighbors, udpGossip } = this.parts;
+    const ids = [...neighbors.ids(), ...(udpGossip?.activeClassicPeers() ?? [])];
+    return ids.map((address) => ({ address, fingerprint: neighbors.get(address)?.fingerprint }));
+  }
+
+  get knownPeers(): readonly NodeId[] {
+    return this.parts.discovery.knownPeers;
+  }
+
+  /** What the longest header and the signature leave of a message. */
+  get textBytesMax(): number {
+    return this.parts.context.limits.messageBytesMax - Buffer.byteLength(this.longestMessage(''));
+  }
+
+  /** Whether other peers would accept a message with this text. */
+  isDecodable(text: string): boolean {
+    return decode(this.longestMessage(text)).ok;
+  }
+
+  /** @returns the number of neighbors that the text was sent to, or why it was not sent. */
+  publish(text: string): Result<number, string> {
+    const { repair, gossip } = this.parts;
+    const sentBefore = gossip.sent;
+    // Without neighbors, repair spreads the message later.
+    repair.join();
+    const problem = gossip.publish(text);
+    this.timersChanged();
+    return problem === undefined ? success(gossip.sent - sentBefore) : failure(problem);
+  }
+
+  /** Sends the messages that diffusion holds back. */
+  flush(): void {
+    this.parts.gossip.flush();
+    this.timersChanged();
+  }
+
+  /** Whether neighbors have acknowledged all datagrams. */
+  get isAcknowledged(): boolean {
+    return this.parts.udpGossip?.acknowledgements.areOutstanding !== true;
+  }
+
+  /** Tells the seeds and neighbors. The peer exits after `leaveMs`. */
+  leave(): void {
+    this.startLeaving();
+    this.timersChanged();
+  }
+
+  get hasConnections(): boolean {
+    return this.parts.context.connections.count > 0;
+  }
+
+  private longestMessage(text: string): string {
+    const { messageFormat, self, runtime, limits } = this.parts.context;
+    const own = { self, number: limits.messageNumberMax, wallMs: runtime.wallMs(), text };
+    return (messageFormat.write(own, () => false) as EncodedMessage).message;
+  }
+}

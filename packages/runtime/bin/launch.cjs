@@ -1,0 +1,26 @@
+// Runs a command from dist/. The launchers are committed, so that npm links them before the build.
+// Those of seed and peer are CommonJS, which spares them the start of Node's loader of ES modules.
+const { existsSync, writeSync } = require('node:fs');
+const { join } = require('node:path');
+
+/**
+ * @param {string} command
+ * @param {string} [tool] its entry point in dist/tools, unless it is a node.
+ */
+exports.launch = (command, tool) => {
+  if (process.argv.length === 3 && process.argv[2] === '--version') {
+    return writeSync(1, `${require('../../../package.json').version}\n`);
+  }
+  if (!existsSync(join(__dirname, '../../../dist/nodes.cjs'))) {
+    writeSync(
+      2,
+      `${command}: not built yet. In the project folder, run: npm ci && npm run build\n`,
+    );
+    process.exit(2);
+  }
+  const { isatty } = require('node:tty');
+  // Node forgets that nohup has had SIGHUP ignored. What nohup leaves is a lack of terminals.
+  if (![0, 1, 2].some((file) => isatty(file))) process.on('SIGHUP', () => {});
+  if (tool !== undefined) return import(`../../../dist/tools/${tool}.js`);
+  return require('./compiled-nodes.cjs').loadNodes()[command]();
+};

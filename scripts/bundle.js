@@ -1,0 +1,156 @@
+// Builds dist/ from the TypeScript sources: the commands and the library with all that they use,
+// the library's types, and the licences of the bundled packages. docs/ARCHITECTURE.md has the why.
+import { createHash } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
+import { build } from 'esbuild';
+import nodes from '../packages/runtime/bin/compiled-nodes.cjs';
+import { bundleStamp, filesBelow } from './readiness.js';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+const dist = join(root, 'dist');
+const read = (...path) => readFileSync(join(root, ...path), 'utf8');
+/** `peer/main` is packages/peer/src/main.ts. */
+const sourceOf = (name) => join(root, 'packages', `${name.replace('/', '/src/')}.ts`);
+
+const bundles = [
+  // One file, for a quick start.
+  {
+    stdin: {
+      contents: ['seed', 'peer']
+        .map((name) => `exports.${name} = () => require('@hearsay/${name}/main');`)
+        .join('\n'),
+    },
+    outfile: nodes.bundle,
+    // The sources are ES modules, and so strict.
+    banner: { js: "'use strict';" },
+    // Compiled code that was stored cannot `import`.
+    supported: { 'dynamic-import': false },
+  },
+  // Loaded by the others when they make a key.
+  { entryPoints: [sourceOf('runtime/keys/x509')], outfile: join(dist, 'x509.cjs') },
+  modules('library', { index: 'library/index', 'testing/index': 'library/testing/index' }),
+  modules('tools', {
+    hearsay: 'lab/hearsay-command',
+    lab: 'lab/main',
+    worker: 'lab/threads/worker',
+    'peer-get': 'peer/commands/get',
+    'peer-search': 'peer/commands/search',
+    'peer-keygen': 'peer/commands/keygen',
+  }),
+];
+
+const publicTypes = ['index', 'types', 'errors', 'testing/index', 'testing/types'];
+
+/** Modules that look at their own place in packages/, and what the bundles have instead. */
+const replacements = {
+  [sourceOf('runtime/version')]:
+    `export const version = '${JSON.parse(read('package.json')).version}';`,
+  [sourceOf('lab/project-folder')]:
+    "import { fileURLToPath } from 'node:url';\n" +
+    "export const projectFolder = fileURLToPath(new URL('../../', import.meta.url));",
+  [sourceOf('lab/class-grading/judge-hash')]:
+    `export const hashJudge = async () => '${hashOfFolder('packages/lab/src/judge')}';`,
+};
+
+const workspaceSources = {
+  name: 'workspace-sources',
+  setup({ onResolve, onLoad, initialOptions }) {
+    const x509 = initialOptions.outdir === undefined ? './x509.cjs' : '../x509.cjs';
+    onResolve({ filter: /^\.\/x509\.js$/ }, () => ({ path: x509, external: true }));
+    onResolve({ filter: /^@hearsay\// }, ({ path }) => ({
+      path: sourceOf(path.slice('@hearsay/'.length)),
+    }));
+    onLoad({ filter: /\.ts$/ }, ({ path }) =>
+      path in replacements ? { contents: replacements[path] } : undefined,
+    );
+  },
+};
+
+const results = await Promise.all(bundles.map(bundle));
+const files = [
+  ...results.flatMap(({ outputFiles }) => outputFiles),
+  { path: nodes.cacheFile, contents: compiledCodeOf(results[0].outputFiles[0].text) },
+  ...publicTypes.map(declarationOf),
+  { path: join(dist, 'THIRD-PARTY-LICENSES.txt'), contents: licenses() },
+  // Last, so that an interrupted build is repeated.
+  { path: join(root, bundleStamp), contents: '' },
+];
+rmSync(dist, { recursive: true, force: true });
+for (const { path, contents } of files) {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, contents);
+}
+
+/** A folder of ES modules. What they share or load on demand becomes a file of its own. */
+function modules(folder, entries) {
+  return {
+    entryPoints: Object.entries(entries).map(([out, name]) => ({ out, in: sourceOf(name) })),
+    outdir: join(dist, folder),
+    format: 'esm',
+    splitting: true,
+    // CommonJS packages load Node's own modules with it.
+    banner: {
+      js:
+        "import { createRequire as requireFrom } from 'node:module';\n" +
+        'const require = requireFrom(process.execPath);',
+    },
+  };
+}
+
+function bundle(options) {
+  return build({
+    absWorkingDir: root,
+    bundle: true,
+    platform: 'node',
+    target: 'node20.12',
+    // Of ES modules only what is used is bundled.
+    mainFields: ['module', 'main'],
+    // Leaves out winston's debugging of itself.
+    define: { 'process.env.NODE_ENV': '"production"' },
+    // Vega would use it for pictures that are not SVG.
+    external: ['canvas'],
+    plugins: [workspaceSources],
+    metafile: true,
+    write: false,
+    ...options,
+  });
+}
+
+function compiledCodeOf(source) {
+  // By default V8 compiles a function only at its first call.
+  setFlagsFromString('--no-lazy');
+  const script = nodes.compile(source);
+  setFlagsFromString('--lazy');
+  return script.createCachedData();
+}
+
+function declarationOf(name) {
+  // `import` would take seconds to look for its exports.
+  const { transpileDeclaration } = createRequire(import.meta.url)('typescript');
+  const source = readFileSync(sourceOf(`library/${name}`), 'utf8');
+  const contents = transpileDeclaration(source, {}).outputText;
+  return { path: join(dist, 'library', `${name}.d.ts`), contents };
+}
+
+function licenses() {
+  const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs));
+  const folders = inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
+  const sections = [...new Set(folders)].sort().map((folder) => {
+    const { name, version, license } = JSON.parse(read(folder, 'package.json'));
+    const texts = readdirSync(join(root, folder))
+      .filter((file) => /^(licen[cs]e|notice|copyrightnotice)/i.test(file))
+      .map((file) => read(folder, file).trim());
+    return [`=== ${name} ${version} (${license})`, ...texts].join('\n\n');
+  });
+  return `The bundles in this folder contain these packages.\n\n${sections.join('\n\n')}\n`;
+}
+
+function hashOfFolder(folder) {
+  const hash = createHash('sha256');
+  for (const file of filesBelow(join(root, folder)).sort()) hash.update(readFileSync(file));
+  return hash.digest('hex');
+}

@@ -1,0 +1,139 @@
+/** Programs that import the built library, as processes: the examples, and manners of a guest. */
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import { scratchFolder } from '../../packages/runtime/test/scratch.js';
+import { root } from '../markdown.js';
+
+const timeout = 60_000;
+const peerCommand = join(root, 'packages/peer/bin/peer.js');
+
+/** Rejects unless the program exits by itself, with 0. */
+function node(words: readonly string[], cwd = root) {
+  return promisify(execFile)(process.execPath, words, { cwd, timeout });
+}
+
+function start(...words: string[]) {
+  const child = spawn(process.execPath, words, { cwd: root });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  let stdout = '';
+  child.stdout.on('data', (text) => {
+    stdout += text;
+  });
+  const printed = async (pattern: RegExp) => {
+    await expect.poll(() => stdout, { timeout }).toMatch(pattern);
+    return pattern.exec(stdout)?.[0] as string;
+  };
+  return { child, printed };
+}
+
+/** A folder with `program.mjs`. */
+function project(program: string): string {
+  const folder = scratchFolder();
+  mkdirSync(join(folder, 'node_modules'));
+  symlinkSync(root, join(folder, 'node_modules/hearsay'));
+  const imports = "import { createPeer, createSeed } from 'hearsay';";
+  writeFileSync(join(folder, 'program.mjs'), imports + program);
+  return folder;
+}
+
+test('example: a write at one web server clears the cache of another', async () => {
+  expect((await node(['examples/cache-invalidation.js'])).stdout.trim().split('\n')).toEqual([
+    'GET at server 3: old name (from the database)',
+    'GET at server 3: old name (from the cache)',
+    'PUT at server 1: saved',
+    'GET at server 3: new name (from the database)',
+  ]);
+});
+
+test('example: the presence list follows processes that come, are killed and leave', async () => {
+  const first = start('examples/presence.js', 'a');
+  const address = await first.printed(/127\S+/);
+  const second = start('examples/presence.js', 'b', address);
+  const third = start('examples/presence.js', 'c', address);
+  for (const { printed } of [first, second, third]) await printed(/online: a, b, c\n$/);
+  second.child.kill('SIGKILL');
+  await first.printed(/online: a, c\n$/);
+  third.child.kill('SIGINT');
+  expect(await once(third.child, 'exit')).toEqual([0, null]);
+  await first.printed(/online: a\n$/);
+});
+
+test('example: the test with a partition passes', async () => {
+  expect((await node(['examples/partition.test.js'])).stdout).toMatch(/ pass 3$/m);
+});
+
+test('nodes print nothing, write nothing, add no handler, and let the program exit', async () => {
+  const folder = project(`
+    import assert from 'node:assert';
+    const handlers = () => process.eventNames().map((name) => [name, process.listenerCount(name)]);
+    const before = handlers();
+    process.exit = () => assert.fail('exit');
+    process.env.HEARSAY_LOG_DIR = 'logs';
+    const seed = await createSeed({ transport: 'tls' });
+    const options = { seeds: [seed.address], transport: 'tls', share: '.' };
+    const nodes = [seed, await createPeer(options), await createPeer(options)];
+    await nodes[2].publish('hello');
+    assert.deepEqual(handlers(), before);
+    await Promise.all(nodes.map((node) => node.close()));
+    for (const _ of [1, 2]) await new Promise(setImmediate);
+    // The pipe is stderr, which node:assert opens.
+    assert.deepEqual(process.getActiveResourcesInfo().filter((one) => one !== 'PipeWrap'), []);
+  `);
+  expect(await node(['program.mjs'], folder)).toEqual({ stdout: '', stderr: '' });
+  expect(readdirSync(folder)).toEqual(['node_modules', 'program.mjs']);
+});
+
+test('a program that never reads does not grow by the 18 MB of further messages', async () => {
+  const folder = project(`
+    import { createNetwork } from 'hearsay/testing';
+    const network = createNetwork();
+    const deaf = await network.createPeer({ overlay: 'mesh' });
+    const sender = await network.createPeer({ overlay: 'mesh', connect: [deaf.address] });
+    async function heapAfter(count) {
+      for (let sent = 0; sent < count; sent += 1) await sender.publish('x'.repeat(900));
+      await network.run('1s');
+      gc();
+      return process.memoryUsage().heapUsed;
+    }
+    const before = await heapAfter(10_000);
+    console.log(JSON.stringify([(await heapAfter(20_000)) - before, deaf.droppedMessages]));
+  `);
+  const [grown, dropped] = JSON.parse((await node(['--expose-gc', 'program.mjs'], folder)).stdout);
+  expect(dropped).toBe(30_000 - 1_024);
+  expect(grown).toBeLessThan(3e6);
+});
+
+test('each worker of node:cluster has a peer with an address of its own', async () => {
+  const folder = project(`
+    import cluster from 'node:cluster';
+    import { once } from 'node:events';
+    if (cluster.isPrimary) {
+      const workers = [cluster.fork(), cluster.fork()];
+      const answers = await Promise.all(workers.map((worker) => once(worker, 'message')));
+      process.stdout.write(String(new Set(answers.map(([address]) => address)).size));
+      for (const worker of workers) worker.kill();
+    } else process.send((await createPeer({ noSeeds: true })).address);
+  `);
+  expect((await node(['program.mjs'], folder)).stdout).toBe('2');
+});
+
+test('the commands talk to a peer of the library, and fetch what it shares', async () => {
+  const folder = project(`
+    const peer = await createPeer({ noSeeds: true, share: 'docs' });
+    console.log(peer.address);
+    for await (const { text } of peer) await peer.publish('echo-' + text);
+  `);
+  const address = await start(join(folder, 'program.mjs')).printed(/127\S+/);
+  const flags = ['--stdin', '--gossip-interval', 'off', '--log-dir', folder];
+  const command = start(peerCommand, '--connect', address, ...flags);
+  await command.printed(/ neighbor /);
+  command.child.stdin.write('hello\n');
+  // It would not be the first if the command had sent an automatic message.
+  await command.printed(/gossip-received \S+:GOSSIP1:echo-hello /);
+  await node([peerCommand, 'get', 'API.md', '--connect', address], folder);
+  expect(readFileSync(join(folder, 'API.md'))).toEqual(readFileSync(join(root, 'docs/API.md')));
+});

@@ -1,0 +1,142 @@
+/**
+ * Installs Hearsay as a user does, into an empty folder outside the checkout: from the archive of
+ * `npm pack`, and from a git URL. Needs the registry, and the ports of the default seeds.
+ */
+import { exec } from 'node:child_process';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { version } from '@hearsay/runtime/version';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { Markdown, root } from '../markdown.js';
+
+const scratch = mkdtempSync(join(tmpdir(), 'hearsay-package-'));
+const archive = join(scratch, `hearsay-${version}.tgz`);
+const repository = join(scratch, 'repository');
+const installMs = 600_000;
+
+/** Without the commands of the checkout, and what npm and Vitest have set for it. */
+const env = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(
+      ([name]) => !/^(HEARSAY_|NODE_(ENV|PATH)|npm_(package|lifecycle|config_local))/.test(name),
+    ),
+  ),
+  PATH: process.env.PATH?.split(delimiter)
+    .filter((path) => !path.includes('node_modules'))
+    .join(delimiter),
+};
+
+function run(command: string, cwd: string) {
+  return promisify(exec)(command, { cwd, env }).catch((error) => {
+    throw new Error(`${error.message}\n${error.stdout}`);
+  });
+}
+
+beforeAll(async () => {
+  await run(`npm pack --pack-destination "${scratch}"`, root);
+  // The files as they are now, committed or not.
+  const { stdout } = await run('git ls-files -z --cached --others --exclude-standard', root);
+  const files = stdout.split('\0').filter((file) => file !== '' && existsSync(join(root, file)));
+  for (const file of files) cpSync(join(root, file), join(repository, file));
+  const git = 'git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false';
+  await run(`git init -q && git add -A && ${git} commit -qm test`, repository);
+}, installMs);
+
+afterAll(() => rmSync(scratch, { recursive: true }));
+
+test('the archive is under 3 MB, and has the manual and licences but no sources or tests', async () => {
+  expect(statSync(archive).size).toBeLessThan(3e6);
+  const paths = (await run(`tar -tzf "${archive}"`, scratch)).stdout.split('\n');
+  for (const path of ['README.md', 'docs/API.md', 'dist/THIRD-PARTY-LICENSES.txt']) {
+    expect(paths).toContain(`package/${path}`);
+  }
+  expect(paths.filter((path) => /(?<!\.d)\.ts$|\/test\/|\/logs\//.test(path))).toEqual([]);
+});
+
+describe.each([
+  ['the archive', archive],
+  ['a git URL', `git+${pathToFileURL(repository)}`],
+])('installed from %s', (name, source) => {
+  const project = join(scratch, name);
+  const npx = (command: string) => run(`npx --no-install ${command}`, project);
+
+  beforeAll(async () => {
+    mkdirSync(project);
+    writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
+    await run(`npm install --prefer-offline --no-audit "${source}"`, project);
+  }, installMs);
+
+  test("it brings no package but Node's types", () => {
+    const names = readdirSync(join(project, 'node_modules')).filter((one) => !one.startsWith('.'));
+    expect(names).toEqual(['@types', 'hearsay', 'undici-types']);
+  });
+
+  test('hearsay start runs a network without a config.txt, and writes only logs/', async () => {
+    const before = readdirSync(project);
+    const { stdout, stderr } = await npx('hearsay start --for 3s');
+    expect(stderr).toContain('no config.txt here: using the three default seeds');
+    expect(stdout).toMatch(/^messages +[1-9]\d* made/m);
+    expect(readdirSync(project).filter((one) => !before.includes(one))).toEqual(['logs']);
+    expect(readdirSync(join(project, 'logs')).filter((one) => /log_/.test(one))).toHaveLength(8);
+  });
+
+  test.each(['seed', 'peer', 'peer keygen', 'lab sim'])(
+    '%s runs alone and behind hearsay',
+    async (command) => {
+      for (const typed of [command, `hearsay ${command}`]) {
+        const { stdout } = await run(`node_modules/.bin/${typed} --help`, project);
+        expect(stdout).toContain(`Usage: ${command} `);
+      }
+    },
+  );
+
+  test('hearsay tells its version, and what a mistyped command may mean', async () => {
+    expect((await npx('hearsay --version')).stdout).toBe(`${version}\n`);
+    await expect(npx('hearsay strat')).rejects.toThrow('Did you mean hearsay start?');
+  });
+
+  test('the examples of README.md and API.md pass the type checker and print what is shown', async () => {
+    const blocks = ['README.md', 'docs/API.md'].flatMap((path) => new Markdown(path).blocks);
+    const examples = blocks.flatMap(({ info, lines }, at) =>
+      info === 'ts' ? [{ file: `example-${at}`, lines, output: blocks[at + 1]?.lines }] : [],
+    );
+    expect(examples.length).toBeGreaterThan(2);
+    for (const { file, lines } of examples)
+      writeFileSync(join(project, `${file}.ts`), lines.join('\n'));
+    // Fails if the types are `any`.
+    const wrong = "(await createPeer()).on('message', ({ txet }) => txet);";
+    writeFileSync(
+      join(project, 'wrong.ts'),
+      `import { createPeer } from 'hearsay';\n// @ts-expect-error\n${wrong}`,
+    );
+    const tsc = join(root, 'node_modules/typescript/bin/tsc');
+    await run(`node "${tsc}" --strict --module nodenext --target es2022 *.ts`, project);
+    for (const { file, output } of examples) {
+      expect((await run(`node ${file}.js`, project)).stdout.trim().split('\n')).toEqual(output);
+    }
+  });
+
+  test('a CommonJS program can require it', async () => {
+    const program =
+      "typeof require('hearsay').createPeer + typeof require('hearsay/testing').createNetwork";
+    expect((await run(`node -p "${program}"`, project)).stdout).toBe('functionfunction\n');
+  });
+
+  test.runIf(source === archive)('the lab finds its scenarios, and draws a chart', async () => {
+    await npx('lab run scenarios/gossip.yaml --adapter adapters/hearsay.yaml');
+    await npx('lab study spread --quick');
+    expect(readdirSync(join(project, 'studies'))).toEqual(['spread.csv', 'spread.svg']);
+  });
+});

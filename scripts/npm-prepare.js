@@ -10,4 +10,13 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 // `npm ci --omit=dev` installs no bundler.
 const canBundle = existsSync(join(root, 'node_modules', 'esbuild'));
 
+// For a global install from git, npm installs no tools, and would leave a link to a deleted clone.
+if (!canBundle && process.env.npm_config_global === 'true') {
+  process.stderr.write(
+    'hearsay: npm cannot build it during a global install. ' +
+      'Run `npm pack` in a clone, and install that archive with -g\n',
+  );
+  process.exit(2);
+}
+
 if (canBundle && !isBundled(root)) await import('./bundle.js');

@@ -1,4 +1,4 @@
-/** The `hearsay` command: all other commands under a name that no other package has. */
+/** The `hearsay` command: all other commands under the name of the package. */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { version } from '@hearsay/runtime/version';

@@ -10,8 +10,10 @@ import { usedBytes } from '../threads/used-memory.js';
 import { commandOutput, interruptible, jsonSetting, rngSetting } from './run-settings.js';
 import { defineSubcommand } from './subcommand.js';
 
-/** Maximum milliseconds per text. */
+/** Maximum milliseconds per text, unless the machine is slow for valid texts too. */
 const slowMs = 100;
+/** The valid texts to compare with: three times what the search for a YAML mistake may parse. */
+const comparedCharacters = 150_000;
 /** Allowed memory growth, for caches and compiled code. */
 const grownBytesMax = 16_777_216;
 /** Maximum characters of a failing text that are printed. */
@@ -119,7 +121,8 @@ async function fuzzParser(
       const again = [1, 2, 3].map(() => processorMsOf(() => parser.accepts(text)));
       const ownMs = Math.min(tookMs, ...again);
       slowestMs = Math.max(slowestMs, ownMs);
-      if (ownMs > slowMs) harm ??= { text, how: `took ${ownMs.toFixed(0)} ms` };
+      if (ownMs > slowMs && ownMs > validTextsMs(parser))
+        harm ??= { text, how: `took ${ownMs.toFixed(0)} ms` };
     } catch (error) {
       harm ??= { text, how: `threw ${error}` };
     }
@@ -133,4 +136,11 @@ function processorMsOf(action: () => void): number {
   action();
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1_000;
+}
+
+function validTextsMs({ accepts, samples }: Parser): number {
+  const rounds = Math.ceil(comparedCharacters / samples.join('').length);
+  return processorMsOf(() => {
+    for (let round = 0; round < rounds; round += 1) for (const text of samples) accepts(text);
+  });
 }

@@ -2,6 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
+import { TokenBucket } from '@hearsay/common/token-bucket';
 import { getOrCreate } from '@hearsay/peer/bounded-map';
 import { peerProgram, usesSeeds } from '@hearsay/peer/options';
 import type { Peer as PeerNode } from '@hearsay/peer/peer';
@@ -35,6 +36,8 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
   readonly #values: EmbeddedPeerValues;
   readonly #lifecycle: NodeLifecycle<PeerNode>;
   readonly #queue: MessageQueue<Message>;
+  /** One a minute. */
+  readonly #refusalWarnings = new TokenBucket(1, 1 / 60);
   #publisher!: Publisher;
   /** Neighbors that died or left, with the time until which the seeds' lists may still name them. */
   readonly #goneUntilMs = new Map<string, number>();
@@ -53,7 +56,7 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
     this.#lifecycle = new NodeLifecycle(environment, options, {
       program: peerProgram,
       emitter: this,
-      setUp: (machine) => setUpPeer(this.#values, { ...machine, ...givenIp }),
+      setUp: (machine) => setUpPeer(this.#values, { ...machine, ...givenIp }, { skipsSelf: true }),
       onRecord: (record) => this.#handleRecord(record),
       join: () => this.#join(),
       leave: (running) => this.#leave(running),
@@ -108,7 +111,7 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
 
   async #join(): Promise<void> {
     const { control } = this.#lifecycle.node;
-    control.onMessage((message) => this.#lifecycle.notify(() => this.#deliver(message)));
+    control.subscribe((message) => this.#lifecycle.notify(() => this.#deliver(message)));
     this.#publisher = new Publisher(control, this.#environment, this.#values, () => this.closed);
     await this.#environment.waitUntil(() => this.closed || control.hasJoined, joinMs);
     await this.#environment.waitUntil(() => this.closed || control.isListed, dialBackMs);
@@ -129,8 +132,10 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
     await this.#environment.waitUntil(() => !control.hasConnections, LIMITS.leaveMs);
   }
 
-  /** A program that only listens for events needs no queue. */
   #deliver(message: Message): void {
+    // After a restart, repair can bring what this address has published before.
+    if (message.author === this.address) return;
+    // A program that only listens for events needs no queue.
     if (this.#queue.hasReaders || this.listenerCount('message') === 0) this.#queue.push(message);
     this.emit('message', message);
   }
@@ -139,8 +144,9 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
     const lifecycle = this.#lifecycle;
     switch (record.event) {
       case 'neighbor':
-        this.#goneUntilMs.delete(record.neighbor);
-        return lifecycle.notify(() => this.emit('neighbor', { address: record.neighbor }));
+        return this.#neighborAdded(record.neighbor);
+      case 'gossip-refused':
+        return this.#messageRefused(record.from, record.reason);
       case 'neighbor-lost':
         return this.#neighborLost(
           record.neighbor,
@@ -160,6 +166,20 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
             'give each node that restarts its own --key and --cert',
         );
     }
+  }
+
+  #messageRefused(from: string, reason: string): void {
+    if (!this.#refusalWarnings.take(this.#environment.monotonicMs())) return;
+    const fix = reason.startsWith('too many') ? ': publish less, or lower `publishRate`' : '';
+    this.#lifecycle.warn(`messages from ${from} are refused and may be lost (${reason})${fix}`);
+  }
+
+  #neighborAdded(address: string): void {
+    this.#goneUntilMs.delete(address);
+    this.#lifecycle.notify(() => {
+      if (!this.closed) this.#lifecycle.node.control.lookUp(address);
+      this.emit('neighbor', { address });
+    });
   }
 
   #neighborLost(address: string, reason: string): void {

@@ -5,13 +5,13 @@ export class MessageQueue<T> {
   private readonly items = new Map<number, T>();
   private oldestNumber = 0;
   private readonly waitingReaders: (() => void)[] = [];
-  private readerCount = 0;
+  private readonly readers = new Set<object>();
   private hasEnded = false;
 
   constructor(private readonly sizeMax: number) {}
 
   get hasReaders(): boolean {
-    return this.readerCount > 0;
+    return this.readers.size > 0;
   }
 
   push(item: T): void {
@@ -26,20 +26,33 @@ export class MessageQueue<T> {
   /** Readers end after the items that are still waiting. */
   end(): void {
     this.hasEnded = true;
-    for (const wake of this.waitingReaders.splice(0)) wake();
+    this.wakeAll();
   }
 
   /** Several readers share the items: each goes to one of them. */
-  async *read(): AsyncGenerator<T, void> {
-    this.readerCount += 1;
-    try {
-      while (this.items.size > 0 || !this.hasEnded) {
-        if (this.items.size > 0) yield this.takeOldest();
-        else await new Promise<void>((wake) => this.waitingReaders.push(wake));
-      }
-    } finally {
-      this.readerCount -= 1;
-    }
+  read(): AsyncIterator<T, undefined> {
+    // Not a generator, whose `return` would wait for a pending `next` and lose its item.
+    const reader: AsyncIterator<T, undefined> = {
+      next: async () => {
+        while (this.readers.has(reader)) {
+          if (this.items.size > 0) return { done: false, value: this.takeOldest() };
+          if (this.hasEnded) break;
+          await new Promise<void>((wake) => this.waitingReaders.push(wake));
+        }
+        return { done: true, value: undefined };
+      },
+      return: async () => {
+        this.readers.delete(reader);
+        this.wakeAll();
+        return { done: true, value: undefined };
+      },
+    };
+    this.readers.add(reader);
+    return reader;
+  }
+
+  private wakeAll(): void {
+    for (const wake of this.waitingReaders.splice(0)) wake();
   }
 
   private takeOldest(): T {

@@ -82,6 +82,11 @@ function checkCommonOptions(options: PeerOptions | SeedOptions, names: readonly 
     const line = '`seeds` and `config` exclude each other: leave one of them out';
     throw new ConfigError('INVALID_OPTION', line);
   }
+  for (const name of ['key', 'cert'] as const) {
+    if (!String(options[name]).includes('-----BEGIN')) continue;
+    // Other errors would quote the value.
+    throw new ConfigError('INVALID_OPTION', `${name}: give the path of a file, not its content`);
+  }
   const canLog = typeof logger?.info === 'function' && typeof logger.warn === 'function';
   if (logger !== undefined && !canLog) {
     throw invalidOption('logger', logger, 'Use an object with the methods info and warn.');

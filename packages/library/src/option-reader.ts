@@ -51,11 +51,14 @@ function readSetting(name: string, setting: Setting, value: unknown): unknown {
 
 /** @param unit that of a number. */
 export function readValue<T>(name: string, value: unknown, parse: ValueParser<T>, unit = ''): T {
-  const text = typeof value === 'number' ? `${value}${unit}` : value;
+  // Also a number from an environment variable, which the commands would take for seconds.
+  const isNumber =
+    typeof value === 'number' || (typeof value === 'string' && /^[\d.]+$/.test(value));
+  const text = isNumber ? `${value}${unit}` : value;
   // Every parser refuses an empty text, and says what it takes.
   const parsed = parse(typeof text === 'string' ? text : '');
   if (parsed.ok) return parsed.value;
-  const hint = unit !== '' && typeof value === 'number' ? ` A number counts in ${unit}.` : '';
+  const hint = unit !== '' && isNumber ? ` A number counts in ${unit}.` : '';
   throw invalidOption(name, value, parsed.error + hint);
 }
 

@@ -139,3 +139,9 @@ test('mistakes that would let a test pass are errors', async () => {
   await expect(network.runUntil(async () => false)).rejects.toThrow('not async');
   await expect(network.run('2s')).rejects.toThrow('node: 6003 is not valid');
 });
+
+test('close also ends a peer that is still starting', async () => {
+  const network = createNetwork();
+  const [peer] = await Promise.all([network.createPeer({ noSeeds: true }), network.close()]);
+  expect(peer.closed).toBe(true);
+});

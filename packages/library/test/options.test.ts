@@ -20,6 +20,8 @@ test.each([
   [{ port: Number.NaN }, 'port: NaN is not valid'],
   [{ transport: 'quic' }, 'Use one of tcp, tls, udp.'],
   [{ livenessInterval: 13 }, 'A number counts in ms.'],
+  [{ livenessInterval: '13' }, 'A number counts in ms.'],
+  [{ key: '-----BEGIN PRIVATE KEY-----' }, 'key: give the path of a file, not its content'],
   [{ history: 'yes' }, 'Use true or false.'],
   [{ connect: [6001, 'here'] }, "connect[1]: 'here' is not valid"],
   [{ seeds: '127.0.0.1:5001' }, 'Use a list of addresses'],
@@ -120,4 +122,11 @@ test.runIf(existsSync('/proc/self/fd'))(
 test('the routing table tells the own IP toward another node', async () => {
   const { ipToward } = realEnvironment.machine(() => {}, undefined);
   expect(await ipToward?.({ ip: '127.0.0.1', port: 5001 })).toBe('127.0.0.1');
+});
+
+test('all peers of a mesh can have the same connect list', async () => {
+  const { createPeer } = createNetwork();
+  const options = { overlay: 'mesh', connect: [7001, 7002] } as const;
+  await createPeer({ ...options, port: 7001 });
+  expect((await createPeer({ ...options, port: 7002 })).members()).toHaveLength(2);
 });

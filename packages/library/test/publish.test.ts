@@ -119,3 +119,57 @@ test('A7: the first automatic message goes out when the last chosen neighbor has
     { neighbors: 3, atMs },
   ]);
 });
+
+test('a peer gets what was published while it could not find the others', async () => {
+  const network = createNetwork();
+  const seeds = ['127.0.0.1:5001'];
+  const sender = await network.createPeer({ seeds });
+  const texts = textsOf(await network.createPeer({ seeds }));
+  await sender.publish('early');
+  await network.run('30s');
+  await network.createSeed({ seeds });
+  await network.runUntil(() => texts.includes('early'));
+});
+
+test('a restarted peer does not get its own messages back', async () => {
+  const network = createNetwork();
+  const { sender, receiver } = await pair(network);
+  await sender.publish('mine');
+  await sender.close();
+  await receiver.publish('theirs');
+  const texts = textsOf(await network.createPeer({ port: 6002, history: true }));
+  await network.run('2m');
+  expect(texts).toEqual(['theirs']);
+});
+
+test('three seconds after their start, twelve peers take the bursts of all others', async () => {
+  const network = createNetwork();
+  await network.createSeed();
+  const peers = [];
+  while (peers.length < 12) peers.push(await network.createPeer());
+  await network.run('3s');
+  const received = peers.map(textsOf);
+  await Promise.all(peers.flatMap((peer) => numbers(200).map((text) => peer.publish(text))));
+  await network.run('1s');
+  expect(received.map(({ length }) => length)).toEqual(Array(12).fill(11 * 200));
+});
+
+test('a peer that refuses a flood warns once', async () => {
+  const network = createNetwork();
+  const { sender, receiver } = await pair(network, { noSeeds: true, publishRate: 1_000 });
+  const warnings: string[] = [];
+  receiver.on('warning', (text) => warnings.push(text));
+  for (const text of numbers(1_000)) await sender.publish(text);
+  expect(warnings).toEqual([expect.stringMatching(/6002 are refused .* lower `publishRate`/)]);
+});
+
+test('a reader that is cancelled while it waits takes no message with it', async () => {
+  const network = createNetwork();
+  const { sender, receiver } = await pair(network);
+  const cancelled = receiver[Symbol.asyncIterator]();
+  const [pending] = await Promise.all([cancelled.next(), cancelled.return?.()]);
+  expect(pending.done).toBe(true);
+  await sender.publish('first');
+  await network.run('1s');
+  expect((await receiver[Symbol.asyncIterator]().next()).value.text).toBe('first');
+});

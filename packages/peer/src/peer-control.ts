@@ -17,8 +17,18 @@ export class PeerControl {
     private readonly timersChanged: () => void,
   ) {}
 
-  onMessage(listener: (message: DeliveredMessage) => void): void {
+  /** From now on, repair also brings the messages that the peer misses while it is alone. */
+  subscribe(listener: (message: DeliveredMessage) => void): void {
     this.parts.gossip.onDelivered = listener;
+    this.parts.repair.join();
+    this.timersChanged();
+  }
+
+  /** Requests new lists if they lack this neighbor: until then its rate limit is low. */
+  lookUp(neighbor: NodeId): void {
+    if (this.parts.neighbors.get(neighbor)?.isUnlisted !== true) return;
+    this.parts.discovery.refreshSoon();
+    this.timersChanged();
   }
 
   /** Whether the first lists have arrived, and each chosen neighbor has answered or failed. */
@@ -57,10 +67,8 @@ export class PeerControl {
 
   /** @returns the number of neighbors that the text was sent to, or why it was not sent. */
   publish(text: string): Result<number, string> {
-    const { repair, gossip } = this.parts;
+    const { gossip } = this.parts;
     const sentBefore = gossip.sent;
-    // Without neighbors, repair spreads the message later.
-    repair.join();
     const problem = gossip.publish(text);
     this.timersChanged();
     return problem === undefined ? success(gossip.sent - sentBefore) : failure(problem);

@@ -32,16 +32,22 @@ interface Contacts {
   readonly connect: readonly Address[];
 }
 
-/** Throws a {@link StartError}. */
+/**
+ * Throws a {@link StartError}.
+ * @param skipsSelf whether `connect` may name this peer too, so that all peers can have one list.
+ */
 export async function setUpPeer(
   values: PeerValues & SeedSource,
   machine: Machine,
+  { skipsSelf = false } = {},
 ): Promise<NodeSetup<Peer>> {
   const conflict = conflictIn(values);
   if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
   const { transport, overlay, alpha, share, knownPeers } = values;
-  const contacts = await findContacts(values, machine);
-  const listen = { ip: await chooseIp(values, contacts, machine), port: values.port };
+  const named = await findContacts(values, machine);
+  const listen = { ip: await chooseIp(values, named, machine), port: values.port };
+  const isOther = (one: Address) => !isSame(listen, one) && !isSame(values.advertise, one);
+  const contacts = skipsSelf ? { ...named, connect: named.connect.filter(isOther) } : named;
   refuseOwnAddress(values, contacts, listen);
   const credentials = await credentialsFor(values, machine);
   const limits = machine.limitsFor('peer');

@@ -3,10 +3,9 @@
  * each step that concerns the user's code, until all promises that follow from it have run. So that
  * code takes no virtual time, and a run depends on no real clock.
  */
+// Not the global one, which a test may replace with a fake.
+import { setImmediate } from 'node:timers';
 import type { Simulator } from '@hearsay/simulator/simulator';
-
-/** Taken now, since a test may replace the global timers with fake ones. */
-const { setImmediate } = globalThis;
 
 interface Waiter {
   readonly condition: () => boolean;

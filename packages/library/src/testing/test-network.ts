@@ -52,17 +52,18 @@ export class TestNetwork implements Network {
     for (const crash of listOf('crashes', crashes)) this.#planCrash(crash);
   }
 
-  readonly createSeed = async (options: SeedOptions = {}): Promise<Seed> => {
-    const seed = await EmbeddedSeed.start(this.#environment, options);
-    this.#seeds.push(seed);
-    return seed;
-  };
+  readonly createSeed = (options: SeedOptions = {}): Promise<Seed> =>
+    this.#add(this.#seeds, EmbeddedSeed.start(this.#environment, options));
 
-  readonly createPeer = async (options: PeerOptions = {}): Promise<Peer> => {
-    const peer = await EmbeddedPeer.start(this.#environment, options);
-    this.#peers.push(peer);
-    return peer;
-  };
+  readonly createPeer = (options: PeerOptions = {}): Promise<Peer> =>
+    this.#add(this.#peers, EmbeddedPeer.start(this.#environment, options));
+
+  async #add<N extends Seed | Peer>(nodes: N[], starting: Promise<N>): Promise<N> {
+    const node = await starting;
+    nodes.push(node);
+    if (this.#isClosed) await node.close();
+    return node;
+  }
 
   traceHash(): string {
     return this.#environment.trace.digest();

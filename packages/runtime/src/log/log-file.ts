@@ -86,9 +86,11 @@ export class LogFile {
 
   /** Checks whether the file was removed or moved, and writes queued lines. */
   check(): void {
-    const { size } = this;
+    const { size, opened } = this;
     stat(this.path, (error, found) => {
       if (this.onEnded !== undefined) return;
+      // The answer may be older than the file.
+      if (this.opened !== opened) return this.checkSoon();
       if (this.opened !== undefined) this.isReplaced = !isSameLog(this.opened, error, found);
       if (!this.isReplaced && found?.isFile() && found.size < size) {
         // Another program has truncated the file, so the first line must be repeated.

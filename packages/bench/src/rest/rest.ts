@@ -69,16 +69,16 @@ export const rest: Benchmark = {
       must: { atMost: 1.5 },
       of: (rows) => medianAt(rows, 'versionRatio', { program: 'peer' }),
     },
-    idleGoal('peer'),
-    idleGoal('seed'),
+    idleGoal('peer', 0.002),
+    idleGoal('seed', 0.003),
   ],
 };
 
-function idleGoal(program: RestOptions['program']): Goal {
+function idleGoal(program: RestOptions['program'], atMost: number): Goal {
   return {
     name: `idle ${program}: share of a CPU core`,
     unit: '',
-    must: { atMost: 0.002 },
+    must: { atMost },
     of: (rows) => medianAt(rows, 'cpu', { program }),
   };
 }

@@ -1,7 +1,7 @@
 // Builds dist/ from the TypeScript sources: the commands and the library with all that they use,
 // the library's types, and the licences of the bundled packages. docs/ARCHITECTURE.md has the why.
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -79,11 +79,14 @@ const files = [
   // Last, so that an interrupted build is repeated.
   { path: join(root, bundleStamp), contents: '' },
 ];
-rmSync(dist, { recursive: true, force: true });
+// Commands may be starting from dist/ meanwhile, so no file is ever missing or half written.
 for (const { path, contents } of files) {
   mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(path, contents);
+  writeFileSync(`${path}.new`, contents);
+  renameSync(`${path}.new`, path);
 }
+const current = new Set(files.map(({ path }) => path));
+for (const path of filesBelow(dist)) if (!current.has(path)) rmSync(path);
 
 /** A folder of ES modules. What they share or load on demand becomes a file of its own. */
 function modules(folder, entries) {

@@ -30,6 +30,11 @@ if (Object.hasOwn(program.commands, args[0] ?? '')) {
   const [command, ...rest] = args[0] === 'start' ? ['lab', ...args] : args;
   const launcher = join(projectFolder, `packages/${command}/bin/${command}.js`);
   process.argv = [process.execPath, launcher, ...rest];
+  // By this a node knows that npm has started it, and ends with npm.
+  process.env.npm_lifecycle_script &&= process.env.npm_lifecycle_script.replace(
+    'hearsay',
+    `${command}`,
+  );
   await import(pathToFileURL(launcher).href);
 } else {
   const { printHelpOrError } = await import('./commands/subcommand.js');

@@ -12,8 +12,8 @@ import { defineSubcommand } from './subcommand.js';
 
 /** Maximum milliseconds per text, unless the machine is slow for valid texts too. */
 const slowMs = 100;
-/** The valid texts to compare with: three times what the search for a YAML mistake may parse. */
-const comparedCharacters = 150_000;
+/** The valid scenarios to compare with: twice what the search for a YAML mistake may parse. */
+const comparedCharacters = 100_000;
 /** Allowed memory growth, for caches and compiled code. */
 const grownBytesMax = 16_777_216;
 /** Maximum characters of a failing text that are printed. */
@@ -121,7 +121,7 @@ async function fuzzParser(
       const again = [1, 2, 3].map(() => processorMsOf(() => parser.accepts(text)));
       const ownMs = Math.min(tookMs, ...again);
       slowestMs = Math.max(slowestMs, ownMs);
-      if (ownMs > slowMs && ownMs > validTextsMs(parser))
+      if (ownMs > slowMs && ownMs > validScenariosMs())
         harm ??= { text, how: `took ${ownMs.toFixed(0)} ms` };
     } catch (error) {
       harm ??= { text, how: `threw ${error}` };
@@ -138,7 +138,9 @@ function processorMsOf(action: () => void): number {
   return (user + system) / 1_000;
 }
 
-function validTextsMs({ accepts, samples }: Parser): number {
+/** Measures how slow the machine is now. */
+function validScenariosMs(): number {
+  const { accepts, samples } = parsers.find(({ name }) => name === 'scenario') as Parser;
   const rounds = Math.ceil(comparedCharacters / samples.join('').length);
   return processorMsOf(() => {
     for (let round = 0; round < rounds; round += 1) for (const text of samples) accepts(text);

@@ -17,23 +17,15 @@ const read = (...path) => readFileSync(join(root, ...path), 'utf8');
 const sourceOf = (name) => join(root, 'packages', `${name.replace('/', '/src/')}.ts`);
 
 const bundles = [
-  // One file, for a quick start.
-  {
-    stdin: {
-      contents: ['seed', 'peer']
-        .map((name) => `exports.${name} = () => require('@hearsay/${name}/main');`)
-        .join('\n'),
-    },
-    outfile: nodes.bundle,
-    // The sources are ES modules, and so strict.
-    banner: { js: "'use strict';" },
-    // Compiled code that was stored cannot `import`.
-    supported: { 'dynamic-import': false },
-  },
+  commonJs(nodes.bundle, { seed: 'seed/main', peer: 'peer/main' }),
+  // One file for both entry points, so that they throw the same classes of errors.
+  commonJs(join(dist, 'library.cjs'), {
+    index: 'library/index',
+    'testing/index': 'library/testing/index',
+  }),
   // Loaded by the others when they make a key.
   { entryPoints: [sourceOf('runtime/keys/x509')], outfile: join(dist, 'x509.cjs') },
-  modules('library', { index: 'library/index', 'testing/index': 'library/testing/index' }),
-  modules('tools', {
+  modules(join(dist, 'tools'), {
     hearsay: 'lab/hearsay-command',
     lab: 'lab/main',
     worker: 'lab/threads/worker',
@@ -71,9 +63,12 @@ const workspaceSources = {
 };
 
 const results = await Promise.all(bundles.map(bundle));
+const [nodesCode, libraryCode] = results.map(({ outputFiles }) => outputFiles[0].text);
 const files = [
   ...results.flatMap(({ outputFiles }) => outputFiles),
-  { path: nodes.cacheFile, contents: compiledCodeOf(results[0].outputFiles[0].text) },
+  { path: nodes.cacheFile, contents: compiledCodeOf(nodesCode) },
+  ...entryFilesOf(libraryCode),
+  { path: join(dist, 'library', 'package.json'), contents: '{ "type": "commonjs" }\n' },
   ...publicTypes.map(declarationOf),
   { path: join(dist, 'THIRD-PARTY-LICENSES.txt'), contents: licenses() },
   // Last, so that an interrupted build is repeated.
@@ -88,11 +83,26 @@ for (const { path, contents } of files) {
 const current = new Set(files.map(({ path }) => path));
 for (const path of filesBelow(dist)) if (!current.has(path)) rmSync(path);
 
+/** One file that exports a function for each entry. An entry runs when its function is called. */
+function commonJs(outfile, entries) {
+  const lines = Object.entries(entries).map(
+    ([key, name]) => `exports['${key}'] = () => require('@hearsay/${name}');`,
+  );
+  return {
+    stdin: { contents: lines.join('\n') },
+    outfile,
+    // The sources are ES modules, and so strict.
+    banner: { js: "'use strict';" },
+    // Neither stored compiled code nor Jest can `import`.
+    supported: { 'dynamic-import': false },
+  };
+}
+
 /** A folder of ES modules. What they share or load on demand becomes a file of its own. */
-function modules(folder, entries) {
+function modules(outdir, entries) {
   return {
     entryPoints: Object.entries(entries).map(([out, name]) => ({ out, in: sourceOf(name) })),
-    outdir: join(dist, folder),
+    outdir,
     format: 'esm',
     splitting: true,
     // CommonJS packages load Node's own modules with it.
@@ -129,6 +139,19 @@ function compiledCodeOf(source) {
   const script = nodes.compile(source);
   setFlagsFromString('--lazy');
   return script.createCachedData();
+}
+
+/** They name each export, since `import` finds only the names that stand in a CommonJS file. */
+function entryFilesOf(source) {
+  const loaders = {};
+  nodes.compile(source).runInThisContext()(loaders, createRequire(import.meta.url));
+  return Object.entries(loaders).map(([key, load]) => {
+    const lines = [
+      `const entry = require('${'../'.repeat(key.split('/').length)}library.cjs')['${key}']();`,
+      ...Object.keys(load()).map((name) => `exports.${name} = entry.${name};`),
+    ];
+    return { path: join(dist, 'library', `${key}.js`), contents: `${lines.join('\n')}\n` };
+  });
 }
 
 function declarationOf(name) {

@@ -18,12 +18,14 @@ import { delimiter, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { version } from '@hearsay/runtime/version';
+import { build } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Markdown, root } from '../markdown.js';
 
 const scratch = mkdtempSync(join(tmpdir(), 'hearsay-package-'));
 const archive = join(scratch, `hearsay-${version}.tgz`);
 const repository = join(scratch, 'repository');
+const tsc = join(root, 'node_modules/typescript/bin/tsc');
 const installMs = 600_000;
 
 /** Without the commands of the checkout, and what npm and Vitest have set for it. */
@@ -121,17 +123,36 @@ describe.each([
       join(project, 'wrong.ts'),
       `import { createPeer } from 'hearsay';\n// @ts-expect-error\n${wrong}`,
     );
-    const tsc = join(root, 'node_modules/typescript/bin/tsc');
     await run(`node "${tsc}" --strict --module nodenext --target es2022 *.ts`, project);
     for (const { file, output } of examples) {
       expect((await run(`node ${file}.js`, project)).stdout.trim().split('\n')).toEqual(output);
     }
   });
 
-  test('a CommonJS program can require it', async () => {
-    const program =
-      "typeof require('hearsay').createPeer + typeof require('hearsay/testing').createNetwork";
-    expect((await run(`node -p "${program}"`, project)).stdout).toBe('functionfunction\n');
+  test.each([
+    '--module node16',
+    '--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0',
+  ])('a CommonJS program compiles with %s, and catches errors by class', async (flags) => {
+    const program = `
+      import { ConfigError } from 'hearsay';
+      import { createNetwork } from 'hearsay/testing';
+      createNetwork().createPeer().catch((error) => console.log(error instanceof ConfigError));`;
+    writeFileSync(join(project, 'common.cts'), program);
+    await run(`node "${tsc}" --strict --skipLibCheck --target es2022 ${flags} common.cts`, project);
+    // As in Jest, whose `require` cannot load ES modules.
+    const { stdout } = await run('node --no-experimental-require-module common.cjs', project);
+    expect(stdout).toBe('true\n');
+  });
+
+  test('a program that is bundled into one file needs no file of the package', async () => {
+    const contents = `require('hearsay')
+      .createPeer({ overlay: 'mesh', transport: 'tls', logDir: 'logs' })
+      .then((peer) => peer.close());`;
+    const folder = mkdtempSync(join(scratch, 'bundled-'));
+    const stdin = { contents, resolveDir: project };
+    await build({ stdin, bundle: true, platform: 'node', outfile: join(folder, 'program.cjs') });
+    await run('node program.cjs', folder);
+    expect(readdirSync(join(folder, 'logs'))).toEqual([expect.stringMatching(/^peerlog_/)]);
   });
 
   test.runIf(source === archive)('the lab finds its scenarios, and draws a chart', async () => {

@@ -113,7 +113,7 @@ export interface Message {
   readonly text: string;
   /** Address of the peer that published it. Datagrams may not name one. */
   readonly author: string | undefined;
-  /** Address of the neighbor that passed it on. */
+  /** Address of the neighbor that passed it on; for a classic program, that of its connection. */
   readonly receivedFrom: string;
   /** Milliseconds since 1970, by the author's clock. */
   readonly sentAt: number;

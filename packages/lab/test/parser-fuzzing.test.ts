@@ -1,4 +1,5 @@
 import { Random } from '@hearsay/common/random';
+import { fuzzParser } from '@hearsay/lab/commands/fuzz-parsers';
 import { mutate } from '@hearsay/lab/parser-fuzzing/mutate';
 import { parsers } from '@hearsay/lab/parser-fuzzing/parsers';
 import { expect, test } from 'vitest';
@@ -18,4 +19,21 @@ test('mutated texts are mostly rejected, sometimes accepted, and nearly always d
     expect(taken, name).toBeLessThan(2_000);
     expect(new Set(texts).size).toBeGreaterThan(1_000);
   }
+});
+
+test('a parser that computes for 120 ms on a wrong text fails', async () => {
+  const samples = ['127.0.0.1:5001'];
+  const accepts = (text: string) => {
+    if (samples.includes(text)) return true;
+    const [beganMs, before] = [performance.now(), process.cpuUsage()];
+    while (performance.now() - beganMs < 120 || process.cpuUsage(before).user < 120_000);
+    return false;
+  };
+  const { harm } = await fuzzParser(
+    { name: 'slow', accepts, samples },
+    1,
+    new Random(1),
+    () => true,
+  );
+  expect(harm?.how).toMatch(/^took \d+ ms$/);
 });

@@ -10,10 +10,8 @@ import { usedBytes } from '../threads/used-memory.js';
 import { commandOutput, interruptible, jsonSetting, rngSetting } from './run-settings.js';
 import { defineSubcommand } from './subcommand.js';
 
-/** Maximum milliseconds per text, unless the machine is slow for valid texts too. */
+/** Maximum milliseconds per text. */
 const slowMs = 100;
-/** The valid scenarios to compare with: twice what the search for a YAML mistake may parse. */
-const comparedCharacters = 100_000;
 /** Allowed memory growth, for caches and compiled code. */
 const grownBytesMax = 16_777_216;
 /** Maximum characters of a failing text that are printed. */
@@ -95,7 +93,7 @@ function harmLines({ harm }: ParserResult): string[] {
   return [`  ${harm.how}: ${text.slice(0, shownMax)}${more}`];
 }
 
-async function fuzzParser(
+export async function fuzzParser(
   parser: Parser,
   inputs: number,
   random: Random,
@@ -118,11 +116,11 @@ async function fuzzParser(
       const tookMs = performance.now() - startMs;
       if (tookMs <= slowestMs) continue;
       // Other programs may have slowed the parser, so its CPU time decides.
-      const again = [1, 2, 3].map(() => processorMsOf(() => parser.accepts(text)));
-      const ownMs = Math.min(tookMs, ...again);
+      const ownMs = Math.min(tookMs, leastProcessorMs(parser, [text]));
       slowestMs = Math.max(slowestMs, ownMs);
-      if (ownMs > slowMs && ownMs > validScenariosMs())
+      if (ownMs > slowMs && ownMs > allowanceMs(parser)) {
         harm ??= { text, how: `took ${ownMs.toFixed(0)} ms` };
+      }
     } catch (error) {
       harm ??= { text, how: `threw ${error}` };
     }
@@ -131,18 +129,19 @@ async function fuzzParser(
   return { parser: parser.name, inputs, taken, slowestMs, grownBytes, harm };
 }
 
-function processorMsOf(action: () => void): number {
-  const before = process.cpuUsage();
-  action();
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / 1_000;
+/** The best of three runs. */
+function leastProcessorMs({ accepts }: Parser, texts: readonly string[]): number {
+  const times = [1, 2, 3].map(() => {
+    const before = process.cpuUsage();
+    for (const text of texts) accepts(text);
+    const { user, system } = process.cpuUsage(before);
+    return (user + system) / 1_000;
+  });
+  return Math.min(...times);
 }
 
-/** Measures how slow the machine is now. */
-function validScenariosMs(): number {
-  const { accepts, samples } = parsers.find(({ name }) => name === 'scenario') as Parser;
-  const rounds = Math.ceil(comparedCharacters / samples.join('').length);
-  return processorMsOf(() => {
-    for (let round = 0; round < rounds; round += 1) for (const text of samples) accepts(text);
-  });
+function allowanceMs(parser: Parser): number {
+  const { samples, allowedCharacters = 0 } = parser;
+  const rounds = Math.ceil(allowedCharacters / samples.join('').length);
+  return leastProcessorMs(parser, Array.from({ length: rounds }, () => samples).flat());
 }

@@ -11,13 +11,19 @@ import { decode } from '@hearsay/common/protocol/codec';
 import { FrameDecoder } from '@hearsay/common/protocol/framing';
 import { parseAdapter } from '../adapters/load-adapter.js';
 import { parseScenario } from '../scenarios/load-scenarios.js';
+import { parsedCharactersMax } from '../yaml/syntax-correction.js';
 
 export interface Parser {
   readonly name: string;
   /** Returns whether the text is valid. */
   accepts(text: string): boolean;
   readonly samples: readonly string[];
+  /** A text is not too slow if valid texts of this total length take as long. Default: 0. */
+  readonly allowedCharacters?: number;
 }
+
+/** Twice what the search for a YAML mistake parses, which takes over 100 ms on a slow machine. */
+const yamlCharacters = 2 * parsedCharactersMax;
 
 const stamp = '1769938200.123';
 const messages = [
@@ -57,6 +63,8 @@ export const parsers: readonly Parser[] = [
   {
     name: 'config',
     accepts: (text) => parseConfig(text).ok,
+    // Twice the longest text, whose 10,000 lines take almost 100 ms on a slow machine.
+    allowedCharacters: 200_000,
     samples: ['# seeds\n127.0.0.1:5001\r\n127.0.0.1,5002 # one more\n[::1]:5003\n'],
   },
   {
@@ -79,6 +87,7 @@ export const parsers: readonly Parser[] = [
   {
     name: 'scenario',
     accepts: (text) => parseScenario('scenario.yaml', text).ok,
+    allowedCharacters: yamlCharacters,
     samples: [
       'title: T\nnetwork: { peers: 3, links: [1-2, 2-3], classic: peer 2 }\nsteps:\n' +
         '  - start: everything\n  - { invite: guests 1-2, manner: mute }\n' +
@@ -92,6 +101,7 @@ export const parsers: readonly Parser[] = [
   {
     name: 'adapter',
     accepts: (text) => parseAdapter('adapter.yaml', text).ok,
+    allowedCharacters: yamlCharacters,
     samples: [
       'name: A\npeer: { run: "node peer.js {port}", log: "log_{port}.txt" }\n' +
         'timing: { gossip: 5s, strikes: 3 }\nlimits: { memory: 512 }\n' +

@@ -21,8 +21,8 @@ interface Attempt {
 /** Spaces that a line has too many or too few. */
 const shifts = [-1, 1, -2, 2, -4, 4];
 
-/** Characters that all attempts may parse together, which takes some 20 ms. */
-const parsedCharactersMax = 50_000;
+/** Characters that all attempts may parse together. */
+export const parsedCharactersMax = 50_000;
 
 /** Errors that one mistake may cause. A text with more is no YAML, and slow to parse. */
 const errorsMax = 30;

@@ -57,8 +57,9 @@ export class LogFile {
   private hasWritten = false;
   /** Whether the file name now refers to another file, or to none. */
   private isReplaced = false;
-  /** The known size; less than this means that another program has truncated the file. */
+  /** The file has at least this size, unless another program has truncated it. */
   private size = 0;
+  private truncations = 0;
   /** Called when the queue is empty or the last attempt has failed. */
   private onEnded: (() => void) | undefined;
   private retryTimer: NodeJS.Timeout | undefined;
@@ -86,15 +87,17 @@ export class LogFile {
 
   /** Checks whether the file was removed or moved, and writes queued lines. */
   check(): void {
-    const { size, opened } = this;
+    const { size, opened, truncations } = this;
     stat(this.path, (error, found) => {
       if (this.onEnded !== undefined) return;
-      // The answer may be older than the file.
-      if (this.opened !== opened) return this.checkSoon();
+      // The answer may be older than the file, or show a truncation that another check has handled.
+      if (this.opened !== opened || this.truncations !== truncations) return this.checkSoon();
       if (this.opened !== undefined) this.isReplaced = !isSameLog(this.opened, error, found);
       if (!this.isReplaced && found?.isFile() && found.size < size) {
         // Another program has truncated the file, so the first line must be repeated.
-        this.size = found.size;
+        this.truncations += 1;
+        // Not the size that was found: it may include a write that is yet to be counted.
+        this.size = 0;
         if (!this.isWriting) this.restartLine();
         this.queue.push(Buffer.from(this.listener.firstLine()));
       }

@@ -1,19 +1,58 @@
-import { readFileSync, stat } from 'node:fs';
+/** Answers of `stat` that arrive late. The tests give them by hand. */
+import { readFileSync, stat, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test, vi } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { LogFile } from '../../src/log/log-file.js';
+import { until } from '../observed-node.js';
 import { scratchFolder } from '../scratch.js';
 
 vi.mock('node:fs', async (original) => ({ ...(await original<object>()), stat: vi.fn() }));
 
-test('a check that began before the file was created does not take it for removed', async () => {
-  const path = join(scratchFolder(), 'log.txt');
+let path: string;
+let file: LogFile;
+
+beforeEach(() => {
+  path = join(scratchFolder(), 'log.txt');
   const listener = { failed() {}, recovered() {}, replaced() {}, firstLine: () => 'again\n' };
-  const file = new LogFile(path, '127.0.0.1:6001', listener);
+  file = new LogFile(path, '127.0.0.1:6001', listener);
+});
+
+/** Returns the function that answers the check. */
+function beginCheck() {
   file.check();
-  file.write('first\n');
-  const answer = vi.mocked(stat).mock.calls[0]?.[1] as (error: object) => void;
-  answer({ code: 'ENOENT' });
+  return vi.mocked(stat).mock.lastCall?.[1] as (error: object | null, found?: object) => void;
+}
+
+const written = () => until(() => file.waitingBytes === 0);
+
+async function content(): Promise<string> {
   await file.end();
-  expect(readFileSync(path, 'utf8')).toBe('first\n');
+  return readFileSync(path, 'utf8');
+}
+
+test('a check that began before the file was created does not take it for removed', async () => {
+  const answer = beginCheck();
+  file.write('first\n');
+  answer({ code: 'ENOENT' });
+  expect(await content()).toBe('first\n');
+});
+
+test('two checks that see the same truncation repeat the first line once', async () => {
+  file.write('first\n');
+  await written();
+  truncateSync(path);
+  for (const answer of [beginCheck(), beginCheck()]) answer(null, statSync(path));
+  expect(await content()).toBe('again\n');
+});
+
+test('a write that ends while a truncation is noticed is not taken for another', async () => {
+  file.write('a long first line\n');
+  await written();
+  truncateSync(path);
+  const answer = beginCheck();
+  file.write('second\n');
+  answer(null, Object.assign(statSync(path), { size: 'second\n'.length }));
+  await written();
+  beginCheck()(null, statSync(path));
+  expect(await content()).toBe('second\nagain\n');
 });

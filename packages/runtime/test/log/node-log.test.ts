@@ -6,6 +6,7 @@ import {
   rmSync,
   symlinkSync,
   truncateSync,
+  unwatchFile,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
@@ -198,11 +199,13 @@ describe('a log file that is moved or removed while the node runs', () => {
   );
 
   test('is replaced at once by reopen', async () => {
-    vi.useFakeTimers({ toFake: ['setInterval'] });
+    vi.useFakeTimers({ toFake: ['setTimeout'] });
     const { warnings, log } = await openAndWrite();
+    unwatchFile(log.path);
     renameSync(log.path, `${log.path}.old`);
     log.reopen();
-    await until(() => warnings.length > 0);
+    // `until` would advance the fake timers.
+    while (warnings.length === 0) await nextTurn();
     vi.useRealTimers();
     await log.close();
     expect(linesOf(log.path)).toHaveLength(1);

@@ -1,8 +1,8 @@
 // `npm test` runs `core` (the protocol, in virtual time), `tidy` (rules for sources and documents)
 // and `quick` (a network of real processes, the library, the commands of README.md and START.md).
-// `test:all` adds `tools` (pure parts of the lab and the benchmarks), `unit` (sockets, files,
-// processes), `lab` (other people's programs), `e2e` (networks, and all documents) and `crowd`
-// (networks and installs that need the whole machine).
+// `test:all` adds `tools` (pure parts of the lab, the page and the benchmarks), `unit` (sockets,
+// files, processes), `lab` (other people's programs), `e2e` (networks, and all documents) and
+// `crowd` (networks and installs that need the whole machine).
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
@@ -15,7 +15,7 @@ const alias = [{ find: /^@hearsay\/([a-z]+)\/(.+)$/, replacement: `${packages}$1
 const shared = { pool: 'threads', isolate: false, testTimeout: 60_000 } as const;
 
 const tools = [
-  'packages/bench/test/**/*.test.ts',
+  'packages/{bench,web}/test/**/*.test.ts',
   'packages/lab/test/{adapters,grading,guests,judge,reports,start,statistics,studies,yaml}/**/*.test.ts',
 ];
 const programs = [
@@ -90,7 +90,7 @@ export default defineConfig({
         test: {
           ...realTime,
           name: 'e2e',
-          include: ['test/e2e/**/*.test.ts'],
+          include: ['test/e2e/**/*.test.ts', 'test/browser/network-*.test.ts'],
           exclude: [...crowded, 'test/e2e/{first-network,documents-flags}.test.ts'],
           env: { DOCUMENTS: 'docs/(?!START)' },
         },

@@ -33,6 +33,14 @@ const bundles = [
     'peer-search': 'peer/commands/search',
     'peer-keygen': 'peer/commands/keygen',
   }),
+  // Runs in the browser, and is part of every saved page.
+  {
+    entryPoints: [sourceOf('web/page/main'), join(root, 'packages/web/src/page/style.css')],
+    outdir: join(dist, 'page'),
+    platform: 'browser',
+    target: 'es2023',
+    minify: true,
+  },
 ];
 
 const publicTypes = ['index', 'types', 'errors', 'testing/index', 'testing/types'];
@@ -44,6 +52,7 @@ const replacements = {
   [sourceOf('lab/project-folder')]:
     "import { fileURLToPath } from 'node:url';\n" +
     "export const projectFolder = fileURLToPath(new URL('../../', import.meta.url));",
+  [sourceOf('web/page-folder')]: "export const pageFolder = new URL('../page/', import.meta.url);",
   [sourceOf('lab/class-grading/judge-hash')]:
     `export const hashJudge = async () => '${hashOfFolder('packages/lab/src/judge')}';`,
 };

@@ -1,16 +1,15 @@
 /**
  * Opens every picture and page in Chromium, and looks for overlapping texts, horizontal scrolling
- * and problems of accessibility. The browser is CHROME_PATH, or `chromium` on PATH; without one the
- * tests are skipped.
+ * and problems of accessibility.
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { classPage } from '@hearsay/lab/class-grading/class-page';
 import { rowOf } from '@hearsay/lab/class-grading/marks-table';
 import { gradePage, runPage } from '@hearsay/lab/reports/page';
 import axe from 'axe-core';
-import { type Browser, chromium, type Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
   eventsOfRun,
@@ -21,12 +20,7 @@ import {
   sampleReports,
 } from '../../packages/lab/test/reports/sample-reports.js';
 import { root } from '../markdown.js';
-
-const onPath = (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, 'chromium'));
-const executablePath = process.env.CHROME_PATH || onPath.find(existsSync);
-if (executablePath === undefined) {
-  console.warn('No chromium on PATH and no CHROME_PATH: pictures and pages are not looked at.');
-}
+import { hasBrowser, launchBrowser } from './browser.js';
 
 const pictures = ['docs', 'docs/studies', 'docs/benchmarks'].flatMap((folder) =>
   readdirSync(join(root, folder)).flatMap((name) =>
@@ -70,15 +64,11 @@ const looks = [
   { width: 700, colorScheme: 'dark', media: 'print' },
 ] as const;
 
-describe.skipIf(executablePath === undefined)('in a browser', () => {
+describe.skipIf(!hasBrowser)('in a browser', () => {
   let browser: Browser;
   let page: Page;
   beforeAll(async () => {
-    browser = await chromium.launch({
-      executablePath: executablePath as string,
-      // As root Chromium only starts without its sandbox.
-      chromiumSandbox: process.getuid?.() !== 0,
-    });
+    browser = await launchBrowser();
     // The pages forbid scripts, also those of this test.
     page = await browser.newPage({ bypassCSP: true });
   });

@@ -5,6 +5,7 @@ import { printHelpOrError, type Subcommand } from './commands/subcommand.js';
 /** Loaded on demand, since all of their libraries together take half a second. */
 const loaders: Readonly<Record<string, () => Promise<Subcommand>>> = {
   start: async () => (await import('./commands/start.js')).startCommand,
+  watch: async () => (await import('./commands/watch.js')).watchCommand,
   run: async () => (await import('./commands/run.js')).runCommand,
   adapt: async () => (await import('./commands/adapt.js')).adaptCommand,
   check: async () => (await import('./commands/check.js')).checkCommand,

@@ -37,7 +37,7 @@ export interface GradingOptions {
 }
 
 /** Increase it to recalculate the points of all graded submissions without running them again. */
-const gradingVersion = 4;
+const gradingVersion = 5;
 
 /**
  * The folder in which submissions run. A folder that is left there shows that the lab ended during

@@ -7,6 +7,7 @@ import type { Overlay } from '../start/network-state.js';
 import type { Timing, TransportName } from '../start/node-flags.js';
 import { start } from '../start/start.js';
 import { defineSubcommand } from './subcommand.js';
+import { servePage, webSettings } from './web-settings.js';
 
 const hourMs = 3_600_000;
 
@@ -17,6 +18,7 @@ const program = {
   examples: [
     { command: 'npx --no-install hearsay start', does: 'five peers, until Ctrl-C' },
     { command: 'npm start', does: 'the same in the checkout of Hearsay' },
+    { command: 'npx --no-install hearsay start --web', does: 'also as a page in the browser' },
     {
       command: 'npx --no-install hearsay start --peers 8 --for 30s --kill-one',
       does: 'kills one peer, and ends after 30 s',
@@ -99,6 +101,8 @@ const program = {
       fallback: 'logs',
       fallbackText: 'logs',
     }),
+    web: { flag: '--web', meaning: 'also show the network in the browser; prints the address' },
+    ...webSettings,
     json: {
       flag: '--json',
       meaning: 'print the summary as JSON on stdout, and all else on stderr',
@@ -112,5 +116,13 @@ const program = {
  */
 export const startCommand = defineSubcommand(program, (values) => {
   const transport = values.transport ?? (values.overlay === 'mesh' ? 'tls' : 'tcp');
-  return start({ ...values, transport });
+  const serve = async () => {
+    const { followLogs } = await import('@hearsay/web/read/open-folder');
+    return servePage(followLogs(values.logDir), values);
+  };
+  return start({
+    ...values,
+    transport,
+    servePage: values.web || values.webPort !== undefined ? serve : undefined,
+  });
 });

@@ -124,7 +124,7 @@ const messageRanks = {
 } as const;
 
 /** A sample of `count` items at even distances, from the first to the last. */
-function sampleEvenly<T>(all: readonly T[], count: number): readonly T[] {
+export function sampleEvenly<T>(all: readonly T[], count: number): readonly T[] {
   if (all.length <= count) return all;
   return Array.from({ length: count }, (_, index) => {
     return all[Math.floor((index * all.length) / count)] as T;

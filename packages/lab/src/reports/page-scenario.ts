@@ -17,6 +17,14 @@ import { describeRule } from './rule-topics.js';
 import { sequenceDiagramOf } from './sequence-diagram.js';
 import { diagramLabel, diagramLegend, drawDiagram } from './sequence-diagram-svg.js';
 
+/** The page beside the report that shows the network through time. */
+export const networkPageName = 'network.html';
+
+/** A link to a moment on that page. docs/SEEING.md names the parts of its URL. */
+function networkLink(parts: Readonly<Record<string, string>>): string {
+  return `${networkPageName}#${new URLSearchParams(parts)}`;
+}
+
 /**
  * @param costs of a graded submission, whose items show the expectations in full; here they are
  * only named, except for failures that no item shows. @param isOnly whether the page
@@ -48,30 +56,39 @@ ${
   html`<p
 class="soft">${diagram.lanesLeftOut} more nodes took part.</p>`
 }
-${eventList(outline.events, { marked: evidenceOf(report), repeats: outline.repeats })}
+${eventList(outline.events, ({ atMs }) => networkLink({ run: id, t: secondsAfter(atMs) }), {
+  marked: evidenceOf(report),
+  repeats: outline.repeats,
+})}
 ${
   costs === undefined
     ? [
         unchecked.length > 0 && html`<p>Not checked: ${namesOf(unchecked)}.</p>`,
         outcomes
           .filter((outcome) => !unchecked.includes(outcome))
-          .map((outcome) => outcomeBlock(outcome)),
+          .map((outcome) => outcomeBlock(outcome, id)),
       ]
     : [
         html`<p class="soft">Expected here: ${namesOf(outcomes)}.</p>`,
         free.length > 0 && html`<p>Not met, but this costs no points: ${namesOf(free)}.</p>`,
         free
           .filter((outcome) => !costs.isInItem(id, outcome))
-          .map((outcome) => outcomeBlock(outcome, { isFree: true })),
+          .map((outcome) => outcomeBlock(outcome, id, { isFree: true })),
       ]
 }
 ${
   events.length > 0 &&
-  html`<p class="soft">All logs of this scenario are in <a
+  html`<p class="soft"><a href="${networkLink({ run: id })}">See this network through time</a>.
+All logs of this scenario are in <a
 href="./${encodeURIComponent(basename(folder))}/">${basename(folder)}</a>.</p>`
 }
 </div></details>
 `;
+}
+
+/** Rounded up, so that the event has happened at this moment. */
+function secondsAfter(atMs: number): string {
+  return String(Math.ceil(atMs) / 1_000);
 }
 
 function namesOf(outcomes: readonly Outcome[]): string {
@@ -100,8 +117,8 @@ export function verdictBadge(tone: PointsVerdict, word: keyof typeof verdictWord
 
 /** What an expectation on the page is shown with. */
 interface OutcomeContext {
-  /** The scenario that its link leads to, if it is shown elsewhere. */
-  readonly scenario?: string;
+  /** Whether its scenario is shown elsewhere on the page, and needs a link. */
+  readonly isApart?: boolean;
   /** What the lab had done before. */
   readonly done?: string | undefined;
   /** Whether it is not met or open without a cost in points. */
@@ -111,36 +128,40 @@ interface OutcomeContext {
 /** An expectation in full. */
 export function outcomeBlock(
   outcome: Outcome,
-  { scenario, done, isFree = false }: OutcomeContext = {},
+  scenario: string,
+  { isApart = false, done, isFree = false }: OutcomeContext = {},
 ): Markup {
   const { verdict, expected, saw, evidence, rule, name } = outcome;
   const shown = rule === undefined ? '' : ` · ${describeRule(rule)}`;
-  const link =
-    scenario !== undefined && html` · <a href="#${scenario}">see what happened in ${scenario}</a>`;
+  const link = isApart && html` · <a href="#${scenario}">see what happened in ${scenario}</a>`;
+  const linkOf = (_: RunEvent, index: number) =>
+    networkLink({ run: scenario, verdict: name, evidence: String(index + 1) });
   const cost = isFree && ' · costs no points';
   return html`<div class="outcome ${isFree ? 'advice' : verdict}"><dl>
 ${done !== undefined && html`<dt>done</dt><dd>${done}</dd>`}
 <dt>expected</dt><dd>${expected}</dd>
 <dt>saw</dt><dd class="saw">${truncate(saw, sawCharactersMax)}</dd>
-${evidence.length > 0 && html`<dt>evidence</dt><dd>${eventList(evidence)}</dd>`}
+${evidence.length > 0 && html`<dt>evidence</dt><dd>${eventList(evidence, linkOf)}</dd>`}
 <dt></dt><dd class="soft"><b>${verdictWords[verdict]}</b>${cost}${shown} · ${name}${link}</dd>
 </dl></div>`;
 }
 
-/** Events as lines, each with its time. */
+/** Events as lines, each with its time as a link to its moment. */
 function eventList(
   events: readonly RunEvent[],
+  linkOf: (event: RunEvent, index: number) => string,
   /** The events to highlight, and the number of similar ones that each stands for. */
   {
     marked,
     repeats,
   }: { marked?: ReadonlySet<RunEvent>; repeats?: ReadonlyMap<RunEvent, number> } = {},
 ): Markup {
-  return html`<ol class="log">${events.map((event) => {
+  return html`<ol class="log">${events.map((event, index) => {
     const { time, description, text, subject } = eventTextOf(event);
     const mark = marked?.has(event) === true && html` class="marked"`;
     const count = repeats?.get(event);
-    return html`<li${mark}><time>${time}</time>${
+    const link = html`<a href="${linkOf(event, index)}">${time}</a>`;
+    return html`<li${mark}><time>${link}</time>${
       text === undefined ? description : html`<i>${description}:</i> ${text}`
     }${subject !== undefined && html` <i>(${subject.replace(/ (?=\d)/g, '\u00a0')})</i>`}${
       count !== undefined && html` <i>and ${count} more like that</i>`

@@ -1,17 +1,8 @@
 /** The style sheet of the report's page, for screens (light and dark) and for paper. */
+import { cssVariables, darkColors, lightColors } from '@hearsay/web/colors';
 import { Markup } from './html.js';
 
-const day = `
-  --paper: #fbfaf8; --sheet: #ffffff; --ink: #23262b; --soft: #666b73; --line: #e4e1db;
-  --pass: #2c7a52; --fail: #b4382b; --open: #875b06; --seed: #7a5ea8; --peer: #33709f;
-  --pass-tint: #e5f1ea; --fail-tint: #f9e7e4; --open-tint: #f8eed8; --code: #f5f3ef;
-  --refusal: #b0268a;`;
-
-const night = `
-  --paper: #16181b; --sheet: #1d2024; --ink: #e4e3df; --soft: #9ba0a8; --line: #32363c;
-  --pass: #6cc296; --fail: #f08a7c; --open: #dfb15b; --seed: #b39ddb; --peer: #7ab3dd;
-  --pass-tint: #1f3329; --fail-tint: #3c2522; --open-tint: #372d19; --code: #24282d;
-  --refusal: #ee82cf;`;
+const [day, night] = [lightColors, darkColors].map(cssVariables);
 
 /** The style sheet. It loads nothing from other servers. */
 export const style: Markup = new Markup(`

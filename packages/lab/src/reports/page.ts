@@ -29,7 +29,7 @@ const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; 
 const introduction = html`<p class="soft">Each scenario started the programs
 anew. In the diagrams, time runs to the right. All connections led through the lab, so each program
 knew the others by different addresses; names in brackets say which node an address belongs
-to.</p>`;
+to. Each time is a link to that moment in network.html, if that file lies beside this one.</p>`;
 
 /** The page of a graded submission. @param program how it was run, to say how to repeat that. */
 export function gradePage(grade: Grade, program?: PlayedProgram): string {
@@ -166,7 +166,11 @@ ${correction && html`<p class="outcome">Decided by staff: ${correction.because}<
 ${outcomes.map((outcome) => {
   const { scenario } = outcome;
   const done = replay.doneBefore(outcome, scenario);
-  return outcomeBlock(outcome, { scenario, done, isFree: costs.isFree(scenario, outcome) });
+  return outcomeBlock(outcome, scenario, {
+    isApart: true,
+    done,
+    isFree: costs.isFree(scenario, outcome),
+  });
 })}
 ${scenarios.map((scenario) =>
   replay.homeBlock(

@@ -13,6 +13,7 @@ import { eventTextOf, joinEventText, truncate } from './event-text.js';
 import { classroomResults } from './github-classroom.js';
 import { gradescopeResults } from './gradescope.js';
 import { junitXml } from './junit.js';
+import { writeNetworkPage } from './network-page.js';
 import { gradePage, runPage } from './page.js';
 import { type PlayedProgram, Replay } from './page-replay.js';
 import { PointCosts } from './point-costs.js';
@@ -33,7 +34,7 @@ export function writeGrade(
 ): Result<string, string> {
   const { submission, reports, items } = grade;
   const classroom50 = classroom50Results(grade, process.env, program);
-  return writeFiles(folder, reports, {
+  return writeFiles(folder, grade, {
     ...(classroom50 && { 'classroom50.json': jsonText(classroom50) }),
     [pageName]: gradePage(grade, program),
     'results.json': jsonText(gradescopeResults(grade, program)),
@@ -51,15 +52,19 @@ export function writeRun(
   reports: readonly ScenarioReport[],
   folder: string,
 ): Result<string, string> {
-  return writeFiles(folder, reports, {
-    [pageName]: runPage(name, reports),
-    'junit.xml': junitXml(name, reports),
-  });
+  return writeFiles(
+    folder,
+    { submission: name, reports, items: [] },
+    {
+      [pageName]: runPage(name, reports),
+      'junit.xml': junitXml(name, reports),
+    },
+  );
 }
 
 function writeFiles(
   folder: string,
-  reports: readonly ScenarioReport[],
+  { submission, reports, items }: Pick<Grade, 'submission' | 'reports' | 'items'>,
   files: Readonly<Record<string, string>>,
 ): Result<string, string> {
   try {
@@ -71,6 +76,7 @@ function writeFiles(
     } finally {
       closeSync(timeline);
     }
+    writeNetworkPage(submission, reports, folder, items);
   } catch (error) {
     return failure(`the report could not be written: ${(error as Error).message}`);
   }

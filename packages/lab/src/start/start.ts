@@ -8,8 +8,10 @@
  */
 import { relative, resolve } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';
+import type { Result } from '@hearsay/common/result';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
 import { makeNonBlocking } from '@hearsay/runtime/cli/terminal';
+import type { WebServer } from '@hearsay/web/server';
 import { LocalCluster, type StartError } from '../cluster/local-cluster.js';
 import type { NodeProcess } from '../cluster/node-process.js';
 import { onInterrupt } from '../interrupt.js';
@@ -33,6 +35,8 @@ export interface StartOptions extends NodeSettings {
   readonly logDir: string;
   /** Print the summary as JSON on stdout, and all else on stderr. */
   readonly json: boolean;
+  /** Serves the page of the network, if it is wanted. */
+  readonly servePage: (() => Promise<Result<WebServer, string>>) | undefined;
 }
 
 /**
@@ -61,7 +65,18 @@ export async function start(options: StartOptions): Promise<number> {
   }
   const notes = [...checked.value.notes, ...defaultSeedLines(checked.value, options)];
   for (const note of notes) process.stderr.write(`lab: ${note}\n`);
-  return new LiveNetwork(options, checked.value).run();
+  const page = await options.servePage?.();
+  if (page?.ok === false) {
+    process.stderr.write(`lab: ${page.error}\n`);
+    return 2;
+  }
+  const code = await new LiveNetwork(options, checked.value, page?.value.url).run();
+  if (page !== undefined) {
+    page.value.close();
+    const folder = shellWord(displayPath(options.logDir));
+    if (code === 0) process.stderr.write(`lab: to see it again: npx hearsay lab watch ${folder}\n`);
+  }
+  return code;
 }
 
 class LiveNetwork {
@@ -85,6 +100,7 @@ class LiveNetwork {
   constructor(
     private readonly options: StartOptions,
     private readonly checked: PreflightResult,
+    private readonly pageUrl: string | undefined,
   ) {
     this.out = options.json ? process.stderr : process.stdout;
     makeNonBlocking(this.out);
@@ -156,6 +172,7 @@ class LiveNetwork {
   /** @returns the first error. */
   private async startNodes(): Promise<StartError | undefined> {
     this.notify('plain', `log files are in ${this.logDir}`);
+    for (const line of this.pageLines) this.notify('plain', line);
     const seeds = this.checked.seeds.map((seed) =>
       this.cluster.startSeed(seed, seedFlags(this.options)),
     );
@@ -199,7 +216,8 @@ class LiveNetwork {
     }
     this.replaceDead(nowMs);
     const { network, startedMs, logDir } = this;
-    const hint = [...defaultSeedLines(this.checked, this.options), this.hint(nowMs)].join('\n');
+    const lines = [...defaultSeedLines(this.checked, this.options), ...this.pageLines];
+    const hint = [...lines, this.hint(nowMs)].join('\n');
     this.view.refresh({ network, nowMs, startedMs, logDir, hint });
   }
 
@@ -210,6 +228,10 @@ class LiveNetwork {
     if (isComplete && !this.wasComplete)
       this.notify('good', `the mesh is complete: all ${peers} are connected`);
     this.wasComplete = isComplete;
+  }
+
+  private get pageLines(): string[] {
+    return this.pageUrl === undefined ? [] : [`see it in the browser: ${this.pageUrl}`];
   }
 
   private hint(nowMs: number): string {

@@ -49,8 +49,8 @@ test('the page loads nothing from other servers and forbids scripts', () => {
     const tags = structureOf(bodyOf(page), empty);
     expect(tags.filter((tag) => /^<(script|link|img|iframe)| (src|on\w+)\b/.test(tag))).toEqual([]);
     expect(page.match(/<style>[\s\S]*<\/style>/)?.[0]).not.toMatch(/url\(|@import/);
-    // Besides the page itself, links lead only to the folders beside it.
-    expect(page).not.toMatch(/href="(?!#|\.\/[^/:"]+\/")/);
+    // Besides the page itself, links lead only to the folders and the network's page beside it.
+    expect(page).not.toMatch(/href="(?!#|network\.html#|\.\/[^/:"]+\/")/);
   }
 });
 

@@ -146,13 +146,27 @@ test('a graded run writes all files, and a run without a rubric those that need 
     value: join(folder, 'report.html'),
   });
   expect(readdirSync(folder).sort()).toEqual([
-    ...['classroom.json', 'junit.xml', 'report.html', 'results.json', 'timeline.txt'],
+    ...[
+      'classroom.json',
+      'events.ndjson',
+      'junit.xml',
+      'network.html',
+      'report.html',
+      'results.json',
+      'timeline.txt',
+    ],
   ]);
   const results = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8'));
   expect(results).toEqual(gradescopeResults(sampleGrade()));
   const other = newFolder();
   expect(writeRun('hearsay', sampleReports(), other).ok).toBe(true);
-  expect(readdirSync(other).sort()).toEqual(['junit.xml', 'report.html', 'timeline.txt']);
+  expect(readdirSync(other).sort()).toEqual([
+    'events.ndjson',
+    'junit.xml',
+    'network.html',
+    'report.html',
+    'timeline.txt',
+  ]);
 });
 
 test('each file for a platform says what was done before a point was lost', () => {

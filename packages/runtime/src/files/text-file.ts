@@ -37,7 +37,7 @@ export function toUtf8(bytes: Buffer): Buffer {
 }
 
 /** Detected by the byte order mark or by the zero byte of an ASCII character, as YAML does. */
-function unicodeEncodingOf([first, second]: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' {
+export function unicodeEncodingOf([first, second]: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
   return 'utf-8';

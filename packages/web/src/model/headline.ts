@@ -1,0 +1,78 @@
+/** Says in one sentence whether a network is whole. */
+import { pluralize } from '@hearsay/common/pluralize';
+import { isUp, type Network, type NetworkState, type NodeState } from './network.js';
+import { compareSeeds } from './seed-lists.js';
+
+/** The groups of peers that can reach each other, the largest first. */
+export function partsOf(state: NetworkState): string[][] {
+  const peers = [...state.values()].filter((node) => node.role === 'peer' && isUp(node));
+  const unseen = new Map(peers.map((peer) => [peer.name, peer]));
+  const parts: NodeState[][] = [];
+  for (const first of peers) {
+    if (!unseen.delete(first.name)) continue;
+    const part = [first];
+    // The loop continues over the peers that it adds.
+    for (const peer of part) {
+      for (const name of peer.neighbors) {
+        const other = unseen.get(name);
+        if (other === undefined || !isWorking(peer, other)) continue;
+        unseen.delete(name);
+        part.push(other);
+      }
+    }
+    // A peer without a log may have neighbors that the logs do not show.
+    if (part.some(({ life }) => life === 'running')) parts.push(part);
+  }
+  return parts.map((part) => part.map(({ name }) => name)).sort((a, b) => b.length - a.length);
+}
+
+/** Whether two neighbors answer each other. */
+export function isWorking(one: NodeState, other: NodeState): boolean {
+  const isStruck = one.strikes.has(other.name) || other.strikes.has(one.name);
+  return isUp(one) && isUp(other) && !isStruck && !one.cutFrom.has(other.name);
+}
+
+/** `3 seeds, 5 peers; peer 6003 silent since 12.3 s`. */
+export function headlineOf(network: Network, state: NetworkState): string {
+  const nodes = [...state.values()];
+  if (nodes.length === 0) return 'No node has started yet';
+  const counts = (['seed', 'peer'] as const)
+    .filter((role) => role === 'peer' || network.nodes.some((node) => node.role === role))
+    .map((role) => pluralize(nodes.filter((one) => one.role === role && isUp(one)).length, role));
+  const named = (text: string, test: (node: NodeState) => boolean) => {
+    const some = nodes.filter(test);
+    if (some.length === 0) return [];
+    const time = some.length === 1 && network.timeOf((some[0] as NodeState).sinceMs);
+    const said = text.replace(/ (since|at)$/, time ? `$& ${time}` : '');
+    return [`${network.titlesOf(some.map(({ name }) => name))} ${said}`];
+  };
+  const isDisputed = compareSeeds(state).some((row) => row.isDisputed);
+  const problems = [
+    ...splitOf(network, state),
+    ...named('silent since', ({ life }) => life === 'silent'),
+    ...named('killed at', ({ life }) => life === 'killed'),
+    ...named('suspended since', ({ life }) => life === 'suspended'),
+    ...(isDisputed ? ['the seeds disagree'] : []),
+    ...named('with lines missing', (node) => node.hasGap && isUp(node)),
+  ];
+  const isConnected = problems.length === 0 && (partsOf(state)[0]?.length ?? 0) > 1;
+  return [
+    counts.join(', '),
+    ...(isConnected ? ['all connected'] : problems),
+    ...named('stopped at', ({ life }) => life === 'stopped'),
+    ...named('without a log', ({ life }) => life === 'no log'),
+  ].join('; ');
+}
+
+function splitOf(network: Network, state: NetworkState): string[] {
+  const parts = partsOf(state);
+  if (parts.length < 2) return [];
+  const groups = parts.filter((part) => part.length > 1);
+  if (groups.length === 0) return ['no peer has a neighbor'];
+  const alone = parts.slice(groups.length).flat();
+  const sizes = groups.length <= 4 ? ` of ${groups.map(({ length }) => length).join(' and ')}` : '';
+  return [
+    ...(groups.length > 1 ? [`split into ${groups.length} parts${sizes}`] : []),
+    ...(alone.length > 0 ? [`${network.titlesOf(alone)} without a neighbor`] : []),
+  ];
+}

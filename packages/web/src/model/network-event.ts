@@ -1,0 +1,69 @@
+/**
+ * What one line says about a network. Log lines and the events of the lab both become these.
+ * docs/SEEING.md has the meaning of each kind.
+ */
+import type { NodeRole } from '@hearsay/common/address';
+
+/** Rare enough to list and to step through. */
+const notableKinds = [
+  'start',
+  'stop',
+  'kill',
+  'suspend',
+  'resume',
+  'link',
+  'unlink',
+  'strike',
+  'doubt',
+  'pause',
+  'report',
+  'refusal',
+  'add',
+  'remove',
+  'cut',
+  'heal',
+  'gap',
+  'fault',
+  'note',
+] as const;
+
+/** Most lines of a log. */
+const routineKinds = ['send', 'receive', 'answer', 'register', 'status', 'other'] as const;
+
+export const eventKinds = [...notableKinds, ...routineKinds] as const;
+export type EventKind = (typeof eventKinds)[number];
+
+/** Kinds are stored as their index in {@link eventKinds}. */
+export const kindCodes = Object.fromEntries(eventKinds.map((kind, code) => [kind, code])) as Record<
+  EventKind,
+  number
+>;
+
+export function isNotable(kindCode: number): boolean {
+  return kindCode < notableKinds.length;
+}
+
+/** The `node` of an event that belongs to none, such as a fault of the simulator. */
+export const noNode = '';
+
+export interface NetworkEvent {
+  /** By the clock of `node`. */
+  readonly atMs: number;
+  /** The node that acted or observed. */
+  readonly node: string;
+  readonly role?: NodeRole | undefined;
+  readonly kind: EventKind;
+  /** The neighbor, sender or accused peer. Of a seed's `status`: a peer that it may omit. */
+  readonly other?: string | undefined;
+  /** The same for all events about one gossip message. */
+  readonly message?: string | number | undefined;
+  /** Strikes in a row; the length of a shortened list; the process ID of a `start`. */
+  readonly count?: number | undefined;
+  /** Of `status`: the neighbors of a peer, or the list of a seed. */
+  readonly peers?: readonly string[] | undefined;
+  /** Of `status`: the neighbors that have strikes. */
+  readonly struck?: readonly string[] | undefined;
+  /** Of `start`: the liveness interval. Of `pause`: how long the node has just been paused. */
+  readonly durationMs?: number | undefined;
+  readonly reason?: string | undefined;
+}

@@ -1,0 +1,179 @@
+/** What the page knows about a network, and its state at any moment. */
+import type { NodeRole } from '@hearsay/common/address';
+import { pluralize } from '@hearsay/common/pluralize';
+import { type LifeKind, lifeKinds, type Mark, type Overview, type Span } from './source.js';
+
+export interface NodeState {
+  readonly name: string;
+  readonly role: NodeRole;
+  life: LifeKind | 'no log';
+  sinceMs: number;
+  /** Whether lines are missing in its log. */
+  hasGap: boolean;
+  /** The peers that it is connected to, by its own log or theirs. */
+  readonly neighbors: Set<string>;
+  /** By the neighbor that counts them. */
+  readonly strikes: Map<string, number>;
+  readonly cutFrom: Set<string>;
+  /** Of a seed: the peers that it lists (true), or has removed (false). */
+  readonly list: Map<string, boolean>;
+}
+
+/** The nodes that have appeared until a moment, seeds first and then by name. */
+export type NetworkState = ReadonlyMap<string, NodeState>;
+
+/** Nodes that stop within this time at the end were shut down together. */
+const shutdownMs = 3_000;
+const byName = new Intl.Collator('en', { numeric: true }).compare;
+
+export class Network {
+  /** Of two states of a node's life at one time, the later in this list holds. */
+  readonly spans: readonly Span[];
+  /** In order of time. */
+  readonly marks: readonly Mark[];
+  readonly nodes: Overview['nodes'];
+  private readonly spansById: ReadonlyMap<number, Span>;
+  private readonly labels: ReadonlyMap<string, string>;
+  private readonly roles: ReadonlyMap<string, NodeRole>;
+
+  /** @param before what an update continues. */
+  constructor(
+    readonly overview: Overview,
+    before?: Network,
+  ) {
+    const known = overview.isUpdate ? before : undefined;
+    const changed = overview.spans.map((span) => [span.id, span] as const);
+    this.spansById = new Map([...(known?.spansById ?? []), ...changed]);
+    this.spans = [...this.spansById.values(), ...overview.silences];
+    this.marks = [...(known?.marks ?? []), ...overview.marks].sort((a, b) => a.atMs - b.atMs);
+    this.nodes = overview.nodes.toSorted(
+      (a, b) => byName(b.role, a.role) || byName(a.name, b.name),
+    );
+    this.labels = labelsOf(this.nodes.map(({ name }) => name));
+    this.roles = new Map(this.nodes.map(({ name, role }) => [name, role]));
+  }
+
+  /** The shortest text that tells a node from the others: `6003`. */
+  labelOf(name: string): string {
+    return this.labels.get(name) ?? name;
+  }
+
+  /** `peer 6003`. */
+  titleOf(name: string): string {
+    const role = this.roles.get(name);
+    return role !== undefined && name.includes(':') ? `${role} ${this.labelOf(name)}` : name;
+  }
+
+  /** Up to three titles, or their number. */
+  titlesOf(names: readonly string[]): string {
+    if (names.length <= 3) return names.map((name) => this.titleOf(name)).join(', ');
+    const roles = new Set(names.map((name) => this.roles.get(name)));
+    return pluralize(names.length, roles.size === 1 ? ([...roles][0] ?? 'node') : 'node');
+  }
+
+  /** The time since the start: `12.3 s`. */
+  timeOf(atMs: number, decimals = 1): string {
+    return `${((atMs - this.overview.startMs) / 1_000).toFixed(decimals)} s`;
+  }
+
+  /** The last moment before the network was shut down. */
+  get lastMomentMs(): number {
+    const { endMs } = this.overview;
+    if ([...this.stateAt(endMs).values()].some(({ life }) => life === 'running')) return endMs;
+    const stop = this.marks.find(({ kind, atMs }) => kind === 'stop' && atMs > endMs - shutdownMs);
+    return stop === undefined ? endMs : Math.max(this.overview.startMs, stop.atMs - 1);
+  }
+
+  /** Quicker than a whole state. */
+  runningPeersAt(atMs: number): string[] {
+    const lives = new Map<string, LifeKind>();
+    for (const span of this.spans)
+      if (isLife(span.kind) && isActiveAt(span, atMs)) lives.set(span.node, span.kind);
+    return [...lives.keys()].filter(
+      (name) => lives.get(name) === 'running' && this.roles.get(name) === 'peer',
+    );
+  }
+
+  stateAt(atMs: number): NetworkState {
+    const all = new Map(this.nodes.map(({ name, role }) => [name, newState(name, role)]));
+    const present = new Set<string | undefined>();
+    const relations: Span[] = [];
+    const listings: Span[] = [];
+    for (const span of this.spans) {
+      const node = span.fromMs <= atMs ? all.get(span.node) : undefined;
+      if (node === undefined) continue;
+      const isActive = isActiveAt(span, atMs);
+      if (span.kind === 'listed') listings.push(span);
+      if (!isActive) continue;
+      if (span.kind === 'unknown') node.hasGap = true;
+      else if (isLife(span.kind)) Object.assign(node, { life: span.kind, sinceMs: span.fromMs });
+      else relations.push(span);
+    }
+    for (const span of listings) {
+      const [seed, peer] = [all.get(span.node) as NodeState, all.get(span.other as string)];
+      const isListed = isActiveAt(span, atMs);
+      // A restart of either is a new beginning, and no removal.
+      const isEarlier = [seed, peer].some(
+        (one) => one?.life === 'running' && (span.toMs as number) <= one.sinceMs,
+      );
+      if (peer !== undefined && (isListed || !isEarlier)) seed.list.set(peer.name, isListed);
+    }
+    for (const { kind, node: name, other: otherName = '', count = 1 } of relations) {
+      const [node, other] = [all.get(name), all.get(otherName)];
+      if (node === undefined || other === undefined) continue;
+      if (kind === 'cut') {
+        node.cutFrom.add(otherName);
+        other.cutFrom.add(name);
+      }
+      // The log of a dead node still has its last neighbors.
+      if (node.life !== 'running') continue;
+      present.add(otherName);
+      if (kind === 'strike') other.strikes.set(name, count);
+      if (kind !== 'neighbor') continue;
+      node.neighbors.add(otherName);
+      other.neighbors.add(name);
+    }
+    for (const { name, role, hasLog } of this.nodes) {
+      const isNamed = !hasLog && (role === 'seed' || present.has(name));
+      if (all.get(name)?.life === 'no log' && !isNamed) all.delete(name);
+    }
+    return all;
+  }
+}
+
+/** Whether a node takes part, as far as the logs show. */
+export function isUp({ life }: NodeState): boolean {
+  return life === 'running' || life === 'no log';
+}
+
+function isActiveAt({ fromMs, toMs }: Span, atMs: number): boolean {
+  return fromMs <= atMs && (toMs === undefined || atMs < toMs);
+}
+
+function isLife(kind: Span['kind']): kind is LifeKind {
+  return (lifeKinds as readonly string[]).includes(kind);
+}
+
+function newState(name: string, role: NodeRole): NodeState {
+  return {
+    name,
+    role,
+    life: 'no log',
+    sinceMs: 0,
+    hasGap: false,
+    neighbors: new Set(),
+    strikes: new Map(),
+    cutFrom: new Set(),
+    list: new Map(),
+  };
+}
+
+/** The port or else the IP, if no other node has the same; otherwise the whole name. */
+function labelsOf(names: readonly string[]): Map<string, string> {
+  const partsOf = (name: string) => /^(.+):(\d+)$/.exec(name)?.slice(1).reverse() ?? [];
+  const uses = new Map<string, number>();
+  for (const part of names.flatMap(partsOf)) uses.set(part, (uses.get(part) ?? 0) + 1);
+  return new Map(
+    names.map((name) => [name, partsOf(name).find((part) => uses.get(part) === 1) ?? name]),
+  );
+}

@@ -1,0 +1,51 @@
+/**
+ * The HTML around the page's script. Its content security policy allows this script and this style
+ * sheet by their hashes, and forbids making markup from text.
+ */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { cssVariables, darkColors, lightColors } from './colors.js';
+import type { PageData } from './model/packed-run.js';
+import { pageFolder } from './page-folder.js';
+
+export interface PageDocument {
+  readonly html: string;
+  readonly policy: string;
+}
+
+export function pageDocument(data: PageData): PageDocument {
+  const read = (name: string) => readFileSync(new URL(name, pageFolder), 'utf8');
+  const script = read('main.js');
+  const style =
+    `:root { ${cssVariables(lightColors)} }\n` +
+    `@media (prefers-color-scheme: dark) { :root { ${cssVariables(darkColors)} } }\n` +
+    read('style.css');
+  const policy = [
+    "default-src 'none'",
+    `script-src ${hashOf(script)}`,
+    `style-src ${hashOf(style)}`,
+    'img-src data:',
+    ...(data.packedRuns === undefined ? ["connect-src 'self'"] : []),
+    "base-uri 'none'",
+    "form-action 'none'",
+    "require-trusted-types-for 'script'",
+    "trusted-types 'none'",
+  ].join('; ');
+  const html = `<!doctype html>
+<html lang="en"><head><meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${policy}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<link rel="icon" href="data:,">
+<title>Hearsay</title><style>${style}</style></head>
+<body><noscript>This page needs JavaScript. Save the file and open it in a browser.</noscript>
+<script type="application/json" id="data">${JSON.stringify(data).replaceAll('<', '\\u003c')}</script>
+<script>${script}</script>
+</body></html>
+`;
+  return { html, policy };
+}
+
+function hashOf(text: string): string {
+  return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+}

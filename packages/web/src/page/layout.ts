@@ -1,0 +1,101 @@
+/**
+ * Places the peers once, by all the links that they ever had. Peers that appear later are placed
+ * among the others, which stay where they are.
+ */
+import {
+  forceCollide,
+  forceLink,
+  forceManyBody,
+  forceSimulation,
+  forceX,
+  forceY,
+  type SimulationNodeDatum,
+} from 'd3-force';
+import type { Network } from '../model/network.js';
+
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+interface Body extends SimulationNodeDatum {
+  readonly name: string;
+}
+
+/** Steps times peers, which takes about a second. */
+const workMax = 150_000;
+
+export class Layout {
+  private readonly points = new Map<string, Point>();
+
+  /** Each peer between 0 and 1 in both directions. */
+  placesIn(network: Network): ReadonlyMap<string, Point> {
+    const peers = network.nodes.filter(({ role }) => role === 'peer').map(({ name }) => name);
+    if (peers.some((name) => !this.points.has(name))) this.place(peers, network);
+    const points = peers.map((name) => [name, this.points.get(name) as Point] as const);
+    const [scaleX, scaleY] = (['x', 'y'] as const).map((axis) => {
+      const values = points.map(([, point]) => point[axis]);
+      const [low, high] = [Math.min(...values), Math.max(...values)];
+      // A few peers in a line are not stretched across the map.
+      const size = Math.max(high - low, 80);
+      return (value: number) => 0.5 + (value - (low + high) / 2) / size;
+    }) as [(x: number) => number, (y: number) => number];
+    return new Map(points.map(([name, { x, y }]) => [name, { x: scaleX(x), y: scaleY(y) }]));
+  }
+
+  private place(peers: readonly string[], network: Network): void {
+    const bodies = peers.map((name): Body => {
+      const point = this.points.get(name);
+      return point === undefined ? { name } : { name, fx: point.x, fy: point.y };
+    });
+    const links = linksIn(network, new Set(peers));
+    const degrees = new Map<string, number>();
+    for (const name of links.flatMap(({ source, target }) => [source, target]))
+      degrees.set(name, (degrees.get(name) ?? 0) + 1);
+    // A link that broke pulls less, so that the parts of a split network lie apart.
+    const strengths = links.map(
+      ({ source, target, share }) =>
+        share ** 2 / Math.min(degrees.get(source) as number, degrees.get(target) as number),
+    );
+    const steps = Math.max(5, Math.min(300, Math.floor(workMax / peers.length)));
+    const pull = forceLink<Body, (typeof links)[number]>(links)
+      .id(({ name }) => name)
+      .distance(peers.length <= 12 ? 110 : 50)
+      .strength((_, index) => strengths[index] as number);
+    forceSimulation(bodies)
+      .stop()
+      .alphaDecay(1 - 0.001 ** (1 / steps))
+      .force('links', pull)
+      .force('repulsion', forceManyBody().strength(peers.length <= 12 ? -600 : -150))
+      .force('room', forceCollide(peers.length <= 12 ? 30 : 14))
+      .force('x', forceX().strength(0.1))
+      .force('y', forceY().strength(0.1))
+      .tick(steps);
+    for (const { name, x = 0, y = 0 } of bodies) this.points.set(name, { x, y });
+  }
+}
+
+/** Each pair once, with the share of the time in which it was linked while both had neighbors. */
+function linksIn({ spans, overview }: Network, peers: ReadonlySet<string>) {
+  const links = new Map<string, { source: string; target: string; linkedMs: number }>();
+  const periods = new Map<string, [fromMs: number, toMs: number]>();
+  for (const { kind, node, other = '', fromMs, toMs = overview.endMs } of spans) {
+    if (kind !== 'neighbor' || node === other || !peers.has(node) || !peers.has(other)) continue;
+    const key = node < other ? `${node} ${other}` : `${other} ${node}`;
+    // Usually both ends log it.
+    const linkedMs = (links.get(key)?.linkedMs ?? 0) + Math.max(0, toMs - fromMs) / 2;
+    links.set(key, { source: node, target: other, linkedMs });
+    for (const name of [node, other]) {
+      const [firstMs, lastMs] = periods.get(name) ?? [fromMs, toMs];
+      periods.set(name, [Math.min(firstMs, fromMs), Math.max(lastMs, toMs)]);
+    }
+  }
+  return [...links.values()].map(({ source, target, linkedMs }) => {
+    const [one, other] = [source, target].map((name) => periods.get(name)) as [
+      [number, number],
+      [number, number],
+    ];
+    const commonMs = Math.min(one[1], other[1]) - Math.max(one[0], other[0]);
+    return { source, target, share: Math.min(1, (linkedMs + 1) / (Math.max(0, commonMs) + 1)) };
+  });
+}

@@ -1,0 +1,179 @@
+/** Draws the network at one moment: seeds in a row, and below them the peers with their links. */
+import { isWorking, partsOf } from '../model/headline.js';
+import { isUp, type Network, type NetworkState, type NodeState } from '../model/network.js';
+import type { Point } from './layout.js';
+import { line, type Shape, type Size } from './shapes.js';
+import {
+  type LegendItem,
+  type Look,
+  label,
+  labelledMax,
+  legend,
+  type MapPicture,
+  nodeSymbol,
+  radiusFor,
+  selectionRing,
+  symbolsMax,
+  withoutOverlaps,
+} from './symbols.js';
+
+export interface MapContent {
+  readonly network: Network;
+  readonly state: NetworkState;
+  readonly layout: ReadonlyMap<string, Point>;
+  /** The selected node, or those of the selected line. */
+  readonly selected: readonly string[];
+}
+
+/** In a large network, of nodes that have a problem. */
+const problemLabelsMax = 12;
+
+export function mapPicture(content: MapContent, size: Size): MapPicture {
+  const { network, state, layout, selected } = content;
+  const places = placesOf(content, size);
+  const radiusOf = ({ role }: NodeState) => (role === 'seed' ? 10 : radiusFor(layout.size));
+  const apart = new Set(partsOf(state).slice(1).flat());
+  const nodes = [...state.values()];
+  const looks = new Map(nodes.map((node) => [node, lookOf(node, apart)]));
+  const isOdd = (node: NodeState) => looks.get(node) !== 'filled' && looks.get(node) !== 'hollow';
+  const chosen = nodes.filter(({ name }) => selected.includes(name));
+  const isNear = ({ name }: NodeState) => chosen.some(({ neighbors }) => neighbors.has(name));
+  const labelled =
+    layout.size <= labelledMax
+      ? nodes
+      : [
+          ...chosen,
+          ...nodes.filter(({ role }) => role === 'seed'),
+          ...nodes
+            .filter((node) => isOdd(node) && node.life !== 'stopped')
+            .slice(0, problemLabelsMax),
+          ...(layout.size <= symbolsMax ? nodes.filter(isNear) : []),
+        ];
+  const labels = labelled.map((node) => {
+    const { x, y } = places.get(node.name) as Point;
+    const text = `${network.labelOf(node.name)}${isUp(node) ? '' : ` ${node.life}`}`;
+    const below = radiusOf(node) * (chosen.includes(node) ? 1.4 : 1) + 16;
+    return label(
+      text,
+      { x, y: y + below },
+      size.width,
+      looks.get(node) === 'crossed' ? 'fail' : 'ink',
+    );
+  });
+  const shapes = [
+    ...linkShapes(content, places, apart),
+    // Odd nodes last, so that no other covers them.
+    ...[...nodes.filter((node) => !isOdd(node)), ...nodes.filter(isOdd)].flatMap((node) =>
+      nodeSymbol(
+        node.role,
+        looks.get(node) as Look,
+        places.get(node.name) as Point,
+        radiusOf(node),
+      ),
+    ),
+    ...chosen.map((node) => selectionRing(places.get(node.name) as Point, radiusOf(node))),
+    ...(layout.size <= labelledMax ? labels : withoutOverlaps(labels)),
+    ...legend(legendItems(nodes, new Set(looks.values())), size.width, size.height),
+  ];
+  return { ...size, shapes, places: new Map([...places].filter(([name]) => state.has(name))) };
+}
+
+function lookOf({ name, life, hasGap }: NodeState, apart: ReadonlySet<string>): Look {
+  if (life === 'stopped') return 'stopped';
+  if (life !== 'running' && life !== 'no log') return 'crossed';
+  return life === 'no log' || hasGap ? 'unknown' : apart.has(name) ? 'hollow' : 'filled';
+}
+
+function placesOf({ network, layout }: MapContent, { width, height }: Size): Map<string, Point> {
+  const seeds = network.nodes.filter(({ role }) => role === 'seed');
+  const gap = Math.min(110, (width - 40) / seeds.length);
+  const top = seeds.length > 0 ? 86 : 30;
+  const room = { x: width - 90, y: Math.max(40, height - top - (width < 520 ? 84 : 66)) };
+  // A map is at most half as wide again as it is high.
+  const used = Math.min(room.x, 1.5 * room.y);
+  return new Map([
+    ...seeds.map(({ name }, index): [string, Point] => [
+      name,
+      { x: width / 2 + gap * (index - (seeds.length - 1) / 2), y: 28 },
+    ]),
+    ...[...layout].map(([name, { x, y }]): [string, Point] => [
+      name,
+      { x: width / 2 + used * (x - 0.5), y: top + room.y * y },
+    ]),
+  ]);
+}
+
+function linkShapes(
+  { state, layout, selected }: MapContent,
+  places: ReadonlyMap<string, Point>,
+  apart: ReadonlySet<string>,
+): Shape[] {
+  const paths = { working: '', apart: '', failing: '', selected: '', listed: '', ticks: '' };
+  const radius = radiusFor(layout.size);
+  for (const node of state.values()) {
+    const at = places.get(node.name) as Point;
+    const others = (names: Iterable<string>) => [...names].flatMap((name) => state.get(name) ?? []);
+    for (const other of others(new Set([...node.neighbors, ...node.strikes.keys()]))) {
+      const to = places.get(other.name) as Point;
+      const strikes = node.strikes.get(other.name);
+      if (strikes !== undefined) paths.ticks += ticks(at, to, radius, strikes);
+      if (other.name < node.name && other.neighbors.has(node.name)) continue;
+      const isSelected = selected[0] === node.name || selected[0] === other.name;
+      const kind = !isWorking(node, other)
+        ? 'failing'
+        : isSelected
+          ? 'selected'
+          : apart.has(node.name)
+            ? 'apart'
+            : 'working';
+      paths[kind] += line(at, to);
+    }
+    const listed = isUp(node) ? [...node.list].filter(([, isListed]) => isListed) : [];
+    for (const peer of others(listed.map(([name]) => name))) {
+      if (selected[0] === node.name || selected[0] === peer.name)
+        paths.listed += line(at, places.get(peer.name) as Point);
+    }
+  }
+  const opacity = layout.size <= labelledMax ? 0.7 : layout.size <= symbolsMax ? 0.35 : 0.1;
+  return [
+    { path: paths.working, stroke: 'soft', opacity, width: layout.size <= labelledMax ? 1.5 : 1 },
+    { path: paths.apart, stroke: 'peer', opacity: Math.min(1, 2 * opacity) },
+    { path: paths.listed, stroke: 'seed', dash: [2, 3], opacity: Math.min(1, 3 * opacity) },
+    { path: paths.selected, stroke: 'ink', width: 1.5 },
+    { path: paths.failing, stroke: 'fail', dash: [5, 4], opacity: Math.max(0.45, opacity) },
+    { path: paths.ticks, stroke: 'fail', width: 2 },
+  ];
+}
+
+/** Short lines across a link, near the node that does not answer. */
+function ticks(at: Point, to: Point, radius: number, count: number): string {
+  const length = Math.hypot(to.x - at.x, to.y - at.y) || 1;
+  const [dx, dy] = [(to.x - at.x) / length, (to.y - at.y) / length];
+  const half = radius / 3 + 2;
+  return Array.from({ length: Math.min(count, 5) }, (_, index) => {
+    const distance = 2.4 * radius + 4 + 5 * index;
+    const [x, y] = [at.x + dx * distance, at.y + dy * distance];
+    return line({ x: x - dy * half, y: y + dx * half }, { x: x + dy * half, y: y - dx * half });
+  }).join('');
+}
+
+/** Only of what the map shows. */
+function legendItems(nodes: readonly NodeState[], looks: ReadonlySet<Look>): LegendItem[] {
+  const symbol = (text: string, look: Look, role: 'seed' | 'peer' = 'peer'): LegendItem => [
+    text,
+    (at) => nodeSymbol(role, look, at, 5.5),
+  ];
+  const strikes: LegendItem = [
+    'strikes',
+    ({ x, y }) => [{ path: ticks({ x: x - 9, y }, { x, y }, 0, 3), stroke: 'fail', width: 2 }],
+  ];
+  return [
+    nodes.some(({ role }) => role === 'seed') && symbol('seed', 'filled', 'seed'),
+    symbol('peer', 'filled'),
+    looks.has('hollow') && symbol('cut off from the largest part', 'hollow'),
+    looks.has('crossed') && symbol('dead or silent', 'crossed'),
+    looks.has('stopped') && symbol('stopped', 'stopped'),
+    looks.has('unknown') && symbol('unknown', 'unknown'),
+    nodes.some((node) => node.strikes.size > 0) && strikes,
+  ].filter((item) => item !== false);
+}

@@ -1,0 +1,115 @@
+/** Turns the lines of a node's log, and of the simulator's story, into events. */
+import type { NodeRole } from '@hearsay/common/address';
+import { type LogEntry, parseLogLine } from '@hearsay/common/log/log-line';
+import { isEventName } from '@hearsay/common/log/records';
+import { warningEvents } from '@hearsay/common/log/severity';
+import { type NetworkEvent, noNode } from '../model/network-event.js';
+
+/** Nine of ten lines; the general parser takes five times as long. */
+const receiptPattern =
+  /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d{3})Z \[peer ([\d.:]{1,21})\] gossip-received message=[!#-[\]-~]+ hash=([0-9a-f]{13})[0-9a-f]* from=([\d.:]{1,21})$/;
+/** The time, the node and the event of a text line. */
+const headPattern = /^(\S{24}) \[(seed|peer) (\S{1,100})\] ([a-z-]+) \w+=/;
+const nameCharactersMax = 100;
+
+let lastSecond = '';
+let lastSecondMs = 0;
+
+/** Undefined if the line is not from a Hearsay node, or is damaged. */
+export function eventOfLogLine(line: string): NetworkEvent | undefined {
+  const receipt = receiptPattern.exec(line);
+  if (receipt === null) return parseEvent(line);
+  const [, second = '', ms, node = '', hash = '', other] = receipt;
+  if (second !== lastSecond) [lastSecond, lastSecondMs] = [second, Date.parse(`${second}Z`)];
+  if (Number.isNaN(lastSecondMs)) return undefined;
+  const atMs = lastSecondMs + Number(ms);
+  return { atMs, node, role: 'peer', kind: 'receive', other, message: messageKeyOf(hash) };
+}
+
+/** The same for the start of a line that is too long to read. */
+export function eventOfCutLine(start: string): NetworkEvent | undefined {
+  const [, time = '', role, node = '', event = ''] = headPattern.exec(start) ?? [];
+  const atMs = Date.parse(time);
+  // Peer lists can be megabytes long, and a later version may have more events.
+  const isHarmless = event === 'list' || event === 'union' || !isEventName(event);
+  return isHarmless && !Number.isNaN(atMs)
+    ? { atMs, node, role: role as NodeRole, kind: 'other' }
+    : undefined;
+}
+
+function parseEvent(line: string): NetworkEvent | undefined {
+  const entry = parseLogLine(line);
+  if (!entry.ok) return entry.error.code === 'unknown-event' ? eventOfCutLine(line) : undefined;
+  const { wallMs: atMs, address: node, role } = entry.value;
+  const event = { atMs, node, role, ...meaningOf(entry.value, role) };
+  const names = [node, event.other ?? '', ...(event.peers ?? [])];
+  return names.some(({ length }) => length > nameCharactersMax) ? undefined : event;
+}
+
+function meaningOf({ record }: LogEntry, role: NodeRole): Omit<NetworkEvent, 'atMs' | 'node'> {
+  switch (record.event) {
+    case 'seed-started':
+      return { kind: 'start', count: record.process };
+    case 'peer-started':
+      return { kind: 'start', count: record.process, durationMs: record.livenessIntervalMs };
+    case 'stopped':
+      return { kind: 'stop' };
+    case 'woke-late':
+      return { kind: 'pause', durationMs: record.lateMs };
+    case 'seed-lost':
+      return { kind: 'doubt', other: record.seed };
+    case 'left-out':
+    case 'dropped-more':
+      return { kind: 'gap' };
+    case 'registered':
+      return { kind: 'register', other: record.peer ?? record.seed };
+    case 'listed':
+      return { kind: 'add', other: record.peer };
+    case 'removed':
+      return { kind: 'remove', other: record.peer, reason: record.reason };
+    case 'report-refused':
+      return { kind: 'refusal', other: record.peer, reason: record.reason };
+    case 'dead-reported':
+      return { kind: role === 'peer' ? 'report' : 'note', other: record.peer };
+    case 'seed-status':
+      return { kind: 'status', peers: record.peers, count: record.listed };
+    case 'peer-status':
+      return { kind: 'status', peers: record.neighbors, struck: record.struck };
+    case 'neighbor':
+      return { kind: 'link', other: record.neighbor };
+    case 'neighbor-lost':
+      return { kind: 'unlink', other: record.neighbor };
+    case 'ping':
+      return { kind: 'answer', other: record.neighbor };
+    case 'strike':
+      return { kind: 'strike', other: record.neighbor, count: record.strikes };
+    case 'gossip-made':
+      return { kind: 'send', message: messageKeyOf(record.hash) };
+    case 'gossip-received':
+      return { kind: 'receive', other: record.from, message: messageKeyOf(record.hash) };
+    default:
+      return { kind: warningEvents.has(record.event) || isNews(record.event) ? 'note' : 'other' };
+  }
+}
+
+function isNews(event: string): boolean {
+  return /^(file-(got|missed)|clock-differs|unreachable|key-refused|cut-off|shut-out|left)$/.test(
+    event,
+  );
+}
+
+/** 52 bits of the hash, since a number takes less memory than a text. */
+function messageKeyOf(hash: string): number {
+  return Number.parseInt(hash.slice(0, 13), 16);
+}
+
+/** The wall time at which every simulation begins. */
+const simulationStartMs = Date.UTC(2026, 1, 1, 9, 30);
+
+/** A line of `story.txt`: seconds, and what happened. */
+export function eventOfStoryLine(line: string): NetworkEvent | undefined {
+  const [, seconds, reason] = /^ {0,9}(\d{1,9}\.\d{3}) {2}(.+)$/.exec(line) ?? [];
+  if (seconds === undefined) return undefined;
+  const atMs = simulationStartMs + Math.round(1_000 * Number(seconds));
+  return { atMs, node: noNode, kind: 'fault', reason };
+}

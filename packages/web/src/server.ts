@@ -1,0 +1,109 @@
+/**
+ * Serves the page and answers its questions. It only reads, and no request names a file. Logs are
+ * read when a page asks, so a slow or closed page costs nothing.
+ */
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { type AddressInfo, isIP } from 'node:net';
+import { hostname } from 'node:os';
+import { formatEndpoint, isLoopbackIp, isWildcardIp } from '@hearsay/common/address';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { z } from 'zod';
+import { pageDocument } from './page-document.js';
+import type { OpenedFolder } from './read/open-folder.js';
+
+export interface WebAddress {
+  readonly ip: string;
+  /** Undefined: the default port, or any if that is taken. */
+  readonly port: number | undefined;
+}
+
+export interface WebServer {
+  readonly url: string;
+  close(): void;
+}
+
+const defaultWebPort = 4_680;
+
+const querySchema = z.object({
+  run: z.string(),
+  isAligned: z.stringbool().default(false),
+  cursor: z.string().default(''),
+  atMs: z.coerce.number().default(0),
+  line: z.string().default(''),
+  show: z.enum(['notable', 'messages', 'all']).default('all'),
+  node: z.string().default(''),
+  filter: z.string().default(''),
+});
+
+/** The error is the system's code, such as `EADDRINUSE`. */
+export async function serve(
+  folder: OpenedFolder,
+  { ip, port }: WebAddress,
+): Promise<Result<WebServer, string>> {
+  const runs = folder.runs.map(({ id, title, verdicts }) => ({ id, title, verdicts }));
+  const { html, policy } = pageDocument({ title: folder.title, runs });
+  // An open page may still have the cursor of an earlier server at this address.
+  const serverId = randomUUID();
+  const server = createServer((request, response) => {
+    response.setHeader('Content-Security-Policy', `${policy}; frame-ancestors 'none'`);
+    response.setHeader('X-Content-Type-Options', 'nosniff');
+    response.setHeader('Cross-Origin-Resource-Policy', 'same-origin');
+    response.setHeader('Cache-Control', 'no-store');
+    answer(request, response).catch((error) => send(response, 500, 'text/plain', `${error}\n`));
+  });
+
+  async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const refuse = (status: number, text: string) =>
+      send(response, status, 'text/plain', `${text}\n`);
+    if (!isOwnHost(request.headers.host, ip))
+      return refuse(403, 'Open this page by its IP address, or as localhost.');
+    if (request.method !== 'GET' && request.method !== 'HEAD')
+      return refuse(405, 'This page is read-only.');
+    const [, path, search] = /^([^?]*)\??(.*)$/.exec(request.url ?? '') ?? [];
+    if (path === '/') return send(response, 200, 'text/html', html);
+    if (request.headers['sec-fetch-site']?.endsWith('-site'))
+      return refuse(403, 'Only this page may ask for its data.');
+    const query = querySchema.safeParse(Object.fromEntries(new URLSearchParams(search))).data;
+    const recording = folder.runs.find(({ id }) => id === query?.run)?.recording;
+    if (query === undefined || recording === undefined) return refuse(404, 'The page is at /.');
+    const json = (value: unknown) => send(response, 200, 'application/json', JSON.stringify(value));
+    if (path === '/lines') return json(recording.queries(query.isAligned).around(query));
+    if (path === '/line') return json(recording.queries(query.isAligned).select(query.line));
+    if (path !== '/overview') return refuse(404, 'The page is at /.');
+    await folder.update();
+    const cursor = query.cursor.startsWith(serverId) ? query.cursor.slice(serverId.length) : '';
+    const overview = recording.overview(query.isAligned, cursor);
+    json({ ...overview, cursor: serverId + overview.cursor });
+  }
+
+  const listen = (port: number) =>
+    once(server.listen(port, ip), 'listening').then(
+      () => undefined,
+      (error: NodeJS.ErrnoException) => error.code ?? error.message,
+    );
+  let code = await listen(port ?? defaultWebPort);
+  if (code === 'EADDRINUSE' && port === undefined) code = await listen(0);
+  if (code !== undefined) return failure(code);
+  const shownIp = isWildcardIp(ip) ? '127.0.0.1' : ip;
+  return success({
+    url: `http://${formatEndpoint(shownIp, (server.address() as AddressInfo).port)}/`,
+    close: () => server.close().closeAllConnections(),
+  });
+}
+
+/**
+ * A web site can make its own name lead to this machine (DNS rebinding), and then read the page. So
+ * only names of this machine are accepted. Any port is: a tunnel may change it.
+ */
+function isOwnHost(header: string | undefined, ip: string): boolean {
+  const host = /^(?:\[(.+)\]|([^:]+))(?::\d+)?$/.exec(header?.toLowerCase() ?? '');
+  const name = host?.[1] ?? host?.[2] ?? '';
+  if (name === 'localhost' || isIP(name) !== 0) return true;
+  return !isLoopbackIp(ip) && name === hostname().toLowerCase();
+}
+
+function send(response: ServerResponse, status: number, type: string, body: string): void {
+  response.writeHead(status, { 'Content-Type': `${type}; charset=utf-8` }).end(body);
+}

@@ -1,0 +1,20 @@
+/** The browser is CHROME_PATH, or `chromium` on PATH; without one its tests are skipped. */
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { type Browser, chromium } from 'playwright-core';
+
+const onPath = (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, 'chromium'));
+const executablePath = process.env.CHROME_PATH || onPath.find(existsSync);
+
+export const hasBrowser = executablePath !== undefined;
+if (!hasBrowser) {
+  console.warn('No chromium on PATH and no CHROME_PATH: pictures and pages are not looked at.');
+}
+
+export function launchBrowser(): Promise<Browser> {
+  return chromium.launch({
+    executablePath: executablePath as string,
+    // As root Chromium only starts without its sandbox.
+    chromiumSandbox: process.getuid?.() !== 0,
+  });
+}

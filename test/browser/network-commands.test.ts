@@ -1,0 +1,188 @@
+/** The page from real processes: a live network, a graded program, and a hostile folder. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { hostileText } from '../../packages/lab/test/reports/sample-reports.js';
+import { linked, logLine, made, started } from '../../packages/web/test/sample-logs.js';
+import { root } from '../markdown.js';
+import { freePort } from '../ports.js';
+import { hasBrowser } from './browser.js';
+import { lab, labFile, patience, secondsOf, textOf, useBrowser } from './network-page.js';
+
+/** Starts a command that serves a page, and returns the address that it prints. */
+async function serve(...args: string[]) {
+  const child = spawn(process.execPath, [labFile, ...args, '--web-port', '0']);
+  const ended = once(child, 'close');
+  const stop = async () => {
+    child.kill('SIGINT');
+    return (await ended)[0];
+  };
+  onTestFinished(stop);
+  let output = '';
+  child.stdout.on('data', (text) => {
+    output += text;
+  });
+  const address = /http:\/\/127\.0\.0\.1:\d+\//;
+  await expect.poll(() => output, patience).toMatch(address);
+  return { url: address.exec(output)?.[0] as string, stop };
+}
+
+describe.skipIf(!hasBrowser)('the page of real processes', () => {
+  const { folder, open } = useBrowser();
+
+  test('start --web shows a peer die; new lines do not move a chosen moment, and L returns', async () => {
+    const [config, logs] = [join(folder, 'config.txt'), join(folder, 'logs')];
+    const ports = [await freePort(), await freePort(), await freePort()];
+    writeFileSync(config, ports.map((port) => `127.0.0.1:${port}\n`).join(''));
+    // The logs of an earlier network are not shown.
+    mkdirSync(logs);
+    writeFileSync(
+      join(logs, 'peerlog_6999.txt'),
+      started(6999) + logLine(6999, 1, { event: 'stopped', reason: 'SIGINT' }),
+    );
+    const { url, stop } = await serve('start', '--web', '--config', config, '--log-dir', logs);
+    const page = await open(url);
+    await textOf(page, 'h1').toBe('3 seeds, 5 peers; all connected');
+    await textOf(page, '[data-action=live]').toBe('Live');
+    const name = (await page.locator('.panel [data-node]').last().getAttribute('data-node')) ?? '';
+    const port = name.split(':')[1];
+    await page.locator('[type=range]').fill('100');
+    await expect.poll(() => secondsOf(page), patience).toBe(0.1);
+    const endMs = async () => Number(await page.locator('[type=range]').getAttribute('max'));
+    const beforeMs = await endMs();
+    const pid = /process=(\d+)/.exec(readFileSync(join(logs, `peerlog_${port}.txt`), 'utf8'))?.[1];
+    process.kill(Number(pid), 'SIGKILL');
+    await expect.poll(endMs, patience).toBeGreaterThan(beforeMs + 2_000);
+    expect(await secondsOf(page)).toBe(0.1);
+    await page.keyboard.press('L');
+    await textOf(page, 'h1').toContain(`peer ${port} silent since`);
+    await textOf(page, '.accusation').toMatch(
+      new RegExp(`^Right report: peer ${port} .*removed it`),
+    );
+    expect(await stop()).toBe(0);
+    await textOf(page, '[role=alert]').toContain('run `lab watch`');
+    // Afterwards the page opens at the last moment before the shutdown.
+    await textOf(await open((await serve('watch', logs)).url), 'h1').toMatch(
+      new RegExp(`^3 seeds, [45] peers.*peer ${port} silent`),
+    );
+  });
+
+  test('Why were points lost? The report, and the verdict in the page, lead to the moment and the log line', async () => {
+    const [mine, runs, rubric] = ['mine', 'runs', 'mine/rubric.yaml'].map((name) =>
+      join(folder, name),
+    ) as [string, string, string];
+    cpSync(join(root, 'packages/lab/reference'), mine, { recursive: true });
+    cpSync(join(root, 'scenarios'), join(folder, 'scenarios'), { recursive: true });
+    // The reference believes any report, as the assignment allows.
+    writeFileSync(
+      rubric,
+      `title: Strict\nitems:\n  - { item: Seeds check reports, points: 4, shown-by: [forged-report/living-stay-listed] }\n`,
+    );
+    await lab('grade', mine, '--rubric', rubric, '--runs-dir', runs, '--quick');
+    const report = await open(pathToFileURL(join(runs, 'latest/report.html')).href);
+    const evidence = report.locator('.outcome .log li', { hasText: 'Removed' }).first();
+    const [, time, file, number, text = ''] =
+      /^([\d.]+) s(\S+):(\d+): (.*) \(peer/.exec((await evidence.textContent()) ?? '') ?? [];
+    expect(
+      readFileSync(join(runs, `latest/forged-report/${file}`), 'utf8').split('\n')[
+        Number(number) - 1
+      ],
+    ).toContain(text);
+    await evidence.getByRole('link').click();
+    await textOf(report, '.verdict [aria-current=true]').toContain(`${file}:${number} ${text}`);
+    expect(Math.abs((await secondsOf(report)) - Number(time))).toBeLessThan(0.051);
+    await textOf(report, '.accusation h2').toBe('False report: peer 2 was running.');
+
+    const mailed = join(folder, 'mailed.html');
+    cpSync(join(runs, 'latest/network.html'), mailed);
+    const { url } = await serve('watch', join(runs, 'latest/forged-report'));
+    for (const page of [await open(pathToFileURL(mailed).href), await open(url)]) {
+      await page.locator('.verdicts button').first().click();
+      await textOf(page, '.verdict').toMatch(
+        /^not met living-stay-listed points 0 of 4 points for “Seeds check reports”/,
+      );
+      await page
+        .locator('.verdict li', { hasText: `${file}:${number}` })
+        .getByRole('button')
+        .click();
+      await expect.poll(() => secondsOf(page), patience).toBe(await secondsOf(report));
+    }
+  });
+
+  test('markup in the names and lines of a folder stays text, served and in a file', async () => {
+    const logs = join(folder, '<img src=x onerror=alert(1)>');
+    const markup = '<img/src=x/onerror=alert(3)>';
+    mkdirSync(logs);
+    const lines = [
+      started(6001).replace('127.0.0.1:6001', markup),
+      started(6001),
+      linked(6001, 1, '</script><script>alert(4)</script>'),
+      linked(6001, 2, '__proto__'),
+      made(6001, 3, 1, hostileText),
+      logLine(6001, 4, { event: 'dead-reported', peer: markup, message: hostileText }),
+      `${hostileText}\n${'<b>'.repeat(1_000_000)}\n`,
+    ];
+    writeFileSync(
+      join(logs, 'peerlog_<svg onload=alert(5)>.txt'),
+      Buffer.concat([Buffer.from(lines.join('')), Buffer.from([0xff, 0xc3, 0x0a])]),
+    );
+    writeFileSync(join(logs, 'story.txt'), `     0.002  ${markup}\n`);
+    const file = join(folder, 'hostile.html');
+    await lab('watch', logs, '--out', file);
+    for (const url of [pathToFileURL(file).href, (await serve('watch', logs)).url]) {
+      const page = await open(
+        `${url}#tab=events&all=1&node=127.0.0.1:6001&run=${encodeURIComponent(markup)}`,
+      );
+      await textOf(page, '.panel').toContain(
+        '<script>alert(1)</script><img src=x onerror=alert(2)>',
+      );
+      await page.getByText('Clear').click();
+      await textOf(page, '.accusation').toContain(markup);
+      for (const tab of ['nodes', 'messages', 'events']) {
+        await page.locator(`[data-tab=${tab}]`).click();
+        await page.locator('.panel button').last().click();
+        expect(await page.locator('body :is(img, svg, b b), script').count()).toBe(2);
+      }
+      const [download] = await Promise.all([
+        page.waitForEvent('download'),
+        page.getByText('SVG', { exact: true }).click(),
+      ]);
+      expect(readFileSync(await download.path(), 'utf8')).not.toMatch(/<(img|script)/);
+    }
+  });
+});
+
+test.each([
+  [['no-such-folder'], 'no-such-folder does not exist: name a folder with logs'],
+  [
+    [join(root, 'rubrics'), '--out', 'never.html'],
+    'has no logs: name a folder with seedlog and peerlog files',
+  ],
+  [[join(root, 'rubrics'), '--out', 'peerlog_6001.txt'], 'Use a file name that ends in .html'],
+])('lab watch %j exits with 2, names the remedy and writes nothing', async (args, remedy) => {
+  await expect(lab('watch', ...args)).rejects.toMatchObject({
+    code: 2,
+    stdout: '',
+    stderr: expect.stringContaining(remedy),
+  });
+  expect(existsSync('never.html')).toBe(false);
+});
+
+test('the page is served on 127.0.0.1 only, also if HEARSAY_HOST is set for the nodes; a taken port is an error', async () => {
+  process.env.HEARSAY_HOST = '0.0.0.0';
+  onTestFinished(() => void delete process.env.HEARSAY_HOST);
+  const { url, stop } = await serve('watch', join(root, 'rubrics'));
+  expect((await fetch(url)).status).toBe(200);
+  await expect(
+    fetch(url.replace('127.0.0.1', '127.0.0.2'), { signal: AbortSignal.timeout(5_000) }),
+  ).rejects.toThrow();
+  const { port } = new URL(url);
+  await expect(lab('watch', join(root, 'rubrics'), '--web-port', port)).rejects.toMatchObject({
+    code: 2,
+    stderr: `lab: port ${port} is taken: choose another --web-port\n`,
+  });
+  expect(await stop()).toBe(0);
+});

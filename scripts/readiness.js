@@ -49,11 +49,13 @@ function lockedPackages(file) {
 
 /** Whether every package is built, and none of its sources is newer than its build. */
 export function isBuilt(folder) {
-  const settings = newestMs(folder, ['tsconfig.base.json', 'tsconfig.json']);
+  const settings = newestMs(folder, ['tsconfig.base.json']);
   return readdirSync(join(folder, 'packages')).every((name) => {
     const home = join(folder, 'packages', name);
     if (!existsSync(join(home, 'tsconfig.json'))) return true;
-    const sources = existsSync(join(home, 'src')) ? filesBelow(join(home, 'src')) : [];
+    const files = existsSync(join(home, 'src')) ? filesBelow(join(home, 'src')) : [];
+    // The compiler does not run for a style sheet.
+    const sources = files.filter((file) => !file.endsWith('.css'));
     const newest = Math.max(settings, newestMs(home, ['tsconfig.json']), newestMs('', sources));
     const built = newestMs(home, [join('dist', '.tsbuildinfo')]);
     return built >= newest;

@@ -77,6 +77,13 @@ test.each([
   expect(findings(core, pattern)).toEqual([]);
 });
 
+test('only the lab imports the page, and the page makes no markup from text', () => {
+  const others = sources.filter(({ path }) => !path.startsWith('packages/lab/'));
+  expect(findings(others, /['"]@hearsay\/web\//)).toEqual([]);
+  const page = sources.filter(({ path }) => path.startsWith('packages/web/'));
+  expect(findings(page, /\b(innerHTML|outerHTML|insertAdjacentHTML)\b/)).toEqual([]);
+});
+
 test('no file is over 400 lines: one that is has more than one idea, so split it', () => {
   const long = code.filter(({ lines }) => lines.length > 401);
   expect(long.map(({ path, lines }) => `${path}: ${lines.length - 1} lines`)).toEqual([]);

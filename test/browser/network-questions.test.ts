@@ -254,7 +254,8 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
         ),
       ).toEqual([]);
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
-      const corner = `document.querySelector('canvas').getContext('2d').getImageData(20, 2, 1, 1).data[0] > 128`;
+      const context = `document.querySelector('canvas').getContext('2d')`;
+      const corner = `${context}.getImageData(20, 2, 1, 1).data[0] > 128`;
       await expect.poll(() => page.evaluate(corner), patience).toBe(colorScheme === 'light');
     }
   });

@@ -31,6 +31,8 @@ export function pageDocument(data: PageData): PageDocument {
     "require-trusted-types-for 'script'",
     "trusted-types 'none'",
   ].join('; ');
+  // No text of the data can end its element.
+  const json = JSON.stringify(data).replaceAll('<', '\\u003c');
   const html = `<!doctype html>
 <html lang="en"><head><meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${policy}">
@@ -39,7 +41,7 @@ export function pageDocument(data: PageData): PageDocument {
 <link rel="icon" href="data:,">
 <title>Hearsay</title><style>${style}</style></head>
 <body><noscript>This page needs JavaScript. Save the file and open it in a browser.</noscript>
-<script type="application/json" id="data">${JSON.stringify(data).replaceAll('<', '\\u003c')}</script>
+<script type="application/json" id="data">${json}</script>
 <script>${script}</script>
 </body></html>
 `;

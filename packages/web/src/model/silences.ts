@@ -1,6 +1,6 @@
 /**
  * Concludes when nodes were dead or paused. A killed node writes no last line, and an idle one
- * writes nothing either. So the end of a log counts only if another node has missed an answer since.
+ * writes nothing either. So the end of a log counts only if another node has missed an answer.
  */
 import type { LineIndex } from './line-index.js';
 import type { Span } from './source.js';

@@ -138,11 +138,11 @@ export class StateRecorder {
   }
 
   private noteSignOfLife(node: RecordedNode, event: NetworkEvent, other: string): void {
-    const { kind, reason } = event;
+    const { kind, count, reason } = event;
     if (kind === 'link' || kind === 'register' || (kind === 'refusal' && reason === 'it answers'))
       this.silences.addAnswer(other, this.row);
     else if (kind === 'doubt') this.silences.addDoubt(other, this.row, 0);
-    else if (kind === 'strike' || (kind === 'remove' && reason === 'silent'))
+    else if ((kind === 'strike' && count === 1) || (kind === 'remove' && reason === 'silent'))
       this.silences.addDoubt(other, this.row, unansweredMsOf(node, event));
   }
 

@@ -50,7 +50,7 @@ function serverSource(): Source {
     if (response?.ok) return response.json();
     throw new Error(
       response === undefined
-        ? 'Hearsay no longer serves this page. To see the logs again, run `lab watch` with their folder.'
+        ? 'Hearsay no longer serves this page. To see the logs again, run `lab watch`.'
         : 'The server shows another folder now: reload this page.',
     );
   };

@@ -60,6 +60,7 @@ export function mapPicture(content: MapContent, size: Size): MapPicture {
       looks.get(node) === 'crossed' ? 'fail' : 'ink',
     );
   });
+  const hasLists = chosen.length > 0 && nodes.some(({ list }) => list.size > 0);
   const shapes = [
     ...linkShapes(content, places, apart),
     // Odd nodes last, so that no other covers them.
@@ -73,7 +74,7 @@ export function mapPicture(content: MapContent, size: Size): MapPicture {
     ),
     ...chosen.map((node) => selectionRing(places.get(node.name) as Point, radiusOf(node))),
     ...(layout.size <= labelledMax ? labels : withoutOverlaps(labels)),
-    ...legend(legendItems(nodes, new Set(looks.values())), size.width, size.height),
+    ...legend(legendItems(nodes, new Set(looks.values()), hasLists), size.width, size.height),
   ];
   return { ...size, shapes, places: new Map([...places].filter(([name]) => state.has(name))) };
 }
@@ -151,21 +152,31 @@ function ticks(at: Point, to: Point, radius: number, count: number): string {
   const [dx, dy] = [(to.x - at.x) / length, (to.y - at.y) / length];
   const half = radius / 3 + 2;
   return Array.from({ length: Math.min(count, 5) }, (_, index) => {
-    const distance = 2.4 * radius + 4 + 5 * index;
+    const distance = Math.min(0.35 * length, 6 * radius) + 5 * index;
     const [x, y] = [at.x + dx * distance, at.y + dy * distance];
     return line({ x: x - dy * half, y: y + dx * half }, { x: x + dy * half, y: y - dx * half });
   }).join('');
 }
 
 /** Only of what the map shows. */
-function legendItems(nodes: readonly NodeState[], looks: ReadonlySet<Look>): LegendItem[] {
+function legendItems(
+  nodes: readonly NodeState[],
+  looks: ReadonlySet<Look>,
+  hasLists: boolean,
+): LegendItem[] {
   const symbol = (text: string, look: Look, role: 'seed' | 'peer' = 'peer'): LegendItem => [
     text,
     (at) => nodeSymbol(role, look, at, 5.5),
   ];
   const strikes: LegendItem = [
     'strikes',
-    ({ x, y }) => [{ path: ticks({ x: x - 9, y }, { x, y }, 0, 3), stroke: 'fail', width: 2 }],
+    ({ x, y }) => [{ path: ticks({ x: x - 5, y }, { x, y }, 0, 3), stroke: 'fail', width: 2 }],
+  ];
+  const listed: LegendItem = [
+    'on the list',
+    ({ x, y }) => [
+      { path: line({ x: x - 7, y }, { x: x + 7, y }), stroke: 'seed', dash: [2, 3], width: 2 },
+    ],
   ];
   return [
     nodes.some(({ role }) => role === 'seed') && symbol('seed', 'filled', 'seed'),
@@ -174,6 +185,7 @@ function legendItems(nodes: readonly NodeState[], looks: ReadonlySet<Look>): Leg
     looks.has('crossed') && symbol('dead or silent', 'crossed'),
     looks.has('stopped') && symbol('stopped', 'stopped'),
     looks.has('unknown') && symbol('unknown', 'unknown'),
+    hasLists && listed,
     nodes.some((node) => node.strikes.size > 0) && strikes,
   ].filter((item) => item !== false);
 }

@@ -32,7 +32,8 @@ export function timeButton(
 export function lifeText(network: Network, { life, sinceMs, hasGap }: NodeState): string {
   if (life === 'no log') return 'unknown: no log';
   if (life === 'running') return hasGap ? 'running, lines missing' : life;
-  return `${life} ${life === 'killed' || life === 'stopped' ? 'at' : 'since'} ${network.timeOf(sinceMs)}`;
+  const word = life === 'killed' || life === 'stopped' ? 'at' : 'since';
+  return `${life} ${word} ${network.timeOf(sinceMs)}`;
 }
 
 const verdictWords = { pass: 'met', fail: 'not met', unknown: 'open' } as const;

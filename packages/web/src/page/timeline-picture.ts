@@ -30,7 +30,11 @@ interface MarkSymbol {
 /** Pixels beside the first and the last moment: half of the slider's thumb. */
 const margin = 8;
 // biome-ignore format: the corners
-const corners = { up: [[0, -1], [1, 1], [-1, 1]], down: [[0, 1], [1, -1], [-1, -1]], diamond: [[0, -1], [1, 0], [0, 1], [-1, 0]] };
+const corners = {
+  up: [[0, -1], [1, 1], [-1, 1]],
+  down: [[0, 1], [1, -1], [-1, -1]],
+  diamond: [[0, -1], [1, 0], [0, 1], [-1, 0]],
+};
 
 const symbol = (name: string, row: number, draw: (at: Point) => Shape): MarkSymbol => ({
   name,

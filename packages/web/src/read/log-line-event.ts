@@ -111,5 +111,6 @@ export function eventOfStoryLine(line: string): NetworkEvent | undefined {
   const [, seconds, reason] = /^ {0,9}(\d{1,9}\.\d{3}) {2}(.+)$/.exec(line) ?? [];
   if (seconds === undefined) return undefined;
   const atMs = simulationStartMs + Math.round(1_000 * Number(seconds));
-  return { atMs, node: noNode, kind: 'fault', reason };
+  const isPhase = /^the faults have ended$| the final messages?$/.test(reason as string);
+  return { atMs, node: noNode, kind: isPhase ? 'note' : 'fault', reason };
 }

@@ -63,7 +63,7 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
       new RegExp(`^Right report: peer ${port} .*removed it`),
     );
     expect(await stop()).toBe(0);
-    await textOf(page, '[role=alert]').toContain('run `lab watch`');
+    await textOf(page, '[role=alert]').toContain('lab watch FOLDER');
     // Afterwards the page opens at the last moment before the shutdown.
     await textOf(await open((await serve('watch', logs)).url), 'h1').toMatch(
       new RegExp(`^3 seeds, [45] peers.*peer ${port} silent`),
@@ -96,6 +96,9 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
     expect(Math.abs((await secondsOf(report)) - Number(time))).toBeLessThan(0.051);
     await textOf(report, '.accusation h2').toBe('False report: peer 2 was running.');
 
+    await expect(
+      lab('watch', join(runs, 'latest'), '--out', join(runs, 'latest/report.html')),
+    ).rejects.toThrow('would be lost');
     const mailed = join(folder, 'mailed.html');
     cpSync(join(runs, 'latest/network.html'), mailed);
     const { url } = await serve('watch', join(runs, 'latest/forged-report'));

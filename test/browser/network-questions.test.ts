@@ -52,7 +52,7 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
     const page = await show('lost-message', 't=7&tab=messages', { reducedMotion: 'reduce' });
     await page.locator('.panel li', { hasText: '6012:GOSSIP3' }).getByText('10 of 11').click();
     await textOf(page, '.spread').toMatch(
-      /^A message of peer 6012 reached 10 of 11 peers missed 6008 took \d+ ms/,
+      /^A message of peer 6012 reached 10 of 11 peers missed 6008 took 3 hops and \d+ ms/,
     );
     // The rings of the picture against the senders in the logs.
     const senderOf = (port: string) =>

@@ -13,6 +13,13 @@ export interface PageDocument {
   readonly policy: string;
 }
 
+const generator = '<meta name="generator" content="Hearsay">';
+
+/** @param start the first lines of a file. */
+export function isSavedPage(start: string): boolean {
+  return start === '' || start.includes(generator);
+}
+
 export function pageDocument(data: PageData): PageDocument {
   const read = (name: string) => readFileSync(new URL(name, pageFolder), 'utf8');
   const script = read('main.js');
@@ -34,7 +41,7 @@ export function pageDocument(data: PageData): PageDocument {
   // No text of the data can end its element.
   const json = JSON.stringify(data).replaceAll('<', '\\u003c');
   const html = `<!doctype html>
-<html lang="en"><head><meta charset="utf-8">
+<html lang="en"><head><meta charset="utf-8">${generator}
 <meta http-equiv="Content-Security-Policy" content="${policy}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">

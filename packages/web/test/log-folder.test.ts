@@ -78,10 +78,42 @@ test('logs that were collected into a subfolder for each machine are one network
     folderWith({
       'a/peerlog_6001.txt': started(6001),
       'b/peerlog_6001.txt': started(6002),
-      'web.log': started(6003),
+      'c/web.log': started(6003),
     }),
   );
   expect(network.nodes.map(({ name }) => name)).toEqual([6001, 6002, 6003].map(address));
+});
+
+test('a subfolder beside logs is another network', async () => {
+  const { network } = await open(
+    folderWith({ 'peerlog_6001.txt': started(6001), 'graph/peerlog_5000.txt': started(6002) }),
+  );
+  expect(network.nodes.map(({ name }) => name)).toEqual([address(6001)]);
+});
+
+test('the old logs of a restarted peer belong to the network, and those of an earlier network do not', async () => {
+  const { network } = await open(
+    folderWith({
+      'seedlog_5001.txt.1': started(5001, -9_000),
+      'peerlog_6001.txt.3': started(6001, -8_000, 1) + made(6001, -1_000),
+      'seedlog_5001.txt': started(5001, 0, 2),
+      'peerlog_6001.txt.2': started(6001, 1_000, 2) + made(6001, 2_000),
+      'peerlog_6001.txt.1': started(6001, 3_000, 3),
+      'peerlog_6001.txt': started(6001, 4_000, 4),
+    }),
+  );
+  expect(network.marks.map(({ line }) => line.slice(0, -2))).toEqual([
+    'seedlog_5001.txt',
+    'peerlog_6001.txt.2',
+    'peerlog_6001.txt.1',
+    'peerlog_6001.txt',
+  ]);
+  expect(
+    network
+      .downTimesOf(address(6001))
+      .flat()
+      .map((ms) => ms - startMs),
+  ).toEqual([2_000, 3_000, 3_000, 4_000]);
 });
 
 test('however the logs grow, the updates add up to the same network as one reading', async () => {

@@ -109,6 +109,47 @@ test('a report that comes after the restart of a peer is late, not false', async
   expect(verdictsOf(network)).toEqual([[peer, 'late']]);
 });
 
+test('a peer that leaves has not been accused falsely', async () => {
+  const network = await networkOf({
+    faults: [{ kind: 'leave', atMs: 5_000, forMs: null, node: 'peer 2' }],
+  });
+  expect(verdictsOf(network)).toEqual([[address(6002), 'left']]);
+});
+
+test('strikes from before its restart do not cut a peer off', async () => {
+  const network = await networkOf({
+    peer: {},
+    forMs: 60_000,
+    faults: [{ kind: 'crash', atMs: 5_000, forMs: 32_000, node: 'peer 3' }],
+  });
+  expect(headlineAt(network, 38_000)).toBe('3 seeds, 5 peers; all connected');
+});
+
+test.each([
+  ['one of three peers has lost its connection', ['closed'], '1 seed'],
+  ['one of three peers times out', ['timed-out'], '1 seed'],
+  ['two of three peers time out', ['timed-out', 'timed-out'], '0 seeds'],
+  ['its port refuses a peer', ['refused'], '0 seeds'],
+])('an idle seed is judged by the peers: %s', async (_, reasons, count) => {
+  const seed = address(5001);
+  const logs = [6001, 6002, 6003].map((port, index) => {
+    const lines = [
+      started(port),
+      logLine(port, 5, { event: 'registered', seed, kind: 'hearsay', message: 'x', from: seed }),
+      // This seed has never started.
+      logLine(port, 6, { event: 'seed-lost', seed: address(5002), reason: 'refused', retryMs: 1 }),
+      ...reasons
+        .slice(index, index + 1)
+        .map((reason) => logLine(port, 900, { event: 'seed-lost', seed, reason, retryMs: 1 })),
+    ];
+    return [`peerlog_${port}.txt`, lines.join('')];
+  });
+  const { network } = await open(
+    folderWith({ 'seedlog_5001.txt': started(5001), ...Object.fromEntries(logs) }),
+  );
+  expect(headlineAt(network, 900).split(',')[0]).toBe(count);
+});
+
 test('reports across a cut are false, and make no peer silent', async () => {
   const network = await networkOf({
     faults: [{ kind: 'cut', atMs: 5_000, forMs: 8_000, from: ['peer 1'], to: ['peer 4'] }],

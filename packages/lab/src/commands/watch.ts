@@ -1,11 +1,13 @@
 /** `lab watch`: shows a folder of logs in the browser, or saves that page as one file. */
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { failure } from '@hearsay/common/result';
 import { path } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
+import { readUpTo } from '@hearsay/runtime/files/text-file';
 import { version } from '@hearsay/runtime/version';
+import { isSavedPage } from '@hearsay/web/page-document';
 import { type OpenedFolder, openFolder } from '@hearsay/web/read/open-folder';
 import { singleFile } from '@hearsay/web/single-file';
 import { formatNumber } from '../number-format.js';
@@ -86,14 +88,17 @@ function save({ title, runs }: OpenedFolder, out: string): number {
   if (!file.ok) return failWith(file.error);
   const { html, leftOut } = file.value;
   try {
+    if (existsSync(out) && !isSavedPage(readUpTo(out, 1_000).toString()))
+      return failWith(`${out} is another file, and would be lost: name another --out`);
     writeFileSync(out, html);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     return failWith(`${out} cannot be written (${code}): name another --out`);
   }
   for (const text of leftOut) tell(text);
+  const isWhole = leftOut.length === 0 && runs.every(({ recording }) => recording.notes.size === 0);
   const size = `${(Buffer.byteLength(html) / 1e6).toFixed(1)} MB`;
-  process.stdout.write(`${out}: ${size}${leftOut.length === 0 ? ', nothing left out' : ''}\n`);
+  process.stdout.write(`${out}: ${size}${isWhole ? ', nothing left out' : ''}\n`);
   return 0;
 }
 

@@ -7,7 +7,8 @@ import type { RecordedEvent } from '@hearsay/web/read/events-file';
 import type { LoggedEvent, RunEvent, RunEventOf } from '../history/run-event.js';
 import type { RunHistory } from '../history/run-history.js';
 import { neighborPeriodsIn } from '../judge/projections/neighbor-periods.js';
-import { peerListsIn } from '../judge/projections/peer-lists.js';
+import { peerListsIn, type SentPeerList } from '../judge/projections/peer-lists.js';
+import { formatSeconds } from '../number-format.js';
 import { eventTextOf, truncate } from './event-text.js';
 
 type Meaning = Omit<RecordedEvent, 'atMs' | 'place' | 'text'>;
@@ -18,6 +19,8 @@ export interface TranslatedEvent extends RecordedEvent {
 }
 
 const charactersMax = 1_000;
+/** A program may send one request over its connection and again over a new one. */
+const sameRequestMs = 250;
 
 /** @param events in order of time. */
 export function networkEventsOf(events: readonly RunEvent[]): TranslatedEvent[] {
@@ -25,7 +28,7 @@ export function networkEventsOf(events: readonly RunEvent[]): TranslatedEvent[] 
   const translated = events.map((event): TranslatedEvent => {
     const { description, text, subject } = eventTextOf(event);
     const said = [text && truncate(text, charactersMax), subject && `(${subject})`].filter(Boolean);
-    const meaning = translator.meaningOf(event);
+    const meaning = translator.translate(event);
     return {
       atMs: event.atMs,
       ...meaning,
@@ -52,7 +55,11 @@ function isNode(name: string): boolean {
 class Translator {
   readonly conclusions: RecordedEvent[] = [];
   /** Lists that were asked for; others may name only newcomers. */
-  private readonly wholeLists: ReadonlySet<RunEvent>;
+  private readonly wholeLists: ReadonlyMap<RunEvent, SentPeerList>;
+  /** The lines in which seeds log a registration or a removal. */
+  private readonly seedLines: readonly RunEventOf<'logged'>[];
+  /** By seed: the peers that it lists, as far as is known. */
+  private readonly lists = new Map<string, Set<string>>();
   /** Pairs of a message and a node that has it. */
   private readonly holders = new Set<string>();
   private readonly linkedPairs = new Set<string>();
@@ -65,7 +72,10 @@ class Translator {
     // Projections depend on the events alone.
     const history = { events } as RunHistory;
     const lists = peerListsIn(history).all.filter(({ isAnswer }) => isAnswer);
-    this.wholeLists = new Set(lists.map(({ event }) => event));
+    this.wholeLists = new Map(lists.map((list) => [list.event, list]));
+    this.seedLines = events
+      .filter((event) => event.kind === 'logged')
+      .filter(({ event }) => event === 'registered' || event === 'removed');
     const wire = events.filter((event) => event.kind === 'said');
     this.isGossipOnWire = wire.some(({ message }) => message.kind === 'gossip');
     for (const node of new Set(wire.flatMap(({ from, to }) => [from, to]).filter(isNode))) {
@@ -85,7 +95,18 @@ class Translator {
     }
   }
 
-  meaningOf(event: RunEvent): Meaning {
+  /** Call it for each event, in order. */
+  translate(event: RunEvent): Meaning {
+    const meaning = this.meaningOf(event);
+    const { node, kind, other = '', peers } = meaning;
+    if (kind === 'status' || kind === 'start') this.lists.set(node, new Set(peers));
+    else if (kind === 'add')
+      this.lists.set(node, (this.lists.get(node) ?? new Set<string>()).add(other));
+    else if (kind === 'remove') this.lists.get(node)?.delete(other);
+    return meaning;
+  }
+
+  private meaningOf(event: RunEvent): Meaning {
     switch (event.kind) {
       case 'said':
         return this.meaningOfMessage(event);
@@ -146,6 +167,7 @@ class Translator {
         return lost ? plain : this.answer(to, from);
       case 'dead-node':
         if (message.dead === undefined || !isNode(message.dead)) return { ...plain, kind: 'note' };
+        if (to.startsWith('seed')) this.concludeRemoval(to, message.dead, atMs);
         if (from.startsWith('seed')) return { ...plain, kind: 'note', other: message.dead };
         this.request(from, message.dead, undefined);
         this.requests.delete(`${from} ${message.dead}`);
@@ -153,10 +175,23 @@ class Translator {
       case 'list':
         if (!this.wholeLists.has(event) || !from.startsWith('seed')) return plain;
         return { ...plain, kind: 'status', peers: message.peers.filter(isNode) };
-      case 'register':
+      case 'register': {
+        const { peer = from } = message;
+        const logs = this.seedLines.some(
+          ({ node, event }) => node === to && event === 'registered',
+        );
+        // The seed's next list corrects this, if it has refused.
+        return logs || !isNode(peer)
+          ? { ...plain, kind: 'note' }
+          : { node: to, kind: 'add', other: peer };
+      }
       case 'connect':
       case 'refused':
         return { ...plain, kind: 'note' };
+      case 'other':
+        // It may be a reply that the adapter does not know.
+        if (!lost) this.requests.delete(`${to} ${from}`);
+        return plain;
       default:
         return plain;
     }
@@ -174,6 +209,34 @@ class Translator {
     if (event !== 'neighbor' && event !== 'lost') return { ...plain, kind: 'note' };
     if (this.linkedPairs.has(`${node} ${about}`)) return plain;
     return { ...plain, kind: event === 'lost' ? 'unlink' : 'link' };
+  }
+
+  /** Many seeds do not log a removal. Then only their next list shows what became of a report. */
+  private concludeRemoval(node: string, other: string, atMs: number): void {
+    const isLogged = this.seedLines.some(
+      (line) =>
+        line.node === node && line.event === 'removed' && line.about === other && line.atMs >= atMs,
+    );
+    if (isLogged || this.lists.get(node)?.delete(other) !== true) return;
+    const lists = [...this.wholeLists.values()].filter(
+      ({ seed, requester, event }) => seed === node && requester !== other && event.atMs > atMs,
+    );
+    // After the event that it follows from.
+    const after = (ms: number) => ms + 0.001;
+    if (lists.length === 0) {
+      this.conclude(after(atMs), { node, kind: 'note', other }, `gets a report of ${other}`);
+      this.conclude(after(atMs), { node, kind: 'gap' }, 'sends no more lists');
+    }
+    const index = lists.findIndex(({ peers }) => !peers.includes(other));
+    const lacking = lists[index];
+    if (lacking === undefined) return;
+    const reason = `its list at ${formatSeconds(lacking.event.atMs)} lacks it`;
+    const earliestMs = after(lists[index - 1]?.event.atMs ?? atMs);
+    this.conclude(
+      earliestMs,
+      { node, kind: 'remove', other, reason },
+      `removes ${other}: ${reason}`,
+    );
   }
 
   /** A node that sends a message without having received it is its author. */
@@ -194,6 +257,7 @@ class Translator {
   private request(node: string, other: string, atMs: number | undefined): void {
     const key = `${node} ${other}`;
     const last = this.requests.get(key) ?? { atMs: undefined, strikes: 0 };
+    if (last.atMs !== undefined && atMs !== undefined && atMs - last.atMs < sameRequestMs) return;
     const strikes = last.strikes + (last.atMs === undefined ? 0 : 1);
     if (
       last.atMs !== undefined &&

@@ -59,7 +59,11 @@ function eventsOf(report: ScenarioReport): { events: TranslatedEvent[]; notes: s
     kind === 'other' && !evidence.has(source as RunEvent);
   const sample = new Set(sampleEvenly(all.filter(isRoutine), routineEventsMax));
   const events = all.filter((event) => !isRoutine(event) || sample.has(event));
-  const notes: string[] = [];
+  // An attempt that was to be repeated, or a program that did not start.
+  const notes =
+    report.events.length === 0
+      ? ['The map is incomplete: this run has no events but its evidence.']
+      : [];
   if (events.length < all.length)
     notes.push(
       `Left out: ${formatNumber(all.length - events.length)} routine lines, which do not change the map.`,

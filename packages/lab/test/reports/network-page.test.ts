@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { accusationsIn, judge } from '@hearsay/web/model/accusation';
 import { headlineOf } from '@hearsay/web/model/headline';
 import { Network } from '@hearsay/web/model/network';
+import { compareSeeds } from '@hearsay/web/model/seed-lists';
 import { spreadOf } from '@hearsay/web/model/spread';
 import type { Run } from '@hearsay/web/read/events-file';
 import { openFolder } from '@hearsay/web/read/open-folder';
@@ -125,7 +126,8 @@ test('requests without a reply are strikes, and a cut makes the report false (A1
     ask(1_000),
     said(1_005, 'peer 2', 'peer 1', { kind: 'liveness-reply' }),
     { atMs: 1_500, kind: 'cut', between: ['peer 1', 'peer 2'] },
-    ...[2_000, 3_000, 4_000].map(ask),
+    // The last is sent again over a new connection.
+    ...[2_000, 3_000, 4_000, 4_020].map(ask),
     said(5_000, 'peer 1', 'seed 1', {
       kind: 'dead-node',
       dead: 'peer 2',
@@ -146,6 +148,51 @@ test('requests without a reply are strikes, and a cut makes the report false (A1
   expect(accusations.map((one) => judge(network, one).text)).toEqual([
     'False report: peer 2 was running, but cut off from peer 1.',
   ]);
+});
+
+test.each([
+  ['lacks the peer', [['peer 1']], 'removed'],
+  ['still has it', [['peer 1', 'peer 2']], 'listed'],
+  ['never comes', [], 'unknown'],
+])(
+  'of a seed that logs nothing, the next list tells what became of a report: it %s (A12)',
+  async (_, lists, entry) => {
+    const { network } = await shown([
+      said(10, 'peer 2', 'seed 1', { kind: 'register', peer: 'peer 2' }),
+      said(500, 'peer 1', 'seed 1', {
+        kind: 'dead-node',
+        dead: 'peer 2',
+        by: 'peer 1',
+        lacks: undefined,
+      }),
+      ...lists.flatMap((peers) => [
+        said(9_000, 'lab', 'seed 1', { kind: 'list-request' }),
+        said(9_001, 'seed 1', 'lab', { kind: 'list', peers }),
+      ]),
+    ]);
+    const entryAt = (ms: number) => compareSeeds(network.stateAt(ms))[1]?.entries[0];
+    expect([5, 20, 600].map(entryAt)).toEqual(['absent', 'listed', entry]);
+  },
+);
+
+test('reports of one death are one accusation, however far apart', async () => {
+  const reportBy = (by: string, atMs: number) =>
+    said(atMs, by, 'seed 1', { kind: 'dead-node', dead: 'peer 3', by, lacks: undefined });
+  const killed = { atMs: 100, kind: 'ended', node: 'peer 3', asked: true, how: 'SIGKILL' } as const;
+  const { network } = await shown([killed, reportBy('peer 1', 3_000), reportBy('peer 2', 12_000)]);
+  expect(accusationsIn(network).map((one) => judge(network, one).text)).toEqual([
+    'Right report: peer 3 was killed at 0.1 s.',
+  ]);
+});
+
+test('a reply that the adapter does not know is no strike', async () => {
+  const ask = (atMs: number) => said(atMs, 'peer 1', 'peer 2', { kind: 'liveness-request' });
+  const { network } = await shown([
+    ask(1_000),
+    said(1_005, 'peer 2', 'peer 1', { kind: 'other' }),
+    ask(2_000),
+  ]);
+  expect(accusationsIn(network)).toEqual([]);
 });
 
 test('after the last event that a report has kept, no peer counts as missed', async () => {

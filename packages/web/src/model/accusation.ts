@@ -1,5 +1,5 @@
 /** Follows the suspicion against a peer from its last answer to its removal, and judges it. */
-import { isUp, type Network } from './network.js';
+import { isUp, lifeText, type Network } from './network.js';
 import type { Mark } from './source.js';
 
 export interface Accusation {
@@ -12,7 +12,8 @@ export interface Accusation {
 const pauseMs = 2_000;
 
 /** All accusations of a network, in the order in which they began. */
-export function accusationsIn({ marks, spans }: Network): Accusation[] {
+export function accusationsIn(network: Network): Accusation[] {
+  const { marks, spans } = network;
   const all: Accusation[] = [];
   const current = new Map<string, { accusation: Accusation; untilMs: number }>();
   const strikeEnds = new Map(
@@ -20,13 +21,17 @@ export function accusationsIn({ marks, spans }: Network): Accusation[] {
       .filter(({ kind }) => kind === 'strike')
       .map(({ node, other, fromMs, toMs }) => [`${node} ${other} ${fromMs}`, toMs]),
   );
+  const stayedDown = (peer: string, fromMs: number, toMs: number) =>
+    network.downTimesOf(peer).some(([downMs, upMs]) => downMs <= fromMs && toMs < upMs);
   for (const mark of marks) {
     const { kind, node, other: peer, atMs } = mark;
     if (kind === 'start' && atMs > (current.get(node)?.untilMs ?? 0)) current.delete(node);
     const isAccusing = kind === 'strike' || kind === 'report';
     if (peer === undefined || !(isAccusing || kind === 'refusal' || kind === 'remove')) continue;
     let open = current.get(peer);
-    if (open === undefined || (isAccusing && atMs > open.untilMs + pauseMs)) {
+    const isOver =
+      open !== undefined && atMs > open.untilMs + pauseMs && !stayedDown(peer, open.untilMs, atMs);
+    if (open === undefined || (isAccusing && isOver)) {
       open = { accusation: { peer, marks: [] }, untilMs: atMs };
       current.set(peer, open);
       all.push(open.accusation);
@@ -39,7 +44,7 @@ export function accusationsIn({ marks, spans }: Network): Accusation[] {
 }
 
 export interface Judgement {
-  readonly verdict: 'right' | 'late' | 'false' | 'unknown' | 'unreported';
+  readonly verdict: 'right' | 'late' | 'false' | 'unknown' | 'unreported' | 'left';
   readonly text: string;
   /** The first report, or else the first strike. */
   readonly lead: Mark | undefined;
@@ -55,6 +60,7 @@ export function judge(network: Network, { peer, marks }: Accusation): Judgement 
   }
   const node = network.stateAt(report.atMs).get(peer);
   const result = (verdict: Judgement['verdict'], text: string) => ({ verdict, text, lead: report });
+  if (report.node === peer) return result('left', `No death: ${title} left, and told its seeds.`);
   if (node?.life === 'running') {
     const strike = marks.find(({ kind, node }) => kind === 'strike' && node === report.node);
     const down = strike && network.stateAt(strike.atMs).get(peer);
@@ -66,8 +72,7 @@ export function judge(network: Network, { peer, marks }: Accusation): Judgement 
     return result('false', `False report: ${title} was running${cut}.`);
   }
   if (node !== undefined && node.life !== 'no log') {
-    const since = network.timeOf(node.sinceMs);
-    return result('right', `Right report: ${title} was ${node.life} from ${since} on.`);
+    return result('right', `Right report: ${title} was ${lifeText(network, node)}.`);
   }
   return marks.some(({ kind, reason }) => kind === 'refusal' && reason === 'it answers')
     ? result('false', `False report: ${title} answered a seed.`)

@@ -1,6 +1,6 @@
 /** Says in one sentence whether a network is whole. */
 import { pluralize } from '@hearsay/common/pluralize';
-import { isUp, type Network, type NetworkState, type NodeState } from './network.js';
+import { isUp, lifeText, type Network, type NetworkState, type NodeState } from './network.js';
 import { compareSeeds } from './seed-lists.js';
 
 /** The groups of peers that can reach each other, the largest first. */
@@ -39,28 +39,28 @@ export function headlineOf(network: Network, state: NetworkState): string {
   const counts = (['seed', 'peer'] as const)
     .filter((role) => role === 'peer' || network.nodes.some((node) => node.role === role))
     .map((role) => pluralize(nodes.filter((one) => one.role === role && isUp(one)).length, role));
-  const named = (text: string, test: (node: NodeState) => boolean) => {
-    const some = nodes.filter(test);
-    if (some.length === 0) return [];
-    const time = some.length === 1 && network.timeOf((some[0] as NodeState).sinceMs);
-    const said = text.replace(/ (since|at)$/, time ? `$& ${time}` : '');
+  const named = (life: NodeState['life'], text?: string, test = (_: NodeState) => true) => {
+    const some = nodes.filter((node) => node.life === life && test(node));
+    const [first] = some;
+    if (first === undefined) return [];
+    const said = text ?? (some.length === 1 ? lifeText(network, first) : life);
     return [`${network.titlesOf(some.map(({ name }) => name))} ${said}`];
   };
   const isDisputed = compareSeeds(state).some((row) => row.isDisputed);
   const problems = [
     ...splitOf(network, state),
-    ...named('silent since', ({ life }) => life === 'silent'),
-    ...named('killed at', ({ life }) => life === 'killed'),
-    ...named('suspended since', ({ life }) => life === 'suspended'),
+    ...named('silent'),
+    ...named('killed'),
+    ...named('suspended'),
     ...(isDisputed ? ['the seeds disagree'] : []),
-    ...named('with lines missing', (node) => node.hasGap && isUp(node)),
+    ...named('running', 'with lines missing', ({ hasGap }) => hasGap),
   ];
   const isConnected = problems.length === 0 && (partsOf(state)[0]?.length ?? 0) > 1;
   return [
     counts.join(', '),
     ...(isConnected ? ['all connected'] : problems),
-    ...named('stopped at', ({ life }) => life === 'stopped'),
-    ...named('without a log', ({ life }) => life === 'no log'),
+    ...named('stopped'),
+    ...named('no log', 'without a log'),
   ].join('; ');
 }
 

@@ -33,6 +33,7 @@ export class Network {
   readonly marks: readonly Mark[];
   readonly nodes: Overview['nodes'];
   private readonly spansById: ReadonlyMap<number, Span>;
+  private readonly downTimes = new Map<string, [number, number][]>();
   private readonly labels: ReadonlyMap<string, string>;
   private readonly roles: ReadonlyMap<string, NodeRole>;
 
@@ -45,6 +46,11 @@ export class Network {
     const changed = overview.spans.map((span) => [span.id, span] as const);
     this.spansById = new Map([...(known?.spansById ?? []), ...changed]);
     this.spans = [...this.spansById.values(), ...overview.silences];
+    for (const { kind, node, fromMs, toMs = Number.POSITIVE_INFINITY } of this.spans) {
+      if (!isLife(kind) || kind === 'running') continue;
+      if (!this.downTimes.has(node)) this.downTimes.set(node, []);
+      this.downTimes.get(node)?.push([fromMs, toMs]);
+    }
     this.marks = [...(known?.marks ?? []), ...overview.marks].sort((a, b) => a.atMs - b.atMs);
     this.nodes = overview.nodes.toSorted(
       (a, b) => byName(b.role, a.role) || byName(a.name, b.name),
@@ -84,6 +90,11 @@ export class Network {
     return stop === undefined ? endMs : Math.max(this.overview.startMs, stop.atMs - 1);
   }
 
+  /** The times in which a node was not running. */
+  downTimesOf(name: string): readonly (readonly [fromMs: number, toMs: number])[] {
+    return this.downTimes.get(name) ?? [];
+  }
+
   /** Quicker than a whole state. */
   runningPeersAt(atMs: number): string[] {
     const lives = new Map<string, LifeKind>();
@@ -118,7 +129,7 @@ export class Network {
       );
       if (peer !== undefined && (isListed || !isEarlier)) seed.list.set(peer.name, isListed);
     }
-    for (const { kind, node: name, other: otherName = '', count = 1 } of relations) {
+    for (const { kind, node: name, other: otherName = '', count = 1, fromMs } of relations) {
       const [node, other] = [all.get(name), all.get(otherName)];
       if (node === undefined || other === undefined) continue;
       if (kind === 'cut') {
@@ -128,7 +139,9 @@ export class Network {
       // The log of a dead node still has its last neighbors.
       if (node.life !== 'running') continue;
       present.add(otherName);
-      if (kind === 'strike') other.strikes.set(name, count);
+      // A neighbor keeps its strikes against a restarted peer until the next answer.
+      const isOutdated = other.life === 'running' && fromMs < other.sinceMs;
+      if (kind === 'strike' && !isOutdated) other.strikes.set(name, count);
       if (kind !== 'neighbor') continue;
       node.neighbors.add(otherName);
       other.neighbors.add(name);
@@ -144,6 +157,14 @@ export class Network {
 /** Whether a node takes part, as far as the logs show. */
 export function isUp({ life }: NodeState): boolean {
   return life === 'running' || life === 'no log';
+}
+
+/** `silent since 12.3 s`. */
+export function lifeText(network: Network, { life, sinceMs, hasGap }: NodeState): string {
+  if (life === 'no log') return 'unknown: no log';
+  if (life === 'running') return hasGap ? 'running, lines missing' : life;
+  const word = life === 'killed' || life === 'stopped' ? 'at' : 'since';
+  return `${life} ${word} ${network.timeOf(sinceMs)}`;
 }
 
 function isActiveAt({ fromMs, toMs }: Span, atMs: number): boolean {

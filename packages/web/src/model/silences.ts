@@ -5,10 +5,12 @@
 import type { LineIndex } from './line-index.js';
 import type { Span } from './source.js';
 
-/** What another node has logged about a node. */
+/** What a line says about another node. If that is `unreachable`, the writer may be cut off. */
+export type Sign = 'alive' | 'silent' | 'unreachable';
+
 interface Observation {
   readonly row: number;
-  readonly isDoubt: boolean;
+  readonly sign: Sign;
   /** The node was still alive this long before the line; undefined if that is not known. */
   readonly agoMs: number | undefined;
 }
@@ -35,12 +37,10 @@ export class Silences {
       this.pauses.push({ row, durationMs });
   }
 
-  addDoubt(node: string, row: number, agoMs: number | undefined): void {
-    this.observe(node, { row, isDoubt: true, agoMs });
-  }
-
-  addAnswer(node: string, row: number): void {
-    this.observe(node, { row, isDoubt: false, agoMs: 0 });
+  observe(node: string, row: number, sign: Sign, agoMs = sign === 'alive' ? 0 : undefined): void {
+    const all = this.observations.get(node) ?? [];
+    if (all.push({ row, sign, agoMs }) > keptMax) all.splice(0, keptMax / 2);
+    this.observations.set(node, all);
   }
 
   /**
@@ -68,26 +68,22 @@ export class Silences {
     return [...silent, ...paused];
   }
 
-  /** Undefined if no doubt came after the last sign of life between these times. */
+  /** Undefined unless it was found silent after its last sign of life between these times. */
   private lastAliveMs(node: string, fromMs: number, toMs: number, times: Float64Array) {
-    let aliveMs = fromMs;
-    let doubtMs: number | undefined;
-    const later = (this.observations.get(node) ?? [])
-      .map((one) => ({ ...one, atMs: times[one.row] as number }))
-      .filter(({ atMs }) => fromMs < atMs && atMs < toMs)
-      .sort((a, b) => a.atMs - b.atMs);
-    for (const { atMs, isDoubt, agoMs } of later) {
-      // A lost connection dates a death only the first time; the next are retries.
-      const isRetry = isDoubt && agoMs === 0 && doubtMs !== undefined;
-      if (agoMs !== undefined && !isRetry) aliveMs = Math.max(aliveMs, atMs - agoMs);
-      doubtMs = isDoubt ? atMs : undefined;
-    }
-    return doubtMs === undefined ? undefined : aliveMs;
-  }
-
-  private observe(node: string, observation: Observation): void {
-    const all = this.observations.get(node) ?? [];
-    if (all.push(observation) > keptMax) all.splice(0, keptMax / 2);
-    this.observations.set(node, all);
+    const all = (this.observations.get(node) ?? []).map((one) => ({
+      ...one,
+      by: this.index.nodeAt(one.row),
+      atMs: times[one.row] as number,
+    }));
+    const later = all.filter(({ atMs }) => fromMs < atMs && atMs < toMs);
+    const aliveMs = later.reduce(
+      (max, { atMs, agoMs }) => (agoMs === undefined ? max : Math.max(max, atMs - agoMs)),
+      fromMs,
+    );
+    const doubts = later.filter(({ sign, atMs }) => sign !== 'alive' && atMs >= aliveMs);
+    const countOf = (some: typeof all) => new Set(some.map(({ by }) => by)).size;
+    const isSilent =
+      doubts.some(({ sign }) => sign === 'silent') || countOf(doubts) > countOf(all) / 2;
+    return isSilent ? aliveMs : undefined;
   }
 }

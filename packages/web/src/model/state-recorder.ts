@@ -5,7 +5,7 @@
 import type { NodeRole } from '@hearsay/common/address';
 import type { LineIndex } from './line-index.js';
 import { type EventKind, type NetworkEvent, noNode } from './network-event.js';
-import { Silences } from './silences.js';
+import { type Sign, Silences } from './silences.js';
 import type { LifeKind, Span } from './source.js';
 
 export interface RowSpan {
@@ -44,6 +44,12 @@ const unmarkedKinds: ReadonlySet<EventKind> = new Set([
   'register',
   'status',
   'other',
+]);
+
+/** What it means that a peer has lost a seed. A seed lives until its connections close. */
+const seedSigns = new Map<string | undefined, Sign>([
+  ['closed', 'alive'],
+  ['refused', 'silent'],
 ]);
 
 export class RecordedNode {
@@ -124,8 +130,7 @@ export class StateRecorder {
     else if (kind === 'cut') this.begin(node, 'cut', other);
     else if (kind === 'heal') this.end(node, 'cut', other);
     else if (kind === 'status') this.applyStatus(node, event);
-    else if ((kind === 'register' || kind === 'doubt') && node.role === 'peer')
-      this.nodeNamed(other, 'seed');
+    else if (kind === 'register' && node.role === 'peer') this.nodeNamed(other, 'seed');
     else if (kind === 'gap') {
       if (node.unknown !== undefined) return;
       this.setKnown(node, false);
@@ -139,11 +144,13 @@ export class StateRecorder {
 
   private noteSignOfLife(node: RecordedNode, event: NetworkEvent, other: string): void {
     const { kind, count, reason } = event;
-    if (kind === 'link' || kind === 'register' || (kind === 'refusal' && reason === 'it answers'))
-      this.silences.addAnswer(other, this.row);
-    else if (kind === 'doubt') this.silences.addDoubt(other, this.row, 0);
-    else if ((kind === 'strike' && count === 1) || (kind === 'remove' && reason === 'silent'))
-      this.silences.addDoubt(other, this.row, unansweredMsOf(node, event));
+    const { silences, row } = this;
+    const answers = kind === 'refusal' && reason === 'it answers';
+    if (kind === 'link' || kind === 'register' || answers) silences.observe(other, row, 'alive');
+    else if (kind === 'strike' && count === 1)
+      silences.observe(other, row, 'silent', unansweredMsOf(node, event));
+    else if (kind === 'remove' && reason === 'silent') silences.observe(other, row, 'silent');
+    else if (kind === 'doubt') silences.observe(other, row, seedSigns.get(reason) ?? 'unreachable');
   }
 
   /** A status states all that a node believes, so it also ends a gap. */
@@ -154,7 +161,7 @@ export class StateRecorder {
       for (const name of node.open.strike.keys()) {
         if (struck.includes(name)) continue;
         this.end(node, 'strike', name);
-        if (peers.includes(name)) this.silences.addAnswer(name, this.row);
+        if (peers.includes(name)) this.silences.observe(name, this.row, 'alive');
       }
     } else if (count !== undefined) {
       for (const name of peers) this.begin(node, 'listed', name);

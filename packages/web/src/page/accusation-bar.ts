@@ -32,7 +32,8 @@ export function accusationBar(network: Network, accusation: Accusation): Child {
   const percentOf = (atMs: number) =>
     100 * Math.min(1, Math.max(0, (atMs - fromMs) / (toMs - fromMs || 1)));
   const glyph = (kind: string) => h('span', { class: `glyph ${kind}` });
-  const tone = verdict === 'right' ? 'pass' : verdict === 'false' ? 'fail' : 'unknown';
+  const tone =
+    verdict === 'right' || verdict === 'left' ? 'pass' : verdict === 'false' ? 'fail' : 'unknown';
   return h(
     'section',
     { class: 'accusation' },
@@ -40,7 +41,7 @@ export function accusationBar(network: Network, accusation: Accusation): Child {
     h(
       'div',
       { class: 'bar', 'aria-hidden': true },
-      downTimes(network, peer).map(([downMs, upMs]) =>
+      network.downTimesOf(peer).map(([downMs, upMs]) =>
         h('span', {
           class: 'down',
           left: percentOf(downMs),
@@ -84,7 +85,7 @@ function decisionsOf(network: Network, { peer, marks }: Accusation) {
   return seedsOf(state).map(({ name }, index): [string, Mark | undefined, string] => {
     const own = marks.filter(({ node }) => node === name);
     const removal = own.find(({ kind }) => kind === 'remove');
-    if (removal !== undefined) return [name, removal, 'removed it'];
+    if (removal !== undefined) return [name, removal, `removed it${reasonText(removal)}`];
     const refusal = own.find(({ kind }) => kind === 'refusal');
     if (refusal !== undefined) return [name, refusal, `refused: ${refusal.reason ?? 'no reason'}`];
     const said = {
@@ -98,9 +99,6 @@ function decisionsOf(network: Network, { peer, marks }: Accusation) {
   });
 }
 
-/** The times in which a node was not running. */
-function downTimes({ spans }: Network, name: string): [number, number][] {
-  return spans
-    .filter(({ node, kind }) => node === name && /^(silent|suspended|stopped|killed)$/.test(kind))
-    .map(({ fromMs, toMs }) => [fromMs, toMs ?? Number.POSITIVE_INFINITY]);
+function reasonText({ reason = 'reported' }: Mark): string {
+  return reason === 'reported' ? '' : `: ${reason}`;
 }

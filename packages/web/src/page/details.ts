@@ -1,12 +1,12 @@
 /** Describes what is selected: a verdict, a line, its message, a node, and the accusation of it. */
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Accusation } from '../model/accusation.js';
-import type { Network, NetworkState, NodeState } from '../model/network.js';
+import { lifeText, type Network, type NetworkState, type NodeState } from '../model/network.js';
 import type { Mark, Verdict } from '../model/source.js';
 import type { Hop, Spread } from '../model/spread.js';
 import { accusationBar } from './accusation-bar.js';
 import { type Child, h } from './dom.js';
-import { lifeText, lineItem, listOf, nodeList, terms, verdictBadge } from './parts.js';
+import { lineItem, listOf, nodeList, terms, verdictBadge } from './parts.js';
 import type { Session } from './session.js';
 
 export function details(session: Session, network: Network, state: NetworkState): Child {
@@ -30,7 +30,10 @@ export function details(session: Session, network: Network, state: NetworkState)
           ? h('p', {}, 'This line is not in the logs, or was left out of this file.')
           : selected.text !== '' && h('pre', {}, selected.text),
       ),
-    spread && spreadSection(network, spread),
+    spread && spreadSection(network, spread, view.isAligned),
+    view.node !== '' &&
+      !state.has(view.node) &&
+      h('section', {}, h('h2', {}, `${network.titleOf(view.node)} is not there at this moment`)),
     node && nodeSection(network, state, node),
     accusation && accusationBar(network, accusation),
   ];
@@ -54,7 +57,7 @@ function accusationFor({
   const isReported = ({ marks }: Accusation) => marks.some(({ kind }) => kind === 'report');
   if (view.line === '' && view.node === '' && verdict === undefined)
     return accusations.findLast((one) => hasBegun(one) && isReported(one));
-  return own.findLast(hasBegun) ?? (view.line === '' || verdict !== undefined ? own[0] : undefined);
+  return own.findLast(hasBegun) ?? (view.line === '' ? own[0] : undefined);
 }
 
 function verdictSection({ evidence, view }: Session, network: Network, verdict: Verdict): Child {
@@ -77,11 +80,16 @@ function verdictSection({ evidence, view }: Session, network: Network, verdict: 
   );
 }
 
-function spreadSection(network: Network, { hops, author, missed, unknown }: Spread): Child {
+function spreadSection(
+  network: Network,
+  { hops, author, missed, unknown }: Spread,
+  isAligned: boolean,
+): Child {
   const receipts = hops.filter(({ receipt }) => receipt?.from !== undefined);
   const depth = Math.max(0, ...hops.map((hop) => hop.depth));
   const sender = author === undefined ? 'an unknown peer' : network.titleOf(author.node);
   const tookMs = Math.round((hops.at(-1) as Hop).shownMs - (hops[0] as Hop).shownMs);
+  const caveat = network.overview.clocks.length > 0 && !isAligned && ', by clocks that differ';
   const hopButton = ({ node, receipt }: Hop) =>
     h('button', { class: 'link', 'data-line': receipt?.line }, network.labelOf(node));
   const reach = `${receipts.length} of ${pluralize(receipts.length + missed.length, 'peer')}`;
@@ -92,7 +100,10 @@ function spreadSection(network: Network, { hops, author, missed, unknown }: Spre
     terms([
       missed.length > 0 && ['missed', nodeList(network, missed)],
       unknown.length > 0 && ['unknown', nodeList(network, unknown)],
-      receipts.length > 0 && ['took', `${tookMs} ms and ${pluralize(depth, 'hop')}`],
+      receipts.length > 0 && [
+        'took',
+        [`${pluralize(depth, 'hop')} and ${tookMs || 'less than 1'} ms`, caveat],
+      ],
       ...Array.from({ length: Math.min(depth, 30) }, (_, index): [string, Child] => [
         `hop ${index + 1}`,
         listOf(

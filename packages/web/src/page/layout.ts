@@ -1,6 +1,7 @@
 /**
  * Places the peers once, by all the links that they ever had. Peers that appear later are placed
- * among the others, which stay where they are.
+ * among the others, which stay where they are. A few peers stand in a circle, in the order that the
+ * forces give them, so that no link runs through a peer.
  */
 import {
   forceCollide,
@@ -25,22 +26,57 @@ interface Body extends SimulationNodeDatum {
 /** Steps times peers, which takes about a second. */
 const workMax = 150_000;
 
+const circleMax = 12;
+/** While the first peers of a live network are joining, each changes the whole layout. */
+const formingMs = 5_000;
+
 export class Layout {
   private readonly points = new Map<string, Point>();
+  /** Of the peers in a circle, in turns from the top. */
+  private readonly turns = new Map<string, number>();
 
   /** Each peer between 0 and 1 in both directions. */
   placesIn(network: Network): ReadonlyMap<string, Point> {
     const peers = network.nodes.filter(({ role }) => role === 'peer').map(({ name }) => name);
-    if (peers.some((name) => !this.points.has(name))) this.place(peers, network);
+    if (peers.some((name) => !this.points.has(name))) {
+      const { startMs, endMs } = network.overview;
+      if (endMs - startMs < formingMs) for (const all of [this.points, this.turns]) all.clear();
+      this.place(peers, network);
+    }
+    if (peers.length <= circleMax) return this.placeInCircle(peers);
     const points = peers.map((name) => [name, this.points.get(name) as Point] as const);
     const [scaleX, scaleY] = (['x', 'y'] as const).map((axis) => {
       const values = points.map(([, point]) => point[axis]);
       const [low, high] = [Math.min(...values), Math.max(...values)];
-      // A few peers in a line are not stretched across the map.
-      const size = Math.max(high - low, 80);
+      const size = high - low || 1;
       return (value: number) => 0.5 + (value - (low + high) / 2) / size;
     }) as [(x: number) => number, (y: number) => number];
     return new Map(points.map(([name, { x, y }]) => [name, { x: scaleX(x), y: scaleY(y) }]));
+  }
+
+  private placeInCircle(peers: readonly string[]): Map<string, Point> {
+    const { turns } = this;
+    const angleOf = (name: string) => {
+      const { x, y } = this.points.get(name) as Point;
+      return Math.atan2(y, x);
+    };
+    if (turns.size === 0) {
+      const sorted = peers.toSorted((a, b) => angleOf(a) - angleOf(b));
+      for (const [index, name] of sorted.entries()) turns.set(name, index / peers.length);
+    }
+    // A later peer takes the middle of the widest gap.
+    for (const name of peers.filter((one) => !turns.has(one))) {
+      const taken = [...turns.values()].sort((a, b) => a - b);
+      const gaps = taken.map((turn, index) => (taken[index + 1] ?? 1) - turn);
+      const widest = Math.max(...gaps);
+      turns.set(name, (taken[gaps.indexOf(widest)] as number) + widest / 2);
+    }
+    return new Map(
+      peers.map((name) => {
+        const angle = 2 * Math.PI * (turns.get(name) as number);
+        return [name, { x: (1 + Math.sin(angle)) / 2, y: (1 - Math.cos(angle)) / 2 }];
+      }),
+    );
   }
 
   private place(peers: readonly string[], network: Network): void {
@@ -60,14 +96,14 @@ export class Layout {
     const steps = Math.max(5, Math.min(300, Math.floor(workMax / peers.length)));
     const pull = forceLink<Body, (typeof links)[number]>(links)
       .id(({ name }) => name)
-      .distance(peers.length <= 12 ? 110 : 50)
+      .distance(50)
       .strength((_, index) => strengths[index] as number);
     forceSimulation(bodies)
       .stop()
       .alphaDecay(1 - 0.001 ** (1 / steps))
       .force('links', pull)
-      .force('repulsion', forceManyBody().strength(peers.length <= 12 ? -600 : -150))
-      .force('room', forceCollide(peers.length <= 12 ? 30 : 14))
+      .force('repulsion', forceManyBody().strength(-150))
+      .force('room', forceCollide(14))
       .force('x', forceX().strength(0.1))
       .force('y', forceY().strength(0.1))
       .tick(steps);

@@ -1,5 +1,4 @@
 /** Starts the page, and connects the keyboard, the mouse and the URL to its session. */
-import type { Network } from '../model/network.js';
 import { type PageData, packedSource } from '../model/packed-run.js';
 import type { Source } from '../model/source.js';
 import { buildFrame } from './frame.js';
@@ -12,6 +11,7 @@ import { parseLink, type Tab } from './view.js';
 
 /** From one answer to the next question, so a slow page asks less often. */
 const pollMs = 500;
+const retryMs = 5_000;
 /** Browsers limit how often a page may change its URL. */
 const linkMs = 350;
 const typingMs = 150;
@@ -50,7 +50,7 @@ function serverSource(): Source {
     if (response?.ok) return response.json();
     throw new Error(
       response === undefined
-        ? 'Hearsay no longer serves this page. To see the logs again, run `lab watch`.'
+        ? 'Hearsay no longer serves this page. “lab watch FOLDER” shows the logs again.'
         : 'The server shows another folder now: reload this page.',
     );
   };
@@ -64,6 +64,7 @@ function serverSource(): Source {
 /** Runs an action that moves the moment. */
 function paused(action: () => unknown): () => void {
   return () => {
+    if (session.network === undefined) return;
     player.pause();
     action();
   };
@@ -80,7 +81,7 @@ async function selectLine(id: string): Promise<void> {
 }
 
 const save = (format: 'png' | 'svg') => () =>
-  savePicture(format, screen, session.network as Network, session.atMs);
+  session.network && savePicture(format, screen, session.network, session.atMs);
 
 const actions: Readonly<Record<string, () => unknown>> = {
   play: () => player.toggle(),
@@ -125,6 +126,8 @@ document.addEventListener('click', (event) => {
   if (button === null) return;
   // After a click with the mouse, Space should play and not click again.
   if (event.detail > 0) button.blur();
+  // The next selection replaces these buttons.
+  else if (frame.details.contains(button) && !button.matches('li *')) frame.details.focus();
   const { action, tab, node, line, run, verdict } = button.dataset;
   if (action !== undefined) return void actions[action]?.();
   if (tab !== undefined) return session.change({ tab: tab as Tab });
@@ -163,7 +166,8 @@ frame.timeline.onmousemove = (event) => {
 frame.timeline.onclick = async (event) => {
   const mark = itemAt(screen.timeline?.places, event, 8);
   player.pause();
-  if (mark === undefined) return session.moveTo(screen.timeline?.timeAt(event.offsetX) ?? 0);
+  if (mark === undefined)
+    return screen.timeline && session.moveTo(screen.timeline.timeAt(event.offsetX));
   if (mark.line !== '') return selectLine(mark.line);
   await session.selectNode(mark.node);
   session.moveTo(mark.atMs);
@@ -193,7 +197,7 @@ new ResizeObserver(changed).observe(frame.map);
 async function start(): Promise<void> {
   await session.open(parseLink(location.hash));
   while (isServed) {
-    await new Promise((resolve) => setTimeout(resolve, pollMs));
+    await new Promise((resolve) => setTimeout(resolve, session.problem ? retryMs : pollMs));
     if (!document.hidden) await session.poll();
   }
 }

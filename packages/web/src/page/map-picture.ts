@@ -172,12 +172,12 @@ function legendItems(
     'strikes',
     ({ x, y }) => [{ path: ticks({ x: x - 5, y }, { x, y }, 0, 3), stroke: 'fail', width: 2 }],
   ];
-  const listed: LegendItem = [
-    'on the list',
-    ({ x, y }) => [
-      { path: line({ x: x - 7, y }, { x: x + 7, y }), stroke: 'seed', dash: [2, 3], width: 2 },
-    ],
+  const dashed = (text: string, stroke: 'seed' | 'fail', dash: number[]): LegendItem => [
+    text,
+    ({ x, y }) => [{ path: line({ x: x - 7, y }, { x: x + 7, y }), stroke, dash, width: 2 }],
   ];
+  const isFailing = (node: NodeState) =>
+    node.strikes.size > 0 || (node.neighbors.size > 0 && !isUp(node));
   return [
     nodes.some(({ role }) => role === 'seed') && symbol('seed', 'filled', 'seed'),
     symbol('peer', 'filled'),
@@ -185,7 +185,8 @@ function legendItems(
     looks.has('crossed') && symbol('dead or silent', 'crossed'),
     looks.has('stopped') && symbol('stopped', 'stopped'),
     looks.has('unknown') && symbol('unknown', 'unknown'),
-    hasLists && listed,
+    hasLists && dashed('on the list', 'seed', [2, 3]),
+    nodes.some(isFailing) && dashed('no answer', 'fail', [5, 4]),
     nodes.some((node) => node.strikes.size > 0) && strikes,
   ].filter((item) => item !== false);
 }

@@ -2,11 +2,11 @@
 
 import { partsOf } from '../model/headline.js';
 import { matcherFor } from '../model/line-texts.js';
-import type { Network, NetworkState, NodeState } from '../model/network.js';
+import { lifeText, type Network, type NetworkState, type NodeState } from '../model/network.js';
 import { compareSeeds, type ListEntry, seedsOf } from '../model/seed-lists.js';
 import { type Line, verdictsByWeight } from '../model/source.js';
 import { type Child, h } from './dom.js';
-import { lifeText, lineItem, nodeButton, verdictBadge } from './parts.js';
+import { lineItem, nodeButton, verdictBadge } from './parts.js';
 import type { Session } from './session.js';
 import type { Tab } from './view.js';
 
@@ -73,10 +73,10 @@ function nodeTable({ view }: Session, network: Network, state: NetworkState): Ch
       .filter(Boolean)
       .join(', ');
   };
-  const linksText = ({ role, neighbors, list }: NodeState) => {
+  const linksText = ({ role, life, neighbors, list }: NodeState) => {
     const names =
       role === 'seed' ? [...list.keys()].filter((name) => list.get(name)) : [...neighbors];
-    if (names.length === 0) return 'none';
+    if (names.length === 0) return life === 'no log' ? 'unknown' : 'none';
     if (names.length > neighborsMax) return `${names.length} peers`;
     return names
       .map((name) => network.labelOf(name))
@@ -131,6 +131,7 @@ function table<Row extends { readonly isOdd: boolean }>(
   rows: readonly Row[],
   cellsOf: (row: Row) => Child,
 ): Child {
+  if (rows.length === 0) return nothing('There are no such nodes.');
   const sorted =
     rows.length > 12 ? rows.toSorted((a, b) => Number(b.isOdd) - Number(a.isOdd)) : rows;
   return [

@@ -1,5 +1,5 @@
 /** Small elements that several panels use. A `data-` attribute says what a click selects. */
-import type { Network, NodeState } from '../model/network.js';
+import type { Network } from '../model/network.js';
 import type { Line, Verdict } from '../model/source.js';
 import { type Child, h } from './dom.js';
 
@@ -27,13 +27,6 @@ export function timeButton(
   { atMs, line }: { atMs: number; line: string },
 ): Child {
   return h('button', { class: 'link', 'data-line': line }, network.timeOf(atMs, 3));
-}
-
-export function lifeText(network: Network, { life, sinceMs, hasGap }: NodeState): string {
-  if (life === 'no log') return 'unknown: no log';
-  if (life === 'running') return hasGap ? 'running, lines missing' : life;
-  const word = life === 'killed' || life === 'stopped' ? 'at' : 'since';
-  return `${life} ${word} ${network.timeOf(sinceMs)}`;
 }
 
 const verdictWords = { pass: 'met', fail: 'not met', unknown: 'open' } as const;

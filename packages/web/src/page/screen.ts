@@ -86,7 +86,7 @@ export class Screen {
       ),
     );
     update(frame.play, this.player.isPlaying ? 'Pause' : 'Play');
-    update(frame.live, isLive ? 'Live' : 'End');
+    update(frame.live, isLive && session.problem === undefined ? 'Live' : 'End');
     frame.live.ariaPressed = String(isFollowing);
     frame.runs.value = session.run.id;
     frame.speed.disabled = session.spread !== undefined;
@@ -123,17 +123,21 @@ export class Screen {
     ];
   }
 
-  /** Keeps the moment in the middle of a list of lines, and the focus on the selected line. */
+  /** Keeps the moment or the verdict in the middle of its list, and the focus on the selected line. */
   private scrollToMoment(): void {
     const { panel } = this.frame;
     const { tab, lines, view } = this.session;
     const isOfLines = tab === 'events' || tab === 'messages';
     const last = lines.findLastIndex(({ isLater }) => !isLater);
-    const key = isOfLines ? `${tab} ${lines[0]?.id} ${lines[last]?.id} ${view.line}` : tab;
+    const key = isOfLines
+      ? `${tab} ${lines[0]?.id} ${lines[last]?.id} ${view.line}`
+      : `${tab} ${view.run} ${view.verdict}`;
     if (key === this.listKey) return;
     this.listKey = key;
-    const item = isOfLines ? panel.querySelectorAll('li')[last] : undefined;
-    panel.scrollTop = item === undefined ? 0 : item.offsetTop - panel.clientHeight / 2;
+    const item = isOfLines
+      ? panel.querySelectorAll('li')[last]
+      : panel.querySelector<HTMLElement>('li:has([aria-current=true])');
+    panel.scrollTop = item ? item.offsetTop - (panel.clientHeight - item.offsetHeight) / 2 : 0;
     if (document.activeElement?.matches('.panel [data-line]'))
       panel.querySelector<HTMLElement>('[aria-current=true]')?.focus({ preventScroll: true });
   }

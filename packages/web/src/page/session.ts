@@ -69,7 +69,8 @@ export class Session {
       const ids = this.verdict?.evidence ?? [];
       const lines = await Promise.all(ids.map((id) => this.fetchLine(id)));
       this.evidence = lines.filter((line) => line !== undefined);
-      await this.select(view.line || (view.node === '' && (ids[evidence - 1] ?? ids[0])) || '');
+      const cited = ids[(evidence ?? 0) - 1] ?? this.decisiveEvidence?.id ?? '';
+      await this.select(view.line || (view.node === '' ? cited : ''));
       const { startMs } = (this.network as Network).overview;
       if (seconds !== undefined) this.moveTo(startMs + Math.round(10_000 * seconds) / 10);
     });
@@ -78,7 +79,7 @@ export class Session {
   /** Opens another run, or a verdict, and keeps the rest of the view. */
   openRun(run: string, verdict = ''): Promise<void> {
     const view = { ...this.view, run, verdict, node: '', line: '' };
-    return this.open({ view, seconds: undefined, evidence: 1 });
+    return this.open({ view, seconds: undefined, evidence: undefined });
   }
 
   /** Asks for what has changed. */
@@ -159,6 +160,12 @@ export class Session {
       this.lines = await this.source.lines(query);
     });
     this.isLoadingLines = false;
+  }
+
+  /** A failure has its cause first. What is met holds once all its evidence has happened. */
+  private get decisiveEvidence(): Line | undefined {
+    const isMet = this.verdict?.verdict === 'pass';
+    return isMet ? this.evidence.toSorted((a, b) => a.atMs - b.atMs).at(-1) : this.evidence[0];
   }
 
   private linesQuery(): LinesQuery {

@@ -22,7 +22,7 @@ export interface Link {
   /** Since the start; undefined for the end, or for the time of what is selected. */
   readonly seconds: number | undefined;
   /** Which piece of the verdict's evidence to select, from 1. Reports link to it. */
-  readonly evidence: number;
+  readonly evidence: number | undefined;
 }
 
 const textKeys = ['run', 'verdict', 'node', 'line', 'filter'] as const;
@@ -43,7 +43,7 @@ export function parseLink(hash: string): Link {
       showsAll: values.has('all'),
     },
     seconds: Number.isFinite(seconds) ? seconds : undefined,
-    evidence: Number(values.get('evidence') ?? 1),
+    evidence: Number(values.get('evidence')) || undefined,
   };
 }
 

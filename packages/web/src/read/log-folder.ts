@@ -1,17 +1,16 @@
 /**
- * Reads the logs of a folder and its subfolders into a recording, and follows them as they grow.
+ * Reads the logs of a folder into a recording, and follows them as they grow.
  * Files are known by their inodes, so a rotated log is read to its end before its successor.
  */
-import { type Dirent, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { type NetworkEvent, noNode } from '../model/network-event.js';
 import { Recording } from '../model/recording.js';
 import { FileTexts } from './file-texts.js';
+import { earlierLives, type FoundFile, isLog, listFiles } from './log-files.js';
 import { eventOfCutLine, eventOfLogLine, eventOfStoryLine } from './log-line-event.js';
 import { TextFileBlocks } from './text-file-blocks.js';
 
-const logNamePattern = /(seed|peer)log.*\.txt$|\.(log|jsonl)$|^story\.txt$/i;
 /** A file that has not changed for this long is complete, also without a last line end. */
 const settledMs = 2_000;
 /** Running nodes log their status every ten seconds. */
@@ -31,13 +30,6 @@ interface LogFile {
   isForeign: boolean;
 }
 
-interface FoundFile {
-  readonly name: string;
-  readonly inode: string;
-  readonly size: number;
-  readonly changedMs: number;
-}
-
 export interface ReadProgress {
   readonly lines: number;
   /** Of the bytes, from 0 to 1. */
@@ -52,20 +44,23 @@ export class LogFolder {
   private readonly processes = new Map<string, number | undefined>();
   private readonly nameUses = new Map<string, number>();
 
-  constructor(private readonly folder: string) {}
+  /** @param depth levels of subfolders that are read. */
+  constructor(
+    private readonly folder: string,
+    private readonly depth = 0,
+  ) {}
 
   get hasForeignLogs(): boolean {
     return [...this.files.values()].some(({ isForeign }) => isForeign);
   }
 
-  /** Reads what is new, one block in each step. Never throws. */
+  /** Reads what is new, one block in each step. A file that cannot be read becomes a note. */
   *read(): Generator<ReadProgress> {
-    const isKnown = ({ inode }: FoundFile) => this.files.has(inode);
-    const found = this.list('').filter((one) => isKnown(one) || logNamePattern.test(one.name));
+    const found = this.list();
     const total = found.reduce((sum, { size }) => sum + size, 0);
     this.recording.isGrowing = found.every(({ size }) => size === 0);
     let done = 0;
-    for (const one of [...found.filter(isKnown), ...found.filter((one) => !isKnown(one))]) {
+    for (const one of found) {
       const ageMs = Date.now() - one.changedMs;
       this.recording.isGrowing ||= ageMs < growingMs;
       try {
@@ -76,32 +71,24 @@ export class LogFolder {
         }
       } catch (error) {
         const { code } = error as NodeJS.ErrnoException;
+        if (code === undefined) throw error;
         if (code !== 'ENOENT') this.note(`${one.name} cannot be read (${code}).`);
       }
       done += one.size;
     }
   }
 
-  private list(subfolder: string): FoundFile[] {
-    let entries: Dirent[];
-    try {
-      entries = readdirSync(join(this.folder, subfolder), { withFileTypes: true });
-    } catch {
-      return [];
-    }
-    return entries.flatMap((entry) => {
-      const name = subfolder === '' ? entry.name : `${subfolder}/${entry.name}`;
-      if (entry.isDirectory()) return subfolder === '' ? this.list(name) : [];
-      if (entry.isSymbolicLink() && logNamePattern.test(name))
-        this.note(`${name} is a link, and links are not followed.`);
-      try {
-        if (!entry.isFile()) return [];
-        const { dev, ino, size, mtimeMs } = lstatSync(join(this.folder, name), { bigint: true });
-        return { name, inode: `${dev} ${ino}`, size: Number(size), changedMs: Number(mtimeMs) };
-      } catch {
-        return []; // It was just removed, or its name is not valid UTF-8.
-      }
-    });
+  /** The files to read, in order: each node's older logs come before its newer ones. */
+  private list(): FoundFile[] {
+    const all = listFiles(this.folder, this.depth);
+    for (const { name } of all.filter((file) => file.isLink && isLog(file)))
+      this.note(`${name} is a link, and links are not followed.`);
+    const files = all.filter(({ isLink }) => !isLink);
+    const isKnown = ({ inode }: FoundFile) => this.files.has(inode);
+    const current = files.filter((file) => isLog(file) && !isKnown(file));
+    const older =
+      this.files.size === 0 && current.length > 0 ? earlierLives(this.folder, files) : [];
+    return [...older, ...files.filter(isKnown), ...current];
   }
 
   private fileFor({ name, inode, size }: FoundFile): LogFile {

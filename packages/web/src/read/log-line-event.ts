@@ -57,7 +57,7 @@ function meaningOf({ record }: LogEntry, role: NodeRole): Omit<NetworkEvent, 'at
     case 'woke-late':
       return { kind: 'pause', durationMs: record.lateMs };
     case 'seed-lost':
-      return { kind: 'doubt', other: record.seed };
+      return { kind: 'doubt', other: record.seed, reason: record.reason };
     case 'left-out':
     case 'dropped-more':
       return { kind: 'gap' };

@@ -4,6 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { eventsFileName, type Run, readEventsFile } from './events-file.js';
+import { isLog, isRotatedLog, listFiles } from './log-files.js';
 import { LogFolder, type ReadProgress } from './log-folder.js';
 
 export interface OpenedFolder {
@@ -48,7 +49,9 @@ export async function openFolder(
   }
   if (isFile(join(folder, 'latest', eventsFileName)))
     return failure(`${given} has several runs: name one, such as ${join(given, 'latest')}`);
-  const logs = new LogFolder(folder);
+  // Subfolders beside logs are other networks; on their own they are the machines of one.
+  const hasOwnLogs = listFiles(folder, 0).some((file) => isLog(file) || isRotatedLog(file));
+  const logs = new LogFolder(folder, hasOwnLogs ? 0 : 1);
   await readInSlices(logs, options);
   if (!logs.recording.hasLogs && logs.hasForeignLogs) {
     return failure(

@@ -15,6 +15,7 @@ export interface Block {
 const blockBytesMax = 262_144;
 /** The start of a file, by which it is recognized: a log begins with a time. */
 const headBytes = 64;
+const peekBytes = 32_768;
 /** These flags do not exist on Windows. */
 const readFlags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0) | (constants.O_NOFOLLOW ?? 0);
 const buffer = Buffer.allocUnsafe(blockBytesMax);
@@ -63,6 +64,12 @@ export class TextFileBlocks {
     } catch {
       return undefined;
     }
+  }
+
+  /** The first or last few lines, of which one may be cut. Throws if the file cannot be read. */
+  peek(end: 'first' | 'last', size: number): string[] {
+    const offset = end === 'first' ? 0 : Math.max(0, size - peekBytes);
+    return this.linesIn(this.read(offset, peekBytes) ?? Buffer.alloc(0));
   }
 
   /** Whether the path still leads to the file that was read so far. */

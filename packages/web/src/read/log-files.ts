@@ -1,0 +1,80 @@
+/** Finds the log files of a network in a folder. Links are never followed. */
+import { type Dirent, lstatSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventOfLogLine } from './log-line-event.js';
+import { TextFileBlocks } from './text-file-blocks.js';
+
+export interface FoundFile {
+  /** From the folder on. */
+  readonly name: string;
+  readonly isLink: boolean;
+  readonly inode: string;
+  readonly size: number;
+  readonly changedMs: number;
+}
+
+export function isLog({ name }: FoundFile): boolean {
+  return /(seed|peer)log.*\.txt$|\.(log|jsonl)$|^story\.txt$/i.test(name);
+}
+
+/** By a node (`.txt.1`) or by logrotate (`.txt-20260201`). */
+export function isRotatedLog({ name }: FoundFile): boolean {
+  return /(seed|peer)log.*\.txt[.-]\d+$/.test(name);
+}
+
+/** All files and links, in order of their names. @param depth levels of subfolders. */
+export function listFiles(folder: string, depth: number, subfolder = ''): FoundFile[] {
+  let entries: Dirent[];
+  try {
+    entries = readdirSync(join(folder, subfolder), { withFileTypes: true });
+  } catch {
+    return [];
+  }
+  return entries.flatMap((entry) => {
+    const name = subfolder === '' ? entry.name : `${subfolder}/${entry.name}`;
+    if (entry.isDirectory()) return depth > 0 ? listFiles(folder, depth - 1, name) : [];
+    const isLink = entry.isSymbolicLink();
+    try {
+      if (!entry.isFile() && !isLink) return [];
+      const { dev, ino, size, mtimeMs } = lstatSync(join(folder, name), { bigint: true });
+      return {
+        name,
+        isLink,
+        inode: `${dev} ${ino}`,
+        size: Number(size),
+        changedMs: Number(mtimeMs),
+      };
+    } catch {
+      return []; // It was just removed, or its name is not valid UTF-8.
+    }
+  });
+}
+
+/**
+ * The rotated logs that belong to the same network as the current ones, oldest first: those of
+ * nodes that were restarted while others kept running. The rest is from earlier networks.
+ */
+export function earlierLives(folder: string, files: readonly FoundFile[]): FoundFile[] {
+  const rotated = files.filter(isRotatedLog);
+  if (rotated.length === 0) return [];
+  const timeAt = (end: 'first' | 'last', { name, size }: FoundFile): number | undefined => {
+    try {
+      const lines = new TextFileBlocks(join(folder, name)).peek(end, size);
+      const times = lines.flatMap((line) => eventOfLogLine(line)?.atMs ?? []);
+      return times.at(end === 'first' ? 0 : -1);
+    } catch {
+      return undefined;
+    }
+  };
+  let startMs = Math.min(...files.filter(isLog).flatMap((file) => timeAt('first', file) ?? []));
+  const newestFirst = rotated
+    .map((file) => ({ file, lastMs: timeAt('last', file) ?? 0 }))
+    .sort((a, b) => b.lastMs - a.lastMs);
+  const found: FoundFile[] = [];
+  for (const { file, lastMs } of newestFirst) {
+    if (lastMs < startMs) break;
+    found.unshift(file);
+    startMs = Math.min(startMs, timeAt('first', file) ?? startMs);
+  }
+  return found;
+}

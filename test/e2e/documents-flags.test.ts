@@ -20,7 +20,7 @@ async function helpText([program, ...words]: readonly string[]): Promise<string>
 
 const labCommands = [
   ...['run', 'adapt', 'check', 'grade', 'grade-all', 'merge', 'gradescope', 'selftest'],
-  ...['sim', 'study', 'fuzz', 'fuzz-parsers'],
+  ...['watch', 'sim', 'study', 'fuzz', 'fuzz-parsers'],
 ];
 
 /** The programs, by the words that call each, and their helps; `lab` is also what its parts are. */

@@ -59,6 +59,7 @@ const utf16 = (text: string) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n
 
 test.each([
   ['with CRLF', (text: string) => text.replaceAll('\n', '\r\n')],
+  ['with spaces at the ends of lines', (text: string) => text.replaceAll('\n', '  \n')],
   ['with a byte order mark', (text: string) => `\ufeff${text}`],
   ['in UTF-16, as from PowerShell', utf16],
   ['in big-endian UTF-16', (text: string) => utf16(text).swap16()],

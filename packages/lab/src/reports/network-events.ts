@@ -3,6 +3,7 @@
  * other by addresses of the proxy, so their logs alone cannot be drawn. Neighbors come from the
  * judge's own projection: the page shows what the verdicts rest on.
  */
+import { onPurpose } from '@hearsay/web/model/network-event';
 import type { RecordedEvent } from '@hearsay/web/read/events-file';
 import type { LoggedEvent, RunEvent, RunEventOf } from '../history/run-event.js';
 import type { RunHistory } from '../history/run-history.js';
@@ -267,7 +268,13 @@ class Translator {
     )
       this.conclude(
         last.atMs,
-        { node, kind: 'strike', other, count: strikes },
+        {
+          node,
+          kind: 'strike',
+          other,
+          count: strikes,
+          ...(other.startsWith('guest') && { reason: onPurpose }),
+        },
         `gets no answer from ${other}`,
       );
     this.requests.set(key, { atMs, strikes });

@@ -175,6 +175,20 @@ test.each([
   },
 );
 
+test('a guest that ignores requests on purpose is not reported falsely (A11)', async () => {
+  const { network } = await shown([
+    said(500, 'guest 1', 'peer 1', gossip),
+    said(1_000, 'peer 1', 'guest 1', { kind: 'liveness-request' }),
+    said(2_000, 'peer 1', 'seed 1', {
+      kind: 'dead-node',
+      dead: 'guest 1',
+      by: 'peer 1',
+      lacks: undefined,
+    }),
+  ]);
+  expect(accusationsIn(network).map((one) => judge(network, one).verdict)).toEqual(['unknown']);
+});
+
 test('reports of one death are one accusation, however far apart', async () => {
   const reportBy = (by: string, atMs: number) =>
     said(atMs, by, 'seed 1', { kind: 'dead-node', dead: 'peer 3', by, lacks: undefined });

@@ -1,5 +1,6 @@
 /** Follows the suspicion against a peer from its last answer to its removal, and judges it. */
 import { isUp, lifeText, type Network } from './network.js';
+import { onPurpose } from './network-event.js';
 import type { Mark } from './source.js';
 
 export interface Accusation {
@@ -63,6 +64,8 @@ export function judge(network: Network, { peer, marks }: Accusation): Judgement 
   if (report.node === peer) return result('left', `No death: ${title} left, and told its seeds.`);
   if (node?.life === 'running') {
     const strike = marks.find(({ kind, node }) => kind === 'strike' && node === report.node);
+    if (strike?.reason === onPurpose)
+      return result('unknown', `The lab let ${title} ignore requests, and it was reported.`);
     const down = strike && network.stateAt(strike.atMs).get(peer);
     if (down !== undefined && !isUp(down))
       return result('late', `Late report: ${title} had been ${down.life}, but was running again.`);

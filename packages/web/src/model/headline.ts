@@ -53,7 +53,7 @@ export function headlineOf(network: Network, state: NetworkState): string {
     ...named('killed'),
     ...named('suspended'),
     ...(isDisputed ? ['the seeds disagree'] : []),
-    ...named('running', 'with lines missing', ({ hasGap }) => hasGap),
+    ...named('running', 'partly unknown', ({ hasGap }) => hasGap),
   ];
   const isConnected = problems.length === 0 && (partsOf(state)[0]?.length ?? 0) > 1;
   return [

@@ -46,6 +46,9 @@ export function isNotable(kindCode: number): boolean {
 /** The `node` of an event that belongs to none, such as a fault of the simulator. */
 export const noNode = '';
 
+/** The `reason` of a strike against a node that the lab plays. */
+export const onPurpose = 'on purpose';
+
 export interface NetworkEvent {
   /** By the clock of `node`. */
   readonly atMs: number;

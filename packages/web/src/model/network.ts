@@ -162,7 +162,7 @@ export function isUp({ life }: NodeState): boolean {
 /** `silent since 12.3 s`. */
 export function lifeText(network: Network, { life, sinceMs, hasGap }: NodeState): string {
   if (life === 'no log') return 'unknown: no log';
-  if (life === 'running') return hasGap ? 'running, lines missing' : life;
+  if (life === 'running') return hasGap ? 'running, partly unknown' : life;
   const word = life === 'killed' || life === 'stopped' ? 'at' : 'since';
   return `${life} ${word} ${network.timeOf(sinceMs)}`;
 }

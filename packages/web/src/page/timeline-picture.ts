@@ -57,7 +57,7 @@ const symbols: Partial<Record<EventKind, MarkSymbol>> = {
   fault,
   cut: fault,
   heal: fault,
-  gap: symbol('lines missing', 0, ({ x, y }) => ({ text: '?', x, y: y + 4, fill: 'ink' })),
+  gap: symbol('unknown', 0, ({ x, y }) => ({ text: '?', x, y: y + 4, fill: 'ink' })),
   strike: symbol('strike', 1, ({ x, y }) => ({
     path: line({ x, y: y - 5 }, { x, y: y + 5 }),
     stroke: 'fail',

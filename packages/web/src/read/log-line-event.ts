@@ -18,7 +18,7 @@ let lastSecondMs = 0;
 /** Undefined if the line is not from a Hearsay node, or is damaged. */
 export function eventOfLogLine(line: string): NetworkEvent | undefined {
   const receipt = receiptPattern.exec(line);
-  if (receipt === null) return parseEvent(line);
+  if (receipt === null) return parseEvent(line.trimEnd());
   const [, second = '', ms, node = '', hash = '', other] = receipt;
   if (second !== lastSecond) [lastSecond, lastSecondMs] = [second, Date.parse(`${second}Z`)];
   if (Number.isNaN(lastSecondMs)) return undefined;

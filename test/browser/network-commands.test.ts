@@ -4,8 +4,9 @@ import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { writeGrade } from '@hearsay/lab/reports/write-report';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { hostileText } from '../../packages/lab/test/reports/sample-reports.js';
+import { hostileText, sampleGrade } from '../../packages/lab/test/reports/sample-reports.js';
 import { linked, logLine, made, started } from '../../packages/web/test/sample-logs.js';
 import { root } from '../markdown.js';
 import { freePort } from '../ports.js';
@@ -113,6 +114,17 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
         .click();
       await expect.poll(() => secondsOf(page), patience).toBe(await secondsOf(report));
     }
+  });
+
+  test('markup that a graded program has sent stays text in its verdict and evidence', async () => {
+    const run = join(folder, 'hostile-run');
+    mkdirSync(run);
+    writeGrade(sampleGrade(hostileText), run);
+    const page = await open(
+      `${pathToFileURL(join(run, 'network.html'))}#run=stopped-peer&verdict=receipts-logged`,
+    );
+    await textOf(page, '.verdict').toContain('</script><script>alert(1)</script>');
+    expect(await page.locator('img, script').count()).toBe(2);
   });
 
   test('markup in the names and lines of a folder stays text, served and in a file', async () => {

@@ -63,11 +63,13 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
     await textOf(page, '.accusation').toMatch(
       new RegExp(`^Right report: peer ${port} .*removed it`),
     );
+    // Its replacement has joined.
+    await textOf(page, 'h1').toMatch(/^3 seeds, 5 peers; peer \d+ silent since [\d.]+ s$/);
     expect(await stop()).toBe(0);
     await textOf(page, '[role=alert]').toContain('lab watch FOLDER');
     // Afterwards the page opens at the last moment before the shutdown.
     await textOf(await open((await serve('watch', logs)).url), 'h1').toMatch(
-      new RegExp(`^3 seeds, [45] peers.*peer ${port} silent`),
+      new RegExp(`^3 seeds, 5 peers.*peer ${port} silent`),
     );
   });
 

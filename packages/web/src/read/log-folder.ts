@@ -13,7 +13,7 @@ import { TextFileBlocks } from './text-file-blocks.js';
 
 /** A file that has not changed for this long is complete, also without a last line end. */
 const settledMs = 2_000;
-/** Running nodes log their status every ten seconds. */
+/** After this time without a new line, the page no longer calls a network live. */
 const growingMs = 15_000;
 /** At 21 bytes each. */
 const rowsMax = 50_000_000;

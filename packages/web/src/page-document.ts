@@ -20,7 +20,9 @@ export function isSavedPage(start: string): boolean {
   return start === '' || start.includes(generator);
 }
 
-export function pageDocument(data: PageData): PageDocument {
+export function pageDocument({ title, runs, packedRuns }: PageData): PageDocument {
+  // A run may also have its recording.
+  const infos = runs.map(({ id, title, verdicts }) => ({ id, title, verdicts }));
   const read = (name: string) => readFileSync(new URL(name, pageFolder), 'utf8');
   const script = read('main.js');
   const style =
@@ -32,14 +34,14 @@ export function pageDocument(data: PageData): PageDocument {
     `script-src ${hashOf(script)}`,
     `style-src ${hashOf(style)}`,
     'img-src data:',
-    ...(data.packedRuns === undefined ? ["connect-src 'self'"] : []),
+    ...(packedRuns === undefined ? ["connect-src 'self'"] : []),
     "base-uri 'none'",
     "form-action 'none'",
     "require-trusted-types-for 'script'",
     "trusted-types 'none'",
   ].join('; ');
   // No text of the data can end its element.
-  const json = JSON.stringify(data).replaceAll('<', '\\u003c');
+  const json = JSON.stringify({ title, runs: infos, packedRuns }).replaceAll('<', '\\u003c');
   const html = `<!doctype html>
 <html lang="en"><head><meta charset="utf-8">${generator}
 <meta http-equiv="Content-Security-Policy" content="${policy}">

@@ -42,8 +42,7 @@ export async function serve(
   folder: OpenedFolder,
   { ip, port }: WebAddress,
 ): Promise<Result<WebServer, string>> {
-  const runs = folder.runs.map(({ id, title, verdicts }) => ({ id, title, verdicts }));
-  const { html, policy } = pageDocument({ title: folder.title, runs });
+  const { html, policy } = pageDocument(folder);
   // An open page may still have the cursor of an earlier server at this address.
   const serverId = randomUUID();
   const server = createServer((request, response) => {

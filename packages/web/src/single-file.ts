@@ -34,7 +34,7 @@ export function singleFile(
     const packed = runs.map((run) => packRun(run, limit));
     const { html } = pageDocument({
       title,
-      runs: runs.map(({ id, title, verdicts }) => ({ id, title, verdicts })),
+      runs,
       packedRuns: packed.map(({ run }) => gzipSync(JSON.stringify(run)).toString('base64')),
     });
     const bytes = Buffer.byteLength(html);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type PageData, packedSource } from '../src/model/packed-run.js';
 import type { Run } from '../src/read/events-file.js';
 import { singleFile } from '../src/single-file.js';
-import { folderWith, open, quickPeers, simulate, startMs } from './sample-logs.js';
+import { folderWith, linked, open, quickPeers, simulate, started, startMs } from './sample-logs.js';
 
 const { files } = simulate({
   peers: 20,
@@ -62,6 +62,20 @@ test('a file that is too small keeps evidence and whole messages, and says what 
       new Set(recording.queries(false).select(line)?.receiptLines),
     );
   }
+});
+
+test('logs with too many changes give a file that ends early, and says so', async () => {
+  const links = Array.from({ length: 19_000 }, (_, at) =>
+    linked(6001, at, `10.0.${at >> 8}.${at & 255}:6001`),
+  );
+  const log = started(6001) + links.join('');
+  const { runs, recording } = await open(folderWith({ 'peerlog_6001.txt': log }));
+  const { leftOut, source } = pack(runs, 260_000);
+  expect(leftOut).toContain('The file ends before the logs do: they have too many changes.');
+  const { endMs, spans } = await source.overview(query);
+  const whole = recording.overview(false);
+  expect(endMs).toBeLessThan(whole.endMs);
+  expect(spans).toEqual(whole.spans.filter(({ fromMs }) => fromMs < endMs));
 });
 
 test('if not even the page fits, that is an error and no larger file', async () => {

@@ -1,5 +1,5 @@
 /** Serving the page of a network, for `lab watch` and `lab start --web`. */
-import { isLoopbackIp } from '@hearsay/common/address';
+import { isLoopbackIp, portMax } from '@hearsay/common/address';
 import { failure, type Result } from '@hearsay/common/result';
 import { integer, ip } from '@hearsay/runtime/cli/option-values';
 import { setting, type Values } from '@hearsay/runtime/cli/settings';
@@ -20,7 +20,7 @@ export const webSettings = {
     flag: '--web-port',
     value: 'PORT',
     meaning: 'port of the page; 0: any free port',
-    parse: integer({ min: 0, max: 65_535, example: 8_080 }),
+    parse: integer({ min: 0, max: portMax, example: 8_080 }),
     fallback: undefined,
     fallbackText: '4680, or any free port if that is taken',
   }),

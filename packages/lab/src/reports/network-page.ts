@@ -15,20 +15,19 @@ import type { Outcome, ScenarioReport } from '../scenarios/outcome.js';
 import { evidenceOf, sampleEvenly, selectEvents } from './event-selection.js';
 import { truncate } from './event-text.js';
 import { networkEventsOf, type TranslatedEvent } from './network-events.js';
-import { networkPageName } from './page-scenario.js';
+import { networkPageName, sawCharactersMax } from './page-scenario.js';
 import { PointCosts } from './point-costs.js';
-import { formatPoints, itemPointsOf } from './points.js';
+import { pointsText } from './points.js';
 
 /** Of a scenario: copies of messages, liveness requests, log lines that change nothing. */
 const routineEventsMax = 1_500;
-const sawCharactersMax = 1_200;
 
-/** Throws if a file cannot be written. @param items of the rubric, if there is one. */
+/** Throws if a file cannot be written. @param items of the rubric; empty without one. */
 export function writeNetworkPage(
   subject: string,
   reports: readonly ScenarioReport[],
   folder: string,
-  items: readonly GradedItem[] = [],
+  items: readonly GradedItem[],
 ): void {
   if (reports.length === 0) return;
   const file = openSync(join(folder, eventsFileName), 'w');
@@ -110,13 +109,6 @@ function pointsOf(id: string, { name }: Outcome, items: readonly GradedItem[]): 
   if (items.length === 0) return undefined;
   const texts = items
     .filter(({ shownBy, points }) => points > 0 && shownBy.includes(`${id}/${name}`))
-    .map((item) => {
-      const { earned, open } = itemPointsOf(item);
-      const points =
-        open > 0
-          ? `${formatPoints(open)} open`
-          : `${formatPoints(earned)} of ${formatPoints(item.points)}`;
-      return `${points} points for “${item.item}”`;
-    });
+    .map((item) => `${pointsText(item)} points for “${item.item}”`);
   return texts.length === 0 ? 'No points depend on this.' : texts.join('; ');
 }

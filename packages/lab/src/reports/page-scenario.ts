@@ -100,7 +100,7 @@ function oneLine(text: string): string {
 }
 
 /** Characters of the sentence about what was seen; it may quote what a program sent. */
-const sawCharactersMax = 1_200;
+export const sawCharactersMax = 1_200;
 
 const verdictWords = {
   pass: 'met',

@@ -21,6 +21,7 @@ import {
   formatPoints,
   isPartlyEarned,
   itemPointsOf,
+  pointsText,
   scoreOf,
 } from './points.js';
 
@@ -185,14 +186,6 @@ the scenario did not run.</p>`
 }
 </div></details>
 `;
-}
-
-function pointsText(item: GradedItem): string {
-  if (item.points === 0) return 'advice';
-  const { earned, open } = itemPointsOf(item);
-  return open > 0
-    ? `${formatPoints(open)} open`
-    : `${formatPoints(earned)} of ${formatPoints(item.points)}`;
 }
 
 /** The attribute that opens a `details` element. */

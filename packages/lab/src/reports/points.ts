@@ -38,6 +38,15 @@ export function isPartlyEarned({ earned, points }: GradedItem): boolean {
   return earned > 0 && earned < points;
 }
 
+/** `3 of 5`, `5 open` or `advice`. */
+export function pointsText(item: GradedItem): string {
+  if (item.points === 0) return 'advice';
+  const { earned, open } = itemPointsOf(item);
+  return open > 0
+    ? `${formatPoints(open)} open`
+    : `${formatPoints(earned)} of ${formatPoints(item.points)}`;
+}
+
 /** Points with at most two decimals, without trailing zeros. */
 export function formatPoints(points: number): string {
   return String(roundPoints(points));

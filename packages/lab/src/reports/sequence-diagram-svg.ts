@@ -3,6 +3,7 @@
  * of how many messages it sent, and important messages are lines between lanes. Positions in time
  * are percentages, so that the diagram fits any width without distorting text and lines.
  */
+import { axisTicks } from '@hearsay/web/axis-ticks';
 import type { RunEvent, RunEventOf } from '../history/run-event.js';
 import { formatSeconds } from '../number-format.js';
 import { formatEvent, truncate } from './event-text.js';
@@ -69,7 +70,7 @@ export function drawDiagram(diagram: SequenceDiagram, label: string): Markup {
   const between = ({ fromMs, toMs }: Period): string => at(Math.max(0, toMs - fromMs));
   const messageCountMax = Math.max(1, ...lanes.flatMap(({ messageCounts }) => messageCounts));
   const scale: Scale = { at, between, messageCountMax, durationMs };
-  const ticks = ticksOf(durationMs);
+  const ticks = axisTicks(durationMs, Math.max(1, durationMs) / ticksWanted);
   const baseline = baselineOf(lanes.length - 1);
   return html`<div class="scene">
 <svg class="names" width="62" height="${height}" aria-hidden="true">${lanes.map(
@@ -170,14 +171,6 @@ function drawEvent(drawn: DrawnEvent, x: string, baselineOf: (position: number) 
   const radius = isEvidence ? 4 : 2;
   return html`<g class="stroke ${name}${isEvidence ? ' shown' : ''}"><title>${title}</title>${line}
 <circle cx="${x}" cy="${end}" r="${radius}"/></g>`;
-}
-
-/** Round times along the axis. */
-function ticksOf(durationMs: number): number[] {
-  const rough = Math.max(1, durationMs) / ticksWanted;
-  const power = 10 ** Math.floor(Math.log10(rough));
-  const step = [1, 2, 5, 10].map((one) => one * power).find((one) => one >= rough) ?? rough;
-  return Array.from({ length: Math.floor(durationMs / step) + 1 }, (_, index) => index * step);
 }
 
 function anchorAt(ms: number): Content {

@@ -3,7 +3,7 @@
  * sent, so each one bounds the offset between two clocks from one side. The estimate is the middle
  * between the tightest bounds. Bounds that contradict each other show that a clock has jumped.
  */
-import { type LineIndex, noMessage } from './line-index.js';
+import { type LineIndex, noMessage, rangeAt } from './line-index.js';
 import { kindCodes } from './network-event.js';
 
 /** The offset of a node's clock from one row of its log on. */
@@ -60,16 +60,6 @@ export function estimateClocks(index: LineIndex, isSeed: (name: string) => boole
   return new Map([...segments].filter(([, own]) => own.some(({ aheadMs }) => aheadMs !== 0)));
 }
 
-export function segmentAt(segments: readonly ClockSegment[], row: number): ClockSegment {
-  let [low, high] = [0, segments.length - 1];
-  while (low < high) {
-    const middle = (low + high + 1) >> 1;
-    if ((segments[middle] as ClockSegment).fromRow <= row) low = middle;
-    else high = middle - 1;
-  }
-  return segments[low] as ClockSegment;
-}
-
 /** A limit for the offset of a clock at one row. */
 interface Bound {
   readonly row: number;
@@ -87,7 +77,7 @@ function segmentsOf(
   const bounds = orderings.flatMap(({ row, otherRow, isAfter }): Bound[] => {
     const others = aligned.get(nodes[otherRow] as number);
     if (others === undefined) return [];
-    const { aheadMs, errorMs } = segmentAt(others, otherRow);
+    const { aheadMs, errorMs } = rangeAt(others, otherRow);
     const offsetMs = (times[row] as number) - (times[otherRow] as number) + aheadMs;
     const slackMs = errorMs + toleranceMs;
     return isAfter

@@ -47,15 +47,16 @@ export function headlineOf(network: Network, state: NetworkState): string {
     return [`${network.titlesOf(some.map(({ name }) => name))} ${said}`];
   };
   const isDisputed = compareSeeds(state).some((row) => row.isDisputed);
+  const parts = partsOf(state);
   const problems = [
-    ...splitOf(network, state),
+    ...splitOf(network, parts),
     ...named('silent'),
     ...named('killed'),
     ...named('suspended'),
     ...(isDisputed ? ['the seeds disagree'] : []),
     ...named('running', 'partly unknown', ({ hasGap }) => hasGap),
   ];
-  const isConnected = problems.length === 0 && (partsOf(state)[0]?.length ?? 0) > 1;
+  const isConnected = problems.length === 0 && (parts[0]?.length ?? 0) > 1;
   return [
     counts.join(', '),
     ...(isConnected ? ['all connected'] : problems),
@@ -64,8 +65,7 @@ export function headlineOf(network: Network, state: NetworkState): string {
   ].join('; ');
 }
 
-function splitOf(network: Network, state: NetworkState): string[] {
-  const parts = partsOf(state);
+function splitOf(network: Network, parts: readonly string[][]): string[] {
   if (parts.length < 2) return [];
   const groups = parts.filter((part) => part.length > 1);
   if (groups.length === 0) return ['no peer has a neighbor'];

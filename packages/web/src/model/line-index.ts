@@ -83,6 +83,20 @@ export class LineIndex {
   }
 }
 
+/** Of ranges of rows that follow each other, the one with this row. There must be one. */
+export function rangeAt<T extends { readonly fromRow: number }>(
+  ranges: readonly T[],
+  row: number,
+): T {
+  let [low, high] = [0, ranges.length - 1];
+  while (low < high) {
+    const middle = (low + high + 1) >> 1;
+    if ((ranges[middle] as T).fromRow <= row) low = middle;
+    else high = middle - 1;
+  }
+  return ranges[low] as T;
+}
+
 function copyInto<T extends Float64Array | Int32Array | Uint8Array>(larger: T, column: T): T {
   larger.set(column);
   return larger;

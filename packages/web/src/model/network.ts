@@ -24,7 +24,7 @@ export type NetworkState = ReadonlyMap<string, NodeState>;
 
 /** Nodes that stop within this time at the end were shut down together. */
 const shutdownMs = 3_000;
-const byName = new Intl.Collator('en', { numeric: true }).compare;
+export const byName = new Intl.Collator('en', { numeric: true }).compare;
 
 export class Network {
   /** Of two states of a node's life at one time, the later in this list holds. */
@@ -157,6 +157,11 @@ export class Network {
 /** Whether a node takes part, as far as the logs show. */
 export function isUp({ life }: NodeState): boolean {
   return life === 'running' || life === 'no log';
+}
+
+/** The peers on the list of a seed. */
+export function listedPeers({ list }: NodeState): string[] {
+  return [...list.keys()].filter((peer) => list.get(peer));
 }
 
 /** `silent since 12.3 s`. */

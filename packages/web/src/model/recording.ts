@@ -1,11 +1,13 @@
 /** One network through time: takes its events, and answers the questions of the page. */
-import { type ClockSegments, estimateClocks, segmentAt } from './clock-offsets.js';
-import { LineIndex } from './line-index.js';
+import { type ClockSegments, estimateClocks } from './clock-offsets.js';
+import { LineIndex, rangeAt } from './line-index.js';
 import { LineQueries } from './line-queries.js';
 import type { LineTexts } from './line-texts.js';
 import { kindCodes, type NetworkEvent } from './network-event.js';
 import type { ClockOffset, Mark, NodeInfo, Overview } from './source.js';
 import { StateRecorder } from './state-recorder.js';
+
+type Timeline = Pick<Overview, 'startMs' | 'endMs' | 'density'>;
 
 const densityParts = 240;
 /** Clocks are estimated again when the logs have grown by this factor. */
@@ -22,6 +24,8 @@ export class Recording {
   private estimatedRows = 0;
   /** Counts the estimates that changed aligned times. */
   private estimateNumber = 0;
+  /** Of the last overview, so that a page that asks again costs no scan of all lines. */
+  private scanned: { key: string; timeline: Timeline } | undefined;
   private alignedTimes = new Float64Array(0);
 
   /**
@@ -52,7 +56,9 @@ export class Recording {
     const generation = isAligned ? `aligned${this.estimateNumber}` : 'raw';
     const [cursorGeneration, cursorRow] = cursor.split(':');
     const sinceRow = cursorGeneration === generation ? Number(cursorRow) || 0 : 0;
-    const { startMs, endMs } = this.rangeOf(times);
+    const nextCursor = `${generation}:${this.index.length}`;
+    if (this.scanned?.key !== nextCursor)
+      this.scanned = { key: nextCursor, timeline: this.timelineOf(times) };
     const nodes = [...this.states.nodes.values()];
     const running = nodes.filter(({ life }) => life?.kind === 'running');
     const lastRows = running.map(({ lastRow }) => lastRow as number);
@@ -60,11 +66,10 @@ export class Recording {
     const notes = [...this.notes];
     if (this.states.isFull) notes.push('There are too many nodes or changes to show them all.');
     return {
-      cursor: `${generation}:${this.index.length}`,
+      cursor: nextCursor,
       isUpdate: sinceRow > 0,
       isLive: this.isGrowing && (nodes.length === 0 || running.length > 0),
-      startMs,
-      endMs,
+      ...this.scanned.timeline,
       nodes: nodes.map(
         (node): NodeInfo => ({
           name: node.name,
@@ -75,7 +80,6 @@ export class Recording {
       spans: this.spansSince(sinceRow, times),
       marks: this.marksSince(sinceRow, times),
       silences: isOfLogs ? this.states.silences.spans(lastRows, times, this.times(true)) : [],
-      density: this.densityOf(times, startMs, endMs),
       clocks: this.clockOffsets(),
       notes,
     };
@@ -87,7 +91,7 @@ export class Recording {
     if (this.alignedTimes.length === length) return this.alignedTimes;
     this.alignedTimes = times.slice(0, length).map((atMs, row) => {
       const segments = this.clocks.get(nodes[row] as number);
-      return segments === undefined ? atMs : atMs - segmentAt(segments, row).aheadMs;
+      return segments === undefined ? atMs : atMs - rangeAt(segments, row).aheadMs;
     });
     return this.alignedTimes;
   }
@@ -115,12 +119,17 @@ export class Recording {
     });
   }
 
+  private timelineOf(times: Float64Array): Timeline {
+    const { startMs, endMs } = this.rangeOf(times);
+    return { startMs, endMs, density: this.densityOf(times, startMs, endMs) };
+  }
+
   private rangeOf(times: Float64Array): Pick<Overview, 'startMs' | 'endMs'> {
     const { length, kinds, nodes } = this.index;
     let startMs = this.labEndMs === undefined ? Number.POSITIVE_INFINITY : 0;
     let endMs = this.labEndMs ?? Number.NEGATIVE_INFINITY;
     for (let row = 0; row < length; row += 1) {
-      // An unreadable line may have no time.
+      // Of the lines without a node, only faults are on the timeline.
       if (nodes[row] === 0 && kinds[row] !== kindCodes.fault) continue;
       const atMs = times[row] as number;
       if (atMs < startMs) startMs = atMs;

@@ -1,8 +1,14 @@
 /** Describes what is selected: a verdict, a line, its message, a node, and the accusation of it. */
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Accusation } from '../model/accusation.js';
-import { lifeText, type Network, type NetworkState, type NodeState } from '../model/network.js';
-import type { Mark, Verdict } from '../model/source.js';
+import {
+  lifeText,
+  listedPeers,
+  type Network,
+  type NetworkState,
+  type NodeState,
+} from '../model/network.js';
+import type { ClockOffset, Mark, Verdict } from '../model/source.js';
 import type { Hop, Spread } from '../model/spread.js';
 import { accusationBar } from './accusation-bar.js';
 import { type Child, h } from './dom.js';
@@ -52,8 +58,8 @@ function accusationFor({
   );
   if (ofLine !== undefined) return ofLine;
   const hasBegun = ({ marks }: Accusation) => (marks[0] as Mark).atMs <= atMs;
-  const names = selected === undefined ? [view.node] : [selected.other || selected.node];
-  const own = accusations.filter(({ peer }) => names.includes(peer));
+  const name = selected === undefined ? view.node : selected.other || selected.node;
+  const own = accusations.filter(({ peer }) => peer === name);
   const isReported = ({ marks }: Accusation) => marks.some(({ kind }) => kind === 'report');
   if (view.line === '' && view.node === '' && verdict === undefined)
     return accusations.findLast((one) => hasBegun(one) && isReported(one));
@@ -116,7 +122,7 @@ function spreadSection(
 }
 
 function nodeSection(network: Network, state: NetworkState, node: NodeState): Child {
-  const { name, role, neighbors, strikes, list, cutFrom } = node;
+  const { name, role, neighbors, strikes, cutFrom } = node;
   const listedAt = [...state.values()].filter((seed) => seed.list.get(name) === true);
   const hasSeeds = network.nodes.some((one) => one.role === 'seed');
   const clock = network.overview.clocks.find((one) => one.node === name);
@@ -135,13 +141,7 @@ function nodeSection(network: Network, state: NetworkState, node: NodeState): Ch
             listedAt.map((seed) => seed.name),
           ),
         ],
-      role === 'seed' && [
-        'lists',
-        nodeList(
-          network,
-          [...list.keys()].filter((peer) => list.get(peer)),
-        ),
-      ],
+      role === 'seed' && ['lists', nodeList(network, listedPeers(node))],
       strikes.size > 0 && ['strikes by', nodeList(network, strikes.keys())],
       cutFrom.size > 0 && ['cut off from', nodeList(network, cutFrom)],
       clock !== undefined && ['clock', clockText(clock)],
@@ -150,11 +150,7 @@ function nodeSection(network: Network, state: NetworkState, node: NodeState): Ch
 }
 
 /** `4.20 s ahead (± 3 ms)`. */
-export function clockText({
-  aheadMs,
-  errorMs,
-  varies,
-}: Network['overview']['clocks'][number]): string {
+export function clockText({ aheadMs, errorMs, varies }: ClockOffset): string {
   const amount = `${(Math.abs(aheadMs) / 1_000).toFixed(2)} s ${aheadMs > 0 ? 'ahead' : 'behind'}`;
   return varies ? `up to ${amount}` : `${amount} (± ${errorMs} ms)`;
 }

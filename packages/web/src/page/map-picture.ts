@@ -1,6 +1,12 @@
 /** Draws the network at one moment: seeds in a row, and below them the peers with their links. */
 import { isWorking, partsOf } from '../model/headline.js';
-import { isUp, type Network, type NetworkState, type NodeState } from '../model/network.js';
+import {
+  isUp,
+  listedPeers,
+  type Network,
+  type NetworkState,
+  type NodeState,
+} from '../model/network.js';
 import type { Point } from './layout.js';
 import { line, type Shape, type Size } from './shapes.js';
 import {
@@ -129,8 +135,7 @@ function linkShapes(
             : 'working';
       paths[kind] += line(at, to);
     }
-    const listed = isUp(node) ? [...node.list].filter(([, isListed]) => isListed) : [];
-    for (const peer of others(listed.map(([name]) => name))) {
+    for (const peer of others(isUp(node) ? listedPeers(node) : [])) {
       if (selected[0] === node.name || selected[0] === peer.name)
         paths.listed += line(at, places.get(peer.name) as Point);
     }

@@ -2,7 +2,13 @@
 
 import { partsOf } from '../model/headline.js';
 import { matcherFor } from '../model/line-texts.js';
-import { lifeText, type Network, type NetworkState, type NodeState } from '../model/network.js';
+import {
+  lifeText,
+  listedPeers,
+  type Network,
+  type NetworkState,
+  type NodeState,
+} from '../model/network.js';
 import { compareSeeds, type ListEntry, seedsOf } from '../model/seed-lists.js';
 import { type Line, verdictsByWeight } from '../model/source.js';
 import { type Child, h } from './dom.js';
@@ -73,10 +79,9 @@ function nodeTable({ view }: Session, network: Network, state: NetworkState): Ch
       .filter(Boolean)
       .join(', ');
   };
-  const linksText = ({ role, life, neighbors, list }: NodeState) => {
-    const names =
-      role === 'seed' ? [...list.keys()].filter((name) => list.get(name)) : [...neighbors];
-    if (names.length === 0) return life === 'no log' ? 'unknown' : 'none';
+  const linksText = (node: NodeState) => {
+    const names = node.role === 'seed' ? listedPeers(node) : [...node.neighbors];
+    if (names.length === 0) return node.life === 'no log' ? 'unknown' : 'none';
     if (names.length > neighborsMax) return `${names.length} peers`;
     return names
       .map((name) => network.labelOf(name))

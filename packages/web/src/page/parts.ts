@@ -1,5 +1,5 @@
 /** Small elements that several panels use. A `data-` attribute says what a click selects. */
-import type { Network } from '../model/network.js';
+import { byName, type Network } from '../model/network.js';
 import type { Line, Verdict } from '../model/source.js';
 import { type Child, h } from './dom.js';
 
@@ -18,7 +18,7 @@ export function listOf<T>(items: readonly T[], toChild: (item: T) => Child): Chi
 }
 
 export function nodeList(network: Network, names: Iterable<string>): Child {
-  const sorted = [...names].sort(new Intl.Collator('en', { numeric: true }).compare);
+  const sorted = [...names].sort(byName);
   return listOf(sorted, (name) => nodeButton(network, name, network.labelOf(name)));
 }
 
@@ -39,11 +39,8 @@ export function verdictBadge({ verdict }: Verdict): Child {
 export function lineItem(network: Network, line: Line, isSelected: boolean, note?: Child): Child {
   const logged = /^\S+Z \[\w+ \S+\] (.*)$/.exec(line.text)?.[1]?.replace(/ hash=\w+/, '');
   const isOfLog = line.place === line.id;
-  const source = isOfLog
-    ? line.node === ''
-      ? 'simulator'
-      : network.titleOf(line.node)
-    : line.place;
+  const writer = line.node === '' ? 'simulator' : network.titleOf(line.node);
+  const [source, text] = isOfLog ? [writer, logged ?? line.text] : [line.place, line.text];
   return h(
     'li',
     { class: line.isLater === true && 'later' },
@@ -51,7 +48,7 @@ export function lineItem(network: Network, line: Line, isSelected: boolean, note
       'button',
       { 'data-line': line.id, 'aria-current': isSelected },
       h('span', { class: 'time' }, network.timeOf(line.atMs, 3)),
-      h('span', {}, note, h('i', {}, source), ' ', isOfLog ? (logged ?? line.text) : line.text),
+      h('span', {}, note, h('i', {}, source), ' ', text),
     ),
   );
 }

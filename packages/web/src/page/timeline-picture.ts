@@ -1,4 +1,5 @@
 /** Draws the whole time: the density of gossip, marks of events above it, and the moment. */
+import { axisTicks } from '../axis-ticks.js';
 import type { Network } from '../model/network.js';
 import type { EventKind } from '../model/network-event.js';
 import type { Mark } from '../model/source.js';
@@ -96,10 +97,12 @@ export function timelinePicture(network: Network, atMs: number, size: Size): Tim
       .filter((one) => used.has(one))
       .map(({ name, draw }): LegendItem => [name, draw]),
   ];
+  const tickMinMs = Math.max(1, (endMs - startMs) / Math.max(2, width / 90));
   const shapes: Shape[] = [
     { path: `M${margin} ${base}${heights.join('')}V${base}Z`, fill: 'peer', opacity: 0.45 },
     { path: line({ x: margin, y: base }, { x: width - margin, y: base }), stroke: 'soft' },
-    ...axisTimes(endMs - startMs, width).map(([ms, text]): Shape => {
+    ...axisTicks(endMs - startMs, tickMinMs).map((ms): Shape => {
+      const text = `${ms / 1_000} s`;
       const anchor = ms === 0 ? 'start' : xOf(startMs + ms) > width - 30 ? 'end' : 'middle';
       return { text, x: xOf(startMs + ms), y: base + 14, fill: 'soft', anchor, size: 11 };
     }),
@@ -121,17 +124,4 @@ function marksOf({ marks, overview }: Network): Mark[] {
       ({ node, fromMs }): Mark => ({ kind: 'kill', node, atMs: fromMs, line: '' }),
     ),
   ];
-}
-
-/** Round times since the start, with their texts. */
-function axisTimes(durationMs: number, width: number): [number, string][] {
-  const leastMs = Math.max(1, durationMs / Math.max(2, width / 90));
-  const power = 10 ** Math.floor(Math.log10(leastMs));
-  const stepMs = [1, 2, 5, 10]
-    .map((factor) => factor * power)
-    .find((ms) => ms >= leastMs) as number;
-  return Array.from({ length: Math.floor(durationMs / stepMs) + 1 }, (_, index) => [
-    index * stepMs,
-    `${(index * stepMs) / 1_000} s`,
-  ]);
 }

@@ -1,5 +1,6 @@
 /** Finds the text of a row in its log file. Only the places of blocks are kept in memory. */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { rangeAt } from '../model/line-index.js';
 import { type LineTexts, matcherFor } from '../model/line-texts.js';
 import type { LineText } from '../model/source.js';
 import type { Block, TextFileBlocks } from './text-file-blocks.js';
@@ -10,7 +11,7 @@ export interface IndexedBlock extends Block {
   readonly name: string;
   /** From 1. */
   readonly firstLine: number;
-  readonly firstRow: number;
+  readonly fromRow: number;
   readonly rows: number;
 }
 
@@ -25,8 +26,8 @@ export class FileTexts implements LineTexts {
   private found = { filter: '', blocks: 0, rows: new Uint8Array(0) };
 
   idOf(row: number): string {
-    const { name, firstLine, firstRow } = this.blockAt(row);
-    return `${name}:${firstLine + row - firstRow}`;
+    const { name, firstLine, fromRow } = rangeAt(this.blocks, row);
+    return `${name}:${firstLine + row - fromRow}`;
   }
 
   rowOf(id: string): number | undefined {
@@ -35,16 +36,16 @@ export class FileTexts implements LineTexts {
     const block = this.blocks.find(
       (one) => one.name === name && one.firstLine <= line && line < one.firstLine + one.rows,
     );
-    return block && block.firstRow + line - block.firstLine;
+    return block && block.fromRow + line - block.firstLine;
   }
 
   read(row: number): LineText {
-    const block = this.blockAt(row);
+    const block = rangeAt(this.blocks, row);
     if (!this.cache.has(block)) {
       if (this.cache.size >= cachedBlocksMax) this.cache.clear();
       this.cache.set(block, block.file.reread(block));
     }
-    const line = this.cache.get(block)?.[row - block.firstRow] ?? '(no longer in the file)';
+    const line = this.cache.get(block)?.[row - block.fromRow] ?? '(no longer in the file)';
     const text = line.length > shownCharactersMax ? `${line.slice(0, shownCharactersMax)}…` : line;
     const id = this.idOf(row);
     // A slice would keep its whole block in memory.
@@ -54,25 +55,15 @@ export class FileTexts implements LineTexts {
   search(filter: string): (row: number) => boolean {
     const matches = matcherFor(filter);
     const last = this.blocks.at(-1);
-    const rows = new Uint8Array(last === undefined ? 0 : last.firstRow + last.rows);
+    const rows = new Uint8Array(last === undefined ? 0 : last.fromRow + last.rows);
     const isSame = this.found.filter === filter;
     if (isSame) rows.set(this.found.rows);
     for (const block of this.blocks.slice(isSame ? this.found.blocks : 0)) {
       block.file.reread(block)?.forEach((line, index) => {
-        if (matches(line)) rows[block.firstRow + index] = 1;
+        if (matches(line)) rows[block.fromRow + index] = 1;
       });
     }
     this.found = { filter, blocks: this.blocks.length, rows };
     return (row) => rows[row] === 1;
-  }
-
-  private blockAt(row: number): IndexedBlock {
-    let [low, high] = [0, this.blocks.length - 1];
-    while (low < high) {
-      const middle = (low + high + 1) >> 1;
-      if ((this.blocks[middle] as IndexedBlock).firstRow <= row) low = middle;
-      else high = middle - 1;
-    }
-    return this.blocks[low] as IndexedBlock;
   }
 }

@@ -134,14 +134,14 @@ export class LogFolder {
       if (file.isForeign) this.note(`${file.name} does not begin with log lines of Hearsay.`);
       return true;
     }
-    const firstRow = recording.index.length;
+    const fromRow = recording.index.length;
     const { name, blocks } = file;
     this.texts.blocks.push({
       ...block,
       file: blocks,
       name,
       firstLine,
-      firstRow,
+      fromRow,
       rows: lines.length,
     });
     let last = first;

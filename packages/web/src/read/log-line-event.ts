@@ -5,7 +5,7 @@ import { isEventName } from '@hearsay/common/log/records';
 import { warningEvents } from '@hearsay/common/log/severity';
 import { type NetworkEvent, noNode } from '../model/network-event.js';
 
-/** Nine of ten lines; the general parser takes five times as long. */
+/** Nine of ten lines; the general parser is too slow for millions of them. */
 const receiptPattern =
   /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d{3})Z \[peer ([\d.:]{1,21})\] gossip-received message=[!#-[\]-~]+ hash=([0-9a-f]{13})[0-9a-f]* from=([\d.:]{1,21})$/;
 /** The time, the node and the event of a text line. */

@@ -2,7 +2,8 @@
  * Reads a file of any size in blocks of whole lines, and reads a block again on request. The file
  * may grow, or be renamed or replaced at any time. Links and pipes are never opened.
  */
-import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+import { readOnlyFlags } from '@hearsay/runtime/files/folder-file';
 import { unicodeEncodingOf } from '@hearsay/runtime/files/text-file';
 
 export interface Block {
@@ -16,8 +17,6 @@ const blockBytesMax = 262_144;
 /** The start of a file, by which it is recognized: a log begins with a time. */
 const headBytes = 64;
 const peekBytes = 32_768;
-/** These flags do not exist on Windows. */
-const readFlags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0) | (constants.O_NOFOLLOW ?? 0);
 const buffer = Buffer.allocUnsafe(blockBytesMax);
 
 export class TextFileBlocks {
@@ -83,7 +82,7 @@ export class TextFileBlocks {
 
   /** Valid until the next call. */
   private read(offset: number, length: number): Buffer | undefined {
-    const file = openSync(this.path, readFlags);
+    const file = openSync(this.path, readOnlyFlags);
     try {
       if (!fstatSync(file).isFile()) return undefined;
       const head = buffer.subarray(0, readSync(file, buffer, 0, headBytes, 0));

@@ -1,6 +1,9 @@
 /**
  * Free ports for tests. A program listens only some time after it was given a port, so each test
  * file reserves ports, as the lab does for its runs: other tests and labs get different ones.
+ *
+ * Port 0 is enough only while the test keeps its socket open. Once it is closed, the system gives
+ * the number to any other test, and for the other protocol (TCP or UDP) it may have done so already.
  */
 import { randomInt } from 'node:crypto';
 import { Random } from '@hearsay/common/random';

@@ -1,6 +1,7 @@
 /** The same tests for `hearsay` and `hearsay/testing`. */
 import { getEventListeners, once } from 'node:events';
 import { describe, expect, test } from 'vitest';
+import { freePort } from '../../../test/ports.js';
 import { AbortError, ListenError, type Message, PublishError } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { modes, numbers, pair, portOf, real, textsOf, type World } from './nodes.js';
@@ -66,7 +67,7 @@ describe.each<[string, () => World]>([
 
   test('a peer that closes has left and is not dead, and its port is free again', async () => {
     const world = makeWorld();
-    const { seed, sender, receiver } = await pair(world);
+    const { seed, sender, receiver } = await pair(world, {}, await freePort());
     const [gone, staying] = [{ address: receiver.address }, { address: sender.address }];
     const events: unknown[] = [];
     sender
@@ -139,7 +140,7 @@ describe.each<[string, () => World]>([
 
   test('A3: a peer whose seed is down starts, warns, and registers when the seed is back', async () => {
     const world = makeWorld();
-    const first = await world.createSeed({ port: 0 });
+    const first = await world.createSeed({ port: await freePort() });
     await first.close();
     const seeds = [first.address];
     const peer = await world.createPeer({ seeds });

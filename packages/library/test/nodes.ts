@@ -26,12 +26,12 @@ export const modes: [string, PeerOptions][] = [
 ];
 
 /** Two peers. The sender has joined last. */
-export async function pair(world: World, options: PeerOptions = {}) {
+export async function pair(world: World, options: PeerOptions = {}, receiverPort?: number) {
   const { transport, overlay, noSeeds } = options;
   const hasSeed = transport !== 'udp' && overlay === undefined && noSeeds === undefined;
   const seed = hasSeed ? await world.createSeed({ port: 0, transport }) : undefined;
   const seeds = seed && [seed.address];
-  const receiver = await world.createPeer({ ...options, seeds });
+  const receiver = await world.createPeer({ ...options, seeds, port: receiverPort });
   const way = seed
     ? { seeds }
     : { [transport === 'udp' ? 'neighbors' : 'connect']: [receiver.address] };

@@ -1,6 +1,7 @@
 import { createSocket, Socket } from 'node:dgram';
 import type { Address } from '@hearsay/common/address';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { freePort } from '../../../../test/ports.js';
 import { DatagramClient } from '../../src/sockets/datagram-client.js';
 import { DatagramSocket } from '../../src/sockets/datagram-socket.js';
 import { type DatagramPort, describeListenErrors, listen } from '../../src/sockets/listen.js';
@@ -42,15 +43,17 @@ async function listenWith(address: Address, datagramPort: DatagramPort) {
 
 /** A port that is in use for UDP but free for TCP. */
 async function takenPort(): Promise<number> {
+  const port = await freePort();
   const socket = createSocket('udp4');
   onTestFinished(() => void socket.close());
-  await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
-  return socket.address().port;
+  await new Promise<void>((resolve) => socket.bind(port, '127.0.0.1', resolve));
+  return port;
 }
 
 describe('a node with datagrams', () => {
   test('can use another port than for connections, and knows it', async () => {
-    const { runtime, node } = await openNode(() => {}, { datagramPort: 0 });
+    const address = { ip: '127.0.0.1', port: await freePort() };
+    const { runtime, node } = await openNode(() => {}, { listen: address, datagramPort: 0 });
     node.datagramReceived = (from, bytes) => runtime.sendDatagram(from, bytes);
     const port = runtime.datagramPort as number;
     expect(port).not.toBe(runtime.listenAddress.port);

@@ -1,10 +1,11 @@
 /** The harness of the conformance suites on real loopback sockets, where waiting means polling. */
-import { connect, createServer, type Socket } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { connect as encrypt } from 'node:tls';
 import type { Address } from '@hearsay/common/address';
 import type { Credentials } from '@hearsay/runtime/keys/credentials';
 import { openSocketRuntime, type SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
+import { freePort } from '../../../../test/ports.js';
 import { ReceivedBytes } from '../../src/network/received-bytes.js';
 import type { HarnessSocket, RuntimeHarness } from './runtime-harness.js';
 
@@ -83,14 +84,7 @@ export function socketHarness(credentials?: Credentials): RuntimeHarness {
   const sockets: PlainSocket[] = [];
   return {
     fingerprint: credentials?.fingerprint,
-    unusedAddress: () =>
-      new Promise((resolve) => {
-        const server = createServer();
-        server.listen({ host: loopback.ip, port: 0 }, () => {
-          const { port } = server.address() as { port: number };
-          server.close(() => resolve({ ip: loopback.ip, port }));
-        });
-      }),
+    unusedAddress: async () => ({ ip: loopback.ip, port: await freePort() }),
     spawn: async (makeNode) => {
       const options = {
         credentials,

@@ -45,6 +45,16 @@ describe('A5: neighbors', () => {
     lose(builder);
     builder.log('peer 1', 'neighbor', { about: 'peer 2' });
   });
+  const between = ['peer 1', 'peer 2'] as const;
+  const cut = (builder: HistoryBuilder): void => {
+    builder.withFrame({ wireComplete: false }).start(...between);
+    builder.log('peer 1', 'neighbor', { about: 'peer 2' }).add({ kind: 'cut', between });
+  };
+  expectVerdict(has, 'fail', 'the only neighbor in the logs is behind a cut', cut);
+  expectVerdict(has, 'pass', 'a cut has healed before a peer logged a loss', (builder) => {
+    cut(builder);
+    builder.add({ kind: 'healed', between });
+  });
 
   const self = 'no-self-neighbor';
   expectVerdict(self, 'pass', 'the peers log other neighbors', (builder) => {

@@ -5,6 +5,7 @@
 import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { RunHistory } from '../../history/run-history.js';
 import { availabilityIn } from './availability.js';
+import { cutsIn } from './cuts.js';
 import { type LoggedLine, logLinesIn } from './log-lines.js';
 import { neighborPeriodsIn } from './neighbor-periods.js';
 
@@ -35,6 +36,8 @@ export function overlayGraphOf(history: RunHistory): OverlayGraph {
 function edgeBetween(history: RunHistory, one: NodeName, other: NodeName): RunEvent | undefined {
   const period = neighborPeriodsIn(history).between(one, other, history.nowMs);
   if (period !== undefined || history.wireComplete) return period?.event;
+  // The peers log the loss only after their strikes.
+  if (cutsIn(history).separated(one, other, history.nowMs, history.nowMs)) return undefined;
   const availability = availabilityIn(history);
   const sinceMs = Math.max(
     ...[one, other].map((node) => availability.runStartMs(node, history.nowMs)),

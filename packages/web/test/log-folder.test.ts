@@ -59,6 +59,7 @@ const utf16 = (text: string) => Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n
 
 test.each([
   ['with CRLF', (text: string) => text.replaceAll('\n', '\r\n')],
+  ['with CR alone', (text: string) => text.replaceAll('\n', '\r')],
   ['with spaces at the ends of lines', (text: string) => text.replaceAll('\n', '  \n')],
   ['with a byte order mark', (text: string) => `\ufeff${text}`],
   ['in UTF-16, as from PowerShell', utf16],
@@ -144,6 +145,16 @@ test('however the logs grow, the updates add up to the same network as one readi
     ),
     { numRuns: 15, seed: 27 },
   );
+});
+
+test('a log that is first read between a CR and its LF keeps its line numbers', async () => {
+  const name = 'peerlog_6001.txt';
+  const folder = folderWith({ [name]: started(6001).replace('\n', '\r') });
+  const { recording, update } = await open(folder);
+  const second = linked(6001, 10, address(6002)).trimEnd();
+  appendFileSync(join(folder, name), `\n${second}\r\n`);
+  await update();
+  expect(linesOf(recording).at(-1)).toMatchObject({ id: `${name}:2`, text: second });
 });
 
 test('an update has only what changed since its cursor', async () => {

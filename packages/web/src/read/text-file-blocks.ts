@@ -23,6 +23,7 @@ export class TextFileBlocks {
   /** Bytes read. */
   position = 0;
   private head: Buffer | undefined;
+  private lineEnd: '\n' | '\r' = '\n';
   private isInLongLine = false;
 
   /** @param path changes when the file is renamed. */
@@ -38,14 +39,14 @@ export class TextFileBlocks {
       const offset = this.position;
       const bytes = this.read(offset, blockBytesMax);
       if (bytes === undefined || bytes.length === 0) return undefined;
-      const lineEnd = Buffer.from('\n', this.encoding);
+      const lineEnd = Buffer.from(this.lineEnd, this.encoding);
       if (this.isInLongLine) {
-        const end = bytes.indexOf('\n', 0, this.encoding);
+        const end = bytes.indexOf(this.lineEnd, 0, this.encoding);
         this.isInLongLine = end < 0;
         this.position += end < 0 ? bytes.length : end + lineEnd.length;
         continue;
       }
-      const end = bytes.lastIndexOf('\n', -1, this.encoding);
+      const end = bytes.lastIndexOf(this.lineEnd, -1, this.encoding);
       const isCut = end < 0 && bytes.length === blockBytesMax;
       if (end < 0 && !isCut && !isFinal) return undefined;
       const block = { offset, bytes: end < 0 ? bytes.length : end + lineEnd.length, isCut };
@@ -91,6 +92,7 @@ export class TextFileBlocks {
       const bytes = buffer.subarray(0, readSync(file, buffer, 0, length, offset));
       const isBigEndian = unicodeEncodingOf(this.head as Buffer) === 'utf-16be';
       if (isBigEndian) bytes.subarray(0, bytes.length - (bytes.length % 2)).swap16();
+      if (this.position === 0) this.lineEnd = lineEndOf(bytes.toString(this.encoding));
       return bytes;
     } finally {
       closeSync(file);
@@ -99,8 +101,13 @@ export class TextFileBlocks {
 
   private linesIn(bytes: Buffer): string[] {
     const text = bytes.toString(this.encoding).replace(/^\ufeff/, '');
-    const lines = text.split(text.includes('\r') ? /\r?\n/ : '\n');
+    const lines = text.split(this.lineEnd === '\n' && text.includes('\r') ? /\r?\n/ : this.lineEnd);
     if (lines.length > 1) lines.pop();
     return lines;
   }
+}
+
+/** A CR at the very end may be the first half of a CRLF that is being written. */
+function lineEndOf(text: string): '\n' | '\r' {
+  return !text.includes('\n') && text.slice(0, -1).includes('\r') ? '\r' : '\n';
 }

@@ -3,7 +3,7 @@
  * file reserves ports, as the lab does for its runs: other tests and labs get different ones.
  *
  * Port 0 is enough only while the test keeps its socket open. Once it is closed, the system gives
- * the number to any other test, and for the other protocol (TCP or UDP) it may have done so already.
+ * the number to any other test, and for the other protocol (TCP or UDP) it may be in use already.
  */
 import { randomInt } from 'node:crypto';
 import { Random } from '@hearsay/common/random';

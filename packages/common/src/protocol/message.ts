@@ -133,6 +133,9 @@ export interface DeadNodeMessage {
 /** Added to a Hearsay node's first message to a node of unknown kind. */
 export const hearsayTag = 'Hearsay/1';
 
+/** Offered by a seed with `--decide majority`, right before a registration's first list (A16). */
+export const majorityExtension = 'majority';
+
 /** A message that ends with the tag is complete without a line end. */
 export function endsWithTag(text: string): boolean {
   return text.endsWith(`:${hearsayTag}`);

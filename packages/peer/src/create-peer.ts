@@ -4,13 +4,13 @@
  */
 import type { Address } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
+import type { readSigned } from '@hearsay/common/signatures';
 import { defaultNeighborsMax, type PeerSettings } from './context.js';
 import type { DiscoveryFactory } from './discovery/discovery.js';
 import { memberDiscovery } from './discovery/member-discovery.js';
 import { meshDiscovery } from './discovery/mesh-discovery.js';
 import { seedDiscovery } from './discovery/seed-discovery.js';
 import { datedFormat, numberedFormat, signedFormat } from './gossip/message-format.js';
-import type { readSigned } from './gossip/signatures.js';
 import { type NeighborSelector, RankedSelector } from './neighbors/neighbor-selector.js';
 import { Peer } from './peer.js';
 import type { PeerParts } from './peer-parts.js';

@@ -4,12 +4,12 @@ import type { Limits } from '@hearsay/common/limits';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Random } from '@hearsay/common/random';
+import type { Signer } from '@hearsay/common/signatures';
 import type { PeerSettings } from './context.js';
 import type { DiscoveryFactory } from './discovery/discovery.js';
 import type { FileSharingOptions } from './files/file-sharing.js';
 import type { MessageFormat } from './gossip/message-format.js';
 import type { MessageHashCache } from './gossip/seen-messages.js';
-import type { Signer } from './gossip/signatures.js';
 import type { NeighborSelector } from './neighbors/neighbor-selector.js';
 import type { UdpGossipOptions } from './udp/udp-gossip.js';
 

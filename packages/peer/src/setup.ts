@@ -4,6 +4,7 @@ import { type Address, formatAddress, isLoopbackIp, sameAddress } from '@hearsay
 import type { Limits } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { Random } from '@hearsay/common/random';
+import { signerOf } from '@hearsay/common/signatures';
 import { folderTarget } from '@hearsay/runtime/files/download-target';
 import { openSharedFolder } from '@hearsay/runtime/files/shared-folder';
 import type { Machine } from '@hearsay/runtime/machine';
@@ -19,7 +20,6 @@ import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
 import { version } from '@hearsay/runtime/version';
 import type { PeerSettings } from './context.js';
 import { createPeer } from './create-peer.js';
-import { signerOf } from './gossip/signatures.js';
 import { conflictIn, neighborsMaxOf, type PeerValues, usesSeeds } from './options.js';
 import type { Peer } from './peer.js';
 

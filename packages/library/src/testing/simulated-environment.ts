@@ -5,7 +5,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { Node } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
-import { signerOf } from '@hearsay/peer/gossip/signatures';
+import { signerOf } from '@hearsay/common/signatures';
 import { randomSeedMax } from '@hearsay/runtime/cli/common-settings';
 import type { Machine } from '@hearsay/runtime/machine';
 import { cannotListen, type NodeSetup, ownAddressOf } from '@hearsay/runtime/node-setup';

@@ -7,7 +7,7 @@ import type { Fingerprint } from '@hearsay/common/fingerprint';
 import { encode } from '@hearsay/common/protocol/codec';
 import { formatLocalTime, parseLocalTime } from '@hearsay/common/protocol/local-time';
 import { formatTimestamp, type Message, timestampMs } from '@hearsay/common/protocol/message';
-import { readSigned, type Signer } from './signatures.js';
+import { readSigned, type Signer } from '@hearsay/common/signatures';
 
 export interface OwnMessage {
   readonly self: Address;

@@ -1,7 +1,7 @@
 /** One place in a simulated cluster, where one process after another may run. */
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
 import type { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
-import type { Signer } from '@hearsay/peer/gossip/signatures';
+import type { Signer } from '@hearsay/common/signatures';
 import type { Peer } from '@hearsay/peer/peer';
 import type { Seed } from '@hearsay/seed/seed';
 import type { SimulatedProcess } from '../network/simulated-process.js';

@@ -2,8 +2,9 @@
  * Signatures that the peers of a cluster have checked. Each peer checks every message, which takes
  * about 100 µs; with this cache one check serves all peers.
  */
+
+import { readSigned, type SignedText } from '@hearsay/common/signatures';
 import { getOrCreate } from '@hearsay/peer/bounded-map';
-import { readSigned, type SignedText } from '@hearsay/peer/gossip/signatures';
 
 export class SignatureCache {
   /** In the order of their first use. */

@@ -1,7 +1,7 @@
 /** A full mesh of peers in one simulated network, for tests. */
 import type { NodeId } from '@hearsay/common/address';
 import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
-import type { Signer } from '@hearsay/peer/gossip/signatures';
+import type { Signer } from '@hearsay/common/signatures';
 import type { Peer } from '@hearsay/peer/peer';
 import { deterministicSigner } from '../cluster/deterministic-keys.js';
 import type { SimulatedProcess } from '../network/simulated-process.js';

@@ -1,12 +1,13 @@
 /**
- * Signed messages (Ed25519, RFC 8032). A forwarding peer can neither change them nor forge others.
+ * Signed gossip and votes (Ed25519, RFC 8032). A node that passes them on can neither change them
+ * nor forge others.
  *
  * The signature covers the text before it. The same key is used in TLS; there the signed data
- * starts with 64 spaces (RFC 8446, 4.4.3), and gossip with a digit, so neither can be used as the
- * other.
+ * starts with 64 spaces (RFC 8446, 4.4.3), gossip with a digit and a vote with a letter, so none
+ * can be used as another.
  */
-import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
-import { type Fingerprint, fingerprintOf } from '@hearsay/common/fingerprint';
+import { createPrivateKey, createPublicKey, hash, type KeyObject, sign, verify } from 'node:crypto';
+import { type Fingerprint, fingerprintOf } from './fingerprint.js';
 
 export interface Signer {
   readonly fingerprint: Fingerprint;
@@ -23,8 +24,16 @@ export interface SignedText {
 
 /** Header of an Ed25519 key in a SubjectPublicKeyInfo (RFC 8410, 4). */
 const derHeader = Buffer.from('302a300506032b6570032100', 'hex');
+/** The PKCS #8 header before the 32 bytes of a private key (RFC 8410, 7). */
+const privateDerHeader = Buffer.from('302e020100300506032b657004220420', 'hex');
 /** Key and signature in Base64url (RFC 4648, 5): 32 and 64 bytes. */
 const signaturePattern = /:Signed:([\w-]{43}):([\w-]{86})$/;
+
+/** The same secret gives the same key. */
+export function keyFromSecret(secret: string): KeyObject {
+  const key = Buffer.concat([privateDerHeader, hash('sha256', secret, 'buffer')]);
+  return createPrivateKey({ key, format: 'der', type: 'pkcs8' });
+}
 
 export function signerOf(privateKey: KeyObject): Signer {
   const der = createPublicKey(privateKey).export({ type: 'spki', format: 'der' });

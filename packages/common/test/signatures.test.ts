@@ -1,9 +1,9 @@
 /** Signed messages, and what happens if a relay changes them. */
 import { createPrivateKey, generateKeyPairSync } from 'node:crypto';
-import { fingerprintOf } from '@hearsay/common/fingerprint';
-import { readSigned, signerOf } from '@hearsay/peer/gossip/signatures';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { fingerprintOf } from '../src/fingerprint.js';
+import { readSigned, signerOf } from '../src/signatures.js';
 
 const { privateKey, publicKey } = generateKeyPairSync('ed25519');
 const signer = signerOf(privateKey);

@@ -112,7 +112,10 @@ export function learnMessages(observation: Observation): LearnedMessages {
   const register = groups.get('register');
   const list = groups.get('list');
   if (register !== undefined && list !== undefined) {
-    const confirmation = best(free('seed', 'peer'), (group) => answeredBy(register, group));
+    // Seeds that vote may confirm only after seconds.
+    const confirmation =
+      best(free('seed', 'peer'), (group) => answeredBy(register, group)) ??
+      free('seed', 'peer').find((group) => answersAtOnce(group, register, messages));
     if (!answersAtOnce(list, register, messages)) assign('registered', confirmation);
     assign(
       'list-request',

@@ -92,8 +92,9 @@ export async function watchProgram(options: WatchOptions): Promise<Result<Observ
       const address = proxy.addressOf(name);
       if (address !== undefined) nodes.set(name, address);
     }
-    await network.signal([killed], 'kill');
+    // Some peers report a closed connection before the lab has seen the process end.
     killedAtMs = recorder.nowMs;
+    await network.signal([killed], 'kill');
     const port = String(nodes.get(killed)?.port);
     // Seeds name all peers to each other.
     const reporters = watchedPeers.filter((name) => name !== killed);

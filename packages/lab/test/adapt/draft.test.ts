@@ -326,3 +326,19 @@ test('a program that speaks in objects is not told of deaths in plain text', () 
   const pieces = talk.pieces.filter((piece, index) => !isReport(piece, index));
   expect(loadDraft({ ...talk, pieces }).codec.has('dead-node')).toBe(false);
 });
+
+test('a confirmation is known though the seeds vote for seconds before they send it', () => {
+  const talk = talkIn(notations['lines with fractions of seconds'] as Notation);
+  const pieces = talk.pieces.flatMap((piece, index) => {
+    const later = { ...piece, atMs: piece.atMs + 2_000 };
+    if (talk.kinds[index] !== 'list') return talk.kinds[index] === 'register' ? piece : later;
+    const request = { from: piece.to, to: piece.from, isFromDialer: true, text: 'GET_PEERS\n' };
+    return [
+      { ...later, atMs: later.atMs - 2, text: 'REG_OK\n' },
+      { ...later, ...request, atMs: later.atMs - 1 },
+      later,
+    ];
+  });
+  const { codec } = loadDraft({ ...talk, pieces: pieces.toSorted((a, b) => a.atMs - b.atMs) });
+  expect(codec.dialect).toMatchObject({ registered: ['REG_OK'], 'list-request': ['GET_PEERS'] });
+});

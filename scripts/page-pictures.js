@@ -39,7 +39,7 @@ function gradeMutant() {
   const [submission, runs] = [join(folder, 'submission'), join(folder, 'runs')];
   cpSync(join(root, 'packages/lab/reference'), submission, { recursive: true });
   const seed = join(submission, 'seed.py');
-  writeFileSync(seed, readFileSync(seed, 'utf8').replace('self.remove(dead_node[1])', 'pass'));
+  writeFileSync(seed, readFileSync(seed, 'utf8').replace('self.review(dead_node[1])', 'pass'));
   lab('grade', submission, '--quick', '--runs-dir', runs);
   return join(runs, 'latest/network.html');
 }

@@ -212,7 +212,8 @@ test("GRADING.md's table of the self-test is what is promised of the reference a
   const variations = loadVariations(file, rubric.value);
   if (!variations.ok) throw new Error(JSON.stringify(variations.error));
   const promised = variations.value.map((variation) => {
-    const kept = rubric.value.items.filter(({ item }) => !variation.loses.includes(item));
+    const { items } = variation.rubric ?? rubric.value;
+    const kept = items.filter(({ item }) => !variation.loses.includes(item));
     const earned = kept.reduce((sum, { points }) => sum + points, 0);
     return { variation, lost: variation.loses, open: [], earned, isAsPromised: true, reports: [] };
   });

@@ -79,7 +79,9 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
     ) as [string, string, string];
     cpSync(join(root, 'packages/lab/reference'), mine, { recursive: true });
     cpSync(join(root, 'scenarios'), join(folder, 'scenarios'), { recursive: true });
-    // The reference believes any report, as the assignment allows.
+    // This seed believes any report, as the older editions allow.
+    const seed = join(mine, 'seed.py');
+    writeFileSync(seed, readFileSync(seed, 'utf8').replace('review(dead_node', 'remove(dead_node'));
     writeFileSync(
       rubric,
       `title: Strict\nitems:\n  - { item: Seeds check reports, points: 4, shown-by: [forged-report/living-stay-listed] }\n`,

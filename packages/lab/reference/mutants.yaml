@@ -1,6 +1,7 @@
 # Mutants are copies of the reference submission with one defect each, which the grader must find.
 # Controls are different but correct, and must lose nothing. Each is made by replacing texts in a copy of
-# this folder; each text to find must occur exactly once.
+# this folder; each text to find must occur exactly once. A mutant with `rubric` has a defect that only
+# this edition knows, and is always graded by it.
 mutants:
   - name: no-forwarding
     defect: It logs gossip from others, but does not forward it.
@@ -294,7 +295,7 @@ mutants:
     replace:
       - in: seed.py
         find: |2
-                      self.remove(dead_node[1])
+                      self.review(dead_node[1])
         with: ""
 
   - name: spinning-seed
@@ -334,6 +335,69 @@ mutants:
       - in: node.py
         find: (connection.unread + data).split(b'\n')
         with: data.split(b'\n')
+
+  - name: half-is-enough
+    rubric: 2026.yaml
+    defect: Half of the seeds, rounded up, count as a majority.
+    loses:
+      - Seeds without a majority list no new peer
+      - Seeds without a majority remove no peer
+    replace:
+      - in: voter.py
+        find: (len(self.other_seeds) + 1) // 2 + 1
+        with: len(self.other_seeds) // 2 + 1
+
+  - name: seeds-obey
+    rubric: 2026.yaml
+    defect: The seeds vote as the proposer does, and remove a peer when another seed has removed it.
+    loses:
+      - A lying seed cannot make the others remove a live peer
+    replace:
+      - in: seed.py
+        find: self.vote(connection, subject)
+        with: self.send(connection, 'Vote:yes')
+      - in: voter.py
+        find: vote == f'Vote:{state}'
+        with: vote in (f'Vote:{state}', 'Vote:yes')
+      - in: seed.py
+        find: self.review(subject)
+        with: self.remove(subject)
+
+  - name: reports-counted
+    rubric: 2026.yaml
+    defect: A seed that has three reports of a peer votes that it is dead, without a probe.
+    loses:
+      - Several peers together cannot remove a live peer
+    replace:
+      - in: voter.py
+        find: "        self.requests = {}"
+        with: |2-
+                  self.reported = []
+                  self.requests = {}
+      - in: voter.py
+        find: "        self.request(peer, request, PROBE_SECONDS, hear_reply)"
+        with: |2-
+                  if self.reported.count(peer) >= 3:
+                      self.after(0.5, lambda: then('dead'))
+                  else:
+                      self.request(peer, request, PROBE_SECONDS, hear_reply)
+      - in: seed.py
+        find: "            self.review(dead_node[1])"
+        with: |2-
+                      self.reported.append(dead_node[1])
+                      self.after(0.2, lambda: self.review(dead_node[1]))
+
+  - name: reports-believed
+    rubric: 2026.yaml
+    defect: The seed removes a reported peer at once, as the older editions allow.
+    loses:
+      - No single node can remove a peer that lives
+      - Several peers together cannot remove a live peer
+      - Seeds without a majority remove no peer
+    replace:
+      - in: seed.py
+        find: self.review(dead_node[1])
+        with: self.remove(dead_node[1])
 
 controls:
   - name: three-fields

@@ -23,8 +23,8 @@ export const placeholders = {
   neighbors: 'addresses of its neighbors, if the scenario has links: `IP:port,IP:port`',
   'neighbor-ports': 'only the ports of its neighbors: `5010,5020`',
   advertised:
-    'address that the node announces to others, if connections are encrypted or files ' +
-    'are shared',
+    'address that the node announces to others, for programs that encrypt, sign or hash ' +
+    'addresses, or share files; the lab then changes no message (only on Linux)',
   shared: 'folder with the files that the node shares',
   file: 'in `fetching`: name of the file',
   'config-file': 'path of the file that lists the seeds',

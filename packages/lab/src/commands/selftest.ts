@@ -141,7 +141,10 @@ export const selftestCommand = defineSubcommand(program, async (settings) => {
       print(table ?? selftestTable(results.value, style));
       print(selftestFailures(results.value, style));
       if (json) {
-        const plain = results.value.map(({ reports: _, ...result }) => result);
+        const plain = results.value.map(({ reports: _, ...result }) => ({
+          ...result,
+          variation: { ...result.variation, rubric: result.variation.rubric?.title },
+        }));
         process.stdout.write(`${JSON.stringify(plain)}\n`);
       }
     }

@@ -57,7 +57,7 @@ export async function runSelftest(
         submission,
         folder: home,
         rng,
-        scenarios: scenariosFor(variation, rubric),
+        scenarios: scenariosFor(variation, variation.rubric ?? rubric),
       };
       const prefix = `${variation.name}/`;
       const own = await createJobs(
@@ -73,7 +73,7 @@ export async function runSelftest(
     return success(
       variations.map((variation) => {
         const own = (jobs.get(variation) ?? []).flatMap(({ id }) => reports.get(id) ?? []);
-        return resultOf(variation, rubric, own);
+        return resultOf(variation, variation.rubric ?? rubric, own);
       }),
     );
   } finally {

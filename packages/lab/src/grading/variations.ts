@@ -7,9 +7,10 @@ import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { z } from 'zod';
+import { projectFolder } from '../project-folder.js';
 import type { Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
-import type { Rubric } from './rubric.js';
+import { loadRubric, type Rubric } from './rubric.js';
 
 const text = z.string().min(1);
 
@@ -23,6 +24,7 @@ const variationsSchema = z.strictObject({
     z.strictObject({
       name: text,
       defect: text,
+      rubric: text.optional().describe('a file in rubrics/ that it is always graded by'),
       loses: z.array(text).min(1).describe('the items of the rubric that it must lose'),
       replace: replacements,
     }),
@@ -35,6 +37,8 @@ export interface Variation {
   readonly name: string;
   /** The difference, as a sentence. */
   readonly about: string;
+  /** Replaces the rubric of the self-test, if only one edition knows the defect. */
+  readonly rubric?: Rubric;
   /** The items of the rubric that it must lose: all of these and no others. */
   readonly loses: readonly string[];
   readonly replace: readonly {
@@ -47,17 +51,21 @@ export interface Variation {
 /** Reads the variations; the first is the reference itself. */
 export function loadVariations(
   file: string,
-  { items }: Rubric,
+  usualRubric: Rubric,
 ): Result<Variation[], readonly Problem[]> {
   const document = readYamlFile(file, variationsSchema);
   if (!document.ok) return document;
   const { value, problemAt } = document.value;
-  const known = new Set(items.map(({ item }) => item));
-  const problems = value.mutants.flatMap(({ loses }, index) =>
-    loses
-      .filter((item) => !known.has(item))
-      .map((item) => problemAt(['mutants', index, 'loses'], `the rubric has no item "${item}"`)),
-  );
+  const mutants: Variation[] = [];
+  const problems: Problem[] = [];
+  for (const [index, { defect, rubric: name, ...mutant }] of value.mutants.entries()) {
+    const own = name === undefined ? undefined : loadRubric(join(projectFolder, 'rubrics', name));
+    if (own?.ok === false) return own;
+    const known = (own?.value ?? usualRubric).items.map(({ item }) => item);
+    for (const item of mutant.loses.filter((one) => !known.includes(one)))
+      problems.push(problemAt(['mutants', index, 'loses'], `the rubric has no item "${item}"`));
+    mutants.push({ ...mutant, about: defect, ...(own && { rubric: own.value }) });
+  }
   if (problems.length > 0) return failure(problems);
   const about = 'the reference submission, as it is';
   return success([
@@ -67,7 +75,7 @@ export function loadVariations(
       about: difference,
       loses: [],
     })),
-    ...value.mutants.map(({ defect, ...mutant }) => ({ ...mutant, about: defect })),
+    ...mutants,
   ]);
 }
 

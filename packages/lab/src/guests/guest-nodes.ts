@@ -121,6 +121,7 @@ export class GuestNodes {
     for (const name of names) {
       const { peer } = await this.getOrCreate(name, behavior);
       for (const seed of seeds) await peer.register(seed, await this.endpointFor(name, seed));
+      if (behavior === 'registering') continue;
       await this.assertAnswered(peer, seeds);
       if (behavior === 'refusing') continue;
       for (const other of peers) await peer.requestConnection(await this.endpointFor(name, other));
@@ -238,12 +239,12 @@ export class GuestNodes {
     const { codec, ports, proxy, recorder, random } = this.options;
     const existing = this.peers.get(name);
     if (existing !== undefined) return existing;
-    const peer = new GuestPeer(codec, this.writer, ports.addressOf(name), behavior);
+    const peer = new GuestPeer(codec, this.writer, await proxy.advertisedAddressOf(name), behavior);
     const adversary = new AdversarialClient(peer, random, (id, text) =>
       recorder.add({ kind: 'offered', node: name, id, text }),
     );
     this.peers.set(name, { peer, adversary });
-    await peer.listen();
+    await peer.listen(ports.addressOf(name));
     await proxy.setListening(name, true);
     recorder.add({ kind: 'listening', node: name });
     return { peer, adversary };

@@ -43,7 +43,7 @@ export class GuestPeer {
   constructor(
     readonly codec: MessageCodec,
     private readonly writer: MessageWriter,
-    /** Where it listens, and the address it gives to others. */
+    /** The address that it gives to others. */
     readonly address: Address,
     private readonly behavior: GuestBehavior,
   ) {
@@ -52,8 +52,8 @@ export class GuestPeer {
     );
   }
 
-  listen(): Promise<void> {
-    return this.client.listen(this.address, peerToPeer);
+  listen(at: Address): Promise<void> {
+    return this.client.listen(at, peerToPeer);
   }
 
   /** False if the seed does not answer. */

@@ -16,6 +16,7 @@ import { peerListChecks } from './checks/peer-lists.js';
 import { processHealthChecks } from './checks/process-health.js';
 import { receiptChecks } from './checks/receipt-logs.js';
 import { registrationChecks } from './checks/registration.js';
+import { seedMajorityChecks } from './checks/seed-majority.js';
 
 // In the order in which a network forms: the documentation lists them like this.
 export const checks = {
@@ -23,6 +24,7 @@ export const checks = {
   ...registrationChecks,
   ...peerListChecks,
   ...membershipChecks,
+  ...seedMajorityChecks,
   ...overlayChecks,
   ...degreeChecks,
   ...gossipGenerationChecks,

@@ -39,6 +39,8 @@ export interface ProxyContext {
   readonly conditions: LinkConditions;
   /** Parses one direction of a connection. Undefined if it is encrypted. */
   splitterFor(route: Direction): MessageSplitter | undefined;
+  /** Whether addresses in messages are translated for their reader. */
+  translates(): boolean;
   report(event: WireEvent): void;
   onMessage(from: NodeName, message: CompleteMessage): void;
   /** Called with all data, before it is split into messages. */
@@ -150,7 +152,7 @@ export class ProxyConnection {
     const text = directory.withOwnAddresses(piece.toString('latin1'));
     // Only this message may tell which port the dialer has chosen.
     for (const { parsed } of splitter.split(text)) this.identifyDialer(parsed);
-    return this.translateFor(true, text);
+    return this.context.translates() ? this.translateFor(true, text) : piece;
   }
 
   /** Resets the connection on both sides. */
@@ -204,7 +206,7 @@ export class ProxyConnection {
         const messages = splitter.split(text);
         for (const message of messages) this.handleMessage(isFromDialer, message);
         if (from === 'seed' && to === 'peer') this.watchLists(messages);
-        return this.translateFor(isFromDialer, text);
+        return this.context.translates() ? this.translateFor(isFromDialer, text) : piece;
       },
       onEnd: () => {
         for (const message of splitter?.finish() ?? []) this.handleMessage(isFromDialer, message);

@@ -6,8 +6,8 @@
  * exists for that pair. Config files contain endpoints, and addresses in messages are translated
  * for the reader. Datagrams are forwarded unchanged.
  *
- * Encrypted traffic can be neither read nor translated. Then each node has one endpoint for all
- * others, which are identified by their own IPs.
+ * Addresses in encrypted or signed messages cannot be translated. Then each node has one
+ * endpoint for all others, which are identified by their own IPs.
  */
 
 import type { Socket } from 'node:net';
@@ -76,6 +76,7 @@ export class ProxyNetwork {
   /** Undefined if the nodes use no UDP. */
   private datagramProxy: DatagramProxy | undefined;
   private isOpaque = false;
+  private hasSharedEndpoints = false;
   private readonly context: ProxyContext;
   /** Called with each message, by the name of its sender. */
   onMessage: ProxyContext['onMessage'] = () => undefined;
@@ -97,6 +98,7 @@ export class ProxyNetwork {
       directory: this.directory,
       conditions: this.conditions,
       splitterFor: (route) => (this.isOpaque ? undefined : new MessageSplitter(codec, route)),
+      translates: () => !this.hasSharedEndpoints,
       report,
       onMessage: (from, message) => this.onMessage(from, message),
       ...(onPiece && { onPiece }),
@@ -140,8 +142,19 @@ export class ProxyNetwork {
     });
   }
 
-  /** Forwards all traffic unread. Each node must have its own IP. */
+  /** Gives each node one endpoint, and forwards messages unchanged. Each must have its own IP. */
+  shareEndpoints(): void {
+    this.hasSharedEndpoints = true;
+  }
+
+  /** The address that a node has to announce, so that others reach it through the proxy. */
+  async advertisedAddressOf(name: NodeName): Promise<Address> {
+    return this.hasSharedEndpoints ? this.endpointFor(undefined, name) : this.ports.addressOf(name);
+  }
+
+  /** Like {@link shareEndpoints}, and the traffic is not read. */
   makeOpaque(): void {
+    this.shareEndpoints();
     this.isOpaque = true;
     this.hasSeenAll = false;
   }
@@ -163,7 +176,10 @@ export class ProxyNetwork {
    * their messages.
    */
   async endpointFor(client: NodeName | undefined, target: NodeName): Promise<Address> {
-    const { address } = await this.openEndpoint(this.isOpaque ? undefined : client, target);
+    const { address } = await this.openEndpoint(
+      this.hasSharedEndpoints ? undefined : client,
+      target,
+    );
     if (address !== undefined) return address;
     // Without a free port, the two can only connect directly.
     this.hasSeenAll = false;
@@ -302,7 +318,7 @@ export class ProxyNetwork {
   }
 
   private accept(client: NodeName | undefined, target: NodeName, socket: Socket): void {
-    const ip = this.isOpaque ? socket.remoteAddress : undefined;
+    const ip = this.hasSharedEndpoints ? socket.remoteAddress : undefined;
     const dialer = ip === undefined ? client : this.directory.nameOf({ ip, port: undefined });
     if (dialer !== undefined && this.conditions.isCut(dialer, target)) {
       resetConnection(socket);
@@ -331,7 +347,7 @@ export class ProxyNetwork {
     bytes: Buffer,
   ): void {
     // A program without its own IP may still send from its own port.
-    const byIp = this.isOpaque ? { ip: source.ip, port: undefined } : source;
+    const byIp = this.hasSharedEndpoints ? { ip: source.ip, port: undefined } : source;
     const from = client ?? this.directory.nameOf(byIp) ?? this.directory.nameOf(source);
     if (from !== undefined) this.datagramProxy?.forward({ from, source, to: target }, bytes);
   }
@@ -341,7 +357,7 @@ export class ProxyNetwork {
     client: NodeName,
     target: NodeName,
   ): ProxyEndpoint | Promise<ProxyEndpoint> {
-    const one = this.isOpaque ? undefined : client;
+    const one = this.hasSharedEndpoints ? undefined : client;
     const endpoint = this.endpoints.get(endpointKey(one, target))?.endpoint;
     return endpoint?.address === undefined ? this.openEndpoint(one, target) : endpoint;
   }

@@ -24,7 +24,7 @@ export interface PlayedStep {
 }
 
 /** Actions that only observe. */
-const observations: readonly Action[] = ['wait', 'wait-for', 'expect'];
+const observations: readonly Action[] = ['wait', 'wait-for', 'expect', 'ask'];
 
 /** The events by which an action is recognized, for those that are recorded. */
 const traces: Readonly<Partial<Record<Action, readonly RunEvent['kind'][]>>> = {
@@ -190,6 +190,7 @@ const mannerTexts: Readonly<Record<NonNullable<Step['manner']>, string>> = {
   good: '',
   refusing: ' and refused all connection requests',
   mute: ' and answered no liveness requests',
+  registering: ' by registering with the seeds',
 };
 
 /** @param what the nodes or the file that it is about. */

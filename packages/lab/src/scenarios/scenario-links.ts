@@ -9,15 +9,26 @@ type NodeNameList = readonly NodeName[];
 export class ScenarioLinks {
   private cuts: (readonly [NodeName, NodeName])[] = [];
 
-  /** @param proxy undefined if the programs connect directly. */
+  /**
+   * @param proxy undefined if the programs connect directly.
+   * @param directSeeds seeds that reach each other past the proxy, and so share their endpoints.
+   */
   constructor(
     private readonly proxy: ProxyNetwork | undefined,
     private readonly recorder: EventRecorder,
+    private readonly directSeeds: NodeNameList,
   ) {}
 
   /** Resets all connections between two groups, and refuses new ones. */
   async cut(one: NodeNameList, other: NodeNameList): Promise<void> {
     const { changeable, recorder } = this;
+    const isSomeSeeds = (group: NodeNameList): boolean =>
+      group.length < this.directSeeds.length &&
+      group.every((name) => this.directSeeds.includes(name));
+    if (isSomeSeeds(one) || isSomeSeeds(other)) {
+      const reason = 'the seeds share a folder or a process, so the lab cannot cut off one of them';
+      throw new StepError('lab', reason);
+    }
     const pairs = one.flatMap((a) => other.map((b): [NodeName, NodeName] => [a, b]));
     this.cuts.push(...pairs);
     for (const between of pairs) recorder.add({ kind: 'cut', between });

@@ -32,7 +32,9 @@ import type { Step } from './scenario.js';
 import { ScenarioLinks } from './scenario-links.js';
 import { type ScenarioFile, SharedFiles } from './shared-files.js';
 import {
+  connectsSeedsDirectly,
   inSeedOrder,
+  isUnreadable,
   nodePlaceholders,
   StartupAddresses,
   sharesFiles,
@@ -95,7 +97,11 @@ export class ScenarioNetwork {
     const { seeds, peers, guestSeeds, codec, adapter, folder } = options;
     const files = new SharedFiles(options.files, options.recorder);
     this.files = files;
-    this.links = new ScenarioLinks(adapter.relayed ? proxy : undefined, options.recorder);
+    this.links = new ScenarioLinks(
+      adapter.relayed ? proxy : undefined,
+      options.recorder,
+      connectsSeedsDirectly(adapter) ? seeds : [],
+    );
     this.guests = new GuestNodes({ ...options, examples: adapter.examples, ports, proxy, files });
     this.startupAddresses = new StartupAddresses(adapter, ports, proxy, options.links);
     this.fakePing = new FakePing(join(folder, 'lent'), ({ ip, answered, caller: node }) => {
@@ -164,7 +170,8 @@ export class ScenarioNetwork {
       proxy.add(name, 'peer', adapter['chooses-ports'] ? undefined : ports.addressOf(name));
     }
     if (adapter.transport === 'udp' || sharesFiles(adapter)) proxy.enableDatagrams();
-    if (usesCommonAddresses(adapter)) proxy.makeOpaque();
+    if (isUnreadable(adapter)) proxy.makeOpaque();
+    else if (usesCommonAddresses(adapter)) proxy.shareEndpoints();
     if (!adapter.relayed) proxy.bypass();
     for (const name of [...seeds, ...peers]) await proxy.setListening(name, false);
     await proxy.neverListens(labName);
@@ -282,10 +289,10 @@ export class ScenarioNetwork {
     return this.guests.send(names, { ...request, to });
   }
 
-  /** Requests the lists of all running seeds, so that they are recorded. */
-  async askSeeds(): Promise<void> {
-    const seeds = this.options.seeds.filter((name) => this.nodes.get(name)?.isRunning);
-    await this.guests.askSeeds(seeds);
+  /** Requests the lists of the running seeds, so that they are recorded. */
+  async askSeeds(names = this.options.seeds): Promise<void> {
+    const seeds = this.options.seeds.filter((name) => names.includes(name));
+    await this.guests.askSeeds(seeds.filter((name) => this.nodes.get(name)?.isRunning));
   }
 
   async close(): Promise<void> {

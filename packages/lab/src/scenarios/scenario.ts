@@ -27,6 +27,7 @@ export const manners = {
   good: 'behaves like a normal peer',
   refusing: 'refuses all connection requests, and makes none',
   mute: 'becomes a neighbor, but answers no liveness requests',
+  registering: 'only registers; the lab does not wait for the seeds to answer',
 } as const;
 
 /** What a guest can send. */
@@ -58,6 +59,9 @@ const actions = {
     .enum(checkNames)
     .describe('wait for an expectation without judging it; continue after `within`'),
   expect: z.enum(checkNames).describe('an expectation; see the table of expectations'),
+  ask: nodeSelectionText.describe(
+    'request the lists of seeds, for expectations that compare lists',
+  ),
   say: text.describe('type a line at the peers in `at`'),
   fetch: text.describe('fetch a file by name at the peers in `at`'),
   kill: nodeSelectionText.describe('kill processes (SIGKILL)'),

@@ -13,10 +13,20 @@ import type { ProxyNetwork } from '../proxy/proxy-network.js';
 
 /**
  * Whether every node has one address for all others. This is necessary if the lab cannot translate
- * addresses, because the traffic is encrypted or binary.
+ * addresses, because the traffic is unreadable, or because the program signs or hashes them.
  */
 export function usesCommonAddresses(adapter: Adapter): boolean {
+  return isUnreadable(adapter) || usesPlaceholder(adapter, 'advertised');
+}
+
+/** Whether connections are encrypted or binary. */
+export function isUnreadable(adapter: Adapter): boolean {
   return adapter.encrypted || sharesFiles(adapter);
+}
+
+/** Whether the seeds know each other by their own addresses. */
+export function connectsSeedsDirectly(adapter: Adapter): boolean {
+  return adapter.folder === 'shared' || adapter['one-process-for-all-seeds'];
 }
 
 export function sharesFiles(adapter: Adapter): boolean {

@@ -187,6 +187,7 @@ export class StepRunner {
     if (step.restart) return network.restart(names(step.restart), step.new);
     if (step.wait) return this.pause(durationMs(step.wait, timing));
     if (step['wait-for']) return this.waitFor(step, step['wait-for']);
+    if (step.ask) return this.askSeeds(names(step.ask));
     if (step.say) return network.typeLine(this.names(step.at ?? selectNodes('peer 1')), step.say);
     if (step.fetch) return network.fetch(this.names(step.at ?? selectNodes('peer 1')), step.fetch);
     if (step.kill) return network.signal(names(step.kill), 'kill');
@@ -229,9 +230,9 @@ export class StepRunner {
   }
 
   /** If the lab does not know how the program asks, the lists stay unknown. */
-  private async askSeeds(): Promise<void> {
+  private async askSeeds(names?: readonly NodeName[]): Promise<void> {
     try {
-      await this.network.askSeeds();
+      await this.network.askSeeds(names);
     } catch (error) {
       if (!(error instanceof StepError)) throw error;
       if (!this.notes.includes(error.message)) this.notes.push(error.message);

@@ -129,7 +129,7 @@ test('a guest leaves out an answer that the program does not have', async () => 
   const dialect = { 'liveness-reply': [], connections: 'kept' };
   const address = { ip: '127.0.0.1', port: await freePort() };
   const guest = new GuestPeer(createCodec(dialect), createWriter(dialect), address, 'good');
-  await guest.listen();
+  await guest.listen(address);
   cleanups.push(() => guest.close());
   const socket = connect(address.port, address.ip);
   cleanups.push(() => socket.destroy());
@@ -159,7 +159,11 @@ async function invite(...answers: readonly string[]): Promise<void> {
     ports.set(`seed ${index + 1}`, (server.address() as { port: number }).port);
   }
   const addressOf = (name: string) => ({ ip: '127.0.0.1', port: ports.get(name) });
-  const proxy = { endpointFor: async (_: string, to: string) => addressOf(to), setListening() {} };
+  const proxy = {
+    endpointFor: async (_: string, to: string) => addressOf(to),
+    advertisedAddressOf: addressOf,
+    setListening() {},
+  };
   const options = { codec: createCodec({}), examples: {}, ports: { addressOf }, proxy };
   const guests = new GuestNodes({ ...options, recorder: { add() {} } } as never);
   cleanups.push(() => guests.close());

@@ -54,6 +54,27 @@ test.runIf(process.platform === 'linux')('opaque connections are not translated'
   expect(harness.proxy.wireComplete).toBe(false);
 });
 
+test.runIf(process.platform === 'linux')(
+  'with shared endpoints alone, messages are read but not translated',
+  async () => {
+    await harness.close();
+    harness = await ProxyHarness.open(names, {}, { ownIps: true });
+    harness.proxy.shareEndpoints();
+    for (const name of names) await harness.start(name);
+    const { ip, port } = harness.ports.addressOf('peer 1');
+    const text = `New Connect Request From:${ip}:${port}\n`;
+    const heard = () => harness.accepted.get('peer 2')?.[0]?.receivedText;
+    const caller = await dial('peer 1', 'peer 2');
+    caller.send(text);
+    await waitUntil('the first arrives', () => heard() === text);
+    caller.send(text);
+    await waitUntil('the second arrives', () => heard() === text + text);
+    const said = { kind: 'said', from: 'peer 1', message: { kind: 'connect', peer: 'peer 1' } };
+    expect(harness.events).toMatchObject([{ kind: 'dialed' }, said, said]);
+    expect(harness.proxy.wireComplete).toBe(true);
+  },
+);
+
 test.runIf(process.platform === 'linux')('a cut affects only the given nodes', async () => {
   const [cut, kept] = [await dial('peer 1', 'peer 3'), await dial('peer 2', 'peer 3')];
   await waitUntil('both are accepted', () => harness.accepted.get('peer 3')?.length === 2);

@@ -20,9 +20,9 @@ async function connected(seeds: number, peers: number): Promise<void> {
 function listed(seed: number): Set<string> {
   const peers = new Set<string>();
   for (const line of network.linesOf(seed)) {
-    const [, asked] = /^Connection request from (\S+),/.exec(line) ?? [];
+    const [, added] = /^Listed (\S+),/.exec(line) ?? [];
     const [, removed] = /^Removed (\S+),/.exec(line) ?? [];
-    if (asked !== undefined) peers.add(asked);
+    if (added !== undefined) peers.add(added);
     if (removed !== undefined) peers.delete(removed);
   }
   return peers;

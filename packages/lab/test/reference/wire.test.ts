@@ -2,6 +2,7 @@
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { freePort } from '../../../../test/ports.js';
 import { ReferenceNetwork, until } from './reference-network.js';
 
 /** A connection to a node, and all that came over it. */
@@ -50,13 +51,32 @@ function openConnection(port: number, ...texts: (string | Buffer)[]): TestConnec
 
 const ownAddress = '127.0.0.1:9';
 
+/** A peer that answers the seed's probes, and keeps the connect requests of other peers. */
+async function listenAsPeer() {
+  const asked: Socket[] = [];
+  const port = await freePort();
+  const server = createServer((socket) => {
+    socket.on('error', () => {});
+    socket.once('data', (data) => {
+      if (String(data).startsWith('Liveness Request:')) socket.end('Liveness Reply:\n');
+      else asked.push(socket);
+    });
+  }).listen(port, '127.0.0.1');
+  await until('it listens', () => server.listening);
+  return { server, port, asked };
+}
+
 test('A2, A12: a seed lists each peer once, the requester last, and removes a reported peer', async () => {
-  await until('the peer has registered', () => network.count(seed, 'Connection request') > 0);
-  const connection = openConnection(seed, `${ownAddress}\n${ownAddress}\n`);
-  await connection.waitFor(`127.0.0.1:${peer},${ownAddress}\n127.0.0.1:${peer},${ownAddress}\n`);
-  const report = `Dead Node:${ownAddress}:1770000000.5:127.0.0.1:${peer}`;
+  await until('the peer is listed', () => network.count(seed, 'Listed') > 0);
+  const { server, port } = await listenAsPeer();
+  const address = `127.0.0.1:${port}`;
+  const connection = openConnection(seed, `${address}\n${address}\n`);
+  await connection.waitFor(`127.0.0.1:${peer},${address}\n127.0.0.1:${peer},${address}\n`);
+  await openConnection(seed, '127.0.0.1:7\n').waitFor(`:${peer},${address},127.0.0.1:7\n`);
+  server.close();
+  const report = `Dead Node:${address}:1770000000.5:127.0.0.1:8`;
   openConnection(seed, `${report}\n`);
-  await until('it is removed', () => network.count(seed, `Removed ${ownAddress},`) === 1);
+  await until('it is removed', () => network.count(seed, `Removed ${address},`) === 1);
   expect(network.count(seed, report)).toBe(1);
   await openConnection(seed, '127.0.0.1:8\n').waitFor(`127.0.0.1:${peer},127.0.0.1:8\n`);
 });
@@ -123,10 +143,7 @@ test('joined messages are separated, split ones joined, and garbage is ignored',
 
 test('of two peers that connect to each other at once, one connection remains', async () => {
   // The caller is on the seed's list, so that the peer asks it.
-  const asked: Socket[] = [];
-  const server = createServer((socket) => asked.push(socket)).listen(0, '127.0.0.1');
-  await until('it listens', () => server.listening);
-  const { port } = server.address() as { port: number };
+  const { server, port, asked } = await listenAsPeer();
   openConnection(seed, `127.0.0.1:${port}\n`);
   await until('the peer asks', () => asked.length === 1);
   const crossing = openConnection(peer, `New Connect Request From:127.0.0.1:${port}\n`);

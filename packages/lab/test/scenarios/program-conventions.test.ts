@@ -99,6 +99,19 @@ test('all programs can run in one folder if log lines name their writer', async 
   ]);
 });
 
+test('a seed that shares its folder cannot be cut off, and is not blamed for that', async () => {
+  const report = await runner.run({
+    files,
+    network,
+    adapter: { ...logAdapter, folder: 'shared' },
+    steps: [{ start: 'everything' }, { cut: ['seed 1', 'peer 1'] }, { expect: 'listed' }],
+  });
+  expect(outcomeOf(report, 'listed')).toMatchObject({
+    verdict: 'unknown',
+    saw: 'the seeds share a folder or a process, so the lab cannot cut off one of them',
+  });
+});
+
 test('lines of a shared log without a writer are ignored', async () => {
   const report = await runner.run({
     files,

@@ -210,7 +210,7 @@ test('a network with given links has no seeds', () => {
 
 test('all bundled scenarios are valid, and together they cover every testable rule', () => {
   const folder = join(projectFolder, 'scenarios');
-  const folders = ['2024', 'graph'].map((name) => join(folder, name));
+  const folders = ['2024', '2026', 'graph'].map((name) => join(folder, name));
   const loaded = loadScenarios([folder, join(folder, 'assignment.yaml'), ...folders]);
   expect(loaded.ok ? [] : loaded.error.map(formatProblem)).toEqual([]);
   const scenarios = loaded.ok ? loaded.value.scenarios : [];
@@ -218,7 +218,7 @@ test('all bundled scenarios are valid, and together they cover every testable ru
   const rules = new Set(
     scenarios.flatMap(({ scenario }) => scenario.steps.map(({ rule }) => rule)),
   );
-  for (let rule = 2; rule <= 15; rule += 1) expect(rules).toContain(`A${rule}`);
+  for (let rule = 2; rule <= 16; rule += 1) expect(rules).toContain(`A${rule}`);
 });
 
 test('every text typed in a graph scenario is also expected to arrive', () => {

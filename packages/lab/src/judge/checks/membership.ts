@@ -65,16 +65,23 @@ const listed = livePeerCheck({
 const removed = deathCheck({
   rules: ['A12'],
   expected: 'A seed removes a node that was reported dead.',
+  takes: { count: 'the least number of seeds that remove it (default: all that got a report)' },
   needsSeedLists: true,
   judge:
-    (history) =>
+    (history, { count }) =>
     ({ node, atMs }) => {
       // Only the seeds that got a report can be judged.
       const seeds = nodesWithRole(history, 'seed', 'no guests').filter((seed) =>
         availabilityIn(history).wasUp(seed, atMs, history.nowMs),
       );
       const seedResults = seeds.flatMap((seed) => judgeRemoval(history, node, seed, atMs) ?? []);
-      return seedResults.length > 0 ? seedResults : [unsure(`no seed got a report of ${node}`)];
+      if (seedResults.length === 0) return unsure(`no seed got a report of ${node}`);
+      if (count === undefined) return seedResults;
+      const removals = seedResults.filter(({ verdict }) => verdict === 'pass');
+      if (removals.length >= count) return removals;
+      const saw = `${pluralize(removals.length, 'seed')} removed ${node}`;
+      const possible = seedResults.filter(({ verdict }) => verdict !== 'fail').length;
+      return possible >= count || seedResults.length < count ? unsure(saw) : seedResults;
     },
 });
 
@@ -114,7 +121,7 @@ function judgeRemoval(
 }
 
 const livingStayListed = invariantCheck({
-  rules: ['A12', 'A15'],
+  rules: ['A12', 'A15', 'A16'],
   expected: 'No live peer is removed from a list.',
   takes: { about: 'the peers (default: all)' },
   needsSeedLists: true,

@@ -29,6 +29,12 @@ class Cuts implements Projection {
     return this.all.some((cut) => isBetween(cut, one, other) && overlaps(cut, fromMs, toMs));
   }
 
+  separatedThroughout(one: NodeName, other: NodeName, fromMs: number, toMs: number): boolean {
+    return this.all.some(
+      (cut) => isBetween(cut, one, other) && cut.fromMs <= fromMs && cut.toMs > toMs,
+    );
+  }
+
   /** Whether any connection of a node was cut; without a node, any connection at all. */
   affected(node: NodeName | undefined, fromMs: number, toMs: number): boolean {
     return this.all.some(

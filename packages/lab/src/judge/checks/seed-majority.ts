@@ -1,0 +1,187 @@
+/**
+ * Lists change only if a majority of the seeds agrees (A16). Each program has its own messages
+ * between seeds, so these checks read only the effect: the lists that seeds send while no majority
+ * can have agreed.
+ */
+import type { NodeName, RunEvent } from '../../history/run-event.js';
+import type { RunHistory } from '../../history/run-history.js';
+import type { Check, CheckParameters } from '../check.js';
+import {
+  type CheckViolation,
+  formatNames,
+  invariantCheck,
+  nodesWithRole,
+} from '../check-helpers.js';
+import { availabilityIn } from '../projections/availability.js';
+import { cutsIn } from '../projections/cuts.js';
+import { deadNodeReportsIn, deadNodesOf } from '../projections/deaths.js';
+import { logLinesIn } from '../projections/log-lines.js';
+import { peerListsIn, type SentPeerList } from '../projections/peer-lists.js';
+import { registrationsIn } from '../projections/registrations.js';
+
+/** The time in which a seed changes its list. An earlier list does not show that it refused. */
+const decisionMs = 3_000;
+
+/** What the seeds did about one peer. */
+interface Finding {
+  readonly peer: NodeName;
+  readonly violations: readonly CheckViolation[];
+  /** Whether a seed was asked for the change, had the time, and did not make it. */
+  readonly isRefused: boolean;
+}
+
+function seedsOf(history: RunHistory): NodeName[] {
+  return nodesWithRole(history, 'seed', 'no guests');
+}
+
+/**
+ * Says how few seeds could vote since a time, such as `only 2 of 4 seeds`; undefined if they were a
+ * majority. @param newcomer a peer that the voters must be able to reach.
+ */
+function minorityOf(
+  history: RunHistory,
+  fromMs: number,
+  toMs: number,
+  newcomer?: NodeName,
+): string | undefined {
+  const seeds = seedsOf(history);
+  const isAbsent = (seed: NodeName): boolean =>
+    availabilityIn(history)
+      .downtimesIn(seed, fromMs, toMs)
+      .some((downtime) => downtime.fromMs <= fromMs && downtime.toMs > toMs) ||
+    (newcomer !== undefined && cutsIn(history).separatedThroughout(seed, newcomer, fromMs, toMs));
+  const voters = seeds.filter((seed) => !isAbsent(seed)).length;
+  return 2 * voters > seeds.length ? undefined : `only ${voters} of ${seeds.length} seeds`;
+}
+
+/** A seed without a majority may send empty lists, which says nothing about one peer. */
+function hasOthers({ peers, requester }: SentPeerList): boolean {
+  return peers.some((peer) => peer !== requester);
+}
+
+function combine(findings: readonly Finding[], refusal: string, unknownMessage: string) {
+  const refused = findings.filter(({ isRefused }) => isRefused).map(({ peer }) => peer);
+  return {
+    violations: findings.flatMap(({ violations }) => violations),
+    passMessage: refused.length > 0 ? `${refusal} ${formatNames(refused)}` : undefined,
+    unknownMessage,
+  };
+}
+
+const newcomersNeedMajority = invariantCheck({
+  rules: ['A16'],
+  expected:
+    'No seed lists a new peer for others unless a majority of the seeds runs and can reach it.',
+  takes: { about: 'the new peers and guests (default: all)' },
+  needsSeedLists: true,
+  inspect(history, parameters) {
+    const peers = nodesWithRole(history, 'peer', 'with guests').filter(
+      (peer) => parameters.about?.includes(peer) ?? true,
+    );
+    return combine(
+      peers.flatMap((peer) => inspectNewcomer(history, peer, parameters) ?? []),
+      'without a majority, no seed listed',
+      'no list shows what a seed without a majority does with a new peer',
+    );
+  },
+});
+
+function inspectNewcomer(
+  history: RunHistory,
+  peer: NodeName,
+  { sinceMs }: CheckParameters,
+): Finding | undefined {
+  const registrations = registrationsIn(history).of(peer, Number.NEGATIVE_INFINITY);
+  const first = registrations[0]?.event;
+  if (first === undefined || first.atMs < sinceMs) return undefined;
+  const minorityAt = ({ atMs }: RunEvent) => minorityOf(history, first.atMs, atMs, peer);
+  const lists = seedsOf(history)
+    .flatMap((seed) => peerListsIn(history).conclusiveFor(peer, seed, first.atMs))
+    .filter(({ event }) => minorityAt(event) !== undefined);
+  const violations = lists
+    .filter(({ peers }) => peers.includes(peer))
+    .map(({ seed, event }) => ({
+      saw: `${seed} listed ${peer}, though ${minorityAt(event)} could reach it`,
+      evidence: [event, first],
+    }));
+  const isRefused = lists.some(
+    (list) =>
+      hasOthers(list) &&
+      registrations.some(
+        ({ seed, event }) => seed === list.seed && event.atMs + decisionMs <= list.event.atMs,
+      ),
+  );
+  return { peer, violations, isRefused: isRefused && isListable(history, peer) };
+}
+
+/** Seeds that never list a guest may not understand its messages. */
+function isListable(history: RunHistory, peer: NodeName): boolean {
+  const guests = history.nodes.filter(({ isGuest }) => isGuest).map(({ name }) => name);
+  if (!guests.includes(peer)) return true;
+  return peerListsIn(history).all.some(
+    ({ isAnswer, requester, peers }) =>
+      isAnswer && peers.some((one) => one !== requester && guests.includes(one)),
+  );
+}
+
+const removalsNeedMajority = invariantCheck({
+  rules: ['A16'],
+  expected: 'No seed removes a dead peer unless a majority of the seeds runs.',
+  takes: { about: 'the dead nodes (default: all)' },
+  needsSeedLists: true,
+  inspect(history, parameters) {
+    const findings = deadNodesOf(history, parameters).map(({ node: peer, atMs }): Finding => {
+      const bySeed = seedsOf(history).map((seed) => inspectRemoval(history, peer, seed, atMs));
+      const violations = bySeed.flatMap((finding) => finding.violations);
+      return { peer, violations, isRefused: bySeed.some(({ isRefused }) => isRefused) };
+    });
+    return combine(
+      findings,
+      'without a majority, no seed removed',
+      'no list or log shows what a seed without a majority does with a reported peer',
+    );
+  },
+});
+
+/** Lists decide. A seed's log counts only if no list shows the outcome. */
+function inspectRemoval(
+  history: RunHistory,
+  peer: NodeName,
+  seed: NodeName,
+  diedMs: number,
+): Omit<Finding, 'peer'> {
+  const minorityAt = ({ atMs }: RunEvent) => minorityOf(history, diedMs, atMs);
+  const counts = (event: RunEvent): boolean =>
+    event.atMs >= diedMs && minorityAt(event) !== undefined;
+  const removal = (event: RunEvent, ...more: RunEvent[]) => {
+    const saw = `${seed} removed ${peer}, though ${minorityAt(event)} were running`;
+    return { violations: [{ saw, evidence: [event, ...more] }], isRefused: false };
+  };
+  const lists = peerListsIn(history)
+    .conclusiveFor(peer, seed, Number.NEGATIVE_INFINITY)
+    .filter(hasOthers);
+  const last = lists.findLast(({ event }) => counts(event));
+  const listing = lists.findLast(
+    ({ peers, event }) => peers.includes(peer) && event.atMs <= (last?.event.atMs ?? diedMs),
+  );
+  // An earlier list may have lost the peer while the seeds had a majority.
+  const next = listing && lists[lists.indexOf(listing) + 1];
+  if (listing && next && counts(next.event)) {
+    const hasKeptList = availabilityIn(history).wasUp(seed, listing.event.atMs, next.event.atMs);
+    if (hasKeptList) return removal(next.event, listing.event);
+  }
+  const lines = logLinesIn(history);
+  const line = lines.of(seed, 'removed').find((one) => one.about === peer && counts(one));
+  const listedMs = listing?.event.atMs ?? Number.NEGATIVE_INFINITY;
+  if (line !== undefined && line.atMs > listedMs) return removal(line);
+  const isRefused = deadNodeReportsIn(history).all.some(
+    ({ seed: to, dead, event }) =>
+      to === seed && dead === peer && counts(event) && event.atMs + decisionMs <= listedMs,
+  );
+  return { violations: [], isRefused };
+}
+
+export const seedMajorityChecks = {
+  'newcomers-need-majority': newcomersNeedMajority,
+  'removals-need-majority': removalsNeedMajority,
+} as const satisfies Record<string, Check>;

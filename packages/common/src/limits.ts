@@ -344,6 +344,8 @@ export const LIMITS = {
   inquiriesMax: 64,
   /** Indirect probes per second after the burst; each needs a connection. */
   inquiriesPerSecondMax: 2,
+  /** Liveness intervals that witnesses can delay a report: as long again as the default strikes. */
+  suspicionIntervals: 3,
   /** Rows of the message list that are logged at exit or on `/ml`; these are kept at any age. */
   messageRowsMax: 100,
   /**

@@ -95,6 +95,11 @@ interface PeerSettings extends NodeSettings {
   strikes: number;
   /** `fast`: probe a neighbor at once when its connection closes. Default: `interval`. */
   detect: 'interval' | 'fast';
+  /**
+   * Ask other neighbors before one counts as dead. Default: `auto`, with `udp` or if the seeds
+   * decide by majority.
+   */
+  indirectProbes: 'auto' | 'on' | 'off';
   /** Random seed. Default: random. */
   rng: number;
   /** Unread messages to keep for `for await`; of more, the oldest is dropped. Default: 1,024. */

@@ -31,6 +31,11 @@ export interface PeerSettings {
   readonly strikesMax: number;
   /** Probe a neighbor at once when its connection closes. */
   readonly detectsFast?: boolean | undefined;
+  /**
+   * Ask other neighbors before one counts as dead (A16). `auto`, the default: with UDP, or once a
+   * seed says that the seeds decide by majority.
+   */
+  readonly indirectProbes?: 'auto' | 'on' | 'off' | undefined;
   /** Neighbors to connect to when joining; with fewer, the peer looks for more. */
   readonly neighborsMin: number;
   /** Further connect requests are refused. */

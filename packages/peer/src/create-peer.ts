@@ -103,6 +103,7 @@ function withDefaults(
     livenessIntervalMs: settings.livenessIntervalMs ?? 13_000,
     strikesMax: settings.strikesMax ?? 3,
     detectsFast: settings.detectsFast,
+    indirectProbes: settings.indirectProbes,
     neighborsMin: settings.neighborsMin ?? 4,
     neighborsMax: settings.neighborsMax ?? defaultNeighborsMax(overlay),
     isFullMesh: settings.isFullMesh ?? overlay === 'mesh',

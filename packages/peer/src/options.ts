@@ -223,6 +223,16 @@ export const peerProgram = {
       fallback: 'interval',
       fallbackText: 'interval',
     }),
+    indirectProbes: setting<'auto' | 'on' | 'off'>({
+      flag: '--indirect-probes',
+      value: 'WHEN',
+      meaning:
+        'ask other neighbors before one counts as dead: on; off; auto: with udp, or if the ' +
+        'seeds decide by majority',
+      parse: oneOf(['auto', 'on', 'off']),
+      fallback: 'auto',
+      fallbackText: 'auto',
+    }),
     neighborsMin: setting({
       flag: '--neighbors-min',
       heading: 'Neighbors:',

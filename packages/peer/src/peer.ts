@@ -31,6 +31,7 @@ import { SelfCheck } from './liveness/self-check.js';
 import { BanList } from './neighbors/ban-list.js';
 import { KnownKeys } from './neighbors/known-keys.js';
 import type { Neighbor, NeighborSource, ProtocolExtension } from './neighbors/neighbor.js';
+import { ConfirmedFirstSelector } from './neighbors/neighbor-selector.js';
 import { Neighbors } from './neighbors/neighbors.js';
 import { PeerControl } from './peer-control.js';
 import type { PeerParts } from './peer-parts.js';
@@ -87,15 +88,18 @@ export class Peer extends BaseNode {
       verifyAddress: (id) => addressVerifier.verify(addressOf(id)),
       foundAfterPartition: (peers) => this.neighbors.foundAfterPartition(peers),
       namedByNeighbor: (peers) => this.neighbors.namedByNeighbor(peers),
+      majorityOffered: () => this.liveness.indirectProbes.turnOn(this.neighbors.list()),
     });
-    this.neighbors = new Neighbors(this.context, parts.neighborSelector, this.discovery, {
+    const selector = new ConfirmedFirstSelector(parts.neighborSelector, this.discovery);
+    this.neighbors = new Neighbors(this.context, selector, this.discovery, {
       received: (text, source) => this.receive(text, source),
       added: (neighbor) => this.neighborAdded(neighbor),
       removed: (neighbor) => this.neighborRemoved(neighbor),
       disconnected: (neighbor) => this.liveness.disconnected(neighbor),
       reconnected: (neighbor) => this.liveness.reconnected(neighbor),
       needsPeers: (needsPeers) => this.discovery.setNeedsPeers(needsPeers),
-      extensionsFor: (neighbor) => this.extensions.map((one) => one.extensionNameFor(neighbor)),
+      extensionsFor: (neighbor) =>
+        this.extensions.flatMap((one) => one.extensionNameFor(neighbor) ?? []),
     });
     const hashCache = parts.hashCache ?? new MessageHashCache(limits.recentTextsMin);
     this.messages = new MessageList(limits, hashCache);
@@ -105,15 +109,12 @@ export class Peer extends BaseNode {
     if (parts.udpGossip !== undefined) {
       const { udpGossip } = parts;
       this.udpGossip = new UdpGossip(this.context, this.messages, this.neighbors, udpGossip, {
-        confirmedByOthers: (id) => this.liveness.confirmedByOthers(id),
         classicPeerFound: () => this.startGossip(),
         offenceCommitted: (offender, reason) => this.recordOffence(offender, reason),
         incompatible: (neighbor, reason) => this.neighbors.remove(neighbor, reason),
       });
     }
     this.files = parts.files && new FileSharing(this.context, parts.files);
-    const others = [this.discovery.extension, this.files].filter((one) => one !== undefined);
-    this.extensions = [...(this.udpGossip?.extensions ?? []), this.repair, ...others];
     const lastNumber = parts.lastMessageNumber ?? 0;
     const targets = this.udpGossip ?? this.neighbors;
     this.gossip = new Gossip(this.context, this.messages, targets, lastNumber, {
@@ -126,13 +127,12 @@ export class Peer extends BaseNode {
       },
       signatureInvalid: (offender) => this.recordOffence(offender, 'forged messages', true),
     });
-    this.liveness = new Liveness(this.context, {
+    this.liveness = new Liveness(this.context, this.udpGossip !== undefined, {
       redial: (neighbor) => this.neighbors.redial(neighbor),
       answered: (neighbor) => {
         this.neighbors.answered(neighbor);
         addressVerifier.verify(neighbor.address);
       },
-      suspected: (neighbor) => this.udpGossip?.suspected(neighbor),
       dead: (neighbor) => this.removeDead(neighbor),
       aliveButDisconnected: (neighbor) =>
         this.neighbors.remove(neighbor, 'connection lost, but the peer answers'),
@@ -143,6 +143,8 @@ export class Peer extends BaseNode {
     });
     const { context, discovery, neighbors, messages, gossip, repair, udpGossip, files } = this;
     const { liveness } = this;
+    const extensions = [udpGossip, liveness.indirectProbes, repair, discovery.extension, files];
+    this.extensions = extensions.filter((one) => one !== undefined);
     const sending = { messages, gossip, repair, udpGossip };
     const all = { context, discovery, neighbors, files, liveness, ...sending };
     const leave = () => this.leave();

@@ -127,6 +127,7 @@ function settingsOf(values: PeerValues, contacts: Contacts, limits: Limits): Pee
     neighborsMax,
     diffusionMs: values.diffusion,
     detectsFast: values.detect === 'fast',
+    indirectProbes: values.indirectProbes,
     logsPings: values.period !== undefined,
     wantsHistory: values.history,
     statusIntervalMs: values.statusInterval,
@@ -134,7 +135,7 @@ function settingsOf(values: PeerValues, contacts: Contacts, limits: Limits): Pee
 }
 
 function startRecord(
-  { config, transport, overlay, detect, alpha }: PeerValues,
+  { config, transport, overlay, detect, indirectProbes, alpha }: PeerValues,
   { seeds, neighbors, connect }: Contacts,
   settings: PeerSettings,
   rng: number,
@@ -157,6 +158,7 @@ function startRecord(
     neighborsMin: settings.neighborsMin,
     neighborsMax: settings.neighborsMax,
     ...(detect === 'fast' && { detect }),
+    ...(indirectProbes !== 'auto' && { indirectProbes }),
     rng,
   };
 }

@@ -51,6 +51,7 @@ export const RECORDS = {
       livenessIntervalMs: 'number',
       strikesMax: 'number',
       detect: 'text?',
+      indirectProbes: 'text?',
       neighborsMin: 'number',
       neighborsMax: 'number',
       alpha: 'number?',
@@ -247,6 +248,14 @@ export const RECORDS = {
   strike: {
     fields: { neighbor: 'text', strikes: 'number' },
     meaning: 'peer: a liveness request was not answered within an interval, or the port is closed',
+  },
+  suspected: {
+    fields: { neighbor: 'text', witnesses: 'list' },
+    meaning: 'peer: a neighbor seems dead, and these other neighbors were asked to probe it',
+  },
+  'witness-answered': {
+    fields: { neighbor: 'text', answer: 'text', from: 'text' },
+    meaning: 'peer: a witness has found the suspected neighbor `alive` or `silent`',
   },
   'dead-reported': {
     fields: { peer: 'text', message: 'text', seeds: 'list?', from: 'text?' },

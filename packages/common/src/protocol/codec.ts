@@ -13,6 +13,7 @@ import {
   parseIp,
   parsePort,
 } from '../address.js';
+import { isFingerprint } from '../fingerprint.js';
 import { LIMITS } from '../limits.js';
 import { quote } from '../log/log-line.js';
 import { failure, type Result, success } from '../result.js';
@@ -122,6 +123,7 @@ export function decodeStandard(text: string): Result<Message, DecodeError> {
       return decodeIds(text.slice(colon + 1), title.toLowerCase() as 'offered' | 'wanted');
     case 'Liveness Inquiry':
     case 'Liveness Testimony':
+    case 'Liveness Silence':
       return decodeThirdPartyLiveness(text.slice(colon + 1), title);
     case 'Extensions':
       return colon < 0 ? malformed('extensions') : decodeExtensions(text.slice(colon + 1));
@@ -289,11 +291,17 @@ function decodeDatedGossip(text: string): Result<DatedGossip, DecodeError> {
   return success({ kind: 'dated-gossip', sentAt, text: text.slice(localTimeLength) });
 }
 
-/** `Liveness Inquiry:ip:port` · `Liveness Testimony:ip:port` */
-function decodeThirdPartyLiveness(endpoint: string, title: string): Result<Message, DecodeError> {
-  const of = parseAddress(endpoint);
+/** `Liveness Inquiry:ip:port[:key]` · `Liveness Testimony:ip:port` · `Liveness Silence:ip:port` */
+function decodeThirdPartyLiveness(fields: string, title: string): Result<Message, DecodeError> {
+  const isInquiry = title === 'Liveness Inquiry';
+  const fingerprint = fields.slice(fields.lastIndexOf(':') + 1);
+  const hasKey = isInquiry && isFingerprint(fingerprint);
+  const of = parseAddress(hasKey ? fields.slice(0, -fingerprint.length - 1) : fields);
   if (!of.ok) return malformed(title.toLowerCase());
-  const kind = title === 'Liveness Inquiry' ? 'liveness-inquiry' : 'liveness-testimony';
+  if (isInquiry) {
+    return success({ kind: 'liveness-inquiry', of: of.value, ...(hasKey && { fingerprint }) });
+  }
+  const kind = title === 'Liveness Silence' ? 'liveness-silence' : 'liveness-testimony';
   return success({ kind, of: of.value });
 }
 
@@ -318,8 +326,12 @@ export function encode(message: Message): string {
       return encodeGossip(message);
     case 'dated-gossip':
       return message.sentAt + message.text;
-    case 'liveness-inquiry':
-      return `Liveness Inquiry:${formatAddress(message.of)}`;
+    case 'liveness-inquiry': {
+      const key = message.fingerprint === undefined ? '' : `:${message.fingerprint}`;
+      return `Liveness Inquiry:${formatAddress(message.of)}${key}`;
+    }
+    case 'liveness-silence':
+      return `Liveness Silence:${formatAddress(message.of)}`;
     case 'liveness-testimony':
       return `Liveness Testimony:${formatAddress(message.of)}`;
     case 'dead-node':

@@ -5,6 +5,7 @@
  * Timestamps are kept as text, because a reply must repeat them exactly.
  */
 import type { Address } from '../address.js';
+import type { Fingerprint } from '../fingerprint.js';
 
 /** `1700000000.123`: seconds since the epoch, as received. */
 export type Timestamp = string;
@@ -37,8 +38,10 @@ export type Message =
   | RangeContents
   /** `Offered:ids`: the sender has these messages. `Wanted:ids`: send these messages. */
   | { readonly kind: 'offered' | 'wanted'; readonly ids: readonly MessageId[] }
-  /** `Liveness Inquiry:ip:port`: is that node alive? `Liveness Testimony:ip:port`: it is. */
-  | { readonly kind: 'liveness-inquiry' | 'liveness-testimony'; readonly of: Address };
+  /** `Liveness Inquiry:ip:port`, with TLS followed by `:fingerprint`: is that node alive? */
+  | LivenessInquiry
+  /** `Liveness Testimony:ip:port`: it is. `Liveness Silence:ip:port`: it does not answer. */
+  | { readonly kind: 'liveness-testimony' | 'liveness-silence'; readonly of: Address };
 
 /** The first 64 bits of a message's SHA-256, hexadecimal. */
 export type MessageId = string;
@@ -88,6 +91,14 @@ export interface LivenessReply {
   readonly port?: number;
   readonly ownIp: string;
   readonly ownPort?: number;
+}
+
+/** Asks a neighbor to probe another node (A16). */
+export interface LivenessInquiry {
+  readonly kind: 'liveness-inquiry';
+  readonly of: Address;
+  /** The key that must answer there. */
+  readonly fingerprint?: Fingerprint;
 }
 
 /** A message for all peers: its timestamp, author and number (A7). */

@@ -22,6 +22,7 @@ function kindByFirstField(text: string): Message['kind'] | undefined {
     Holding: 'holding',
     'Liveness Inquiry': 'liveness-inquiry',
     'Liveness Testimony': 'liveness-testimony',
+    'Liveness Silence': 'liveness-silence',
     Offered: 'offered',
     Wanted: 'wanted',
   };

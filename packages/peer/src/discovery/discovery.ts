@@ -9,6 +9,8 @@ export interface Discovery {
   /** Oldest first, without this peer. */
   readonly knownPeers: readonly NodeId[];
   knows(id: NodeId): boolean;
+  /** The list of each seed, if the seeds decide by majority: then a single one is not trusted. */
+  readonly listsToCompare?: readonly (readonly NodeId[])[];
   /** Whether a newer list can be requested. */
   readonly canRefresh: boolean;
   /** Whether the peer waits for its first lists. */
@@ -51,4 +53,6 @@ export interface DiscoveryEvents {
   foundAfterPartition(peers: readonly NodeId[]): void;
   /** These peers are neighbors of a neighbor, so they are alive. */
   namedByNeighbor(peers: readonly NodeId[]): void;
+  /** A seed has said that the seeds decide by majority (A16). */
+  majorityOffered(): void;
 }

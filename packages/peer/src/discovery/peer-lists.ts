@@ -115,7 +115,8 @@ function firstItems(text: string, count: number): string {
 /** The lists of all seeds, merged: by the smallest position in any of them, then by address. */
 export class MergedPeerList {
   ids: readonly NodeId[] = [];
-  private lists: readonly (readonly NodeId[])[] = [];
+  /** The lists that were merged last. */
+  lists: readonly (readonly NodeId[])[] = [];
 
   /** @param selfId is left out. */
   constructor(
@@ -153,6 +154,14 @@ export class MergedPeerList {
     this.ids = ids;
     return true;
   }
+}
+
+/** The addresses that at least two lists name. @param lists each without duplicates. */
+export function confirmedIds(lists: readonly (readonly NodeId[])[]): Set<NodeId> {
+  const seen = new Set<NodeId>();
+  const confirmed = new Set<NodeId>();
+  for (const id of lists.flat()) (seen.has(id) ? confirmed : seen).add(id);
+  return confirmed;
 }
 
 function areSame<T>(some: readonly T[], others: readonly T[]): boolean {

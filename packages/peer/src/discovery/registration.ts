@@ -10,6 +10,7 @@ import { type Address, formatAddress, type NodeId } from '@hearsay/common/addres
 import type { CloseReason, Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
+import { majorityExtension } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
 import { checkHangUp } from '../liveness/liveness-probe.js';
 import { looksLikeList, ReceivedPeerList } from './peer-lists.js';
@@ -20,6 +21,8 @@ export type RegistrationState = 'unused' | 'connecting' | 'registering' | 'regis
 export interface RegistrationEvents {
   /** @param isFirst whether the peer was not registered before. */
   listReceived(isFirst: boolean): void;
+  /** The seed runs with `--decide majority`. */
+  majorityOffered(): void;
   /** The seed did not answer, or the connection closed. */
   registrationLost(
     registration: Registration,
@@ -183,7 +186,10 @@ export class Registration implements ConnectionHandler {
 
   private handleOther(connection: Connection, text: string): void {
     const message = decode(text);
-    if (message.ok && message.value.kind === 'extensions') return;
+    if (message.ok && message.value.kind === 'extensions') {
+      if (message.value.names.includes(majorityExtension)) this.events.majorityOffered();
+      return;
+    }
     const reason = message.ok ? `${message.value.kind} from a seed` : message.error.reason;
     this.drop(reason, text, connection);
   }

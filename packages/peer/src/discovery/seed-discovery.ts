@@ -9,7 +9,7 @@ import { encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
 import type { Discovery, DiscoveryEvents, DiscoveryFactory } from './discovery.js';
-import { MergedPeerList, PeerListLog } from './peer-lists.js';
+import { confirmedIds, MergedPeerList, PeerListLog } from './peer-lists.js';
 import { Registration, type RegistrationEvents } from './registration.js';
 
 /** Seeds to register with (A3). */
@@ -38,6 +38,8 @@ class SeedDiscovery implements Discovery, RegistrationEvents {
   private hasMajority: boolean | undefined;
   /** The known peers while fewer seeds than a majority answered. */
   private minorityList: ReadonlySet<NodeId> | undefined;
+  /** Whether any seed has said that the seeds decide by majority. */
+  private comparesLists = false;
   private hasLeft = false;
   private needsPeers = false;
   private refreshPauseMs: number;
@@ -70,6 +72,10 @@ class SeedDiscovery implements Discovery, RegistrationEvents {
 
   knows(id: NodeId): boolean {
     return this.mergedList.has(id);
+  }
+
+  get listsToCompare(): readonly (readonly NodeId[])[] {
+    return this.comparesLists ? this.mergedList.lists : [];
   }
 
   /** Classic seeds send their list only once. */
@@ -141,6 +147,11 @@ class SeedDiscovery implements Discovery, RegistrationEvents {
     if (this.refreshTimer.atMs === undefined) this.scheduleRefresh();
   }
 
+  majorityOffered(): void {
+    this.comparesLists = true;
+    this.events.majorityOffered();
+  }
+
   registrationLost({ seed }: Registration, reason: string, retryMs: number): void {
     // The seeds close the connection of a leaving peer.
     if (this.hasLeft) return;
@@ -190,7 +201,10 @@ class SeedDiscovery implements Discovery, RegistrationEvents {
     const minorityList = this.minorityList;
     if (minorityList === undefined) return;
     this.minorityList = undefined;
-    this.events.foundAfterPartition(this.knownPeers.filter((id) => !minorityList.has(id)));
+    const found = this.knownPeers.filter((id) => !minorityList.has(id));
+    const confirmed = confirmedIds(this.listsToCompare);
+    const preferred = found.filter((id) => confirmed.has(id));
+    this.events.foundAfterPartition(preferred.length > 0 ? preferred : found);
   }
 
   /** Merges the lists that have arrived, although others are pending. */

@@ -1,6 +1,10 @@
 /** Probes of a node over a separate connection to its address. */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
-import { OneShotRequest, type OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
+import {
+  OneShotRequest,
+  type OneShotRequestOptions,
+  type OneShotRequestOutcome,
+} from '@hearsay/common/node/one-shot-request';
 import { encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
@@ -17,16 +21,19 @@ export function isLivenessReply(text: string): boolean {
   return text.startsWith('Liveness Reply');
 }
 
-/** Sends a liveness request to a Hearsay peer. The timeout is one liveness interval. */
+/** Sends a liveness request: by default as to a Hearsay peer, with a timeout of one interval. */
 export function probeAddress(
   context: PeerContext,
   to: Address,
   done: (outcome: OneShotRequestOutcome) => void,
+  {
+    answerTimeoutMs = context.settings.livenessIntervalMs,
+    isLineFramed = true,
+  }: Partial<Pick<OneShotRequestOptions, 'answerTimeoutMs' | 'isLineFramed'>> = {},
 ): OneShotRequest {
-  const { connections, timers, runtime, settings } = context;
+  const { connections, timers, runtime } = context;
   const text = livenessRequest(context);
-  const answerTimeoutMs = settings.livenessIntervalMs;
-  const options = { to, text, isLineFramed: true, answerTimeoutMs, isAnswer: isLivenessReply };
+  const options = { to, text, isLineFramed, answerTimeoutMs, isAnswer: isLivenessReply };
   return new OneShotRequest(connections, timers, runtime.monotonicMs(), options, done);
 }
 

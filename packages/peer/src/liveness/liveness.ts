@@ -9,6 +9,9 @@
  * is removed but not reported.
  *
  * With `--detect fast`, a closed connection also starts a {@link FastProbe}.
+ *
+ * With {@link IndirectProbes}, the last strike only makes the neighbor a suspect. It is dead when
+ * most witnesses find it silent, and `suspicionIntervals` later whatever they say.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { OneShotRequest, OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
@@ -16,13 +19,12 @@ import type { Timer } from '@hearsay/common/node/timers';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
+import { IndirectProbes } from './indirect-probes.js';
 import { isLivenessReply, livenessRequest, probeAddress } from './liveness-probe.js';
 
 export interface LivenessEvents {
   redial(neighbor: Neighbor): void;
   answered(neighbor: Neighbor): void;
-  /** The next missed answer is the last strike. */
-  suspected(neighbor: Neighbor): void;
   dead(neighbor: Neighbor): void;
   /** It answers at its address, but not over the connection. */
   aliveButDisconnected(neighbor: Neighbor): void;
@@ -35,7 +37,7 @@ interface Watch {
   /** Monotonic time of the last request over the connection. */
   requestedAtMs: number | undefined;
   answeredAtAddress: boolean;
-  /** Another neighbor could reach it in this interval. */
+  /** With `--transport udp`: a witness could reach it, so this interval counts no strike. */
   isConfirmedByOthers: boolean;
   addressProbe: OneShotRequest | undefined;
   fastProbe: FastProbe | undefined;
@@ -43,15 +45,25 @@ interface Watch {
 }
 
 export class Liveness {
+  readonly indirectProbes: IndirectProbes;
   private readonly watches = new Map<NodeId, Watch>();
   private readonly fastProbeRate: TokenBucket;
 
   constructor(
     private readonly context: PeerContext,
+    isUdp: boolean,
     private readonly events: LivenessEvents,
   ) {
     const { quickLooksMax, quickLooksPerSecondMax } = context.limits;
     this.fastProbeRate = new TokenBucket(quickLooksMax, quickLooksPerSecondMax);
+    this.indirectProbes = new IndirectProbes(context, isUdp, {
+      hasStrikes: (neighbor) => this.strikesOf(neighbor) > 0,
+      foundAlive: ({ id }) => {
+        const watch = this.watches.get(id);
+        if (watch !== undefined) watch.isConfirmedByOthers = true;
+      },
+      foundSilent: (neighbor) => events.dead(neighbor),
+    });
   }
 
   /**
@@ -86,7 +98,10 @@ export class Liveness {
     const watch = this.watches.get(neighbor.id);
     if (watch === undefined || settings.detectsFast !== true) return;
     if (!this.fastProbeRate.take(runtime.monotonicMs())) return;
-    watch.fastProbe = new FastProbe(this.context, neighbor, () => this.events.dead(neighbor));
+    watch.fastProbe = new FastProbe(this.context, neighbor, () => {
+      // If the witnesses disagree, it is left to the intervals.
+      if (!this.indirectProbes.ask(neighbor)) this.events.dead(neighbor);
+    });
   }
 
   /**
@@ -97,6 +112,7 @@ export class Liveness {
     const watch = this.watches.get(neighbor.id);
     if (watch === undefined) return;
     watch.fastProbe?.cancel();
+    this.indirectProbes.cancel(neighbor);
     watch.requestedAtMs = this.context.runtime.monotonicMs();
     neighbor.send(livenessRequest(this.context));
   }
@@ -121,13 +137,8 @@ export class Liveness {
     watch.strikes = 0;
     watch.isAnswerPending = false;
     watch.answeredAtAddress = false;
+    this.indirectProbes.cancel(neighbor);
     this.events.answered(neighbor);
-  }
-
-  /** No strike is counted for this interval. */
-  confirmedByOthers(id: NodeId): void {
-    const watch = this.watches.get(id);
-    if (watch !== undefined) watch.isConfirmedByOthers = true;
   }
 
   /** The process was paused, so answers may have been missed. */
@@ -144,7 +155,7 @@ export class Liveness {
   }
 
   private tick(watch: Watch, nowMs: number): void {
-    const { runtime, settings } = this.context;
+    const { runtime, settings, limits } = this.context;
     const { neighbor } = watch;
     if (watch.isAnswerPending) {
       if (watch.answeredAtAddress) return this.events.aliveButDisconnected(neighbor);
@@ -153,7 +164,10 @@ export class Liveness {
         runtime.record({ event: 'strike', neighbor: neighbor.id, strikes: watch.strikes });
       }
     }
-    if (watch.strikes >= settings.strikesMax) return this.events.dead(neighbor);
+    if (watch.strikes >= settings.strikesMax) {
+      const mayWait = watch.strikes < settings.strikesMax + limits.suspicionIntervals;
+      if (!mayWait || !this.indirectProbes.ask(neighbor)) return this.events.dead(neighbor);
+    }
     watch.intervalTimer.set(nowMs + settings.livenessIntervalMs);
     this.startRequest(watch);
   }
@@ -179,8 +193,8 @@ export class Liveness {
       return;
     }
     const isLinked = neighbor.connection !== undefined;
-    const isLast = watch.strikes === settings.strikesMax - 1;
-    if (isLast) this.events.suspected(neighbor);
+    const isLast = watch.strikes >= settings.strikesMax - 1;
+    if (isLast) this.indirectProbes.lastRequestSent(neighbor);
     if (isLinked) neighbor.send(request);
     // Only the end that dialed restores a connection. Otherwise both would open one.
     else if (neighbor.isDialedByUs) return this.events.redial(neighbor);

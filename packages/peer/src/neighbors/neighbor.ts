@@ -167,8 +167,8 @@ const lineEndPattern = /[\r\n]/;
 
 /** A feature beyond version 1 of the protocol. Two neighbors use it if both offer it. */
 export interface ProtocolExtension {
-  /** The name to offer to a neighbor over each new connection. */
-  extensionNameFor(neighbor: Neighbor): string;
+  /** The name to offer to a neighbor over each new connection; undefined while it is off. */
+  extensionNameFor(neighbor: Neighbor): string | undefined;
   /** @param names all extensions that the neighbor offers. */
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void;
   /** @returns false if the message does not belong to this extension. */

@@ -23,7 +23,6 @@ import { banKeyOf } from '../neighbors/ban-list.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
 import { Acknowledgements } from './acknowledgements.js';
 import { ClassicUdpPeer } from './classic-udp-peer.js';
-import { IndirectProbes } from './indirect-probes.js';
 
 /** Prefix of the key in the list of extensions. */
 const extensionPrefix = 'datagrams/';
@@ -36,8 +35,6 @@ export interface UdpGossipOptions {
 }
 
 export interface UdpGossipEvents {
-  /** Another neighbor could reach a suspected one. */
-  confirmedByOthers(id: NodeId): void;
   classicPeerFound(): void;
   offenceCommitted(sender: GossipTarget | undefined, reason: string): void;
   incompatible(neighbor: Neighbor, reason: string): void;
@@ -58,13 +55,11 @@ export interface ReceivedDatagram extends MessageSource {
 }
 
 export class UdpGossip implements GossipTargets, ProtocolExtension {
-  readonly extensions: readonly ProtocolExtension[];
   private readonly givenPeers: ReadonlyMap<NodeId, ClassicUdpPeer>;
   /** Neighbors by the key that they were given. */
   private readonly byKey = new Map<string, Neighbor>();
   private keyCount = 0;
   readonly acknowledgements: Acknowledgements;
-  private readonly indirectProbes: IndirectProbes;
   private readonly silenceTimer: Timer;
 
   constructor(
@@ -75,8 +70,6 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     private readonly events: UdpGossipEvents,
   ) {
     this.acknowledgements = new Acknowledgements(context, messages);
-    this.indirectProbes = new IndirectProbes(context, (id) => events.confirmedByOthers(id));
-    this.extensions = [this, this.indirectProbes];
     const peers = options.fixedNeighbors.map((address) => new ClassicUdpPeer(context, address));
     this.givenPeers = new Map(peers.map((one) => [one.id, one]));
     this.silenceTimer = context.timers.create((nowMs) => this.checkSilentPeers(nowMs));
@@ -225,11 +218,6 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
   }
 
   // Missing and misbehaving neighbors
-
-  /** Asks other neighbors to probe one that does not answer. */
-  suspected(neighbor: Neighbor): void {
-    this.indirectProbes.probe(neighbor);
-  }
 
   /** A message was over a rate limit: an offence if the neighbor is its author. */
   messageRefused(sender: GossipTarget | undefined, author: NodeId | undefined): void {

@@ -72,6 +72,7 @@ export class DiscoveryNode extends BaseNode {
       verifyAddress: () => {},
       foundAfterPartition: (peers) => this.foundAfterPartition.push(...peers),
       namedByNeighbor: () => {},
+      majorityOffered: () => {},
     });
   }
 

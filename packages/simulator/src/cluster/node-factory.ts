@@ -91,6 +91,7 @@ export class NodeFactory {
   peer(runtime: Runtime, { address, index, signer }: PeerMember, state: PeerStartState): Peer {
     const { seeds, limits, hashCache, signatures } = this;
     const { transport, overlay, peer: settings } = this.plan;
+    const { indirectProbes } = settings;
     const isMesh = overlay === 'mesh';
     const found = isMesh
       ? { overlay, connect: state.knownPeers.map(formatAddress) }
@@ -107,6 +108,7 @@ export class NodeFactory {
       gossipCount: settings.gossipCount,
       livenessIntervalMs: settings.livenessIntervalMs,
       strikesMax: settings.strikesMax,
+      ...(indirectProbes && { indirectProbes }),
       neighborsMin: settings.neighborsMin,
       neighborsMax: settings.neighborsMax,
       alpha: settings.alpha,
@@ -138,8 +140,8 @@ export class NodeFactory {
     const { address, id, index, processNumber } = member;
     const { lastMessageNumber, knownPeers: given, files } = state;
     const isTalker = this.isTalker(index);
-    const { gossipIntervalMs, gossipCount, alpha, statusIntervalMs, diffusionMs, ...own } =
-      plan.peer;
+    const { gossipIntervalMs, gossipCount, alpha, diffusionMs } = plan.peer;
+    const { livenessIntervalMs, strikesMax, indirectProbes, neighborsMax } = plan.peer;
     const neighborsMin = Math.max(1, given.length);
     const clock = { gossipIntervalMs, gossipCount };
     const rng = this.random.below(2 ** 31);
@@ -152,8 +154,11 @@ export class NodeFactory {
       given: given.map(formatAddress),
       ...(diffusionMs === undefined ? {} : { diffusionMs }),
       ...(isTalker ? clock : {}),
-      ...own,
+      livenessIntervalMs,
+      strikesMax,
+      ...(indirectProbes && { indirectProbes }),
       neighborsMin,
+      neighborsMax,
       alpha,
       rng,
     });

@@ -41,6 +41,7 @@ const peer = z.strictObject({
   gossipCount: z.int().min(0).default(10).describe('like `--gossip-count`; 0: unlimited'),
   livenessIntervalMs: z.number().min(50).default(13_000).describe('like `--liveness-interval`'),
   strikesMax: z.int().min(1).default(3).describe('like `--strikes`'),
+  indirectProbes: z.enum(['auto', 'on', 'off']).optional().describe('like `--indirect-probes`'),
   neighborsMin: z.int().min(1).default(4).describe('like `--neighbors-min`'),
   neighborsMax: z.int().min(1).default(64).describe('like `--neighbors-max`; always 512 in a mesh'),
   statusIntervalMs: positive.default(10_000).describe('like `--status-interval`'),

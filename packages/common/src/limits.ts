@@ -2,7 +2,11 @@
  * Every limit of a node. The name contains the unit, the comment gives the reason. Tests use
  * smaller values; users never need to change them.
  */
+import { VOTING_LIMITS } from './voting-limits.js';
+
 export const LIMITS = {
+  ...VOTING_LIMITS,
+
   // Messages and framing
 
   /** Bytes of one message. Classic programs read 1,024 bytes at once and lose the rest. */

@@ -52,6 +52,10 @@ interface SeedSettings extends NodeSettings {
   trustReports: boolean;
   /** Time without an answer before a listed peer is probed. Default: 1 min. */
   probeInterval: Duration;
+  /** `majority`: a peer is listed or removed only if most seeds agree. Default: `alone`. */
+  decide: 'alone' | 'majority';
+  /** Folder in which the seed keeps its key and its list for the next start. Default: none. */
+  dataDir: string;
 }
 
 interface PeerSettings extends NodeSettings {

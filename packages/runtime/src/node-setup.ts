@@ -21,7 +21,7 @@ export interface NodeSetup<N extends Node = Node> {
   readonly listen: readonly Address[];
   /** Undefined for nodes without datagrams. */
   readonly datagramPort?: DatagramPort | undefined;
-  /** Enables encryption. */
+  /** Enables encryption. May change in `open`. */
   readonly credentials?: Credentials | undefined;
   /** Returns the address that other nodes use; undefined if there is none. */
   readonly advertise: (listenAddress: Address) => Address | undefined;
@@ -33,6 +33,8 @@ export interface NodeSetup<N extends Node = Node> {
    * @param logFile the path of the log.
    */
   readonly makeNode: (runtime: Runtime, ownAddress: Address, logFile?: string) => N;
+  /** Opens the files that are named after the node's port. Throws a {@link StartError}. */
+  readonly open?: (ownAddress: Address) => void;
   /** Closes the node's files, for a process that outlives the node. */
   readonly close?: () => void;
 }
@@ -42,7 +44,9 @@ export async function bindPorts(setup: NodeSetup): Promise<Listening & { ownAddr
   const listening = await listen(setup.listen, setup.datagramPort);
   if (!listening.ok) throw cannotListen(setup, listening.error);
   try {
-    return { ...listening.value, ownAddress: ownAddressOf(setup, listening.value.listenAddress) };
+    const ownAddress = ownAddressOf(setup, listening.value.listenAddress);
+    setup.open?.(ownAddress);
+    return { ...listening.value, ownAddress };
   } catch (error) {
     releasePorts(listening.value);
     throw error;

@@ -2,24 +2,8 @@
  * Stores known peers and seen messages in a file. Each entry is appended synchronously (about 5
  * µs), so killing the process loses nothing. From time to time the file is replaced by a new one
  * without outdated entries.
- *
- * The file names the process that writes it, and other processes refuse to use it. This is no lock:
- * processes that start at the same time or in different containers do not notice each other.
  */
-import {
-  appendFileSync,
-  closeSync,
-  fstatSync,
-  fsyncSync,
-  openSync,
-  readFileSync,
-  readSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
-import { dirname } from 'node:path';
+import { appendFileSync, closeSync, fstatSync, readSync } from 'node:fs';
 import type { NodeId } from '@hearsay/common/address';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { KnownPeer, PeerStore, StoredMessage } from '@hearsay/common/node/peer-store';
@@ -32,10 +16,13 @@ import {
   removedPeerLine,
 } from '@hearsay/common/node/peer-store';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { isSameFile } from './files/folder-file.js';
-import { makeFolder } from './files/make-folder.js';
-import { toUtf8 } from './files/text-file.js';
-import { hasFileOpen } from './other-process.js';
+import {
+  checkSameFile,
+  describeError,
+  describeProblem,
+  readJournal,
+  replaceJournal,
+} from './files/journal-file.js';
 
 /**
  * Opens or creates the file. The error is one line. Never throws.
@@ -48,23 +35,17 @@ export function openPeerStoreFile(
   limits: Limits = LIMITS,
 ): Result<PeerStore & { close(): void }, string> {
   try {
-    makeFolder(dirname(path));
-    const isThere = statSync(path, { throwIfNoEntry: false }) !== undefined;
-    // Replace the target of a link, not the link.
-    const file = isThere ? realpathSync(path) : path;
-    const store = isThere
-      ? readPeerStoreFile(file, limits)
-      : success(new InMemoryPeerStore(limits));
-    return store.ok ? success(new PeerStoreFile(file, store.value, warn, limits)) : store;
+    const found = readJournal(path, limits.memoryFileBytesMax, alternative);
+    if (!found.ok) return found;
+    const { path: file, text = Buffer.alloc(0) } = found.value;
+    const store = new InMemoryPeerStore(limits);
+    const parsed = parsePeerStore(text, store);
+    if (!parsed.ok) return failure(describeProblem(file, parsed.error));
+    return success(new PeerStoreFile(file, store.forNextRun(Date.now()), warn, limits));
   } catch (error) {
     return failure(`${path}: ${describeError(error)}: change that, or ${alternative}`);
   }
 }
-
-const writerLine = `# Process ${process.pid} writes here.\n`;
-const writerPattern = /^# Process (\d+) writes here/m;
-/** Contains `writerLine`. */
-const headingBytesMax = 1_024;
 
 const alternative = 'name another with --known-peers';
 
@@ -136,8 +117,7 @@ class PeerStoreFile implements PeerStore {
 
   /** Removes old messages. The rest is copied without parsing, so that the peer is not blocked. */
   private rewrite(file: number): void {
-    const found = statSync(this.path, { throwIfNoEntry: false });
-    if (!isSameFile(found, fstatSync(file))) throw new Error('the file was removed or replaced');
+    checkSameFile(this.path, file);
     const recent = Buffer.allocUnsafe(this.bytes - this.rewrittenBytes);
     readSync(file, recent, 0, recent.length, this.rewrittenBytes);
     this.replace(recent);
@@ -146,46 +126,11 @@ class PeerStoreFile implements PeerStore {
 
   /** Writes a new file with the known peers and these lines, then renames it. */
   private replace(lines: Buffer): void {
-    const temporaryPath = `${this.path}.new`;
-    // It may be left over from a crash; a link must not be followed.
-    rmSync(temporaryPath, { force: true });
-    const file = openSync(temporaryPath, 'ax+', 0o600);
-    try {
-      const peers = this.currentStore.currentPeers.map(peerLine);
-      appendFileSync(file, [peerStoreHeader, writerLine, ...peers].join(''));
-      appendFileSync(file, lines);
-      fsyncSync(file);
-      renameSync(temporaryPath, this.path);
-    } catch (error) {
-      closeSync(file);
-      throw error;
-    }
+    const peers = this.currentStore.currentPeers.map(peerLine).join('');
+    const file = replaceJournal(this.path, peerStoreHeader, peers, lines);
     this.file = file;
     this.bytes = fstatSync(file).size;
     this.rewrittenBytes = this.bytes;
     this.rewrittenAtMs = Date.now();
   }
-}
-
-function readPeerStoreFile(path: string, limits: Limits): Result<InMemoryPeerStore, string> {
-  const stats = statSync(path);
-  if (!stats.isFile()) return failure(`${path}: this is not a file: ${alternative}`);
-  if (stats.size > limits.memoryFileBytesMax) {
-    return failure(`${path}: larger than ${limits.memoryFileBytesMax} bytes: ${alternative}`);
-  }
-  const text = toUtf8(readFileSync(path));
-  const writer = Number(writerPattern.exec(text.toString('latin1', 0, headingBytesMax))?.[1]);
-  if (hasFileOpen(writer, path)) {
-    return failure(`${path}: process ${writer} is writing this file: stop it, or ${alternative}`);
-  }
-  const store = new InMemoryPeerStore(limits);
-  const parsed = parsePeerStore(text, store);
-  if (parsed.ok) return success(store.forNextRun(Date.now()));
-  const { line, text: quoted, fix } = parsed.error;
-  return failure(`${path}:${line}: ${JSON.stringify(quoted)} is not valid: ${fix}`);
-}
-
-/** Removes the system call that Node appends. */
-function describeError(error: unknown): string {
-  return (error as Error).message.replace(/, \w+( '.*')?$/, '');
 }

@@ -71,8 +71,8 @@ class NodeRun {
   }
 
   async start(): Promise<void> {
-    const { limits, credentials } = this.options;
     const listening = await orExit(this.options.role, bindPorts(this.options));
+    const { limits, credentials } = this.options;
     const { listenAddress, ownAddress } = listening;
     // Binding the port ensures that no other run of this node writes the file.
     const log = this.openLog(ownAddress, listenAddress.port);

@@ -10,10 +10,12 @@ const values = commandLineOrExit(seedProgram);
 
 // No `await`, since this is bundled as CommonJS.
 void orExit('seed', setUpSeed(values, commandMachine('seed'))).then((setup) =>
-  runNode({
-    ...setup,
-    logDir: values.logDir,
-    logFormat: values.logFormat,
-    quiet: values.quiet,
-  }),
+  // No copy, since the credentials may change when the data file is read.
+  runNode(
+    Object.assign(setup, {
+      logDir: values.logDir,
+      logFormat: values.logFormat,
+      quiet: values.quiet,
+    }),
+  ),
 );

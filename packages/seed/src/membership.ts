@@ -31,13 +31,13 @@ export class Membership {
   readonly list: PeerList;
   removals = 0;
   refusals = 0;
-  private readonly prober: Prober;
-  private readonly bulkProbes: BulkProbes;
+  private readonly prober: Prober<RegisteredPeer>;
+  protected readonly bulkProbes: BulkProbes;
 
   constructor(
-    private readonly context: NodeContext,
+    protected readonly context: NodeContext,
     private readonly probeIntervalMs: number,
-    private readonly events: MembershipEvents,
+    protected readonly events: MembershipEvents,
   ) {
     const { namedPeersMax, sampledPeersMax, removedPeersMax } = context.limits;
     this.list = new PeerList(
@@ -46,7 +46,7 @@ export class Membership {
       events.samplingSecret,
       removedPeersMax,
     );
-    this.prober = new Prober(
+    this.prober = new Prober<RegisteredPeer>(
       context,
       (peer, outcome, fingerprint) => this.handleProbeOutcome(peer, outcome, fingerprint),
       (peer) =>
@@ -118,7 +118,7 @@ export class Membership {
     this.prober.restart();
   }
 
-  private addUnlisted(address: Address): RegisteredPeer {
+  protected addUnlisted(address: Address): RegisteredPeer {
     const { timers, limits } = this.context;
     if (this.list.unlistedCount >= limits.unlistedPeersMax) {
       this.evict(this.list.oldestUnlisted, 'unlistedPeersMax');
@@ -129,6 +129,7 @@ export class Membership {
       kind: 'classic',
       fingerprint: undefined,
       isListed: false,
+      isRestored: false,
       connections: new Set(),
       logBudget: new TokenBucket(limits.linksPerPeerMax, limits.registeredRecordsPerSecondMax),
       answeredAtMs: Number.NEGATIVE_INFINITY,
@@ -169,7 +170,12 @@ export class Membership {
     else this.probe(peer);
   }
 
-  private probe(peer: RegisteredPeer): void {
+  protected probeLater(peer: RegisteredPeer): void {
+    const { runtime, random } = this.context;
+    peer.probeTimer.set(runtime.monotonicMs() + random.jitter(this.probeIntervalMs));
+  }
+
+  protected probe(peer: RegisteredPeer): void {
     peer.probeTimer.clear();
     this.prober.probe(peer);
   }
@@ -191,13 +197,13 @@ export class Membership {
     const bulkAccusation = this.bulkProbes.accusationAgainst(peer);
     if (bulkAccusation !== undefined) accusations.unshift(bulkAccusation);
     if (accusations.length > 0) {
-      this.removeReported(peer, accusations);
+      this.foundDead(peer, outcome, accusations);
     } else if (peer.isListed && isAlive) {
       this.remove(peer, 'a different key answers there');
     } else if (peer.isListed) {
       peer.missedProbes += 1;
-      if (peer.missedProbes >= limits.sweepStrikesMax) this.remove(peer, 'silent');
-      else peer.probeTimer.set(nowMs + random.jitter(this.probeIntervalMs));
+      if (peer.missedProbes >= limits.sweepStrikesMax) this.foundDead(peer, outcome, []);
+      else this.probeLater(peer);
     } else if (nowMs >= peer.dialBackUntilMs) {
       this.remove(peer, 'never answered');
     } else {
@@ -210,10 +216,10 @@ export class Membership {
    * Stores the key of a new peer, and rejects connections with other keys. @returns whether the
    * right key answered.
    */
-  private identifyKey(peer: RegisteredPeer, fingerprint: Fingerprint | undefined): boolean {
+  protected identifyKey(peer: RegisteredPeer, fingerprint: Fingerprint | undefined): boolean {
     if (peer.isListed || fingerprint === undefined) return peer.fingerprint === fingerprint;
     peer.fingerprint = fingerprint;
-    return this.events.keyIdentified(peer);
+    return this.events.keyIdentified(peer) || peer.isRestored;
   }
 
   private confirmAlive(
@@ -232,10 +238,21 @@ export class Membership {
     for (const accusation of accusations) this.rejectReport(peer.id, 'it answers', accusation);
     this.bulkProbes.recordOutcome(peer, true);
     if (peer.isListed) this.list.refresh(peer);
-    else this.markListed(peer);
+    else this.foundNew(peer);
   }
 
-  private markListed(peer: RegisteredPeer): void {
+  /** A peer that is not listed has answered. */
+  protected foundNew(peer: RegisteredPeer): void {
+    this.markListed(peer);
+  }
+
+  /** A listed peer is silent after a report, or several times in a row. */
+  protected foundDead(peer: RegisteredPeer, _: ProbeOutcome, accusations: Accusation[]): void {
+    if (accusations.length > 0) this.removeReported(peer, accusations);
+    else this.remove(peer, 'silent');
+  }
+
+  protected markListed(peer: RegisteredPeer): void {
     const { list, context } = this;
     if (list.listedCount >= context.limits.peersMax) this.evict(list.longestSilent, 'peersMax');
     list.markListed(peer);
@@ -243,7 +260,7 @@ export class Membership {
     this.events.listed(peer);
   }
 
-  private remove(peer: RegisteredPeer, reason: string, reporter?: string): void {
+  protected remove(peer: RegisteredPeer, reason: string, reporter?: string): void {
     peer.probeTimer.clear();
     this.prober.cancel(peer);
     this.list.delete(peer);

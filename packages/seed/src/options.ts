@@ -9,7 +9,7 @@ import {
   quietSetting,
   statusIntervalSetting,
 } from '@hearsay/runtime/cli/common-settings';
-import { duration, ip, oneOf, port } from '@hearsay/runtime/cli/option-values';
+import { duration, ip, oneOf, path, port } from '@hearsay/runtime/cli/option-values';
 import { type Program, type Settings, setting, type Values } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 
@@ -20,6 +20,8 @@ export const seedProgram = {
   examples: [
     { command: 'npx --no-install seed', does: 'use the next free entry of config.txt' },
     { command: 'npx --no-install seed --port 5002', does: 'the seed at port 5002' },
+    { command: 'npx --no-install seed --decide majority', does: 'vote with the other seeds' },
+    { command: 'npx --no-install seed --data-dir data', does: 'keep the list across restarts' },
     { command: 'npx --no-install seed --trust-reports', does: 'remove reported peers at once' },
     { command: 'npx --no-install seed --log-format json', does: 'log as JSON lines' },
   ],
@@ -52,8 +54,24 @@ export const seedProgram = {
     }),
     key: { ...keySetting, heading: 'Encryption (--transport tls):' },
     cert: certSetting,
+    decide: setting<'alone' | 'majority'>({
+      heading: 'Peer list:',
+      flag: '--decide',
+      value: 'HOW',
+      meaning: 'alone, or majority: list or remove a peer only if most seeds agree',
+      parse: oneOf(['alone', 'majority']),
+      fallback: 'alone',
+      fallbackText: 'alone',
+    }),
+    dataDir: setting<string | undefined>({
+      flag: '--data-dir',
+      value: 'DIR',
+      meaning: 'folder in which the seed keeps its key and its list for the next start',
+      parse: path,
+      fallback: undefined,
+      fallbackText: 'none',
+    }),
     trustReports: {
-      heading: 'Dead peers:',
       flag: '--trust-reports',
       meaning:
         'remove reported peers without probing them, as older editions of the assignment require',

@@ -28,6 +28,8 @@ export interface RegisteredPeer {
    */
   fingerprint: Fingerprint | undefined;
   isListed: boolean;
+  /** Whether it registered with an earlier run of the seed, so that it has no connection. */
+  isRestored: boolean;
   /** Open connections over which it registered, oldest first. */
   readonly connections: Set<Connection>;
   /** Limits its `registered` records. */

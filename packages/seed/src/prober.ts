@@ -15,30 +15,31 @@ import type { Accusation, RegisteredPeer } from './peer-list.js';
 /** `unknown`: the seed had no resources for the probe. */
 export type ProbeOutcome = 'alive' | 'refused' | 'silent' | 'unknown';
 
+export type ProbeTarget = Readonly<
+  Pick<RegisteredPeer, 'address' | 'kind' | 'isListed' | 'accusations' | 'answeredAtMs'>
+>;
+
 /** @param fingerprint the key that answered, with TLS. */
-type ProbeCallback = (
-  peer: RegisteredPeer,
-  outcome: ProbeOutcome,
-  fingerprint?: Fingerprint,
-) => void;
+type ProbeCallback<T> = (peer: T, outcome: ProbeOutcome, fingerprint?: Fingerprint) => void;
 
-export class Prober {
-  private readonly running = new Map<RegisteredPeer, OneShotRequest>();
-  private readonly pending = new Set<RegisteredPeer>();
-  private readonly timedOut = new Set<RegisteredPeer>();
-  private readonly accused = new Set<RegisteredPeer>();
-  private readonly listed = new Set<RegisteredPeer>();
-  private readonly newcomers = new LifoQueue<RegisteredPeer>();
-  private readonly silent = new Set<RegisteredPeer>();
+export class Prober<T extends ProbeTarget> {
+  private readonly running = new Map<T, OneShotRequest>();
+  private readonly pending = new Set<T>();
+  private readonly timedOut = new Set<T>();
+  private readonly accused = new Set<T>();
+  private readonly listed = new Set<T>();
+  private readonly newcomers = new LifoQueue<T>();
+  private readonly silent = new Set<T>();
 
+  /** @param isAccused whether a listed peer must answer quickly. */
   constructor(
     private readonly context: NodeContext,
-    private readonly onOutcome: ProbeCallback,
-    private readonly isAccused: (peer: RegisteredPeer) => boolean,
+    private readonly onOutcome: ProbeCallback<T>,
+    private readonly isAccused: (peer: T) => boolean = () => true,
   ) {}
 
   /** A queued peer may move to another queue, if it was reported meanwhile. */
-  probe(peer: RegisteredPeer): void {
+  probe(peer: T): void {
     if (this.running.has(peer) || this.accused.has(peer) || this.silent.has(peer)) return;
     this.pending.add(peer);
     this.leaveQueues(peer);
@@ -46,11 +47,11 @@ export class Prober {
     this.startPending();
   }
 
-  isPending(peer: RegisteredPeer): boolean {
+  isPending(peer: T): boolean {
     return this.pending.has(peer);
   }
 
-  cancel(peer: RegisteredPeer): void {
+  cancel(peer: T): void {
     this.running.get(peer)?.cancel();
     this.running.delete(peer);
     this.pending.delete(peer);
@@ -71,12 +72,12 @@ export class Prober {
     }
   }
 
-  private queueOf(peer: RegisteredPeer): Set<RegisteredPeer> | LifoQueue<RegisteredPeer> {
+  private queueOf(peer: T): Set<T> | LifoQueue<T> {
     if (peer.isListed) return peer.accusations.length > 0 ? this.accused : this.listed;
     return this.timedOut.has(peer) ? this.silent : this.newcomers;
   }
 
-  private leaveQueues(peer: RegisteredPeer): void {
+  private leaveQueues(peer: T): void {
     for (const queue of [this.accused, this.listed, this.newcomers, this.silent]) {
       queue.delete(peer);
     }
@@ -90,7 +91,7 @@ export class Prober {
     }
   }
 
-  private takeNext(): RegisteredPeer | undefined {
+  private takeNext(): T | undefined {
     const unlistedCount = [...this.running.keys()].filter((peer) => !peer.isListed).length;
     const isNewcomerTurn = unlistedCount < this.context.limits.newcomerProbesMax;
     const first = isNewcomerTurn ? this.newcomers.takeNewest() : undefined;
@@ -103,8 +104,8 @@ export class Prober {
    * The reported peer with the oldest answer. One that answered just now may be reported again at
    * once, and must not delay the others.
    */
-  private takeAccused(): RegisteredPeer | undefined {
-    let longest: RegisteredPeer | undefined;
+  private takeAccused(): T | undefined {
+    let longest: T | undefined;
     for (const peer of this.accused) {
       if (longest === undefined || peer.answeredAtMs < longest.answeredAtMs) longest = peer;
     }
@@ -112,7 +113,7 @@ export class Prober {
     return longest;
   }
 
-  private start(peer: RegisteredPeer): void {
+  private start(peer: T): void {
     const { runtime, timers, connections, limits, self } = this.context;
     const timestamp = formatTimestamp(runtime.wallMs());
     const isUrgent = !peer.isListed || this.isAccused(peer);
@@ -139,7 +140,7 @@ export class Prober {
     this.running.set(peer, request);
   }
 
-  private finish(peer: RegisteredPeer, outcome: ProbeOutcome, fingerprint?: Fingerprint): void {
+  private finish(peer: T, outcome: ProbeOutcome, fingerprint?: Fingerprint): void {
     this.running.delete(peer);
     this.pending.delete(peer);
     if (outcome === 'silent') this.timedOut.add(peer);
@@ -148,7 +149,7 @@ export class Prober {
   }
 }
 
-function takeFirst(queue: Set<RegisteredPeer>): RegisteredPeer | undefined {
+function takeFirst<T>(queue: Set<T>): T | undefined {
   const [first] = queue;
   if (first !== undefined) queue.delete(first);
   return first;

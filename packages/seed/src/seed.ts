@@ -3,7 +3,8 @@
  *
  * A peer that registers gets the list at once (A3, A4), but is listed only after it has answered a
  * liveness request. A dead report (A12) removes a peer only if the peer does not answer the seed
- * itself, unless `trustReports` is set. A closed connection removes no peer.
+ * itself, unless `trustReports` is set. A closed connection removes no peer. With `majority`, what
+ * the seed finds is only its vote (A16).
  */
 import {
   type Address,
@@ -21,13 +22,23 @@ import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
-import type { DeadNodeMessage, Message } from '@hearsay/common/protocol/message';
+import {
+  type DeadNodeMessage,
+  type Message,
+  majorityExtension,
+} from '@hearsay/common/protocol/message';
 import { isNumberedRegistration, toNumberedList } from '@hearsay/common/protocol/spellings';
 import type { Random } from '@hearsay/common/random';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import { Membership } from './membership.js';
-import { type Accusation, classicListText, matchesKey, type RegisteredPeer } from './peer-list.js';
+import { examineReport } from './dead-reports.js';
+import { Membership, type MembershipEvents } from './membership.js';
+import { classicListText, matchesKey, type RegisteredPeer } from './peer-list.js';
 import { ReportForwarder } from './report-forwarder.js';
+import { type SeedStore, StoreWriter } from './store/store-writer.js';
+import { MajorityMembership } from './voting/majority-membership.js';
+import { isGreeting } from './voting/messages.js';
+import type { VotingOptions } from './voting/voters.js';
+import type { Voting } from './voting/voting.js';
 
 export interface SeedSettings {
   /** Remove reported peers without probing them, as older editions of the assignment require. */
@@ -47,6 +58,10 @@ export interface SeedOptions {
   readonly settings: SeedSettings;
   /** Peers known before a restart. They are listed again after they have answered. */
   readonly peers?: readonly Address[];
+  /** The data file, with the peers of the last run. */
+  readonly store?: SeedStore | undefined;
+  /** Given if the seed decides by majority. */
+  readonly majority?: VotingOptions | undefined;
   readonly limits?: Limits;
   /** Random text for the {@link PeerSampler}. */
   readonly secret?: string;
@@ -62,7 +77,9 @@ interface RegisteredConnection {
 
 export class Seed extends BaseNode {
   private readonly registeredConnections = new Map<Connection, RegisteredConnection>();
+  readonly voting: Voting | undefined;
   private readonly membership: Membership;
+  private readonly store: StoreWriter | undefined;
   private readonly forwarders: readonly ReportForwarder[];
   private readonly statusTimer: Timer;
   private registrations = 0;
@@ -71,29 +88,43 @@ export class Seed extends BaseNode {
   constructor(private readonly options: SeedOptions) {
     const limits = options.limits ?? LIMITS;
     super(options.runtime, limits, limits.seedLinksMax, limits.probeMs, limits.seedVisitorLinksMax);
-    const { runtime, random, self, seeds, settings } = options;
+    const { runtime, random, self, seeds, settings, majority } = options;
     const { timers, connections, log } = this;
     const context: NodeContext = { runtime, timers, connections, log, random, limits, self };
-    this.membership = new Membership(context, settings.probeIntervalMs, {
+    this.store = options.store && new StoreWriter(context, options.store);
+    const events: MembershipEvents = {
       samplingSecret: options.secret ?? String(random.fraction()),
       keyIdentified: (peer) => this.rejectOtherKeys(peer),
       listed: (peer) => this.keepConnectionsOf(peer),
-      removed: (peer) => this.closeConnectionsOf(peer),
+      removed: (peer) => {
+        this.store?.delete('peer', peer.id);
+        this.closeConnectionsOf(peer);
+      },
       reportAccepted: (report) => {
         for (const forwarder of this.forwarders) forwarder.forward(report);
       },
-    });
+    };
+    const { probeIntervalMs } = settings;
+    const voter =
+      majority &&
+      new MajorityMembership(context, probeIntervalMs, events, seeds, majority, this.store);
+    this.membership = voter ?? new Membership(context, probeIntervalMs, events);
+    this.voting = voter?.voting;
     this.statusTimer = this.timers.create((nowMs) => this.writeStatus(nowMs));
     this.forwarders = seeds
       .filter((seed) => !sameAddress(seed, self))
       .map((seed) => new ReportForwarder(context, seed));
   }
 
+  /** In order of registration. */
   get listedPeers(): readonly NodeId[] {
     return this.membership.list.listedIds;
   }
 
   protected onStart(): void {
+    this.voting?.start();
+    for (const { address, kind } of this.store?.data.peers ?? [])
+      this.membership.admit(address, kind).isRestored = true;
     for (const address of this.options.peers ?? []) this.membership.admit(address, 'hearsay');
     this.writeStatus(this.runtime.monotonicMs());
   }
@@ -104,7 +135,12 @@ export class Seed extends BaseNode {
 
   protected onInputLine(): void {}
 
+  protected override onBatchEnd(): void {
+    this.store?.sync();
+  }
+
   protected onStop(reason: string): void {
+    this.store?.sync();
     this.runtime.record({ event: 'stopped', reason });
     this.runtime.exit();
   }
@@ -126,6 +162,7 @@ export class Seed extends BaseNode {
       case 'register':
         return this.register(connection, message, text);
       case 'dead-node':
+        if (this.voting && isGreeting(message)) return this.voting.accept(connection, message);
         return this.handleReport(connection, message, text);
       case 'liveness-request':
         return this.replyToLivenessRequest(connection, message, this.options.self);
@@ -147,6 +184,8 @@ export class Seed extends BaseNode {
   private readonly registeredHandler: ConnectionHandler = {
     messageReceived: (connection, text) => this.onMessage(connection, text),
     ended: (connection) => {
+      // The answer may still wait for the disk.
+      this.store?.sync();
       this.detachConnection(connection);
       this.connections.close(connection);
     },
@@ -181,12 +220,28 @@ export class Seed extends BaseNode {
     if ([self, ...seeds].some((seed) => sameAddress(seed, address))) {
       return this.refuseRegistration(connection, id, 'the address of a seed', text);
     }
+    if (this.store?.isFailing && this.store.data.get('peer', id) === undefined)
+      return this.refuseUnsaved(connection, id, text);
     const peer = this.membership.admit(address, connection.kind, connection.fingerprint);
     // It may have been evicted to make room for the probe.
     if (!this.connections.isOpen(connection)) return;
     if (!matchesKey(peer, connection.fingerprint)) return this.rejectKey(connection, peer, text);
     if (existing === undefined) this.attachConnection(connection, peer, text);
-    this.sendList(connection, peer, text);
+    if (existing === undefined && this.voting && message.isTagged)
+      this.connections.send(connection, encode({ kind: 'extensions', names: [majorityExtension] }));
+    if (this.store === undefined) return this.sendList(connection, peer, text);
+    this.store.save('peer', id, peer.kind);
+    this.store.whenSynced('peer', id, (isSaved) => {
+      if (isSaved) this.sendList(connection, peer, text);
+      else this.refuseUnsaved(connection, id, text);
+    });
+  }
+
+  /** The peer then turns to another seed, and tries this one again later. */
+  private refuseUnsaved(connection: Connection, peer: NodeId, message: string): void {
+    this.refuseRegistration(connection, peer, 'the data file cannot be written', message);
+    this.detachConnection(connection);
+    this.connections.close(connection);
   }
 
   private refuseRegistration(
@@ -302,46 +357,12 @@ export class Seed extends BaseNode {
       this.connections.send(connection, encode({ kind: 'extensions', names: [] }));
     const peer = formatEndpoint(report.ip, report.port);
     this.log.writeRequired({ event: 'dead-reported', peer, message: text, from: connection.from });
-    const accusation: Accusation = {
-      reporter: formatEndpoint(report.reporterIp, report.reporterPort),
-      from: connection.from,
-      report,
-      isPassedOn: false,
-    };
-    const { trustReports } = this.options.settings;
-    const [first, second] = this.accusedOf(report);
-    if (first === undefined) {
-      // All neighbors of a dead peer report it.
-      const wasListed = this.membership.list.wasListed(peer);
-      this.membership.rejectReport(
-        peer,
-        wasListed ? 'already removed' : 'not on the list',
-        accusation,
-      );
-    } else if (second === undefined) {
-      if (trustReports) this.membership.removeReported(first, [accusation]);
-      else this.membership.accuse(first, accusation);
-    } else if (trustReports) {
-      this.membership.rejectReport(peer, 'several peers at this IP', accusation);
-    } else {
-      this.membership.accuseAllAt(report.ip, accusation);
-    }
-  }
-
-  private accusedOf({ ip, port }: DeadNodeMessage): Iterable<RegisteredPeer> {
-    if (port === undefined) return this.membership.list.listedAt(ip);
-    const peer = this.membership.list.get(formatAddress({ ip, port }));
-    return peer === undefined ? [] : [peer];
+    examineReport(this.membership, report, connection.from, this.options.settings.trustReports);
   }
 
   private writeStatus(nowMs: number): void {
     this.statusTimer.set(nowMs + this.options.settings.statusIntervalMs);
     this.recordStatus(this.status());
-  }
-
-  /** In order of registration. */
-  get listed(): readonly NodeId[] {
-    return this.membership.list.listedIds;
   }
 
   status(): RecordOf<'seed-status'> {

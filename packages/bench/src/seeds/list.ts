@@ -37,8 +37,8 @@ export function measureList(peers: number, forMs: number): ListResult {
   }
   runtime.runUntil(seed, settleMs);
   const addedBytes = usedBytes().all - beforeBytes;
-  if (seed.listed.length < peers)
-    throw new Error(`the seed listed only ${seed.listed.length} of ${peers} peers`);
+  if (seed.listedPeers.length < peers)
+    throw new Error(`the seed listed only ${seed.listedPeers.length} of ${peers} peers`);
   let requestCount = 0;
   runtime.sentBytes = 0;
   const listsPerS = measureRate(forMs, () => {

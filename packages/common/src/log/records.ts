@@ -26,6 +26,8 @@ export const RECORDS = {
       seeds: 'list',
       trustReports: 'text',
       probeIntervalMs: 'number',
+      decide: 'text?',
+      dataFile: 'text?',
       transport: 'text?',
       fingerprint: 'text?',
     },
@@ -129,6 +131,31 @@ export const RECORDS = {
   'report-forwarded': {
     fields: { peer: 'text', seed: 'text', message: 'text' },
     meaning: 'seed: an accepted dead report was forwarded to another seed',
+  },
+  'voter-present': {
+    fields: { seed: 'text', key: 'text', voters: 'number', needed: 'number' },
+    meaning: 'seed: another seed votes, with this key; how many do, and how many are a majority',
+  },
+  'voter-absent': {
+    fields: { seed: 'text', reason: 'text', voters: 'number', needed: 'number' },
+    meaning: 'seed: another seed does not vote, and why',
+  },
+  voted: {
+    fields: { peer: 'text', found: 'text', step: 'number', round: 'number' },
+    meaning: 'seed: it has signed that its own probe found the peer `alive` or `silent`',
+  },
+  abstained: {
+    fields: { peer: 'text' },
+    meaning: 'seed: it does not vote against the peer, because it finds most peers silent',
+  },
+  'votes-missing': {
+    fields: { peer: 'text', step: 'number', votes: 'number', needed: 'number', missing: 'list' },
+    meaning: 'seed: its vote has no majority, so the list stays as it is; the round is repeated',
+  },
+  certified: {
+    fields: { peer: 'text', step: 'number', round: 'number', seeds: 'list' },
+    meaning:
+      'seed: these seeds, a majority, have signed a step: odd lists the peer, even removes it',
   },
   'seed-status': {
     fields: {

@@ -8,6 +8,7 @@ import { type Fingerprint, isFingerprint } from '../fingerprint.js';
 import { LIMITS, type Limits } from '../limits.js';
 import { formatTimestamp, timestampMs } from '../protocol/message.js';
 import { failure, type Result, success } from '../result.js';
+import type { LineProblem } from './journal.js';
 
 export interface KnownPeer {
   readonly id: NodeId;
@@ -97,15 +98,6 @@ export const peerStoreHeader = `${headerLine}
 const messagePattern = /^heard ([0-9a-f]{64}) (\d{1,12}\.\d{3})$/;
 const lineFix = 'write "peer IP:port FINGERPRINT", or delete this line';
 
-export interface PeerStoreProblem {
-  /** Counted from 1. */
-  readonly line: number;
-  /** The line, cut to `quotedCharactersMax`. */
-  readonly text: string;
-  /** Tells the user what to do. */
-  readonly fix: string;
-}
-
 /** These functions format one line each, with its line end. */
 export function peerLine({ id, fingerprint }: KnownPeer): string {
   return fingerprint === undefined ? `peer ${id}\n` : `peer ${id} ${fingerprint}\n`;
@@ -122,10 +114,7 @@ export function messageLine({ hash, stampMs }: StoredMessage): string {
 /**
  * Parses a file and saves its entries to a store. Later lines override earlier ones. Never throws.
  */
-export function parsePeerStore(
-  text: Buffer,
-  store: PeerStore,
-): Result<undefined, PeerStoreProblem> {
+export function parsePeerStore(text: Buffer, store: PeerStore): Result<undefined, LineProblem> {
   for (let start = 0, number = 1; start < text.length; number += 1) {
     const lineEnd = text.indexOf('\n', start);
     const end = lineEnd < 0 ? text.length : lineEnd;

@@ -69,8 +69,9 @@ export class SimulatedEnvironment implements Environment {
     setup: NodeSetup<N>,
     listener: NodeListener,
   ): Promise<RunningNode<N>> {
-    const { role, credentials } = setup;
     const address = this.freeAddress(setup);
+    setup.open?.(address);
+    const { role, credentials } = setup;
     listener.listening(address, address.port);
     const record = (entry: LogEntry) => {
       // The first record names the real process and the version of Node.

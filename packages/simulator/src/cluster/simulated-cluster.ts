@@ -156,7 +156,7 @@ export class SimulatedCluster {
   }
 
   private startSeed(seed: SeedMember, keepsState: boolean): void {
-    const listed = keepsState ? (seed.instance?.node.listed ?? []) : [];
+    const listed = keepsState ? (seed.instance?.node.listedPeers ?? []) : [];
     const peers = listed.map((id) => (this.byId.get(id) as Member).address);
     seed.instance = this.spawn(seed, (runtime) => this.factory.seed(runtime, seed, peers));
   }

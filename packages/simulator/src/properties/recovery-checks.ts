@@ -100,7 +100,7 @@ function* wrongSeedLists(
   living: readonly LivePeer[],
 ): Generator<UnmetProperty> {
   for (const seed of cluster.seeds.filter(isRunning)) {
-    const listed = new Set(seed.instance?.node.listed);
+    const listed = new Set(seed.instance?.node.listedPeers);
     const own = living.filter(({ status }) => status.seeds.includes(seed.id));
     const missing = own.map(({ member }) => member).filter(({ id }) => !listed.has(id));
     for (const { member } of living) listed.delete(member.id);

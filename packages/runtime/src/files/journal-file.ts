@@ -1,0 +1,167 @@
+/**
+ * Files in which a node keeps data for its next run. They grow by appended lines, and are replaced
+ * as a whole by renaming, so a crash can only cut off the last line.
+ *
+ * Such a file names the process that writes it, and other processes refuse to use it. This is no
+ * lock: processes that start at the same time or in different containers do not notice each other.
+ */
+import {
+  appendFileSync,
+  closeSync,
+  fdatasyncSync,
+  fstatSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import type { Journal, LineProblem } from '@hearsay/common/node/journal';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { hasFileOpen } from '../other-process.js';
+import { isSameFile } from './folder-file.js';
+import { makeFolder } from './make-folder.js';
+import { toUtf8 } from './text-file.js';
+
+const writerLine = `# Process ${process.pid} writes here.\n`;
+const writerPattern = /^# Process (\d+) writes here/m;
+/** Contains `writerLine`. */
+const headingBytesMax = 1_024;
+
+export interface FoundJournal {
+  /** If the name is a link, its target: that is replaced, not the link. */
+  readonly path: string;
+  /** As UTF-8; undefined if there is no file yet. */
+  readonly text: Buffer | undefined;
+}
+
+/**
+ * Reads a file, and creates its folder. The error is one line. Throws system errors.
+ *
+ * @param alternative how the user names another file.
+ */
+export function readJournal(
+  name: string,
+  bytesMax: number,
+  alternative: string,
+): Result<FoundJournal, string> {
+  makeFolder(dirname(name));
+  const stats = statSync(name, { throwIfNoEntry: false });
+  if (stats === undefined) return success({ path: name, text: undefined });
+  const path = realpathSync(name);
+  if (!stats.isFile()) return failure(`${path}: this is not a file: ${alternative}`);
+  if (stats.size > bytesMax)
+    return failure(`${path}: larger than ${bytesMax} bytes: ${alternative}`);
+  const text = toUtf8(readFileSync(path));
+  const writer = Number(writerPattern.exec(text.toString('latin1', 0, headingBytesMax))?.[1]);
+  if (hasFileOpen(writer, path))
+    return failure(`${path}: process ${writer} is writing this file: stop it, or ${alternative}`);
+  return success({ path, text });
+}
+
+/** Writes a new file and renames it. Throws system errors. @returns the open file. */
+export function replaceJournal(
+  path: string,
+  header: string,
+  ...parts: (string | Buffer)[]
+): number {
+  const temporaryPath = `${path}.new`;
+  // It may be left over from a crash; a link must not be followed.
+  rmSync(temporaryPath, { force: true });
+  const file = openSync(temporaryPath, 'ax+', 0o600);
+  try {
+    for (const part of [header + writerLine, ...parts]) appendFileSync(file, part);
+    fsyncSync(file);
+    renameSync(temporaryPath, path);
+  } catch (error) {
+    closeSync(file);
+    rmSync(temporaryPath, { force: true });
+    throw error;
+  }
+  return file;
+}
+
+/** Throws if the open file no longer has this path. */
+export function checkSameFile(path: string, file: number): void {
+  const found = statSync(path, { throwIfNoEntry: false });
+  if (!isSameFile(found, fstatSync(file))) throw new Error('the file was removed or replaced');
+}
+
+export function describeProblem(path: string, { line, text, fix }: LineProblem): string {
+  return `${path}:${line}: ${JSON.stringify(text)} is not valid: ${fix}`;
+}
+
+/** Removes the system call that Node appends. */
+export function describeError(error: unknown): string {
+  return (error as Error).message.replace(/, \w+( '.*')?$/, '');
+}
+
+export class JournalFile implements Journal {
+  private file: number | undefined;
+  private isFailing = false;
+
+  /**
+   * Replaces the file at once, and throws if that fails.
+   *
+   * @param changed receives the error when writing begins to fail, and undefined when it works.
+   */
+  constructor(
+    private readonly path: string,
+    private readonly header: string,
+    lines: string,
+    private readonly changed: (error: string | undefined) => void,
+  ) {
+    this.write(lines);
+  }
+
+  append(lines: string): boolean {
+    return this.attempt((file) => appendFileSync(file, lines));
+  }
+
+  sync(): boolean {
+    return this.attempt((file) => {
+      fdatasyncSync(file);
+      checkSameFile(this.path, file);
+    });
+  }
+
+  replace(lines: string): boolean {
+    return this.attempt(() => this.write(lines));
+  }
+
+  close(): void {
+    if (this.file !== undefined) closeSync(this.file);
+    this.file = undefined;
+  }
+
+  private write(lines: string): void {
+    makeFolder(dirname(this.path));
+    const file = replaceJournal(this.path, this.header, lines);
+    this.close();
+    this.file = file;
+    // The new name is lost in a power failure unless its folder is synced. Windows cannot do that.
+    if (process.platform === 'win32') return;
+    const folder = openSync(dirname(this.path), 'r');
+    try {
+      fsyncSync(folder);
+    } finally {
+      closeSync(folder);
+    }
+  }
+
+  private attempt(work: (file: number) => void): boolean {
+    if (this.file === undefined) return false;
+    let problem: string | undefined;
+    try {
+      work(this.file);
+    } catch (error) {
+      problem = describeError(error);
+    }
+    if (this.isFailing !== (problem !== undefined)) this.changed(problem);
+    this.isFailing = problem !== undefined;
+    return !this.isFailing;
+  }
+}

@@ -1,0 +1,191 @@
+/**
+ * The connection to one other seed of config.txt. The key that answers at its address is the key
+ * whose votes count. The connection stays open even if the seed does not vote, because classic
+ * seeds loop on a closed one.
+ */
+import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
+import type { Fingerprint } from '@hearsay/common/fingerprint';
+import type { CloseReason, Connection, ConnectionHandler } from '@hearsay/common/node/connections';
+import type { NodeContext } from '@hearsay/common/node/node-context';
+import type { Timer } from '@hearsay/common/node/timers';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { Certificates } from './certificates.js';
+import {
+  certificateText,
+  decodeAnswer,
+  digestText,
+  greetingText,
+  type SignedStatement,
+  type VotingAnswer,
+} from './messages.js';
+
+export interface VoterLinkEvents {
+  /** @param absence why the seed does not vote; undefined if it does. */
+  stateChanged(link: VoterLink, absence: string | undefined): void;
+  renewalRequested(link: VoterLink, peer: NodeId): void;
+}
+
+const absences = {
+  classic: 'it does not answer like a Hearsay seed: a classic seed never votes',
+  alone: 'it decides alone: start it with --decide majority',
+  otherKey:
+    'it has another key than before: start it with its old key, or restart this seed without ' +
+    'the `voter` line for it in the data file',
+};
+
+export class VoterLink implements ConnectionHandler {
+  readonly id: NodeId;
+  /** Limits the probes that this seed causes. */
+  readonly probeRate: TokenBucket;
+  isVoting = false;
+  private connection: Connection | undefined;
+  private absence: string | undefined;
+  private pauseMs: number;
+  private isDigestPending = false;
+  /** The certificates that the seed lacks and that are not sent yet. */
+  private backlog: Iterator<SignedStatement> | undefined;
+  private readonly dialTimer: Timer;
+  private readonly greetingTimer: Timer;
+  private readonly digestTimer: Timer;
+  private readonly backlogTimer: Timer;
+
+  /** @param key as saved by an earlier run. */
+  constructor(
+    private readonly context: NodeContext,
+    private readonly address: Address,
+    public key: Fingerprint | undefined,
+    private readonly certificates: Certificates,
+    private readonly events: VoterLinkEvents,
+  ) {
+    const { timers, limits } = context;
+    this.id = formatAddress(address);
+    this.probeRate = new TokenBucket(limits.voterProbesMax, limits.voterProbesPerSecondMax);
+    this.pauseMs = limits.seedPauseMs;
+    this.dialTimer = timers.create(() => this.dial());
+    this.greetingTimer = timers.create(() => this.markAbsent(absences.classic));
+    this.digestTimer = timers.create(() => {
+      if (this.isDigestPending) this.disconnect('it does not answer');
+      else this.sendDigest();
+    });
+    this.backlogTimer = timers.create(() => this.sendBacklog());
+  }
+
+  /** Connects or compares at once, since the seed may just have started. */
+  refresh(): void {
+    if (this.connection === undefined) this.dial();
+    else if (this.isVoting) this.sendDigest();
+  }
+
+  /** The seed says that it votes. If no answer shows that soon, the connection is half open. */
+  greeted(): void {
+    const { runtime, limits } = this.context;
+    if (this.isVoting || this.dialTimer.atMs !== undefined) return;
+    this.dialTimer.set(runtime.monotonicMs() + limits.registerAnswerMs);
+  }
+
+  /** Dropped if the seed does not vote. The next comparison or round repeats what matters. */
+  send(text: string): void {
+    if (this.isVoting && this.connection) this.context.connections.send(this.connection, text);
+  }
+
+  opened(connection: Connection): void {
+    const { runtime, limits, connections, self } = this.context;
+    connections.send(connection, greetingText(self, runtime.wallMs()));
+    this.greetingTimer.set(runtime.monotonicMs() + limits.seedAnswerMs);
+  }
+
+  messageReceived(connection: Connection, text: string): void {
+    const answer = decodeAnswer(text);
+    if (answer?.kind === 'key') this.handleKey(connection, answer.key);
+    else if (answer !== undefined && this.isVoting) this.handleAnswer(answer);
+    else if (text === 'Extensions:' && !this.isVoting) this.markAbsent(absences.alone);
+    else this.context.log.recordDropped('unknown message', Buffer.byteLength(text), text, this.id);
+  }
+
+  closed(_connection: Connection, reason: CloseReason): void {
+    this.disconnect(reason);
+  }
+
+  private dial(): void {
+    const { connections } = this.context;
+    this.dialTimer.clear();
+    if (this.connection !== undefined) connections.close(this.connection);
+    this.connection = connections.dial(this.address, this);
+  }
+
+  /**
+   * Without TLS a seed that has no data file has a new key after each start, so any key is
+   * accepted. With TLS the first key is kept: otherwise an attacker on the path could vote.
+   */
+  private handleKey({ fingerprint }: Connection, announced: Fingerprint): void {
+    if (this.isVoting) return;
+    if (fingerprint !== undefined && fingerprint !== (this.key ?? fingerprint))
+      return this.markAbsent(absences.otherKey);
+    this.greetingTimer.clear();
+    this.dialTimer.clear();
+    const key = fingerprint ?? announced;
+    if (key !== this.key) this.certificates.clearConfirmations(this.id);
+    this.key = key;
+    this.isVoting = true;
+    this.absence = undefined;
+    this.events.stateChanged(this, undefined);
+    this.sendDigest();
+  }
+
+  private handleAnswer(answer: Exclude<VotingAnswer, { kind: 'key' }>): void {
+    switch (answer.kind) {
+      case 'removal-held':
+        return this.certificates.confirmRemoval(this.id, answer.peer, answer.step);
+      case 'renewal-request':
+        return this.events.renewalRequested(this, answer.peer);
+      case 'differences':
+        if (!this.isDigestPending) return;
+        this.isDigestPending = false;
+        this.pauseMs = this.context.limits.seedPauseMs;
+        if (this.backlog !== undefined) return;
+        this.backlog = this.certificates.missingAt(this.id, new Set(answer.buckets));
+        this.sendBacklog();
+    }
+  }
+
+  private sendDigest(): void {
+    const { runtime, limits } = this.context;
+    this.send(digestText(this.certificates.digest()));
+    if (this.isDigestPending) return;
+    this.isDigestPending = true;
+    this.digestTimer.set(runtime.monotonicMs() + limits.digestIntervalMs);
+  }
+
+  private sendBacklog(): void {
+    const { runtime, limits } = this.context;
+    for (let sent = 0; sent < limits.certificatesAtOnceMax; sent += 1) {
+      const next = this.backlog?.next();
+      if (next === undefined || next.done === true) {
+        this.backlog = undefined;
+        return;
+      }
+      this.send(certificateText(next.value));
+    }
+    this.backlogTimer.set(runtime.monotonicMs() + limits.certificatePauseMs);
+  }
+
+  private disconnect(reason: string): void {
+    const { runtime, random, limits, connections } = this.context;
+    if (this.connection !== undefined) connections.close(this.connection);
+    this.connection = undefined;
+    this.isDigestPending = false;
+    this.backlog = undefined;
+    this.digestTimer.clear();
+    this.markAbsent(reason);
+    this.dialTimer.set(runtime.monotonicMs() + random.jitter(this.pauseMs));
+    this.pauseMs = Math.min(2 * this.pauseMs, limits.seedPauseMsMax);
+  }
+
+  private markAbsent(reason: string): void {
+    this.greetingTimer.clear();
+    this.isVoting = false;
+    if (reason === this.absence) return;
+    this.absence = reason;
+    this.events.stateChanged(this, reason);
+  }
+}

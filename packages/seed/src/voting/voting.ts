@@ -1,0 +1,248 @@
+/**
+ * Majority decisions (A16): checks the votes and certificates of other seeds, keeps a
+ * {@link Ballot} for each peer in question, and changes the list only for a certificate.
+ *
+ * Votes and certificates prove themselves, so it does not matter which connection brings them.
+ */
+import { type Address, formatEndpoint, type NodeId } from '@hearsay/common/address';
+import type { Fingerprint } from '@hearsay/common/fingerprint';
+import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
+import type { NodeContext } from '@hearsay/common/node/node-context';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
+import { readSigned } from '@hearsay/common/signatures';
+import type { PeerList, RegisteredPeer } from '../peer-list.js';
+import { type ProbeOutcome, Prober } from '../prober.js';
+import type { StoreWriter } from '../store/store-writer.js';
+import { Ballot, type BallotContext } from './ballot.js';
+import { Certificates } from './certificates.js';
+import { HealthCheck } from './health-check.js';
+import {
+  certificateText,
+  decodeRequest,
+  encodeAnswer,
+  isListing,
+  type PeerKind,
+  type SignedStatement,
+  signaturesBytesMax,
+  statementText,
+  type VotingAnswer,
+} from './messages.js';
+import { Voters, type VotingOptions } from './voters.js';
+
+/** The list that the certificates decide. */
+export interface CertifiedList {
+  readonly list: PeerList;
+  /** Lists or removes the peer. */
+  apply(certificate: SignedStatement): void;
+}
+
+export class Voting {
+  readonly certificates: Certificates;
+  private readonly voters: Voters;
+  private readonly ballots = new Map<NodeId, Ballot>();
+  private readonly ballotContext: BallotContext;
+  private readonly forgetTimer: Timer;
+  private readonly readSigned: typeof readSigned;
+
+  constructor(
+    private readonly context: NodeContext,
+    seeds: readonly Address[],
+    private readonly options: VotingOptions,
+    store: StoreWriter | undefined,
+    private readonly members: CertifiedList,
+  ) {
+    this.readSigned = options.readSigned ?? readSigned;
+    this.certificates = new Certificates(context, store);
+    this.voters = new Voters(context, seeds, options, this.certificates, store, {
+      seedReturned: () => this.repeatRounds(),
+      renewalRequested: ({ probeRate }, peer) => {
+        const held = this.certificates.get(peer);
+        if (held !== undefined && probeRate.take(context.runtime.monotonicMs()))
+          this.ballotFor(peer, held.peerKind).renew();
+      },
+    });
+    this.ballotContext = {
+      ...context,
+      certificates: this.certificates,
+      voters: this.voters,
+      prober: new Prober<Ballot>(context, (ballot, outcome) => ballot.found(outcome)),
+      health: new HealthCheck(context, members.list),
+      certified: (certificate) => this.adopt(certificate),
+      closed: (ballot) => {
+        if (this.ballots.get(ballot.id) === ballot) this.ballots.delete(ballot.id);
+      },
+    };
+    this.forgetTimer = context.timers.create((nowMs) => {
+      this.forgetTimer.set(nowMs + context.limits.digestIntervalMs);
+      this.certificates.forgetConfirmed(options.seedCount - 1);
+    });
+  }
+
+  /** Lists the peers of saved certificates at once, and checks them afterwards. */
+  start(): void {
+    for (const certificate of this.certificates.all()) {
+      this.members.apply(certificate);
+      this.ballotFor(certificate.peer, certificate.peerKind).decided(true);
+    }
+    this.voters.refreshSoon();
+    this.forgetTimer.set(this.context.runtime.monotonicMs());
+  }
+
+  get ballotCount(): number {
+    return this.ballots.size;
+  }
+
+  /** Opens a round if the seed's own probe disagrees with the list. */
+  propose({ id, kind }: RegisteredPeer, outcome: ProbeOutcome): void {
+    const ballot = this.ballotFor(id, kind);
+    ballot.kind = kind;
+    ballot.found(outcome);
+  }
+
+  restartProbes(): void {
+    this.ballotContext.prober.restart();
+    this.ballotContext.health.restartProbes();
+  }
+
+  /** Takes over a connection on which another seed has sent its greeting. */
+  accept(connection: Connection, { reporterIp, reporterPort }: DeadNodeMessage): void {
+    const { connections, limits } = this.context;
+    const bytesMax = limits.messageBytesMax + signaturesBytesMax(this.options.seedCount);
+    connection.handler = this.handler;
+    connections.setMessageBytesMax(connection, bytesMax);
+    this.answer(connection, { kind: 'key', key: this.voters.signer.fingerprint });
+    this.voters.refreshSoon(formatEndpoint(reporterIp, reporterPort));
+  }
+
+  private readonly handler: ConnectionHandler = {
+    messageReceived: (connection, text) => {
+      const problem = this.handleRequest(connection, text);
+      if (problem === undefined) return;
+      this.context.log.recordDropped(problem, Buffer.byteLength(text), text, connection.from);
+    },
+    closed: () => {},
+  };
+
+  /** @returns why the message is dropped, if it is. */
+  private handleRequest(connection: Connection, text: string): string | undefined {
+    const request = decodeRequest(text);
+    switch (request?.kind) {
+      case 'vote':
+        return this.handleVote(request);
+      case 'certificate':
+        return this.handleCertificate(connection, request);
+      case 'digest': {
+        const own = this.certificates.digest();
+        const buckets = own.flatMap((sum, bucket) => (sum === request.sums[bucket] ? [] : bucket));
+        this.answer(connection, { kind: 'differences', buckets });
+        return undefined;
+      }
+      default:
+        return 'unknown message';
+    }
+  }
+
+  private handleVote(vote: SignedStatement): string | undefined {
+    const { runtime, limits } = this.context;
+    const {
+      peer,
+      step,
+      round,
+      signatures: [signature = ''],
+    } = vote;
+    const text = statementText(vote);
+    const held = this.certificates.get(peer);
+    if (held !== undefined && statementText(held) === text) return undefined;
+    const signed = this.readSigned(text + signature);
+    const link = signed && this.voters.linkWithKey(signed.signer);
+    if (signed === undefined || link === undefined) return 'vote with an unknown key';
+    const ballot = this.ballots.get(peer);
+    if (ballot?.hasVote(text, signed.signer)) return undefined;
+    if (Math.abs(runtime.wallMs() - 1_000 * round) > limits.clockSkewMs)
+      return 'vote of an old round, or the clocks of the seeds differ';
+    if (step > this.certificates.highestStep + limits.stepJumpMax) return 'vote for a far step';
+    if (!signed.isGenuine()) return 'vote with a wrong signature';
+    if (ballot === undefined && !link.probeRate.take(runtime.monotonicMs()))
+      return 'too many votes';
+    // All peers answer a classic probe, so a wrong kind cannot make a peer seem silent.
+    const peerKind = isListing(step) ? vote.peerKind : 'classic';
+    this.ballotFor(peer, peerKind).addVote(vote, signed.signer, signature);
+    return undefined;
+  }
+
+  private handleCertificate(
+    connection: Connection,
+    certificate: SignedStatement,
+  ): string | undefined {
+    const { peer, peerKind, step } = certificate;
+    const isNews = step > this.certificates.stepOf(peer);
+    // The floor hides the listing of a peer that this seed has missed. A new round brings it back.
+    const isBelowFloor = !isNews && isListing(step) && this.certificates.get(peer) === undefined;
+    if (isNews || isBelowFloor) {
+      const signers = this.signersOf(certificate);
+      if (signers === undefined) return 'certificate with a wrong signature';
+      if (signers.size < this.voters.needed) {
+        this.answer(connection, { kind: 'renewal-request', peer });
+        return undefined;
+      }
+      if (isNews) this.adopt(certificate);
+      else this.ballotFor(peer, peerKind).check();
+    }
+    if (!isListing(step)) this.answer(connection, { kind: 'removal-held', peer, step });
+    return undefined;
+  }
+
+  /** The known keys among the signers; undefined if one of their signatures is wrong. */
+  private signersOf(certificate: SignedStatement): Set<Fingerprint> | undefined {
+    const known = this.knownSignatures(certificate);
+    const isGenuine = known.every((signed) => signed.isGenuine());
+    return isGenuine ? new Set(known.map(({ signer }) => signer)) : undefined;
+  }
+
+  private knownSignatures(certificate: SignedStatement) {
+    const text = statementText(certificate);
+    return certificate.signatures
+      .flatMap((signature) => this.readSigned(text + signature) ?? [])
+      .filter(({ signer }) => this.voters.isVoter(signer));
+  }
+
+  private adopt(certificate: SignedStatement): void {
+    const { peer, peerKind, step, round } = certificate;
+    const wasListed = isListing(this.certificates.stepOf(peer));
+    if (!this.certificates.add(certificate)) return;
+    const signers = new Set(this.knownSignatures(certificate).map(({ signer }) => signer));
+    const seeds = this.voters.split(signers).among;
+    this.context.log.writeRequired({ event: 'certified', peer, step, round, seeds });
+    this.members.apply(certificate);
+    this.voters.broadcast(certificateText(certificate));
+    if (wasListed || isListing(step)) this.ballotFor(peer, peerKind).decided(wasListed);
+  }
+
+  /** @param kind used if this seed does not know the peer. */
+  private ballotFor(peer: NodeId, kind: PeerKind): Ballot {
+    const known = this.ballots.get(peer);
+    if (known !== undefined) return known;
+    if (this.ballots.size >= this.members.list.listedCount + this.context.limits.ballotsMax)
+      this.closeOldestUnlisted();
+    const ballot = new Ballot(this.ballotContext, peer, this.members.list.get(peer)?.kind ?? kind);
+    this.ballots.set(peer, ballot);
+    return ballot;
+  }
+
+  private closeOldestUnlisted(): void {
+    for (const ballot of this.ballots.values()) {
+      if (ballot.isListed) continue;
+      this.context.log.write({ event: 'evicted', bound: 'ballotsMax', from: ballot.id });
+      return ballot.close();
+    }
+  }
+
+  private repeatRounds(): void {
+    for (const ballot of this.ballots.values()) ballot.repeatSoon();
+  }
+
+  private answer(connection: Connection, answer: VotingAnswer): void {
+    this.context.connections.send(connection, encodeAnswer(answer));
+  }
+}

@@ -5,7 +5,8 @@ title: The edition of 2026
 items:
   - item: It registers with a majority of the seeds
     points: 5
-    shown-by: [registration/registers-with-majority]
+    # Each registration waits for a vote, so the five seconds of `registration` are too short.
+    shown-by: [2026/minority/registers-with-majority]
   - item: It draws its seeds by chance and keeps the connections to them
     points: 3
     shown-by:

@@ -6,6 +6,9 @@ network: { seeds: 4, peers: 5 }
 limit: 60s + 12 liveness + 12 gossip
 steps:
   - start: seeds, peers 1-4
+  - expect: registers-with-majority
+    rule: A3
+    within: 15s
   - wait-for: overlay-connected
     within: 5s + 2 gossip
   - invite: guests 1-3

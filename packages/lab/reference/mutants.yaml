@@ -300,7 +300,7 @@ mutants:
 
   - name: spinning-seed
     defect: >-
-      The seed does not close a connection that the other side has closed, and reads the end of the
+      The seed does not close a connection that a peer has closed, and reads the end of the
       stream in a busy loop.
     loses:
       - Nothing ends by itself, or keeps a processor busy when somebody hangs up
@@ -308,7 +308,9 @@ mutants:
       - in: seed.py
         find: |2
                   self.close(connection)
-        with: ""
+        with: |2
+                  if connection.name not in self.peers:
+                      self.close(connection)
 
   - name: glued-messages
     # Messages of different authors or times can arrive together by chance, and would cost other points.

@@ -272,7 +272,8 @@ export class ScenarioNetwork {
   }
 
   /** Guests join the running nodes. */
-  invite(names: NodeNameList, behavior: GuestBehavior): Promise<void> {
+  async invite(names: NodeNameList, behavior: GuestBehavior): Promise<void> {
+    await this.seedsSettled;
     const living = [...this.nodes].filter(([, node]) => node.isRunning);
     const namesOf = (role: string) =>
       living.filter(([, { spec }]) => spec.role === role).map(([name]) => name);

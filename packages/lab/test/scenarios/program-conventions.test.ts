@@ -112,6 +112,15 @@ test('a seed that shares its folder cannot be cut off, and is not blamed for tha
   });
 });
 
+test('a guest joins only when the seeds have had time to find each other', async () => {
+  const steps = [{ start: 'seeds' }, { invite: 'guest 1' }];
+  const { events } = await runner.run({ files, network, steps });
+  const [seedMs = 0, guestMs = 0] = ['seed 1', 'guest 1'].map(
+    (name) => events.find((event) => event.kind === 'listening' && event.node === name)?.atMs,
+  );
+  expect(guestMs - seedMs).toBeGreaterThan(2_900);
+});
+
 test('lines of a shared log without a writer are ignored', async () => {
   const report = await runner.run({
     files,

@@ -64,6 +64,7 @@ export class Ballot implements ProbeTarget {
   private recheckUntilMs = 0;
   private lastNote = '';
   private readonly timer: Timer;
+  private readonly probeTimer: Timer;
 
   constructor(
     private readonly context: BallotContext,
@@ -73,6 +74,7 @@ export class Ballot implements ProbeTarget {
     this.address = addressOf(id);
     this.pauseMs = context.limits.roundPauseMs;
     this.timer = context.timers.create((nowMs) => this.repeat(nowMs));
+    this.probeTimer = context.timers.create(() => context.prober.probe(this));
   }
 
   get isListed(): boolean {
@@ -95,11 +97,24 @@ export class Ballot implements ProbeTarget {
     this.check();
   }
 
-  /** Probes the peer, unless that was done just now, and votes. */
+  /**
+   * Probes the peer and votes. So that votes cannot flood the peer, a recent result is used again
+   * if it agrees with them; otherwise the probe waits.
+   */
   check(): void {
     const { runtime, limits, prober } = this.context;
-    if (runtime.monotonicMs() < this.foundAtMs + limits.refutedMs) this.decide();
-    else prober.probe(this);
+    const notBeforeMs = this.foundAtMs + limits.refutedMs;
+    const isDisputed = ({ isPending, statement }: Vote) =>
+      isPending && !this.agrees(statement.step);
+    if (runtime.monotonicMs() >= notBeforeMs) prober.probe(this);
+    else if (this.votes.some(isDisputed)) this.probeTimer.set(notBeforeMs);
+    else this.decide();
+  }
+
+  /** Takes the result of a probe after a registration or a report, which need not wait. */
+  propose(outcome: ProbeOutcome): void {
+    this.mayOpenRound ||= this.signedStep <= this.step;
+    this.found(outcome);
   }
 
   /** Takes the result of a probe by this seed. */
@@ -107,6 +122,7 @@ export class Ballot implements ProbeTarget {
     const { runtime, limits } = this.context;
     const nowMs = runtime.monotonicMs();
     if (outcome === 'unknown') return this.timer.set(nowMs + limits.probeAgainMs);
+    this.probeTimer.clear();
     this.outcome = outcome;
     this.foundAtMs = nowMs;
     this.decide();
@@ -118,7 +134,7 @@ export class Ballot implements ProbeTarget {
     const isRemoved = wasListed && !this.isListed;
     this.recheckUntilMs = isRemoved ? runtime.monotonicMs() + limits.recheckMs : 0;
     // The last probe may be older than the decision, so it must not open a round against it.
-    if (this.isListed !== (this.outcome === 'alive')) this.mayOpenRound = false;
+    if (!this.agrees(this.step)) this.mayOpenRound = false;
     this.restartPauses(limits.roundPauseMs);
   }
 
@@ -129,6 +145,7 @@ export class Ballot implements ProbeTarget {
 
   close(): void {
     this.timer.clear();
+    this.probeTimer.clear();
     this.context.prober.cancel(this);
     this.context.closed(this);
   }
@@ -140,7 +157,12 @@ export class Ballot implements ProbeTarget {
   /** The lowest step that agrees with the last probe and with what was certified and signed. */
   private get wantedStep(): number {
     const step = Math.max(this.step, this.signedStep);
-    return isListing(step) === (this.outcome === 'alive') ? step : step + 1;
+    return this.agrees(step) ? step : step + 1;
+  }
+
+  /** Whether the last probe found what the step says. */
+  private agrees(step: number): boolean {
+    return isListing(step) === (this.outcome === 'alive');
   }
 
   private restartPauses(firstMs: number): void {
@@ -170,8 +192,8 @@ export class Ballot implements ProbeTarget {
     if (isAlive && !this.isListed) this.recheckUntilMs = runtime.monotonicMs() + limits.recheckMs;
     let joinedStep = 0;
     for (const { statement } of this.takePending()) {
-      if (isListing(statement.step) !== isAlive) continue;
-      if (this.sign(statement)) joinedStep = Math.max(joinedStep, statement.step);
+      if (this.agrees(statement.step) && this.sign(statement))
+        joinedStep = Math.max(joinedStep, statement.step);
     }
     const step = this.wantedStep;
     const isChange = this.mayOpenRound && step > this.step;
@@ -239,7 +261,8 @@ export class Ballot implements ProbeTarget {
     const { limits, prober } = this.context;
     const isSettled = this.outcome !== 'unknown' && this.wantedStep === this.step;
     const isOver = this.isListed ? isSettled : nowMs >= this.recheckUntilMs;
-    if (isOver && !prober.isPending(this) && !this.isAwaitingHealth) return this.close();
+    const isBusy = this.isAwaitingHealth || this.votes.some(({ isPending }) => isPending);
+    if (isOver && !isBusy && !prober.isPending(this)) return this.close();
     this.recordMissingVotes();
     this.mayOpenRound = true;
     this.pauseMs = Math.min(2 * this.pauseMs, limits.roundPauseMsMax);

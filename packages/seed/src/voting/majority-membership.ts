@@ -9,7 +9,7 @@ import { Membership, type MembershipEvents } from '../membership.js';
 import type { Accusation, RegisteredPeer } from '../peer-list.js';
 import type { ProbeOutcome } from '../prober.js';
 import type { StoreWriter } from '../store/store-writer.js';
-import { isListing, type SignedStatement } from './messages.js';
+import { isListing, type PeerKind, type SignedStatement } from './messages.js';
 import type { VotingOptions } from './voters.js';
 import { type CertifiedList, Voting } from './voting.js';
 
@@ -33,10 +33,23 @@ export class MajorityMembership extends Membership implements CertifiedList {
     if (!isListing(step)) return this.removeCertified(known);
     const peer = known ?? this.addUnlisted(addressOf(id));
     if (known === undefined || peerKind === 'classic') peer.kind = peerKind;
-    if (!peer.isListed) this.markListed(peer);
+    if (!peer.isListed) {
+      // The list is in the order of the certificates, which all seeds and later runs share.
+      this.list.delete(peer);
+      this.list.add(peer);
+      this.markListed(peer);
+    }
     // Reports that still wait are refused when the peer answers.
     if (peer.accusations.length > 0) this.probe(peer);
     else if (known === undefined) this.probeLater(peer);
+  }
+
+  override admit(address: Address, kind: PeerKind, fingerprint?: Fingerprint): RegisteredPeer {
+    const peer = super.admit(address, kind, fingerprint);
+    // The peer may be known by its certificate only.
+    if (peer.isListed && peer.fingerprint === undefined && fingerprint !== undefined)
+      this.probe(peer);
+    return peer;
   }
 
   override restartProbes(): void {

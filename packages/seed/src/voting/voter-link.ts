@@ -26,7 +26,7 @@ export interface VoterLinkEvents {
 }
 
 const absences = {
-  classic: 'it does not answer like a Hearsay seed: a classic seed never votes',
+  classic: 'it does not answer: a classic seed, which never votes, or a stopped one',
   alone: 'it decides alone: start it with --decide majority',
   otherKey:
     'it has another key than before: start it with its old key, or restart this seed without ' +

@@ -39,7 +39,7 @@ export interface CertifiedList {
 
 export class Voting {
   readonly certificates: Certificates;
-  private readonly voters: Voters;
+  readonly voters: Voters;
   private readonly ballots = new Map<NodeId, Ballot>();
   private readonly ballotContext: BallotContext;
   private readonly forgetTimer: Timer;
@@ -83,7 +83,9 @@ export class Voting {
   start(): void {
     for (const certificate of this.certificates.all()) {
       this.members.apply(certificate);
-      this.ballotFor(certificate.peer, certificate.peerKind).decided(true);
+      const ballot = this.ballotFor(certificate.peer, certificate.peerKind);
+      if (ballot.isListed) ballot.check();
+      else ballot.decided(true);
     }
     this.voters.refreshSoon();
     this.forgetTimer.set(this.context.runtime.monotonicMs());
@@ -97,7 +99,7 @@ export class Voting {
   propose({ id, kind }: RegisteredPeer, outcome: ProbeOutcome): void {
     const ballot = this.ballotFor(id, kind);
     ballot.kind = kind;
-    ballot.found(outcome);
+    ballot.propose(outcome);
   }
 
   restartProbes(): void {

@@ -35,6 +35,13 @@ export type Recorder = (entry: LogEntry) => void;
  */
 export type KillMode = 'reset' | 'ended' | 'silent';
 
+/** Sees the texts of a process's connections, and may change them. */
+export interface Interceptor {
+  /** @returns what is sent instead; undefined for nothing. */
+  sending(text: string): string | undefined;
+  received(text: string): void;
+}
+
 export class SimulatedProcess<N extends Node = Node> {
   readonly address: Address;
   readonly node: N;
@@ -101,6 +108,16 @@ export class SimulatedProcess<N extends Node = Node> {
     this.runtime.inbox.resume();
   }
 
+  /** Replaces the interceptor; undefined removes it. */
+  intercept(interceptor: Interceptor | undefined): void {
+    this.runtime.interceptor = interceptor;
+  }
+
+  /** Runs code inside the process, as an event of the present time. */
+  run(call: () => void): void {
+    this.runtime.defer(call);
+  }
+
   /** Asks the process to exit, like SIGTERM and Ctrl-C. */
   interrupt(reason = 'SIGTERM'): void {
     this.runtime.defer(() => this.node.stopping(reason));
@@ -122,6 +139,7 @@ class SimulatedRuntime<N extends Node> implements Runtime, SocketOwner {
   readonly clock: ProcessClock;
   readonly sockets = new Map<ConnectionId, SimulatedSocket>();
   hasExited = false;
+  interceptor: Interceptor | undefined;
 
   private node: N | undefined;
   private requestedWakeMs: number | undefined;
@@ -183,7 +201,10 @@ class SimulatedRuntime<N extends Node> implements Runtime, SocketOwner {
   }
 
   send(connection: ConnectionId, bytes: Uint8Array): boolean {
-    return this.sockets.get(connection)?.send(bytes) ?? true;
+    const socket = this.sockets.get(connection);
+    if (this.interceptor === undefined) return socket?.send(bytes) ?? true;
+    const text = this.interceptor.sending(Buffer.from(bytes).toString());
+    return text === undefined || (socket?.send(Buffer.from(text)) ?? true);
   }
 
   close(connection: ConnectionId): void {
@@ -233,6 +254,7 @@ class SimulatedRuntime<N extends Node> implements Runtime, SocketOwner {
   }
 
   bytesReceived(socket: SimulatedSocket, chunk: Uint8Array): void {
+    this.interceptor?.received(Buffer.from(chunk).toString());
     this.node?.bytesReceived(socket.id, chunk);
   }
 

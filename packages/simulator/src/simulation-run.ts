@@ -95,7 +95,6 @@ export class SimulationRun {
   private readonly fileMonitor: FileMonitor;
   private readonly random: Random;
   private readonly faults: readonly Fault[];
-  private readonly endedAtMs = new Map<Member, number>();
   /** The senders of the final messages, and the messages once they are sent. */
   private readonly finalMessages = new Map<Member, string | undefined>();
 
@@ -114,12 +113,12 @@ export class SimulationRun {
     );
     this.oracle = new DeliveryOracle(this.cluster, limitsOf(plan));
     this.faultInjector = new FaultInjector(this.simulator, this.cluster, {
-      announced: (text) => this.observer.announced?.(text, this.nowMs),
-      ended: (member) => this.endedAtMs.set(member, this.nowMs),
+      announced: (text) => this.announce(text),
       newestMessages: (count) => this.oracle.newestMessages(count),
     });
     this.safetyChecker = new SafetyChecker(plan, this.cluster, this.oracle, {
       nowMs: () => this.nowMs,
+      isReachable: (one, other) => this.simulator.isReachable(one, other),
       hadRecentDelay: (one, other) => this.recentDelays.hasBetween(one, other, this.nowMs),
     });
     this.streamMonitor = new StreamMonitor((socket, text) => {
@@ -225,6 +224,7 @@ export class SimulationRun {
     const withinMs =
       recoveryIntervals * peer.livenessIntervalMs +
       recoveryProbes * seed.probeIntervalMs +
+      (this.cluster.decidesByMajority ? limitsOf(this.plan).abstainMs : 0) +
       recoveryMs;
     this.checkUntil(this.nowMs + withinMs, () => {
       const unmet = [...unmetProperties(this.cluster)];
@@ -352,13 +352,12 @@ export class SimulationRun {
     const member = this.cluster.memberAt(peer);
     // A peer that leaves reports itself.
     if (member === undefined || reporter === peer) return;
-    const goneAtMs = this.endedAtMs.get(member);
-    if (!isRunning(member) && goneAtMs !== undefined)
-      this.detectionTimesMs.add(this.nowMs - goneAtMs);
+    if (!isRunning(member)) this.detectionTimesMs.add(this.nowMs - member.changedAtMs);
     else if (reason === 'reported' || reason === 'silent') this.falseRemovals += 1;
   }
 
   private announce(text: string): void {
+    this.safetyChecker.votes?.updateSides();
     this.observer.announced?.(text, this.nowMs);
   }
 }

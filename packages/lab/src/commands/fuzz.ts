@@ -8,7 +8,13 @@ import { type FuzzResult, fuzzPlans, fuzzSummary } from '../plan-fuzzing/fuzz-pl
 import { shardFolder, shardLine, shardSetting } from '../shards/shard.js';
 import { type ShardFile, writeShardFile } from '../shards/shard-file.js';
 import { WorkerPool } from '../threads/worker-pool.js';
-import { commandOutput, interruptible, jsonSetting, threadsSetting } from './run-settings.js';
+import {
+  commandOutput,
+  decideSetting,
+  interruptible,
+  jsonSetting,
+  threadsSetting,
+} from './run-settings.js';
 import { defineSubcommand } from './subcommand.js';
 import { isWritable } from './writable.js';
 
@@ -20,7 +26,12 @@ export const corpusFolder = 'corpus';
 
 /** What a part of the runs writes for `lab merge`. */
 export type FuzzShard = ShardFile<
-  { readonly runs: number | null; readonly forMs: number | null; readonly rng: number },
+  {
+    readonly runs: number | null;
+    readonly forMs: number | null;
+    readonly rng: number;
+    readonly decide?: string;
+  },
   FuzzResult & { readonly tookMs: number }
 >;
 
@@ -60,6 +71,9 @@ const program = {
       fallback: 1,
       fallbackText: '1',
     }),
+    decide: decideSetting(
+      'alone: networks of every kind; majority: seeds that vote, lie and restart',
+    ),
     threads: threadsSetting,
     shard: shardSetting,
     corpus: setting<string | undefined>({
@@ -76,6 +90,7 @@ const program = {
 
 export const fuzzCommand = defineSubcommand(program, async (values) => {
   const { rng, shard, forMs } = values;
+  const isMajority = values.decide === 'majority';
   const corpus = values.corpus ?? (shard ? shardFolder('fuzz', shard) : corpusFolder);
   if (!isWritable(corpus, '--corpus')) return 2;
   const threads = values.threads ?? availableParallelism();
@@ -89,7 +104,7 @@ export const fuzzCommand = defineSubcommand(program, async (values) => {
     const startMs = performance.now();
     const untilMs = startMs + (forMs ?? Number.POSITIVE_INFINITY);
     const result = await fuzzPlans({
-      ...{ pool, threads, runsMax, rng, shard, corpus, signal },
+      ...{ pool, threads, runsMax, rng, shard, corpus, signal, isMajority },
       mustEnd: () => performance.now() >= untilMs,
       onRun: (done, failed) =>
         line.show(progressText(done, ownRunsMax, failed, performance.now() - startMs)),
@@ -102,7 +117,12 @@ export const fuzzCommand = defineSubcommand(program, async (values) => {
     await pool.close();
     const tookMs = performance.now() - startMs;
     if (shard !== undefined && !signal.aborted) {
-      const job = { runs: Number.isFinite(runsMax) ? runsMax : null, forMs: forMs ?? null, rng };
+      const job = {
+        runs: Number.isFinite(runsMax) ? runsMax : null,
+        forMs: forMs ?? null,
+        rng,
+        ...(isMajority && { decide: 'majority' }),
+      };
       const file: FuzzShard = { command: 'fuzz', shard, job, results: { ...result, tookMs } };
       writeShardFile(corpus, file);
     }

@@ -1,6 +1,6 @@
 /** The settings that all subcommands running scenarios share. */
 
-import { integer, path } from '@hearsay/runtime/cli/option-values';
+import { integer, oneOf, path } from '@hearsay/runtime/cli/option-values';
 import { setting } from '@hearsay/runtime/cli/settings';
 import { endNow, onInterrupt } from '../interrupt.js';
 import { terminalStyleOf } from '../reports/scenario-lines.js';
@@ -24,6 +24,17 @@ export const processesSetting = setting<number | undefined>({
   fallback: undefined,
   fallbackText: 'depends on the machine',
 });
+
+export function decideSetting(meaning: string) {
+  return setting<'alone' | 'majority' | undefined>({
+    flag: '--decide',
+    value: 'HOW',
+    meaning,
+    parse: oneOf(['alone', 'majority']),
+    fallback: undefined,
+    fallbackText: 'alone',
+  });
+}
 
 export const threadsSetting = setting<number | undefined>({
   flag: '--threads',

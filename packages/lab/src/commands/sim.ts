@@ -18,7 +18,13 @@ import { hasOtherLogs } from '../threads/run-log-folder.js';
 import type { RunProgress } from '../threads/simulation-task.js';
 import { WorkerPool } from '../threads/worker-pool.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
-import { commandOutput, interruptible, jsonSetting, printProblems } from './run-settings.js';
+import {
+  commandOutput,
+  decideSetting,
+  interruptible,
+  jsonSetting,
+  printProblems,
+} from './run-settings.js';
 import { distribution, share } from './sim-values.js';
 import { defineSubcommand } from './subcommand.js';
 import { isWritable } from './writable.js';
@@ -87,6 +93,7 @@ const program = {
       integer({ min: 1, max: 1_000, example: 5 }),
       '3',
     ),
+    decide: decideSetting('alone, or majority: the seeds vote on each change of their lists'),
     transport: planSetting<Plan['transport']>(
       '--transport',
       'HOW',
@@ -286,6 +293,7 @@ function withFlags(plan: PlanInput, values: Values<(typeof program)['settings']>
     ...given({ transport, overlay, peers, seeds, forMs, rng, joinMs, talkers }),
     ...given({ troublesPerMinute: troubles }),
     network: { ...plan.network, ...given({ latencyMs: delay, loss, duplication, reordering }) },
+    seed: { ...plan.seed, ...given({ decide: values.decide }) },
     peer: {
       ...plan.peer,
       ...given({ gossipCount, gossipIntervalMs: gossipInterval }),

@@ -6,6 +6,7 @@ import { version } from '@hearsay/runtime/version';
 import type { Overlay } from '../start/network-state.js';
 import type { Timing, TransportName } from '../start/node-flags.js';
 import { start } from '../start/start.js';
+import { decideSetting } from './run-settings.js';
 import { defineSubcommand } from './subcommand.js';
 import { servePage, webSettings } from './web-settings.js';
 
@@ -85,6 +86,7 @@ const program = {
       fallback: undefined,
       fallbackText: 'tcp, or tls in a mesh',
     }),
+    decide: decideSetting('alone, or majority: the seeds vote on each change of their lists'),
     config: setting<string | undefined>({
       flag: '--config',
       value: 'FILE',

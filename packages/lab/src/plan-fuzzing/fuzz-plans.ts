@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
 import type { Plan } from '@hearsay/simulator/plans/plan';
-import { randomPlan } from '@hearsay/simulator/plans/random-plan';
+import { randomMajorityPlan, randomPlan } from '@hearsay/simulator/plans/random-plan';
 import { shrinkPlan } from '@hearsay/simulator/plans/shrink-plan';
 import { type Breach, breachLines } from '@hearsay/simulator/properties/properties';
 import type { Shard } from '../shards/shard.js';
@@ -27,6 +27,8 @@ export interface FuzzOptions {
   readonly runsMax: number;
   /** The random seed of the first run. */
   readonly rng: number;
+  /** Whether the plans have seeds that decide by majority, some of which lie. */
+  readonly isMajority?: boolean;
   /** The part of the runs to do; by default all. */
   readonly shard?: Shard | undefined;
   /** The folder for the plans of failed runs. */
@@ -50,6 +52,7 @@ export interface FuzzResult {
 export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
   const { pool, corpus, signal, print } = options;
   const { number, count } = options.shard ?? { number: 1, count: 1 };
+  const planOf = options.isMajority ? randomMajorityPlan : randomPlan;
   const failures: FailedRun[] = [];
   let [next, done] = [number - 1, 0];
 
@@ -67,12 +70,12 @@ export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
   const fail = async (failure: FailedRun): Promise<void> => {
     const { rng, breach } = failure;
     failures.push(failure);
-    savePlan(corpus, failure, randomPlan(rng));
+    savePlan(corpus, failure, planOf(rng));
     print([
       ...[`run ${rng} failed`, ...breachLines(breach)],
       ...[`  again: ${commandFor(failure, corpus)}`, '  shrinking the plan …'],
     ]);
-    const plan = await shrinkPlan(randomPlan(rng), shrinkRunsMax, async (smaller) => {
+    const plan = await shrinkPlan(planOf(rng), shrinkRunsMax, async (smaller) => {
       return (await breachOf(smaller))?.property === breach.property;
     });
     savePlan(corpus, { rng, breach: (await breachOf(plan)) ?? breach }, plan);
@@ -82,7 +85,7 @@ export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
     while (next < options.runsMax && !options.mustEnd() && !signal.aborted) {
       const rng = (options.rng + next) % 2 ** 31;
       next += count;
-      const breach = await breachOf(randomPlan(rng));
+      const breach = await breachOf(planOf(rng));
       done += 1;
       options.onRun(done, failures.length);
       if (breach !== undefined) await fail({ rng, breach });

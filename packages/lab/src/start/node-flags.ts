@@ -12,6 +12,7 @@ export interface NodeSettings {
   readonly timing: Timing;
   readonly transport: TransportName;
   readonly overlay: Overlay;
+  readonly decide?: 'alone' | 'majority' | undefined;
 }
 
 /** Gossip interval, message count and liveness interval. */
@@ -20,7 +21,11 @@ const timings: Record<Timing, readonly [gossip: string, count: string, liveness:
   assignment: ['5s', '10', '13s'],
 };
 
-export function seedFlags({ transport }: NodeSettings): string[] {
+export function seedFlags(settings: NodeSettings): string[] {
+  return [...commonFlags(settings), '--decide', settings.decide ?? 'alone'];
+}
+
+function commonFlags({ transport }: NodeSettings): string[] {
   return ['--quiet', '--status-interval', '1s', '--transport', transport];
 }
 
@@ -29,7 +34,7 @@ export function peerFlags(settings: NodeSettings, member?: NodeId): string[] {
   const [gossip, count, liveness] = timings[settings.timing];
   const isMesh = settings.overlay === 'mesh';
   return [
-    ...seedFlags(settings),
+    ...commonFlags(settings),
     ...['--gossip-interval', gossip, '--gossip-count', count, '--strikes', '3'],
     ...(isMesh ? ['--overlay', 'mesh', '--period', liveness] : ['--liveness-interval', liveness]),
     ...(isMesh && member !== undefined ? ['--connect', member] : []),

@@ -58,6 +58,10 @@ export async function start(options: StartOptions): Promise<number> {
     process.stderr.write('lab: a mesh needs at least one peer: use --peers 1 or more\n');
     return 2;
   }
+  if (isMesh && options.decide === 'majority') {
+    process.stderr.write('lab: a mesh has no seeds that could vote: leave out --decide\n');
+    return 2;
+  }
   const checked = await preflight(options.config, options.logDir, !isMesh);
   if (!checked.ok) {
     process.stderr.write(`lab: ${checked.error}\n`);

@@ -5,6 +5,7 @@ import type { Signer } from '@hearsay/common/signatures';
 import type { Peer } from '@hearsay/peer/peer';
 import type { Seed } from '@hearsay/seed/seed';
 import type { SimulatedProcess } from '../network/simulated-process.js';
+import type { SimulatedDisk } from './simulated-disk.js';
 
 /**
  * One place in the cluster. It is a class so that all members have the same object shape, since
@@ -22,6 +23,15 @@ export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
   receiverIndex = -1;
   /** What outlives the process, if connections are encrypted. */
   peerStore: InMemoryPeerStore | undefined;
+  /** The data file of a seed, if the plan gives it one. */
+  disk: SimulatedDisk | undefined;
+  /** The key with which a seed votes. */
+  votingKey: Signer | undefined;
+  /** The same object as long as a seed must remember all that it knew. */
+  memory: object = {};
+  hasLied = false;
+  /** The simulator's time in ms at which a process last started or was told to end. */
+  changedAtMs = Number.NEGATIVE_INFINITY;
   /** The simulator's time in ms at which the current process got its first neighbor. */
   joinedMs: number | undefined;
   /**

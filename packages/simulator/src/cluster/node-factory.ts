@@ -4,6 +4,7 @@ import type { Limits } from '@hearsay/common/limits';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
+import type { Signer } from '@hearsay/common/signatures';
 import type { PeerSettings } from '@hearsay/peer/context';
 import { createPeer } from '@hearsay/peer/create-peer';
 import type { FileSharingOptions } from '@hearsay/peer/files/file-sharing';
@@ -60,8 +61,9 @@ export class NodeFactory {
     this.random = new Random(plan.rng);
   }
 
-  /** @param peers listed from the start. */
-  seed(runtime: Runtime, { address, index }: SeedMember, peers: readonly Address[]): Seed {
+  /** @param peers listed from the start. @param signer given if it decides by majority. */
+  seed(runtime: Runtime, member: SeedMember, peers: readonly Address[], signer?: Signer): Seed {
+    const { address, index, disk } = member;
     const { trustReports, probeIntervalMs, statusIntervalMs } = this.plan.seed;
     const { seeds, limits } = this;
     runtime.record({
@@ -73,6 +75,8 @@ export class NodeFactory {
       seeds: seeds.map(formatAddress),
       trustReports: String(trustReports),
       probeIntervalMs,
+      ...(signer && { decide: 'majority' }),
+      ...(disk && { dataFile: placeholder }),
     });
     return new Seed({
       runtime,
@@ -82,6 +86,12 @@ export class NodeFactory {
       limits,
       settings: { trustReports, probeIntervalMs, statusIntervalMs },
       peers,
+      store: disk?.open(),
+      majority: signer && {
+        signer,
+        seedCount: seeds.length,
+        readSigned: (text) => this.signatures.read(text),
+      },
     });
   }
 

@@ -7,6 +7,7 @@ import type { LogEntry } from '@hearsay/common/log/log-line';
 import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
+import type { Signer } from '@hearsay/common/signatures';
 import type { Peer } from '@hearsay/peer/peer';
 import type { Seed } from '@hearsay/seed/seed';
 import type { SimulatedProcess } from '../network/simulated-process.js';
@@ -22,6 +23,7 @@ import {
 import { deterministicSigner } from './deterministic-keys.js';
 import { FileWorkload } from './file-workload.js';
 import { NodeFactory, type PeerStartState } from './node-factory.js';
+import { SimulatedDisk } from './simulated-disk.js';
 import { connectedComponents, randomGraph, type StaticGraph } from './static-graph.js';
 
 /** The first ports of seeds and peers, as in config.txt and the documents. */
@@ -51,6 +53,8 @@ export class SimulatedCluster {
   private readonly random: Random;
   /** Processes started so far. */
   processCount = 0;
+  /** Called for each signature of a seed; `isOwnFinding` is false if a liar has made it. */
+  onSigned?: (seed: SeedMember, text: string, signature: string, isOwnFinding: boolean) => void;
 
   /** @param recorder receives the records of all members. */
   constructor(
@@ -109,6 +113,22 @@ export class SimulatedCluster {
     return this.plan.overlay === 'mesh';
   }
 
+  get decidesByMajority(): boolean {
+    return this.plan.seed.decide === 'majority';
+  }
+
+  /** Signs with the seed's current key; undefined if it decides alone. */
+  signerOf(seed: SeedMember, isOwnFinding: boolean): Signer | undefined {
+    const key = seed.votingKey;
+    if (key === undefined) return undefined;
+    const sign = (text: string) => {
+      const signature = key.sign(text);
+      this.onSigned?.(seed, text, signature, isOwnFinding);
+      return signature;
+    };
+    return { fingerprint: key.fingerprint, sign };
+  }
+
   /** Undefined without a static graph. */
   staticNeighborsOf({ index }: PeerMember): PeerMember[] | undefined {
     return this.graph?.[index]?.map((other) => this.peers[other] as PeerMember);
@@ -150,15 +170,24 @@ export class SimulatedCluster {
     if (isRunning(member)) return;
     member.processNumber = this.processCount;
     member.joinedMs = undefined;
+    member.changedAtMs = this.simulator.nowMs;
     this.processCount += 1;
     if (member.role === 'seed') this.startSeed(member, keepsState);
     else this.startPeer(member, keepsState);
   }
 
   private startSeed(seed: SeedMember, keepsState: boolean): void {
-    const listed = keepsState ? (seed.instance?.node.listedPeers ?? []) : [];
+    if (!keepsState || seed.disk === undefined) {
+      seed.disk = this.plan.seed.dataDir ? new SimulatedDisk() : undefined;
+      seed.memory = {};
+      if (this.decidesByMajority)
+        seed.votingKey = seed.signer ?? deterministicSigner(this.plan.rng, `${seed.processNumber}`);
+    }
+    const listed = keepsState && !seed.disk ? (seed.instance?.node.listedPeers ?? []) : [];
     const peers = listed.map((id) => (this.byId.get(id) as Member).address);
-    seed.instance = this.spawn(seed, (runtime) => this.factory.seed(runtime, seed, peers));
+    seed.instance = this.spawn(seed, (runtime) =>
+      this.factory.seed(runtime, seed, peers, this.signerOf(seed, true)),
+    );
   }
 
   private startPeer(peer: PeerMember, keepsState: boolean): void {

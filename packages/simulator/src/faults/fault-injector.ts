@@ -3,7 +3,8 @@
  * unreachable: the run fails if another running member is removed as dead.
  */
 
-import { isRunning, type Member } from '../cluster/cluster-member.js';
+import { Random } from '@hearsay/common/random';
+import { isRunning, type Member, type SeedMember } from '../cluster/cluster-member.js';
 import { deterministicSigner } from '../cluster/deterministic-keys.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { Distribution } from '../distribution.js';
@@ -12,13 +13,12 @@ import { lateFromMs } from '../network/simulated-network.js';
 import type { Fault } from '../plans/plan.js';
 import type { Simulator } from '../simulator.js';
 import { forgedFileRequests } from './forged-file-requests.js';
+import { LyingSeed, lieDescriptions } from './lying-seed.js';
 import { faultGraceMs } from './recent-delays.js';
 
 export interface FaultEvents {
   /** A fault begins or ends, as a sentence. */
   announced(text: string): void;
-  /** A process has ended or is about to. */
-  ended(member: Member): void;
   /** The last messages that peers sent. */
   newestMessages(count: number): readonly string[];
 }
@@ -28,6 +28,8 @@ const leaveMs = 1_000;
 
 /** Messages that an attacker replays, and as many altered ones; below the rate limit. */
 const replayedMax = 100;
+/** Milliseconds between two unasked lies. */
+const lieIntervalMs = 1_000;
 /** A key that no node has. */
 const attacker = deterministicSigner(0, 'a stranger');
 
@@ -46,6 +48,7 @@ export class FaultInjector {
   private readonly overlapCounts = new Map<string, number>();
   /** The callbacks that end the faults in progress. */
   private readonly endings = new Set<() => void>();
+  private readonly liars = new Map<Member, LyingSeed>();
 
   constructor(
     private readonly simulator: Simulator,
@@ -148,6 +151,8 @@ export class FaultInjector {
         }
         return this.announce(`an attacker sends forged file requests to ${fault.node}`);
       }
+      case 'lie':
+        return this.startLying(fault);
       case 'weather': {
         const { kind: _, atMs: _at, forMs, ...options } = fault;
         const conditions = options as Partial<NetworkOptions>;
@@ -164,6 +169,33 @@ export class FaultInjector {
     }
   }
 
+  /** The lie ends with the process, or with the next lie of the same seed. */
+  private startLying({ node, how, atMs, forMs }: Fault & { kind: 'lie' }): void {
+    const { simulator, cluster } = this;
+    const seed = cluster.memberNamed(node) as SeedMember;
+    const { instance } = seed;
+    const signer = cluster.signerOf(seed, false);
+    if (instance === undefined || signer === undefined || !isRunning(seed)) return;
+    const liar = new LyingSeed(instance.node, signer, how, new Random(atMs));
+    const peers = cluster.peers.map(({ id }) => id);
+    const takeTurn = (): void => {
+      if (this.liars.get(seed) !== liar) return;
+      instance.run(() => liar.takeTurn(peers, simulator.wallMs));
+      simulator.at(simulator.nowMs + lieIntervalMs, takeTurn);
+    };
+    seed.hasLied = true;
+    this.liars.set(seed, liar);
+    instance.intercept(liar);
+    takeTurn();
+    this.announce(`${node} ${lieDescriptions[how]}`);
+    this.endLater(forMs, [], () => {
+      if (this.liars.get(seed) !== liar) return;
+      this.liars.delete(seed);
+      instance.intercept(undefined);
+      this.announce(`${node} is honest again`);
+    });
+  }
+
   /** Kills a process or makes it leave, and restarts it if the plan says so. */
   private endProcess(fault: Fault & { kind: 'crash' | 'leave' }): void {
     const member = this.cluster.memberNamed(fault.node);
@@ -171,8 +203,12 @@ export class FaultInjector {
     if (instance === undefined || !isRunning(member)) return;
     if (fault.kind === 'crash') instance.kill(fault.death);
     else instance.type('/leave');
+    if (fault.kind === 'crash' && fault.death === 'silent') {
+      member.disk?.losePower(new Random(fault.atMs));
+      member.memory = {};
+    }
+    member.changedAtMs = this.simulator.nowMs;
     this.announce(`${fault.node} ${fault.kind === 'crash' ? 'is killed' : 'leaves'}`);
-    this.events.ended(member);
     if (fault.forMs === null) {
       // A peer that leaves still runs while the seeds remove it.
       member.suspectUntilMs = this.simulator.nowMs + leaveMs;

@@ -50,7 +50,12 @@ const peer = z.strictObject({
 });
 
 const seed = z.strictObject({
-  trustReports: z.boolean().default(false).describe('like `--trust-reports` of `seed`'),
+  decide: z.enum(['alone', 'majority']).default('alone').describe('like `--decide` of `seed`'),
+  dataDir: z
+    .boolean()
+    .default(false)
+    .describe('whether seeds have a `--data-dir`; a restart without `keepsState` loses it'),
+  trustReports: z.boolean().default(false).describe('like `--trust-reports`'),
   probeIntervalMs: positive.default(60_000).describe('like `--probe-interval`'),
   statusIntervalMs: positive.default(10_000).describe('like `--status-interval`'),
 });
@@ -97,6 +102,10 @@ const keepsState = z
   .boolean()
   .default(false)
   .describe('whether a peer continues its message numbers, and a seed its list');
+
+export const lies = ['yes', 'no', 'replays', 'withholds', 'false-lists'] as const;
+
+export type Lie = (typeof lies)[number];
 
 /** One schema for each kind of fault. */
 const faults = {
@@ -181,6 +190,15 @@ const faults = {
     .describe(
       'an attacker requests files from a peer with forged sender addresses; only with `files`',
     ),
+  lie: z
+    .strictObject({
+      kind: z.literal('lie'),
+      atMs,
+      forMs,
+      node,
+      how: z.enum(lies).describe('it votes always `yes` or `no`, or does what the word says'),
+    })
+    .describe('a seed lies to the other seeds or to peers; only with `decide: majority`'),
 } as const;
 
 export const faultKinds = Object.keys(faults) as (keyof typeof faults)[];
@@ -251,6 +269,7 @@ export const planSchema = z
           faults.weather,
           faults.replay,
           faults.forge,
+          faults.lie,
         ]),
       )
       .default([])
@@ -283,6 +302,11 @@ export const planSchema = z
       const message = '`neighborsMax` must be above `neighborsMin` for a connected graph';
       refuse(['peer', 'neighborsMax'], message);
     }
+    const isMajority = plan.seed.decide === 'majority';
+    if (isMajority && seeds === 0) refuse(['seed', 'decide'], 'there are no seeds that could vote');
+    if (isMajority && plan.seed.trustReports) {
+      refuse(['seed', 'trustReports'], 'seeds that decide by majority trust no report');
+    }
     if (joinMs > runMs) {
       const message = 'peers join for longer than the run lasts: raise `forMs` or lower `joinMs`';
       refuse(['joinMs'], message);
@@ -298,6 +322,10 @@ export const planSchema = z
       }
       if (fault.kind === 'forge' && shared === null) {
         const message = '`forge` needs `files`';
+        context.addIssue({ code: 'custom', path: ['faults', at], message });
+      }
+      if (fault.kind === 'lie' && !(isMajority && fault.node.startsWith('seed'))) {
+        const message = '`lie` needs a seed, and `seed: { decide: majority }`';
         context.addIssue({ code: 'custom', path: ['faults', at], message });
       }
       for (const name of nodesIn(fault)) {

@@ -6,7 +6,7 @@
 import type { Limits } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
 import { randomFault, randomLinkConditions } from '../faults/fault-schedule.js';
-import { type Plan, type PlanInput, parsePlan } from './plan.js';
+import { lies, type Plan, type PlanInput, parsePlan } from './plan.js';
 
 /** Limits that a small network can reach, with ranges that still let it connect. */
 const lowLimits: Partial<Record<keyof Limits, readonly [min: number, max: number]>> = {
@@ -111,5 +111,73 @@ export function randomPlan(rng: number): Plan {
     faults: Array.from({ length: random.below(oneOf(1, 4, 16)) }, () =>
       randomFault({ ...shape, ...size, forMs, files }, random),
     ),
+  });
+}
+
+/** Limits of voting that a small network can reach. */
+const lowVotingLimits = {
+  recheckMs: 5_000,
+  removalsMax: 2,
+  ballotsMax: 4,
+  certificatesAtOnceMax: 1,
+};
+
+/**
+ * A plan with seeds that decide by majority. Most faults hit seeds: fewer than a majority of them
+ * lie, and all may restart with or without their data. Peers gossip little, so runs are quick.
+ */
+export function randomMajorityPlan(rng: number): Plan {
+  const random = new Random(rng ^ 0x3a70);
+  const oneOf = <T>(...choices: readonly T[]): T => choices[random.below(choices.length)] as T;
+  const between = (min: number, max: number) => min + random.below(max - min + 1);
+  const some = <T>(countMax: number, make: () => T) =>
+    Array.from({ length: between(0, countMax) }, make);
+  const size = { seeds: oneOf(1, 2, 3, 3, 3, 4, 4, 5, 7), peers: between(2, oneOf(4, 10)) };
+  const shape = {
+    ...size,
+    transport: oneOf<'tcp' | 'tls'>('tcp', 'tcp', 'tcp', 'tls'),
+    files: null,
+  };
+  const forMs = between(10_000, 90_000);
+  const period = () => ({ atMs: between(0, forMs), forMs: between(100, oneOf(2_000, forMs)) });
+  const names = (role: 'seed' | 'peer', count: number) =>
+    random.shuffle(Array.from({ length: count }, (_, n) => `${role} ${n + 1}`));
+  const liars = names('seed', size.seeds).slice(0, Math.floor(size.seeds / 2));
+  const crash = (role: 'seed' | 'peer', count: number) => ({
+    kind: 'crash' as const,
+    ...period(),
+    ...(random.below(5) === 0 && { forMs: null }),
+    node: oneOf(...names(role, count)),
+    keepsState: oneOf(true, false),
+    death: oneOf<'ended' | 'reset' | 'silent'>('ended', 'reset', 'silent'),
+  });
+  return parsePlan({
+    rng,
+    ...shape,
+    forMs,
+    joinMs: oneOf(0, between(0, 10_000)),
+    peer: { gossipCount: 1, livenessIntervalMs: between(1_000, 4_000) },
+    seed: {
+      decide: 'majority',
+      dataDir: random.below(4) > 0,
+      probeIntervalMs: between(2_000, 20_000),
+      statusIntervalMs: 2_000,
+    },
+    limits: Object.fromEntries(Object.entries(lowVotingLimits).filter(() => random.below(4) === 0)),
+    network: random.below(4) === 0 ? randomLinkConditions(random) : {},
+    faults: [
+      ...liars.flatMap((node) =>
+        some(2, () => ({ kind: 'lie' as const, ...period(), node, how: oneOf(...lies) })),
+      ),
+      ...some(3, () => crash('seed', size.seeds)),
+      ...some(4, () => crash('peer', size.peers)),
+      ...some(2, () => ({
+        kind: 'cut' as const,
+        ...period(),
+        from: names('seed', size.seeds).slice(0, between(1, 2)),
+        to: names('peer', size.peers).slice(0, between(1, size.peers)),
+      })),
+      ...some(5, () => randomFault({ ...shape, forMs }, random)),
+    ],
   });
 }

@@ -14,6 +14,12 @@ export const properties = {
     'a message crosses a connection at most once in each direction; a datagram is repeated ' +
     'only without an acknowledgement',
   'removed-if-unreachable': 'a seed, or a peer of a mesh, removes only peers that were unreachable',
+  'majority-signed':
+    'with `majority`, each change of a list has signatures of ⌊n/2⌋+1 seeds for one round, one ' +
+    "of them an honest seed's own finding; so one liar changes no list",
+  'votes-true': 'a seed signs that a peer is alive or silent only if it was',
+  'minority-waits': 'the minority side of a split decides nothing',
+  'steps-rise': 'no step goes down or is accepted twice, so a replay changes nothing',
   'within-bounds': 'nothing exceeds its limit',
   'never-throws': 'no node throws an error',
   'not-itself': 'no peer knows itself as a peer or neighbor',
@@ -24,7 +30,9 @@ export const properties = {
     'all running peers are connected; on a static graph all running neighbors are, and in ' +
     'a mesh each peer has exactly the others as neighbors',
   registered: 'every running peer is registered with a majority of the seeds',
-  'lists-true': 'every seed lists exactly the running peers that are registered with it',
+  'lists-true':
+    'every seed lists exactly the running peers that are registered with it; with `majority`, ' +
+    'all running peers',
   'nothing-lost':
     'no peer finally misses a message from its time in the network that another peer has',
   'reaches-all': 'a new message reaches every running peer',

@@ -101,7 +101,9 @@ function* wrongSeedLists(
 ): Generator<UnmetProperty> {
   for (const seed of cluster.seeds.filter(isRunning)) {
     const listed = new Set(seed.instance?.node.listedPeers);
-    const own = living.filter(({ status }) => status.seeds.includes(seed.id));
+    const own = living.filter(
+      ({ status }) => cluster.decidesByMajority || status.seeds.includes(seed.id),
+    );
     const missing = own.map(({ member }) => member).filter(({ id }) => !listed.has(id));
     for (const { member } of living) listed.delete(member.id);
     const gone = [...listed].flatMap((id) => cluster.memberAt(id) ?? []);

@@ -11,6 +11,7 @@ import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { limitsOf, type Plan } from '../plans/plan.js';
 import type { DeliveryOracle } from './delivery-oracle.js';
 import { type Breach, nodeLabel, type Property } from './properties.js';
+import { VoteMonitor } from './vote-monitor.js';
 
 /** Maximum number of breaches that are kept, since the first ones explain most. */
 const breachesMax = 20;
@@ -18,12 +19,15 @@ const breachesMax = 20;
 export interface RunConditions {
   /** Virtual time in milliseconds. */
   nowMs(): number;
+  isReachable(one: Member, other: Member): boolean;
   /** Whether a delivery between two nodes was late a moment ago. */
   hadRecentDelay(one: NodeId, other: NodeId): boolean;
 }
 
 export class SafetyChecker {
   readonly breaches: Breach[] = [];
+  /** Given if the seeds decide by majority. */
+  readonly votes: VoteMonitor | undefined;
   private readonly limits: Limits;
 
   constructor(
@@ -33,10 +37,17 @@ export class SafetyChecker {
     private readonly conditions: RunConditions,
   ) {
     this.limits = limitsOf(plan);
+    if (!cluster.decidesByMajority) return;
+    this.votes = new VoteMonitor(cluster, {
+      ...conditions,
+      mayMisjudge: (seed, peer) => peer !== undefined && this.mayMissEachOther(seed, peer),
+      addBreach: (property, members, found) => this.addBreach(property, members, found),
+    });
   }
 
   /** Checks a record of a member. */
   recorded(member: Member, { record }: LogEntry): void {
+    if (member.role === 'seed') this.votes?.recorded(member, record);
     switch (record.event) {
       case 'gossip-made':
         return this.oracle.addMessage(member, record, this.conditions.nowMs());
@@ -74,8 +85,7 @@ export class SafetyChecker {
   private checkNeighborLoss(member: Member, { neighbor, reason }: RecordOf<'neighbor-lost'>): void {
     const other = this.cluster.memberAt(neighbor);
     if (!this.cluster.isMesh || reason !== 'dead' || other === undefined) return;
-    if (!isRunning(other) || this.mayBeUnreachable(other) || this.mayBeUnreachable(member)) return;
-    if (this.conditions.hadRecentDelay(member.id, neighbor)) return;
+    if (!isRunning(other) || this.mayMissEachOther(member, other)) return;
     // The neighbor may mean the previous process, whose connection nothing has ended.
     const { livenessIntervalMs, strikesMax } = this.plan.peer;
     const nowMs = this.conditions.nowMs();
@@ -91,8 +101,8 @@ export class SafetyChecker {
     const member = this.cluster.memberAt(peer);
     const wasFoundDead = reason === 'reported' || reason === 'silent';
     if (member === undefined || !wasFoundDead || !isRunning(member)) return;
-    if (this.mayBeUnreachable(member) || this.mayBeUnreachable(seed)) return;
-    if (this.conditions.hadRecentDelay(seed.id, peer)) return;
+    // A certificate may arrive long after the probes, so the votes are checked instead.
+    if (this.votes !== undefined || this.mayMissEachOther(seed, member)) return;
     const reportingPeer = this.cluster.memberAt(reporter ?? '');
     // A seed verifies a report itself, unless it was told to trust reports.
     if (reportingPeer !== undefined && this.plan.seed.trustReports) {
@@ -104,6 +114,11 @@ export class SafetyChecker {
     }
     const by = reporter === undefined ? '' : ` by ${reporter}`;
     this.addBreach('removed-if-unreachable', [seed, member], `removed as ${reason}${by}`);
+  }
+
+  private mayMissEachOther(one: Member, other: Member): boolean {
+    if (this.mayBeUnreachable(one) || this.mayBeUnreachable(other)) return true;
+    return this.conditions.hadRecentDelay(one.id, other.id);
   }
 
   private mayBeUnreachable({ activeFaults, suspectUntilMs }: Member): boolean {
@@ -132,12 +147,16 @@ export class SafetyChecker {
     const { peersMax, unlistedPeersMax, seedLinksMax, probesMax } = this.limits;
     this.checkLimit(member, 'listed peers', status.listed ?? status.peers.length, peersMax);
     this.checkLimit(member, 'unlisted peers', status.unlistedCount, unlistedPeersMax);
-    this.checkLimit(
-      member,
-      'connections',
-      status.links,
-      seedLinksMax + probesMax + this.plan.seeds,
-    );
+    const voting = member.role === 'seed' ? member.instance?.node.voting : undefined;
+    // A seed that votes also probes for rounds and to check itself, and dials each seed twice.
+    const dialed = (voting ? 3 : 1) * (probesMax + this.plan.seeds);
+    this.checkLimit(member, 'connections', status.links, seedLinksMax + dialed);
+    if (voting !== undefined) {
+      const { ballotsMax, removalsMax } = this.limits;
+      this.checkLimit(member, 'ballots', voting.ballotCount, ballotsMax + this.plan.peers);
+      this.checkLimit(member, 'removals', voting.certificates.removalCount, removalsMax);
+      this.votes?.checkSteps();
+    }
     for (const id of status.peers) {
       const listed = this.cluster.memberAt(id);
       if (listed?.role !== 'peer') this.addBreach('not-itself', [member], `it lists ${id}`);

@@ -192,6 +192,14 @@ test('every property has a test that violates it', () => {
   const late = ['nothing-lost', 'reaches-all'];
   // Tested in file-sharing.test.ts.
   const ofFiles = ['file-as-given', 'search-once', 'no-flood', 'file-arrives'];
-  const tested = new Set([...Object.keys(breakingActions), ...others, ...late, ...ofFiles]);
+  // Tested in majority.test.ts.
+  const ofVotes = ['majority-signed', 'votes-true', 'minority-waits', 'steps-rise'];
+  const tested = new Set([
+    ...Object.keys(breakingActions),
+    ...others,
+    ...late,
+    ...ofFiles,
+    ...ofVotes,
+  ]);
   expect(tested).toEqual(new Set(Object.keys(properties)));
 });

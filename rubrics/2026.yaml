@@ -87,7 +87,8 @@ items:
     shown-by: [killed-peer/reports-once]
   - item: The seeds take the dead off their lists, and nobody else
     points: 5
-    shown-by: [2026/false-accusation/removed, quiet/living-stay-listed, dead-on-list/living-stay-listed]
+    shown-by:
+      [2026/false-accusation/removed, quiet/living-stay-listed, dead-on-list/living-stay-listed]
   - item: Seeds write down registrations and dead-node messages; peers write down the lists they get
     points: 3
     shown-by:

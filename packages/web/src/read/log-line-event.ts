@@ -93,8 +93,10 @@ function meaningOf({ record }: LogEntry, role: NodeRole): Omit<NetworkEvent, 'at
 }
 
 function isNews(event: string): boolean {
-  return /^(file-(got|missed)|clock-differs|unreachable|key-refused|cut-off|shut-out|left)$/.test(
-    event,
+  return (
+    /^(file-(got|missed)|clock-differs|unreachable|key-refused|cut-off|shut-out|left)$/.test(
+      event,
+    ) || /^(voted|certified|voter-present|suspected|witness-answered)$/.test(event)
   );
 }
 

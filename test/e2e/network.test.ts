@@ -110,3 +110,28 @@ test('A11: a suspended peer is reported and removed, and registers again by itse
     expect(new Set([...removed, victim.address])).toEqual(new Set([victim.address]));
   }
 });
+
+test.each(['tcp', 'tls'])(
+  'A16: over %s, peers ask witnesses before they report a suspended peer',
+  async (transport) => {
+    network = new RealNetwork();
+    await network.startSeeds(3, ['--transport', transport]);
+    const flags = [...quick, '--transport', transport, '--indirect-probes', 'on'];
+    const peers = await network.startPeers(4, flags);
+    await network.untilFormed(peers, 3);
+    const [victim, ...others] = peers as [NodeProcess, ...NodeProcess[]];
+    expect(network.records(victim, 'peer-started')).toMatchObject([{ indirectProbes: 'on' }]);
+    victim.suspend();
+    await network.until('all others report it', () =>
+      others.every((peer) => network.records(peer, 'dead-reported').length > 0),
+    );
+    for (const peer of others) {
+      const witnesses = others.filter((other) => other !== peer);
+      const answers = witnesses.map(({ address: from }) => {
+        return { event: 'witness-answered', neighbor: victim.address, answer: 'silent', from };
+      });
+      expect(network.records(peer, 'witness-answered')).toEqual(expect.arrayContaining(answers));
+      expect(network.records(peer, 'dead-reported')).toMatchObject([{ peer: victim.address }]);
+    }
+  },
+);

@@ -1,7 +1,10 @@
 /** Indirect probes over TCP (A16): a peer asks other neighbors before it reports one. */
 import { LIMITS } from '@hearsay/common/limits';
+import { Random } from '@hearsay/common/random';
 import type { PeerSettings } from '@hearsay/peer/context';
+import { createPeer } from '@hearsay/peer/create-peer';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
+import { Simulator } from '@hearsay/simulator/simulator';
 import { MeshTestCluster, testSigner } from '@hearsay/simulator/testing/mesh-test-cluster';
 import { idAt } from '@hearsay/simulator/testing/peer-cluster';
 import { recordsOf, TestCluster, toAddress } from '@hearsay/simulator/testing/test-cluster';
@@ -117,6 +120,36 @@ describe('a peer that suspects a neighbor', () => {
     expect(recordsOf(peer, 'neighbor-lost')).toEqual([]);
   });
 
+  test('A16: ignores answers that arrive after the suspect has connected again', () => {
+    const { peer, simulator, suspect, witnesses, say } = suspicion(3);
+    say(suspect, `Liveness Reply:1.0:${idAt(6001)}:${suspect.id}`);
+    simulator.runUntil(() => recordsOf(peer, 'suspected').length === 2, { withinMs: 5_000 });
+    suspect.client.reset();
+    simulator.run({ forMs: 50 });
+    new ScriptedDialer(simulator, peer, suspect.id).isAlive = false;
+    simulator.run({ forMs: 50 });
+    for (const witness of witnesses) say(witness, silent(suspect.id));
+    expect(recordsOf(peer, 'suspected')).toHaveLength(2);
+    expect(recordsOf(peer, 'neighbor-lost')).toEqual([]);
+  });
+
+  test('A16: does not report a suspect that answers at its address while witnesses are asked', () => {
+    const { peer, simulator, suspect } = suspicion(3);
+    new ScriptedListener(simulator, suspect.id, acceptingPeer(suspect.id));
+    simulator.run({ forMs: 5_000 });
+    expect(recordsOf(peer, 'neighbor-lost')[0]?.reason).toContain('but the peer answers');
+    expect(recordsOf(peer, 'dead-reported')).toEqual([]);
+  });
+
+  test('A16: does not wait for a witness that died together with the suspect', () => {
+    const { cluster, simulator, peer, dialers } = peerWithDialers(2, { peer: on }, true);
+    for (const dialer of dialers) dialer.sendLine('Extensions:suspicion');
+    simulator.run({ forMs: 2_000 });
+    for (const dialer of dialers) dialer.client.reset();
+    cluster.runUntil(() => recordsOf(peer, 'dead-reported').length === 2);
+    expect(recordsOf(peer, 'suspected')).toEqual([]);
+  });
+
   test('A16: asks no witness that has strikes while it has others', () => {
     const { cluster, peer, dialers } = peerWithDialers(4, { peer: on }, true);
     for (const dialer of dialers) dialer.sendLine('Extensions:suspicion');
@@ -163,6 +196,28 @@ describe('a witness', () => {
     dialers[0].sendLine(`Liveness Inquiry:${id}`);
     simulator.run({ forMs: 2_000 });
     expect(dialers[0].texts('Liveness Silence')).toEqual([]);
+  });
+
+  test('A16: says nothing if it cannot open a connection itself', () => {
+    const simulator = new Simulator();
+    const self = toAddress(idAt(6001));
+    const peer = simulator.spawn(
+      self,
+      (runtime) => {
+        runtime.dial = () => 1_000_000;
+        return createPeer({ runtime, random: new Random(1), self, settings: on });
+      },
+      'peer',
+    );
+    const asker = new ScriptedDialer(simulator, peer, idAt(7001));
+    simulator.run({ forMs: 100 });
+    for (const reason of ['refused', 'no-resources'] as const) {
+      asker.sendLine(`Extensions:suspicion\nLiveness Inquiry:${id}`);
+      simulator.run({ forMs: 100 });
+      peer.node.dialFailed(1_000_000, reason);
+    }
+    simulator.run({ forMs: 10_000 });
+    expect(asker.texts('Liveness Silence')).toHaveLength(1);
   });
 
   test('A16: answers no more inquiries at once than inquiriesMax', () => {
@@ -298,6 +353,18 @@ describe('turning indirect probes on and off', () => {
       expect(recordsOf(peer, 'dropped')).toEqual([]);
     },
   );
+
+  test('A16: a classic neighbor gets no offer', () => {
+    const cluster = new TestCluster({ seeds: 1 });
+    const { simulator } = cluster;
+    const seed = new ScriptedListener(simulator, idAt(5001), hearsaySeed(idAt(7001)));
+    const classic = new ScriptedListener(simulator, idAt(7001), acceptingClassicPeer(idAt(7001)));
+    const peer = cluster.startPeer();
+    cluster.runUntil(() => recordsOf(peer, 'neighbor').length > 0);
+    seed.clients[0]?.send('Extensions:majority\n');
+    simulator.run({ forMs: 2_000 });
+    expect(classic.texts('Extensions')).toEqual([]);
+  });
 
   test('A16: a peer that has them off probes nothing for others', () => {
     const { simulator, dialers } = peerWithDialers(1);

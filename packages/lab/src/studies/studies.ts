@@ -9,6 +9,7 @@ import { repair } from './repair.js';
 import { seeds } from './seeds.js';
 import { spread } from './spread.js';
 import type { Study } from './study.js';
+import { witnesses } from './witnesses.js';
 
 export const studies: Readonly<Record<string, Study>> = {
   degrees,
@@ -17,6 +18,7 @@ export const studies: Readonly<Record<string, Study>> = {
   loss,
   attack,
   detection,
+  witnesses,
   repair,
   seeds,
   diffusion,

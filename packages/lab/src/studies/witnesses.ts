@@ -86,9 +86,11 @@ export const witnesses = defineStudy({
         `${change('falseRemovals', 'paths break for 1 min')}. With 40 % loss, false removals go ` +
         `${change('falseRemovals', '40 % loss')}. The time to remove a dead peer goes ` +
         `${change('detectionS', 'no faults')} s.`,
-      panels: ['falseReports', 'falseRemovals', 'detectionS'].map((y) => {
-        return { x: 'network', y, series: 'probes' };
-      }),
+      panels: [
+        { title: 'By the state of the network', x: 'network', y: 'falseReports', series: 'probes' },
+        { x: 'network', y: 'falseRemovals', series: 'probes' },
+        { x: 'network', y: 'detectionS', series: 'probes' },
+      ],
     };
   },
 });

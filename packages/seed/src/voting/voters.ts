@@ -73,6 +73,10 @@ export class Voters {
     return this.links.find((link) => link.key === key);
   }
 
+  isSeed(id: NodeId): boolean {
+    return id === this.selfId || this.links.some((link) => link.id === id);
+  }
+
   /** Each seed has one key at a time, so different keys are different seeds. */
   isVoter(key: Fingerprint): boolean {
     return key === this.signer.fingerprint || this.linkWithKey(key) !== undefined;

@@ -164,6 +164,8 @@ export class Voting {
     if (Math.abs(runtime.wallMs() - 1_000 * round) > limits.clockSkewMs)
       return 'vote of an old round, or the clocks of the seeds differ';
     if (step > this.certificates.highestStep + limits.stepJumpMax) return 'vote for a far step';
+    // Seeds answer probes too.
+    if (this.voters.isSeed(peer)) return 'vote about a seed';
     if (!signed.isGenuine()) return 'vote with a wrong signature';
     if (ballot === undefined && !link.probeRate.take(runtime.monotonicMs()))
       return 'too many votes';

@@ -2,7 +2,7 @@
 import { keyFromSecret } from '@hearsay/common/signatures';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { Liar, peerId, VotingHarness } from './voting-harness.js';
+import { Liar, peerId, seedId, VotingHarness } from './voting-harness.js';
 
 const [live, phantom] = [peerId(1), peerId(9)];
 
@@ -27,6 +27,13 @@ describe('one lying seed', () => {
     expect(net.lists()).toEqual([[live], [live]]);
     expect(net.records(1, 'certified')).toHaveLength(1);
     expect(dropReasons(net)).toEqual([]);
+  });
+
+  test('cannot have a seed listed as a peer', () => {
+    const { net, liar } = withLiar();
+    for (const seed of [1, 2]) liar.vote(seedId(seed), 1);
+    net.run(10_000);
+    expect(net.lists()).toEqual([[live], [live]]);
   });
 
   test('has a vote like any other when it is true', () => {

@@ -177,10 +177,10 @@ export class FaultInjector {
     const signer = cluster.signerOf(seed, false);
     if (instance === undefined || signer === undefined || !isRunning(seed)) return;
     const liar = new LyingSeed(instance.node, signer, how, new Random(atMs));
-    const peers = cluster.peers.map(({ id }) => id);
+    const nodes = cluster.all.map(({ id }) => id);
     const takeTurn = (): void => {
       if (this.liars.get(seed) !== liar) return;
-      instance.run(() => liar.takeTurn(peers, simulator.wallMs));
+      instance.run(() => liar.takeTurn(nodes, simulator.wallMs));
       simulator.at(simulator.nowMs + lieIntervalMs, takeTurn);
     };
     seed.hasLied = true;

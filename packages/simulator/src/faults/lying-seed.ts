@@ -70,10 +70,10 @@ export class LyingSeed implements Interceptor {
   }
 
   /** What the liar does unasked; called now and then. */
-  takeTurn(peers: readonly NodeId[], wallMs: number): void {
+  takeTurn(nodes: readonly NodeId[], wallMs: number): void {
     for (let count = 0; count < messagesPerTurn; count += 1) {
       if (this.lie === 'yes')
-        this.demandChange(this.pick([...peers, phantoms[0] as string]), wallMs);
+        this.demandChange(this.pick([...nodes, phantoms[0] as string]), wallMs);
       if (this.lie === 'replays' && this.heard.length > 0) this.replay(this.pick(this.heard));
     }
   }

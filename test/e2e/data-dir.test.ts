@@ -1,11 +1,20 @@
 /** `seed --data-dir` and `--decide majority` as real processes, with real files. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { LIMITS } from '@hearsay/common/limits';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { freePort } from '../ports.js';
 import { RealNetwork } from './real-network.js';
@@ -129,6 +138,13 @@ describe('the data file', () => {
     const { child, stderr } = await startSeed();
     expect([child.exitCode, stderr]).toEqual([2, expect.stringMatching(message)]);
     expect(readFileSync(file, 'utf8')).toBe(text);
+  });
+
+  test('that is too large is not read', async () => {
+    writeFileSync(file, header);
+    truncateSync(file, LIMITS.dataFileBytesMax + 1);
+    const { child, stderr } = await startSeed();
+    expect([child.exitCode, stderr]).toEqual([2, expect.stringContaining('larger than')]);
   });
 
   test('that cannot grow gives a message, and has all that was acknowledged', async () => {

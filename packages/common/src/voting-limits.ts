@@ -20,13 +20,14 @@ export const VOTING_LIMITS = {
    * Steps by which a vote may exceed the highest step that a seed holds. A seed without its data
    * must be able to catch up, and a lying one must not use up the safe integers.
    */
-  stepJumpMax: 65_536,
+  jumpStepsMax: 65_536,
   /** Removals that wait until all seeds hold them. Beyond this, the oldest is forgotten. */
   removalsMax: 25_000,
   /** Milliseconds between two comparisons with another seed. They also detect dead connections. */
   digestIntervalMs: 30_000,
-  /** Certificates sent to one seed per `certificatePauseMs`: it needs 40 ms to check them. */
+  /** Certificates sent to one seed at once: it needs 40 ms to check them. */
   certificatesAtOnceMax: 200,
+  /** Milliseconds after which the next certificates follow. */
   certificatePauseMs: 100,
   /** Listed peers that a seed probes to learn whether its own network works. */
   controlProbesMax: 7,

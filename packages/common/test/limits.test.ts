@@ -7,7 +7,7 @@ import { formatAddress } from '../src/address.js';
 import { FILE_LIMITS } from '../src/file-limits.js';
 import { LIMITS } from '../src/limits.js';
 
-const sources = ['limits', 'file-limits'].map((name) =>
+const sources = ['limits', 'file-limits', 'voting-limits'].map((name) =>
   readFileSync(new URL(`../src/${name}.ts`, import.meta.url), 'utf8'),
 );
 const source = sources.join('\n');
@@ -19,7 +19,17 @@ const units = [
   ...['Ms', 'Bytes', 'Characters', 'Records', 'Links', 'Peers', 'Probes', 'Strikes', 'Accusations'],
   ...['Forwards', 'Intervals', 'Reports', 'Seeds', 'Candidates', 'Neighbors', 'Errands', 'Digests'],
   ...['Messages', 'Rows', 'Number', 'Pieces', 'Lists', 'Requests', 'Texts', 'Looks'],
-  ...['Makers', 'Offences', 'Inquiries', 'Handshakes'],
+  ...[
+    'Makers',
+    'Offences',
+    'Inquiries',
+    'Handshakes',
+    'Ballots',
+    'Votes',
+    'Steps',
+    'Removals',
+    'Certificates',
+  ],
   ...['Replies', 'Askers', 'Hops', 'Searches', 'Holders', 'Files', 'Sharers', 'Fetches'],
 ];
 

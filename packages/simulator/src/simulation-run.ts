@@ -118,7 +118,7 @@ export class SimulationRun {
     });
     this.safetyChecker = new SafetyChecker(plan, this.cluster, this.oracle, {
       nowMs: () => this.nowMs,
-      isReachable: (one, other) => this.simulator.isReachable(one, other),
+      canSend: (from, to) => this.simulator.canSend(from, to),
       hadRecentDelay: (one, other) => this.recentDelays.hasBetween(one, other, this.nowMs),
     });
     this.streamMonitor = new StreamMonitor((socket, text) => {

@@ -167,10 +167,13 @@ export class Simulator {
   }
 
   /** Whether no cut separates two nodes, in either direction. */
-  isReachable({ address: one }: Addressable, { address: other }: Addressable): boolean {
-    const { cuts } = this.network;
-    const [oneId, otherId] = [formatAddress(one), formatAddress(other)];
-    return !cuts.blocks(oneId, otherId) && !cuts.blocks(otherId, oneId);
+  isReachable(one: Addressable, other: Addressable): boolean {
+    return this.canSend(one, other) && this.canSend(other, one);
+  }
+
+  /** Whether no cut blocks this direction. */
+  canSend(from: Addressable, to: Addressable): boolean {
+    return !this.network.cuts.blocks(formatAddress(from.address), formatAddress(to.address));
   }
 
   /** Ends one cut, or all cuts. */

@@ -163,7 +163,7 @@ export class Voting {
     if (ballot?.hasVote(text, signed.signer)) return undefined;
     if (Math.abs(runtime.wallMs() - 1_000 * round) > limits.clockSkewMs)
       return 'vote of an old round, or the clocks of the seeds differ';
-    if (step > this.certificates.highestStep + limits.stepJumpMax) return 'vote for a far step';
+    if (step > this.certificates.highestStep + limits.jumpStepsMax) return 'vote for a far step';
     // Seeds answer probes too.
     if (this.voters.isSeed(peer)) return 'vote about a seed';
     if (!signed.isGenuine()) return 'vote with a wrong signature';

@@ -1,4 +1,5 @@
 /** A seed with a data file, in a simulated network with a disk that can lose power or be full. */
+import { LIMITS } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
 import { describe, expect, test } from 'vitest';
 import { parseSeedData, seedDataHeader } from '../../src/store/seed-data.js';
@@ -73,7 +74,7 @@ describe.each(['alone', 'majority'] as const)('a seed that decides %s', (decide)
       Array(2).fill({ reason: 'the data file cannot be written' }),
     );
     net.diskOf(1).isFull = false;
-    net.run(1_000);
+    net.run(LIMITS.saveAgainMs);
     net.send(1, `${third}\n`);
     net.run(100);
     net.seed(1).kill();

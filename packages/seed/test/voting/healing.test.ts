@@ -1,4 +1,5 @@
 /** How seeds that decide by majority come to the same list again. */
+import { LIMITS } from '@hearsay/common/limits';
 import { expect, test } from 'vitest';
 import { Liar, peerId, VotingHarness } from './voting-harness.js';
 
@@ -36,9 +37,9 @@ test('a certificate that was lost on the way arrives with the next comparison', 
   for (const seed of [1, 2]) net.seed(seed).intercept({ sending, received: () => {} });
   net.join(1);
   for (const seed of [1, 2]) net.seed(seed).intercept(undefined);
-  net.run(20_000);
+  net.run(LIMITS.digestIntervalMs - 6_000);
   expect(net.lists()).toEqual([[first], [first], []]);
-  net.run(10_000);
+  net.run(1_000);
   expect(net.lists(3)).toEqual([[first]]);
 });
 
@@ -65,19 +66,21 @@ test('a seed without data catches up with a high step, although only one other s
   expect(net.lists()).toEqual([[], []]);
 });
 
-test('five hundred missed certificates arrive within a second, in the order of the list', () => {
+test('five hundred missed certificates arrive in portions, in the order of the list', () => {
   const net = new VotingHarness({ running: [1, 2] });
   for (let number = 1; number <= 500; number += 1) net.send(1, `${net.startPeer(number).id}\n`);
   net.run(1_000);
   net.start(3);
-  net.run(1_000);
+  net.run(LIMITS.certificatePauseMs);
+  expect(net.seed(3).node.listedPeers).toHaveLength(LIMITS.certificatesAtOnceMax);
+  net.run(500);
   expect(net.seed(3).node.listedPeers).toHaveLength(500);
   expect(net.seed(3).node.listedPeers).toEqual(net.seed(1).node.listedPeers);
 });
 
 test.each([
-  [9, [first]],
-  [11, []],
+  [LIMITS.recheckMs / minutes - 1, [first]],
+  [LIMITS.recheckMs / minutes + 1, []],
 ])('a removed classic peer that answers again after %i minutes: %j is listed', (after, list) => {
   const net = new VotingHarness();
   const peer = net.join(1, 1, 'bare');

@@ -1,4 +1,5 @@
 /** What a lying seed can do, and what it cannot (A16). */
+import { LIMITS } from '@hearsay/common/limits';
 import { keyFromSecret } from '@hearsay/common/signatures';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -77,10 +78,10 @@ describe('one lying seed', () => {
   });
 
   test.each([
-    [299_000, 65_537, []],
+    [299_000, 1 + LIMITS.jumpStepsMax, []],
     [301_000, 3, ['vote of an old round, or the clocks of the seeds differ']],
     [-302_000, 3, ['vote of an old round, or the clocks of the seeds differ']],
-    [0, 65_539, ['vote for a far step']],
+    [0, 3 + LIMITS.jumpStepsMax, ['vote for a far step']],
   ])('sends a true vote that is %i ms old, for step %i: dropped as %j', (agoMs, step, reasons) => {
     const { net, liar } = withLiar();
     liar.vote(live, step, agoMs);
@@ -120,6 +121,18 @@ describe('one lying seed', () => {
     net.run(100);
     expect(net.seed(1).node.voting?.ballotCount).toBe(10);
     expect(net.seed(1).node.status().dropped).toBe(30);
+  });
+
+  test('gets signatures only for its few highest steps when it sends many at once', () => {
+    const { net, liar } = withLiar(5);
+    const steps = Array.from({ length: 20 }, (_, index) => 3 + 2 * index);
+    const fields = steps.map((step) => liar.fields(live, step));
+    liar.heard.length = 0;
+    liar.send(...fields.map((one) => `Vote:${one}${liar.signature(one)}`));
+    net.run(100);
+    const signed = liar.heard.filter((line) => line.startsWith('Vote:'));
+    const signedSteps = new Set(signed.map((line) => Number(line.split(':')[4])));
+    expect(signedSteps).toEqual(new Set(steps.slice(-LIMITS.votesPerSeedMax)));
   });
 
   test('cannot make a seed flood a peer with probes', () => {

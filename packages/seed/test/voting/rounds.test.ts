@@ -1,4 +1,5 @@
 /** How seeds that decide by majority list and remove peers (A16). */
+import { LIMITS } from '@hearsay/common/limits';
 import { recordsOf, toAddress } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { peerId, seedId, VotingHarness } from './voting-harness.js';
@@ -145,6 +146,18 @@ describe('a minority', () => {
     expect(net.lists()).toEqual(Array(2).fill([first, second]));
   });
 
+  test('repeats its round after pauses that double up to a limit', () => {
+    const net = new VotingHarness({ running: [1] });
+    const { requests } = net.join(1);
+    // The slow probes begin after a minute.
+    net.run(55_000);
+    const { roundPauseMs, roundPauseMsMax } = LIMITS;
+    const pauses = requests.slice(1, 5).map(({ atMs }, at) => atMs - (requests[at]?.atMs ?? 0));
+    expect(pauses.map((ms) => Math.round(Math.log2(ms / roundPauseMs)) + 0)).toEqual([0, 1, 2, 3]);
+    net.run(600_000);
+    expect(net.simulator.nowMs - (requests.at(-1)?.atMs ?? 0)).toBeLessThan(1.2 * roundPauseMsMax);
+  });
+
   test('A16: keeps a dead peer until a seed returns', () => {
     const net = new VotingHarness();
     net.join(1).kill();
@@ -198,11 +211,23 @@ describe('a seed that finds most peers silent', () => {
     expect(net.records(1, 'abstained')).toEqual([{ event: 'abstained', peer: first }]);
   });
 
+  test('finds that out by a few probes, however long its list is', () => {
+    const net = new VotingHarness();
+    const peers = Array.from({ length: 20 }, (_, index) => net.join(index + 1));
+    net.run(5_000);
+    net.simulator.cut([net.seed(1)], peers);
+    net.report(1, first);
+    net.run(LIMITS.dialMs + 100);
+    const seedLinks = 4;
+    const otherLinks = peers.length + 1 + seedLinks;
+    expect(net.seed(1).node.status().links - otherLinks).toBe(LIMITS.controlProbesMax);
+  });
+
   test('votes after two minutes, since most peers may really be gone', () => {
     const { net, peers } = fivePeers();
     for (const peer of peers.slice(0, 3)) peer.pause();
     net.report(1, first);
-    net.run(115_000);
+    net.run(LIMITS.abstainMs - 1_000);
     expect(net.lists(1)[0]).toContain(first);
     net.run(200_000);
     expect(net.lists()).toEqual(Array(3).fill([peerId(4), peerId(5)]));

@@ -19,7 +19,7 @@ const breachesMax = 20;
 export interface RunConditions {
   /** Virtual time in milliseconds. */
   nowMs(): number;
-  isReachable(one: Member, other: Member): boolean;
+  canSend(from: Member, to: Member): boolean;
   /** Whether a delivery between two nodes was late a moment ago. */
   hadRecentDelay(one: NodeId, other: NodeId): boolean;
 }

@@ -15,7 +15,7 @@ export interface VoteConditions {
   nowMs(): number;
   /** Whether a fault or a delay may have hidden the peer's state from the seed. */
   mayMisjudge(seed: Member, peer: Member | undefined): boolean;
-  isReachable(one: Member, other: Member): boolean;
+  canSend(from: Member, to: Member): boolean;
   addBreach(property: Property, members: readonly Member[], found: string): void;
 }
 
@@ -33,7 +33,7 @@ export class VoteMonitor {
   /** The highest steps so far, by a seed's memory and then by peer. */
   private readonly steps = new Map<object, Map<NodeId, number>>();
   private readonly listed = new Map<SeedMember, Set<NodeId>>();
-  /** For each seed, the seeds on its side of all cuts, and since when they are these. */
+  /** For each seed, the seeds from which it can hear, and since when they are these. */
   private readonly sides = new Map<SeedMember, { names: string; size: number; sinceMs: number }>();
   private readonly needed: number;
 
@@ -64,7 +64,7 @@ export class VoteMonitor {
     for (const seed of seeds) {
       const side = new Set([seed]);
       for (const one of side)
-        for (const other of seeds) if (this.conditions.isReachable(one, other)) side.add(other);
+        for (const other of seeds) if (this.conditions.canSend(other, one)) side.add(other);
       const names = String([...side].map(({ name }) => name).sort());
       if (this.sides.get(seed)?.names === names) continue;
       this.sides.set(seed, { names, size: side.size, sinceMs: this.conditions.nowMs() });
@@ -110,7 +110,7 @@ export class VoteMonitor {
     const signings = this.signingsFor(seed, peer);
     if (side === undefined || side.size >= this.needed) return;
     if (signings.some(({ atMs }) => atMs <= side.sinceMs)) return;
-    const found = `step ${step} of ${peer} was decided while it reached only ${side.names}`;
+    const found = `step ${step} of ${peer} was decided while it heard only ${side.names}`;
     this.conditions.addBreach('minority-waits', [seed], found);
   }
 

@@ -5,8 +5,7 @@
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Address } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
-import { unwrapMessages } from '../adapters/envelope.js';
-import type { MessageId, NodeName } from '../history/run-event.js';
+import type { NodeName } from '../history/run-event.js';
 import type { provocations } from '../scenarios/scenario.js';
 import type { FileRequestKind } from './file-guest.js';
 import type { GuestPeer } from './guest-peer.js';
@@ -36,7 +35,7 @@ export class AdversarialClient {
   constructor(
     private readonly guest: GuestPeer,
     private readonly random: Random,
-    private readonly onGossip: (id: MessageId, text: string) => void,
+    private readonly onGossip: (text: string) => void,
   ) {}
 
   async send(what: AdversarialMessage, targets: MessageTargets): Promise<void> {
@@ -68,11 +67,10 @@ export class AdversarialClient {
 
   private nextGossip(): string {
     this.number += 1;
-    const { codec, client, address } = this.guest;
+    const { client, address } = this.guest;
     const text = client.textFor('gossip', { sender: address, number: this.number });
-    const id = codec.gossipId(unwrapMessages(text)?.[0]?.text ?? text) ?? text;
-    this.guest.markSeen(id);
-    this.onGossip(id, text);
+    this.guest.markSeen(text);
+    this.onGossip(text);
     return text;
   }
 

@@ -5,20 +5,19 @@
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Random } from '@hearsay/common/random';
 import type { Adapter } from '../adapters/adapter.js';
-import { unwrapMessages } from '../adapters/envelope.js';
 import type { MessageCodec } from '../adapters/message-codec.js';
 import { excerptOf } from '../adapters/message-splitter.js';
 import { MessageWriter } from '../adapters/message-writer.js';
 import type { RunPorts } from '../cluster/run-ports.js';
 import type { EventRecorder } from '../history/event-recorder.js';
-import type { NodeName, RunEvent } from '../history/run-event.js';
+import type { MessageId, NodeName, RunEvent } from '../history/run-event.js';
 import type { ProxyNetwork } from '../proxy/proxy-network.js';
 import type { SharedFiles } from '../scenarios/shared-files.js';
 import { StepError } from '../scenarios/step-error.js';
 import { AdversarialClient, type AdversarialMessage } from './adversarial-client.js';
 import { FileGuest, type FileRequestKind } from './file-guest.js';
 import { GuestClient } from './guest-client.js';
-import { type GuestBehavior, GuestPeer } from './guest-peer.js';
+import { type GuestBehavior, GuestPeer, gossipIdOf } from './guest-peer.js';
 import { GuestSeed } from './guest-seed.js';
 
 export interface GuestNodesOptions {
@@ -173,10 +172,10 @@ export class GuestNodes {
    */
   private async assertHeard(name: NodeName, peer: GuestPeer): Promise<void> {
     if (this.heardGuests.has(name)) return;
-    const { codec, recorder } = this.options;
+    const { recorder } = this.options;
     const text = peer.client.textFor('gossip', { sender: peer.address, number: 0 });
-    const id = codec.gossipId(unwrapMessages(text)?.[0]?.text ?? text);
-    if (id !== undefined) peer.markSeen(id);
+    peer.markSeen(text);
+    const id = this.recordedIdOf(text);
     await peer.sendToNeighbors([text]);
     const isHeard = (event: RunEvent): boolean =>
       (event.kind === 'logged' && event.id === id) ||
@@ -189,6 +188,11 @@ export class GuestNodes {
       throw new StepError('lab', fix);
     }
     this.heardGuests.add(name);
+  }
+
+  /** The proxy records a guest's own address, though the guest may announce another. */
+  private recordedIdOf(text: string): MessageId | undefined {
+    return gossipIdOf(this.options.codec, this.options.proxy.withOwnAddresses(text));
   }
 
   /** Clients for files need no invitation. */
@@ -240,8 +244,8 @@ export class GuestNodes {
     const existing = this.peers.get(name);
     if (existing !== undefined) return existing;
     const peer = new GuestPeer(codec, this.writer, await proxy.advertisedAddressOf(name), behavior);
-    const adversary = new AdversarialClient(peer, random, (id, text) =>
-      recorder.add({ kind: 'offered', node: name, id, text }),
+    const adversary = new AdversarialClient(peer, random, (text) =>
+      recorder.add({ kind: 'offered', node: name, id: this.recordedIdOf(text) ?? text, text }),
     );
     this.peers.set(name, { peer, adversary });
     await peer.listen(ports.addressOf(name));

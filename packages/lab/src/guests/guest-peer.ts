@@ -7,6 +7,7 @@
  */
 import type { Socket } from 'node:net';
 import type { Address } from '@hearsay/common/address';
+import { unwrapMessages } from '../adapters/envelope.js';
 import type { MessageCodec, ParsedMessage } from '../adapters/message-codec.js';
 import type { MessageWriter } from '../adapters/message-writer.js';
 import { findAddresses, type PartialAddress } from '../adapters/partial-address.js';
@@ -27,6 +28,11 @@ const seedToPeer = { from: 'seed', to: 'peer' } as const;
 
 function addressKey({ ip, port }: Address): string {
   return `${ip}:${port}`;
+}
+
+/** @param text a gossip message as it is sent. */
+export function gossipIdOf(codec: MessageCodec, text: string): MessageId | undefined {
+  return codec.gossipId(unwrapMessages(text)?.[0]?.text ?? text);
 }
 
 export class GuestPeer {
@@ -86,8 +92,8 @@ export class GuestPeer {
   }
 
   /** Marks its own message, so that it is not forwarded again. */
-  markSeen(id: MessageId): void {
-    this.seenMessages.add(id);
+  markSeen(text: string): void {
+    this.seenMessages.add(gossipIdOf(this.codec, text) ?? text);
   }
 
   get neighborCount(): number {

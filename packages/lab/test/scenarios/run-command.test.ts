@@ -21,3 +21,11 @@ test('a program in a subfolder is found, with its own adapter', async () => {
   const mine = ['--submission', join(folder, 'mine'), '--runs-dir', join(folder, 'runs')];
   expect(await runCommand.run([join(folder, 'register.yaml'), ...mine])).toBe(0);
 });
+
+test.runIf(process.platform === 'linux')(
+  "a guest's gossip is followed though the guest announces the address of its proxy",
+  async () => {
+    const [glued, adapter] = ['scenarios/glued.yaml', 'adapters/hearsay-majority.yaml'];
+    expect(await runCommand.run([glued, '--adapter', adapter, '--runs-dir', folderWith()])).toBe(0);
+  },
+);

@@ -59,9 +59,11 @@ class Voter(Node):
             if sum(votes) >= self.majority:
                 return
             votes.append(vote == f'Vote:{state}')
-            if sum(votes) >= self.majority or len(votes) > len(self.other_seeds):
+            if sum(votes) >= self.majority:
+                then(True)
+            elif len(votes) > len(self.other_seeds):
                 self.log(f'Votes that {peer} is {state}: {sum(votes)}, needed: {self.majority}')
-                then(sum(votes) >= self.majority)
+                then(False)
 
         count(f'Vote:{state}')
         for seed in self.other_seeds:

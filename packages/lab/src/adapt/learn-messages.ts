@@ -33,7 +33,9 @@ export interface LearnedMessages {
 
 export function learnMessages(observation: Observation): LearnedMessages {
   const framing = learnFraming(observation.pieces);
-  const messages = messagesIn(observation, framing);
+  // An answer to a seed's probe is neither a registration nor a request for the list.
+  const heard = messagesIn(observation, framing);
+  const messages = heard.filter(({ to, isFromDialer }) => isFromDialer || roleOf(to) !== 'seed');
   const all = withRelayedGossip(groupsOf(messages));
   const groups = new Map<LearnedKind, MessageGroup>();
   const taken = new Set<MessageGroup>();
@@ -112,10 +114,11 @@ export function learnMessages(observation: Observation): LearnedMessages {
   const register = groups.get('register');
   const list = groups.get('list');
   if (register !== undefined && list !== undefined) {
-    // Seeds that vote may confirm only after seconds.
+    // Seeds that vote may probe the peer first, and confirm only after seconds.
+    const replies = free('seed', 'peer').filter((group) => !group.messages[0]?.isFromDialer);
     const confirmation =
-      best(free('seed', 'peer'), (group) => answeredBy(register, group)) ??
-      free('seed', 'peer').find((group) => answersAtOnce(group, register, messages));
+      best(replies, (group) => answeredBy(register, group)) ??
+      replies.find((group) => answersAtOnce(group, register, messages));
     if (!answersAtOnce(list, register, messages)) assign('registered', confirmation);
     assign(
       'list-request',

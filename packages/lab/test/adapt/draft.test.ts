@@ -327,6 +327,18 @@ test('a program that speaks in objects is not told of deaths in plain text', () 
   expect(loadDraft({ ...talk, pieces }).codec.has('dead-node')).toBe(false);
 });
 
+test("the answer to a seed's probe is not taken for a request for the list", () => {
+  const talk = talkIn(notations['lines with fractions of seconds'] as Notation);
+  const pieces = talk.pieces.flatMap((piece, index) => {
+    if (talk.kinds[index] !== 'list') return piece;
+    const probe = { ...piece, connection: 1_000 + index, atMs: piece.atMs - 2 };
+    const reply = { ...probe, from: piece.to, to: piece.from, atMs: piece.atMs - 1 };
+    return [{ ...probe, isFromDialer: true, text: 'PING\n' }, { ...reply, text: 'PONG\n' }, piece];
+  });
+  const { codec } = loadDraft({ ...talk, pieces: pieces.toSorted((a, b) => a.atMs - b.atMs) });
+  expect(codec.dialect).toMatchObject({ registered: [], 'list-request': [] });
+});
+
 test('a confirmation is known though the seeds vote for seconds before they send it', () => {
   const talk = talkIn(notations['lines with fractions of seconds'] as Notation);
   const pieces = talk.pieces.flatMap((piece, index) => {

@@ -97,7 +97,7 @@ items:
       - union/lists-logged
   - item: A peer that comes late takes part
     points: 2
-    shown-by: [late-joiner/listed, late-joiner/has-neighbors]
+    shown-by: [2026/late-joiner/listed, 2026/late-joiner/has-neighbors]
   - item: Nothing ends by itself, or keeps a processor busy when somebody hangs up
     points: 2
     shown-by: [quiet/keeps-running, hang-up/stays-calm, hang-up/keeps-running]

@@ -1,0 +1,15 @@
+title: A peer that joins late takes part, after the seeds have voted on it
+about: Each registration waits for a vote, so the peer gets more time than in the older editions.
+steps:
+  - start: seeds, peers 1-4
+  - wait-for: overlay-connected
+    within: 5s + 2 gossip
+  - start: peer 5
+  - expect: listed
+    about: peer 5
+    rule: A2
+    within: 15s
+  - expect: has-neighbors
+    about: peer 5
+    rule: A5
+    within: 15s

@@ -12,15 +12,15 @@ export const VOTING_LIMITS = {
   ballotsMax: 25_000,
   /** Votes of one seed about one peer that are kept: those with the highest steps. */
   votesPerSeedMax: 4,
-  /** Burst of probes that one other seed can cause: ten thousand peers can join at once. */
+  /** Burst of probes and skipped steps that one other seed can cause: ten thousand peers can join at once. */
   voterProbesMax: 10_000,
   /** Such probes per second after the burst. */
   voterProbesPerSecondMax: 200,
   /**
-   * Steps by which a vote may exceed the highest step that a seed holds. A seed without its data
-   * must be able to catch up, and a lying one must not use up the safe integers.
+   * Steps by which a vote may exceed the highest step that a seed holds, once that is above the
+   * milliseconds since the epoch. At the rate of votes, steps then grow more slowly than those.
    */
-  jumpStepsMax: 65_536,
+  jumpStepsMax: 4,
   /** Removals that wait until all seeds hold them. Beyond this, the oldest is forgotten. */
   removalsMax: 25_000,
   /** Milliseconds between two comparisons with another seed. They also detect dead connections. */

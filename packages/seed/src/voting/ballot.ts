@@ -171,7 +171,7 @@ export class Ballot implements ProbeTarget {
   }
 
   private decide(): void {
-    const { runtime, random, health } = this.context;
+    const { runtime, random, health, limits, prober } = this.context;
     if (this.timer.atMs === undefined)
       this.timer.set(runtime.monotonicMs() + random.jitter(this.pauseMs));
     if (this.isAwaitingHealth) return;
@@ -181,7 +181,9 @@ export class Ballot implements ProbeTarget {
     this.isAwaitingHealth = true;
     health.check((isHealthy) => {
       this.isAwaitingHealth = false;
-      if (isHealthy || this.outcome !== 'silent') this.vote();
+      // No probe takes this long, so the process was paused meanwhile.
+      if (runtime.monotonicMs() > this.foundAtMs + 2 * limits.slowAnswerMs) prober.probe(this);
+      else if (isHealthy || this.outcome !== 'silent') this.vote();
       else this.abstain();
     });
   }

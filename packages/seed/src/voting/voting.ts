@@ -163,12 +163,15 @@ export class Voting {
     if (ballot?.hasVote(text, signed.signer)) return undefined;
     if (Math.abs(runtime.wallMs() - 1_000 * round) > limits.clockSkewMs)
       return 'vote of an old round, or the clocks of the seeds differ';
-    if (step > this.certificates.highestStep + limits.jumpStepsMax) return 'vote for a far step';
+    // A seed without its data must be able to catch up, and a liar must not use up the integers.
+    const stepMax = Math.max(runtime.wallMs(), this.certificates.highestStep + limits.jumpStepsMax);
+    if (step > stepMax) return 'vote for a far step';
     // Seeds answer probes too.
     if (this.voters.isSeed(peer)) return 'vote about a seed';
     if (!signed.isGenuine()) return 'vote with a wrong signature';
-    if (ballot === undefined && !link.probeRate.take(runtime.monotonicMs()))
-      return 'too many votes';
+    // The next step of an open ballot is never limited, so a flood cannot block a decision.
+    const isExpected = ballot !== undefined && step <= this.certificates.stepOf(peer) + 1;
+    if (!isExpected && !link.probeRate.take(runtime.monotonicMs())) return 'too many votes';
     // All peers answer a classic probe, so a wrong kind cannot make a peer seem silent.
     const peerKind = isListing(step) ? vote.peerKind : 'classic';
     this.ballotFor(peer, peerKind).addVote(vote, signed.signer, signature);

@@ -78,16 +78,31 @@ describe('one lying seed', () => {
   });
 
   test.each([
-    [299_000, 1 + LIMITS.jumpStepsMax, []],
+    [299_000, 1_700_000_000_001, []],
     [301_000, 3, ['vote of an old round, or the clocks of the seeds differ']],
     [-302_000, 3, ['vote of an old round, or the clocks of the seeds differ']],
-    [0, 3 + LIMITS.jumpStepsMax, ['vote for a far step']],
+    [0, 1_900_000_000_001, ['vote for a far step']],
   ])('sends a true vote that is %i ms old, for step %i: dropped as %j', (agoMs, step, reasons) => {
     const { net, liar } = withLiar();
     liar.vote(live, step, agoMs);
     net.run(1_000);
     expect(dropReasons(net)).toEqual(reasons);
     expect(net.stepAt(1, live)).toBe(reasons.length === 0 ? step : 1);
+  });
+
+  test('cannot block a removal by raising the step as far as it can', () => {
+    const { net, liar, peer } = withLiar();
+    let step = net.simulator.wallMs - (net.simulator.wallMs % 2) - 1;
+    for (let times = 0; times < 20; times += 1, step += LIMITS.jumpStepsMax) {
+      liar.vote(live, step);
+      net.run(times === 0 ? 4 : 2);
+    }
+    net.run(1_000);
+    expect(net.stepAt(1, live)).toBeGreaterThan(1_700_000_000_000);
+    peer.kill();
+    net.report(1, live);
+    net.run(100);
+    expect(net.lists()).toEqual([[], []]);
   });
 
   test('does not stop the honest majority by staying silent', () => {

@@ -211,6 +211,19 @@ describe('a seed that finds most peers silent', () => {
     expect(net.records(1, 'abstained')).toEqual([{ event: 'abstained', peer: first }]);
   });
 
+  test('probes again before it votes, if it was paused while it checked that', () => {
+    const { net, peers } = fivePeers();
+    peers[0]?.pause();
+    net.report(1, first);
+    net.run(LIMITS.probeMs + 6);
+    net.seed(1).suspend();
+    peers[0]?.resume();
+    net.run(20_000);
+    net.seed(1).resume();
+    net.run(5_000);
+    expect(net.records(1, 'voted').filter(({ found }) => found === 'silent')).toEqual([]);
+  });
+
   test('finds that out by a few probes, however long its list is', () => {
     const net = new VotingHarness();
     const peers = Array.from({ length: 20 }, (_, index) => net.join(index + 1));
@@ -231,6 +244,14 @@ describe('a seed that finds most peers silent', () => {
     expect(net.lists(1)[0]).toContain(first);
     net.run(200_000);
     expect(net.lists()).toEqual(Array(3).fill([peerId(4), peerId(5)]));
+  });
+
+  test('votes in the end on classic peers too, whose probes take longer', () => {
+    const net = new VotingHarness();
+    const peers = [1, 2, 3].map((number) => net.join(number, 1, 'bare'));
+    for (const peer of peers) peer.pause();
+    net.run(600_000);
+    expect(net.lists()).toEqual([[], [], []]);
   });
 
   test.each([

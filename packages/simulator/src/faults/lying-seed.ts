@@ -81,7 +81,7 @@ export class LyingSeed implements Interceptor {
   /** Votes to list or remove a peer, and forges a certificate for that. */
   private demandChange(peer: NodeId, wallMs: number): void {
     const held = this.seed.voting?.certificates.stepOf(peer) ?? 0;
-    const step = held + this.pick([1, 1, 1, 3, 1_001]);
+    const step = this.pick([held + 1, held + 1, held + 1, held + 2, held + 3, wallMs]);
     const round = Math.floor(wallMs / 1_000);
     const statement: Statement = { peer, peerKind: 'hearsay', step, round };
     const own = this.vote(statement);

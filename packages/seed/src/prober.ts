@@ -31,7 +31,7 @@ export class Prober<T extends ProbeTarget> {
   private readonly newcomers = new LifoQueue<T>();
   private readonly silent = new Set<T>();
 
-  /** @param isAccused whether a listed peer must answer quickly. */
+  /** @param isAccused whether a listed peer gets the timeout that follows a report. */
   constructor(
     private readonly context: NodeContext,
     private readonly onOutcome: ProbeCallback<T>,

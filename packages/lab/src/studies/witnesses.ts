@@ -19,6 +19,8 @@ const networks = {
   'paths break for 1 min': { loss: 0, cutMs: 60_000 },
   'paths break for 3 min': { loss: 0, cutMs: 180_000 },
 } as const;
+const withVotes = 'on with voting seeds';
+
 type Network = keyof typeof networks;
 
 /** Repeatedly one peer dies, and another cannot reach a fifth of the peers and one seed. */
@@ -40,7 +42,7 @@ export const witnesses = defineStudy({
   setting: '60 peers, probed every 13 s; 10 of them lose power.',
   sweep: {
     network: Object.keys(networks) as Network[],
-    probes: ['off', 'on'],
+    probes: ['off', 'on', withVotes],
   },
   quick: { network: ['no faults', '40 % loss', 'paths break for 1 min'] },
   repetitions: 5,
@@ -58,7 +60,8 @@ export const witnesses = defineStudy({
       peers,
       forMs,
       talkers: 0,
-      peer: { indirectProbes: probes },
+      peer: { indirectProbes: probes === 'off' ? 'off' : 'on' },
+      seed: { decide: probes === withVotes ? 'majority' : 'alone' },
       network: { loss },
       faults: faultsOf(peers, cutMs),
     };

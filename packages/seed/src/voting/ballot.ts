@@ -52,6 +52,8 @@ export class Ballot implements ProbeTarget {
   /** The result of the last probe, and its monotonic time. */
   private outcome: ProbeOutcome = 'unknown';
   private foundAtMs = Number.NEGATIVE_INFINITY;
+  /** Probes in a row that have timed out. */
+  private timeouts = 0;
   private signedStep = 0;
   /** The last vote of this seed that would change the step. */
   private ownVote: Vote | undefined;
@@ -117,8 +119,15 @@ export class Ballot implements ProbeTarget {
     this.found(outcome);
   }
 
-  /** Takes the result of a probe by this seed. */
-  found(outcome: ProbeOutcome): void {
+  /** Takes the result of its own probe. Without a report, one timeout may be a lost packet. */
+  probed(outcome: ProbeOutcome): void {
+    const { limits, prober } = this.context;
+    this.timeouts = outcome === 'silent' && this.isListed ? this.timeouts + 1 : 0;
+    if (this.timeouts > 0 && this.timeouts < limits.sweepStrikesMax) prober.probe(this);
+    else this.found(outcome);
+  }
+
+  private found(outcome: ProbeOutcome): void {
     const { runtime, limits } = this.context;
     const nowMs = runtime.monotonicMs();
     if (outcome === 'unknown') return this.timer.set(nowMs + limits.probeAgainMs);

@@ -66,7 +66,11 @@ export class Voting {
       ...context,
       certificates: this.certificates,
       voters: this.voters,
-      prober: new Prober<Ballot>(context, (ballot, outcome) => ballot.found(outcome)),
+      prober: new Prober<Ballot>(
+        context,
+        (ballot, outcome) => ballot.probed(outcome),
+        ({ kind }) => kind === 'classic',
+      ),
       health: new HealthCheck(context, members.list),
       certified: (certificate) => this.adopt(certificate),
       closed: (ballot) => {

@@ -96,6 +96,25 @@ describe('a round', () => {
     expect(net.records(1, 'report-refused')).toMatchObject([{ reason: 'it answers' }]);
   });
 
+  test.each([
+    [2, [first]],
+    [3, []],
+  ])(
+    'a seed without a report votes after three timeouts: after %i, %j is listed',
+    (misses, list) => {
+      const net = new VotingHarness({ running: [1, 2] });
+      const peer = net.join(1);
+      net.run(5_000);
+      const { answer } = peer;
+      let count = 0;
+      peer.answer = (text, own) =>
+        text.endsWith(seedId(2)) && count++ >= misses ? answer(text, own) : undefined;
+      net.report(1, first);
+      net.run(1_000 + 3 * LIMITS.sweepAnswerMs);
+      expect(net.lists()).toEqual([list, list]);
+    },
+  );
+
   test('a round ends although the seed that opened it has crashed', () => {
     const net = new VotingHarness({ seeds: 5 });
     net.startPeer(1);
@@ -261,7 +280,7 @@ describe('a seed that finds most peers silent', () => {
     const { net, peers } = fivePeers();
     for (const peer of peers.slice(0, count)) peer[how]();
     net.report(1, first);
-    net.run(2_000);
+    net.run(1_000 + 3 * LIMITS.sweepAnswerMs);
     expect(net.lists().flat()).not.toContain(first);
   });
 });

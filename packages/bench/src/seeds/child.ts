@@ -1,16 +1,23 @@
 /** The process of one trial with a seed. */
 import { runAsChild } from '../child.js';
 import { type ListResult, measureList } from './list.js';
-import { measureStorm, type Storm, type StormResult } from './storm.js';
+import {
+  measureRestart,
+  measureStorm,
+  type Restart,
+  type Storm,
+  type StormResult,
+} from './storm.js';
 
-/** Either a long peer list, or many peers that register at once. */
+/** A long peer list, many peers that register at once, or a restart with a data file. */
 export type SeedOptions =
   | { readonly kind: 'list'; readonly peers: number; readonly forMs: number }
-  | ({ readonly kind: 'storm' } & Storm);
+  | ({ readonly kind: 'storm' } & Storm)
+  | ({ readonly kind: 'restart' } & Restart);
 
 export type SeedResult = Partial<ListResult & StormResult>;
 
-await runAsChild(
-  async (options: SeedOptions): Promise<SeedResult> =>
-    options.kind === 'list' ? measureList(options.peers, options.forMs) : measureStorm(options),
-);
+await runAsChild(async (options: SeedOptions): Promise<SeedResult> => {
+  if (options.kind === 'list') return measureList(options.peers, options.forMs);
+  return options.kind === 'storm' ? measureStorm(options) : measureRestart(options);
+});

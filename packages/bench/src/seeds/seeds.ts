@@ -1,4 +1,4 @@
-/** The capacity of a seed: long peer lists, and thousands of peers that register at once. */
+/** The capacity of a seed: long peer lists, thousands of peers that register at once, restarts. */
 
 import { formatNumber } from '@hearsay/lab/number-format';
 import { medianAt, numbersOf, rowsWith } from '@hearsay/lab/studies/rows';
@@ -11,11 +11,13 @@ const amounts = {
     lists: [1_000, 10_000, 100_000],
     forMs: 2_000,
     storm: { peers: 10_000, held: 1_000, settleMs: 3_000, restMs: 10_000 },
+    restarted: 1_000,
   },
   quick: {
     lists: [10],
     forMs: 20,
     storm: { peers: 10, held: 5, settleMs: 0, restMs: 100 },
+    restarted: 10,
   },
 } as const;
 
@@ -36,16 +38,22 @@ export const seeds: Benchmark = {
   question: 'Seed capacity',
   setting:
     'list: a seed without sockets sends its list. storm: peers register with a real seed, 200 at ' +
-    'a time, each from its own IP.',
+    'a time, each from its own IP. restart: a seed with a data file is killed and started again.',
   varied: ['trial', 'peers'],
   columns,
   trials: (size) => {
-    const { lists, forMs, storm } = amounts[size];
+    const { lists, forMs, storm, restarted } = amounts[size];
     return [
       ...lists.map((peers) => ({ kind: 'list', peers, forMs }) as const),
       { kind: 'storm', ...storm } as const,
+      ...(['alone', 'majority'] as const).map(
+        (decide) => ({ kind: 'restart', peers: restarted, decide }) as const,
+      ),
     ].map((options: SeedOptions) => ({
-      point: { trial: options.kind, peers: options.peers },
+      point: {
+        trial: options.kind === 'restart' ? `restart, ${options.decide}` : options.kind,
+        peers: options.peers,
+      },
       measure: async () => {
         const module = new URL('./child.js', import.meta.url);
         return [{ ...emptyRow, ...(await runInChild<SeedResult>(module, options)) }];

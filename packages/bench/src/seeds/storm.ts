@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { type Address, addressOf, formatAddress } from '@hearsay/common/address';
@@ -54,6 +55,53 @@ export async function measureStorm(storm: Storm): Promise<StormResult> {
   return result.value;
 }
 
+export interface Restart {
+  readonly peers: number;
+  readonly decide: 'alone' | 'majority';
+}
+
+/** Kills a seed with a data file, and starts it again. Its peers only answer probes. */
+export async function measureRestart({ peers, decide }: Restart): Promise<{ listedS: number }> {
+  const logDir = trialFolder();
+  const seedFlags = ['--quiet', '--decide', decide, '--data-dir', join(logDir, 'data')];
+  const listedAtMs: number[] = [];
+  const listeners: Server[] = [];
+  const result = await withTemporaryCluster(
+    { seeds: 1, peers: 0, seedFlags, logDir },
+    { onEntry: ({ record, wallMs }) => record.event === 'listed' && listedAtMs.push(wallMs) },
+    async (cluster) => {
+      const seed = cluster.nodes[0] as NodeProcess;
+      const address = addressOf(seed.address);
+      const all = await listenAtAll(peers, seed, listeners);
+      await registerAll(all, address, 0);
+      await untilListed(cluster, () => listedAtMs.length, peers);
+      seed.kill();
+      await seed.exited;
+      listedAtMs.length = 0;
+      const startedMs = Date.now();
+      await cluster.startSeed(address, seedFlags);
+      await untilListed(cluster, () => listedAtMs.length, peers);
+      return { listedS: ((listedAtMs.at(-1) as number) - startedMs) / 1_000 };
+    },
+  ).finally(() => {
+    for (const listener of listeners) listener.close();
+  });
+  if (!result.ok) throw new Error(`the seed did not start: ${result.error.code}`);
+  return result.value;
+}
+
+async function untilListed(cluster: LocalCluster, listed: () => number, peers: number) {
+  if (await cluster.waitUntil(() => listed() >= peers, listedMs)) return;
+  throw new Error(`the seed listed only ${listed()} of ${peers} peers in ${listedMs / 1_000} s`);
+}
+
+/** The seed's own port is free at other IPs. @param listeners receives them, to be closed. */
+async function listenAtAll(peers: number, { port }: NodeProcess, listeners: Server[]) {
+  const all = Array.from({ length: peers }, (_, n) => ({ ip: ipOf(n), port }));
+  for (const address of all) listeners.push(await listenAndAnswer(address));
+  return all;
+}
+
 /** @param listed returns the number of peers that the seed has listed. */
 async function runStorm(
   { peers, held, settleMs, restMs }: Storm,
@@ -64,17 +112,12 @@ async function runStorm(
   const pid = seed.pid as number;
   const listeners: Server[] = [];
   try {
-    // The seed's own port is free at other IPs.
-    const all = Array.from({ length: peers }, (_, n) => ({ ip: ipOf(n), port: seed.port }));
-    for (const address of all) listeners.push(await listenAndAnswer(address));
+    const all = await listenAtAll(peers, seed, listeners);
     const cpuBefore = cpuSecondsOf(pid);
     const beganMs = performance.now();
     const sockets = await registerAll(all, addressOf(seed.address), held);
     const registeredMs = performance.now() - beganMs;
-    if (!(await cluster.waitUntil(() => listed() >= peers, listedMs)))
-      throw new Error(
-        `the seed listed only ${listed()} of ${peers} peers in ${listedMs / 1_000} s`,
-      );
+    await untilListed(cluster, listed, peers);
     const listedS = (performance.now() - beganMs) / 1_000;
     const cpuMs = ((cpuSecondsOf(pid) - cpuBefore) * 1_000) / peers;
     await elapsed(settleMs);

@@ -1,10 +1,11 @@
 # Edition of 2026: no single node may add or remove a peer. The lab judges the seeds' agreement by
 # the lists that they send; staff judge how peers confirm a suspicion, and the written analysis. Seeds that
 # never remove a peer earn nothing for keeping one, so such items also need `some-seed-removes`.
+# The total is 120: the older items keep their points, so that corrections of earlier classes stay valid.
 title: The edition of 2026
 items:
   - item: It registers with a majority of the seeds
-    points: 5
+    points: 7
     # Each registration waits for a vote, so the five seconds of `registration` are too short.
     shown-by: [2026/minority/registers-with-majority]
   - item: It draws its seeds by chance and keeps the connections to them
@@ -14,43 +15,43 @@ items:
       - registration/keeps-seed-connections
       - registration/seeds-keep-connections
   - item: It takes the union of their lists
-    points: 4
+    points: 5
     shown-by: [union/takes-the-union]
   - item: It connects to other peers, and never to itself
-    points: 4
+    points: 5
     shown-by: [overlay/has-neighbors, overlay/no-self-neighbor]
   - item: Who refuses a connection is no neighbor
-    points: 2
+    points: 3
     shown-by: [refusal/refusal-is-no-neighbor]
   - item: All peers hang together
     points: 4
     shown-by: [overlay/overlay-connected]
   - item: No single node can remove a peer that lives
-    points: 4
+    points: 8
     shown-by: [forged-report/living-stay-listed, 2026/false-accusation/some-seed-removes]
   - item: Several peers together cannot remove a live peer
-    points: 2
+    points: 3
     shown-by: [2026/false-accusation/living-stay-listed, 2026/false-accusation/some-seed-removes]
   - item: A lying seed cannot make the others remove a live peer
-    points: 3
+    points: 4
     shown-by: [2026/lying-seed/living-stay-listed, 2026/false-accusation/some-seed-removes]
   - item: Seeds without a majority list no new peer
-    points: 5
+    points: 7
     shown-by: [2026/minority/newcomers-need-majority]
   - item: Seeds without a majority remove no peer
-    points: 4
+    points: 6
     shown-by: [2026/minority/removals-need-majority, 2026/false-accusation/some-seed-removes]
   - item: It gossips at its interval, as often as it is to, and not before it has a neighbor
-    points: 4
+    points: 5
     shown-by: [gossip/gossip-on-time, gossip/gossip-count, gossip/gossip-after-connecting]
   - item: No two messages are the same
     points: 3
     shown-by: [gossip/messages-distinct]
   - item: Every message reaches everybody, since each peer passes it on to its other neighbors
-    points: 8
+    points: 9
     shown-by: [forwarding/forwards-to-neighbors, forwarding/gossip-reaches-everyone]
   - item: It never sends a message back to where it came from
-    points: 3
+    points: 4
     shown-by: [forwarding/not-back-to-sender]
   - item: A message goes over a link once in each direction at most
     points: 3
@@ -74,10 +75,10 @@ items:
     points: 4
     shown-by: [killed-peer/reports-dead, killed-peer/reports-well-formed]
   - item: It notices a neighbor that stands still
-    points: 3
+    points: 4
     shown-by: [stopped-peer/reports-dead]
   - item: It calls nobody dead before three misses in a row
-    points: 3
+    points: 4
     shown-by: [two-misses/not-reported, killed-peer/three-misses-first, quiet/not-reported]
   - item: It tells all seeds that it is registered with
     points: 2

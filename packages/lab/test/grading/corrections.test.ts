@@ -1,8 +1,9 @@
 /** Corrections find their submissions, and none is ignored silently. */
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { loadCorrections } from '../../src/grading/corrections.js';
-import type { Rubric } from '../../src/grading/rubric.js';
+import { loadRubric, type Rubric } from '../../src/grading/rubric.js';
 import { formatProblem } from '../../src/yaml/problem.js';
 import { folderWith } from '../class-grading/temporary-folder.js';
 
@@ -82,4 +83,19 @@ test('a missing file is refused if it was named, and the default one is optional
     error: [{ fix: 'there is no such file' }],
   });
   expect(loadCorrections(undefined, rubric, one)).toMatchObject({ ok: true });
+});
+
+test('the items of 2026 keep their points, so corrections from before the votes stay valid', () => {
+  const shipped = loadRubric(
+    fileURLToPath(new URL('../../../../rubrics/2026.yaml', import.meta.url)),
+  );
+  if (!shipped.ok) throw new Error(JSON.stringify(shipped.error));
+  const older = shipped.value.items.filter(
+    ({ item }) => !/^(Several|A lying|Seeds without)/.test(item),
+  );
+  expect(older.reduce((sum, { points }) => sum + points, 0)).toBe(100);
+  const text =
+    'Null: { No single node can remove a peer that lives: { points: 8, because: seen } }';
+  const file = join(folderWith({ 'corrections.yaml': text }), 'corrections.yaml');
+  expect(loadCorrections(file, shipped.value, { submissions, areAll: true }).ok).toBe(true);
 });

@@ -70,6 +70,10 @@ export class VoterLink implements ConnectionHandler {
     this.backlogTimer = timers.create(() => this.sendBacklog());
   }
 
+  get isEncrypted(): boolean {
+    return this.connection?.fingerprint !== undefined;
+  }
+
   /** Connects or compares at once, since the seed may just have started. */
   refresh(): void {
     if (this.connection === undefined) this.dial();

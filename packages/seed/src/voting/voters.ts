@@ -95,13 +95,15 @@ export class Voters {
     for (const link of this.links) link.send(text);
   }
 
-  private handleChange({ id: seed, key = '' }: VoterLink, absence: string | undefined): void {
+  private handleChange(link: VoterLink, absence: string | undefined): void {
+    const { id: seed, key = '' } = link;
     const { log } = this.context;
     const voters = 1 + this.links.filter(({ isVoting }) => isVoting).length;
     const count = { voters, needed: this.needed };
     if (absence !== undefined)
       return log.writeRequired({ event: 'voter-absent', seed, reason: absence, ...count });
-    this.store?.save('voter', seed, key);
+    // A key that came over plain TCP must not be trusted later, when the network uses TLS.
+    if (link.isEncrypted) this.store?.save('voter', seed, key);
     log.writeRequired({ event: 'voter-present', seed, key, ...count });
     this.events.seedReturned();
   }

@@ -291,6 +291,8 @@ describe('with TLS', () => {
     net.join(1);
     expect(net.lists()).toEqual([[first], [first]]);
     net.seed(2).kill();
+    net.seed(1).kill();
+    net.start(1);
     net.start(2, 'new disk');
     net.join(2);
     net.run(60_000);
@@ -298,6 +300,11 @@ describe('with TLS', () => {
     expect(recordsOf(net.seed(1), 'voter-absent').map(({ reason }) => reason)).toContainEqual(
       expect.stringContaining('another key'),
     );
+  });
+
+  test.each([true, false])('the keys of other seeds are saved only then: %s', (isEncrypted) => {
+    const net = new VotingHarness({ isEncrypted });
+    expect(net.diskOf(1).text.includes(`voter ${seedId(2)} `)).toBe(isEncrypted);
   });
 
   test('a seed that has only the certificate of a peer refuses a registration with another key', () => {

@@ -9,12 +9,12 @@ import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
 import { Random } from '@hearsay/common/random';
 import { keyFromSecret, signerOf } from '@hearsay/common/signatures';
+import { Seed } from '@hearsay/seed/seed';
 import { SimulatedDisk } from '@hearsay/simulator/cluster/simulated-disk';
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator } from '@hearsay/simulator/simulator';
 import { recordsOf, toAddress } from '@hearsay/simulator/testing/test-cluster';
-import { Seed } from '../../src/seed.js';
 import { type Framing, livenessAnswer, registrationText, ScriptedPeer } from '../seed-harness.js';
 
 export interface VotingHarnessOptions {

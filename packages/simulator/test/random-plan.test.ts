@@ -8,22 +8,23 @@ import {
   parsePlan,
   planSchema,
 } from '@hearsay/simulator/plans/plan';
-import { randomPlan } from '@hearsay/simulator/plans/random-plan';
+import { randomMajorityPlan, randomPlan } from '@hearsay/simulator/plans/random-plan';
 import { shrinkPlan } from '@hearsay/simulator/plans/shrink-plan';
 import { expect, test } from 'vitest';
 
 const plans = Array.from({ length: 500 }, (_, rng) => randomPlan(rng));
+const allPlans = [...plans, ...Array.from({ length: 50 }, (_, rng) => randomMajorityPlan(rng))];
 
 test('a random seed always gives the same plan, which survives JSON', () => {
   expect(randomPlan(12)).toEqual(randomPlan(12));
-  for (const plan of plans)
+  for (const plan of allPlans)
     expect(planSchema.parse(JSON.parse(JSON.stringify(plan)))).toEqual(plan);
 });
 
 test('faults of every kind are drawn, all within the run and for its nodes', () => {
-  const faults = plans.flatMap((plan) => plan.faults);
+  const faults = allPlans.flatMap((plan) => plan.faults);
   expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(faultKinds));
-  for (const { faults: own, forMs } of plans) {
+  for (const { faults: own, forMs } of allPlans) {
     expect(own.every(({ atMs }) => atMs >= 0 && atMs <= forMs)).toBe(true);
   }
 });

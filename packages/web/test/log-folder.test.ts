@@ -259,7 +259,7 @@ test('giant lines and broken bytes are gaps, and the lines after them keep their
 test('a peer list of megabytes is no gap, and neither is an event of a later version', async () => {
   const head = made(6001, 5).split(' gossip-made')[0];
   const peers = '10.0.0.1:6001,'.repeat(100_000);
-  const log = `${started(6001)}${head} list peers=${peers} from=x\n${head} voted peer=x\n`;
+  const log = `${started(6001)}${head} list peers=${peers} from=x\n${head} later-event peer=x\n`;
   const { network } = await open(folderWith({ 'peerlog_6001.txt': log }));
   expect([network.marks.map(({ kind }) => kind), network.overview.notes]).toEqual([['start'], []]);
 });

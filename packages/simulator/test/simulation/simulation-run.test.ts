@@ -65,6 +65,7 @@ describe('the network recovers', () => {
     weather: [{ kind: 'weather', ...at, forMs, loss: 0.4, latencyMs: [50, 300] }],
     replay: [{ kind: 'replay', ...at, node: 'peer 4' }],
     forge: [{ kind: 'forge', ...at, node: 'peer 4' }],
+    lie: [{ kind: 'lie', ...at, forMs, node: 'seed 1', how: 'yes' }],
   };
 
   test.each(faultKinds)('after %s', (kind) => {
@@ -73,7 +74,7 @@ describe('the network recovers', () => {
     const faults = [...examples[kind]];
     const files = kind === 'forge' ? { count: 2 } : null;
     const run = play(
-      { transport, files, faults },
+      { transport, files, faults, ...(kind === 'lie' && { seed: { decide: 'majority' } }) },
       { announced: (text) => announcements.push(text) },
     );
     expect(breachesOf(run)).toEqual([]);

@@ -1,4 +1,7 @@
 /** `hearsay/testing`: time, faults and replay. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { type PeerOptions, TimeoutError } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
@@ -144,4 +147,32 @@ test('close also ends a peer that is still starting', async () => {
   const network = createNetwork();
   const [peer] = await Promise.all([network.createPeer({ noSeeds: true }), network.close()]);
   expect(peer.closed).toBe(true);
+});
+
+test('A16: seeds that decide by majority list a peer only once most of them run', async () => {
+  const network = createNetwork();
+  const options = { seeds: [5001, 5002, 5003].map((port) => `127.0.0.1:${port}`) };
+  const first = await network.createSeed({ ...options, decide: 'majority' });
+  const peer = await network.createPeer(options);
+  await network.run('1m');
+  expect(first.members()).toEqual([]);
+  await network.createSeed({ ...options, decide: 'majority' });
+  await network.run('1s');
+  expect(first.members()).toEqual([{ address: peer.address }]);
+});
+
+test('a seed with `dataDir` has its members again after it was closed', async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), 'hearsay-data-'));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const network = createNetwork();
+  await expect(network.createSeed({ dataDir })).rejects.toThrow('give one with `port`');
+  const first = await network.createSeed({ port: 5001, dataDir });
+  const peer = await network.createPeer();
+  await network.run('1s');
+  await first.close();
+  const second = await network.createSeed({ port: 5001, dataDir });
+  // The peer would register again only after a second.
+  await network.run('200ms');
+  expect(second.members()).toEqual([{ address: peer.address }]);
+  await second.close();
 });

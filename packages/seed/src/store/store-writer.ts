@@ -25,6 +25,8 @@ export class StoreWriter {
   isFailing = false;
   private readonly file: Journal;
   private lineCount: number;
+  /** Whether lines were appended since the last sync; deletions count too. */
+  private needsSync = false;
   /** Entries that have changed since the last sync, as `section name`. */
   private readonly unsynced = new Set<string>();
   private readonly waiting: ((isSaved: boolean) => void)[] = [];
@@ -47,6 +49,7 @@ export class StoreWriter {
     else this.unsynced.add(`${section} ${name}`);
     if (this.isFailing) return;
     this.lineCount += 1;
+    this.needsSync = true;
     if (this.file.append(line)) this.context.runtime.requestBatchEnd();
     else this.finish(false);
   }
@@ -64,7 +67,7 @@ export class StoreWriter {
 
   /** Called at the end of a batch. */
   sync(): void {
-    if (this.isFailing) return;
+    if (this.isFailing || !this.needsSync) return;
     const isMostlyOutdated = this.lineCount > 2 * this.data.size + outdatedLinesMin;
     this.finish(isMostlyOutdated ? this.rewrite() : this.file.sync());
   }
@@ -77,6 +80,7 @@ export class StoreWriter {
   private finish(isSaved: boolean): void {
     const { runtime, limits } = this.context;
     this.isFailing = !isSaved;
+    this.needsSync = false;
     if (isSaved) this.unsynced.clear();
     else this.retryTimer.set(runtime.monotonicMs() + limits.saveAgainMs);
     for (const done of this.waiting.splice(0)) done(isSaved);

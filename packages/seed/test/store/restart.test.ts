@@ -1,7 +1,7 @@
 /** A seed with a data file, in a simulated network with a disk that can lose power or be full. */
 import { LIMITS } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { parseSeedData, seedDataHeader } from '../../src/store/seed-data.js';
 import { peerId, VotingHarness } from '../voting/voting-harness.js';
 
@@ -90,6 +90,15 @@ test('a client that half-closes at once still gets the list', () => {
   client.end();
   net.run(100);
   expect(client.received).toBe(`${first}\n`);
+});
+
+test('a known peer that asks for the list and hangs up causes no sync', () => {
+  const net = new VotingHarness({ seeds: 1, decide: 'alone' });
+  const sync = vi.spyOn(net.diskOf(1), 'sync');
+  net.join(1);
+  net.send(1, `${first}\n`).end();
+  net.run(100);
+  expect(sync).toHaveBeenCalledTimes(1);
 });
 
 test('the file stays short although addresses come and go', () => {

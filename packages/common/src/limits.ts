@@ -2,10 +2,12 @@
  * Every limit of a node. The name contains the unit, the comment gives the reason. Tests use
  * smaller values; users never need to change them.
  */
+import { AGENT_LIMITS } from './agent-limits.js';
 import { VOTING_LIMITS } from './voting-limits.js';
 
 export const LIMITS = {
   ...VOTING_LIMITS,
+  ...AGENT_LIMITS,
 
   // Messages and framing
 

@@ -5,6 +5,7 @@
  * A field is a text, a number or a list of node addresses; `?` marks an optional one. `from` is the
  * connection or node that caused the record. `screen: false` records are only written to the file.
  */
+import { AGENT_RECORDS } from './agent-records.js';
 
 export type FieldKind = 'text' | 'number' | 'list' | 'text?' | 'number?' | 'list?';
 
@@ -344,6 +345,7 @@ export const RECORDS = {
     meaning: 'peer: its seeds, neighbors and counters, at regular intervals',
     screen: false,
   },
+  ...AGENT_RECORDS,
 } as const satisfies Record<string, RecordKind>;
 
 export type EventName = keyof typeof RECORDS;

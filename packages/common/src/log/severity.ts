@@ -19,4 +19,11 @@ export const warningEvents = new Set<EventName>([
   'neighbor-lost',
   'gossip-refused',
   'strike',
+  'message-refused',
+  'slowed',
+  'content-failed',
+  'content-missed',
+  'answer-failed',
+  'handler-failed',
+  'control-closed',
 ]);

@@ -1,0 +1,232 @@
+/**
+ * The messages of the extension `agent`: members, topics, queries and large messages. Each ends
+ * with JSON, in which unknown fields are ignored. Decoding never throws.
+ */
+import { formatAddress, type NodeId, parseAddress } from '../address.js';
+import { LIMITS } from '../limits.js';
+
+export const agentExtension = 'agent';
+
+export type Tags = Readonly<Record<string, string>>;
+
+export interface TopicLimits {
+  /** Messages per second and author. */
+  readonly rate?: number | undefined;
+  /** Bytes of one message. */
+  readonly size?: number | undefined;
+}
+
+/** What a member says about itself. */
+export interface Profile {
+  readonly version: string;
+  readonly name?: string | undefined;
+  readonly tags?: Tags | undefined;
+  readonly topics?: Readonly<Record<string, TopicLimits>> | undefined;
+}
+
+/** Of two claims about one incarnation, the later in this list wins. */
+export const memberStatuses = ['alive', 'suspect', 'dead', 'left'] as const;
+
+export type MemberStatus = (typeof memberStatuses)[number];
+
+/** `Member:status:ip:port:incarnation:profile` */
+export interface MemberClaim {
+  readonly kind: 'member';
+  readonly status: MemberStatus;
+  readonly address: NodeId;
+  readonly incarnation: number;
+  readonly profile: Profile;
+  /** The text after the status, as the member wrote and signed it. */
+  readonly record: string;
+}
+
+/** A text on a topic, the hash of a large message, or a query. */
+export type BroadcastBody =
+  | { readonly type: 'TOPIC'; readonly topic: string; readonly text: string }
+  | {
+      readonly type: 'LARGE';
+      readonly topic?: string | undefined;
+      readonly sha256: string;
+      readonly size: number;
+    }
+  | { readonly type: 'QUERY'; readonly text: string; readonly tags: Tags; readonly ms: number };
+
+/** `ts:ip:port:TYPEn:body`, for all peers that offer the extension. */
+export interface Broadcast {
+  readonly kind: 'broadcast';
+  readonly timestamp: string;
+  readonly author: NodeId;
+  readonly number: number;
+  readonly body: BroadcastBody;
+}
+
+/** `Answer:id:ip:port:body`: to a query, or the receipt of a large message. */
+export interface AnswerPart {
+  readonly kind: 'answer';
+  readonly id: string;
+  readonly from: NodeId;
+  /** `more`: the text goes on in the next part. */
+  readonly body: { readonly text: string; readonly error?: string; readonly more?: boolean };
+}
+
+export type AgentWireMessage =
+  | MemberClaim
+  /** `Members:sum` */
+  | { readonly kind: 'members'; readonly sum: string }
+  | Broadcast
+  | AnswerPart
+  /** `Content Wanted:id` · `Content Held:id` · `Content Gone:id`; the ID is that of a broadcast. */
+  | { readonly kind: 'content'; readonly what: 'Wanted' | 'Held' | 'Gone'; readonly id: string }
+  /** `Block:id:index` requests a block, and `Block:id:index:base64` is the answer. */
+  | { readonly kind: 'block'; readonly id: string; readonly index: number; readonly data?: string };
+
+const address = String.raw`((?:[\d.]+|\[[^\]]*\]):\d{1,5})`;
+const json = String.raw`(\{.*\})(?::Signed:[\w-]+:[\w-]+)?`;
+const id = '([0-9a-f]{16})';
+const wholeText = (source: string) => new RegExp(`^${source}$`, 's');
+const memberPattern = wholeText(String.raw`Member:(\w+):(${address}:(\d{1,15}):${json})`);
+const broadcastStart = String.raw`(\d{1,12}\.\d{1,9}):${address}:(TOPIC|LARGE|QUERY)`;
+const broadcastPattern = wholeText(String.raw`${broadcastStart}(\d{1,15}):${json}`);
+const broadcastStartPattern = new RegExp(`^${broadcastStart}`);
+const answerPattern = wholeText(`Answer:${id}:${address}:${json}`);
+const sumPattern = wholeText('Members:([0-9a-f]{8})');
+const contentPattern = wholeText(`Content (Wanted|Held|Gone):${id}`);
+const blockPattern = new RegExp(String.raw`^Block:${id}:(\d{1,6})(:|$)`);
+const sha256Pattern = /^[0-9a-f]{64}$/;
+const keyPattern = /^[A-Za-z0-9][\w./-]{0,63}$/;
+const unprintablePattern = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/u;
+
+/** Whether a text can be the name of a topic or of a tag. */
+export function isKey(value: unknown): value is string {
+  return typeof value === 'string' && keyPattern.test(value);
+}
+
+/** Whether a text can be the name of a member or the value of a tag. */
+export function isPrintable(value: unknown): value is string {
+  return typeof value === 'string' && !unprintablePattern.test(value);
+}
+
+export function isRate(value: unknown): value is number {
+  return typeof value === 'number' && value >= 0.001 && value <= LIMITS.topicMessagesPerSecondMax;
+}
+
+export function isSize(value: unknown): value is number {
+  return isIntegerUpTo(value, LIMITS.contentBytesMax);
+}
+
+export function isIntegerUpTo(value: unknown, max: number): value is number {
+  return Number.isInteger(value) && (value as number) >= 1 && (value as number) <= max;
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+export function isObject(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+const isAbsentOr = (value: unknown, isValid: (value: unknown) => boolean) =>
+  value === undefined || isValid(value);
+const isMapOf = (isValid: (value: unknown) => boolean) => (value: unknown) =>
+  isObject(value) && Object.entries(value).every(([key, one]) => isKey(key) && isValid(one));
+const isTags = isMapOf(isPrintable);
+const isTopics = isMapOf(
+  (one) => isObject(one) && isAbsentOr(one.rate, isRate) && isAbsentOr(one.size, isSize),
+);
+
+const isProfile = ({ version, name, tags, topics }: Fields) =>
+  isPrintable(version) &&
+  isAbsentOr(name, isPrintable) &&
+  isAbsentOr(tags, isTags) &&
+  isAbsentOr(topics, isTopics);
+
+const bodyChecks: Record<BroadcastBody['type'], (fields: Fields) => boolean> = {
+  TOPIC: ({ topic, text }) => isKey(topic) && typeof text === 'string',
+  LARGE: ({ topic, sha256, size }) =>
+    isAbsentOr(topic, isKey) &&
+    typeof sha256 === 'string' &&
+    sha256Pattern.test(sha256) &&
+    isSize(size),
+  QUERY: ({ text, tags, ms }) =>
+    typeof text === 'string' && isTags(tags) && isIntegerUpTo(ms, LIMITS.queryMsMax),
+};
+
+/** The type of a broadcast, without decoding it; undefined for any other text. */
+export function broadcastTypeOf(text: string): BroadcastBody['type'] | undefined {
+  return broadcastStartPattern.exec(text)?.[3] as BroadcastBody['type'] | undefined;
+}
+
+/** Undefined if the text is no message of this extension. */
+export function decodeAgentMessage(text: string): AgentWireMessage | undefined {
+  const [head, blockId = '', index, colon] = blockPattern.exec(text) ?? [];
+  if (head !== undefined) {
+    const block = { kind: 'block', id: blockId, index: Number(index) } as const;
+    return colon === '' ? block : { ...block, data: text.slice(head.length) };
+  }
+  const [, sum] = sumPattern.exec(text) ?? [];
+  if (sum !== undefined) return { kind: 'members', sum };
+  const [, what, contentId = ''] = contentPattern.exec(text) ?? [];
+  if (what !== undefined) return { kind: 'content', what: what as 'Held', id: contentId };
+  return decodeBroadcast(text) ?? decodeMember(text) ?? decodeAnswer(text);
+}
+
+function decodeMember(text: string): MemberClaim | undefined {
+  const [, word, record = '', addressText, number, body] = memberPattern.exec(text) ?? [];
+  const status = memberStatuses.find((one) => one === word);
+  const [member, fields] = [nodeIdOf(addressText), parseObject(body)];
+  if (status === undefined || member === undefined || !fields || !isProfile(fields)) return;
+  const profile = fields as unknown as Profile;
+  return { kind: 'member', status, address: member, incarnation: Number(number), profile, record };
+}
+
+function decodeBroadcast(text: string): Broadcast | undefined {
+  const [, timestamp = '', addressText, type, number, body] = broadcastPattern.exec(text) ?? [];
+  const [author, fields] = [nodeIdOf(addressText), parseObject(body)];
+  if (author === undefined || !fields || !bodyChecks[type as 'TOPIC'](fields)) return;
+  // A field of another type must not be mistaken for a checked one.
+  const typed = { ...fields, ...(type === 'QUERY' && { topic: undefined }), type } as BroadcastBody;
+  return { kind: 'broadcast', timestamp, author, number: Number(number), body: typed };
+}
+
+function decodeAnswer(text: string): AnswerPart | undefined {
+  const [, answerId = '', addressText, body] = answerPattern.exec(text) ?? [];
+  const [from, fields] = [nodeIdOf(addressText), parseObject(body)];
+  if (from === undefined || typeof fields?.text !== 'string') return;
+  if (!isAbsentOr(fields.error, isPrintable)) return;
+  return { kind: 'answer', id: answerId, from, body: fields as AnswerPart['body'] };
+}
+
+function nodeIdOf(text: string | undefined): NodeId | undefined {
+  const parsed = text === undefined ? undefined : parseAddress(text);
+  return parsed?.ok ? formatAddress(parsed.value) : undefined;
+}
+
+function parseObject(text: string | undefined): Fields | undefined {
+  try {
+    return text === undefined ? undefined : (JSON.parse(text) as Fields);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Without a signature, except for a claim, whose record contains it. */
+export function encodeAgentMessage(message: AgentWireMessage): string {
+  switch (message.kind) {
+    case 'member':
+      return `Member:${message.status}:${message.record}`;
+    case 'members':
+      return `Members:${message.sum}`;
+    case 'broadcast': {
+      const { timestamp, author, number, body } = message;
+      const { type, ...fields } = body;
+      return `${timestamp}:${author}:${type}${number}:${JSON.stringify(fields)}`;
+    }
+    case 'answer':
+      return `Answer:${message.id}:${message.from}:${JSON.stringify(message.body)}`;
+    case 'content':
+      return `Content ${message.what}:${message.id}`;
+    case 'block': {
+      const request = `Block:${message.id}:${message.index}`;
+      return message.data === undefined ? request : `${request}:${message.data}`;
+    }
+  }
+}

@@ -1,6 +1,9 @@
 /** The options of `createPeer` and `createSeed`: those of the commands, and where they differ. */
 import { LIMITS } from '@hearsay/common/limits';
+import { isObject, type TopicLimits } from '@hearsay/common/protocol/agent-message';
+import { tagsProblem, topicProblem } from '@hearsay/peer/agent/checks';
 import { type PeerValues, peerProgram, usesSeeds } from '@hearsay/peer/options';
+import { bytesOf } from '@hearsay/peer/profile-values';
 import { integer } from '@hearsay/runtime/cli/option-values';
 import type { Settings } from '@hearsay/runtime/cli/settings';
 import type { SeedSource } from '@hearsay/runtime/node-config';
@@ -8,7 +11,7 @@ import { type SeedValues, seedProgram } from '@hearsay/seed/options';
 import type { Environment } from './environment.js';
 import { ConfigError } from './errors.js';
 import { checkNames, invalidOption, readSettings, readValue } from './option-reader.js';
-import type { PeerOptions, SeedOptions } from './types.js';
+import type { PeerOptions, SeedOptions, TopicOptions } from './types.js';
 
 export interface EmbeddedPeerValues extends PeerValues, SeedSource {
   readonly queueSize: number;
@@ -20,8 +23,9 @@ export const seedOptionNames = optionNames(seedProgram.settings);
 export const peerOptionNames = [...optionNames(peerProgram.settings), 'queueSize', 'publishRate'];
 
 function optionNames(settings: Settings): string[] {
-  // A library has no terminal.
-  const shared = Object.keys(settings).filter((name) => name !== 'quiet' && name !== 'stdin');
+  // A library has no terminal, and a program has listeners instead of handlers.
+  const ofCommands = ['quiet', 'stdin', 'on', 'handlerTimeout', 'handlersMax'];
+  const shared = Object.keys(settings).filter((name) => !ofCommands.includes(name));
   return ['seeds', ...shared, 'logger', 'signal'];
 }
 
@@ -42,7 +46,8 @@ export function readPeerOptions(
   environment: Environment,
 ): EmbeddedPeerValues {
   checkCommonOptions(options, peerOptionNames);
-  const values = readSettings(peerProgram.settings, options);
+  const { tags, topics, control = 'off', ...asFlags } = options;
+  const values = readSettings(peerProgram.settings, { ...asFlags, control });
   const source = seedSource(options, environment.defaultSeeds('peer'));
   if (usesSeeds(values) && source.seeds?.length === 0) {
     throw new ConfigError(
@@ -64,11 +69,39 @@ export function readPeerOptions(
     ...values,
     ...source,
     ...publishLimits(values, options),
+    tags: readTags(tags),
+    topics: readTopics(topics),
     logDir: options.logDir ?? '',
     gossipInterval: isAutomatic ? values.gossipInterval : 'off',
     gossipCount: values.gossipCount ?? 10,
     queueSize: readValue('queueSize', options.queueSize ?? 1_024, queueSizes),
   };
+}
+
+function readTags(tags: PeerOptions['tags'] = {}): PeerValues['tags'] {
+  refuseOption(tagsProblem(tags));
+  return Object.entries(tags);
+}
+
+function readTopics(topics: PeerOptions['topics'] = []): PeerValues['topics'] {
+  if (Array.isArray(topics)) return topics.map((topic) => [topic, readTopicLimits(topic, {})]);
+  if (!isObject(topics)) {
+    throw invalidOption('topics', topics, "Use ['builds'], or { builds: { rate: 5 } }.");
+  }
+  return Object.entries(topics).map(([topic, limits]) => [topic, readTopicLimits(topic, limits)]);
+}
+
+export function readTopicLimits(topic: string, limits: TopicOptions): TopicLimits {
+  checkNames(limits, ['rate', 'size']);
+  const { rate, size } = limits;
+  const read = { rate, size: typeof size === 'string' ? bytesOf(size) : size };
+  refuseOption(topicProblem(topic, read));
+  return read;
+}
+
+/** Throws if there is a problem. */
+export function refuseOption(problem: string | undefined): void {
+  if (problem !== undefined) throw new ConfigError('INVALID_OPTION', problem);
 }
 
 function checkCommonOptions(options: PeerOptions | SeedOptions, names: readonly string[]): void {

@@ -5,6 +5,16 @@ import type { EventEmitter } from 'node:events';
 /** Milliseconds, or a text such as `'500ms'`, `'5s'`, `'2m'`. */
 export type Duration = number | `${number}${'ms' | 's' | 'm' | 'h'}`;
 
+export type Tags = Readonly<Record<string, string>>;
+
+/** What a subscriber accepts on a topic. */
+export interface TopicOptions {
+  /** Messages per second and author. Default: 1,000. */
+  readonly rate?: number | undefined;
+  /** Bytes of a message, or a text such as `'64kB'`; 1 kB is 1,024 bytes. Default: 16 MB. */
+  readonly size?: number | `${number}${'kB' | 'MB'}` | undefined;
+}
+
 /** A winston logger, `console`, or any object with these methods. */
 export interface Logger {
   info(line: string, details: LogDetails): unknown;
@@ -79,6 +89,14 @@ interface PeerSettings extends NodeSettings {
   alpha: number;
   /** File that keeps the known peers and their keys, with `transport: 'tls'`. */
   knownPeers: string;
+  /** Name in the member list. Default: the address. */
+  name: string;
+  /** Tags in the member list, like `{ role: 'web' }`. Default: none. */
+  tags: Tags;
+  /** Topics to subscribe to: `['builds']`, or `{ builds: { rate: 5, size: '1MB' } }`. */
+  topics: readonly string[] | Readonly<Record<string, TopicOptions>>;
+  /** `on`: a socket file for `hearsay members` and `connectPeer`. Default: `off`. */
+  control: 'on' | 'off';
   /** Folder of files that other nodes can fetch. */
   share: string;
   /** UDP port for requests for files. Default: the same as `port`. */

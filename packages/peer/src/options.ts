@@ -23,9 +23,17 @@ import {
   path,
   port,
 } from '@hearsay/runtime/cli/option-values';
-import { type Program, type Settings, setting, type Values } from '@hearsay/runtime/cli/settings';
+import {
+  type Program,
+  repeatable,
+  type Settings,
+  setting,
+  type Values,
+} from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { defaultNeighborsMax } from './context.js';
+import { parseHandler } from './handlers/handler.js';
+import { parseName, parseTag, parseTopic } from './profile-values.js';
 
 export const peerProgram = {
   name: 'peer',
@@ -51,6 +59,10 @@ export const peerProgram = {
     {
       command: 'npx --no-install peer --share files --no-seeds --port 6001',
       does: 'share a folder, for peer search and peer get',
+    },
+    {
+      command: 'npx --no-install peer --name web-3 --tag role=web --on query:load=uptime',
+      does: 'a named member that answers the query "load"',
     },
     { command: 'npx --no-install peer keygen', does: 'create a key for --transport tls' },
   ],
@@ -135,6 +147,57 @@ export const peerProgram = {
       flag: '--no-seeds',
       meaning: 'start without seeds: alone, or through --connect',
     },
+    name: setting<string | undefined>({
+      flag: '--name',
+      heading: 'Members, topics and handlers:',
+      value: 'TEXT',
+      meaning: 'name in the member list',
+      parse: parseName,
+      fallback: undefined,
+      fallbackText: 'the address',
+      isNeverGuessed: true,
+    }),
+    tags: repeatable('--tag', 'KEY=VALUE', parseTag, 'tag in the member list, like role=web'),
+    topics: repeatable(
+      '--topic',
+      'TOPIC',
+      parseTopic,
+      'topic to subscribe to; with limits per second and message: builds,rate=5,size=1MB',
+    ),
+    on: repeatable(
+      '--on',
+      'EVENT=COMMAND',
+      parseHandler,
+      'shell command to run on message, message:TOPIC, query, query:WORD, join, update, suspect, ' +
+        'dead or left; it gets the event as JSON on standard input and in HEARSAY_ variables',
+    ),
+    handlerTimeout: setting({
+      flag: '--handler-timeout',
+      value: 'TIME',
+      meaning: 'time after which a handler is ended',
+      parse: duration({ min: 10, max: 86_400_000, example: 60_000 }),
+      fallback: 60_000,
+      fallbackText: '1m',
+      isNeverGuessed: true,
+    }),
+    handlersMax: setting({
+      flag: '--handlers-max',
+      value: 'N',
+      meaning: 'handlers that run at once; as many again for queries',
+      parse: integer({ min: 1, max: 64, example: 4 }),
+      fallback: 4,
+      fallbackText: '4',
+      isNeverGuessed: true,
+    }),
+    control: setting<'on' | 'off'>({
+      flag: '--control',
+      value: 'on|off',
+      meaning: 'socket file for hearsay members, publish, ask and the like',
+      parse: oneOf(['on', 'off']),
+      fallback: 'on',
+      fallbackText: 'on',
+      isNeverGuessed: true,
+    }),
     share: setting<string | undefined>({
       flag: '--share',
       heading: 'Files:',

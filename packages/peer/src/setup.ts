@@ -3,6 +3,7 @@ import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { type Address, formatAddress, isLoopbackIp, sameAddress } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
+import type { Profile } from '@hearsay/common/protocol/agent-message';
 import { Random } from '@hearsay/common/random';
 import { signerOf } from '@hearsay/common/signatures';
 import { folderTarget } from '@hearsay/runtime/files/download-target';
@@ -18,6 +19,7 @@ import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { openPeerStoreFile } from '@hearsay/runtime/peer-store-file';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
 import { version } from '@hearsay/runtime/version';
+import { profileProblem } from './agent/checks.js';
 import type { PeerSettings } from './context.js';
 import { createPeer } from './create-peer.js';
 import { conflictIn, neighborsMaxOf, type PeerValues, usesSeeds } from './options.js';
@@ -43,6 +45,7 @@ export async function setUpPeer(
 ): Promise<NodeSetup<Peer>> {
   const conflict = conflictIn(values);
   if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
+  profileOf(values);
   const { transport, overlay, alpha, share, knownPeers } = values;
   const named = await findContacts(values, machine);
   const listen = { ip: await chooseIp(values, named, machine), port: values.port };
@@ -97,6 +100,23 @@ export async function setUpPeer(
       });
     },
   };
+}
+
+/** Throws if name, tags and topics are too large together. */
+function profileOf({ name, tags, topics, on }: PeerValues): Profile {
+  const handled = on.flatMap(({ event, filter }) =>
+    event === 'message' && filter !== undefined ? [[filter, {}] as const] : [],
+  );
+  const subscribed = [...handled, ...topics];
+  const profile = {
+    version,
+    ...(name !== undefined && { name }),
+    ...(tags.length > 0 && { tags: Object.fromEntries(tags) }),
+    ...(subscribed.length > 0 && { topics: Object.fromEntries(subscribed) }),
+  };
+  const problem = profileProblem(profile);
+  if (problem !== undefined) throw new StartError('INVALID_OPTION', problem);
+  return profile;
 }
 
 async function findContacts(values: PeerValues & SeedSource, machine: Machine): Promise<Contacts> {

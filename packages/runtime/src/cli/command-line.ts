@@ -42,6 +42,7 @@ export function readCommandLine<const S extends Settings>(
         const lines = text
           .replace(/^error:/, `${program.name}:`)
           .replace(/option '.*?(--[\w-]+) (<.+>)' argument missing/, '$1 needs a value: $1 $2')
+          .replace(/( (?:argument|value) '.{200}).+?(' (?:from env \S+ )?is invalid)/s, '$1…$2')
           .split('\n');
         write(lines.map(escapeControlCharacters).join('\n'));
       },

@@ -71,17 +71,18 @@ export function suggestReplacement(
   const [name, value = next?.startsWith('-') === false ? normalizeTyping(next) : undefined] =
     splitFlag(word);
   const isFlag = normalizeTyping(word).startsWith('-');
-  const names = known.map(({ flag }) => flag.slice(2));
-  const similarNames = isFlag ? suggestNames(name, names) : names.filter((one) => one === name);
-  const flags = known.filter(({ flag }) => similarNames.includes(flag.slice(2)));
-  if (flags.length > 0) return flags.map((flag) => withValue(flag, value)).join(' or ');
+  const plain = normalizeTyping(word);
+  const guessable = known.filter(({ isNeverGuessed }) => !isNeverGuessed);
+  const acceptingFlag = guessable.find(({ accepts }) => accepts?.(plain) === true);
+  // A last word such as `on` can name a flag, but is rather the value of another.
+  const isValue = !isFlag && value === undefined && acceptingFlag !== undefined;
+  const flags = isFlag
+    ? [known, guessable].map((among) => similarFlags(name, among)).find((one) => one.length > 0)
+    : known.filter(({ flag }) => !isValue && flag === `--${name}`);
+  if (flags?.length) return flags.map((flag) => withValue(flag, value)).join(' or ');
   if (isFlag) return undefined;
   const [command] = suggestNames(name, Object.keys(program.commands ?? {}));
   if (command !== undefined) return `${program.name} ${command}`;
-  const plain = normalizeTyping(word);
-  const acceptingFlag = known.find(
-    ({ accepts, isNeverGuessed }) => !isNeverGuessed && accepts?.(plain) === true,
-  );
   // It may continue the previous value: `--neighbors 5010 5020`, `--log-dir My logs`.
   const previousFlag = known.find(({ flag }) => flag === words[at - 2]);
   const continuesValue = acceptingFlag === undefined || previousFlag?.accepts?.(plain) === true;
@@ -92,6 +93,13 @@ export function suggestReplacement(
   if (previousFlag !== undefined && continuesValue && joinedValue !== undefined)
     return withValue(previousFlag, joinedValue);
   return acceptingFlag && withValue(acceptingFlag, plain);
+}
+
+/** None if too many begin with the name. */
+function similarFlags(name: string, known: readonly KnownFlag[]): KnownFlag[] {
+  const names = known.map(({ flag }) => flag.slice(2));
+  const similarNames = suggestNames(name, names);
+  return known.filter(({ flag }) => similarNames.includes(flag.slice(2)));
 }
 
 /** The flag's name without dashes, and the value after `=` or a space. */

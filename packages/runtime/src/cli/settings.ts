@@ -60,3 +60,14 @@ export interface ArgumentsSetting {
 export function setting<T>(declared: ValueSetting<T>): ValueSetting<T> {
   return declared;
 }
+
+/** Declares a flag that may be given several times. The lists that `parse` returns are joined. */
+export function repeatable<T>(
+  flag: `--${string}`,
+  value: string,
+  parse: ValueParser<readonly T[]>,
+  meaning: string,
+): ValueSetting<readonly T[]> {
+  const none = { fallback: [], fallbackText: 'none', isNeverGuessed: true } as const;
+  return { flag, value, parse, meaning: `${meaning}; repeatable`, ...none };
+}

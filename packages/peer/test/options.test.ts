@@ -1,0 +1,49 @@
+/** The flags for names, tags, topics and handlers. */
+import { readCommandLine } from '@hearsay/runtime/cli/command-line';
+import { expect, test } from 'vitest';
+import { peerProgram } from '../src/options.js';
+
+const read = (...words: string[]) => readCommandLine(peerProgram, words);
+
+test('tags, topics and handlers can be given several times', () => {
+  const words = [
+    ...['--tag', 'role=web', '--tag', 'query=a=b,c', '--tag', 'empty='],
+    ...['--topic', 'builds,rate=0.5,size=1.5kB', '--topic', 'news'],
+    ...['--on', 'message:builds=A=1 ./deploy.sh', '--on', 'dead=./restart.sh'],
+  ];
+  expect(read(...words)).toMatchObject({
+    values: {
+      tags: Object.entries({ role: 'web', query: 'a=b,c', empty: '' }),
+      topics: Object.entries({ builds: { rate: 0.5, size: 1_536 }, news: {} }),
+      on: [
+        { event: 'message', filter: 'builds', command: 'A=1 ./deploy.sh' },
+        { event: 'dead', filter: undefined, command: './restart.sh' },
+      ],
+    },
+  });
+});
+
+test.each([
+  ['--name', 'a\x1b[2J', 'use 1 to 64 printable characters'],
+  ['--tag', 'web', 'Use KEY=VALUE'],
+  ['--tag', '=web', 'cannot be the name of a tag'],
+  ['--topic', 'builds,news', 'one topic for each flag'],
+  ['--topic', 'builds,rate=0', 'invalid rate'],
+  ['--topic', 'builds,size=17MB', 'invalid size'],
+  ['--topic', 'builds,size=big', 'invalid size'],
+  ['--on', './deploy.sh', 'Use EVENT=COMMAND'],
+  ['--on', 'member-failed=x', 'Did you mean dead?'],
+  ['--on', 'mesage=x', 'Did you mean message?'],
+  ['--on', 'dead:web=x', 'write dead=COMMAND'],
+  ['--on', 'message:=x', 'cannot be the name of a topic'],
+  ['--on', 'query:disk free=df', 'one word'],
+])('%s %j is refused: %s', (flag, value, advice) => {
+  expect(read(flag, value)).toMatchObject({ code: 2, stderr: expect.stringContaining(advice) });
+});
+
+test('a tag of 10 kB is a usage error that names the limit and does not repeat the tag', () => {
+  expect(read('--tag', `notes=${'x'.repeat(10_240)}`)).toMatchObject({
+    code: 2,
+    stderr: expect.stringMatching(/^.{0,400}768 bytes together, but the tag notes has 10240/),
+  });
+});

@@ -1,0 +1,113 @@
+/** Finds a running peer of this user by its port, address or name, and connects to it. */
+import { formatAddress, parseAddress, parsePort } from '@hearsay/common/address';
+import { quote } from '@hearsay/common/log/log-line';
+import {
+  folderProblem,
+  folderVariable,
+  removeIfStale,
+  type SocketFile,
+  searchedFolders,
+  socketsIn,
+} from '@hearsay/runtime/control/socket-files';
+import type { Greeting } from '../control/protocol.js';
+import { ControlClient, ControlError } from './control-client.js';
+
+export const defaultSilenceMs = 5_000;
+
+export interface ConnectOptions {
+  /** A port, `IP:PORT` or name. Not needed if one peer runs. */
+  readonly peer?: string | undefined;
+  /** How long the peer may be silent while a request waits. */
+  readonly silenceMs?: number | undefined;
+}
+
+interface Candidate extends SocketFile {
+  readonly client: ControlClient;
+  readonly outcome: Greeting | ControlError;
+}
+
+/** Peers that an error lists. */
+const listedMax = 20;
+
+/** Rejects with a {@link ControlError}. */
+export async function connectControl({
+  peer,
+  silenceMs = defaultSilenceMs,
+}: ConnectOptions = {}): Promise<ControlClient> {
+  const { files, problems } = findSockets();
+  const address = parseAddress(peer ?? '');
+  const wanted = address.ok ? formatAddress(address.value) : peer;
+  const port = parsePort(peer ?? '');
+  const isNamed = ({ listen }: SocketFile) =>
+    listen.port === port || formatAddress(listen) === wanted;
+  // If the name of a file matches, no other peer is asked: it might be suspended.
+  let running = await greet(files.filter(isNamed), silenceMs);
+  let matching = running;
+  if (running.length === 0) {
+    running = await greet(files, silenceMs);
+    matching = running.filter(({ outcome, client }) => {
+      const name = outcome instanceof ControlError ? undefined : outcome.name;
+      return peer === undefined || name === peer || client.address === wanted;
+    });
+  }
+  const chosen = matching.length === 1 ? matching[0] : undefined;
+  for (const other of running) if (other !== chosen) other.client.close();
+  if (chosen !== undefined) {
+    const { outcome, client } = chosen;
+    if (outcome instanceof ControlError) throw outcome;
+    if (outcome.error === undefined) return client;
+    throw await client.closed;
+  }
+  if (matching.length > 1) {
+    const cause = `${matching.length} peers ${peer === undefined ? 'run' : `match ${quote(peer)}`}`;
+    throw new ControlError('SEVERAL_PEERS', `${cause}; choose one with --peer: ${list(matching)}`);
+  }
+  if (running.length > 0) {
+    const line = `no peer matches ${quote(peer ?? '')}; choose one with --peer: ${list(running)}`;
+    throw new ControlError('NO_PEER', line);
+  }
+  const places = problems.length > 0 ? problems : [`no socket in ${searchedFolders().join(', ')}`];
+  throw new ControlError(
+    'NO_PEER',
+    `no peer of this user runs here (${places.join('; ')}): start one with "hearsay peer", ` +
+      `or set ${folderVariable} as it is set for the peer`,
+  );
+}
+
+function findSockets(): { files: SocketFile[]; problems: string[] } {
+  const files: SocketFile[] = [];
+  const problems: string[] = [];
+  for (const folder of searchedFolders()) {
+    try {
+      // In a folder of another user, a socket may belong to an impostor.
+      const problem = folderProblem(folder);
+      if (problem === undefined) files.push(...socketsIn(folder));
+      else problems.push(problem);
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (code !== 'ENOENT') problems.push(`${folder} cannot be read (${code})`);
+    }
+  }
+  return { files: files.sort((a, b) => a.listen.port - b.listen.port), problems };
+}
+
+/** Connects to each socket. Leaves out and removes those without a peer. */
+async function greet(files: readonly SocketFile[], silenceMs: number): Promise<Candidate[]> {
+  const candidates = files.map(async (file) => {
+    const client = new ControlClient(file.path, formatAddress(file.listen), silenceMs);
+    const outcome = await client.greeting.catch((error: ControlError) => error);
+    const isGone = outcome instanceof ControlError && outcome.code === 'NO_PEER';
+    if (isGone) await removeIfStale(file.path);
+    return isGone ? [] : [{ ...file, client, outcome }];
+  });
+  return (await Promise.all(candidates)).flat();
+}
+
+function list(candidates: readonly Candidate[]): string {
+  const names = candidates.slice(0, listedMax).map(({ client: { address }, outcome }) => {
+    if (outcome instanceof ControlError) return `${address} (does not answer)`;
+    return outcome.name === address ? address : `${address} (${outcome.name})`;
+  });
+  const more = candidates.length - names.length;
+  return names.join(', ') + (more > 0 ? `, and ${more} more` : '');
+}

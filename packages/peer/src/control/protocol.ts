@@ -1,0 +1,156 @@
+/**
+ * The protocol of the control socket: one JSON object per line. Its methods and results are those
+ * of the agent. docs/DAILY-USE.md describes it.
+ */
+import { isUtf8 } from 'node:buffer';
+import type { Tags } from '@hearsay/common/protocol/agent-message';
+import type {
+  AgentError,
+  AgentEvent,
+  AgentMessage,
+  Answer,
+  Member,
+  PublishProgress,
+  PublishResult,
+  QueryResult,
+} from '../agent/agent.js';
+
+/** Changes only if a client of the previous version would fail. */
+export const protocolVersion = 1;
+
+export const CONTROL_LIMITS = {
+  clientsMax: 64,
+  /** Bytes of one request: 16 MiB of content fit in Base64. */
+  requestBytesMax: 25_165_824,
+  /** Bytes of the unfinished requests of all clients together. */
+  unfinishedBytesMax: 67_108_864,
+  /** Requests of one client that wait for their result. */
+  requestsMax: 64,
+  /** Lines and bytes that wait for one client to read them. */
+  unreadLinesMax: 10_000,
+  unreadBytesMax: 67_108_864,
+} as const;
+
+export type ControlLimits = Readonly<Record<keyof typeof CONTROL_LIMITS, number>>;
+
+export interface ControlFailure {
+  readonly code: AgentError['code'] | 'INVALID_REQUEST' | 'TOO_MANY_CLIENTS' | 'TOO_MANY_REQUESTS';
+  /** The cause and the remedy. */
+  readonly message: string;
+}
+
+/** The first line from the peer. */
+export interface Greeting {
+  readonly protocol: number;
+  readonly address: string;
+  readonly name: string;
+  /** The peer closes the connection after this line. */
+  readonly error?: ControlFailure;
+}
+
+export interface Methods {
+  ping: { params: object; result: object };
+  members: { params: object; result: readonly Member[] };
+  publish: {
+    params: {
+      text?: string;
+      base64?: string;
+      topic?: string | undefined;
+      timeoutMs?: number | undefined;
+    };
+    update: PublishProgress;
+    result: PublishResult;
+  };
+  ask: {
+    params: { text: string; tags?: Tags | undefined; timeoutMs?: number | undefined };
+    update: Answer;
+    result: QueryResult;
+  };
+  setTags: { params: { tags: Readonly<Record<string, string | null>> }; result: Tags };
+  /** Events follow the result. */
+  monitor: { params: object; result: object };
+  leave: { params: object; result: object };
+}
+
+export type Method = keyof Methods;
+
+/** A line from the peer after the greeting. An error without an `id` ends the connection. */
+export type ControlLine =
+  | { readonly id: unknown; readonly result: unknown }
+  | { readonly id: unknown; readonly update: unknown }
+  | { readonly id?: unknown; readonly error: ControlFailure }
+  | JsonEvent;
+
+/** A large message has `bytes`, and either `text` or `base64`. */
+interface JsonMessage extends Omit<AgentMessage, 'text' | 'data'> {
+  readonly text?: string;
+  readonly base64?: string;
+  readonly bytes?: number;
+}
+
+export type JsonEvent =
+  | Exclude<AgentEvent, { event: 'message' }>
+  | { readonly event: 'message'; readonly message: JsonMessage };
+
+/** Each takes six bytes in JSON. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
+const binaryPattern = /[\0-\x08\x0b\x0e-\x1f]/;
+
+export function eventToJson(event: AgentEvent): JsonEvent {
+  if (event.event !== 'message' || event.message.data === undefined) return event;
+  const { data, text, ...rest } = event.message;
+  const isText = isUtf8(data) && !binaryPattern.test(text);
+  const content = isText ? { text: bufferOf(data).toString() } : { base64: base64Of(data) };
+  return { event: 'message', message: { ...rest, bytes: data.length, ...content } };
+}
+
+export function eventFromJson(event: JsonEvent): AgentEvent {
+  if (event.event !== 'message') return event;
+  const { text = '', base64, bytes, ...rest } = event.message;
+  if (bytes === undefined) return { event: 'message', message: { ...rest, text } };
+  const data = base64 === undefined ? Buffer.from(text) : Buffer.from(base64, 'base64');
+  return { event: 'message', message: { ...rest, text: data.toString(), data } };
+}
+
+export function base64Of(bytes: Uint8Array): string {
+  return bufferOf(bytes).toString('base64');
+}
+
+function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
+  return Buffer.from(buffer, byteOffset, length);
+}
+
+export function encodeLine(line: object): Uint8Array {
+  return Buffer.from(`${JSON.stringify(line)}\n`);
+}
+
+/** Splits a stream into lines. It keeps the chunks of an unfinished line. */
+export class LineSplitter {
+  /** Bytes of the unfinished line. */
+  bytes = 0;
+  private chunks: Uint8Array[] = [];
+
+  *push(chunk: Uint8Array): Generator<Buffer> {
+    let start = 0;
+    for (let end = chunk.indexOf(10); end >= 0; end = chunk.indexOf(10, start)) {
+      this.chunks.push(chunk.subarray(start, end));
+      start = end + 1;
+      yield this.take();
+    }
+    if (start === chunk.length) return;
+    this.chunks.push(chunk.subarray(start));
+    this.bytes += chunk.length - start;
+  }
+
+  /** Removes the unfinished line and returns it. */
+  take(): Buffer {
+    const line = Buffer.concat(this.chunks);
+    this.clear();
+    return line;
+  }
+
+  clear(): void {
+    this.chunks = [];
+    this.bytes = 0;
+  }
+}

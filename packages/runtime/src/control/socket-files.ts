@@ -1,0 +1,112 @@
+/**
+ * Where control sockets are: files named after the listen address, in a folder that only their user
+ * can enter. On Windows they are named pipes, whose names contain the user's.
+ */
+import { lstatSync, readdirSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import type { Address } from '@hearsay/common/address';
+
+export const usesPipes = process.platform === 'win32';
+
+export const folderVariable = 'HEARSAY_CONTROL_DIR';
+
+/** `sun_path` without its final zero. Node would cut a longer path off. */
+export const pathBytesMax = process.platform === 'linux' ? 107 : 103;
+
+const pipeFolder = '\\\\.\\pipe\\';
+const namePattern = /^([\da-f.-]+)_(\d{1,5})\.sock$/;
+
+export interface SocketFile {
+  readonly path: string;
+  /** Where its peer listens for other nodes. */
+  readonly listen: Address;
+}
+
+/** The folders that a peer tries, in this order. */
+export function peerFolders(): string[] {
+  const { [folderVariable]: chosen, XDG_RUNTIME_DIR: runtime } = process.env;
+  if (usesPipes) return [pipeFolder];
+  if (chosen) return [resolve(chosen)];
+  const temporary = [tmpdir(), '/tmp'].map((base) => resolve(base, `hearsay-${userId()}`));
+  return [...new Set([...(runtime ? [resolve(runtime, 'hearsay')] : []), ...temporary])];
+}
+
+/** The folders that a command searches. Under cron it has no XDG_RUNTIME_DIR, unlike the peer. */
+export function searchedFolders(): string[] {
+  if (usesPipes || process.env[folderVariable]) return peerFolders();
+  return [...new Set([...peerFolders(), `/run/user/${userId()}/hearsay`])];
+}
+
+export function socketPath(folder: string, { ip, port }: Address): string {
+  return pathIn(folder, `${ip.replaceAll(':', '-')}_${port}.sock`);
+}
+
+/** Why other users could reach or replace the sockets in a folder. Throws system errors. */
+export function folderProblem(folder: string): string | undefined {
+  if (usesPipes) return undefined;
+  const stats = lstatSync(folder);
+  if (!stats.isDirectory()) return `${folder} is a file or a link, not a folder`;
+  if (stats.uid !== userId()) return `${folder} belongs to another user`;
+  return (stats.mode & 0o077) === 0 ? undefined : `${folder} is open to other users (chmod 700)`;
+}
+
+/** Throws system errors. */
+export function socketsIn(folder: string): SocketFile[] {
+  const prefix = namePrefix();
+  return readdirSync(folder).flatMap((entry) => {
+    const name = entry.startsWith(prefix) ? entry.slice(prefix.length) : '';
+    const [, ip, port] = namePattern.exec(name) ?? [];
+    if (ip === undefined) return [];
+    const listen = { ip: ip.replaceAll('-', ':'), port: Number(port) };
+    return [{ path: pathIn(folder, name), listen }];
+  });
+}
+
+/** Removes the socket of a process that was killed. @returns whether the path is free now. */
+export async function removeIfStale(path: string): Promise<boolean> {
+  const before = identityOf(path);
+  if (before === undefined) return true;
+  const isRefused = await new Promise((resolved) => {
+    const socket = connect(path, () => {
+      socket.destroy();
+      resolved(false);
+    });
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => resolved(code === 'ECONNREFUSED'));
+  });
+  // A new peer may have taken the name meanwhile.
+  if (isRefused) removeSocket(path, before);
+  return identityOf(path) === undefined;
+}
+
+/** Tells a socket file from a later one of the same name. Undefined if there is no file. */
+export function identityOf(path: string): string | undefined {
+  try {
+    const { ino, mtimeMs } = lstatSync(path);
+    return `${ino} ${mtimeMs}`;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Leaves any other file of this name alone. */
+export function removeSocket(path: string, identity: string | undefined): void {
+  try {
+    if (identityOf(path) === identity && lstatSync(path).isSocket()) rmSync(path);
+  } catch {
+    // It is gone, or the folder is read-only.
+  }
+}
+
+function pathIn(folder: string, name: string): string {
+  return usesPipes ? folder + namePrefix() + name : join(folder, name);
+}
+
+function namePrefix(): string {
+  return usesPipes ? `hearsay-${process.env.USERNAME}-` : '';
+}
+
+function userId(): number | undefined {
+  return process.geteuid?.();
+}

@@ -7,9 +7,13 @@ export const AGENT_LIMITS = {
   /** Peers on the member list. Beyond this, a dead one is forgotten, or the new one is refused. */
   memberPeersMax: 4_096,
   /** Burst of changes to the member list from one neighbor: the whole list, twice. */
-  memberMessagesMax: 8_192,
+  memberClaimsMax: 8_192,
   /** Such changes per second after the burst. */
-  memberMessagesPerSecondMax: 200,
+  memberClaimsPerSecondMax: 200,
+  /** Burst of a peer's records about itself: changes of tags, and refutations. */
+  ownClaimsMax: 20,
+  /** Such records per second after the burst; changes in between are sent together. */
+  ownClaimsPerSecondMax: 4,
   /** Milliseconds for a member that is called dead to refute that, before any event tells of it. */
   refuteMs: 1_000,
   /** Milliseconds for which a member that is dead or has left stays on the list. */

@@ -7,7 +7,7 @@ import { formatAddress } from '../src/address.js';
 import { FILE_LIMITS } from '../src/file-limits.js';
 import { LIMITS } from '../src/limits.js';
 
-const sources = ['limits', 'file-limits', 'voting-limits'].map((name) =>
+const sources = ['limits', 'file-limits', 'voting-limits', 'agent-limits'].map((name) =>
   readFileSync(new URL(`../src/${name}.ts`, import.meta.url), 'utf8'),
 );
 const source = sources.join('\n');
@@ -29,6 +29,7 @@ const units = [
     'Steps',
     'Removals',
     'Certificates',
+    'Claims',
   ],
   ...['Replies', 'Askers', 'Hops', 'Searches', 'Holders', 'Files', 'Sharers', 'Fetches'],
 ];

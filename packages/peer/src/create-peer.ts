@@ -4,7 +4,6 @@
  */
 import type { Address } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
-import type { readSigned } from '@hearsay/common/signatures';
 import { defaultNeighborsMax, type PeerSettings } from './context.js';
 import type { DiscoveryFactory } from './discovery/discovery.js';
 import { memberDiscovery } from './discovery/member-discovery.js';
@@ -42,8 +41,6 @@ export interface PeerOptions extends Omit<PeerParts, AssembledParts> {
   /** Required with `transport: 'udp'`. */
   readonly udp?: UdpOptions | undefined;
   readonly settings?: Partial<PeerSettings>;
-  /** Reads signed messages; a cache can replace it where many peers run in one process. */
-  readonly readSigned?: typeof readSigned;
   /** Replaces the discovery that follows from the options above. */
   readonly discovery?: DiscoveryFactory;
   /** Replaces the selection of neighbors by `alpha`. */
@@ -72,6 +69,8 @@ export function createPeer(options: PeerOptions): Peer {
     neighborSelector: options.neighborSelector ?? new RankedSelector(alpha),
     messageFormat: messageFormatFor(options),
     signer: options.signer,
+    readSigned: options.readSigned,
+    profile: options.profile,
     peerStore: options.peerStore,
     udpGossip:
       transport === 'udp' && udp !== undefined

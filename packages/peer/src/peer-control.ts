@@ -2,24 +2,31 @@
 import type { NodeId } from '@hearsay/common/address';
 import { decode } from '@hearsay/common/protocol/codec';
 import { failure, type Result, success } from '@hearsay/common/result';
+import type { Agent } from './agent/agent.js';
+import type { AgentExtension } from './agent/agent-extension.js';
+import { PeerAgent } from './agent/peer-agent.js';
 import type { ConsoleParts } from './console/peer-console.js';
 import type { DeliveredMessage } from './gossip/gossip.js';
 import type { EncodedMessage } from './gossip/message-format.js';
+import type { HistoryEntry } from './gossip/message-list.js';
 
 export class PeerControl {
   /** Liveness requests of nodes that are not neighbors. */
   probesAnswered = 0;
+  readonly agent: Agent;
 
   /** @param timersChanged must follow each call that may have set a timer. */
   constructor(
-    private readonly parts: ConsoleParts,
+    private readonly parts: ConsoleParts & { readonly agent: AgentExtension },
     private readonly startLeaving: () => void,
     private readonly timersChanged: () => void,
-  ) {}
+  ) {
+    this.agent = new PeerAgent(parts.context, parts.agent, this, timersChanged);
+  }
 
   /** From now on, repair also brings the messages that the peer misses while it is alone. */
   subscribe(listener: (message: DeliveredMessage) => void): void {
-    this.parts.gossip.onDelivered = listener;
+    this.parts.gossip.listeners.push(listener);
     this.parts.repair.join();
     this.timersChanged();
   }
@@ -72,6 +79,14 @@ export class PeerControl {
     const problem = gossip.publish(text);
     this.timersChanged();
     return problem === undefined ? success(gossip.sent - sentBefore) : failure(problem);
+  }
+
+  /** The message that `publish` has just sent, as other peers see it. */
+  ownMessage(text: string): DeliveredMessage {
+    const { context, messages, agent } = this.parts;
+    const [{ hashed, receivedAtMs: sentAt }] = messages.history.newest(1) as [HistoryEntry];
+    const { selfId: author } = context;
+    return { text, author, receivedFrom: author, sentAt, id: hashed.hash, signer: agent.signer };
   }
 
   /** Sends the messages that diffusion holds back. */

@@ -3,8 +3,9 @@ import type { Address } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
+import type { Profile } from '@hearsay/common/protocol/agent-message';
 import type { Random } from '@hearsay/common/random';
-import type { Signer } from '@hearsay/common/signatures';
+import type { readSigned, Signer } from '@hearsay/common/signatures';
 import type { PeerSettings } from './context.js';
 import type { DiscoveryFactory } from './discovery/discovery.js';
 import type { FileSharingOptions } from './files/file-sharing.js';
@@ -26,6 +27,10 @@ export interface PeerParts {
   readonly messageFormat: MessageFormat;
   /** Signs messages, with TLS. */
   readonly signer?: Signer | undefined;
+  /** Reads signed messages; a cache can replace it where many peers run in one process. */
+  readonly readSigned?: typeof readSigned | undefined;
+  /** What the peer says about itself on the member list. */
+  readonly profile?: Profile | undefined;
   readonly peerStore?: PeerStore | undefined;
   readonly udpGossip?: UdpGossipOptions | undefined;
   readonly files?: FileSharingOptions | undefined;

@@ -1,21 +1,14 @@
 /**
- * A peer: connects its parts, and gives each message that arrives to the part that handles it. It
- * has no clock, sockets or randomness of its own: these come from the runtime.
+ * A peer: connects its parts, starts and ends them. It has no clock, sockets or randomness of its
+ * own: these come from the runtime.
  */
-import {
-  type Address,
-  addressOf,
-  formatAddress,
-  formatEndpoint,
-  type NodeId,
-} from '@hearsay/common/address';
+import { type Address, addressOf, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { Timer } from '@hearsay/common/node/timers';
-import { decode } from '@hearsay/common/protocol/codec';
 import { isFileMessage } from '@hearsay/common/protocol/file-message';
-import type { Message } from '@hearsay/common/protocol/message';
+import { AgentExtension } from './agent/agent-extension.js';
 import { PeerConsole } from './console/peer-console.js';
 import type { PeerContext } from './context.js';
 import type { Discovery } from './discovery/discovery.js';
@@ -23,25 +16,20 @@ import { FileSharing } from './files/file-sharing.js';
 import { Gossip } from './gossip/gossip.js';
 import type { GossipTarget } from './gossip/gossip-target.js';
 import { MessageList } from './gossip/message-list.js';
-import { Repair } from './gossip/repair.js';
+import { Repair, type WithheldFilter } from './gossip/repair.js';
 import { MessageHashCache } from './gossip/seen-messages.js';
 import { Liveness } from './liveness/liveness.js';
 import { AddressVerifier } from './liveness/liveness-probe.js';
 import { SelfCheck } from './liveness/self-check.js';
+import { MessageRouter } from './message-router.js';
 import { BanList } from './neighbors/ban-list.js';
 import { KnownKeys } from './neighbors/known-keys.js';
-import type { Neighbor, NeighborSource, ProtocolExtension } from './neighbors/neighbor.js';
+import type { Neighbor, ProtocolExtension } from './neighbors/neighbor.js';
 import { ConfirmedFirstSelector } from './neighbors/neighbor-selector.js';
 import { Neighbors } from './neighbors/neighbors.js';
 import { PeerControl } from './peer-control.js';
 import type { PeerParts } from './peer-parts.js';
-import { type ReceivedDatagram, UdpGossip } from './udp/udp-gossip.js';
-
-/** The source of a text: a neighbor's connection, another connection, or a datagram. */
-type Source =
-  | NeighborSource
-  | { readonly from: string; readonly connection: Connection; readonly neighbor?: undefined }
-  | ReceivedDatagram;
+import { UdpGossip } from './udp/udp-gossip.js';
 
 export class Peer extends BaseNode {
   readonly control: PeerControl;
@@ -55,6 +43,8 @@ export class Peer extends BaseNode {
   private readonly selfCheck: SelfCheck;
   private readonly udpGossip: UdpGossip | undefined;
   private readonly files: FileSharing | undefined;
+  private readonly agent: AgentExtension;
+  private readonly router: MessageRouter;
   private readonly console: PeerConsole;
   private readonly extensions: readonly ProtocolExtension[];
   private readonly statusTimer: Timer;
@@ -92,7 +82,7 @@ export class Peer extends BaseNode {
     });
     const selector = new ConfirmedFirstSelector(parts.neighborSelector, this.discovery);
     this.neighbors = new Neighbors(this.context, selector, this.discovery, {
-      received: (text, source) => this.receive(text, source),
+      received: (text, source) => this.router.receive(text, source),
       added: (neighbor) => this.neighborAdded(neighbor),
       removed: (neighbor) => this.neighborRemoved(neighbor),
       disconnected: (neighbor) => this.liveness.disconnected(neighbor),
@@ -103,8 +93,8 @@ export class Peer extends BaseNode {
     });
     const hashCache = parts.hashCache ?? new MessageHashCache(limits.recentTextsMin);
     this.messages = new MessageList(limits, hashCache);
-    this.repair = new Repair(this.context, this.messages, (neighbor, text) =>
-      this.gossip.isWithheld(neighbor, text),
+    this.repair = new Repair(this.context, this.messages, (neighbor) =>
+      this.withheldFrom(neighbor),
     );
     if (parts.udpGossip !== undefined) {
       const { udpGossip } = parts;
@@ -133,6 +123,7 @@ export class Peer extends BaseNode {
         this.neighbors.answered(neighbor);
         addressVerifier.verify(neighbor.address);
       },
+      struck: ({ id }) => this.agent.members.list.accuse(id, 'suspect'),
       dead: (neighbor) => this.removeDead(neighbor),
       aliveButDisconnected: (neighbor) =>
         this.neighbors.remove(neighbor, 'connection lost, but the peer answers'),
@@ -142,11 +133,33 @@ export class Peer extends BaseNode {
       isNeighbor: (id) => this.neighbors.get(id) !== undefined,
     });
     const { context, discovery, neighbors, messages, gossip, repair, udpGossip, files } = this;
-    const { liveness } = this;
-    const extensions = [udpGossip, liveness.indirectProbes, repair, discovery.extension, files];
-    this.extensions = extensions.filter((one) => one !== undefined);
+    const { liveness, selfCheck } = this;
+    const recordOffence = this.recordOffence.bind(this);
+    const agentParts = { discovery, neighbors, messages, repair };
+    const agent = new AgentExtension(context, agentParts, parts, recordOffence);
+    const offered = [udpGossip, liveness.indirectProbes, repair, discovery.extension, files, agent];
+    const extensions = offered.filter((one) => one !== undefined);
+    this.agent = agent;
+    this.extensions = extensions;
+    const routed = {
+      context,
+      discovery,
+      neighbors,
+      gossip,
+      liveness,
+      selfCheck,
+      agent,
+      extensions,
+    };
+    this.router = new MessageRouter(routed, {
+      livenessRequested: (connection, request, neighbor) => {
+        if (neighbor === undefined) this.control.probesAnswered += 1;
+        this.replyToLivenessRequest(connection, request, self);
+      },
+      offenceCommitted: recordOffence,
+    });
     const sending = { messages, gossip, repair, udpGossip };
-    const all = { context, discovery, neighbors, files, liveness, ...sending };
+    const all = { context, discovery, neighbors, files, liveness, agent, ...sending };
     const leave = () => this.leave();
     this.console = new PeerConsole(all, parts, { leave, quit: () => this.stopping('quit') });
     this.control = new PeerControl(all, leave, () => this.scheduleWake());
@@ -160,6 +173,7 @@ export class Peer extends BaseNode {
     this.discovery.start();
     this.udpGossip?.start();
     this.files?.start();
+    this.agent.start();
     this.intervalTimer.set(nowMs + this.parts.settings.livenessIntervalMs);
     this.writeStatus(nowMs);
   }
@@ -167,12 +181,14 @@ export class Peer extends BaseNode {
   protected resetAfterPause(nowMs: number): void {
     this.liveness.resetAfterPause();
     this.selfCheck.resetAfterPause();
+    this.agent.members.list.resetAfterPause();
     this.discovery.resetAfterPause(nowMs);
   }
 
   protected onStop(reason: string): void {
     this.discovery.stop();
     this.files?.stop();
+    this.agent.stop();
     this.gossip.flush();
     this.gossip.logMessageList();
     this.runtime.record({ event: 'stopped', reason });
@@ -194,7 +210,7 @@ export class Peer extends BaseNode {
   }
 
   protected onMessage(connection: Connection, text: string): void {
-    this.receive(text, { from: connection.from, connection });
+    this.router.receive(text, { from: connection.from, connection });
   }
 
   protected override onDatagram(from: Address, bytes: Uint8Array): void {
@@ -202,85 +218,12 @@ export class Peer extends BaseNode {
       return this.files.readDatagram(from, bytes);
     }
     const datagram = this.udpGossip?.read(from, bytes);
-    if (datagram !== undefined) this.receive(datagram.text, datagram);
+    if (datagram !== undefined) this.router.receive(datagram.text, datagram);
   }
 
-  /**
-   * Handles texts from neighbors, from connections without a neighbor, and from datagrams.
-   * Gossip comes first, because most texts are gossip.
-   */
-  private receive(text: string, source: Source): void {
-    if (this.gossip.receiveCopy(text, source.neighbor)) return;
-    const decoded = decode(text);
-    if (!decoded.ok) {
-      this.drop(decoded.error.reason, text, source.from);
-      return this.handleInvalid(source);
-    }
-    const message = decoded.value;
-    if (this.gossip.receive(text, message, source)) return;
-    if (source.connection === undefined) {
-      this.drop(`${message.kind} in a datagram`, text, source.from, source.bytes);
-      return this.handleInvalid(source);
-    }
-    const isHandled =
-      source.neighbor === undefined
-        ? this.handleRequest(source.connection, message)
-        : this.handleNeighborMessage(source.neighbor, message);
-    if (isHandled || message.kind === 'extensions') return;
-    if (message.kind !== 'liveness-request') {
-      return this.drop(`${message.kind} at a peer`, text, source.from);
-    }
-    if (source.neighbor === undefined) this.control.probesAnswered += 1;
-    this.selfCheck.livenessRequested(formatEndpoint(message.ip, message.port), message);
-    this.replyToLivenessRequest(source.connection, message, this.parts.self);
-  }
-
-  /** Handles a message over a connection that belongs to no neighbor. */
-  private handleRequest(connection: Connection, message: Message): boolean {
-    if (message.kind === 'connect-request') {
-      this.neighbors.handleRequest(connection, message);
-    } else if (message.kind === 'connect-refused') {
-      // The other end knows this address by another key, and says so before it closes.
-      const { from: by } = connection;
-      const { reason } = message;
-      this.log.write({ event: 'neighbor-refused', neighbor: by, reason, by });
-    } else if (message.kind === 'register' && this.discovery.sendPeerList !== undefined) {
-      this.discovery.sendPeerList(connection, message.peer);
-    } else {
-      return false;
-    }
-    return true;
-  }
-
-  private handleNeighborMessage(neighbor: Neighbor, message: Message): boolean {
-    if (message.kind === 'liveness-reply') {
-      const own = formatEndpoint(message.ownIp, message.ownPort);
-      this.context.knownKeys.recordClaim(own, neighbor.fingerprint);
-      this.liveness.answered(neighbor);
-    } else if (message.kind === 'connect-refused') {
-      this.neighbors.remove(neighbor, `refused: ${message.reason}`);
-    } else if (message.kind === 'extensions') {
-      for (const one of this.extensions) {
-        // An extension can remove the neighbor.
-        const isNeighbor = this.neighbors.get(neighbor.id) === neighbor;
-        if (isNeighbor) one.handleExtensions(neighbor, message.names);
-      }
-    } else {
-      // Forward first: otherwise a message that is both requested and pending is sent twice (A9).
-      if (message.kind === 'wanted') this.gossip.forwardPending();
-      return this.extensions.some((one) => one.handleMessage(neighbor, message));
-    }
-    return true;
-  }
-
-  private handleInvalid({ connection, neighbor }: Source): void {
-    if (connection === undefined) this.recordOffence(neighbor, 'invalid messages');
-    // A classic program would wait minutes for an answer.
-    else if (neighbor === undefined && !connection.isLineFramed) this.connections.close(connection);
-  }
-
-  private drop(reason: string, text: string, from: string, bytes = Buffer.byteLength(text)): void {
-    this.log.recordDropped(reason, bytes, text, from);
+  private withheldFrom(neighbor: Neighbor): WithheldFilter {
+    const [first, second] = [this.gossip.withheldFrom(neighbor), this.agent.withheldFrom(neighbor)];
+    return first && second ? (text) => first(text) || second(text) : (first ?? second);
   }
 
   // Neighbors
@@ -327,6 +270,7 @@ export class Peer extends BaseNode {
 
   private removeDead(neighbor: Neighbor): void {
     this.reports += 1;
+    this.agent.members.neighborGone(neighbor.id, 'dead');
     this.neighbors.removeDead(neighbor);
     this.discovery.reportDead(neighbor.id);
   }
@@ -346,6 +290,7 @@ export class Peer extends BaseNode {
     this.runtime.stopListening();
     this.runtime.record({ event: 'left', seeds: this.discovery.registeredSeeds });
     this.discovery.leave();
+    this.agent.leave();
     this.neighbors.leave();
     this.leaveTimer.set(this.runtime.monotonicMs() + this.limits.leaveMs);
   }

@@ -30,6 +30,9 @@ export interface OneShotRequestOptions {
 
 /** Calls `onDone` once, never before the constructor returns. */
 export class OneShotRequest implements ConnectionHandler {
+  /** From the opening of the connection to the answer. */
+  elapsedMs = 0;
+  private openedAtMs = 0;
   private readonly connection: Connection;
   private readonly timeout: Timer;
 
@@ -46,6 +49,7 @@ export class OneShotRequest implements ConnectionHandler {
   }
 
   opened(connection: Connection): void {
+    this.openedAtMs = connection.lastActiveMs;
     connection.isLineFramed = this.options.isLineFramed;
     if (this.options.text !== '') this.connections.send(connection, this.options.text);
     if (this.options.isAnswer === undefined) return this.end({ kind: 'sent' });
@@ -58,7 +62,8 @@ export class OneShotRequest implements ConnectionHandler {
     return this.options.isAnswer?.(text) === true;
   }
 
-  messageReceived({ fingerprint }: Connection, text: string): void {
+  messageReceived({ fingerprint, lastActiveMs }: Connection, text: string): void {
+    this.elapsedMs = lastActiveMs - this.openedAtMs;
     if (this.options.isAnswer?.(text) === true) this.end({ kind: 'answered', fingerprint });
   }
 

@@ -42,16 +42,16 @@ export interface MemberClaim {
 
 /** A text on a topic, the hash of a large message, or a query. */
 export type BroadcastBody =
-  | { readonly type: 'TOPIC'; readonly topic: string; readonly text: string }
+  | { readonly type: 'Topic'; readonly topic: string; readonly text: string }
   | {
-      readonly type: 'LARGE';
+      readonly type: 'Large';
       readonly topic?: string | undefined;
       readonly sha256: string;
       readonly size: number;
     }
-  | { readonly type: 'QUERY'; readonly text: string; readonly tags: Tags; readonly ms: number };
+  | { readonly type: 'Query'; readonly text: string; readonly tags: Tags; readonly ms: number };
 
-/** `ts:ip:port:TYPEn:body`, for all peers that offer the extension. */
+/** `Type:ts:ip:port:n:body`, for all peers that offer the extension. */
 export interface Broadcast {
   readonly kind: 'broadcast';
   readonly timestamp: string;
@@ -85,9 +85,11 @@ const json = String.raw`(\{.*\})(?::Signed:[\w-]+:[\w-]+)?`;
 const id = '([0-9a-f]{16})';
 const wholeText = (source: string) => new RegExp(`^${source}$`, 's');
 const memberPattern = wholeText(String.raw`Member:(\w+):(${address}:(\d{1,15}):${json})`);
-const broadcastStart = String.raw`(\d{1,12}\.\d{1,9}):${address}:(TOPIC|LARGE|QUERY)`;
-const broadcastPattern = wholeText(String.raw`${broadcastStart}(\d{1,15}):${json}`);
-const broadcastStartPattern = new RegExp(`^${broadcastStart}`);
+const broadcastTitlePattern = /^(Topic|Large|Query):/;
+const broadcastPattern = wholeText(
+  String.raw`(Topic|Large|Query):(\d{1,12}\.\d{1,9}):${address}:(\d{1,15}):${json}`,
+);
+const titlePattern = /^(?:Members?|Topic|Large|Query|Answer|Content \w+|Block):/;
 const answerPattern = wholeText(`Answer:${id}:${address}:${json}`);
 const sumPattern = wholeText('Members:([0-9a-f]{8})');
 const contentPattern = wholeText(`Content (Wanted|Held|Gone):${id}`);
@@ -140,19 +142,23 @@ const isProfile = ({ version, name, tags, topics }: Fields) =>
   isAbsentOr(topics, isTopics);
 
 const bodyChecks: Record<BroadcastBody['type'], (fields: Fields) => boolean> = {
-  TOPIC: ({ topic, text }) => isKey(topic) && typeof text === 'string',
-  LARGE: ({ topic, sha256, size }) =>
+  Topic: ({ topic, text }) => isKey(topic) && typeof text === 'string',
+  Large: ({ topic, sha256, size }) =>
     isAbsentOr(topic, isKey) &&
     typeof sha256 === 'string' &&
     sha256Pattern.test(sha256) &&
     isSize(size),
-  QUERY: ({ text, tags, ms }) =>
+  Query: ({ text, tags, ms }) =>
     typeof text === 'string' && isTags(tags) && isIntegerUpTo(ms, LIMITS.queryMsMax),
 };
 
+export function hasAgentTitle(text: string): boolean {
+  return titlePattern.test(text);
+}
+
 /** The type of a broadcast, without decoding it; undefined for any other text. */
 export function broadcastTypeOf(text: string): BroadcastBody['type'] | undefined {
-  return broadcastStartPattern.exec(text)?.[3] as BroadcastBody['type'] | undefined;
+  return broadcastTitlePattern.exec(text)?.[1] as BroadcastBody['type'] | undefined;
 }
 
 /** Undefined if the text is no message of this extension. */
@@ -179,11 +185,10 @@ function decodeMember(text: string): MemberClaim | undefined {
 }
 
 function decodeBroadcast(text: string): Broadcast | undefined {
-  const [, timestamp = '', addressText, type, number, body] = broadcastPattern.exec(text) ?? [];
+  const [, type, timestamp = '', addressText, number, body] = broadcastPattern.exec(text) ?? [];
   const [author, fields] = [nodeIdOf(addressText), parseObject(body)];
-  if (author === undefined || !fields || !bodyChecks[type as 'TOPIC'](fields)) return;
-  // A field of another type must not be mistaken for a checked one.
-  const typed = { ...fields, ...(type === 'QUERY' && { topic: undefined }), type } as BroadcastBody;
+  if (author === undefined || !fields || !bodyChecks[type as 'Topic'](fields)) return;
+  const typed = { ...fields, type } as BroadcastBody;
   return { kind: 'broadcast', timestamp, author, number: Number(number), body: typed };
 }
 
@@ -218,7 +223,7 @@ export function encodeAgentMessage(message: AgentWireMessage): string {
     case 'broadcast': {
       const { timestamp, author, number, body } = message;
       const { type, ...fields } = body;
-      return `${timestamp}:${author}:${type}${number}:${JSON.stringify(fields)}`;
+      return `${type}:${timestamp}:${author}:${number}:${JSON.stringify(fields)}`;
     }
     case 'answer':
       return `Answer:${message.id}:${message.from}:${JSON.stringify(message.body)}`;

@@ -1,5 +1,5 @@
 /** Checks what users give to the agent. Each function returns the cause and remedy of a problem. */
-import { LIMITS } from '@hearsay/common/limits';
+import { LIMITS, type Limits } from '@hearsay/common/limits';
 import { quote } from '@hearsay/common/log/log-line';
 import {
   isIntegerUpTo,
@@ -11,6 +11,7 @@ import {
   type Profile,
   type TopicLimits,
 } from '@hearsay/common/protocol/agent-message';
+import type { AgentError } from './agent.js';
 
 const nameCharactersMax = 64;
 
@@ -70,4 +71,46 @@ function tooLarge(cause: string): string {
     `name, tags and topics may have ${LIMITS.profileBytesMax} bytes together, but ${cause}: ` +
     'shorten them, and publish long texts as messages'
   );
+}
+
+/** What no message can be. */
+export function contentProblem(content: unknown, limits: Limits): AgentError | undefined {
+  const invalid = (message: string) => ({ code: 'INVALID_TEXT', message }) as const;
+  if (typeof content !== 'string' && !(content instanceof Uint8Array)) {
+    const cause = `publish() takes a string or bytes, not ${typeof content}`;
+    return invalid(`${cause}: convert it with JSON.stringify`);
+  }
+  if (content.length === 0) return invalid('the text is empty: give at least one character');
+  const bytes = Buffer.byteLength(content);
+  if (bytes > limits.contentBytesMax) {
+    const message =
+      `the message has ${bytes} bytes, but the limit is ${limits.contentBytesMax}: ` +
+      'compress or split it, or offer it as a file with --share';
+    return { code: 'TEXT_TOO_LONG', message };
+  }
+  const index = typeof content === 'string' ? content.search(/\p{Surrogate}/u) : -1;
+  if (index < 0) return undefined;
+  const cause = `half a surrogate pair, ${characterAt(content as string, index)}, has no UTF-8`;
+  return invalid(`${cause}: encode the text with JSON.stringify`);
+}
+
+/** What a message of the assignment cannot be: a line break would end it. */
+export function lineProblem(
+  text: string,
+  isDecodable: (text: string) => boolean,
+): string | undefined {
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
+  const index = text.search(/[\0-\x1f\x7f]/);
+  const remedy = 'publish it on a topic, or as bytes (a file)';
+  if (index >= 0) {
+    return `a plain message is one line of text, and cannot have ${characterAt(text, index)}: ${remedy}`;
+  }
+  // Printable ASCII is always accepted, and the check would cost a second signature.
+  const isValid = Buffer.byteLength(text) === text.length || isDecodable(text);
+  return isValid ? undefined : `the text has too many invisible characters: ${remedy}`;
+}
+
+function characterAt(text: string, index: number): string {
+  const code = text.charCodeAt(index).toString(16).toUpperCase().padStart(4, '0');
+  return `U+${code} (at index ${index})`;
 }

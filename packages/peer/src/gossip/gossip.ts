@@ -6,6 +6,7 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { pluralize } from '@hearsay/common/pluralize';
+import { broadcastTypeOf } from '@hearsay/common/protocol/agent-message';
 import { type Message, type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
 import { Diffusion } from './diffusion.js';
@@ -18,6 +19,7 @@ import type {
 } from './gossip-target.js';
 import { type MessageInfo, typedTextOf } from './message-format.js';
 import type { HistoryEntry, MessageCheck, MessageList, MessageStatus } from './message-list.js';
+import type { WithheldFilter } from './repair.js';
 
 /** A message to forward, with the nodes that have it: its author, and those that sent a copy. */
 interface ForwardedMessage extends OutgoingMessage {
@@ -53,8 +55,8 @@ export class Gossip {
   refused = 0;
   /** Copies sent, of own and forwarded messages. With diffusion, some are still waiting. */
   sent = 0;
-  /** Must not call the peer. */
-  onDelivered: ((message: DeliveredMessage) => void) | undefined;
+  /** They must not call the peer. */
+  readonly listeners: ((message: DeliveredMessage) => void)[] = [];
   private automaticCount = 0;
   private nextSendMs = 0;
   private readonly rateLimits: GossipRateLimits;
@@ -168,14 +170,10 @@ export class Gossip {
       const isPlain = logFields === undefined && signer === undefined;
       runtime.record(isPlain ? received : { ...received, ...logFields, ...(signer && { signer }) });
       this.context.peerStore?.saveMessage({ hash, stampMs });
-      this.onDelivered?.({
-        text: typedTextOf(message, info),
-        author,
-        receivedFrom: from,
-        sentAt: stampMs,
-        id: hash,
-        signer,
-      });
+      for (const listener of this.listeners) {
+        const typed = typedTextOf(message, info);
+        listener({ text: typed, author, receivedFrom: from, sentAt: stampMs, id: hash, signer });
+      }
       // A message from before this peer joined is not forwarded: most others have it, and repair
       // brings it to the rest.
       if (
@@ -226,9 +224,10 @@ export class Gossip {
     return this.diffusion === undefined ? author : undefined;
   }
 
-  /** Whether diffusion still holds back a message from a neighbor. */
-  isWithheld(neighbor: GossipTarget, text: string): boolean {
-    return this.diffusion?.isWaiting(neighbor, text) === true;
+  /** The messages that diffusion still holds back from a neighbor. */
+  withheldFrom(neighbor: GossipTarget): WithheldFilter {
+    const { diffusion } = this;
+    return diffusion && ((text) => diffusion.isWaiting(neighbor, text));
   }
 
   neighborRemoved(neighbor: GossipTarget): void {
@@ -281,7 +280,10 @@ export class Gossip {
   /** Logs the newest rows of the message list, and returns them. */
   logMessageList(): readonly HistoryEntry[] {
     const { runtime, limits } = this.context;
-    const rows = this.messages.history.newest(limits.messageRowsMax);
+    // The agent's broadcasts are not the assignment's messages, and may be for other peers.
+    const rows = this.messages.history
+      .newest(limits.messageRowsMax)
+      .filter(({ hashed }) => broadcastTypeOf(hashed.text) === undefined);
     const windowMs = limits.messageWindowMs;
     const entries = this.messages.size;
     runtime.record({ event: 'ml-size', entries, shown: rows.length, windowMs });

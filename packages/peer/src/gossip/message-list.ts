@@ -30,8 +30,8 @@ export type MessageStatus =
   | 'too many new messages';
 
 /** `hashed` is undefined if the message is known, too old or from the future. */
-export interface MessageCheck {
-  readonly status: MessageStatus;
+export interface MessageCheck<Refusal = MessageStatus> {
+  readonly status: MessageStatus | Refusal;
   readonly hashed?: HashedMessage;
 }
 
@@ -88,13 +88,13 @@ export class MessageList {
    * Adds a message unless it is known or out of the window.
    * @param refusalOf called for a new message: a reason not to add it.
    */
-  addIfNew(
+  addIfNew<Refusal extends string>(
     text: string,
     stampMs: number,
     from: string,
     now: CurrentTime,
-    refusalOf: () => MessageStatus | undefined,
-  ): MessageCheck {
+    refusalOf: () => Refusal | undefined,
+  ): MessageCheck<Refusal> {
     const hashed = this.hashCache.hashOf(text);
     this.evictOld(now);
     if (this.has(hashed)) return { status: 'known' };

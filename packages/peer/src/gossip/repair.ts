@@ -33,6 +33,8 @@ const extensionName = 'repair';
 /** Spreads the first comparisons after several connections opened at once. */
 const spreadMs = 1_000;
 
+export type WithheldFilter = ((text: string) => boolean) | undefined;
+
 interface RepairPartner {
   readonly compareTimer: Timer;
   readonly messageRate: TokenBucket;
@@ -56,11 +58,14 @@ export class Repair implements ProtocolExtension {
   /** Monotonic time. */
   private joinedAtMs: number | undefined;
 
-  /** @param isWithheld whether diffusion still holds back a message from a neighbor. */
+  /**
+   * @param withheldFilter the messages that a neighbor must not learn of: diffusion still holds
+   * them back, or they are not for it. Undefined if there are none.
+   */
   constructor(
     private readonly context: PeerContext,
     private readonly messages: MessageList,
-    private readonly isWithheld: (neighbor: Neighbor, text: string) => boolean,
+    private readonly withheldFilter: (neighbor: Neighbor) => WithheldFilter,
   ) {
     this.history = messages.history;
     this.proxy = new RepairProxy(context.limits);
@@ -223,12 +228,6 @@ export class Repair implements ProtocolExtension {
     this.sendIds(neighbor, 'offered', ids.slice(0, 2 * this.context.limits.namedMessagesMax));
   }
 
-  /** Otherwise a comparison would reveal messages that diffusion holds back. */
-  private withheldFilter(neighbor: Neighbor): ((text: string) => boolean) | undefined {
-    if (this.context.settings.diffusionMs === undefined) return undefined;
-    return (text) => this.isWithheld(neighbor, text);
-  }
-
   private isWithinRate(neighbor: Neighbor): boolean {
     const nowMs = this.context.runtime.monotonicMs();
     return this.partners.get(neighbor)?.comparisonRate.take(nowMs) === true;
@@ -273,6 +272,7 @@ export class Repair implements ProtocolExtension {
     const { runtime, limits } = this.context;
     const messageRate = this.partners.get(neighbor)?.messageRate;
     const settledMs = runtime.wallMs() - limits.repairSettleMs;
+    const isWithheld = this.withheldFilter(neighbor);
     const heldElsewhere = new Map<Neighbor, MessageId[]>();
     for (const id of ids) {
       const entry = this.messages.get(id);
@@ -286,7 +286,7 @@ export class Repair implements ProtocolExtension {
       }
       // It was sent just now, and crossed the request.
       const isUnderWay = entry.receivedAtMs > settledMs && entry.sentTo.includes(neighbor.id);
-      const isWanted = !isUnderWay && !this.isWithheld(neighbor, entry.hashed.text);
+      const isWanted = !isUnderWay && isWithheld?.(entry.hashed.text) !== true;
       if (isWanted && messageRate?.take(runtime.monotonicMs()) === true) {
         neighbor.forward(entry.hashed.text);
       }

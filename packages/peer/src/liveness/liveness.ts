@@ -25,6 +25,7 @@ import { isLivenessReply, livenessRequest, probeAddress } from './liveness-probe
 export interface LivenessEvents {
   redial(neighbor: Neighbor): void;
   answered(neighbor: Neighbor): void;
+  struck(neighbor: Neighbor): void;
   dead(neighbor: Neighbor): void;
   /** It answers at its address, but not over the connection. */
   aliveButDisconnected(neighbor: Neighbor): void;
@@ -162,6 +163,7 @@ export class Liveness {
       if (!watch.isConfirmedByOthers) {
         watch.strikes += 1;
         runtime.record({ event: 'strike', neighbor: neighbor.id, strikes: watch.strikes });
+        this.events.struck(neighbor);
       }
     }
     if (watch.strikes >= settings.strikesMax) {

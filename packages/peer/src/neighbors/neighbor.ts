@@ -6,6 +6,7 @@
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
+import { encode } from '@hearsay/common/protocol/codec';
 import type { Message } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
 import type { GossipTarget, OutgoingMessage } from '../gossip/gossip-target.js';
@@ -43,6 +44,7 @@ export class Neighbor implements GossipTarget {
   isUnlisted = true;
   /** Connections in a row that closed within an interval. */
   shortConnections = 0;
+  private offered: readonly string[] = [];
   private connectedAtMs: number;
   private lastSeenMs: number;
   private identityCheckedAtMs = Number.NEGATIVE_INFINITY;
@@ -71,6 +73,15 @@ export class Neighbor implements GossipTarget {
   send(text: string): boolean {
     if (this.classicSender !== undefined) return this.classicSender.send(text);
     return this.connection !== undefined && this.context.connections.send(this.connection, text);
+  }
+
+  /**
+   * Offers extensions over this connection. Earlier ones are repeated, since a peer that gossips
+   * by datagram refuses a line without its key.
+   */
+  offer(names: readonly string[]): void {
+    this.offered = [...this.offered, ...names];
+    this.send(encode({ kind: 'extensions', names: this.offered }));
   }
 
   sendGossip({ text, isOwn, author }: OutgoingMessage): boolean {
@@ -107,6 +118,7 @@ export class Neighbor implements GossipTarget {
     if (this.connection !== undefined && this.connection !== connection)
       this.context.connections.close(this.connection);
     this.connection = connection;
+    this.offered = [];
     connection.handler = this.handlerFor(connection);
     this.fingerprint = connection.fingerprint;
     this.connectedAtMs = this.context.runtime.monotonicMs();

@@ -380,8 +380,7 @@ export class Neighbors {
   private attachConnection(connection: Connection, neighbor: Neighbor): void {
     neighbor.connected(connection);
     this.context.connections.retain(connection);
-    const names = this.events.extensionsFor(neighbor);
-    this.context.connections.send(connection, encode({ kind: 'extensions', names }));
+    neighbor.offer(this.events.extensionsFor(neighbor));
   }
 
   /** A closed connection does not mean a dead neighbor (A11): it is dialed again. */

@@ -1,0 +1,174 @@
+/**
+ * The extension `agent`: connects its parts, and gives each of its messages to one of them. A peer
+ * offers it only once its user or a neighbor uses it, so other networks send no byte more.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import type { Connection } from '@hearsay/common/node/connections';
+import {
+  type AgentWireMessage,
+  agentExtension,
+  decodeAgentMessage,
+  hasAgentTitle,
+  type Profile,
+} from '@hearsay/common/protocol/agent-message';
+import { readSigned } from '@hearsay/common/signatures';
+import type { PeerContext } from '../context.js';
+import type { WithheldFilter } from '../gossip/repair.js';
+import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
+import type { PeerParts } from '../peer-parts.js';
+import type { AgentEvent } from './agent.js';
+import type { AgentContext } from './agent-context.js';
+import { Answers } from './answers.js';
+import { type BroadcastParts, Broadcasts } from './broadcasts.js';
+import { Members, type Overlay } from './members.js';
+import { Queries } from './queries.js';
+import { Topics } from './topics.js';
+
+/** Where a text came from; `neighbor` is undefined for another connection. */
+interface Source {
+  readonly from: string;
+  readonly connection: Connection;
+  readonly neighbor?: Neighbor | undefined;
+}
+
+export class AgentExtension implements ProtocolExtension {
+  readonly listeners = new Set<(event: AgentEvent) => void>();
+  readonly members: Members;
+  readonly topics: Topics;
+  readonly queries: Queries;
+  isStopped = false;
+  private readonly context: AgentContext;
+  private readonly partners = new Set<Neighbor>();
+  private readonly broadcasts: Broadcasts;
+  private readonly answers: Answers;
+
+  constructor(
+    peer: PeerContext,
+    private readonly parts: BroadcastParts & Overlay,
+    options: Pick<PeerParts, 'profile' | 'signer' | 'readSigned'>,
+    recordOffence: AgentContext['recordOffence'],
+  ) {
+    const { partners } = this;
+    const keys = { signer: options.signer, readSigned: options.readSigned ?? readSigned };
+    const emit = (event: AgentEvent) => this.emit(event);
+    const context = { peer, partners, ...keys, emit, recordOffence };
+    const profile: Profile = options.profile ?? { version: 'unknown' };
+    this.context = context;
+    this.members = new Members(context, parts, profile, (id) => this.answers.memberGone(id));
+    this.broadcasts = new Broadcasts(context, parts);
+    this.answers = new Answers(context, this.members.list);
+    this.topics = new Topics(context, this.members, this.broadcasts, this.answers);
+    this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
+  }
+
+  /** The fingerprint of this peer's key, with TLS. */
+  get signer(): string | undefined {
+    return this.context.signer?.fingerprint;
+  }
+
+  /** A peer with a name, a tag or a topic is there to be found. */
+  start(): void {
+    const { name, tags = {}, topics = {} } = this.members.list.profile;
+    const isDescribed = name !== undefined || Object.keys({ ...tags, ...topics }).length > 0;
+    if (isDescribed) this.members.list.activate();
+  }
+
+  /** Ends all calls that wait. */
+  stop(): void {
+    this.isStopped = true;
+    this.members.stop();
+    this.answers.endAll();
+  }
+
+  leave(): void {
+    this.members.list.leave();
+    this.stop();
+  }
+
+  emit(event: AgentEvent): void {
+    for (const listener of [...this.listeners]) listener(event);
+  }
+
+  /** What repair must hide from a neighbor; undefined if there is nothing. */
+  withheldFrom(neighbor: Neighbor): WithheldFilter {
+    if (!this.members.list.isActive) return undefined;
+    return (text) => this.broadcasts.isWithheld(neighbor, text);
+  }
+
+  extensionNameFor(neighbor: Neighbor): string | undefined {
+    // A new connection may lead to a restarted process.
+    this.neighborRemoved(neighbor);
+    return this.members.list.isActive ? agentExtension : undefined;
+  }
+
+  handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
+    if (!names.includes(agentExtension) || this.partners.has(neighbor)) return;
+    this.members.list.activate();
+    this.partners.add(neighbor);
+    this.members.list.sendSum(neighbor);
+    this.topics.contents.partnerAdded(neighbor);
+  }
+
+  neighborRemoved(neighbor: Neighbor): void {
+    if (this.partners.delete(neighbor)) this.topics.contents.partnerRemoved(neighbor);
+  }
+
+  /** Its messages are not those of the codec: `receive` takes them. */
+  handleMessage(): boolean {
+    return false;
+  }
+
+  /** @returns false if the text is not for the agent. */
+  receive(text: string, source: Source): boolean {
+    const { limits, log } = this.context.peer;
+    const isLong =
+      this.topics.contents.hasFetched &&
+      !text.startsWith('Block:') &&
+      Buffer.byteLength(text) > limits.messageBytesMax;
+    if (!isLong && !hasAgentTitle(text)) return false;
+    const problem = isLong ? 'too long' : this.handle(text, source);
+    if (problem === undefined) return true;
+    log.recordDropped(problem, Buffer.byteLength(text), text, source.from);
+    return true;
+  }
+
+  /** @returns why the message was dropped, if it was. */
+  private handle(text: string, { connection, neighbor }: Source): string | undefined {
+    if (!text.startsWith('Block:') && this.parts.messages.isRecent(text)) return undefined;
+    const message = decodeAgentMessage(text);
+    if (message === undefined) return 'malformed agent message';
+    if (message.kind === 'answer') {
+      if (!this.mayAnswerFor(message.from, connection, neighbor)) return "in another peer's name";
+      this.answers.receive(message);
+      return undefined;
+    }
+    if (neighbor === undefined || !this.partners.has(neighbor)) return 'agent was not offered';
+    return this.handleOfPartner(text, message, neighbor);
+  }
+
+  private mayAnswerFor(id: NodeId, { fingerprint }: Connection, neighbor: Neighbor | undefined) {
+    if (neighbor !== undefined) return neighbor.id === id;
+    return this.context.peer.knownKeys.maySignFor(id, fingerprint);
+  }
+
+  private handleOfPartner(text: string, message: AgentWireMessage, neighbor: Neighbor) {
+    const { members, topics, queries } = this;
+    if (message.kind === 'member') return members.list.receive(neighbor, message);
+    if (message.kind === 'members') members.list.receiveSum(neighbor, message.sum);
+    else if (message.kind === 'content')
+      topics.contents.receive(neighbor, message.what, message.id);
+    else if (message.kind === 'block') {
+      const { id, index, data } = message;
+      if (data === undefined) topics.contents.sendBlock(neighbor, id, index);
+      else topics.contents.receiveBlock(neighbor, id, index, data);
+    } else if (message.kind === 'broadcast') {
+      const { body, author } = message;
+      if (body.type !== 'Query') return topics.receive(text, message, body, neighbor) as undefined;
+      const limitOf = () => queries.refusalOf(author);
+      const arrival = this.broadcasts.receive(text, message, neighbor, limitOf);
+      arrival?.forward();
+      if (arrival !== undefined) queries.answer(arrival.envelope, body);
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,139 @@
+/**
+ * Floods the broadcasts of the agent to the neighbors that offer it. They share the message list
+ * with gossip, so duplicates are found and missed ones repaired in the same way. Their numbers,
+ * counters and rate limits are their own.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import {
+  type Broadcast,
+  type BroadcastBody,
+  broadcastTypeOf,
+  encodeAgentMessage,
+} from '@hearsay/common/protocol/agent-message';
+import { formatTimestamp, messageIdOf, timestampMs } from '@hearsay/common/protocol/message';
+import { setNewest } from '../bounded-map.js';
+import type { Discovery } from '../discovery/discovery.js';
+import type { DeliveredMessage } from '../gossip/gossip.js';
+import { GossipRateLimits } from '../gossip/gossip-rate-limits.js';
+import type { MessageList } from '../gossip/message-list.js';
+import type { Repair } from '../gossip/repair.js';
+import type { Neighbor } from '../neighbors/neighbor.js';
+import { type AgentContext, forgeryReason, sendToPartners, signed } from './agent-context.js';
+
+/** A broadcast without its body. */
+export interface Envelope extends Omit<DeliveredMessage, 'text'> {
+  readonly author: NodeId;
+}
+
+/** A new broadcast. It goes no further unless `forward` is called. */
+export interface Arrival {
+  readonly envelope: Envelope;
+  readonly neighbor: Neighbor;
+  forward(): void;
+}
+
+export interface BroadcastParts {
+  readonly messages: MessageList;
+  readonly repair: Repair;
+  readonly discovery: Discovery;
+}
+
+export class Broadcasts {
+  private number = 0;
+  private readonly rateLimits: GossipRateLimits;
+  /** Texts in the message list that were not forwarded, so that repair must not send them. */
+  private readonly unforwarded = new Map<string, true>();
+
+  constructor(
+    private readonly context: AgentContext,
+    private readonly parts: BroadcastParts,
+  ) {
+    this.rateLimits = new GossipRateLimits(context.peer.limits);
+  }
+
+  /** The text of a broadcast; undefined if it does not fit into a message. */
+  write(body: BroadcastBody): string | undefined {
+    const { runtime, selfId: author, limits } = this.context.peer;
+    const head = { timestamp: formatTimestamp(runtime.wallMs()), author, number: this.number + 1 };
+    const text = signed(this.context, encodeAgentMessage({ kind: 'broadcast', ...head, body }));
+    return Buffer.byteLength(text) > limits.messageBytesMax ? undefined : text;
+  }
+
+  /** @param text just returned by `write`. */
+  send(text: string): { envelope: Envelope; sentTo: number } {
+    const { runtime, selfId: author, peerStore } = this.context.peer;
+    const { messages, repair } = this.parts;
+    const now = { monotonicMs: runtime.monotonicMs(), wallMs: runtime.wallMs() };
+    // All peers must sort it into the same ranges.
+    const sentAt = timestampMs(text.split(':', 2)[1] as string);
+    this.number += 1;
+    repair.join();
+    const { hash: id } = messages.addOwn(text, sentAt, now);
+    peerStore?.saveMessage({ hash: id, stampMs: sentAt });
+    const sentTo = sendToPartners(this.context, text);
+    messages.history.recordRecipients(messages.history.newestRow, sentTo);
+    const signer = this.context.signer?.fingerprint;
+    const envelope = { author, receivedFrom: author, sentAt, id, signer };
+    return { envelope, sentTo: sentTo.length };
+  }
+
+  /**
+   * Undefined if the broadcast is known or refused.
+   * @param limitOf called for a new one: a limit of its topic or type that it exceeds.
+   */
+  receive(
+    text: string,
+    { timestamp, author, body }: Broadcast,
+    neighbor: Neighbor,
+    limitOf: () => string | undefined,
+  ): Arrival | undefined {
+    const { runtime, selfId, peerStore, settings, log, limits } = this.context.peer;
+    const { messages, repair, discovery } = this.parts;
+    const now = { monotonicMs: runtime.monotonicMs(), wallMs: runtime.wallMs() };
+    const sentAt = timestampMs(timestamp);
+    const from = neighbor.id;
+    const refusalOf = () => {
+      if (author === selfId) return "in this peer's name";
+      const limit = limitOf();
+      if (limit !== undefined) return limit;
+      if (this.rateLimits.take(neighbor, author, now.monotonicMs)) {
+        return forgeryReason(this.context, text, author, neighbor);
+      }
+      if (neighbor.isUnlisted) discovery.refreshSoon();
+      return 'too many new messages';
+    };
+    const check = messages.addIfNew(text, sentAt, from, now, refusalOf);
+    if (check.status === 'known') return undefined;
+    if (check.status !== 'new' || check.hashed === undefined) {
+      const id = messages.idOf(text);
+      repair.messageRefused(id, from);
+      const topic = body.type !== 'Query' && body.topic !== undefined && { topic: body.topic };
+      log.write({ event: 'message-refused', ...topic, id, reason: check.status, author, from });
+      return undefined;
+    }
+    const id = check.hashed.hash;
+    peerStore?.saveMessage({ hash: id, stampMs: sentAt });
+    setNewest(this.unforwarded, text, true, limits.recentMessagesMax);
+    const row = messages.history.newestRow;
+    // Most others have a message from before this peer joined.
+    const isHistory = settings.wantsHistory && repair.isRequestedHistory(messageIdOf(id), sentAt);
+    const signer = this.context.signer && this.context.readSigned(text)?.signer;
+    return {
+      envelope: { author, receivedFrom: from, sentAt, id, signer },
+      neighbor,
+      forward: () => {
+        this.unforwarded.delete(text);
+        if (isHistory) return;
+        const hasIt = ({ id: other }: Neighbor) => other === from || other === author;
+        messages.history.recordRecipients(row, sendToPartners(this.context, text, hasIt));
+      },
+    };
+  }
+
+  /** What repair must hide from a neighbor. A query is over before it could be repaired. */
+  isWithheld(neighbor: Neighbor, text: string): boolean {
+    const type = broadcastTypeOf(text);
+    if (type === undefined) return false;
+    return type === 'Query' || !this.context.partners.has(neighbor) || this.unforwarded.has(text);
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Probes of members at their addresses. One in each liveness interval finds those that died
+ * together with all their neighbors, or that a partition has cut off. All at once give the
+ * round-trip times for a user.
+ */
+import { addressOf } from '@hearsay/common/address';
+import type { OneShotRequest } from '@hearsay/common/node/one-shot-request';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { PeerContext } from '../context.js';
+import { probeAddress } from '../liveness/liveness-probe.js';
+import { isLive, type MemberEntry, type MemberList } from './member-list.js';
+
+export class MemberProbes {
+  private readonly intervalTimer: Timer;
+  private readonly measureTimer: Timer;
+  /** Members that the intervals have not reached in this round. */
+  private round: MemberEntry[] = [];
+  private unmeasured: MemberEntry[] = [];
+  private measuringCount = 0;
+  private waiting: (() => void)[] = [];
+
+  constructor(
+    private readonly context: PeerContext,
+    private readonly members: MemberList,
+  ) {
+    this.intervalTimer = context.timers.create((nowMs) => this.probeNext(nowMs));
+    this.measureTimer = context.timers.create(() => this.endMeasuring());
+  }
+
+  start(): void {
+    const { runtime, random, settings } = this.context;
+    this.intervalTimer.set(runtime.monotonicMs() + random.jitter(settings.livenessIntervalMs));
+  }
+
+  /** Members that are not reached within `roundTripMs` keep their last time. */
+  measureAll(done: () => void): void {
+    this.waiting.push(done);
+    if (this.waiting.length > 1) return;
+    const { runtime, limits } = this.context;
+    // Suspects last: each may block a probe until the end.
+    const isSuspect = ({ status }: MemberEntry) => Number(status === 'suspect');
+    this.unmeasured = this.shuffledOthers().sort((a, b) => isSuspect(b) - isSuspect(a));
+    this.measureTimer.set(runtime.monotonicMs() + limits.roundTripMs);
+    this.measureMore();
+  }
+
+  endMeasuring(): void {
+    this.measureTimer.clear();
+    this.unmeasured = [];
+    for (const done of this.waiting.splice(0)) done();
+  }
+
+  private measureMore(): void {
+    const { limits } = this.context;
+    while (this.measuringCount < limits.roundTripProbesMax) {
+      const entry = this.unmeasured.pop();
+      if (entry === undefined) break;
+      this.measuringCount += 1;
+      this.probe(entry, limits.roundTripMs, () => {
+        this.measuringCount -= 1;
+        this.measureMore();
+      });
+    }
+    if (this.measuringCount === 0) this.endMeasuring();
+  }
+
+  private probeNext(nowMs: number): void {
+    const { livenessIntervalMs } = this.context.settings;
+    this.intervalTimer.set(nowMs + livenessIntervalMs);
+    if (this.round.length === 0) this.round = this.shuffledOthers();
+    const entry = this.round.pop();
+    if (entry !== undefined && isLive(entry.status)) this.probe(entry, livenessIntervalMs);
+  }
+
+  private shuffledOthers(): MemberEntry[] {
+    const [, ...others] = this.members.entries.values();
+    return this.context.random.shuffle(others.filter(({ status }) => isLive(status)));
+  }
+
+  private probe(entry: MemberEntry, answerTimeoutMs: number, done?: () => void): void {
+    const { claim } = entry;
+    const request: OneShotRequest = probeAddress(
+      this.context,
+      addressOf(claim.address),
+      (outcome) => {
+        if (outcome.kind === 'answered') entry.rttMs = Math.round(10 * request.elapsedMs) / 10;
+        // A member that has spoken since is alive.
+        const isSilent = outcome.kind === 'failed' && outcome.reason !== 'no-resources';
+        if (isSilent && entry.claim === claim) this.members.accuse(claim.address, 'suspect');
+        done?.();
+      },
+      { answerTimeoutMs },
+    );
+  }
+}

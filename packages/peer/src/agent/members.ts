@@ -1,0 +1,142 @@
+/**
+ * The members as users see them: the member list, and peers that are not on it, such as classic
+ * programs. Also tells when the first list is complete.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import type { Timer } from '@hearsay/common/node/timers';
+import {
+  agentExtension,
+  type MemberStatus,
+  type Profile,
+} from '@hearsay/common/protocol/agent-message';
+import { setNewest } from '../bounded-map.js';
+import type { Discovery } from '../discovery/discovery.js';
+import type { Neighbors } from '../neighbors/neighbors.js';
+import type { Member, NamedPeer } from './agent.js';
+import type { AgentContext } from './agent-context.js';
+import { isLive, type MemberEntry, MemberList, memberOf } from './member-list.js';
+import { MemberProbes } from './member-probes.js';
+
+export interface Overlay {
+  readonly discovery: Discovery;
+  readonly neighbors: Neighbors;
+}
+
+export class Members {
+  readonly list: MemberList;
+  private readonly probes: MemberProbes;
+  private readonly settleTimer: Timer;
+  private settleEndMs = 0;
+  /** Undefined once the first list is complete. */
+  private waiting: (() => void)[] | undefined = [];
+  /** Former neighbors, while the lists of the seeds may still name them. */
+  private readonly gone = new Map<NodeId, { status: MemberStatus; untilMs: number }>();
+
+  /** @param onGone called for a member that is dead or has left. */
+  constructor(
+    private readonly context: AgentContext,
+    private readonly overlay: Overlay,
+    profile: Profile,
+    onGone: (address: NodeId) => void,
+  ) {
+    const { runtime, limits, timers } = context.peer;
+    this.list = new MemberList(context, profile, {
+      activated: () => {
+        for (const neighbor of overlay.neighbors.list()) {
+          if (neighbor.connection !== undefined) neighbor.offer([agentExtension]);
+        }
+        this.probes.start();
+        this.settleEndMs = runtime.monotonicMs() + limits.memberSettleMsMax;
+        this.postponeSettling();
+      },
+      changed: (event, address) => {
+        if (event === 'join') this.postponeSettling();
+        if (event === 'dead' || event === 'left') onGone(address);
+      },
+    });
+    this.probes = new MemberProbes(context.peer, this.list);
+    this.settleTimer = timers.create((nowMs) => {
+      if (nowMs >= this.settleEndMs || this.isComplete()) this.settle();
+      else this.postponeSettling();
+    });
+  }
+
+  all(): Member[] {
+    const nowMs = this.context.peer.runtime.monotonicMs();
+    const others = this.knownAddresses().filter((address) => !this.list.entries.has(address));
+    return [
+      ...[...this.list.entries.values()].map(memberOf),
+      ...others.map((address) => {
+        const gone = this.gone.get(address);
+        const isGone = gone !== undefined && nowMs < gone.untilMs;
+        const status = isGone && !this.overlay.neighbors.get(address) ? gone.status : 'alive';
+        return { address, name: address, tags: {}, status, rttMs: undefined, version: undefined };
+      }),
+    ];
+  }
+
+  /** The members for whose profile a condition holds, with this peer. */
+  select(status: 'live' | 'dead', isWanted: (profile: Profile) => boolean): NamedPeer[] {
+    const hasStatus = (entry: MemberEntry) =>
+      status === 'live' ? isLive(entry.status) : entry.status === 'dead';
+    return [...this.list.entries.values()]
+      .filter((entry) => hasStatus(entry) && isWanted(entry.claim.profile))
+      .map(({ claim }) => ({ address: claim.address, name: claim.profile.name ?? claim.address }));
+  }
+
+  refresh(done: () => void): void {
+    // Only the seeds know whether peers without a record are still there.
+    if (this.knownAddresses().some((address) => !this.list.entries.has(address))) {
+      this.overlay.discovery.refreshSoon();
+    }
+    this.whenSettled(() => this.probes.measureAll(done));
+  }
+
+  /** Activates the list, and calls back once it is complete: at once, except at the beginning. */
+  whenSettled(callback: () => void): void {
+    this.list.activate();
+    if (this.waiting === undefined) callback();
+    else this.waiting.push(callback);
+  }
+
+  neighborGone(address: NodeId, status: 'dead' | 'left'): void {
+    const { runtime, limits, settings } = this.context.peer;
+    // The next list may have been made before the seeds removed it.
+    const twoListsMs = 2 * limits.refreshIntervals * settings.livenessIntervalMs;
+    const untilMs = runtime.monotonicMs() + twoListsMs;
+    setNewest(this.gone, address, { status, untilMs }, limits.removedPeersMax);
+    if (status === 'dead') this.list.accuse(address, 'dead');
+  }
+
+  /** Ends all waiting. */
+  stop(): void {
+    this.settle();
+    this.probes.endMeasuring();
+  }
+
+  /** Without seeds, no node checks whether the other known peers are alive. */
+  private knownAddresses(): NodeId[] {
+    const { discovery, neighbors } = this.overlay;
+    const listed = discovery.registeredSeeds.length > 0 ? discovery.knownPeers : [];
+    return [...new Set([...neighbors.ids(), ...listed])];
+  }
+
+  private isComplete(): boolean {
+    const { discovery, neighbors } = this.overlay;
+    if (discovery.isJoining === true || neighbors.isConnecting) return false;
+    return this.knownAddresses().every((address) => this.list.entries.has(address));
+  }
+
+  private postponeSettling(): void {
+    if (this.waiting === undefined) return;
+    const { runtime, limits } = this.context.peer;
+    this.settleTimer.set(Math.min(runtime.monotonicMs() + limits.memberSettleMs, this.settleEndMs));
+  }
+
+  private settle(): void {
+    const { waiting = [] } = this;
+    this.waiting = undefined;
+    this.settleTimer.clear();
+    for (const callback of waiting) callback();
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * The rate and size limits of topics. Subscribers name theirs on the member list, and the strictest
+ * holds for all: so a publisher gets an error, instead of a message that some would drop.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import type { Profile } from '@hearsay/common/protocol/agent-message';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import { getOrCreate } from '../bounded-map.js';
+import type { PeerContext } from '../context.js';
+import type { AgentError } from './agent.js';
+import { isLive, type MemberList } from './member-list.js';
+
+interface Limit {
+  readonly value: number;
+  /** The subscriber that has set it. */
+  readonly by?: string;
+}
+
+/** All peers want a message without a topic. */
+export function subscribes({ topics = {} }: Profile, topic: string | undefined): boolean {
+  return topic === undefined || Object.hasOwn(topics, topic);
+}
+
+export class TopicLimiter {
+  private readonly strictest = new Map<string, { rate: Limit; size: Limit }>();
+  private revision = -1;
+  private readonly rates = new Map<string, TokenBucket>();
+
+  constructor(
+    private readonly context: PeerContext,
+    private readonly members: MemberList,
+  ) {}
+
+  /** Counts a message of this peer, unless it exceeds a limit. */
+  takeOwn(topic: string, bytes: number): AgentError | undefined {
+    const { runtime, selfId } = this.context;
+    const { rate, size } = this.limitsOf(topic);
+    const setBy = ({ by }: Limit) => (by === undefined ? '' : ` (set by ${by})`);
+    if (bytes > size.value) {
+      const message =
+        `the message has ${bytes} bytes, but the topic ${topic} takes ${size.value}` +
+        `${setBy(size)}: shorten it, or raise the topic's size`;
+      return { code: 'TEXT_TOO_LONG', message };
+    }
+    const nowMs = runtime.monotonicMs();
+    const bucket = this.bucketOf(topic, selfId, rate.value, Math.max(1, rate.value));
+    if (bucket.take(nowMs)) return undefined;
+    const message =
+      `the topic ${topic} takes ${rate.value} per second from each peer${setBy(rate)}: ` +
+      `try again in ${Math.ceil(bucket.readyAtMs(nowMs) - nowMs)} ms, or raise the topic's rate`;
+    return { code: 'TOO_MANY_MESSAGES', message };
+  }
+
+  /** Counts a message of another peer. @returns the limit that it exceeds. */
+  take(topic: string, bytes: number, author: NodeId): string | undefined {
+    const { runtime, limits } = this.context;
+    const { rate, size } = this.limitsOf(topic);
+    if (bytes > size.value) return 'too large for its topic';
+    const burst = 2 + (rate.value * limits.topicBurstMs) / 1_000;
+    const bucket = this.bucketOf(topic, author, rate.value, burst);
+    return bucket.take(runtime.monotonicMs()) ? undefined : 'too many messages on its topic';
+  }
+
+  private bucketOf(topic: string, author: NodeId, rate: number, burst: number): TokenBucket {
+    const create = () => new TokenBucket(burst, rate);
+    const key = `${topic} ${author} ${rate}`;
+    return getOrCreate(this.rates, key, this.context.limits.countedMakersMax, create);
+  }
+
+  private limitsOf(topic: string): { rate: Limit; size: Limit } {
+    const { limits } = this.context;
+    if (this.revision !== this.members.revision) this.strictest.clear();
+    this.revision = this.members.revision;
+    return getOrCreate(this.strictest, topic, limits.countedMakersMax, () => {
+      let rate: Limit = { value: limits.topicMessagesPerSecondMax };
+      let size: Limit = { value: limits.contentBytesMax };
+      for (const { status, claim } of this.members.entries.values()) {
+        if (!isLive(status) || !subscribes(claim.profile, topic)) continue;
+        const { name: by = claim.address, topics } = claim.profile;
+        const own = topics?.[topic];
+        if (own?.rate !== undefined && own.rate < rate.value) rate = { value: own.rate, by };
+        if (own?.size !== undefined && own.size < size.value) size = { value: own.size, by };
+      }
+      return { rate, size };
+    });
+  }
+}

@@ -1,0 +1,206 @@
+/**
+ * Messages on topics, and large messages. Every peer forwards them, and only subscribers see them.
+ * A text that fits travels in its broadcast; of any other, the broadcast has only hash and size.
+ */
+import { hash } from 'node:crypto';
+import type { Broadcast, BroadcastBody, Profile } from '@hearsay/common/protocol/agent-message';
+import { messageIdOf } from '@hearsay/common/protocol/message';
+import { failure, type Result, success } from '@hearsay/common/result';
+import type { Neighbor } from '../neighbors/neighbor.js';
+import type { AgentError, AgentMessage, PublishOptions, PublishResult } from './agent.js';
+import type { AgentContext } from './agent-context.js';
+import type { Answers } from './answers.js';
+import type { Arrival, Broadcasts, Envelope } from './broadcasts.js';
+import { Contents } from './contents.js';
+import type { Members } from './members.js';
+import { subscribes, TopicLimiter } from './topic-limits.js';
+import { Validation } from './validation.js';
+
+type TopicBody = Exclude<BroadcastBody, { type: 'Query' }>;
+type Done = (result: Result<PublishResult, AgentError>) => void;
+
+export class Topics {
+  readonly contents: Contents;
+  readonly validation: Validation;
+  private readonly limiter: TopicLimiter;
+
+  constructor(
+    private readonly context: AgentContext,
+    private readonly members: Members,
+    private readonly broadcasts: Broadcasts,
+    private readonly answers: Answers,
+  ) {
+    this.contents = new Contents(context);
+    this.validation = new Validation(context);
+    this.limiter = new TopicLimiter(context.peer, members.list);
+  }
+
+  /** @param content a buffer is kept. */
+  publish(content: string | Buffer, options: PublishOptions, done: Done): void {
+    const { limits } = this.context.peer;
+    const { topic } = options;
+    const bytes = Buffer.byteLength(content);
+    const mayFit = typeof content === 'string' && bytes < limits.messageBytesMax;
+    const line =
+      mayFit && topic !== undefined
+        ? this.broadcasts.write({ type: 'Topic', topic, text: content })
+        : undefined;
+    if (line === undefined && !this.contents.makeRoom(bytes)) {
+      const message =
+        `large messages of ${limits.heldContentBytesMax} bytes together are on their way: ` +
+        'wait until one has arrived';
+      return done(failure({ code: 'TOO_MANY_MESSAGES', message }));
+    }
+    const problem = topic === undefined ? undefined : this.limiter.takeOwn(topic, bytes);
+    if (problem !== undefined) return done(failure(problem));
+    if (line === undefined) {
+      const data = typeof content === 'string' ? Buffer.from(content) : content;
+      return this.publishLarge(data, options, done);
+    }
+    const { sentTo } = this.send(line, topic, content);
+    done(success({ sentTo, recipients: this.recipientsOf(topic).length }));
+  }
+
+  private publishLarge(data: Buffer, options: PublishOptions, done: Done): void {
+    const { topic, onProgress, timeoutMs = this.context.peer.limits.deliveryMs } = options;
+    const info = { sha256: hash('sha256', data, 'hex'), size: data.length };
+    const line = this.broadcasts.write({ type: 'Large', topic, ...info }) as string;
+    const { envelope, sentTo } = this.send(line, topic, data);
+    const expected = this.recipientsOf(topic);
+    let recipients = expected.length;
+    let [sentBytes, deliveredTo, isOver] = [0, 0, false];
+    const report = () => {
+      if (!isOver) onProgress?.({ bytes: data.length, sentBytes, deliveredTo, recipients });
+    };
+    const onBlockSent = (bytes: number) => {
+      sentBytes += bytes;
+      report();
+    };
+    const own = { ...info, id: messageIdOf(envelope.id), author: envelope.author, onBlockSent };
+    const release = this.contents.addOwn(own, data);
+    report();
+    this.answers.collect(envelope, {
+      expected,
+      timeoutMs,
+      onAnswer: ({ address, error }) => {
+        // It has joined or subscribed just now.
+        if (!expected.some((one) => one.address === address)) recipients += 1;
+        if (error === undefined) deliveredTo += 1;
+        report();
+      },
+      onEnd: ({ answers, silent }) => {
+        isOver = true;
+        release();
+        const missing = [
+          ...answers.flatMap(({ address, name, error }) =>
+            error === undefined ? [] : { address, name, reason: error },
+          ),
+          ...silent.map((peer) => ({ ...peer, reason: 'silent' })),
+        ];
+        done(success({ sentTo, recipients, deliveredTo, missing }));
+      },
+    });
+  }
+
+  private send(line: string, topic: string | undefined, content: string | Buffer) {
+    const { envelope, sentTo } = this.broadcasts.send(line);
+    const fields = logFieldsOf(envelope, topic, content);
+    this.context.peer.runtime.record({ event: 'published', ...fields, neighbors: sentTo });
+    if (this.subscribes(topic)) this.emit(envelope, topic, content);
+    return { envelope, sentTo };
+  }
+
+  private recipientsOf(topic: string | undefined) {
+    const isRecipient = (profile: Profile) => subscribes(profile, topic);
+    const { selfId } = this.context.peer;
+    return this.members.select('live', isRecipient).filter(({ address }) => address !== selfId);
+  }
+
+  // Receiving
+
+  receive(text: string, broadcast: Broadcast, body: TopicBody, neighbor: Neighbor): void {
+    const { topic } = body;
+    const { author } = broadcast;
+    const bytes = body.type === 'Topic' ? Buffer.byteLength(body.text) : body.size;
+    const limitOf = () =>
+      this.validation.refusalOf(neighbor, author, topic) ??
+      (topic === undefined ? undefined : this.limiter.take(topic, bytes, author));
+    const arrival = this.broadcasts.receive(text, broadcast, neighbor, limitOf);
+    if (arrival === undefined) return;
+    if (body.type === 'Topic') {
+      return this.validate(arrival, topic, body.text, (refusal) => {
+        if (refusal === undefined) arrival.forward();
+      });
+    }
+    arrival.forward();
+    const { envelope } = arrival;
+    const onFetched = (data: Buffer, done: (isAccepted: boolean) => void) =>
+      this.validate(arrival, topic, data, (error) => {
+        done(error === undefined);
+        if (!this.subscribes(topic)) return;
+        this.answers.send(envelope, { text: '', ...(error && { error }) });
+      });
+    const content = { id: messageIdOf(envelope.id), sha256: body.sha256, size: body.size };
+    this.contents.add(
+      { ...content, author, announcer: neighbor, onFetched },
+      this.subscribes(topic),
+    );
+  }
+
+  /** Delivers a valid message, after `passOn`. */
+  private validate(
+    arrival: Arrival,
+    topic: string | undefined,
+    content: string | Buffer,
+    passOn: (refusal: string | undefined) => void,
+  ): void {
+    const { envelope } = arrival;
+    const message = () => messageOf(envelope, topic, content);
+    this.validation.check(arrival, topic, message, (refusal) => {
+      passOn(refusal);
+      if (refusal !== undefined || !this.subscribes(topic)) return;
+      const fields = logFieldsOf(envelope, topic, content);
+      this.context.peer.runtime.record({ event: 'delivered', ...fields, author: envelope.author });
+      this.emit(envelope, topic, content);
+    });
+  }
+
+  private subscribes(topic: string | undefined): boolean {
+    return subscribes(this.members.list.profile, topic);
+  }
+
+  private emit(envelope: Envelope, topic: string | undefined, content: string | Buffer): void {
+    this.context.emit({ event: 'message', message: messageOf(envelope, topic, content) });
+  }
+}
+
+function logFieldsOf({ id }: Envelope, topic: string | undefined, content: string | Buffer) {
+  return {
+    ...(topic !== undefined && { topic }),
+    ...(typeof content === 'string' && { text: content }),
+    bytes: Buffer.byteLength(content),
+    id: messageIdOf(id),
+  };
+}
+
+/**
+ * Users get a copy of the bytes, since neighbors would ban this peer for changed ones. Copy and
+ * text are made when they are first read.
+ */
+function messageOf(envelope: Envelope, topic: string | undefined, content: string | Buffer) {
+  const head = { ...envelope, ...(topic !== undefined && { topic }) };
+  if (typeof content === 'string') return { text: content, ...head } satisfies AgentMessage;
+  let text: string | undefined;
+  let data: Buffer | undefined;
+  return {
+    get text() {
+      text ??= content.toString();
+      return text;
+    },
+    ...head,
+    get data() {
+      data ??= Buffer.from(content);
+      return data;
+    },
+  } satisfies AgentMessage;
+}

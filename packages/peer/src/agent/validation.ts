@@ -1,0 +1,100 @@
+/**
+ * Validators of topics, and what follows from their verdicts. Rejected messages count against
+ * their author, separately for each neighbor that brings them: first it is slowed on that path,
+ * and then banned if it is the neighbor itself. A neighbor that only forwards is not banned, since
+ * it may have no validator.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import { messageIdOf } from '@hearsay/common/protocol/message';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import { setNewest } from '../bounded-map.js';
+import type { Neighbor } from '../neighbors/neighbor.js';
+import type { AgentMessage, Validator, Verdict } from './agent.js';
+import type { AgentContext } from './agent-context.js';
+import type { Arrival } from './broadcasts.js';
+
+interface Rejections {
+  count: number;
+  lastMs: number;
+  readonly slowRate: TokenBucket;
+}
+
+export class Validation {
+  readonly validators = new Map<string, Validator>();
+  private readonly rejections = new Map<string, Rejections>();
+  private waitingCount = 0;
+
+  constructor(private readonly context: AgentContext) {}
+
+  /** Why a new message is not even validated. */
+  refusalOf(neighbor: Neighbor, author: NodeId, topic: string | undefined): string | undefined {
+    const { runtime, limits } = this.context.peer;
+    const known = this.rejectionsOf(`${neighbor.id} ${author}`);
+    const isSlowed = known !== undefined && known.count >= limits.slowingMessagesMax;
+    if (isSlowed && !known.slowRate.take(runtime.monotonicMs())) return 'its sender is slowed';
+    const isFull = this.waitingCount >= limits.validatedMessagesMax;
+    return isFull && this.validators.has(topic ?? '') ? 'the validator is too slow' : undefined;
+  }
+
+  /** @param done gets the reason if the message was not accepted. */
+  check(
+    { envelope, neighbor }: Arrival,
+    topic: string | undefined,
+    message: () => AgentMessage,
+    done: (refusal: string | undefined) => void,
+  ): void {
+    const { runtime, limits, timers, log } = this.context.peer;
+    const validator = this.validators.get(topic ?? '');
+    if (topic === undefined || validator === undefined) return done(undefined);
+    const { author, receivedFrom: from } = envelope;
+    const timeout = timers.create(() => decide('late'));
+    let isDecided = false;
+    const decide = (verdict: Verdict | 'late') => {
+      if (isDecided) return;
+      isDecided = true;
+      timeout.clear();
+      this.waitingCount -= 1;
+      if (verdict === 'accept') return done(undefined);
+      const [id, reason] = [messageIdOf(envelope.id), reasons[verdict]];
+      log.write({ event: 'message-refused', topic, id, reason, author, from });
+      if (verdict === 'reject') this.countRejection(neighbor, author);
+      done(reason);
+    };
+    this.waitingCount += 1;
+    timeout.set(runtime.monotonicMs() + limits.validationMs);
+    validator(message(), decide);
+  }
+
+  private rejectionsOf(key: string): Rejections | undefined {
+    const { runtime, limits } = this.context.peer;
+    const known = this.rejections.get(key);
+    return known && runtime.monotonicMs() - known.lastMs < limits.rejectionMs ? known : undefined;
+  }
+
+  private countRejection(neighbor: Neighbor, author: NodeId): void {
+    const { runtime, limits, log } = this.context.peer;
+    const key = `${neighbor.id} ${author}`;
+    const known = this.rejectionsOf(key) ?? {
+      count: 0,
+      lastMs: 0,
+      slowRate: new TokenBucket(1, 1),
+    };
+    known.count += 1;
+    known.lastMs = runtime.monotonicMs();
+    setNewest(this.rejections, key, known, limits.countedMakersMax);
+    if (known.count === limits.slowingMessagesMax) {
+      log.writeRequired({ event: 'slowed', author, from: neighbor.id });
+    }
+    // Verdicts that come after the ban must not prolong it.
+    const isConnected = this.context.partners.has(neighbor);
+    if (known.count >= limits.rejectedMessagesMax && author === neighbor.id && isConnected) {
+      this.context.recordOffence(neighbor, 'rejected messages', true);
+    }
+  }
+}
+
+const reasons = {
+  ignore: 'ignored by the validator',
+  reject: 'rejected by the validator',
+  late: 'no verdict in time',
+};

@@ -9,6 +9,8 @@ export interface Discovery {
   /** Oldest first, without this peer. */
   readonly knownPeers: readonly NodeId[];
   knows(id: NodeId): boolean;
+  /** The neighbors that the user has named. */
+  readonly fixedIds?: readonly NodeId[];
   /** The list of each seed, if the seeds decide by majority: then a single one is not trusted. */
   readonly listsToCompare?: readonly (readonly NodeId[])[];
   /** Whether a newer list can be requested. */

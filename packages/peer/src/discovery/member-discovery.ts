@@ -23,6 +23,7 @@ export function memberDiscovery(
 class MemberDiscovery implements Discovery {
   readonly canRefresh = true;
   readonly registeredSeeds: readonly NodeId[] = [];
+  readonly fixedIds: readonly NodeId[];
   private readonly members: readonly NodeId[];
   /** Peers that the user named. */
   private readonly permanentIds: ReadonlySet<NodeId>;
@@ -49,6 +50,7 @@ class MemberDiscovery implements Discovery {
     // alone.
     this.known = new Set(fixedNeighbors.map(formatAddress));
     this.ids = [...this.known];
+    this.fixedIds = this.ids;
     this.permanentIds = new Set([...this.ids, ...this.members]);
     const { strangerMessagesMax, strangerMessagesPerSecondMax } = limits;
     this.answerRate = new TokenBucket(strangerMessagesMax, strangerMessagesPerSecondMax);

@@ -57,10 +57,7 @@ export class Neighbors {
   constructor(
     private readonly context: PeerContext,
     selector: NeighborSelector,
-    private readonly discovery: Pick<
-      Discovery,
-      'knownPeers' | 'knows' | 'canRefresh' | 'refreshSoon'
-    >,
+    private readonly discovery: Discovery,
     private readonly events: NeighborEvents,
   ) {
     this.candidates = new CandidatePool(context, selector, () => this.connectMore());
@@ -195,14 +192,14 @@ export class Neighbors {
     else this.context.log.writeRequired(record);
   }
 
-  /** Closes one connection that this end dialed, other than the one given. */
+  /** Closes one connection that this end dialed, other than the one given or a fixed one. */
   private trimConnections(kept: Neighbor): void {
     const { random, settings } = this.context;
     if (this.size <= settings.neighborsMin) return;
     const surplus = [...this.all.values()].filter(
       (neighbor) => neighbor !== kept && neighbor.isDialedByUs && neighbor.connection !== undefined,
     );
-    const [chosen] = random.shuffle(surplus);
+    const chosen = random.shuffle(surplus).find(({ id }) => !this.discovery.fixedIds?.includes(id));
     if (chosen !== undefined) this.releaseSurplus(chosen);
   }
 

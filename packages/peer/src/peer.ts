@@ -135,7 +135,7 @@ export class Peer extends BaseNode {
     const { context, discovery, neighbors, messages, gossip, repair, udpGossip, files } = this;
     const { liveness, selfCheck } = this;
     const recordOffence = this.recordOffence.bind(this);
-    const agentParts = { discovery, neighbors, messages, repair };
+    const agentParts = { discovery, neighbors, udpGossip, messages, repair };
     const agent = new AgentExtension(context, agentParts, parts, recordOffence);
     const offered = [udpGossip, liveness.indirectProbes, repair, discovery.extension, files, agent];
     const extensions = offered.filter((one) => one !== undefined);

@@ -22,6 +22,8 @@ export interface Agent {
   watchMembers(): void;
   /** Sets tags, and removes those whose value is null. @returns all tags. */
   setTags(changes: Readonly<Record<string, string | null>>): Result<Tags, AgentError>;
+  /** The topics that this peer subscribes to. */
+  readonly topics: readonly string[];
   /** Subscribing again replaces the limits. */
   subscribe(topic: string, limits?: TopicLimits): Result<undefined, AgentError>;
   unsubscribe(topic: string): void;

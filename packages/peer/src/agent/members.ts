@@ -12,6 +12,7 @@ import {
 import { setNewest } from '../bounded-map.js';
 import type { Discovery } from '../discovery/discovery.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
+import type { UdpGossip } from '../udp/udp-gossip.js';
 import type { Member, NamedPeer } from './agent.js';
 import type { AgentContext } from './agent-context.js';
 import { isLive, type MemberEntry, MemberList, memberOf } from './member-list.js';
@@ -20,6 +21,7 @@ import { MemberProbes } from './member-probes.js';
 export interface Overlay {
   readonly discovery: Discovery;
   readonly neighbors: Neighbors;
+  readonly udpGossip: UdpGossip | undefined;
 }
 
 export class Members {
@@ -116,9 +118,11 @@ export class Members {
 
   /** Without seeds, no node checks whether the other known peers are alive. */
   private knownAddresses(): NodeId[] {
-    const { discovery, neighbors } = this.overlay;
+    const { discovery, neighbors, udpGossip } = this.overlay;
     const listed = discovery.registeredSeeds.length > 0 ? discovery.knownPeers : [];
-    return [...new Set([...neighbors.ids(), ...listed])];
+    return [
+      ...new Set([...neighbors.ids(), ...(udpGossip?.activeClassicPeers() ?? []), ...listed]),
+    ];
   }
 
   private isComplete(): boolean {

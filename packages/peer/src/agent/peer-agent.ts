@@ -76,6 +76,10 @@ export class PeerAgent implements Agent {
     return result.ok ? success({ ...tags }) : result;
   }
 
+  get topics(): string[] {
+    return Object.keys(this.profile.topics ?? {});
+  }
+
   subscribe(topic: string, { rate, size }: TopicLimits = {}): Result<undefined, AgentError> {
     const problem = topicProblem(topic);
     if (problem !== undefined) return invalidOption(problem);

@@ -23,7 +23,7 @@ interface AgentClusterOptions extends PeerClusterOptions {
   readonly transport?: 'tcp' | 'tls' | 'udp';
 }
 
-/** Peers on a given graph, named by their ports. Without seeds they find no other neighbors. */
+/** Peers on a given graph, named by their ports. They look for no other neighbors. */
 export class AgentCluster extends PeerCluster<AgentClusterOptions> {
   private readonly events = new Map<number, AgentEvent[]>();
 

@@ -380,6 +380,11 @@ const conflicts: readonly [(v: PeerValues) => boolean, (v: PeerValues) => string
     (v) => isUdp(v) && v.sharePort !== undefined && v.sharePort !== v.port,
     () => 'with --transport udp gossip and files have one port: leave --share-port out',
   ],
+  [
+    (v) => v.on.some((a) => a.event === 'query' && v.on.some((b) => a !== b && a.on === b.on)),
+    () =>
+      'only one handler can answer a query: give each its own word, like --on query:load=uptime',
+  ],
 ];
 
 /** The first conflict among the options; undefined if there is none. */

@@ -22,6 +22,7 @@ import { version } from '@hearsay/runtime/version';
 import { profileProblem } from './agent/checks.js';
 import type { PeerSettings } from './context.js';
 import { createPeer } from './create-peer.js';
+import { attachHandlers } from './handlers/handlers.js';
 import { conflictIn, neighborsMaxOf, type PeerValues, usesSeeds } from './options.js';
 import type { Peer } from './peer.js';
 
@@ -45,7 +46,7 @@ export async function setUpPeer(
 ): Promise<NodeSetup<Peer>> {
   const conflict = conflictIn(values);
   if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
-  profileOf(values);
+  const profile = profileOf(values);
   const { transport, overlay, alpha, share, knownPeers } = values;
   const named = await findContacts(values, machine);
   const listen = { ip: await chooseIp(values, named, machine), port: values.port };
@@ -81,7 +82,7 @@ export async function setUpPeer(
       // With diffusion the name must not show the address.
       const name = values.diffusion ? machine.secret().slice(0, 8) : formatAddress(self);
       const namedPeers = [...contacts.neighbors, ...contacts.connect];
-      return createPeer({
+      const peer = createPeer({
         runtime,
         random: new Random(rng),
         self,
@@ -97,7 +98,13 @@ export async function setUpPeer(
         limits,
         isQuiet: values.quiet,
         logFile,
+        profile,
       });
+      if (values.on.length > 0 && machine.shell !== undefined) {
+        const { on: handlers, handlerTimeout: timeoutMs, handlersMax: concurrency } = values;
+        attachHandlers(peer, { runtime, shell: machine.shell, handlers, timeoutMs, concurrency });
+      }
+      return peer;
     },
   };
 }

@@ -2,10 +2,12 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
+import type { Shell } from '@hearsay/common/node/shell';
 import { randomSeedMax } from './cli/common-settings.js';
 import type { ResolveOptions } from './host-names.js';
 import { type Credentials, makeCredentials } from './keys/credentials.js';
 import { limitsOrWarn } from './sockets/connection-limits.js';
+import { systemShell } from './system-shell.js';
 
 export interface Machine {
   /** Tells the user of a problem that does not stop the node. */
@@ -18,6 +20,8 @@ export interface Machine {
   readonly secret: () => string;
   /** Offset of the local time zone from UTC at a time. */
   readonly utcOffsetMsAt: (wallMs: number) => number;
+  /** Runs the commands of handlers. Only the `peer` command has them. */
+  readonly shell?: Shell;
   /** The own IP from which another machine is reached. Given if a peer may choose its IP. */
   readonly ipToward?: ((other: Address) => Promise<string | undefined>) | undefined;
 }
@@ -39,5 +43,6 @@ export function realMachine(
 
 /** The real machine, with warnings on stderr. */
 export function commandMachine(program: string, resolveOptions?: Machine['resolveOptions']) {
-  return realMachine((line) => process.stderr.write(`${program}: ${line}\n`), resolveOptions);
+  const warn = (line: string) => process.stderr.write(`${program}: ${line}\n`);
+  return { ...realMachine(warn, resolveOptions), shell: systemShell };
 }

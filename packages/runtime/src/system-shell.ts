@@ -1,0 +1,179 @@
+/**
+ * The {@link Shell} of this machine: `/bin/sh`, or cmd on Windows. Each command has a process group
+ * and a private temporary folder. Its input is a file there, which it need not read.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import type { Shell, ShellCommand, ShellListener, ShellProcess } from '@hearsay/common/node/shell';
+
+/** Between SIGTERM and SIGKILL. */
+const graceMs = 1_000;
+/** The wait for output after the shell has exited, if a background process keeps a pipe open. */
+const lastOutputMs = 100;
+
+const isWindows = process.platform === 'win32';
+
+/**
+ * Not inherited: a peer that a handler starts would take the former for its options, and would
+ * conclude from the latter that it must end with its parent. `hearsay` needs the folder of sockets.
+ */
+const ownVariablePattern = /^(HEARSAY_(?!CONTROL_DIR$)|npm_lifecycle_)/i;
+
+const exitCodeHints: Record<number, string> = {
+  126: ': the command cannot be run; try chmod +x',
+  127: ': the command was not found',
+};
+
+export const systemShell: Shell = {
+  start: (command, listener) => new SystemProcess(command, listener),
+  after: (ms, callback) => {
+    const timer = setTimeout(callback, ms);
+    return () => clearTimeout(timer);
+  },
+};
+
+/** For a crash, or a second Ctrl-C. */
+const running = new Set<SystemProcess>();
+
+function abandonAll(): void {
+  for (const one of running) one.abandon();
+}
+
+class SystemProcess implements ShellProcess {
+  private folder: string | undefined;
+  private child: ChildProcess | undefined;
+  private problem: string | undefined;
+  private hasExited = false;
+  private killTimer: NodeJS.Timeout | undefined;
+
+  constructor(
+    command: ShellCommand,
+    private readonly listener: ShellListener,
+  ) {
+    if (running.size === 0) process.on('exit', abandonAll);
+    running.add(this);
+    // Starting takes milliseconds, in which the peer should not hold back what it forwards.
+    setImmediate(() => {
+      try {
+        if (running.has(this)) this.start(command);
+      } catch (error) {
+        this.failToStart(error as Error);
+      }
+    });
+  }
+
+  end(): void {
+    if (this.hasExited || this.killTimer !== undefined) return;
+    this.signal('SIGTERM');
+    this.killTimer = setTimeout(() => {
+      this.signal('SIGKILL');
+      this.finish();
+    }, graceMs);
+  }
+
+  abandon(): void {
+    if (this.killTimer !== undefined) this.signal('SIGKILL');
+    else if (!this.hasExited) this.signal('SIGTERM');
+    this.release();
+  }
+
+  private start({ text, variables, input, file }: ShellCommand): void {
+    this.folder = mkdtempSync(join(tmpdir(), 'hearsay-handler-'));
+    const inherited = Object.entries(process.env).filter(([key]) => !ownVariablePattern.test(key));
+    const env = { ...Object.fromEntries(inherited), ...variables };
+    if (file !== undefined) env[file.variable] = writeFile(this.folder, 'message', file.content);
+    const stdin = openSync(writeFile(this.folder, 'event.json', input), 'r');
+    try {
+      const options = { env, shell: true, detached: !isWindows, windowsHide: true };
+      this.child = spawn(text, { ...options, stdio: [stdin, 'pipe', 'pipe'] });
+    } finally {
+      closeSync(stdin);
+    }
+    this.child.on('error', (error) => this.failToStart(error));
+    this.child.on('exit', (code, signal) => this.exited(code, signal));
+    this.child.on('close', () => this.finishUnlessEnding());
+    for (const name of ['stdout', 'stderr'] as const) {
+      const stream = this.child[name];
+      stream?.on('error', () => {});
+      stream?.on('data', (bytes) => {
+        if (!this.listener.output(name, bytes)) discard(stream);
+      });
+    }
+  }
+
+  private failToStart({ message }: Error): void {
+    this.problem = `cannot be started: ${message}`;
+    this.finish();
+  }
+
+  private exited(code: number | null, signal: string | null): void {
+    this.hasExited = true;
+    if (code === null) this.problem = `ended by ${signal}`;
+    else if (code !== 0) this.problem = `exit code ${code}${exitCodeHints[code] ?? ''}`;
+    // An immediate follows a poll, so the pipes are read even if this process was paused.
+    setTimeout(() => setImmediate(() => this.finishUnlessEnding()), lastOutputMs).unref();
+  }
+
+  /** A child of the shell may ignore SIGTERM, and must not run beside the next command. */
+  private finishUnlessEnding(): void {
+    if (!running.has(this)) return;
+    if (this.killTimer === undefined || !this.signal(0)) this.finish();
+  }
+
+  private finish(): void {
+    if (!running.has(this)) return;
+    this.release();
+    this.listener.ended(this.problem);
+  }
+
+  private release(): void {
+    running.delete(this);
+    if (running.size === 0) process.off('exit', abandonAll);
+    clearTimeout(this.killTimer);
+    this.child?.unref();
+    for (const stream of [this.child?.stdout, this.child?.stderr]) if (stream) discard(stream);
+    try {
+      if (this.folder !== undefined) rmSync(this.folder, { recursive: true, force: true });
+    } catch {
+      // On Windows, a background process keeps its input from being removed.
+    }
+  }
+
+  /** @returns whether the group has a process. */
+  private signal(signal: NodeJS.Signals | 0): boolean {
+    const pid = this.child?.pid;
+    if (pid === undefined || (isWindows && this.hasExited)) return false;
+    try {
+      if (!isWindows) return process.kill(-pid, signal);
+      spawn('taskkill', ['/pid', `${pid}`, '/t', '/f'], { stdio: 'ignore' }).on('error', () => {});
+      return true;
+    } catch {
+      return false;
+    }
+  }
+}
+
+function writeFile(folder: string, name: string, content: string | Uint8Array): string {
+  const path = join(folder, name);
+  writeFileSync(path, content, { mode: 0o600 });
+  return path;
+}
+
+/**
+ * Leaves a pipe to `cat`, which ends with the last writer. Closing it would kill a daemon at its
+ * next line of output, and reading on would cost the peer time and last only as long as the peer.
+ */
+function discard(stream: Readable): void {
+  stream.removeAllListeners('data');
+  if (isWindows || stream.destroyed || stream.readableEnded) return void stream.resume();
+  try {
+    const reader = spawn('cat', { stdio: [stream, 'ignore', 'ignore'], detached: true, cwd: '/' });
+    reader.on('error', () => {}).unref();
+  } catch {
+    // No further process can be started, so the writer loses its pipe.
+  }
+  stream.destroy();
+}

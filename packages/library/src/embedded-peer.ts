@@ -1,25 +1,36 @@
 /** The {@link Peer} that `createPeer` returns. */
-import { EventEmitter } from 'node:events';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
-import { TokenBucket } from '@hearsay/common/token-bucket';
-import { getOrCreate } from '@hearsay/peer/bounded-map';
-import { peerProgram, usesSeeds } from '@hearsay/peer/options';
+import { success } from '@hearsay/common/result';
+import type { Agent, AgentEvent } from '@hearsay/peer/agent/agent';
+import { peerProgram } from '@hearsay/peer/options';
 import type { Peer as PeerNode } from '@hearsay/peer/peer';
 import { setUpPeer } from '@hearsay/peer/setup';
+import { AgentCalls } from './agent-calls.js';
+import { readAskOptions } from './call-options.js';
 import type { Environment, RunningNode } from './environment.js';
+import { ListenedEmitter } from './listened-emitter.js';
 import { MessageQueue } from './message-queue.js';
 import { NodeLifecycle } from './node-lifecycle.js';
-import { type EmbeddedPeerValues, readPeerOptions } from './node-options.js';
+import { type EmbeddedPeerValues, readPeerOptions, readTopicLimits } from './node-options.js';
 import { Publisher } from './publisher.js';
 import type {
-  Member,
+  AskOptions,
+  AskResult,
+  MemberInfo,
   Message,
   Neighbor,
   Peer,
   PeerEvents,
   PeerOptions,
+  PublishOptions,
   PublishResult,
+  Responder,
+  TagChanges,
+  Tags,
+  TopicMessage,
+  TopicOptions,
+  Validator,
 } from './types.js';
 
 /** The longest wait for silent seeds and peers. The peer goes on trying them afterwards. */
@@ -29,18 +40,16 @@ const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;
 
-export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
+export class EmbeddedPeer extends ListenedEmitter<PeerEvents> implements Peer {
   address = '';
   fingerprint: string | undefined;
   readonly #environment: Environment;
   readonly #values: EmbeddedPeerValues;
   readonly #lifecycle: NodeLifecycle<PeerNode>;
   readonly #queue: MessageQueue<Message>;
-  /** One a minute. */
-  readonly #refusalWarnings = new TokenBucket(1, 1 / 60);
   #publisher!: Publisher;
-  /** Neighbors that died or left, with the time until which the seeds' lists may still name them. */
-  readonly #goneUntilMs = new Map<string, number>();
+  #calls!: AgentCalls;
+  #controlSocket: { close(): void } | undefined;
 
   static async start(environment: Environment, options: PeerOptions): Promise<Peer> {
     const peer = new EmbeddedPeer(environment, options);
@@ -58,14 +67,18 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
       emitter: this,
       setUp: (machine) => setUpPeer(this.#values, { ...machine, ...givenIp }, { skipsSelf: true }),
       onRecord: (record) => this.#handleRecord(record),
-      join: () => this.#join(),
-      leave: (running) => this.#leave(running),
-      onClosed: () => this.#queue.end(),
+      join: (running) => this.#join(running),
+      leave: (running) => this.#leave(running).finally(() => this.#controlSocket?.close()),
+      onClosed: () => {
+        this.#queue.end();
+        // Undefined if the start has failed.
+        this.#calls?.end();
+      },
     });
   }
 
-  publish(text: string): Promise<PublishResult> {
-    return this.#publisher.publish(text);
+  publish(content: string | Uint8Array, options?: PublishOptions): Promise<PublishResult> {
+    return this.#publisher.publish(content, options);
   }
 
   get textBytesMax(): number {
@@ -80,17 +93,43 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
     return this.#queue.dropped;
   }
 
-  members(): Member[] {
+  subscribe(topic: string, limits: TopicOptions = {}): void {
+    this.#calls.now(() => this.#agent.subscribe(topic, readTopicLimits(topic, limits)));
+  }
+
+  unsubscribe(topic: string): void {
+    if (!this.closed) this.#agent.unsubscribe(topic);
+  }
+
+  validate(topic: string, validator: Validator | undefined): void {
+    this.#calls.validate(topic, validator);
+  }
+
+  async ask(text: string, options: AskOptions = {}): Promise<AskResult> {
+    const read = readAskOptions(options, (callback) => this.#environment.defer(callback));
+    return this.#calls.call((done) => this.#agent.ask(text, read, done));
+  }
+
+  respond(responder: Responder | undefined): void {
+    this.#calls.respond(responder);
+  }
+
+  async setTags(changes: TagChanges): Promise<Tags> {
+    return this.#calls.now(() => this.#agent.setTags(changes));
+  }
+
+  members(): MemberInfo[] {
     if (this.closed) return [];
-    const nowMs = this.#environment.monotonicMs();
-    // Without seeds, no node checks whether the other known peers are alive.
-    const listed = usesSeeds(this.#values) ? this.#lifecycle.node.control.knownPeers : [];
-    const addresses = new Set([
-      this.address,
-      ...this.neighbors().map(({ address }) => address),
-      ...listed.filter((address) => nowMs >= (this.#goneUntilMs.get(address) ?? 0)),
-    ]);
-    return [...addresses].map((address) => ({ address }));
+    const live = this.#agent.members().filter(({ status }) => /^(alive|suspect)$/.test(status));
+    const addresses = new Set(live.map(({ address }) => address));
+    // Such as classic programs that send datagrams.
+    const others = this.neighbors().filter(({ address }) => !addresses.has(address));
+    const unknown = { tags: {}, status: 'alive', rttMs: undefined, version: undefined } as const;
+    return [...live, ...others.map(({ address }) => ({ address, name: address, ...unknown }))];
+  }
+
+  fetchMembers(): Promise<MemberInfo[]> {
+    return this.#calls.call((done) => this.#agent.refreshMembers((all) => done(success(all))));
   }
 
   neighbors(): Neighbor[] {
@@ -109,10 +148,28 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
     return this.close();
   }
 
-  async #join(): Promise<void> {
-    const { control } = this.#lifecycle.node;
+  protected listenerAdded(event: string): void {
+    if (event.startsWith('member-') && !this.closed) this.#agent.watchMembers();
+  }
+
+  get #agent(): Agent {
+    return this.#lifecycle.node.control.agent;
+  }
+
+  async #join(running: RunningNode<PeerNode>): Promise<void> {
+    const { control } = running.node;
+    const isClosed = () => this.closed;
     control.subscribe((message) => this.#lifecycle.notify(() => this.#deliver(message)));
-    this.#publisher = new Publisher(control, this.#environment, this.#values, () => this.closed);
+    control.agent.listen((event) => this.#handleEvent(event));
+    this.#calls = new AgentCalls(control.agent, this.#environment, this.#lifecycle);
+    this.#publisher = new Publisher(
+      control,
+      this.#calls,
+      this.#environment,
+      this.#values,
+      isClosed,
+    );
+    if (this.#values.control === 'on') await this.#serveControl(running);
     await this.#environment.waitUntil(() => this.closed || control.hasJoined, joinMs);
     await this.#environment.waitUntil(() => this.closed || control.isListed, dialBackMs);
     const { connect, neighbors } = this.#values;
@@ -120,6 +177,18 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
       const flag = connect.length > 0 ? '--connect' : '--neighbors';
       this.#lifecycle.warn(`no peer of ${flag} has accepted this one yet: ${checkOthers}`);
     }
+  }
+
+  async #serveControl(running: RunningNode<PeerNode>): Promise<void> {
+    const socket = await running.serveControl?.({
+      agent: this.#agent,
+      transport: this.#values.transport,
+      leave: () => void this.close(),
+      record: (record) => this.#lifecycle.record(record),
+    });
+    if (socket?.ok === false) return this.#lifecycle.warn(socket.error);
+    this.#controlSocket = socket?.value;
+    if (this.closed) this.#controlSocket?.close();
   }
 
   async #leave(running: RunningNode<PeerNode>): Promise<void> {
@@ -130,6 +199,19 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
     if (running.hasExited) return;
     control.leave();
     await this.#environment.waitUntil(() => !control.hasConnections, LIMITS.leaveMs);
+  }
+
+  #handleEvent(event: AgentEvent): void {
+    if (event.event === 'query') return;
+    if (event.event !== 'message') {
+      return this.#lifecycle.notify(() => this.emit(`member-${event.event}`, event.member));
+    }
+    const { message } = event;
+    if (message.author === this.address) return;
+    const deliver = () => this.#deliver(message);
+    if (message.topic !== undefined) this.#calls.deliver(message as TopicMessage, deliver);
+    // The others come from `control.subscribe`, which also gives those without a text.
+    else if ('data' in message) this.#lifecycle.notify(deliver);
   }
 
   #deliver(message: Message): void {
@@ -147,6 +229,12 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
         return this.#neighborAdded(record.neighbor);
       case 'gossip-refused':
         return this.#messageRefused(record.from, record.reason);
+      case 'content-missed':
+        return lifecycle.warnRarely(
+          'missed',
+          `a message of ${record.bytes} bytes from ${record.author} is lost (${record.reason}): ` +
+            'publish it again',
+        );
       case 'neighbor-lost':
         return this.#neighborLost(
           record.neighbor,
@@ -169,13 +257,12 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
   }
 
   #messageRefused(from: string, reason: string): void {
-    if (!this.#refusalWarnings.take(this.#environment.monotonicMs())) return;
     const fix = reason.startsWith('too many') ? ': publish less, or lower `publishRate`' : '';
-    this.#lifecycle.warn(`messages from ${from} are refused and may be lost (${reason})${fix}`);
+    const line = `messages from ${from} are refused and may be lost (${reason})${fix}`;
+    this.#lifecycle.warnRarely('refused', line);
   }
 
   #neighborAdded(address: string): void {
-    this.#goneUntilMs.delete(address);
     this.#lifecycle.notify(() => {
       if (!this.closed) this.#lifecycle.node.control.lookUp(address);
       this.emit('neighbor', { address });
@@ -185,12 +272,6 @@ export class EmbeddedPeer extends EventEmitter<PeerEvents> implements Peer {
   #neighborLost(address: string, reason: string): void {
     this.#lifecycle.notify(() => this.emit('neighbor-lost', { address, reason }));
     if (reason === 'dead') this.#lifecycle.notify(() => this.emit('peer-dead', { address }));
-    if (reason !== 'dead' && reason !== 'left') return;
-    // The next list may have been made before the seeds removed it.
-    const { period, livenessInterval } = this.#values;
-    const twoListsMs = 2 * LIMITS.refreshIntervals * (period ?? livenessInterval);
-    const untilMs = this.#environment.monotonicMs() + twoListsMs;
-    getOrCreate(this.#goneUntilMs, address, LIMITS.removedPeersMax, () => untilMs);
   }
 }
 

@@ -2,6 +2,7 @@
 import type { Address, NodeRole } from '@hearsay/common/address';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Node } from '@hearsay/common/node/runtime';
+import type { serveControl } from '@hearsay/peer/commands/serve-control';
 import type { Machine } from '@hearsay/runtime/machine';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 
@@ -15,6 +16,8 @@ export interface Environment {
   wallMs(): number;
   /** Resolves when the condition holds (true) or the time is over (false). */
   waitUntil(condition: () => boolean, withinMs: number): Promise<boolean>;
+  /** Runs a virtual clock until the condition holds. A real one needs no help. */
+  passTimeUntil?(condition: () => boolean): void;
   /** A virtual clock stands still meanwhile. */
   waitForDisk<T>(work: Promise<T>): Promise<T>;
   /**
@@ -35,6 +38,8 @@ export interface NodeListener {
 export interface RunningNode<N> {
   readonly node: N;
   readonly hasExited: boolean;
+  /** Opens a control socket. Simulated nodes have none. */
+  serveControl?(peer: Parameters<typeof serveControl>[1]): ReturnType<typeof serveControl>;
   /** Frees the sockets after the node's exit. */
   release(): Promise<void>;
 }

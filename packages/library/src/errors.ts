@@ -11,7 +11,7 @@ export class HearsayError<Code extends string = string> extends Error {
   }
 }
 
-/** An option, or a file or host that it names, cannot be used. No node was started. */
+/** An option, or a file or host that it names, cannot be used. Nothing was started or sent. */
 export class ConfigError extends HearsayError<
   'INVALID_OPTION' | 'INVALID_CONFIG' | 'INVALID_FILE' | 'UNKNOWN_HOST'
 > {
@@ -23,11 +23,18 @@ export class ListenError extends HearsayError<'ADDRESS_IN_USE' | 'CANNOT_LISTEN'
   override readonly name: string = 'ListenError';
 }
 
-/** The text was not sent to any peer. */
+/** A message or query was not sent, or the peer has closed during the call. */
 export class PublishError extends HearsayError<
   'TEXT_TOO_LONG' | 'INVALID_TEXT' | 'TOO_MANY_MESSAGES' | 'CLOSED'
 > {
   override readonly name: string = 'PublishError';
+}
+
+/** `connectPeer` has not found exactly one peer, or that peer does not answer. */
+export class ConnectError extends HearsayError<
+  'NO_PEER' | 'SEVERAL_PEERS' | 'TOO_MANY_CLIENTS' | 'TIMEOUT'
+> {
+  override readonly name: string = 'ConnectError';
 }
 
 /** The signal was aborted during the start. `cause` is its reason. */

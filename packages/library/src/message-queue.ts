@@ -1,6 +1,10 @@
 /** The messages that wait for `for await`. If the queue is full, the oldest is dropped. */
-export class MessageQueue<T> {
+import { LIMITS } from '@hearsay/common/limits';
+
+export class MessageQueue<T extends { readonly data?: Uint8Array }> {
   dropped = 0;
+  /** Of the large messages. */
+  private bytes = 0;
   /** By their numbers: `shift` would copy a long array. */
   private readonly items = new Map<number, T>();
   private oldestNumber = 0;
@@ -15,7 +19,8 @@ export class MessageQueue<T> {
   }
 
   push(item: T): void {
-    if (this.items.size === this.sizeMax) {
+    this.bytes += item.data?.length ?? 0;
+    while (this.items.size === this.sizeMax || this.bytes > LIMITS.heldContentBytesMax) {
       this.takeOldest();
       this.dropped += 1;
     }
@@ -59,6 +64,7 @@ export class MessageQueue<T> {
     const item = this.items.get(this.oldestNumber) as T;
     this.items.delete(this.oldestNumber);
     this.oldestNumber += 1;
+    this.bytes -= item.data?.length ?? 0;
     return item;
   }
 }

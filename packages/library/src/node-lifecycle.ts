@@ -29,7 +29,7 @@ interface NodeKind<N extends Node> {
   /** Called from inside the node. */
   onRecord(record: LogRecord): void;
   /** The last step of the start. */
-  join?(): Promise<void>;
+  join?(running: RunningNode<N>): Promise<void>;
   /** The first step of closing. */
   leave?(running: RunningNode<N>): Promise<void>;
   /** Called before the event `close`. */
@@ -50,6 +50,7 @@ export class NodeLifecycle<N extends Node> {
   /** Events of the start. They wait until the caller has the node and can listen. */
   private heldEvents: (() => void)[] | undefined = [];
   private closing: Promise<void> | undefined;
+  private readonly quietUntilMs = new Map<string, number>();
   private readonly onAbort = () => void this.close();
 
   constructor(
@@ -84,7 +85,7 @@ export class NodeLifecycle<N extends Node> {
       });
       signal?.throwIfAborted();
       signal?.addEventListener('abort', this.onAbort);
-      await kind.join?.();
+      await kind.join?.(this.running);
       signal?.throwIfAborted();
     } catch (error) {
       await this.close();
@@ -100,6 +101,14 @@ export class NodeLifecycle<N extends Node> {
     if (this.isClosed) return;
     if (this.heldEvents === undefined) this.environment.defer(event);
     else this.heldEvents.push(event);
+  }
+
+  /** At most one warning a minute for each subject. */
+  warnRarely(subject: string, line: string): void {
+    const nowMs = this.environment.monotonicMs();
+    if (nowMs < (this.quietUntilMs.get(subject) ?? nowMs)) return;
+    this.quietUntilMs.set(subject, nowMs + 60_000);
+    this.warn(line);
   }
 
   warn(line: string): void {
@@ -164,7 +173,7 @@ export class NodeLifecycle<N extends Node> {
     this.files.push(file);
   }
 
-  private record(record: LogRecord): void {
+  record(record: LogRecord): void {
     this.log?.record(record);
     const { logger } = this.options;
     if (logger !== undefined) {

@@ -1,69 +1,85 @@
 /**
  * `publish`. What other peers would drop in silence does not get that far: a text that they cannot
- * take is an error, and a text that would come too fast waits for its turn.
+ * take is an error, and a message that would come too fast waits for its turn.
  */
 import { LIMITS } from '@hearsay/common/limits';
+import type { Result } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
+import type * as agent from '@hearsay/peer/agent/agent';
+import { lineProblem } from '@hearsay/peer/agent/checks';
 import type { PeerControl } from '@hearsay/peer/peer-control';
+import type { AgentCalls } from './agent-calls.js';
+import { errorOf, readPublishOptions } from './call-options.js';
 import type { Environment } from './environment.js';
 import { PublishError } from './errors.js';
-import type { PublishResult } from './types.js';
+import type { EmbeddedPeerValues } from './node-options.js';
+import type { PublishOptions, PublishResult } from './types.js';
 
 /** Time after the start in which texts wait for a neighbor: peers that start together meet in it. */
 const meetingMs = 2_000;
-/** Texts that wait for their turn: a few megabytes. */
+/** Messages that wait for their turn. */
 const waitingMax = 4_096;
 
-/** A line break would end the message, and half a surrogate pair has no UTF-8. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
-const forbiddenPattern = /[\0-\x1f\x7f\p{Surrogate}]/u;
+type Content = string | Uint8Array;
 
 export class Publisher {
   readonly textBytesMax: number;
   private readonly rate: TokenBucket;
   private meetingEndMs: number;
   private waitingCount = 0;
-  /** Settles after the last waiting text. */
+  private waitingBytes = 0;
+  /** Settles when the last waiting message has been passed on, not when it has arrived. */
   private lastTurn: Promise<unknown> = Promise.resolve();
+  /** The agent holds its first message until it knows the members. None may overtake it. */
+  private held: object | undefined;
 
   constructor(
     private readonly control: PeerControl,
+    private readonly calls: AgentCalls,
     private readonly environment: Environment,
-    limits: { readonly publishBurst: number; readonly publishRate: number },
+    private readonly values: EmbeddedPeerValues,
     private readonly isClosed: () => boolean,
   ) {
     this.textBytesMax = control.textBytesMax;
-    this.rate = new TokenBucket(limits.publishBurst, limits.publishRate);
+    this.rate = new TokenBucket(values.publishBurst, values.publishRate);
     this.meetingEndMs = environment.monotonicMs() + meetingMs;
   }
 
-  async publish(text: string): Promise<PublishResult> {
-    this.check(text);
-    if (this.waitingCount === 0 && this.delayMs() === 0) return this.send(text);
-    if (this.waitingCount === waitingMax) {
-      const line = `${waitingMax} messages wait to be sent: await publish() before the next call`;
-      throw new PublishError('TOO_MANY_MESSAGES', line);
+  async publish(content: Content, given: PublishOptions | undefined): Promise<PublishResult> {
+    const options = readPublishOptions(content, given, (one) => this.environment.defer(one));
+    const bytes = Buffer.byteLength(content);
+    const isText = typeof content === 'string' && options.topic === undefined;
+    const isPlain = isText && (bytes <= this.textBytesMax || this.values.diffusion !== undefined);
+    if (isPlain) this.checkLine(content, bytes);
+    const send = (one: Content) => (isPlain ? this.sendLine(content) : this.send(one, options));
+    if (this.waitingCount === 0 && this.delayMs() === 0) return send(content);
+    if (
+      this.waitingCount === waitingMax ||
+      this.waitingBytes + bytes > LIMITS.heldContentBytesMax
+    ) {
+      const cause = `${this.waitingCount} messages wait to be sent`;
+      throw new PublishError('TOO_MANY_MESSAGES', `${cause}: await publish() before the next call`);
     }
+    // The caller may change its bytes meanwhile.
+    const kept = typeof content === 'string' ? content : Buffer.from(content);
     this.waitingCount += 1;
-    const turn = this.lastTurn.then(() => this.sendInTurn(text));
-    this.lastTurn = turn.catch(() => {});
-    return turn;
+    this.waitingBytes += bytes;
+    return new Promise((resolve) => {
+      this.lastTurn = this.lastTurn.then(async () => {
+        while (this.delayMs() > 0) {
+          await this.environment.waitUntil(() => this.delayMs() === 0, this.delayMs());
+        }
+        this.waitingCount -= 1;
+        this.waitingBytes -= bytes;
+        resolve((async () => send(kept))());
+      });
+    });
   }
 
-  private async sendInTurn(text: string): Promise<PublishResult> {
-    try {
-      while (this.delayMs() > 0) {
-        await this.environment.waitUntil(() => this.delayMs() === 0, this.delayMs());
-      }
-      return this.send(text);
-    } finally {
-      this.waitingCount -= 1;
-    }
-  }
-
-  /** How long the next text may have to wait. */
+  /** How long the next message may have to wait. */
   private delayMs(): number {
     if (this.isClosed()) return 0;
+    if (this.held !== undefined) return LIMITS.memberSettleMsMax;
     const nowMs = this.environment.monotonicMs();
     if (nowMs < this.meetingEndMs && this.control.neighbors.length > 0 && this.control.hasJoined) {
       this.meetingEndMs = nowMs;
@@ -71,42 +87,54 @@ export class Publisher {
     return Math.max(this.meetingEndMs, this.rate.readyAtMs(nowMs)) - nowMs;
   }
 
-  private send(text: string): PublishResult {
+  /** A message of the assignment, whose result is known at once. */
+  private sendLine(text: string): PublishResult {
+    this.takeTurn();
+    let result!: Result<PublishResult, agent.AgentError>;
+    this.control.agent.publish(text, {}, (one) => {
+      result = one;
+    });
+    if (result.ok) return result.value;
+    throw errorOf(result.error);
+  }
+
+  private send(content: Content, options: agent.PublishOptions): Promise<PublishResult> {
+    this.takeTurn();
+    const token = {};
+    this.held = token;
+    const release = () => {
+      if (this.held === token) this.held = undefined;
+    };
+    const onProgress = (progress: agent.PublishProgress) => {
+      release();
+      options.onProgress?.(progress);
+    };
+    return this.calls.call((done) =>
+      this.control.agent.publish(content, { ...options, onProgress }, (result) => {
+        release();
+        done(result);
+      }),
+    );
+  }
+
+  private takeTurn(): void {
     if (this.isClosed()) {
       throw new PublishError('CLOSED', 'the peer is closed: await publish() before close()');
     }
     this.rate.take(this.environment.monotonicMs());
-    const sent = this.control.publish(text);
-    if (sent.ok) return { sentTo: sent.value };
-    throw new PublishError('TOO_MANY_MESSAGES', `${sent.error}: add a counter to the text`);
   }
 
-  private check(text: unknown): void {
-    const invalid = (line: string) => new PublishError('INVALID_TEXT', line);
-    if (typeof text !== 'string') {
-      throw invalid(`publish() takes a string, not ${typeof text}: convert it with JSON.stringify`);
-    }
-    if (text === '') throw invalid('the text is empty: give at least one character');
-    const bytes = Buffer.byteLength(text);
+  /** An error must not wait for the turn of its text. */
+  private checkLine(text: string, bytes: number): void {
     if (bytes > this.textBytesMax) {
       throw new PublishError(
         'TEXT_TOO_LONG',
         `the text has ${bytes} bytes, but only ${this.textBytesMax} fit into a message of ` +
-          `${LIMITS.messageBytesMax} bytes: shorten it, or send a key by which others fetch it`,
+          `${LIMITS.messageBytesMax} bytes, and a large one would name its author: shorten it, ` +
+          'or use a peer without `diffusion`',
       );
     }
-    const index = text.search(forbiddenPattern);
-    if (index >= 0) {
-      const code = text.charCodeAt(index).toString(16).toUpperCase().padStart(4, '0');
-      const encoding = code === '007F' ? 'as Base64' : 'with JSON.stringify';
-      throw invalid(
-        `a message is one line of text, and cannot have U+${code} (at index ${index}): ` +
-          `encode the text ${encoding}`,
-      );
-    }
-    // Printable ASCII is always accepted, and the check would cost a second signature.
-    if (bytes > text.length && !this.control.isDecodable(text)) {
-      throw invalid('the text has too many invisible characters: encode it as Base64');
-    }
+    const problem = lineProblem(text, (line) => this.control.isDecodable(line));
+    if (problem !== undefined) throw new PublishError('INVALID_TEXT', problem);
   }
 }

@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Address } from '@hearsay/common/address';
 import type { Node } from '@hearsay/common/node/runtime';
+import { serveControl } from '@hearsay/peer/commands/serve-control';
 import { configSetting } from '@hearsay/runtime/cli/common-settings';
 import { realMachine } from '@hearsay/runtime/machine';
 import { bindPorts, type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
@@ -54,6 +55,7 @@ async function start<N extends Node>(
   const running = {
     node: node as N,
     hasExited: false,
+    serveControl: serveControl.bind(undefined, listening.listenAddress),
     release: async () => {
       await runtime.flushed();
       // A socket that is closed with unread bytes is reset, which can discard the last sent ones.

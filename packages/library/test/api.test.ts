@@ -73,11 +73,12 @@ describe.each<[string, () => World]>([
     sender
       .on('neighbor-lost', (lost) => events.push(lost))
       .on('peer-dead', () => events.push('dead'));
-    expect(sender.members()).toEqual([staying, gone]);
+    expect(sender.members()).toMatchObject([staying, gone]);
     await Promise.all([receiver.close(), receiver.close()]);
     await world.runUntil(() => events.length > 0 && seed?.members().length === 1);
     expect(events).toEqual([{ ...gone, reason: 'left' }]);
-    expect([sender.members(), seed?.members()]).toEqual([[staying], [staying]]);
+    expect(sender.members()).toMatchObject([staying]);
+    expect(seed?.members()).toEqual([staying]);
     await expect(receiver.publish('late')).rejects.toMatchObject({ code: 'CLOSED' });
     await world.createPeer({ noSeeds: true, port: portOf(receiver) });
   });
@@ -109,11 +110,11 @@ describe.each<[string, () => World]>([
 
   test('a text that is one byte too long is refused with the numbers', async () => {
     const peer = await makeWorld().createPeer({ noSeeds: true });
-    const max = peer.textBytesMax;
+    const max = 16 * 1_024 * 1_024;
     const error = await peer.publish(`é${'x'.repeat(max - 1)}`).catch((one) => one);
     expect(error).toBeInstanceOf(PublishError);
     expect(error.code).toBe('TEXT_TOO_LONG');
-    expect(error.message).toContain(`${max + 1} bytes, but only ${max} fit into a message of 1024`);
+    expect(error.message).toContain(`${max + 1} bytes, but the limit is ${max}`);
   });
 
   test('a second peer on a taken port is refused with the port and what to do', async () => {

@@ -50,7 +50,7 @@ test('A11: a planned crash is noticed after three missed probes', async () => {
   expect([receiver.closed, events]).toEqual([true, []]);
   await network.run('20s');
   expect(events).toEqual(['dead 127.0.0.1:6001', 'removed 127.0.0.1:6001']);
-  expect(sender.members()).toEqual([{ address: sender.address }]);
+  expect(sender.members()).toMatchObject([{ address: sender.address }]);
 });
 
 test('fast detection notices a killed peer within a second, and a new peer takes its port', async () => {

@@ -33,6 +33,11 @@ test.each([
   [{ noSeeds: true, host: '0.0.0.0' }, 'set the public address with `advertise`, or'],
   [{ noSeeds: true, queueSize: 0 }, 'queueSize: 0 is not valid'],
   [{ transport: 'udp', publishRate: 21 }, 'from 1 to 20'],
+  [{ noSeeds: true, tags: { a: 'x'.repeat(400), b: 'x'.repeat(400) } }, '768 bytes together'],
+  [{ noSeeds: true, tags: ['role=web'] }, "write them like { role: 'web' }"],
+  [{ noSeeds: true, topics: 'builds' }, "Use ['builds']"],
+  [{ noSeeds: true, topics: { builds: { rates: 5 } } }, 'Did you mean rate?'],
+  [{ control: true }, 'Use one of on, off.'],
   [{ logger: () => {} }, 'the methods info and warn'],
   [{ signal: new AbortController() }, 'the signal of an AbortController'],
 ])('%j is refused: %s', async (options, message) => {

@@ -40,7 +40,7 @@ test.each([
   ['half a character', '😀'.slice(1), 'U+DE00'],
   ['invisible characters', '\u0085'.repeat(450), 'too many invisible characters'],
   ['nothing', '', 'empty'],
-  ['an object', {}, 'takes a string, not object'],
+  ['an object', {}, 'takes a string or bytes, not object'],
 ])('a text of %s is refused', async (_, text, cause) => {
   const { sender } = await pair(createNetwork());
   const error = { code: 'INVALID_TEXT', message: expect.stringContaining(cause) };

@@ -116,6 +116,10 @@ export class SimulatedEnvironment implements Environment {
     return this.scheduler.waitUntil(condition, withinMs);
   }
 
+  passTimeUntil(condition: () => boolean): void {
+    if (!condition()) void this.scheduler.waitUntil(condition, 2 * LIMITS.queryMsMax);
+  }
+
   waitForDisk<T>(work: Promise<T>): Promise<T> {
     return this.scheduler.hold(work);
   }

@@ -196,7 +196,7 @@ test('a query that has expired in the queue is not run', () => {
 
 test('member handlers get the member as JSON and in variables', () => {
   const { client, run, started } = network(['join=add', 'dead=restart']);
-  client.kill('crash');
+  client.kill();
   run(20_000);
   expect(started.map(({ text }) => text)).toEqual(['add', 'restart']);
   expect(JSON.parse(started[1]?.input ?? '')).toMatchObject({

@@ -1,7 +1,7 @@
 /** The flags for names, tags, topics and handlers. */
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
 import { expect, test } from 'vitest';
-import { peerProgram } from '../src/options.js';
+import { conflictIn, peerProgram } from '../src/options.js';
 
 const read = (...words: string[]) => readCommandLine(peerProgram, words);
 
@@ -46,4 +46,13 @@ test('a tag of 10 kB is a usage error that names the limit and does not repeat t
     code: 2,
     stderr: expect.stringMatching(/^.{0,400}768 bytes together, but the tag notes has 10240/),
   });
+});
+
+test('two handlers for the same queries exclude each other, and two for messages do not', () => {
+  const conflictOf = (on: string) => {
+    const line = read('--on', `${on}=a`, '--on', `${on}=b`);
+    return line.kind === 'run' ? conflictIn(line.values) : line;
+  };
+  expect(conflictOf('query')).toContain('only one handler can answer');
+  expect(conflictOf('message')).toBeUndefined();
 });

@@ -5,6 +5,7 @@
 import { LIMITS } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { OutputStream, Shell, ShellProcess } from '@hearsay/common/node/shell';
+import { messageIdOf } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent, AgentEvent, NamedPeer, Query, Reply } from '../agent/agent.js';
 import type { Peer } from '../peer.js';
@@ -162,7 +163,10 @@ class Handlers {
         runtime.record({ event: 'handler-output', on, run: number, stream, text }),
       );
     const end = (problem: string) => {
-      run.problem ??= problem;
+      if (run.problem !== undefined) return;
+      run.problem = problem;
+      // The asking peer need not wait until the last process has ended.
+      sendAnswer(run, problem);
       run.process.end();
     };
     const run: Run = {
@@ -206,7 +210,7 @@ class Handlers {
         ? { event: 'handler-ended', ...fields, ms }
         : { event: 'handler-failed', ...fields, reason: problem },
     );
-    job.reply?.({ text: output.stdout.text.trimEnd(), ...(problem && { error: problem }) });
+    if (run.problem === undefined) sendAnswer(run, problem);
   }
 
   private drop(queue: Queue, job: Job, reason: string): void {
@@ -225,6 +229,10 @@ class Handlers {
   }
 }
 
+function sendAnswer({ job, output }: Run, error: string | undefined): void {
+  job.reply?.({ text: output.stdout.text.trimEnd(), ...(error && { error }) });
+}
+
 function takeOldest(queue: Queue): Job {
   const job = queue.jobs.shift() as Job;
   queue.bytes -= job.bytes;
@@ -232,6 +240,6 @@ function takeOldest(queue: Queue): Job {
 }
 
 function subjectOf(event: AgentEvent): string {
-  if (event.event === 'message') return event.message.id;
+  if (event.event === 'message') return messageIdOf(event.message.id);
   return event.event === 'query' ? event.query.id : event.member.address;
 }

@@ -1,0 +1,74 @@
+/** The handlers of a `peer` process, with a peer of the library as the other side. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { real } from '../../packages/library/test/nodes.js';
+import { scratchFolder } from '../../packages/runtime/test/scratch.js';
+import { root } from '../markdown.js';
+
+const patiently = { timeout: 30_000 };
+
+async function peerWith(...flags: string[]) {
+  const folder = scratchFolder();
+  const temporary = join(folder, 'temporary');
+  mkdirSync(temporary);
+  const other = await real.createPeer({ overlay: 'mesh', name: 'other' });
+  const joined = once(other, 'member-join');
+  const words = ['--overlay', 'mesh', '--connect', other.address, '--control', 'off', ...flags];
+  const env = { ...process.env, TMPDIR: temporary, HEARSAY_TAG: 'role=web' };
+  const launcher = join(root, 'packages/peer/bin/peer.js');
+  const child = spawn(process.execPath, [launcher, ...words], { cwd: folder, env });
+  const exited = once(child, 'close');
+  onTestFinished(async () => void (await Promise.all([child.kill(), exited])));
+  let log = '';
+  child.stdout.on('data', (text) => {
+    log += text;
+  });
+  await joined;
+  const logged = (pattern: RegExp) => expect.poll(() => log, patiently).toMatch(pattern);
+  const ask = async (text: string) =>
+    (await other.ask(text, { tags: { role: 'web' }, timeout: '30s' })).answers[0];
+  return { folder, temporary, other, child, exited, logged, ask };
+}
+
+test('a script gets the bytes of a message, and a query stays text', async () => {
+  const { folder, other, logged, ask } = await peerWith(
+    ...['--on', 'message:config=cp "$HEARSAY_MESSAGE_FILE" copy'],
+    ...['--on', 'query=echo "$HEARSAY_QUERY_TEXT"$HEARSAY_TAG'],
+  );
+  const bytes = Buffer.alloc(2 ** 20, Buffer.from([0, 255, 10]));
+  expect(await other.publish(bytes, { topic: 'config' })).toMatchObject({ deliveredTo: 1 });
+  await logged(/handler-ended on=message:config /);
+  expect(readFileSync(join(folder, 'copy')).equals(bytes)).toBe(true);
+  const text = '$(echo no); `echo no`"';
+  expect(await ask(text)).toEqual(expect.objectContaining({ text }));
+});
+
+test('a handler that hangs or floods is ended, and the asking peer is told why', async () => {
+  const hanging = await peerWith('--on', 'query=sleep 600', '--handler-timeout', '100ms');
+  expect((await hanging.ask('x'))?.error).toBe('timed out after 0.1 s (--handler-timeout)');
+  await hanging.logged(/handler-failed on=query /);
+  const flooding = await peerWith('--on', 'query=yes');
+  expect((await flooding.ask('x'))?.error).toContain('more than 16384 bytes');
+  await flooding.logged(/handler-failed on=query /);
+});
+
+test('Ctrl-C ends a running handler and removes its files, but an earlier daemon lives on', async () => {
+  const daemon = 'while [ -d temporary ] && [ ! -e go ]; do sleep 0.02; done; echo up && >alive';
+  const { folder, temporary, other, child, exited, logged } = await peerWith(
+    ...['--on', `join=(${daemon}) &`],
+    ...['--on', 'message=trap ">ended" TERM; sleep 600 & echo running; wait'],
+  );
+  await logged(/handler-ended on=join /);
+  await other.publish('go');
+  await logged(/text=running/);
+  child.kill('SIGINT');
+  expect(await exited).toEqual([0, null]);
+  await logged(/reason="ended with the peer"\n.* stopped reason=SIGINT\n$/s);
+  expect(readdirSync(temporary).filter((name) => name.startsWith('hearsay'))).toEqual([]);
+  writeFileSync(join(folder, 'go'), '');
+  const exist = () => ['ended', 'alive'].map((name) => existsSync(join(folder, name)));
+  await expect.poll(exist, patiently).toEqual([true, true]);
+});

@@ -29,6 +29,7 @@ const bundles = [
     hearsay: 'lab/hearsay-command',
     lab: 'lab/main',
     worker: 'lab/threads/worker',
+    'peer-control': 'peer/commands/control-main',
     'peer-get': 'peer/commands/get',
     'peer-search': 'peer/commands/search',
     'peer-keygen': 'peer/commands/keygen',

@@ -18,6 +18,8 @@ async function helpText([program, ...words]: readonly string[]): Promise<string>
   return stdout;
 }
 
+const controlCommands = ['members', 'publish', 'ask', 'monitor', 'tag', 'leave'];
+
 const labCommands = [
   ...['run', 'adapt', 'check', 'grade', 'grade-all', 'merge', 'gradescope', 'selftest'],
   ...['watch', 'sim', 'study', 'fuzz', 'fuzz-parsers'],
@@ -27,6 +29,7 @@ const labCommands = [
 const programs = await Promise.all(
   [
     ...[
+      ...controlCommands.map((part) => ['hearsay', part]),
       ['hearsay'],
       ['seed'],
       ['peer', 'keygen'],
@@ -57,7 +60,8 @@ their options behind \`--\`: \`npm start -- --peers 8\`. Type the other commands
 folder, after \`npm ci\`, or in a project that has [installed Hearsay](../README.md#install).
 
 - Every option has an environment variable: \`--log-dir\` is \`HEARSAY_LOG_DIR\`. The option counts
-  before the variable, and an empty variable counts as not set.
+  before the variable, and an empty variable counts as not set. \`HEARSAY_TAG\` and \`HEARSAY_TOPIC\`
+  are only for \`peer\`.
 - Times are \`500ms\`, \`5s\`, \`2m\`; a number alone is seconds.
 
 ${programs
@@ -67,6 +71,7 @@ ${programs
 
 /** The nodes first, then what `npm` starts, then the lab. */
 function order([program = '', part = '']: readonly string[]): number {
+  if (controlCommands.includes(part)) return 1.2;
   if (program !== 'lab') return ['hearsay', 'seed', 'peer', 'bench'].indexOf(program) - 1;
   return ['start', 'soak', 'graph'].includes(part) ? 1.5 : 3;
 }
@@ -116,7 +121,7 @@ function callOf(command: string): string | undefined {
   if (script === 'example:datagram') return `lab graph ${words}`;
   if (script !== undefined) return `lab ${script} ${words}`;
   const called = /^npx (?:--no-install |(?=hearsay))(.+)$/.exec(command)?.[1];
-  return called?.replace(/^hearsay start/, 'lab start').replace(/^hearsay (?=[a-z])/, '');
+  return called?.replace(/^hearsay start/, 'lab start').replace(/^hearsay (?=seed|peer|lab)/, '');
 }
 
 /** Whether npm knows a command, and the program that it calls each of its flags. */

@@ -4,6 +4,16 @@ import { pathToFileURL } from 'node:url';
 import { version } from '@hearsay/runtime/version';
 import { projectFolder } from './project-folder.js';
 
+/** These talk to a running peer. */
+const controlCommands = {
+  members: 'lists the members of the network',
+  publish: 'sends a text or a file',
+  ask: 'sends a query, and prints the answers',
+  monitor: 'prints messages and member changes as they come',
+  tag: "changes a running peer's tags",
+  leave: 'makes a running peer leave the network',
+};
+
 const program = {
   name: 'hearsay',
   version,
@@ -11,12 +21,14 @@ const program = {
   examples: [
     { command: 'npx --no-install hearsay start', does: 'a live network on this machine' },
     { command: 'npx --no-install hearsay peer --port 6010', does: 'one peer' },
+    { command: 'npx --no-install hearsay members', does: 'the members that it knows' },
     { command: 'npx --no-install hearsay peer --help', does: 'the options of a command' },
   ],
   commands: {
     start: 'starts seeds and peers, and shows them live',
     seed: 'keeps the list of peers',
     peer: 'joins a network, sends and forwards messages',
+    ...controlCommands,
     lab: 'tests, grades and simulates networks',
   },
   settings: {},
@@ -26,7 +38,10 @@ const typed = process.argv.slice(2);
 // `hearsay help peer` is `hearsay peer --help`.
 const args = typed[0] === 'help' ? [...typed.slice(1), '--help'] : typed;
 
-if (Object.hasOwn(program.commands, args[0] ?? '')) {
+if (Object.hasOwn(controlCommands, args[0] ?? '')) {
+  process.argv.splice(2, typed.length, ...args);
+  await import(pathToFileURL(join(projectFolder, 'dist/tools/peer-control.js')).href);
+} else if (Object.hasOwn(program.commands, args[0] ?? '')) {
   const [command, ...rest] = args[0] === 'start' ? ['lab', ...args] : args;
   const launcher = join(projectFolder, `packages/${command}/bin/${command}.js`);
   process.argv = [process.execPath, launcher, ...rest];

@@ -10,17 +10,20 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { type Address, formatAddress } from '@hearsay/common/address';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import type { EventName } from '@hearsay/common/log/records';
 import type { Node } from '@hearsay/common/node/runtime';
+import type { Result } from '@hearsay/common/result';
 import { colorsFor } from './cli/colors.js';
 import { discardInput, isInteractive, makeNonBlocking, Prompt, Screen } from './cli/terminal.js';
+import type { ControlSocket } from './control/listen-for-control.js';
 import { type LogFormat, NodeLog } from './log/node-log.js';
 import { bindPorts, type NodeSetup } from './node-setup.js';
 import { endBySignal, hasTerminal, isStartedByNpm, onParentExit } from './other-process.js';
 import { SocketRuntime } from './sockets/socket-runtime.js';
 import { orExit } from './start-error.js';
 
-export interface RunOptions extends NodeSetup {
+export interface RunOptions<N extends Node = Node> extends NodeSetup<N> {
   readonly logDir: string;
   readonly logFormat: LogFormat;
   /** Print only answers to the user's commands. */
@@ -29,10 +32,12 @@ export interface RunOptions extends NodeSetup {
   readonly advice?: Partial<Record<EventName, string>>;
   /** Read commands from standard input even if it is not a terminal. */
   readonly readsInput?: boolean;
+  /** Opens the control socket of the running node. An error is only a warning. */
+  openControl?(node: N, runtime: SocketRuntime): Promise<Result<ControlSocket, string>>;
 }
 
 /** Runs a node until the process ends. */
-export async function runNode(options: RunOptions): Promise<void> {
+export async function runNode<N extends Node>(options: RunOptions<N>): Promise<void> {
   const run = new NodeRun(options);
   process.on('uncaughtException', (error) => run.crash(error));
   // The node must still write its last records after the terminal was closed.
@@ -61,6 +66,7 @@ class NodeRun {
   private runtime: SocketRuntime | undefined;
   private node: Node | undefined;
   private prompt: Prompt | undefined;
+  private control: ControlSocket | undefined;
   private isEnding = false;
   private isCrashing = false;
   private isTerminalClosed = false;
@@ -76,7 +82,7 @@ class NodeRun {
     const { listenAddress, ownAddress } = listening;
     // Binding the port ensures that no other run of this node writes the file.
     const log = this.openLog(ownAddress, listenAddress.port);
-    new SocketRuntime(listening, {
+    const running = new SocketRuntime(listening, {
       credentials,
       limits,
       log,
@@ -98,6 +104,10 @@ class NodeRun {
     if (this.hasUser) this.openPrompt();
     else if (this.options.readsInput) this.readInput();
     else discardInput();
+    const control = await this.options.openControl?.(this.node as Node, running);
+    if (control?.ok === false) warn(this.options, escapeControlCharacters(control.error));
+    else if (this.isEnding) control?.value.close();
+    else this.control = control?.value;
   }
 
   /** Prints the stack trace of a bug, writes the log and exits. */
@@ -107,6 +117,7 @@ class NodeRun {
     this.isEnding = true;
     // Print this first, since the rest may fail.
     warn(this.options, `this is a bug; the node stops\n${error.stack ?? error}`);
+    this.control?.close();
     this.runtime?.destroy();
     this.prompt?.close();
     await this.flushOutput();
@@ -181,6 +192,7 @@ class NodeRun {
   private async end(): Promise<void> {
     if (this.isEnding) return;
     this.isEnding = true;
+    this.control?.close();
     this.runtime?.halt();
     this.prompt?.close();
     await Promise.all([this.runtime?.flushed(), this.flushOutput()]);

@@ -96,7 +96,7 @@ export function formatJsonLine(entry: LogEntry): string {
 }
 
 /** `\u` and four digits for each UTF-16 unit. */
-function escapeForJson(character: string): string {
+export function escapeForJson(character: string): string {
   const codeUnits = character.split('').map((unit) => unit.charCodeAt(0).toString(16));
   return codeUnits.map((unit) => `\\u${unit.padStart(4, '0')}`).join('');
 }

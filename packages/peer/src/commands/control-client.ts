@@ -103,7 +103,7 @@ export class ControlClient {
     { topic, timeoutMs, onProgress }: PublishOptions = {},
   ): Promise<PublishResult> {
     const bytes = Buffer.byteLength(content);
-    if (bytes > LIMITS.contentBytesMax) throw tooLargeError(`the message has ${bytes} bytes`);
+    if (bytes > LIMITS.contentBytesMax) throw tooLargeError(`${bytes} bytes are too many`);
     const isText = typeof content === 'string';
     const body =
       isText && content.length <= textCharactersMax
@@ -122,9 +122,9 @@ export class ControlClient {
   }
 
   /** Resolves when the peer reports its events. They come until the connection ends. */
-  async monitor(listener: (event: AgentEvent) => void): Promise<void> {
+  monitor(listener: (event: AgentEvent) => void): Promise<Methods['monitor']['result']> {
     this.listeners.add(listener);
-    await this.request('monitor', {});
+    return this.request('monitor', {});
   }
 
   /** Resolves when the peer has left the network and closed its socket. */
@@ -223,9 +223,9 @@ export class ControlClient {
 }
 
 export function tooLargeError(cause: string): ControlError {
-  const limit = `${LIMITS.contentBytesMax} (16 MiB)`;
+  const limit = `a message may have ${LIMITS.contentBytesMax} bytes (16 MiB)`;
   const remedy = 'split or compress it, or share it as a file (peer --share)';
-  return new ControlError('TEXT_TOO_LONG', `${cause}, but the limit is ${limit}: ${remedy}`);
+  return new ControlError('TEXT_TOO_LONG', `${cause}; ${limit}: ${remedy}`);
 }
 
 function parseLine(text: string): object | undefined {

@@ -91,7 +91,7 @@ export class ControlServer implements SessionOwner {
       case 'setTags':
         return reply.done(agent.setTags(params.tags));
       case 'monitor':
-        reply.done(success({}));
+        reply.done(success({ topics: agent.topics }));
         return this.addMonitor(session);
       case 'leave':
         reply.done(success({}));

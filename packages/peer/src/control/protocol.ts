@@ -67,8 +67,8 @@ export interface Methods {
     result: QueryResult;
   };
   setTags: { params: { tags: Readonly<Record<string, string | null>> }; result: Tags };
-  /** Events follow the result. */
-  monitor: { params: object; result: object };
+  /** Events follow the result, which names the peer's subscriptions. */
+  monitor: { params: object; result: { topics: readonly string[] } };
   leave: { params: object; result: object };
 }
 

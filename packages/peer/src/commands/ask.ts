@@ -1,0 +1,95 @@
+/** The `hearsay ask` command: prints the answers to a query as they come, then a summary. */
+import { LIMITS } from '@hearsay/common/limits';
+import { duration, formatDuration } from '@hearsay/runtime/cli/option-values';
+import { printable } from '@hearsay/runtime/cli/printable';
+import { repeatable, setting } from '@hearsay/runtime/cli/settings';
+import type { Answer, NamedPeer } from '../agent/agent.js';
+import { parseTag } from '../profile-values.js';
+import { defineControlCommand, exitCodes, print, printJson } from './control-command.js';
+
+const noHandler = 'no handler';
+
+export const ask = defineControlCommand(
+  {
+    name: 'hearsay ask',
+    meaning: 'Asks all members, or those with tags. Their query handlers answer.',
+    incomplete: 'no answer, or a member failed or is silent',
+    examples: [
+      { command: 'npx --no-install hearsay ask load', does: 'run the handlers for query:load' },
+      {
+        command: 'npx --no-install hearsay ask "disk free?" --tag role=web --for 3s',
+        does: 'ask the web servers',
+      },
+    ],
+    args: { value: 'TEXT', meaning: 'the query', isRequired: true, allowsMany: false },
+    settings: {
+      tags: repeatable('--tag', 'KEY=VALUE', parseTag, 'ask only members with this tag'),
+      timeoutMs: setting<number>({
+        flag: '--for',
+        value: 'TIME',
+        meaning: 'longest wait for answers',
+        parse: duration({ min: 1, max: LIMITS.queryMsMax, example: LIMITS.queryMs }),
+        fallback: LIMITS.queryMs,
+        fallbackText: formatDuration(LIMITS.queryMs),
+      }),
+    },
+  },
+  async ({ values: { tags, timeoutMs, json }, args: [text = ''], connect, tell }) => {
+    const { answers, silent, dead, ms } = await (await connect()).ask(text, {
+      tags: Object.fromEntries(tags),
+      timeoutMs,
+      onAnswer: (answer) => (json ? printJson({ type: 'answer', ...answer }) : printAnswer(answer)),
+    });
+    const groups = {
+      answered: answers.filter(({ error }) => error === undefined),
+      noHandler: answers.filter(({ error }) => error === noHandler),
+      failed: answers.filter(({ error }) => error !== undefined && error !== noHandler),
+      silent,
+      dead,
+    };
+    const asked = answers.length + silent.length;
+    if (json) {
+      const named = Object.entries(groups).map(([group, peers]) => [
+        group,
+        peers.map(({ name, address }) => ({ name, address })),
+      ]);
+      printJson({ type: 'summary', ...Object.fromEntries(named), ms });
+    } else {
+      const lines = [
+        `${groups.answered.length} of ${asked} answered in ${Math.round(ms)} ms`,
+        ...listLine('answered', groups.answered),
+        ...listLine(noHandler, groups.noHandler),
+        ...listLine('failed', groups.failed.map(withError)),
+        ...listLine('silent', silent),
+        ...listLine('dead', dead),
+      ];
+      process.stderr.write(lines.map((line) => `${printable(line)}\n`).join(''));
+    }
+    if (asked === 0) tell('no live member has these tags: see "hearsay members"');
+    else if (groups.noHandler.length === asked) {
+      tell("no member has a handler for this query: start peers with --on query='COMMAND'");
+    }
+    const isComplete = groups.answered.length > 0 && groups.failed.length + silent.length === 0;
+    return isComplete ? exitCodes.done : exitCodes.incomplete;
+  },
+);
+
+/** Each line begins with the name, so that `sort` and `grep` keep it. */
+function printAnswer({ name, text, error }: Answer): void {
+  if (error !== undefined && text === '') return;
+  for (const line of text.replace(/\r?\n$/, '').split(/\r?\n/)) {
+    print(printable(`${name}: ${line.replaceAll('\t', '  ')}`));
+  }
+}
+
+function withError({ name, address, error }: Answer): NamedPeer {
+  return { name: `${name} (${error})`, address };
+}
+
+function listLine(title: string, peers: readonly NamedPeer[]): string[] {
+  if (peers.length === 0) return [];
+  const names = peers.map(({ name }) => name);
+  return [
+    `  ${title}: ${names.sort(new Intl.Collator('en', { numeric: true }).compare).join(', ')}`,
+  ];
+}

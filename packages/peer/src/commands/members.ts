@@ -1,0 +1,108 @@
+/** The `hearsay members` command: the member list as a table or as JSON. */
+import { type MemberStatus, memberStatuses } from '@hearsay/common/protocol/agent-message';
+import { success } from '@hearsay/common/result';
+import { colorsFor } from '@hearsay/runtime/cli/colors';
+import { oneOf } from '@hearsay/runtime/cli/option-values';
+import { clip } from '@hearsay/runtime/cli/printable';
+import { repeatable } from '@hearsay/runtime/cli/settings';
+import { type Column, formatTable } from '@hearsay/runtime/cli/text-table';
+import type { Member } from '../agent/agent.js';
+import { hasTags } from '../agent/queries.js';
+import { parseTag } from '../profile-values.js';
+import { defineControlCommand, exitCodes, print, printJson, tagTexts } from './control-command.js';
+
+function parseStatus(text: string) {
+  const status = oneOf(memberStatuses)(text);
+  return status.ok ? success([status.value]) : status;
+}
+
+export const members = defineControlCommand(
+  {
+    name: 'hearsay members',
+    meaning: 'Lists the members of the network, as a running peer knows them.',
+    incomplete: 'no member matches',
+    examples: [
+      { command: 'npx --no-install hearsay members', does: 'all members' },
+      {
+        command: 'npx --no-install hearsay members --tag role=web --status alive --json',
+        does: 'the live web servers, for a program',
+      },
+    ],
+    settings: {
+      tags: repeatable('--tag', 'KEY=VALUE', parseTag, 'only members with this tag'),
+      statuses: repeatable(
+        '--status',
+        'STATUS',
+        parseStatus,
+        'only members that are alive, suspect, dead or left',
+      ),
+    },
+  },
+  async ({ values: { tags, statuses, json }, connect, tell }) => {
+    const all = await (await connect()).members();
+    const shown = all
+      .filter((member) => hasTags(member.tags, Object.fromEntries(tags)))
+      .filter(({ status }) => statuses.length === 0 || statuses.includes(status))
+      .sort((a, b) => sortKey(a).localeCompare(sortKey(b)));
+    if (shown.length === 0) {
+      tell(`no member matches (known: ${all.length})`);
+      return exitCodes.incomplete;
+    }
+    if (json) for (const member of shown) printJson(member);
+    else print(table(shown).join('\n'));
+    return exitCodes.done;
+  },
+);
+
+/** Puts web-2 before web-10. */
+function sortKey({ name, address }: Member): string {
+  return `${name} ${address}`.replace(/\d+/g, (digits) => digits.padStart(10, '0'));
+}
+
+function table(members: readonly Member[]): string[] {
+  const { isTTY, columns: width } = process.stdout;
+  const variant = (title: string, cell: (member: Member) => string) => ({
+    title,
+    cells: members.map((member) => cell(member) || '-'),
+  });
+  const rtt = ({ rttMs }: Member) => (rttMs === undefined ? '' : `${rttMs.toFixed(1)}ms`);
+  const columns: Column[] = [
+    {
+      name: 'name',
+      variants: [variant('NAME', ({ name }) => name), variant('NAME', (one) => clip(one.name, 21))],
+    },
+    {
+      name: 'address',
+      variants: [
+        variant('ADDRESS', ({ address }) => address),
+        // The addresses of members without a name stay in the first column.
+        undefined,
+      ],
+    },
+    { name: 'status', variants: [variant('STATUS', ({ status }) => status)] },
+    { name: 'rtt', variants: [{ ...variant('RTT', rtt), align: 'right' }, undefined] },
+    { name: 'version', variants: [variant('VERSION', (one) => one.version ?? ''), undefined] },
+  ];
+  const tags = variant('TAGS', (member) => tagTexts(member.tags).join(','));
+  // One member with long tags must not hide the other columns.
+  const shortTags = { ...tags, cells: tags.cells.map((cell) => clip(cell, 24)) };
+  const colors = colorsFor(process.stdout, process.env);
+  const paints: Record<MemberStatus, (text: string) => string> = {
+    alive: colors.green,
+    suspect: colors.yellow,
+    dead: colors.red,
+    left: colors.dim,
+  };
+  const paint = (text: string, column: string, row: number) => {
+    const member = members[row];
+    if (member === undefined) return colors.bold(column === 'tags' ? text.trimEnd() : text);
+    return column === 'status' ? paints[member.status](text) : text;
+  };
+  const lines = formatTable(
+    [...columns, { name: 'tags', variants: [tags, shortTags] }],
+    ['tags', 'version', 'name', 'rtt', 'address'],
+    isTTY ? width || 80 : Number.POSITIVE_INFINITY,
+    paint,
+  );
+  return lines.map((line) => line.trimEnd());
+}

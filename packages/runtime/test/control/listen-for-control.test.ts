@@ -1,0 +1,140 @@
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { listenForControl } from '../../src/control/listen-for-control.js';
+import { searchedFolders, socketsIn } from '../../src/control/socket-files.js';
+import { scratchFolder } from '../scratch.js';
+
+let base: string;
+let folder: string;
+const userId = process.geteuid?.() as number;
+
+beforeEach(() => {
+  base = scratchFolder();
+  folder = join(base, 'sockets');
+  vi.stubEnv('HEARSAY_CONTROL_DIR', folder);
+});
+
+afterEach(() => {
+  vi.unstubAllEnvs();
+  vi.restoreAllMocks();
+});
+
+/** A socket that greets with a word. */
+async function open(word = 'hello', ip = '127.0.0.1') {
+  const opened = await listenForControl({ ip, port: 6001 }, (channel) => {
+    channel.write(Buffer.from(word));
+    return { received: () => {}, drained: () => {}, ended: channel.end, closed: () => {} };
+  });
+  if (!opened.ok) throw new Error(opened.error);
+  onTestFinished(opened.value.close);
+  return opened.value;
+}
+
+async function greetingAt(path: string): Promise<string> {
+  const socket = connect(path);
+  const [chunk] = await once(socket, 'data');
+  socket.destroy();
+  return `${chunk}`;
+}
+
+/** The sockets of a process that was killed. */
+function leaveStale(ports: readonly number[]): void {
+  mkdirSync(folder, { mode: 0o700 });
+  const program = `for (const port of ${JSON.stringify(ports)})
+    require('net').createServer().listen('127.0.0.1_' + port + '.sock');
+    process.kill(process.pid, 'SIGKILL');`;
+  spawnSync(process.execPath, ['-e', program], { cwd: folder });
+  expect(readdirSync(folder)).toHaveLength(ports.length);
+}
+
+test('the socket has mode 0600 in a folder of mode 0700, whatever the umask', async () => {
+  const umask = process.umask(0);
+  const { path } = await open().finally(() => process.umask(umask));
+  expect([path, folder].map((one) => statSync(one).mode & 0o777)).toEqual([0o600, 0o700]);
+  expect(readdirSync(folder)).toEqual(['127.0.0.1_6001.sock']);
+});
+
+test('closing removes the file and disconnects the clients', async () => {
+  const socket = await open();
+  const client = connect(socket.path);
+  await once(client, 'data');
+  socket.close();
+  await once(client, 'close');
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+test('peers with one port on different IPs each have a socket', async () => {
+  const ips = ['127.0.0.1', '127.0.0.2', '::1'];
+  await Promise.all(ips.map((ip) => open(ip, ip)));
+  const files = socketsIn(folder);
+  expect(files.map(({ listen }) => listen.ip).sort()).toEqual(ips);
+  for (const { path, listen } of files) expect(await greetingAt(path)).toBe(listen.ip);
+});
+
+test('the socket of a live peer is never taken', async () => {
+  const { path } = await open('first');
+  await expect(open('second')).rejects.toThrow(`${path} is in use`);
+  expect(await greetingAt(path)).toBe('first');
+});
+
+test('a file that is not a socket is never replaced', async () => {
+  mkdirSync(folder, { mode: 0o700 });
+  const path = join(folder, '127.0.0.1_6001.sock');
+  writeFileSync(path, 'notes');
+  await expect(open()).rejects.toThrow('is in use');
+  expect(readFileSync(path, 'utf8')).toBe('notes');
+});
+
+test('a new peer replaces its stale socket and removes those of others, but no live one', async () => {
+  leaveStale([6001, 6002, 6003]);
+  const sockets = [await open('new'), await open('other', '127.0.0.2')];
+  await expect.poll(() => readdirSync(folder), { timeout: 20_000 }).toHaveLength(2);
+  expect(await Promise.all(sockets.map(({ path }) => greetingAt(path)))).toEqual(['new', 'other']);
+});
+
+test('a folder that others can enter, replace or own is refused', async () => {
+  mkdirSync(folder);
+  chmodSync(folder, 0o750);
+  await expect(open()).rejects.toThrow(/open to other users .* set HEARSAY_CONTROL_DIR/);
+  chmodSync(folder, 0o700);
+  symlinkSync(folder, join(base, 'link'));
+  vi.stubEnv('HEARSAY_CONTROL_DIR', join(base, 'link'));
+  await expect(open()).rejects.toThrow('is a file or a link');
+  vi.stubEnv('HEARSAY_CONTROL_DIR', folder);
+  vi.spyOn(process as { geteuid(): number }, 'geteuid').mockReturnValue(userId + 1);
+  await expect(open()).rejects.toThrow('belongs to another user');
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+test('a path that is too long for a socket is refused, not cut off', async () => {
+  vi.stubEnv('HEARSAY_CONTROL_DIR', join(base, 'x'.repeat(100)));
+  await expect(open()).rejects.toThrow(/has over 10\d bytes/);
+  expect(readdirSync(base)).toEqual([]);
+});
+
+test('XDG_RUNTIME_DIR comes first, then the temporary folder; commands search both', async () => {
+  vi.stubEnv('HEARSAY_CONTROL_DIR', '');
+  vi.stubEnv('TMPDIR', base);
+  vi.stubEnv('XDG_RUNTIME_DIR', base);
+  const folders = [join(base, 'hearsay'), join(base, `hearsay-${userId}`)];
+  expect(searchedFolders().slice(0, 2)).toEqual(folders);
+  await open();
+  expect(folders.map((one) => existsSync(one))).toEqual([true, false]);
+  vi.stubEnv('XDG_RUNTIME_DIR', join(base, 'missing'));
+  expect((await open()).path).toBe(join(folders[1] as string, '127.0.0.1_6001.sock'));
+  vi.stubEnv('XDG_RUNTIME_DIR', undefined);
+  expect(searchedFolders(), 'under cron').toContain(`/run/user/${userId}/hearsay`);
+});

@@ -7,6 +7,7 @@
  * - `nc`: beside a running network
  * - `files`: beside a peer that shares files; so is a program in a `js` block
  * - `lab`: with the files that the document shows (documents-lab.test.ts)
+ * - `daily`: block after block, in one folder (daily-use.test.ts)
  * - `installed`: in a project that has installed Hearsay, as are `ts` blocks (package.test.ts)
  * - `yours`: not at all, since it needs files of the reader, or takes minutes
  *
@@ -100,7 +101,7 @@ async function withSharingPeer(act: (session: Session) => Promise<void>): Promis
 }
 
 test('every block of commands says how it is run', () => {
-  const ways = ['run', 'watch', 'logs', 'nc', 'files', 'lab', 'installed', 'yours'].map(
+  const ways = ['run', 'watch', 'logs', 'nc', 'files', 'lab', 'daily', 'installed', 'yours'].map(
     (how) => `sh ${how}`,
   );
   const odd = shown.filter(({ info }) => !ways.includes(info));

@@ -1,0 +1,111 @@
+/** Types the commands of docs/DAILY-USE.md, and checks what they print and what they do. */
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CONTROL_LIMITS } from '@hearsay/peer/control/protocol';
+import { expect, onTestFinished, test } from 'vitest';
+import { type Block, Markdown } from '../markdown.js';
+import { DailySession, patiently } from './control-harness.js';
+
+const document = new Markdown('docs/DAILY-USE.md');
+
+function blockWith(text: string): Block {
+  const block = document.blocks.find(({ lines }) => lines.some((line) => line.includes(text)));
+  if (block === undefined) throw new Error(`no block has "${text}"`);
+  return block;
+}
+
+/** The lines in any order, without times and loads. */
+function shapeOf(output: string): string[] {
+  const varying = /^\d{4}-\S+ | +[\d.]+ ?m?s\b| +\S+ up .*load average.*/gm;
+  return output.trim().replace(varying, ' ').replace(/ +/g, ' ').split('\n').sort();
+}
+
+/** A reader of the document, who has started its network. */
+async function beginReading() {
+  const session = new DailySession();
+  const read = (name: string) => readFileSync(join(session.folder, name), 'utf8');
+  onTestFinished(async () => {
+    // A restarted peer belongs to no command of the session.
+    await session.run('hearsay leave --peer ops; hearsay leave --peer web-2');
+    await session.end();
+  });
+  await session.begin();
+
+  /** Types a block. After a command with `&`, the reader waits until it has begun its work. */
+  async function type(text: string): Promise<() => string> {
+    const printed: { stdout: string; stderr?: string }[] = [];
+    const script = blockWith(text).lines.join('\n');
+    for (const command of script.match(/^.*<<'END'\n[\s\S]*?\nEND$|^.+$/gm) ?? []) {
+      if (!command.endsWith(' &')) {
+        const result = await session.run(command);
+        printed.push(result.exit === 0 ? result : { stdout: result.transcript });
+        continue;
+      }
+      const running = session.start(command.slice(0, -2));
+      const [, port] = /(600\d)/.exec(command) ?? [];
+      const hasBegun = () => (port ? existsSync(session.socketOf(+port)) : running.stderr !== '');
+      await expect.poll(hasBegun, patiently).toBe(true);
+      printed.push({
+        get stdout() {
+          return running.stdout;
+        },
+      });
+    }
+    return () => printed.map(({ stdout, stderr = '' }) => stdout + stderr).join('');
+  }
+
+  const shownAfter = (text: string) => {
+    const output = document.blocks[document.blocks.indexOf(blockWith(text)) + 1] as Block;
+    return shapeOf(session.localize(output.lines.join('\n')));
+  };
+  const outputOf = async (text: string) => shapeOf((await type(text))());
+  const expectShown = async (text: string) =>
+    expect(await outputOf(text)).toEqual(shownAfter(text));
+  const repeatUntilShown = (text: string) =>
+    expect.poll(() => outputOf(text), patiently).toEqual(shownAfter(text));
+
+  expect((await type('cat > web.sh'))()).toBe('');
+  await repeatUntilShown('hearsay members');
+  return { session, read, type, shownAfter, expectShown, repeatUntilShown };
+}
+
+test('a configuration is rolled out to all web servers, and to no other peer', async () => {
+  const { session, read, expectShown, repeatUntilShown } = await beginReading();
+  await expectShown('--file app.conf');
+  await repeatUntilShown('ask config');
+  expect([read('web-1.conf'), read('web-2.conf')]).toEqual(['workers = 8\n', 'workers = 8\n']);
+  expect(read(session.localize('logs/peerlog_6001.txt'))).not.toContain(' delivered ');
+});
+
+test('all nodes tell their load, also to the Python program', async () => {
+  const { session, expectShown } = await beginReading();
+  await expectShown('ask load');
+  writeFileSync(join(session.folder, 'ask.py'), blockWith('AF_UNIX').lines.join('\n'));
+  const { stdout, transcript } = await session.run(`python3 ask.py ${session.socketOf(6001)}`);
+  expect(shapeOf(stdout), transcript).toEqual(['web-1 ', 'web-2 ']);
+});
+
+test('a peer that died is restarted once, and those that leave stay down', async () => {
+  const { session, read, type, shownAfter, expectShown, repeatUntilShown } = await beginReading();
+  const pidBefore = read('web-2.pid');
+  const printed = await type('kill -9');
+  const events = () => shapeOf(printed()).filter((line) => !line.startsWith(' suspect'));
+  await expect.poll(events, patiently).toEqual(shownAfter('kill -9'));
+  await repeatUntilShown('hearsay members');
+  expect(read('web-2.pid')).not.toBe(pidBefore);
+  await expectShown('hearsay leave');
+  const log = read(session.localize('logs/peerlog_6001.txt'));
+  expect(log.match(/ handler-(ended|failed) on=dead/g)).toEqual([' handler-ended on=dead']);
+  expect(readdirSync(session.sockets)).toEqual([]);
+});
+
+test('the table of limits has those of the control socket', () => {
+  const rows = document.tablesBelow('The control socket').at(-1)?.rows.slice(0, -1) ?? [];
+  const stated = rows.flatMap(([limit = '']) =>
+    [...limit.matchAll(/(\d[\d,]*)( MiB)?/g)].map(
+      ([, digits = '', unit]) => Number(digits.replace(',', '')) * (unit ? 2 ** 20 : 1),
+    ),
+  );
+  const { requestsMax, ...disconnecting } = CONTROL_LIMITS;
+  expect(stated).toEqual([...Object.values(disconnecting), requestsMax]);
+});

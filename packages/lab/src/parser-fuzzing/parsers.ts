@@ -7,6 +7,7 @@ import {
   parsePeerStore,
   peerStoreHeader,
 } from '@hearsay/common/node/peer-store';
+import { decodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { decode } from '@hearsay/common/protocol/codec';
 import { FrameDecoder } from '@hearsay/common/protocol/framing';
 import { parseAdapter } from '../adapters/load-adapter.js';
@@ -60,6 +61,18 @@ export const parsers: readonly Parser[] = [
     samples: [`${messages.join('\n')}\n`, ...messages, `${messages[0]}\r\n\r\n`],
   },
   { name: 'message', accepts: (text) => decode(text).ok, samples: messages },
+  {
+    name: 'agent message',
+    accepts: (text) => decodeAgentMessage(text) !== undefined,
+    samples: [
+      'Member:alive:[::1]:6001:1769938200123:{"version":"1","tags":{"a":"b"},"topics":{"t":{}}}',
+      `Topic:${stamp}:127.0.0.1:6001:1:{"topic":"builds","text":"a\\nb"}`,
+      `Large:${stamp}:127.0.0.1:6001:2:{"sha256":"${'0f'.repeat(32)}","size":40000}`,
+      `Query:${stamp}:127.0.0.1:6001:3:{"text":"load","tags":{},"ms":3000}:Signed:a:b`,
+      'Answer:0123456789abcdef:127.0.0.1:6002:{"text":"","error":"no handler"}',
+      'Block:0123456789abcdef:1:QUJD',
+    ],
+  },
   {
     name: 'config',
     accepts: (text) => parseConfig(text).ok,

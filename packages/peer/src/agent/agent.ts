@@ -129,7 +129,7 @@ export interface PublishResult {
   readonly recipients?: number;
   /** Only for a large message: the other peers that have it. */
   readonly deliveredTo?: number;
-  /** Only for a large message: the recipients that lack it; the reason is `silent` or their own. */
+  /** Only for a large message: the recipients that lack it; `silent`, or another reason. */
   readonly missing?: readonly (NamedPeer & { readonly reason: string })[];
 }
 

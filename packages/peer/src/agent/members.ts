@@ -86,11 +86,16 @@ export class Members {
       .map(({ claim }) => ({ address: claim.address, name: claim.profile.name ?? claim.address }));
   }
 
+  /** Live peers that are known only by their address. */
+  withoutAgent(): NamedPeer[] {
+    return this.all()
+      .filter(({ status, version }) => status === 'alive' && version === undefined)
+      .map(({ address, name }) => ({ address, name }));
+  }
+
   refresh(done: () => void): void {
     // Only the seeds know whether peers without a record are still there.
-    if (this.knownAddresses().some((address) => !this.list.entries.has(address))) {
-      this.overlay.discovery.refreshSoon();
-    }
+    if (this.withoutAgent().length > 0) this.overlay.discovery.refreshSoon();
     this.whenSettled(() => this.probes.measureAll(done));
   }
 

@@ -67,7 +67,8 @@ export class Topics {
     const line = this.broadcasts.write({ type: 'Large', topic, ...info }) as string;
     const { envelope, sentTo } = this.send(line, topic, data);
     const expected = this.recipientsOf(topic);
-    let recipients = expected.length;
+    const unable = topic === undefined ? this.members.withoutAgent() : [];
+    let recipients = expected.length + unable.length;
     let [sentBytes, deliveredTo, isOver] = [0, 0, false];
     const report = () => {
       if (!isOver) onProgress?.({ bytes: data.length, sentBytes, deliveredTo, recipients });
@@ -96,6 +97,7 @@ export class Topics {
             error === undefined ? [] : { address, name, reason: error },
           ),
           ...silent.map((peer) => ({ ...peer, reason: 'silent' })),
+          ...unable.map((peer) => ({ ...peer, reason: 'classic or older program, or behind one' })),
         ];
         done(success({ sentTo, recipients, deliveredTo, missing }));
       },

@@ -139,6 +139,16 @@ describe('the way of the content', () => {
     expect(hashesAt(cluster.wait(60_000), 3)).toEqual([hashOf(content)]);
   });
 
+  test('a neighbor without the agent is named as missing, at once', () => {
+    const cluster = new AgentCluster().line({}, {});
+    cluster.script(9, 1, 'repair');
+    expect(cluster.publish(1, content)).toMatchObject({
+      recipients: 2,
+      deliveredTo: 1,
+      missing: [{ address: idAt(9), reason: expect.stringContaining('older program') }],
+    });
+  });
+
   test('a program that changes the bytes afterwards harms no other peer', () => {
     const cluster = new AgentCluster().line({}, {}, {});
     cluster.agent(2).listen((event) => 'message' in event && event.message.data?.fill(0));
@@ -240,6 +250,22 @@ describe('memory and queues', () => {
     cluster.wait(100);
     for (let n = 0; n < 4; n += 1) expect(cluster.publish(1, content).deliveredTo).toBe(2);
     expect(cluster.messagesAt(3)).toHaveLength(6);
+  });
+
+  test('a content that was evicted is gone, and its transfer goes on elsewhere at once', () => {
+    const cluster = new AgentCluster({ limits: { heldContentBytesMax: content.length } });
+    const neighbor = cluster.line({}).script(9, 1);
+    for (const start of [1, 2]) cluster.publish(1, patternBytes(content.length, start));
+    cluster.wait(50);
+    const [first = ''] = neighbor.texts('Content Held:');
+    neighbor.sendLine(`${first.replace('Content Held', 'Block')}:0`);
+    cluster.wait(50);
+    expect(neighbor.texts().at(-1)).toBe(first.replace('Held', 'Gone'));
+
+    const raced = racedByLiar();
+    raced.liar.sendLine(`Content Gone:${raced.id}`);
+    expect(hashesAt(raced.cluster.wait(50), 1)).toEqual([hashOf(content)]);
+    expect(failuresAt(raced.cluster, 1)).toEqual([]);
   });
 
   test('a full socket: a neighbor that requests blocks and does not read is banned', () => {

@@ -185,7 +185,47 @@ describe('status', () => {
   });
 });
 
+describe('the lists of two neighbors', () => {
+  test('are compared now and then, so a record that was refused arrives later', () => {
+    const limits = { memberClaimsMax: 2, memberClaimsPerSecondMax: 1 };
+    const cluster = new AgentCluster({ limits }).line({}, web);
+    for (const n of ['1', '2', '3', '4']) cluster.agent(2).setTags({ n });
+    expect(cluster.wait(5_000).memberAt(1, 2)?.tags.n).not.toBe('4');
+    expect(cluster.wait(2 * LIMITS.repairIntervalMs).memberAt(1, 2)?.tags.n).toBe('4');
+  });
+
+  test('are not sent more than twice at once, and bring no dead stranger', () => {
+    const cluster = new AgentCluster().line(web);
+    const neighbor = cluster.script(9, 1);
+    neighbor.sendLine(claimOf(8, 1, {}, 'dead') + '\nMembers:00000000'.repeat(50));
+    expect(cluster.wait(50).memberAt(1, 8)).toBeUndefined();
+    expect(neighbor.texts('Member:')).toHaveLength(2);
+  });
+});
+
 describe('peers without the agent', () => {
+  test('a classic neighbor that was reported is dead, although a seed still lists it', () => {
+    const { simulator, peer, others } = peerWithCandidates(
+      ['127.0.0.1:7001'],
+      acceptingClassicPeer,
+    );
+    simulator.run({ forMs: 1_000 });
+    others[0]?.kill();
+    simulator.run({ forMs: 6_000 });
+    expect(peer.node.control.agent.members()[1]?.status).toBe('dead');
+  });
+
+  test('a neighbor that returns as an older version gets no more of the agent', () => {
+    const cluster = new AgentCluster().line(web);
+    const neighbor = cluster.script(9, 1);
+    cluster.wait(2_000);
+    neighbor.client.reset();
+    const old = cluster.wait(20).script(9, 1, 'repair');
+    cluster.agent(1).setTags({ role: 'db' });
+    expect(recordsOf(cluster.wait(50).peerAt(1), 'neighbor')).toHaveLength(1);
+    expect(old.texts('Member')).toEqual([]);
+  });
+
   test('memberSettleMsMax: a classic neighbor is listed by its address, and gets nothing new', () => {
     const id = '127.0.0.1:7001';
     const { simulator, peer, others } = peerWithCandidates([id], acceptingClassicPeer);

@@ -80,6 +80,27 @@ describe('an answer', () => {
     expect(Buffer.byteLength(cut?.text as string)).toBeGreaterThan(LIMITS.answerBytesMax - 4);
   });
 
+  test('comes from a member whose tag has its accent written in another way', () => {
+    const cluster = new AgentCluster().line({}, { tags: { city: 'Zu\u0308rich' } });
+    expect(cluster.ask(1, 'q', { tags: { city: 'Z\u00fcrich' } }).answers).toHaveLength(1);
+  });
+
+  test('is sent again if the asker could not be dialed for a moment', () => {
+    const cluster = answering(new AgentCluster().line({}, {}, web(3)), [3])
+      .wait(500)
+      .cut([1], [3]);
+    cluster.simulator.at(cluster.simulator.nowMs + 1_600, () => cluster.simulator.heal());
+    expect(cluster.ask(1, 'load', { tags, timeoutMs: 4_000 }).answers).toHaveLength(1);
+  });
+
+  test("over a neighbor's connection must be in that neighbor's name", () => {
+    const cluster = new AgentCluster().line({}, web(2));
+    cluster.script(9, 1).sendLine(`Answer:${'0'.repeat(16)}:${idAt(2)}:{"text":"forged"}`);
+    expect(recordsOf(cluster.wait(50).peerAt(1), 'dropped')).toMatchObject([
+      { reason: "in another peer's name" },
+    ]);
+  });
+
   test('with TLS cannot be given in the name of another member', () => {
     const cluster = new AgentCluster({ transport: 'tls' }).line({}, {}, web(3));
     cluster.agent(3).respond(() => true);

@@ -61,6 +61,12 @@ describe('a message on a topic', () => {
     expect(cluster.wait(50).textsAt(2)).toEqual([]);
   });
 
+  test("in the receiver's own name is refused", () => {
+    const cluster = new AgentCluster().line(subscriber);
+    cluster.script(9, 1).sendLine(cluster.broadcast('Topic', 1, 1, { topic, text: 'forged' }));
+    expect(refusalsAt(cluster.wait(50), 1)).toEqual(["in this peer's name"]);
+  });
+
   test('with TLS cannot be sent in the name of another peer', () => {
     const cluster = new AgentCluster({ transport: 'tls' }).line(subscriber, {});
     const signer = testSigner('liar');

@@ -107,7 +107,7 @@ function quantitiesOf(cell: string): number[] {
 
 /** What the tables of timers and bounds say, name by name, a row's names in its numbers' order. */
 function statedQuantities(): [string, number][] {
-  const tables = ['Every timer', 'Bounds', 'Files']
+  const tables = ['Every timer', 'Bounds', 'Files', 'Large messages']
     .flatMap((heading) => protocol.tablesBelow(heading))
     .filter(({ header }) => header.at(-1) === 'name');
   return tables.flatMap(({ rows }) =>

@@ -103,7 +103,8 @@ export function lineProblem(
   const index = text.search(/[\0-\x1f\x7f]/);
   const remedy = 'publish it on a topic, or as bytes (a file)';
   if (index >= 0) {
-    return `a plain message is one line of text, and cannot have ${characterAt(text, index)}: ${remedy}`;
+    const character = characterAt(text, index);
+    return `a plain message is one line of text, and cannot have ${character}: ${remedy}`;
   }
   // Printable ASCII is always accepted, and the check would cost a second signature.
   const isValid = Buffer.byteLength(text) === text.length || isDecodable(text);

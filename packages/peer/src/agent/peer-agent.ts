@@ -163,7 +163,8 @@ export class PeerAgent implements Agent {
     const problem = profileProblem(profile);
     if (problem !== undefined) return invalidOption(problem);
     if (this.extension.isStopped) return closed;
-    const isSame = JSON.stringify(profile) === JSON.stringify(this.profile);
+    const textOf = ({ tags = {}, topics = {} }: Profile) => JSON.stringify([tags, topics]);
+    const isSame = textOf(profile) === textOf(this.profile);
     if (!isSame) this.run(() => this.extension.members.list.setProfile(profile));
     return success(undefined);
   }

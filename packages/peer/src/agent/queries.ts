@@ -46,7 +46,8 @@ export class Queries {
       return done(failure({ code: 'TEXT_TOO_LONG', message }));
     }
     if (this.refusalOf(selfId) !== undefined) {
-      const message = `more than ${limits.queryRequestsPerSecondMax} queries a second: ask less often`;
+      const rate = limits.queryRequestsPerSecondMax;
+      const message = `more than ${rate} queries a second: ask less often`;
       return done(failure({ code: 'TOO_MANY_MESSAGES', message }));
     }
     const isAsked = (profile: Profile) => hasTags(profile.tags ?? {}, tags);

@@ -21,6 +21,8 @@ describe('a network that does not use the agent', () => {
     const cluster = new AgentCluster();
     const lines = cluster.tapLines();
     cluster.line({}, {}, {}).agent(2).members();
+    cluster.agent(2).setTags({});
+    cluster.agent(2).unsubscribe('builds');
     cluster.publish(1, 'plain');
     cluster.wait(120_000);
     expect(cluster.textsAt(3)).toEqual(['plain']);

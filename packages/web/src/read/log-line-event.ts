@@ -96,7 +96,8 @@ function isNews(event: string): boolean {
   return (
     /^(file-(got|missed)|clock-differs|unreachable|key-refused|cut-off|shut-out|left)$/.test(
       event,
-    ) || /^(voted|certified|voter-present|suspected|witness-answered)$/.test(event)
+    ) ||
+    /^(voted|certified|voter-present|suspected|witness-answered|published|query-ended)$/.test(event)
   );
 }
 

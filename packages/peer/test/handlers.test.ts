@@ -17,7 +17,7 @@ interface Started extends ShellCommand, ShellListener {
 }
 
 /** A peer with handlers, whose commands hang until the test ends them, and its neighbor. */
-function network(on: string[], { timeoutMs = 60_000, concurrency = 4 } = {}) {
+function network(on: string[], { timeoutMs = 60_000, concurrency = 4, hasProfiles = true } = {}) {
   const simulator = new Simulator();
   const [started, records] = [[] as Started[], [] as LogRecord[]];
   const after = (ms: number, callback: () => void) => {
@@ -42,6 +42,7 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4 } = {}) {
     };
   };
   const handlers = on.map(parseHandler).flatMap((one) => (one.ok ? one.value : []));
+  const tags = { 'data-center': 'a' };
   const spawn = (port: number, name: string) =>
     simulator.spawn(
       addressAt(port),
@@ -51,7 +52,7 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4 } = {}) {
           connect: port === 6001 ? [] : [addressAt(6001)],
           overlay: 'mesh',
           settings: { forwardsOnly: true, livenessIntervalMs: 1_000 },
-          profile: { version: '1', name, tags: { 'data-center': 'a' }, topics: { a: {}, b: {} } },
+          profile: { version: '1', ...(hasProfiles && { name, tags, topics: { a: {}, b: {} } }) },
         });
         const parts = { runtime, shell: { start, after }, handlers, timeoutMs, concurrency };
         if (port === 6001) attachHandlers(peer, parts);
@@ -211,6 +212,14 @@ test('member handlers get the member as JSON and in variables', () => {
     HEARSAY_MEMBER_ADDRESS: '127.0.0.1:6002',
     HEARSAY_MEMBER_TAG_DATA_CENTER: 'a',
   });
+});
+
+test.each([
+  ['join', '1'],
+  ['message', undefined],
+])('only a handler for members starts their exchange: %s', (event, version) => {
+  const { client } = network([`${event}=command`], { hasProfiles: false });
+  expect(client.node.control.agent.members()[1]?.version).toBe(version);
 });
 
 test('no variable of an event is an option of a peer, is too long, or has a NUL byte', () => {

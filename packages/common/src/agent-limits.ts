@@ -72,7 +72,7 @@ export const AGENT_LIMITS = {
   blockRequestsMax: 8,
   /** Milliseconds without a block after which a transfer has failed. */
   blockSilenceMs: 5_000,
-  /** Bytes per second below which a transfer has failed: 16 MB must arrive while they are kept. */
+  /** Bytes per second below which another neighbor is tried: 16 MB must arrive in five minutes. */
   contentBytesPerSecondMin: 65_536,
   /** Milliseconds before a peer asks all neighbors for content; doubled up to the next value. */
   contentPauseMs: 3_000,

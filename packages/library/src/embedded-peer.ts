@@ -3,6 +3,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { success } from '@hearsay/common/result';
 import type { Agent, AgentEvent } from '@hearsay/peer/agent/agent';
+import { isLive } from '@hearsay/peer/agent/member-list';
 import { peerProgram } from '@hearsay/peer/options';
 import type { Peer as PeerNode } from '@hearsay/peer/peer';
 import { setUpPeer } from '@hearsay/peer/setup';
@@ -120,12 +121,7 @@ export class EmbeddedPeer extends ListenedEmitter<PeerEvents> implements Peer {
 
   members(): MemberInfo[] {
     if (this.closed) return [];
-    const live = this.#agent.members().filter(({ status }) => /^(alive|suspect)$/.test(status));
-    const addresses = new Set(live.map(({ address }) => address));
-    // Such as classic programs that send datagrams.
-    const others = this.neighbors().filter(({ address }) => !addresses.has(address));
-    const unknown = { tags: {}, status: 'alive', rttMs: undefined, version: undefined } as const;
-    return [...live, ...others.map(({ address }) => ({ address, name: address, ...unknown }))];
+    return this.#agent.members().filter(({ status }) => isLive(status));
   }
 
   fetchMembers(): Promise<MemberInfo[]> {

@@ -25,18 +25,22 @@ export class BlockTransfer {
   private readonly timeout: Timer;
   private receivedCount = 0;
   private requestedCount = 0;
+  private silentAtMs = 0;
 
+  /** @param hasAlternative whether a slow transfer is worth giving up. */
   constructor(
     private readonly context: PeerContext,
     readonly neighbor: Neighbor,
     readonly content: ContentInfo,
+    hasAlternative: () => boolean,
     private readonly onEnd: (result: Result<Buffer, TransferFailure>) => void,
   ) {
     const { runtime, limits, timers, connections } = context;
     this.startMs = runtime.monotonicMs();
     this.data = Buffer.alloc(content.size);
     this.blockCount = Math.ceil(content.size / limits.contentBlockBytes);
-    this.timeout = timers.create(() => {
+    this.timeout = timers.create((nowMs) => {
+      if (nowMs < this.silentAtMs && !hasAlternative()) return this.timeout.set(this.silentAtMs);
       onEnd(failure(this.receivedCount === 0 ? 'sends nothing' : 'too slow'));
     });
     const lineBytes = 2 * limits.contentBlockBytes + limits.messageBytesMax;
@@ -71,6 +75,7 @@ export class BlockTransfer {
     }
     const bytes = this.receivedCount * limits.contentBlockBytes;
     const earnedMs = this.startMs + (1_000 * bytes) / limits.contentBytesPerSecondMin;
-    this.timeout.set(Math.min(runtime.monotonicMs(), earnedMs) + limits.blockSilenceMs);
+    this.silentAtMs = runtime.monotonicMs() + limits.blockSilenceMs;
+    this.timeout.set(Math.min(this.silentAtMs, earnedMs + limits.blockSilenceMs));
   }
 }

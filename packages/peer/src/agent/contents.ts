@@ -211,7 +211,10 @@ export class Contents {
       if (neighbor === undefined || !this.makeRoom(content.size)) continue;
       content.state = 'fetching';
       this.hasFetched = true;
-      const transfer = new BlockTransfer(this.context.peer, neighbor, content, (result) => {
+      const hasOther = () =>
+        [...content.holders].some((one) => one !== neighbor && !failuresOf(one));
+      const { peer } = this.context;
+      const transfer = new BlockTransfer(peer, neighbor, content, hasOther, (result) => {
         this.endTransfer(neighbor);
         this.transferEnded(content, transfer, result);
         this.startTransfers();

@@ -56,7 +56,7 @@ export class MemberProbes {
       const entry = this.unmeasured.pop();
       if (entry === undefined) break;
       this.measuringCount += 1;
-      this.probe(entry, limits.roundTripMs, () => {
+      this.probe(entry, limits.roundTripMs, 1, () => {
         this.measuringCount -= 1;
         this.measureMore();
       });
@@ -69,7 +69,7 @@ export class MemberProbes {
     this.intervalTimer.set(nowMs + livenessIntervalMs);
     if (this.round.length === 0) this.round = this.shuffledOthers();
     const entry = this.round.pop();
-    if (entry !== undefined && isLive(entry.status)) this.probe(entry, livenessIntervalMs);
+    if (entry !== undefined && isLive(entry.status)) this.probe(entry, livenessIntervalMs, 2);
   }
 
   private shuffledOthers(): MemberEntry[] {
@@ -77,13 +77,22 @@ export class MemberProbes {
     return this.context.random.shuffle(others.filter(({ status }) => isLive(status)));
   }
 
-  private probe(entry: MemberEntry, answerTimeoutMs: number, done?: () => void): void {
+  /** @param attempts one timeout may be a lost packet, and each suspicion is flooded twice. */
+  private probe(
+    entry: MemberEntry,
+    answerTimeoutMs: number,
+    attempts: number,
+    done?: () => void,
+  ): void {
     const { claim } = entry;
     const request: OneShotRequest = probeAddress(
       this.context,
       addressOf(claim.address),
       (outcome) => {
         if (outcome.kind === 'answered') entry.rttMs = Math.round(10 * request.elapsedMs) / 10;
+        const isTimeout = outcome.kind === 'failed' && /timed-out|unanswered/.test(outcome.reason);
+        if (isTimeout && attempts > 1)
+          return this.probe(entry, answerTimeoutMs, attempts - 1, done);
         // A member that has spoken since is alive.
         const isSilent = outcome.kind === 'failed' && outcome.reason !== 'no-resources';
         if (isSilent && entry.claim === claim) this.members.accuse(claim.address, 'suspect');

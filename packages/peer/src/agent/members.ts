@@ -124,7 +124,7 @@ export class Members {
   /** Without seeds, no node checks whether the other known peers are alive. */
   private knownAddresses(): NodeId[] {
     const { discovery, neighbors, udpGossip } = this.overlay;
-    const listed = discovery.registeredSeeds.length > 0 ? discovery.knownPeers : [];
+    const listed = discovery.usesSeeds === true ? discovery.knownPeers : [];
     return [
       ...new Set([...neighbors.ids(), ...(udpGossip?.activeClassicPeers() ?? []), ...listed]),
     ];

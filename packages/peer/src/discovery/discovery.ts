@@ -17,6 +17,8 @@ export interface Discovery {
   readonly canRefresh: boolean;
   /** Whether the peer waits for its first lists. */
   readonly isJoining?: boolean;
+  /** Whether the known peers are those that seeds have listed. */
+  readonly usesSeeds?: boolean;
   readonly registeredSeeds: readonly NodeId[];
   /** Lines for `/seeds`. */
   describe(): string[];

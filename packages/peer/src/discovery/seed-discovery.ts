@@ -26,6 +26,7 @@ export function seedDiscovery(
 }
 
 class SeedDiscovery implements Discovery, RegistrationEvents {
+  readonly usesSeeds = true;
   private readonly mergedList: MergedPeerList;
   private readonly registrations: readonly Registration[];
   private readonly refreshTimer: Timer;

@@ -281,6 +281,13 @@ describe('memory and queues', () => {
     expect(cluster.publish(1, content).deliveredTo).toBe(1);
   });
 
+  test('a link below contentBytesPerSecondMin brings the content if there is no better one', () => {
+    const peer = { livenessIntervalMs: 13_000 };
+    const cluster = new AgentCluster({ bytesPerSecond: 30_000, peer }).line({}, {});
+    expect(cluster.publish(1, patternBytes(1_000_000), { timeoutMs: 60_000 }).deliveredTo).toBe(1);
+    expect(failuresAt(cluster, 2)).toEqual([]);
+  });
+
   test('A10: neighbors answer liveness requests in time while a slow link carries content', () => {
     const cluster = new AgentCluster({ bytesPerSecond: 250_000 }).line({}, {});
     expect(cluster.publish(1, patternBytes(3_000_000)).deliveredTo).toBe(1);

@@ -3,7 +3,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import type { Member } from '@hearsay/peer/agent/agent';
 import { testSigner } from '@hearsay/simulator/testing/mesh-test-cluster';
 import { idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
 import { acceptingClassicPeer, peerWithCandidates } from '../helpers/scripted-nodes.js';
@@ -143,6 +143,15 @@ describe('status', () => {
     expect(cluster.wait(10_000).changesAt(1, 3)).toEqual(['join', 'suspect', 'dead']);
   });
 
+  test('one probe that times out makes no suspect', () => {
+    const cluster = new AgentCluster().line(web, {}, {}).wait(1_000);
+    for (let count = 0; count < 8; count += 1) {
+      cluster.cut([1], [3]).wait(900).simulator.heal();
+      cluster.wait(2_350);
+    }
+    expect(cluster.changesAt(1, 3)).toEqual(['join']);
+  });
+
   test('refuteMs: a member refutes a false claim of its death before any peer calls it dead', () => {
     const cluster = new AgentCluster().line({}, {}, web);
     const liar = cluster.script(9, 1);
@@ -215,6 +224,15 @@ describe('peers without the agent', () => {
     others[0]?.kill();
     simulator.run({ forMs: 6_000 });
     expect(peer.node.control.agent.members()[1]?.status).toBe('dead');
+  });
+
+  test('the peers that a seed has listed stay members while no seed answers', () => {
+    const cluster = new TestCluster({ seeds: 1, peer: { neighborsMin: 1 } }).startSeeds();
+    const peers = cluster.startPeers(6);
+    cluster.simulator.run({ forMs: 10_000 });
+    for (const seed of cluster.seeds.values()) seed.kill();
+    cluster.simulator.run({ forMs: 1_000 });
+    for (const { node } of peers) expect(node.control.agent.members()).toHaveLength(6);
   });
 
   test('a neighbor that returns as an older version gets no more of the agent', () => {

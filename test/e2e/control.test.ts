@@ -54,6 +54,8 @@ test('a command finds the only peer, or one of several by port, address or name'
   }
   await expectRun('hearsay leave', 2, '127.0.0.1:6002 (two)');
   await expectRun('hearsay tag --peer three', 3, 'no peer matches three');
+  await signal('STOP', 6001);
+  await expectRun('hearsay tag --peer two --timeout 1h', 0, 'n=2');
   await signal('KILL', 6001);
   await expect.poll(async () => (await session.run('hearsay tag')).stdout, patiently).toBe('n=2\n');
   expect(existsSync(session.socketOf(6001)), 'the stale file').toBe(false);
@@ -81,6 +83,14 @@ test('a tag that changes while running shows in the members of another peer', as
   await expectRun(`hearsay tag --peer two a=${'x'.repeat(10_000)}`, 2, '10000 bytes');
   await expectRun('hearsay leave --peer two', 0, 'two has left');
   await expectRun('hearsay members --status left --status dead', 0, 'role=db');
+});
+
+test.runIf(process.platform === 'linux')('the table fits a narrow terminal', async () => {
+  await startPeer(6001, `--name one --tag notes=${'x'.repeat(200)}`);
+  const table = await expectRun(`script -qec 'stty cols 40; hearsay members' /dev/null`, 0);
+  expect(table).toMatch(/^NAME +ADDRESS +STATUS +TAGS\r\none +\S+ +alive +notes=x+…\r\n$/);
+  expect(table.split('\r\n').filter((line) => line.length > 40)).toEqual([]);
+  await expectRun('hearsay members', 0, 'x'.repeat(200));
 });
 
 test('files in any encoding, standard input and 16 MiB arrive unchanged', async () => {

@@ -26,6 +26,8 @@ interface Candidate extends SocketFile {
   readonly outcome: Greeting | ControlError;
 }
 
+/** The wait for a second peer of the same name. A suspended one must not cost more. */
+const namesakeMs = 1_000;
 /** Peers that an error lists. */
 const listedMax = 20;
 
@@ -44,11 +46,11 @@ export async function connectControl({
   let running = await greet(files.filter(isNamed), silenceMs);
   let matching = running;
   if (running.length === 0) {
-    running = await greet(files, silenceMs);
-    matching = running.filter(({ outcome, client }) => {
-      const name = outcome instanceof ControlError ? undefined : outcome.name;
-      return peer === undefined || name === peer || client.address === wanted;
-    });
+    const isWanted = ({ address, name }: Greeting) => name === peer || address === wanted;
+    running = await greet(files, silenceMs, isWanted);
+    matching = running.filter(
+      ({ outcome }) => peer === undefined || (!(outcome instanceof Error) && isWanted(outcome)),
+    );
   }
   const chosen = matching.length === 1 ? matching[0] : undefined;
   for (const other of running) if (other !== chosen) other.client.close();
@@ -92,15 +94,32 @@ function findSockets(): { files: SocketFile[]; problems: string[] } {
 }
 
 /** Connects to each socket. Leaves out and removes those without a peer. */
-async function greet(files: readonly SocketFile[], silenceMs: number): Promise<Candidate[]> {
+async function greet(
+  files: readonly SocketFile[],
+  silenceMs: number,
+  isWanted: (greeting: Greeting) => boolean = () => false,
+): Promise<Candidate[]> {
+  const silent = new Set<ControlClient>();
+  let grace: NodeJS.Timeout | undefined;
   const candidates = files.map(async (file) => {
     const client = new ControlClient(file.path, formatAddress(file.listen), silenceMs);
+    silent.add(client);
     const outcome = await client.greeting.catch((error: ControlError) => error);
-    const isGone = outcome instanceof ControlError && outcome.code === 'NO_PEER';
-    if (isGone) await removeIfStale(file.path);
-    return isGone ? [] : [{ ...file, client, outcome }];
+    silent.delete(client);
+    if (outcome instanceof ControlError && outcome.code === 'NO_PEER') {
+      await removeIfStale(file.path);
+      return [];
+    }
+    if (!(outcome instanceof ControlError) && isWanted(outcome)) {
+      grace ??= setTimeout(() => {
+        for (const other of silent) other.close();
+      }, namesakeMs);
+    }
+    return [{ ...file, client, outcome }];
   });
-  return (await Promise.all(candidates)).flat();
+  const all = await Promise.all(candidates);
+  clearTimeout(grace);
+  return all.flat();
 }
 
 function list(candidates: readonly Candidate[]): string {

@@ -85,7 +85,10 @@ function table(members: readonly Member[]): string[] {
   ];
   const tags = variant('TAGS', (member) => tagTexts(member.tags).join(','));
   // One member with long tags must not hide the other columns.
-  const shortTags = { ...tags, cells: tags.cells.map((cell) => clip(cell, 24)) };
+  const shortTags = [80, 60, 45, 33, 24, 12].map((widthMax) => ({
+    ...tags,
+    cells: tags.cells.map((cell) => clip(cell, widthMax)),
+  }));
   const colors = colorsFor(process.stdout, process.env);
   const paints: Record<MemberStatus, (text: string) => string> = {
     alive: colors.green,
@@ -99,8 +102,8 @@ function table(members: readonly Member[]): string[] {
     return column === 'status' ? paints[member.status](text) : text;
   };
   const lines = formatTable(
-    [...columns, { name: 'tags', variants: [tags, shortTags] }],
-    ['tags', 'version', 'name', 'rtt', 'address'],
+    [...columns, { name: 'tags', variants: [tags, ...shortTags] }],
+    ['tags', 'tags', 'tags', 'tags', 'tags', 'version', 'name', 'rtt', 'tags', 'address'],
     isTTY ? width || 80 : Number.POSITIVE_INFINITY,
     paint,
   );

@@ -150,13 +150,25 @@ describe('the methods', () => {
     expect(client.lines.slice(1)).toEqual([{ id: null, result: { city: 'Köln' } }]);
   });
 
-  test('a client that has ended its input gets its results, and is then closed', () => {
+  test('a client that has ended its input gets its results, even if it reads late', () => {
     const { connect, run } = setUp();
-    const client = connect().write('{"method":"members"}');
+    const client = connect();
+    client.isReading = false;
+    client.request('ping').write('{"method":"members"}');
     client.session.ended();
-    expect(client.isEnded).toBe(false);
     run(5_000);
+    expect(client.isEnded).toBe(false);
+    client.session.drained();
     expect([client.isEnded, client.last?.result]).toMatchObject([true, { length: 2 }]);
+  });
+
+  test('a monitor that follows another gets each message once', () => {
+    const { connect, run, publish } = setUp();
+    connect().request('monitor').session.closed();
+    const monitor = connect().request('monitor');
+    publish('hello');
+    run(1_000);
+    expect(monitor.messages).toMatchObject([{ text: 'hello' }]);
   });
 });
 

@@ -16,7 +16,7 @@ function blockWith(text: string): Block {
 
 /** The lines in any order, without times and loads. */
 function shapeOf(output: string): string[] {
-  const varying = /^\d{4}-\S+ | +[\d.]+ ?m?s\b| +\S+ up .*load average.*/gm;
+  const varying = /^\d{4}-\S+ \S+ | +[\d.]+ ?m?s\b| +\S+ up .*load average.*/gm;
   return output.trim().replace(varying, ' ').replace(/ +/g, ' ').split('\n').sort();
 }
 

@@ -60,8 +60,8 @@ their options behind \`--\`: \`npm start -- --peers 8\`. Type the other commands
 folder, after \`npm ci\`, or in a project that has [installed Hearsay](../README.md#install).
 
 - Every option has an environment variable: \`--log-dir\` is \`HEARSAY_LOG_DIR\`. The option counts
-  before the variable, and an empty variable counts as not set. \`HEARSAY_TAG\` and \`HEARSAY_TOPIC\`
-  are only for \`peer\`.
+  before the variable, and an empty variable counts as not set. \`HEARSAY_TAG\` and
+  \`HEARSAY_TOPIC\` are only for \`peer\`.
 - Times are \`500ms\`, \`5s\`, \`2m\`; a number alone is seconds.
 
 ${programs

@@ -39,7 +39,7 @@ export const monitor = defineControlCommand(
       const shown = eventToJson(event);
       const hasRoom = json
         ? printJson({ time, ...shown })
-        : print(printable(`${time} ${shown.event} ${describe(shown)}`));
+        : print(printable(`${time.replace('T', ' ')} ${shown.event} ${describe(shown)}`));
       if (hasRoom || isPaused) return;
       // Unread events then wait in the peer, which has a limit for them.
       isPaused = true;

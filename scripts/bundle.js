@@ -3,10 +3,10 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
-import { build } from 'esbuild';
+import { build, transformSync } from 'esbuild';
 import nodes from '../packages/runtime/bin/compiled-nodes.cjs';
 import { bundleStamp, filesBelow } from './readiness.js';
 
@@ -75,7 +75,7 @@ const workspaceSources = {
 const results = await Promise.all(bundles.map(bundle));
 const [nodesCode, libraryCode] = results.map(({ outputFiles }) => outputFiles[0].text);
 const files = [
-  ...results.flatMap(({ outputFiles }) => outputFiles),
+  ...results.flatMap(({ outputFiles }) => outputFiles).map(minifiedIfVega),
   { path: nodes.cacheFile, contents: compiledCodeOf(nodesCode) },
   ...entryFilesOf(libraryCode),
   { path: join(dist, 'library', 'package.json'), contents: '{ "type": "commonjs" }\n' },
@@ -141,6 +141,13 @@ function bundle(options) {
     write: false,
     ...options,
   });
+}
+
+/** Keeps the archive small. Our own code stays readable, for the stack traces in bug reports. */
+function minifiedIfVega(file) {
+  if (!basename(file.path).startsWith('figure-')) return file;
+  const { code } = transformSync(file.text, { minify: true, target: 'node20.12' });
+  return { path: file.path, contents: code };
 }
 
 function compiledCodeOf(source) {

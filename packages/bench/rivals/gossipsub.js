@@ -21,6 +21,7 @@ const [
   { plaintext },
   { yamux },
   { identify },
+  { multiaddr },
 ] = await Promise.all([
   import('libp2p'),
   import('@libp2p/gossipsub'),
@@ -29,6 +30,7 @@ const [
   import('@libp2p/plaintext'),
   import('@libp2p/yamux'),
   import('@libp2p/identify'),
+  import('@multiformats/multiaddr'),
 ]);
 
 const topic = 'bench';
@@ -62,7 +64,24 @@ export async function openGossipsub(graph, heard, messageOf, isSigned) {
   };
 }
 
-function start(isSigned) {
+/** One node that dials these addresses, unsigned, for a process of its own. */
+export async function startGossipsub(others, heard) {
+  // Message IDs are the default: the SHA-256 of the data.
+  const node = await start(false, {});
+  const { pubsub } = node.services;
+  pubsub.subscribe(topic);
+  pubsub.addEventListener('message', ({ detail }) => heard(detail.data));
+  for (const address of others) await node.dial(multiaddr(address));
+  return {
+    address: String(node.getMultiaddrs()[0]),
+    links: (neighborsMin) =>
+      pubsub.getMeshPeers(topic).length < neighborsMin ? 0 : node.getConnections().length,
+    publish: (data) => pubsub.publish(topic, data),
+  };
+}
+
+/** @param unsignedIds unsigned messages have no sender and number, but each text is unique. */
+function start(isSigned, unsignedIds = { msgIdFn: ({ data }) => data }) {
   return createLibp2p({
     addresses: { listen: ['/ip4/127.0.0.1/tcp/0'] },
     transports: [tcp()],
@@ -80,8 +99,7 @@ function start(isSigned) {
         globalSignaturePolicy: isSigned ? 'StrictSign' : 'StrictNoSign',
         emitSelf: false,
         allowPublishToZeroTopicPeers: true,
-        // Unsigned messages have no sender and number, but each text is unique.
-        ...(isSigned ? {} : { msgIdFn: ({ data }) => data }),
+        ...(isSigned ? {} : unsignedIds),
       }),
     },
   });

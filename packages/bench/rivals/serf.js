@@ -45,17 +45,35 @@ export async function startSerf(agents, ports, flags, listener) {
       if (event === 'Failed') listener.failed?.(agent, Number(member));
     });
     const socket = await reach(rpc, child);
-    const send = (command, body) =>
-      socket.write(Buffer.concat([pack({ Command: command, Seq: 0 }), body]));
+    const send = (command, body, Seq = 0) =>
+      socket.write(Buffer.concat([pack({ Command: command, Seq }), body]));
+    /** By sequence number: what receives the headers and bodies that answer a command. */
+    const readers = [(item) => item.Event === 'user' && listener.message?.(agent, textOf(item))];
+    const request = (command, fields, read) => send(command, pack(fields), readers.push(read) - 1);
     send('handshake', pack({ Version: 1 }));
     send('stream', pack({ Type: 'user' }));
-    void listen(socket, (payload) => listener.message?.(agent, payload));
+    void listen(socket, readers);
     all.push({
       process: child,
       known,
       /** Milliseconds from the start of the agent until it knew another one. */
       metMs: () => metMs,
       say: (text) => send('event', pack({ Name: 'bench', Payload: text, Coalesce: false })),
+      trySay: (text) =>
+        new Promise((resolve) => {
+          const fields = { Name: 'bench', Payload: text, Coalesce: false };
+          request('event', fields, (header) => resolve(header.Error));
+        }),
+      ask: (name, replyType, timeoutMs) =>
+        new Promise((resolve, reject) => {
+          const repliers = new Set();
+          const Timeout = timeoutMs * 1e6;
+          request('query', { Name: name, RequestAck: replyType === 'ack', Timeout }, (item) => {
+            if (item.Error) reject(new Error(item.Error));
+            if (item.Type === replyType) repliers.add(item.From);
+            if (item.Type === 'done' || repliers.size === agents) resolve(repliers.size);
+          });
+        }),
     });
   }
   while (all.some(({ known }) => known.size < agents)) await elapsed(tryMs);
@@ -76,18 +94,24 @@ async function reach(port, agent) {
   throw new Error('a serf agent ended during its start; another program may use its port');
 }
 
-/** Events share the connection with the answers to commands, which have no `Event`. */
-async function listen(socket, heard) {
+/** A header has the sequence number of its command; a body may follow it. */
+async function listen(socket, readers) {
+  let read;
   try {
     for await (const item of decodeMultiStream(socket)) {
-      if (item?.Event === 'user') heard(Buffer.from(item.Payload).toString('latin1'));
+      read = readers[item.Seq] ?? read;
+      read(item);
     }
   } catch {
     // The agent has ended.
   }
 }
 
-/** Encodes short strings, small integers and booleans in the old MessagePack format of serf. */
+function textOf({ Payload }) {
+  return Buffer.from(Payload).toString('latin1');
+}
+
+/** Encodes strings, unsigned integers and booleans in the old MessagePack format of serf. */
 function pack(fields) {
   const entries = Object.entries(fields);
   const parts = entries.flatMap(([name, value]) => [packed(name), packed(value)]);
@@ -96,9 +120,13 @@ function pack(fields) {
 
 function packed(value) {
   if (typeof value === 'boolean') return Buffer.of(value ? 0xc3 : 0xc2);
-  if (typeof value === 'number') return Buffer.of(value);
-  const bytes = Buffer.from(value);
-  const isShort = bytes.length < 32;
-  const head = isShort ? [0xa0 | bytes.length] : [0xda, bytes.length >> 8, bytes.length & 0xff];
-  return Buffer.concat([Buffer.from(head), bytes]);
+  if (typeof value === 'number') return headed(0xcf, 8, value);
+  const bytes = Buffer.from(value, 'latin1');
+  const head = bytes.length < 32 ? Buffer.of(0xa0 | bytes.length) : headed(0xdb, 4, bytes.length);
+  return Buffer.concat([head, bytes]);
+}
+
+/** A type byte and a big-endian number. */
+function headed(type, bytes, number) {
+  return Buffer.from(type.toString(16) + number.toString(16).padStart(2 * bytes, '0'), 'hex');
 }

@@ -1,4 +1,5 @@
 /** All benchmarks by name, in the order of docs/PERFORMANCE.md. */
+import { agent } from './agent/agent.js';
 import type { Benchmark } from './benchmark.js';
 import { datagrams } from './datagrams/datagrams.js';
 import { detection } from './detection/detection.js';
@@ -17,6 +18,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   datagrams,
   files,
   processes,
+  agent,
   detection,
   rest,
   seeds,

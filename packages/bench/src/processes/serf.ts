@@ -16,6 +16,10 @@ export interface SerfAgents {
   readonly agents: readonly {
     readonly process: { readonly pid: number; kill(signal: NodeJS.Signals): boolean };
     say(text: string): void;
+    /** The same. Resolves with the agent's error, which is empty if it accepts the text. */
+    trySay(text: string): Promise<string>;
+    /** Resolves with the number of agents that replied: when all have, or after the timeout. */
+    ask(name: string, replyType: 'ack' | 'response', timeoutMs: number): Promise<number>;
     /** Milliseconds from its start until it knew another agent, if it does. */
     metMs(): number | undefined;
   }[];
@@ -28,12 +32,13 @@ export async function withSerf<T>(
   nodes: number,
   listener: SerfListener,
   use: (serf: SerfAgents) => Promise<T>,
+  moreFlags: readonly string[] = [],
 ): Promise<T> {
   const { ports, release } = await claimPorts(2 * nodes);
   let serf: SerfAgents | undefined;
   try {
     const { startSerf } = await import(rivalModule('serf'));
-    const flags = system.split(' ').slice(1);
+    const flags = [...system.split(' ').slice(1), ...moreFlags];
     serf = (await startSerf(nodes, ports, flags, listener)) as SerfAgents;
     return await use(serf);
   } finally {

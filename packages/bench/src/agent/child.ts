@@ -25,30 +25,33 @@ const pauseMs = 200;
 
 await runAsChild(({ system, task, times, settleMs, ...options }: AgentOptions) => {
   const { nodes } = options;
-  return starterOf(system, task === 'query, shell handler')(options, async (network): Promise<Row> => {
-    await elapsed(settleMs);
-    const { overlay, bytesMax: bytes = options.bytes } = network;
-    const pids = task === 'message' ? (overlay?.pids ?? []) : [];
-    const readBefore = await readBytesWhenQuiet(pids, bytes);
-    let readBytes = 0;
-    const all: (number | null)[] = [];
-    for (let n = 0; n <= times; n += 1) {
-      all.push((await network[task === 'message' ? 'publish' : 'ask']?.(n % nodes)) ?? null);
-      readBytes = (await readBytesWhenQuiet(pids, bytes)) - readBefore;
-    }
-    const later = all.slice(1).filter((ms) => ms !== null);
-    const copiesPer = (count = 0) =>
-      pids.length === 0 ? null : readBytes / (all.length * bytes * count);
-    return {
-      bytes: task === 'message' ? bytes : null,
-      firstMs: all[0] ?? null,
-      medianMs: medianOf(later),
-      worstMs: quantileOf(later, 1),
-      incomplete: all.filter((ms) => ms === null).length / all.length,
-      copiesPerReceiver: copiesPer(nodes - 1),
-      copiesPerLink: copiesPer(overlay?.links),
-    };
-  });
+  return starterOf(system, task === 'query, shell handler')(
+    options,
+    async (network): Promise<Row> => {
+      await elapsed(settleMs);
+      const { overlay, bytesMax: bytes = options.bytes } = network;
+      const pids = task === 'message' ? (overlay?.pids ?? []) : [];
+      const readBefore = await readBytesWhenQuiet(pids, bytes);
+      let readBytes = 0;
+      const all: (number | null)[] = [];
+      for (let n = 0; n <= times; n += 1) {
+        all.push((await network[task === 'message' ? 'publish' : 'ask']?.(n % nodes)) ?? null);
+        readBytes = (await readBytesWhenQuiet(pids, bytes)) - readBefore;
+      }
+      const later = all.slice(1).filter((ms) => ms !== null);
+      const copiesPer = (count = 0) =>
+        pids.length === 0 ? null : readBytes / (all.length * bytes * count);
+      return {
+        bytes: task === 'message' ? bytes : null,
+        firstMs: all[0] ?? null,
+        medianMs: medianOf(later),
+        worstMs: quantileOf(later, 1),
+        incomplete: all.filter((ms) => ms === null).length / all.length,
+        copiesPerReceiver: copiesPer(nodes - 1),
+        copiesPerLink: copiesPer(overlay?.links),
+      };
+    },
+  );
 });
 
 function starterOf(system: AgentOptions['system'], hasHandler: boolean): WithNetwork {

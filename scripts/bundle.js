@@ -73,9 +73,10 @@ const workspaceSources = {
 };
 
 const results = await Promise.all(bundles.map(bundle));
-const [nodesCode, libraryCode] = results.map(({ outputFiles }) => outputFiles[0].text);
+const outputs = results.flatMap(({ outputFiles }) => outputFiles).map(compacted);
+const [nodesCode, libraryCode] = outputs.map(({ contents }) => contents);
 const files = [
-  ...results.flatMap(({ outputFiles }) => outputFiles).map(minifiedIfVega),
+  ...outputs,
   { path: nodes.cacheFile, contents: compiledCodeOf(nodesCode) },
   ...entryFilesOf(libraryCode),
   { path: join(dist, 'library', 'package.json'), contents: '{ "type": "commonjs" }\n' },
@@ -143,8 +144,16 @@ function bundle(options) {
   });
 }
 
-/** Keeps the archive small. Our own code stays readable, for the stack traces in bug reports. */
-function minifiedIfVega(file) {
+/**
+ * V8 keeps a source in memory, with two bytes a character if one is beyond Latin-1; esbuild leaves
+ * such characters in comments and patterns. Vega is minified, which keeps the archive small. Our
+ * own code stays readable, for the stack traces in bug reports.
+ */
+function compacted(file) {
+  if (file.path.endsWith('.cjs')) {
+    const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+    return { path: file.path, contents: file.text.replace(/[\x80-\uffff]/g, escaped) };
+  }
   if (!basename(file.path).startsWith('figure-')) return file;
   const { code } = transformSync(file.text, { minify: true, target: 'node20.12' });
   return { path: file.path, contents: code };

@@ -98,9 +98,11 @@ const binaryPattern = /[\0-\x08\x0b\x0e-\x1f]/;
 
 export function eventToJson(event: AgentEvent): JsonEvent {
   if (event.event !== 'message' || event.message.data === undefined) return event;
-  const { data, text, ...rest } = event.message;
-  const isText = isUtf8(data) && !binaryPattern.test(text);
-  const content = isText ? { text: bufferOf(data).toString() } : { base64: base64Of(data) };
+  // Not spread: reading `text` decodes the bytes, which is slow for binary ones.
+  const { data, author, receivedFrom, sentAt, id, signer, topic } = event.message;
+  const rest = { author, receivedFrom, sentAt, id, signer, ...(topic !== undefined && { topic }) };
+  const isText = isUtf8(data) && !binaryPattern.test(event.message.text);
+  const content = isText ? { text: event.message.text } : { base64: base64Of(data) };
   return { event: 'message', message: { ...rest, bytes: data.length, ...content } };
 }
 

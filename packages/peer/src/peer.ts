@@ -207,6 +207,7 @@ export class Peer extends BaseNode {
 
   protected override onBatchEnd(): void {
     this.gossip.forwardPending();
+    this.agent.broadcasts.forwardPending();
   }
 
   protected onMessage(connection: Connection, text: string): void {

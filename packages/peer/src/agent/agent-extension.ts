@@ -36,15 +36,15 @@ export class AgentExtension implements ProtocolExtension {
   readonly members: Members;
   readonly topics: Topics;
   readonly queries: Queries;
+  readonly broadcasts: Broadcasts;
   isStopped = false;
   private readonly context: AgentContext;
   private readonly partners = new Set<Neighbor>();
-  private readonly broadcasts: Broadcasts;
   private readonly answers: Answers;
 
   constructor(
     peer: PeerContext,
-    private readonly parts: BroadcastParts & Overlay,
+    parts: BroadcastParts & Overlay,
     options: Pick<PeerParts, 'profile' | 'signer' | 'readSigned'>,
     recordOffence: AgentContext['recordOffence'],
   ) {
@@ -76,6 +76,7 @@ export class AgentExtension implements ProtocolExtension {
   /** Ends all calls that wait. */
   stop(): void {
     this.isStopped = true;
+    this.broadcasts.forwardPending();
     this.members.stop();
     this.answers.endAll();
   }
@@ -134,7 +135,7 @@ export class AgentExtension implements ProtocolExtension {
 
   /** @returns why the message was dropped, if it was. */
   private handle(text: string, { connection, neighbor }: Source): string | undefined {
-    if (!text.startsWith('Block:') && this.parts.messages.isRecent(text)) return undefined;
+    if (neighbor !== undefined && this.broadcasts.receiveCopy(text, neighbor)) return undefined;
     const message = decodeAgentMessage(text);
     if (message === undefined) return 'malformed agent message';
     if (message.kind === 'answer') {

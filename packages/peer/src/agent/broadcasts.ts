@@ -43,6 +43,8 @@ export class Broadcasts {
   private readonly rateLimits: GossipRateLimits;
   /** Texts in the message list that were not forwarded, so that repair must not send them. */
   private readonly unforwarded = new Map<string, true>();
+  /** To forward at the end of this batch, as gossip is: by then more neighbors have sent a copy. */
+  private readonly pending = new Map<string, { row: number; alreadyHave: NodeId[] }>();
 
   constructor(
     private readonly context: AgentContext,
@@ -124,10 +126,28 @@ export class Broadcasts {
       forward: () => {
         this.unforwarded.delete(text);
         if (isHistory) return;
-        const hasIt = ({ id: other }: Neighbor) => other === from || other === author;
-        messages.history.recordRecipients(row, sendToPartners(this.context, text, hasIt));
+        if (this.pending.size === 0) runtime.requestBatchEnd();
+        this.pending.set(text, { row, alreadyHave: [from, author] });
+        // What this peer says about the content must not overtake it.
+        if (body.type === 'Large') this.forwardPending();
       },
     };
+  }
+
+  /** @returns whether the text is a copy of a recent broadcast, whose sender then needs none. */
+  receiveCopy(text: string, neighbor: Neighbor): boolean {
+    if (broadcastTypeOf(text) === undefined || !this.parts.messages.isRecent(text)) return false;
+    this.pending.get(text)?.alreadyHave.push(neighbor.id);
+    return true;
+  }
+
+  forwardPending(): void {
+    if (this.pending.size === 0) return;
+    for (const [text, { row, alreadyHave }] of this.pending) {
+      const sentTo = sendToPartners(this.context, text, ({ id }) => alreadyHave.includes(id));
+      this.parts.messages.history.recordRecipients(row, sentTo);
+    }
+    this.pending.clear();
   }
 
   /** What repair must hide from a neighbor. A query is over before it could be repaired. */

@@ -38,6 +38,15 @@ describe('a message on a topic', () => {
     expect(status).toMatchObject({ received: 0, duplicates: 0, sent: 0 });
   });
 
+  test('is not sent to a neighbor whose copy has arrived at the same time', () => {
+    const cluster = new AgentCluster().line(subscriber);
+    const neighbors = [7, 8, 9].map((port) => cluster.script(port, 1));
+    const line = cluster.broadcast('Topic', 5, 1, { topic, text: 'x' });
+    for (const neighbor of neighbors.slice(1)) neighbor.sendLine(line);
+    cluster.wait(50);
+    expect(neighbors.map((neighbor) => neighbor.texts('Topic:'))).toEqual([[line], [], []]);
+  });
+
   test('follows subscribe and unsubscribe', () => {
     const cluster = new AgentCluster().line({}, {});
     expect(cluster.publish(1, 'before', { topic }).recipients).toBe(0);

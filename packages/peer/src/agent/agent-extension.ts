@@ -121,6 +121,7 @@ export class AgentExtension implements ProtocolExtension {
 
   /** @returns false if the text is not for the agent. */
   receive(text: string, source: Source): boolean {
+    if (!this.members.list.isActive) return false;
     const { limits, log } = this.context.peer;
     const isLong =
       this.topics.contents.hasFetched &&

@@ -14,6 +14,7 @@ export class PeerControl {
   /** Liveness requests of nodes that are not neighbors. */
   probesAnswered = 0;
   readonly agent: Agent;
+  private headerBytes: number | undefined;
 
   /** @param timersChanged must follow each call that may have set a timer. */
   constructor(
@@ -64,7 +65,9 @@ export class PeerControl {
 
   /** What the longest header and the signature leave of a message. */
   get textBytesMax(): number {
-    return this.parts.context.limits.messageBytesMax - Buffer.byteLength(this.longestMessage(''));
+    // Measured once, since with TLS that takes a signature.
+    this.headerBytes ??= Buffer.byteLength(this.longestMessage(''));
+    return this.parts.context.limits.messageBytesMax - this.headerBytes;
   }
 
   /** Whether other peers would accept a message with this text. */

@@ -1,10 +1,11 @@
 /** Topics: who sees a message, the limits of each topic, and validators. */
 import { LIMITS } from '@hearsay/common/limits';
+import type { Signer } from '@hearsay/common/signatures';
 import type { Verdict } from '@hearsay/peer/agent/agent';
 import { testSigner } from '@hearsay/simulator/testing/mesh-test-cluster';
 import { idAt } from '@hearsay/simulator/testing/peer-cluster';
 import { lastRecordOf, recordsOf } from '@hearsay/simulator/testing/test-cluster';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
 
 const topic = 'builds';
@@ -26,6 +27,14 @@ describe.each(['tcp', 'tls', 'udp'] as const)('over %s', (transport) => {
     expect([...cluster.wait(1_000).textsAt(1), ...cluster.textsAt(2)]).toEqual([]);
     expect(JSON.stringify(cluster.peerAt(2).records)).not.toContain('lines');
   });
+});
+
+test('with TLS a plain message is signed once, as without the agent', () => {
+  const cluster = new AgentCluster({ transport: 'tls' }).line({}, {});
+  cluster.publish(1, 'first');
+  const sign = vi.spyOn(cluster.signers.get(1) as Signer, 'sign');
+  cluster.publish(1, 'second');
+  expect(sign).toHaveBeenCalledTimes(1);
 });
 
 describe('a message on a topic', () => {

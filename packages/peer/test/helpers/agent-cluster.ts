@@ -25,6 +25,7 @@ interface AgentClusterOptions extends PeerClusterOptions {
 
 /** Peers on a given graph, named by their ports. They look for no other neighbors. */
 export class AgentCluster extends PeerCluster<AgentClusterOptions> {
+  readonly signers = new Map<number, PeerOptions['signer']>();
   private readonly events = new Map<number, AgentEvent[]>();
 
   start(port: number, neighbors: readonly number[] = [], description: Description = {}): this {
@@ -37,6 +38,7 @@ export class AgentCluster extends PeerCluster<AgentClusterOptions> {
       neighbors: neighbors.map(addressAt),
       settings: { neighborsMin: Math.max(1, neighbors.length) },
     };
+    this.signers.set(port, options.signer);
     this.spawn(addressAt(port), options);
     const events: AgentEvent[] = [];
     this.events.set(port, events);

@@ -2,6 +2,7 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { isObject, type TopicLimits } from '@hearsay/common/protocol/agent-message';
 import { tagsProblem, topicProblem } from '@hearsay/peer/agent/checks';
+import { publishPace } from '@hearsay/peer/gossip/gossip-rate-limits';
 import { type PeerValues, peerProgram, usesSeeds } from '@hearsay/peer/options';
 import { bytesOf } from '@hearsay/peer/profile-values';
 import { integer } from '@hearsay/runtime/cli/option-values';
@@ -144,12 +145,12 @@ function seedSource(
  */
 function publishLimits({ transport, overlay }: PeerValues, { publishRate }: PeerOptions) {
   const isUdp = transport === 'udp';
-  const max = isUdp ? LIMITS.ownMessagesPerSecondMax : LIMITS.neighborMessagesPerSecondMax;
-  const accepted = isUdp || overlay === 'mesh' ? max : LIMITS.strangerMessagesPerSecondMax;
+  const { burst, perSecond } = publishPace(LIMITS, isUdp);
+  const max = isUdp ? perSecond : LIMITS.neighborMessagesPerSecondMax;
+  const accepted = overlay === 'mesh' ? max : perSecond;
   const rates = integer({ min: 1, max, example: accepted });
   return {
     publishRate: readValue('publishRate', publishRate ?? accepted, rates),
-    // The rest is for messages that were delayed and arrive together.
-    publishBurst: 0.8 * (isUdp ? LIMITS.ownMessagesMax : LIMITS.strangerMessagesMax),
+    publishBurst: burst,
   };
 }

@@ -33,6 +33,8 @@ import { UdpGossip } from './udp/udp-gossip.js';
 
 export class Peer extends BaseNode {
   readonly control: PeerControl;
+  /** Called when the peer ends, before its last records. */
+  onStopping: (() => void) | undefined;
   private readonly context: PeerContext;
   private readonly discovery: Discovery;
   private readonly neighbors: Neighbors;
@@ -186,6 +188,7 @@ export class Peer extends BaseNode {
   }
 
   protected onStop(reason: string): void {
+    this.onStopping?.();
     this.discovery.stop();
     this.files?.stop();
     this.agent.stop();

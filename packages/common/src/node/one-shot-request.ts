@@ -14,6 +14,12 @@ export type OneShotRequestOutcome =
   | { readonly kind: 'answered'; readonly fingerprint: Fingerprint | undefined }
   | { readonly kind: 'failed'; readonly reason: CloseReason | 'unanswered' };
 
+/** Unlike a refusal, a timeout may be a lost packet. */
+export function isTimeout(outcome: OneShotRequestOutcome): boolean {
+  if (outcome.kind !== 'failed') return false;
+  return outcome.reason === 'unanswered' || outcome.reason.endsWith('timed-out');
+}
+
 export interface OneShotRequestOptions {
   readonly to: Address;
   /** Nothing is sent if it is empty. */

@@ -3,7 +3,7 @@
  * connection if it is a neighbor, otherwise over one of their own.
  */
 import { addressOf, type NodeId } from '@hearsay/common/address';
-import { OneShotRequest } from '@hearsay/common/node/one-shot-request';
+import { isTimeout, OneShotRequest } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import { type AnswerPart, encodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
@@ -152,9 +152,9 @@ export class Answers {
     new OneShotRequest(connections, timers, runtime.monotonicMs(), request, (outcome) => {
       this.sendingCount -= 1;
       if (outcome.kind !== 'failed') return;
-      const isTimeout = outcome.reason === 'unanswered' || outcome.reason.endsWith('timed-out');
-      if (isTimeout && attempt < attemptsMax) this.dial(id, peer, text, attempt + 1);
-      else fail(isTimeout ? 'timed-out' : outcome.reason);
+      if (!isTimeout(outcome)) fail(outcome.reason);
+      else if (attempt < attemptsMax) this.dial(id, peer, text, attempt + 1);
+      else fail('timed-out');
     });
   }
 }

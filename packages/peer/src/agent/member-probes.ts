@@ -4,7 +4,7 @@
  * round-trip times for a user.
  */
 import { addressOf } from '@hearsay/common/address';
-import type { OneShotRequest } from '@hearsay/common/node/one-shot-request';
+import { isTimeout, type OneShotRequest } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { PeerContext } from '../context.js';
 import { probeAddress } from '../liveness/liveness-probe.js';
@@ -90,8 +90,7 @@ export class MemberProbes {
       addressOf(claim.address),
       (outcome) => {
         if (outcome.kind === 'answered') entry.rttMs = Math.round(10 * request.elapsedMs) / 10;
-        const isTimeout = outcome.kind === 'failed' && /timed-out|unanswered/.test(outcome.reason);
-        if (isTimeout && attempts > 1)
+        if (isTimeout(outcome) && attempts > 1)
           return this.probe(entry, answerTimeoutMs, attempts - 1, done);
         // A member that has spoken since is alive.
         const isSilent = outcome.kind === 'failed' && outcome.reason !== 'no-resources';

@@ -5,6 +5,7 @@ import type { ControlChannel, ControlListener } from '@hearsay/common/node/contr
 import { failure, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent, Member } from '../agent/agent.js';
+import { publishPace } from '../gossip/gossip-rate-limits.js';
 import { ControlSession, type Replier, type SessionOwner } from './control-session.js';
 import {
   CONTROL_LIMITS,
@@ -39,13 +40,8 @@ export class ControlServer implements SessionOwner {
     private readonly peer: ControlledPeer,
     readonly limits: ControlLimits = CONTROL_LIMITS,
   ) {
-    // What a neighbor accepts that does not have this peer on its list yet.
-    const [burst, perSecond] =
-      peer.transport === 'udp'
-        ? [LIMITS.ownMessagesMax, LIMITS.ownMessagesPerSecondMax]
-        : [LIMITS.strangerMessagesMax, LIMITS.strangerMessagesPerSecondMax];
-    // The rest of the burst is for messages that were delayed and arrive together.
-    this.publishRate = new TokenBucket(0.8 * burst, perSecond);
+    const { burst, perSecond } = publishPace(LIMITS, peer.transport === 'udp');
+    this.publishRate = new TokenBucket(burst, perSecond);
     this.publishesPerSecond = perSecond;
   }
 

@@ -52,11 +52,7 @@ interface Run {
 /** Runs handlers for a peer's events, and ends them before its last record. */
 export function attachHandlers(peer: Peer, parts: HandlerParts): void {
   const handlers = new Handlers(peer.control.agent, parts);
-  const stopping = peer.stopping.bind(peer);
-  peer.stopping = (reason) => {
-    handlers.stop();
-    stopping(reason);
-  };
+  peer.onStopping = () => handlers.stop();
 }
 
 class Handlers {

@@ -1,8 +1,8 @@
 // `npm test` runs `core` (the protocol, in virtual time), `tidy` (rules for sources and documents)
 // and `quick` (a network of real processes, the library, the commands of README.md and START.md).
 // `test:all` adds `tools` (pure parts of the lab, the page and the benchmarks), `unit` (sockets,
-// files, processes), `lab` (other people's programs), `e2e` (networks, and all documents) and
-// `crowd` (networks and installs that need the whole machine).
+// files, processes), `lab` (other people's programs), `released` (what earlier releases promised),
+// `e2e` (networks, and all documents) and `crowd` (networks and installs that need the whole machine).
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
@@ -85,6 +85,10 @@ export default defineConfig({
         },
       },
       { extends: true, test: { ...realTime, name: 'lab', include: programs } },
+      {
+        extends: true,
+        test: { ...realTime, name: 'released', include: ['test/released/*.test.ts'] },
+      },
       {
         extends: true,
         test: {

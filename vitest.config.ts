@@ -2,7 +2,8 @@
 // and `quick` (a network of real processes, the library, the commands of README.md and START.md).
 // `test:all` adds `tools` (pure parts of the lab, the page and the benchmarks), `unit` (sockets,
 // files, processes), `lab` (other people's programs), `released` (what earlier releases promised),
-// `e2e` (networks, and all documents) and `crowd` (networks and installs that need the whole machine).
+// `e2e` (networks, and all documents) and `crowd` (networks and installs that need the whole
+// machine).
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';

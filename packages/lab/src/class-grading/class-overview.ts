@@ -52,8 +52,8 @@ export function rowFor(
 /** Writes the table and the page. Throws if that fails. */
 export function writeOverview(
   rows: readonly ClassRow[],
-  { out, setup, title }: OverviewOptions,
+  { out, setup: { rubric }, title }: OverviewOptions,
 ): void {
   replaceFile(join(out, classFiles.table), marksTable(rows));
-  replaceFile(join(out, classFiles.page), classPage(title, setup.rubric.title, rows));
+  replaceFile(join(out, classFiles.page), classPage(title, rubric.title, rows, rubric.items));
 }

@@ -5,6 +5,7 @@
  */
 
 import { pluralize } from '@hearsay/common/pluralize';
+import type { RubricItem } from '../grading/rubric.js';
 import { html, Markup } from '../reports/html.js';
 import { pageOf } from '../reports/page.js';
 import { style } from '../reports/page-style.js';
@@ -22,6 +23,7 @@ const classStyle = new Markup(`
   min-height: 1px; }
 .costs li { display: grid; grid-template-columns: minmax(0, 1fr) 200px 90px; gap: 4px 16px;
   padding: 8px 0; border-top: 1px solid var(--line); align-items: center; }
+.costs code { display: block; font-size: 13px; }
 .costs li > :last-child, table .number { text-align: right; font-variant-numeric: tabular-nums; }
 .strip { display: flex; gap: 2px; height: 12px; min-width: 120px; }
 .strip i { background: var(--tone); border-radius: 2px; min-width: 2px; }
@@ -43,8 +45,14 @@ td:nth-child(3) { width: 40%; }
 }
 `);
 
-/** The whole page. @param rubric its title. */
-export function classPage(title: string, rubric: string, rows: readonly ClassRow[]): string {
+/** The whole page. @param rubric its title. @param items its items, which have the ids. */
+export function classPage(
+  title: string,
+  rubric: string,
+  rows: readonly ClassRow[],
+  items: readonly RubricItem[] = [],
+): string {
+  const ids = new Map(items.map(({ item, id }) => [item, id]));
   const graded = rows.filter(({ items, earned }) => scoreOf(items, earned) !== undefined);
   const openCount = graded.filter(({ open }) => open > 0).length;
   const possible = rows[0]?.possible ?? 0;
@@ -62,7 +70,7 @@ ${openCount > 0 && html`<span class="unknown"><b>${openCount}</b> with open poin
       html`<h2>Distribution of points</h2>${pointsHistogram(graded, possible)}`,
       html`<h2>Items that cost the most</h2>
 <p class="soft">Points that were lost, on average. Hatched
-parts are open: staff decides.</p>${lostPointsList(graded)}`,
+parts are open: staff decides.</p>${lostPointsList(graded, ids)}`,
     ],
     html`<h2>Students</h2><table><thead><tr><th>student</th>
 <th class="number">points</th><th>items</th></tr></thead>
@@ -90,7 +98,10 @@ function pointsHistogram(rows: readonly ClassRow[], possible: number): Markup {
 }
 
 /** The items, sorted by the average number of points lost. */
-function lostPointsList(rows: readonly ClassRow[]): Markup {
+function lostPointsList(
+  rows: readonly ClassRow[],
+  ids: ReadonlyMap<string, string | undefined>,
+): Markup {
   const items = (rows[0]?.items ?? []).map(({ item, points }, index) => {
     const all = rows.flatMap(({ items: own }) => own[index] ?? []);
     const sum = (key: keyof Points): number => all.reduce((total, one) => total + one[key], 0);
@@ -100,7 +111,12 @@ function lostPointsList(rows: readonly ClassRow[]): Markup {
   return html`<ol class="costs">${sorted.map(({ item, points, earned, lost, open }) => {
     const average = formatPoints(lost / rows.length);
     const sign = average === '0' ? '' : '−';
-    return html`<li><span>${item}</span><span class="strip">${barOf({ earned, lost, open })}</span
+    const id = ids.get(item);
+    const name = [
+      item,
+      id && html` <code class="soft" title="its name in corrections">${id}</code>`,
+    ];
+    return html`<li><span>${name}</span><span class="strip">${barOf({ earned, lost, open })}</span
 ><span class="soft" title="on average">${sign}${average} of ${formatPoints(points)}</span></li>`;
   })}</ol>`;
 }

@@ -7,7 +7,7 @@ import { mkdir, rename } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { asDraft, type GradingSetup, gradeAndWrite } from '../grading/grading-setup.js';
-import { scoredExpectations } from '../grading/rubric.js';
+import { scoredExpectations, withoutIds } from '../grading/rubric.js';
 import type { GradedProgram } from '../grading/start-problem.js';
 import type { ScenarioReport } from '../scenarios/outcome.js';
 import { runSuite } from '../scenarios/suite-run.js';
@@ -157,7 +157,8 @@ function gradeReports(
 }
 
 function gradingHashOf(student: string, { rubric, corrections }: GradingSetup): string {
-  const { title, items } = rubric;
+  const { title } = rubric;
+  const items = withoutIds(rubric.items);
   const decided = [...(corrections.get(student) ?? [])];
   return jsonHash({ student, title, items, corrections: decided, weighing: gradingVersion });
 }

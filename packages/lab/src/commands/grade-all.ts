@@ -158,6 +158,7 @@ export const gradeAllCommand = defineSubcommand(
       areAll: true,
     });
     if (!setup.ok) return printProblems(setup.error);
+    printProblems(setup.value.warnings);
     const corrections = [...setup.value.corrections.values()].flatMap((one) => [...one]);
     if (corrections.length > 0) {
       const source = files.corrections ?? defaultCorrectionsFile;

@@ -110,6 +110,7 @@ export const gradeCommand = defineSubcommand(program, async (settings, [folderAr
   const correctable = { submissions, areAll: false };
   const loadedSetup = loadGradingSetup(settings.rubric, settings.corrections, correctable);
   if (!loadedSetup.ok) return printProblems(loadedSetup.error);
+  printProblems(loadedSetup.value.warnings);
   const setup = settings.quick ? asDraft(loadedSetup.value) : loadedSetup.value;
   const folder = createRunFolder(settings.runs, name, Date.now());
   const { style, print } = commandOutput(settings.json);

@@ -126,13 +126,14 @@ async function mergeClassShards(
   const correctable = { submissions, areAll: true };
   const corrections = hasCorrections ? loadCorrections(file, rubric, correctable) : undefined;
   if (corrections?.ok === false) return { code: printProblems(corrections.error) };
+  printProblems(corrections?.value.warnings ?? []);
   const worksheet = moodle === undefined ? undefined : loadWorksheet(moodle);
   if (worksheet?.ok === false) return worksheet.error;
   makeFolder(out);
   const lock = lockFolder(out);
   if (!lock.ok) return `process ${lock.error} grades into ${relative('', out)}`;
   try {
-    const rows = await mergeClass(shards, out, corrections?.value);
+    const rows = await mergeClass(shards, out, corrections?.value.corrections);
     if (!rows.ok) return rows.error;
     output.print([
       ...unfinishedLines(shards),

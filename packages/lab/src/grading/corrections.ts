@@ -8,10 +8,11 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { closest } from 'fastest-levenshtein';
 import { z } from 'zod';
+import { roundPoints } from '../reports/points.js';
 import type { Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 import type { Correction } from './grade.js';
-import type { Rubric } from './rubric.js';
+import { isNamed, type Rubric, type RubricItem, stableName, wasNamed } from './rubric.js';
 import {
   findStudent,
   type NamedSubmission,
@@ -32,8 +33,15 @@ export const correctionsSchema = z.record(
   ),
 );
 
-/** Corrections by the submission's student, then by the item's text. */
+/** Corrections by the submission's student, then by the item's current title. */
 export type Corrections = ReadonlyMap<string, ReadonlyMap<string, Correction>>;
+
+/** The corrections of a file. */
+export interface LoadedCorrections {
+  readonly corrections: Corrections;
+  /** Corrections that can be read in two ways, each with the reading that counts. */
+  readonly warnings: readonly Problem[];
+}
 
 /** The submissions and items that corrections can name. */
 export interface CorrectableSubmissions {
@@ -52,8 +60,11 @@ export function loadCorrections(
   file: string | undefined,
   { items }: Rubric,
   { submissions, areAll }: CorrectableSubmissions,
-): Result<Corrections, readonly Problem[]> {
-  if (file === undefined && !existsSync(defaultCorrectionsFile)) return success(new Map());
+): Result<LoadedCorrections, readonly Problem[]> {
+  const found = new Map<string, Map<string, Correction>>();
+  const warnings: Problem[] = [];
+  const loaded = success({ corrections: found, warnings });
+  if (file === undefined && !existsSync(defaultCorrectionsFile)) return loaded;
   const document = readYamlFile(
     file ?? defaultCorrectionsFile,
     correctionsSchema,
@@ -62,36 +73,86 @@ export function loadCorrections(
   );
   if (!document.ok) return document;
   const { value, problemAt } = document.value;
-  const rubricItems = new Map(items.map((one) => [normalizeName(one.item), one]));
-  const found = new Map<string, Map<string, Correction>>();
+  const all = Object.values(value).flatMap((corrections) => Object.entries(corrections));
   const problems = Object.entries(value).flatMap(([name, corrections]) => {
     const student = findStudent(name, submissions);
     if (student === undefined && areAll)
       return problemAt([name], unknownStudentFix(name, submissions));
     const decided = found.get(student ?? name) ?? new Map<string, Correction>();
     if (student !== undefined) found.set(student, decided);
-    return Object.entries(corrections).flatMap(([given, correction]) => {
-      const { item, points: pointsMax } = rubricItems.get(normalizeName(given)) ?? {};
-      if (item === undefined || pointsMax === undefined) {
-        const guess = mostSimilarItem(normalizeName(given), [...rubricItems.keys()]);
-        return problemAt([name, given], `the rubric has no such item: is it \`${guess}\`?`);
+    return Object.entries(corrections).flatMap(([given, { points, because }]) => {
+      const { parts, doubt } = readingOf(given, points, items, Object.keys(corrections), all);
+      if (parts.length === 0) return problemAt([name, given], unknownItemFix(given, items));
+      if (points > worthOf(parts)) {
+        const fix = `the item is worth ${worthOf(parts)} points at most`;
+        return problemAt([name, given, 'points'], fix);
       }
-      // One student may be listed under two names.
-      if (!isDeepStrictEqual(decided.get(item) ?? correction, correction)) {
+      if (doubt !== undefined && student !== undefined)
+        warnings.push(problemAt([name, given], doubt));
+      // The points fill one part after the other.
+      return parts.flatMap((part, index) => {
+        const left = Math.max(0, points - worthOf(parts.slice(0, index)));
+        const share = Math.min(part.points, index === 0 ? left : roundPoints(left));
+        const correction = { points: share, because };
+        const before = decided.get(part.item) ?? correction;
+        decided.set(part.item, correction);
+        if (isDeepStrictEqual(before, correction)) return [];
+        // A student and an item may each be listed under two names.
         const corrected = escapeControlCharacters(student ?? name);
-        const fix = `\`${corrected}\` has two corrections of this item: keep one`;
+        const fix = `\`${corrected}\` has two corrections of \`${stableName(part)}\`: keep one`;
         return problemAt([name, given], fix);
-      }
-      decided.set(item, correction);
-      if (correction.points <= pointsMax) return [];
-      return problemAt([name, given, 'points'], `the item is worth ${pointsMax} points at most`);
+      });
     });
   });
-  return problems.length > 0 ? failure(problems) : success(found);
+  return problems.length > 0 ? failure(problems) : loaded;
 }
 
-/** The item that begins with these words, or else the one with the fewest other letters. */
-function mostSimilarItem(given: string, items: readonly string[]): string {
-  const start = given.toLowerCase();
-  return items.find((item) => item.toLowerCase().startsWith(start)) ?? closest(given, items);
+/**
+ * The items that a correction decides. The name of an item that was split stands for all its parts.
+ * If one part has kept the title, the title can also mean that part alone, and the file has to show
+ * which is meant.
+ *
+ * @param siblings the names of the student's corrections. @param all the corrections of the file.
+ */
+function readingOf(
+  name: string,
+  points: number,
+  items: readonly RubricItem[],
+  siblings: readonly string[],
+  all: readonly (readonly [string, Correction])[],
+): { readonly parts: readonly RubricItem[]; readonly doubt?: string } {
+  const current = items.findLast((item) => isNamed(item, name));
+  const others = items.filter((item) => item !== current && wasNamed(item, name));
+  if (current === undefined) return { parts: others };
+  const isDecided = (item: RubricItem) => siblings.some((sibling) => isNamed(item, sibling));
+  if (others.every(isDecided)) return { parts: [current] };
+  const whole = [current, ...others];
+  if (points > current.points) return { parts: whole };
+  // One correction with more points than the part has shows that the file is older than the split.
+  const isOlder = all.some(([other, one]) => other === name && one.points > current.points);
+  const parts = isOlder ? whole : [current];
+  const rest = others.map((item) => `\`${stableName(item)}\``).join(' and ');
+  const doubt =
+    `this item had ${worthOf(whole)} points before ${rest} was split off, and has ` +
+    `${current.points} now. The lab reads the correction as ${points} of ${worthOf(parts)}. ` +
+    `Replace the title by \`${stableName(current)}\`; if you mean ${points} of ` +
+    `${worthOf(whole)}, also give ${rest} 0 points`;
+  return { parts, doubt };
+}
+
+function worthOf(items: readonly RubricItem[]): number {
+  // Fewer digits drop the rounding errors of the sum.
+  return Number(items.reduce((sum, { points }) => sum + points, 0).toPrecision(15));
+}
+
+/** Suggests the item that begins with these words, or else the one with the most similar name. */
+function unknownItemFix(given: string, items: readonly RubricItem[]): string {
+  const wanted = normalizeName(given);
+  const names = items.flatMap((item) => [stableName(item), item.item]).map(normalizeName);
+  const name =
+    names.find((one) => one.toLowerCase().startsWith(wanted.toLowerCase())) ??
+    closest(wanted, names);
+  const found = items.find((item) => isNamed(item, name) && item.id !== undefined);
+  const guess = found === undefined ? `\`${name}\`` : `\`${found.id}\` (${found.item})`;
+  return `the rubric has no such item: is it ${guess}?`;
 }

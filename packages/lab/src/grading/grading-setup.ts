@@ -9,7 +9,12 @@ import { writeGrade } from '../reports/write-report.js';
 import type { ScenarioReport } from '../scenarios/outcome.js';
 import { findFolderWith } from '../submission/program-folder.js';
 import type { Problem } from '../yaml/problem.js';
-import { type CorrectableSubmissions, type Corrections, loadCorrections } from './corrections.js';
+import {
+  type CorrectableSubmissions,
+  type Corrections,
+  type LoadedCorrections,
+  loadCorrections,
+} from './corrections.js';
 import { type Grade, gradeOf } from './grade.js';
 import { loadRubric, type Rubric } from './rubric.js';
 import { type GradedProgram, startProblem } from './start-problem.js';
@@ -25,12 +30,12 @@ export function loadGradingSetup(
   rubricFile: string,
   correctionsFile: string | undefined,
   submissions: CorrectableSubmissions,
-): Result<GradingSetup, readonly Problem[]> {
+): Result<GradingSetup & LoadedCorrections, readonly Problem[]> {
   const rubric = loadRubric(rubricFile);
   if (!rubric.ok) return rubric;
   const corrections = loadCorrections(correctionsFile, rubric.value, submissions);
   if (!corrections.ok) return corrections;
-  return success({ rubric: rubric.value, corrections: corrections.value });
+  return success({ rubric: rubric.value, ...corrections.value });
 }
 
 /** The same setup for a draft. All reports show the title of the rubric. */

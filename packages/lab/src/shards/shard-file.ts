@@ -9,6 +9,7 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { z } from 'zod';
 import { replaceFile } from '../class-grading/saved-grading.js';
+import { type Rubric, withShippedIds } from '../grading/rubric.js';
 import type { Shard } from './shard.js';
 
 const fileName = 'shard.json';
@@ -86,7 +87,9 @@ function readShardFile(folder: string): Result<FoundShard, string> {
     return failure(`${folder} has no ${fileName}: name folders that were written with --shard`);
   }
   try {
-    return success({ ...fileSchema.parse(JSON.parse(text)), folder });
+    const file = fileSchema.parse(JSON.parse(text));
+    if (file.job.rubric) file.job.rubric = withShippedIds(file.job.rubric as Rubric);
+    return success({ ...file, folder });
   } catch {
     return failure(`${join(folder, fileName)} is damaged: copy it again, or repeat this part`);
   }

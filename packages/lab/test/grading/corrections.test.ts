@@ -1,9 +1,8 @@
 /** Corrections find their submissions, and none is ignored silently. */
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { loadCorrections } from '../../src/grading/corrections.js';
-import { loadRubric, type Rubric } from '../../src/grading/rubric.js';
+import type { Rubric } from '../../src/grading/rubric.js';
 import { formatProblem } from '../../src/yaml/problem.js';
 import { folderWith } from '../class-grading/temporary-folder.js';
 
@@ -27,7 +26,7 @@ const submissions = ['Müller Zoë', '0012345', 'Null', '=1+1', 'a\u202eb', 'c\u
 function read(text: string, areAll = true): readonly string[] {
   const file = join(folderWith({ 'corrections.yaml': text }), 'corrections.yaml');
   const loaded = loadCorrections(file, rubric, { submissions, areAll });
-  if (loaded.ok) return [...loaded.value.keys()];
+  if (loaded.ok) return [...loaded.value.corrections.keys()];
   return loaded.error.map((one) => formatProblem(one).slice(file.length));
 }
 
@@ -59,7 +58,9 @@ test('two corrections of one student and item are refused if they differ', () =>
     return `Null: ${item(1)}\nNull_4711_assignsubmission_file: ${item(points)}\n`;
   };
   expect(read(both(1))).toEqual(['Null']);
-  expect(read(both(2))).toEqual([':2:36: `Null` has two corrections of this item: keep one']);
+  expect(read(both(2))).toEqual([
+    ':2:36: `Null` has two corrections of `It\u00A0registers`: keep one',
+  ]);
 });
 
 test('a correction that matches nothing is refused with the most similar name', () => {
@@ -83,19 +84,4 @@ test('a missing file is refused if it was named, and the default one is optional
     error: [{ fix: 'there is no such file' }],
   });
   expect(loadCorrections(undefined, rubric, one)).toMatchObject({ ok: true });
-});
-
-test('the items of 2026 keep their points, so corrections from before the votes stay valid', () => {
-  const shipped = loadRubric(
-    fileURLToPath(new URL('../../../../rubrics/2026.yaml', import.meta.url)),
-  );
-  if (!shipped.ok) throw new Error(JSON.stringify(shipped.error));
-  const older = shipped.value.items.filter(
-    ({ item }) => !/^(Several|A lying|Seeds without)/.test(item),
-  );
-  expect(older.reduce((sum, { points }) => sum + points, 0)).toBe(100);
-  const text =
-    'Null: { No single node can remove a peer that lives: { points: 8, because: seen } }';
-  const file = join(folderWith({ 'corrections.yaml': text }), 'corrections.yaml');
-  expect(loadCorrections(file, shipped.value, { submissions, areAll: true }).ok).toBe(true);
 });

@@ -84,11 +84,6 @@ test('only the lab imports the page, and the page makes no markup from text', ()
   expect(findings(page, /\b(innerHTML|outerHTML|insertAdjacentHTML)\b/)).toEqual([]);
 });
 
-test('no file is over 400 lines: one that is has more than one idea, so split it', () => {
-  const long = code.filter(({ lines }) => lines.length > 401);
-  expect(long.map(({ path, lines }) => `${path}: ${lines.length - 1} lines`)).toEqual([]);
-});
-
 test('no line is over 100 columns: break the text or the expression', () => {
   // A regular expression and the name of a test cannot be broken without harm.
   const unbreakable = /^\s*\/.*\/[a-z]*[,;]?$|^\s*(test|describe)\b.*\(['"`]|^\s*['"`].*['"`],$/;

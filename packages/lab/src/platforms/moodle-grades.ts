@@ -50,17 +50,22 @@ export function writeMoodleGrades(
   file: string,
 ): string[] {
   const grades = worksheetGradesOf(rows, submissions);
-  const { text, filled, missing, scaledTo } = fillWorksheet(worksheet, grades);
+  const { text, filled, missing, zeros, scaledTo } = fillWorksheet(worksheet, grades);
   replaceFile(file, text);
   const open = rows.filter((row) => row.open > 0 && scoreOf(row.items, row.earned) !== undefined);
   const possible = formatPoints(grades[0]?.possible ?? 0);
   const scale = scaledTo === undefined ? '' : `, scaled from ${possible} to ${scaledTo} points`;
+  const notes: [string, readonly string[]][] = [
+    ['open points count as 0 there', open.map(({ student }) => student)],
+    ['not there, or there several times', missing],
+    ['Moodle may skip a grade of 0, so enter it by hand for', zeros],
+    ['lines without a student, which are left out', worksheet.otherLines.map(String)],
+  ];
   return [
     `Moodle: ${relative('', file)} has ${pluralize(filled, 'grade')}${scale}`,
-    ...(open.length > 0 ? [`  open points count as 0 there: ${namesOf(open)}`] : []),
-    ...(missing.length > 0
-      ? [`  not there, or there several times: ${missing.map(printable).join(', ')}`]
-      : []),
+    ...notes
+      .filter(([, names]) => names.length > 0)
+      .map(([note, names]) => `  ${note}: ${names.map(printable).join(', ')}`),
   ];
 }
 
@@ -70,8 +75,4 @@ export function oldWorksheetLines(file: string): string[] {
   return isOld
     ? [`Moodle: ${relative('', file)} is from an earlier time; renew it with --moodle`]
     : [];
-}
-
-function namesOf(rows: readonly ClassRow[]): string {
-  return rows.map(({ student }) => printable(student)).join(', ');
 }

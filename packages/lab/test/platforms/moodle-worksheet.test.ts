@@ -112,18 +112,78 @@ test('any table keeps its cells', () => {
   );
 });
 
-test('a file that is no worksheet is refused with what to do', () => {
+const [, maria = '', jun = ''] = worksheet.split('\r\n');
+const linesOf = (...lines: string[]): string => `${lines.join('\r\n')}\r\n`;
+
+test.each([
+  ['a row of empty cells', linesOf(header, maria, ',,,,,,,,,', jun, ',,,,,,,,,')],
+  ['a line of spaces', linesOf(header, maria, jun, ' ')],
+  ['empty lines above the header', linesOf('', ' ', header, '', maria, jun)],
+  ["Excel's line for the separator", linesOf('sep=,', header, maria, jun)],
+  ['a title and a row of sums', linesOf('Grades; 2026', header, maria, jun, 'Sum,,,,0,200,,,,')],
+  ['a row that ends early', linesOf(header, maria.slice(0, -1), jun)],
+  ['line ends of two kinds', `${header}\r\n${maria}\n${jun}\r`],
+  ['UTF-16', Buffer.from(worksheet, 'utf16le')],
+])('a worksheet with %s gives the same file for Moodle as a clean one', (_, text) => {
+  expect(fill(text, grade())).toEqual(fill(worksheet, grade()));
+});
+
+test('the separator is that of the header, also below a line for the separator', () => {
+  const table = 'ID;Name;Bewertung;Bestwertung\nP1;Maria Garcia;;10\nP2;Jun Kim;1,5; 10,00 \n';
+  expect(fill(`\ufeffsep=;\n${table}`, grade({ earned: 50 })).text).toBe(
+    `\ufeff${table.replace(';;', ';5;')}`,
+  );
+});
+
+test.each([
+  [
+    Buffer.from('Identifier,Name\nP1,Jos\xe9\n', 'latin1'),
+    'is not in UTF-8: save it as "CSV UTF-8"',
+  ],
+  [Buffer.from('PK\x03\x04\xff', 'latin1'), 'is a workbook or an archive: save it as "CSV UTF-8"'],
+  ['', 'has no header'],
+  ['<!DOCTYPE html>\n<title>Log in</title>\n', 'has no header'],
+  [linesOf(header, ',,,,,,,,,'), 'has no students'],
+  [linesOf(header, `${maria}"see`), 'is not valid CSV'],
+  [linesOf(header, `${maria}good, but late`), 'has more cells in line 2 than in its header'],
+  [
+    linesOf('sep=,', header, `${maria}"two\r\nlines"`, '', jun.replace('-,100', 'late,100')),
+    'has the grade "late" and the maximum "100.00" in line 6',
+  ],
+  [linesOf(header, maria, jun.replace('100.00', '50')), 'and the maximum "50" in line 3'],
+  ['Status,Maximum,Grade,Name,ID\nSubmitted,10,,Maria,P1\n', 'numbers in its first column'],
+  ['Identifier,Full name,Status,Grade\nP1,Maria,Submitted,-\n', 'has no column with the maximum'],
+])('a file that is no worksheet is refused for its true cause (%#)', (content, cause) => {
+  const loaded = loadWorksheet(join(folderWith({ 'ours.csv': content }), 'ours.csv'));
+  expect(loaded).toEqual({ ok: false, error: expect.stringContaining(cause) });
+  expect(loaded).not.toMatchObject({ error: expect.stringContaining('scale') });
+});
+
+test('the refusal names a scale if the assignment has one, and a file that is missing', () => {
   const folder = folderWith({
-    'latin.csv': Buffer.from('Identifier,Name\nP1,Jos\xe9\n', 'latin1'),
-    'scale.csv': 'Identifier,Full name,Status,Grade,Scale\nP1,Maria,Submitted,-,"good, bad"\n',
+    'ours.csv': 'Identifier,Full name,Status,Grade,Scale\nP1,Maria,Submitted,-,"good, bad"\n',
   });
   const errorOf = (name: string): string => {
     const loaded = loadWorksheet(join(folder, name));
     return loaded.ok ? '' : loaded.error;
   };
-  expect(errorOf('latin.csv')).toMatch(/latin\.csv is not in UTF-8: save it as "CSV UTF-8"/);
-  expect(errorOf('scale.csv')).toMatch(/scale\.csv has no column with the maximum grade/);
+  expect(errorOf('ours.csv')).toMatch(/ours\.csv has no column .* with points, not with a scale/);
   expect(errorOf('none.csv')).toMatch(/none\.csv cannot be read: ENOENT/);
+});
+
+test('the lab names the students with a grade of 0, and the lines that it leaves out', () => {
+  const loaded = readWorksheet(Buffer.from(linesOf('sep=,', 'Title', header, maria, jun, 'End')));
+  if (!loaded.ok) throw new Error(loaded.error);
+  const rows = [
+    { ...rowOf(sampleGrade('Garcia Maria')), open: 0 },
+    { ...rowOf(sampleGrade('Kim Jun')), open: 0, earned: 0 },
+  ];
+  const file = join(folderWith(), 'moodle.csv');
+  expect(writeMoodleGrades(loaded.value, rows, [], file).slice(1)).toEqual([
+    '  Moodle may skip a grade of 0, so enter it by hand for: Kim Jun',
+    '  lines without a student, which are left out: 2, 6',
+  ]);
+  expect(readFileSync(file, 'utf8')).toContain('No submission,0,100.00,');
 });
 
 test('the marks of a class go to the rows of their files, and the lab says what it did', () => {

@@ -3,8 +3,10 @@
  * what it does: gossip is passed on, a liveness request is answered again and again, a dead-node
  * message names the peer that was killed. Words only decide between equals.
  */
+
 import type { NodeRole } from '@hearsay/common/address';
 import type { MessageKind } from '../adapters/dialect.js';
+import { medianOf } from '../statistics/averages.js';
 import type { Mark } from './marks.js';
 import { type Observation, roleOf } from './observation.js';
 import {
@@ -325,7 +327,7 @@ function pauseOf({ messages }: MessageGroup): number {
     if (before !== undefined) pauses.push(atMs - before);
     last.set(`${from} ${to}`, atMs);
   }
-  return pauses.toSorted((a, b) => a - b)[Math.floor(pauses.length / 2)] ?? 0;
+  return medianOf(pauses) ?? 0;
 }
 
 /** The share of the requests that such a message followed in the other direction. */

@@ -1,5 +1,7 @@
 /** Measures the intervals of a program; those of the assignment need no line in its adapter. */
+
 import { assignmentTiming } from '../history/run-history.js';
+import { medianOf } from '../statistics/averages.js';
 import type { LearnedMessages } from './learn-messages.js';
 import { gossipReader } from './message-template.js';
 import type { Observation } from './observation.js';
@@ -32,7 +34,7 @@ export function measureTiming(
     if (one.author === killed) continue;
     madeAtMs.set(one.author, [...(madeAtMs.get(one.author) ?? []), message.atMs]);
   }
-  const gossipMs = median([...madeAtMs.values()].flatMap(gaps));
+  const gossipMs = medianOf([...madeAtMs.values()].flatMap(gaps)) ?? 0;
   if (differs(gossipMs, assignmentTiming.gossipMs)) timing.gossip = durationText(gossipMs);
   // After the death of a hub, others may have no neighbor left to send anything to.
   const counts = [...madeAtMs.values()]
@@ -50,18 +52,13 @@ export function measureTiming(
     const link = `${from} ${to}`;
     requests.set(link, [...(requests.get(link) ?? []), atMs]);
   }
-  const livenessMs = median([...requests.values()].flatMap(gaps));
+  const livenessMs = medianOf([...requests.values()].flatMap(gaps)) ?? 0;
   if (differs(livenessMs, assignmentTiming.livenessMs)) timing.liveness = durationText(livenessMs);
   return timing;
 }
 
 function gaps(times: readonly number[]): number[] {
   return times.slice(1).map((time, index) => time - (times[index] ?? time));
-}
-
-/** 0 if there is nothing to measure. */
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
 }
 
 function differs(measuredMs: number, expectedMs: number): boolean {

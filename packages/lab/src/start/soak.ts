@@ -14,7 +14,9 @@ import type { LocalCluster, StartError } from '../cluster/local-cluster.js';
 import { withTemporaryCluster } from '../cluster/temporary-cluster.js';
 import { onInterrupt } from '../interrupt.js';
 import { formatSeconds } from '../number-format.js';
+import { medianOf } from '../statistics/averages.js';
 import { NetworkState } from './network-state.js';
+
 export interface SoakOptions {
   readonly runs: number;
   readonly peers: number;
@@ -75,7 +77,7 @@ function describeRun(run: SoakRun): string {
   return `NOT GOOD: ${removed} at ${run.removedAt} of ${pluralize(run.listedAt, 'seed')}${wrong}`;
 }
 
-function resultTable(runs: readonly SoakRun[]): string[] {
+export function resultTable(runs: readonly SoakRun[]): string[] {
   const text = (
     title: string,
     cellOf: (run: SoakRun) => string,
@@ -86,8 +88,7 @@ function resultTable(runs: readonly SoakRun[]): string[] {
   });
   const times = (title: string, timeOf: (run: SoakRun) => number | null): ColumnVariant => {
     const all = runs.map((run) => timeOf(run) ?? Number.POSITIVE_INFINITY);
-    const sorted = all.toSorted((a, b) => a - b);
-    const footer = [sorted[Math.floor(sorted.length / 2)], sorted.at(-1)];
+    const footer = [medianOf(all), Math.max(...all)];
     return { title, cells: [...all, ...footer].map(formatOptionalTime), align: 'right' };
   };
   const wronglyRemoved = (run: SoakRun): string => run.wronglyRemoved.join(' ') || 'none';
@@ -120,7 +121,7 @@ function resultTable(runs: readonly SoakRun[]): string[] {
   return formatTable(columns, shrinkOrder, process.stdout.columns || Number.POSITIVE_INFINITY);
 }
 
-function formatOptionalTime(durationMs: number | null | undefined): string {
+function formatOptionalTime(durationMs: number | null): string {
   return Number.isFinite(durationMs) ? formatSeconds(durationMs as number) : 'never';
 }
 

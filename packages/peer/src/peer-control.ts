@@ -9,11 +9,13 @@ import type { ConsoleParts } from './console/peer-console.js';
 import type { DeliveredMessage } from './gossip/gossip.js';
 import type { EncodedMessage } from './gossip/message-format.js';
 import type { HistoryEntry } from './gossip/message-list.js';
+import { PublishAllowance } from './publish-allowance.js';
 
 export class PeerControl {
   /** Liveness requests of nodes that are not neighbors. */
   probesAnswered = 0;
   readonly agent: Agent;
+  readonly allowance: PublishAllowance;
   private headerBytes: number | undefined;
 
   /** @param timersChanged must follow each call that may have set a timer. */
@@ -22,6 +24,7 @@ export class PeerControl {
     private readonly startLeaving: () => void,
     private readonly timersChanged: () => void,
   ) {
+    this.allowance = new PublishAllowance(parts.context.runtime);
     this.agent = new PeerAgent(parts.context, parts.agent, this, timersChanged);
   }
 

@@ -121,7 +121,7 @@ test('files in any encoding, standard input and 16 MiB arrive unchanged', async 
 test('publish says why a message reaches no other peer', async () => {
   await startPeer(6001);
   await expectRun('hearsay publish hello', 1, 'no neighbor');
-  await expectRun('hearsay publish --file /dev/zero', 2, '16 MiB');
+  await expectRun('hearsay publish --file /dev/zero', 2, '16 MB');
   await expectRun('hearsay publish --file missing', 2, 'cannot read missing: it does not exist');
   await expectRun('hearsay publish', 2, 'give one message');
   await startPeer(6002, '--name small --topic news,size=10');

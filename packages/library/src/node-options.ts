@@ -4,7 +4,7 @@ import { isObject, type TopicLimits } from '@hearsay/common/protocol/agent-messa
 import { tagsProblem, topicProblem } from '@hearsay/peer/agent/checks';
 import { publishPace } from '@hearsay/peer/gossip/gossip-rate-limits';
 import { type PeerValues, peerProgram, usesSeeds } from '@hearsay/peer/options';
-import { bytesOf } from '@hearsay/peer/profile-values';
+import { bytesOf } from '@hearsay/peer/sizes';
 import { integer } from '@hearsay/runtime/cli/option-values';
 import type { Settings } from '@hearsay/runtime/cli/settings';
 import type { SeedSource } from '@hearsay/runtime/node-config';

@@ -114,7 +114,7 @@ describe.each<[string, () => World]>([
     const error = await peer.publish(`é${'x'.repeat(max - 1)}`).catch((one) => one);
     expect(error).toBeInstanceOf(PublishError);
     expect(error.code).toBe('TEXT_TOO_LONG');
-    expect(error.message).toContain(`${max + 1} bytes, but the limit is ${max}`);
+    expect(error.message).toContain(`${max + 1} bytes, but the limit is 16 MB`);
   });
 
   test('a second peer on a taken port is refused with the port and what to do', async () => {

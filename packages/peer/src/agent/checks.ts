@@ -11,6 +11,7 @@ import {
   type Profile,
   type TopicLimits,
 } from '@hearsay/common/protocol/agent-message';
+import { exactBytesText } from '../sizes.js';
 import type { AgentError } from './agent.js';
 
 const nameCharactersMax = 64;
@@ -44,7 +45,7 @@ export function topicProblem(topic: unknown, limits: TopicLimits = {}): string |
     return `the topic ${topic} has an invalid rate: use 0.001 to ${max} messages per second`;
   }
   if (limits.size === undefined || isSize(limits.size)) return undefined;
-  return `the topic ${topic} has an invalid size: use 1 to ${LIMITS.contentBytesMax} bytes`;
+  return `the topic ${topic} has an invalid size: use 1 byte to ${exactBytesText(LIMITS.contentBytesMax)}`;
 }
 
 export function timeoutProblem(timeoutMs: unknown): string | undefined {
@@ -84,7 +85,7 @@ export function contentProblem(content: unknown, limits: Limits): AgentError | u
   const bytes = Buffer.byteLength(content);
   if (bytes > limits.contentBytesMax) {
     const message =
-      `the message has ${bytes} bytes, but the limit is ${limits.contentBytesMax}: ` +
+      `the message has ${bytes} bytes, but the limit is ${exactBytesText(limits.contentBytesMax)}: ` +
       'compress or split it, or offer it as a file with --share';
     return { code: 'TEXT_TOO_LONG', message };
   }

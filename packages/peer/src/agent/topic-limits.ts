@@ -7,6 +7,7 @@ import type { Profile } from '@hearsay/common/protocol/agent-message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import { getOrCreate } from '../bounded-map.js';
 import type { PeerContext } from '../context.js';
+import { exactBytesText } from '../sizes.js';
 import type { AgentError } from './agent.js';
 import { isLive, type MemberList } from './member-list.js';
 
@@ -38,7 +39,7 @@ export class TopicLimiter {
     const setBy = ({ by }: Limit) => (by === undefined ? '' : ` (set by ${by})`);
     if (bytes > size.value) {
       const message =
-        `the message has ${bytes} bytes, but the topic ${topic} takes ${size.value}` +
+        `the message has ${bytes} bytes, but the topic ${topic} takes ${exactBytesText(size.value)}` +
         `${setBy(size)}: shorten it, or raise the topic's size`;
       return { code: 'TEXT_TOO_LONG', message };
     }

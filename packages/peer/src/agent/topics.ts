@@ -7,6 +7,7 @@ import type { Broadcast, BroadcastBody, Profile } from '@hearsay/common/protocol
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { Neighbor } from '../neighbors/neighbor.js';
+import { bytesText } from '../sizes.js';
 import type { AgentError, AgentMessage, PublishOptions, PublishResult } from './agent.js';
 import type { AgentContext } from './agent-context.js';
 import type { Answers } from './answers.js';
@@ -47,7 +48,7 @@ export class Topics {
         : undefined;
     if (line === undefined && !this.contents.makeRoom(bytes)) {
       const message =
-        `large messages of ${limits.heldContentBytesMax} bytes together are on their way: ` +
+        `large messages of ${bytesText(limits.heldContentBytesMax)} together are on their way: ` +
         'wait until one has arrived';
       return done(failure({ code: 'TOO_MANY_MESSAGES', message }));
     }

@@ -23,6 +23,7 @@ import {
   type Methods,
   protocolVersion,
 } from '../control/protocol.js';
+import { exactBytesText } from '../sizes.js';
 
 export class ControlError extends Error {
   /** @param message the cause and the remedy. */
@@ -223,7 +224,7 @@ export class ControlClient {
 }
 
 export function tooLargeError(cause: string): ControlError {
-  const limit = `a message may have ${LIMITS.contentBytesMax} bytes (16 MiB)`;
+  const limit = `a message may have ${exactBytesText(LIMITS.contentBytesMax)}`;
   const remedy = 'split or compress it, or share it as a file (peer --share)';
   return new ControlError('TEXT_TOO_LONG', `${cause}; ${limit}: ${remedy}`);
 }

@@ -10,7 +10,8 @@ import { setting } from '@hearsay/runtime/cli/settings';
 import { fileTarget, folderTarget } from '@hearsay/runtime/files/download-target';
 import { version } from '@hearsay/runtime/version';
 import type { FetchedFile } from '../files/file-fetch.js';
-import { bytesText, secondsText, TransferProgress } from '../files/transfer-progress.js';
+import { secondsText, TransferProgress } from '../files/transfer-progress.js';
+import { bytesText } from '../sizes.js';
 import { connectSetting, fileNameArgument, openSessionOrExit } from './file-command.js';
 
 const name = 'peer get';

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { printable } from '@hearsay/runtime/cli/printable';
 import { eventToJson, type JsonEvent } from '../control/protocol.js';
-import { bytesText } from '../files/transfer-progress.js';
+import { bytesText } from '../sizes.js';
 import {
   defineControlCommand,
   exitCodes,

@@ -6,7 +6,8 @@ import { duration, formatDuration, path } from '@hearsay/runtime/cli/option-valu
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import { setting } from '@hearsay/runtime/cli/settings';
 import type { PublishProgress, PublishResult } from '../agent/agent.js';
-import { bytesText, secondsText } from '../files/transfer-progress.js';
+import { secondsText } from '../files/transfer-progress.js';
+import { bytesText } from '../sizes.js';
 import { ControlError, tooLargeError } from './control-client.js';
 import {
   defineControlCommand,
@@ -19,7 +20,7 @@ import {
 export const publish = defineControlCommand(
   {
     name: 'hearsay publish',
-    meaning: 'Sends a message of up to 16 MiB through a running peer.',
+    meaning: 'Sends a message of up to 16 MB through a running peer.',
     incomplete: 'no other peer gets it, or a recipient lacks a large message',
     examples: [
       { command: 'npx --no-install hearsay publish "hello"', does: 'a line to all peers' },

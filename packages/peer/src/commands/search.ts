@@ -3,7 +3,7 @@ import { quote } from '@hearsay/common/log/log-line';
 import { commandLineWithArgsOrExit } from '@hearsay/runtime/cli/command-line';
 import { duration } from '@hearsay/runtime/cli/option-values';
 import { version } from '@hearsay/runtime/version';
-import { bytesText } from '../files/transfer-progress.js';
+import { bytesText } from '../sizes.js';
 import { connectSetting, fileNameArgument, openSessionOrExit } from './file-command.js';
 
 const name = 'peer search';

@@ -113,7 +113,7 @@ export class ControlSession implements ControlListener {
     const { requestBytesMax } = this.owner.limits;
     if (bytes <= requestBytesMax) return false;
     const reason = `a request has over ${requestBytesMax} bytes`;
-    this.disconnect('INVALID_REQUEST', reason, 'send at most 16 MiB of content, in Base64');
+    this.disconnect('INVALID_REQUEST', reason, 'send at most 16 MB of content, in Base64');
     return true;
   }
 

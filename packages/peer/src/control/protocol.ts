@@ -20,7 +20,7 @@ export const protocolVersion = 1;
 
 export const CONTROL_LIMITS = {
   clientsMax: 64,
-  /** Bytes of one request: 16 MiB of content fit in Base64. */
+  /** Bytes of one request: 16 MB of content fit in Base64. */
   requestBytesMax: 25_165_824,
   /** Bytes of the unfinished requests of all clients together. */
   unfinishedBytesMax: 67_108_864,

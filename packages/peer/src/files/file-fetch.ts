@@ -8,10 +8,11 @@ import { quote } from '@hearsay/common/log/log-line';
 import type { DownloadTarget, RemoteFile } from '@hearsay/common/node/file-store';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { FileBlock } from '@hearsay/common/protocol/file-message';
+import { bytesText } from '../sizes.js';
 import { Download, fileChangedReason, senderSilentReason, wrongHashReason } from './download.js';
 import type { FileContext } from './file-context.js';
 import { type FileOffer, type FindProviders, ProviderSearch } from './provider-search.js';
-import { bytesText, hashingText } from './transfer-progress.js';
+import { hashingText } from './transfer-progress.js';
 
 export interface FetchOptions {
   readonly filename: string;

@@ -20,13 +20,14 @@ import {
 import { getOrCreate } from '../bounded-map.js';
 import type { PeerContext } from '../context.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
+import { bytesText } from '../sizes.js';
 import { AddressTokens } from './address-tokens.js';
 import { type FileContext, SecretTokens, sendFileMessage } from './file-context.js';
 import { type FetchedFile, FileFetch } from './file-fetch.js';
 import { FilePeers } from './file-peers.js';
 import { FileSearches } from './file-searches.js';
 import { FileServer } from './file-server.js';
-import { bytesText, hashingText, secondsText } from './transfer-progress.js';
+import { hashingText, secondsText } from './transfer-progress.js';
 
 export interface FileSharingOptions {
   readonly store: FileStore;

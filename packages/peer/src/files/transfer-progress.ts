@@ -1,4 +1,5 @@
 /** The progress line of a download: bar, amount, rate and remaining time. */
+import { bytesText } from '../sizes.js';
 
 /** Period over which the rate is averaged. */
 const rateMs = 3_000;
@@ -29,15 +30,6 @@ export class TransferProgress {
       `${bytesText(bytes)} of ${bytesText(size)}`,
     ].join('  ');
   }
-}
-
-const units = ['bytes', 'kB', 'MB', 'GB', 'TB'] as const;
-
-/** `812 bytes`, `1.2 MB`. */
-export function bytesText(bytes: number): string {
-  const power = bytes < 1_000 ? 0 : Math.min(Math.floor(Math.log10(bytes) / 3), units.length - 1);
-  const number = bytes / 1_000 ** power;
-  return `${power === 0 ? Math.round(number) : number.toFixed(1)} ${units[power]}`;
 }
 
 /** `0.1 s`. */

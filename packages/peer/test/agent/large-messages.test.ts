@@ -76,7 +76,7 @@ describe('the size of a message', () => {
     expect(hashesAt(cluster, 2)).toEqual([hashOf(largest)]);
     expect(errorOf(cluster.tryPublish(1, Buffer.alloc(largest.length + 1)))).toEqual({
       code: 'TEXT_TOO_LONG',
-      message: expect.stringContaining('16777217 bytes, but the limit is 16777216'),
+      message: expect.stringContaining('16777217 bytes, but the limit is 16 MB'),
     });
   });
 

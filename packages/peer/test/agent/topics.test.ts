@@ -122,7 +122,9 @@ describe('the limits of a topic', () => {
     const cluster = new AgentCluster().line({}, { topics: { builds: { size: 50 } } }, strict);
     expect(errorOf(cluster.tryPublish(1, 'é'.repeat(6), { topic }))).toEqual({
       code: 'TEXT_TOO_LONG',
-      message: expect.stringContaining('12 bytes, but the topic builds takes 10 (set by strict)'),
+      message: expect.stringContaining(
+        '12 bytes, but the topic builds takes 10 bytes (set by strict)',
+      ),
     });
     for (const text of ['0123456789', 'second']) cluster.publish(1, text, { topic });
     expect(errorOf(cluster.tryPublish(1, 'third', { topic }))).toEqual({

@@ -145,14 +145,12 @@ test('the console shows that a provider has a file and is still computing its SH
   const store = cluster.start(5001);
   cluster.start(5002, [5001]);
   cluster.simulator.run({ forMs: 2_000 });
-  const finding = vi
-    .spyOn(store, 'find')
-    .mockReturnValue({ size: 1_000_000_000, sha256: undefined });
+  const finding = vi.spyOn(store, 'find').mockReturnValue({ size: 2 ** 30, sha256: undefined });
   const user = cluster.peerAt(5002);
   user.type('/search big.iso');
   cluster.simulator.run({ forMs: 1_000 });
   const provider = cluster.idOf(5001);
-  const checking = `${provider} has it (1.0 GB) and is still computing its SHA-256`;
+  const checking = `${provider} has it (1 GB) and is still computing its SHA-256`;
   expect(user.printed).toEqual([`big.iso is at ${provider}`, checking]);
   user.type('/get big.iso');
   cluster.simulator.run({ forMs: 60_000 });
@@ -215,12 +213,12 @@ test('the console shows the providers of a file, the progress, and which peer sh
   typed('/get a b.bin', 200);
   expect(typed('/files', 0)).toEqual([
     'notes.txt  5 bytes',
-    expect.stringMatching(/^"a b\.bin" {2}\d.* of 1\.2 MB received$/),
+    expect.stringMatching(/^"a b\.bin" {2}\d.* of 1\.1 MB received$/),
     'shared at 10.0.0.2:5002',
     'other peers that share files: 10.0.0.1:5001',
   ]);
   expect(typed('', 10_000)).toEqual([
-    expect.stringMatching(/^"a b\.bin" downloaded: 1\.2 MB in \d\.\d s from 10\.0\.0\.1:5001$/),
+    expect.stringMatching(/^"a b\.bin" downloaded: 1\.1 MB in \d\.\d s from 10\.0\.0\.1:5001$/),
   ]);
   expect(typed('/get', 0)).toEqual(['/get NAME: give the name of a file']);
 });

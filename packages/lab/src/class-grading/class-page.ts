@@ -23,7 +23,7 @@ const classStyle = new Markup(`
   min-height: 1px; }
 .costs li { display: grid; grid-template-columns: minmax(0, 1fr) 200px 90px; gap: 4px 16px;
   padding: 8px 0; border-top: 1px solid var(--line); align-items: center; }
-.costs code { display: block; font-size: 13px; }
+.costs code { display: block; width: fit-content; font-size: 13px; }
 .costs li > :last-child, table .number { text-align: right; font-variant-numeric: tabular-nums; }
 .strip { display: flex; gap: 2px; height: 12px; min-width: 120px; }
 .strip i { background: var(--tone); border-radius: 2px; min-width: 2px; }

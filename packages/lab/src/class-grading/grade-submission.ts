@@ -37,7 +37,9 @@ export interface GradingOptions {
 }
 
 /** Increase it to recalculate the points of all graded submissions without running them again. */
-const gradingVersion = 5;
+const gradingVersion = 6;
+/** Versions with the same points as today, whose reports were only worded differently. */
+const samePointsVersions = [5];
 
 /**
  * The folder in which submissions run. A folder that is left there shows that the lab ended during
@@ -113,7 +115,7 @@ export async function gradeSubmission(
 
 /**
  * Recalculates the grade if points or corrections have changed since. Returns what to save; without
- * a grade if the old reports can no longer be read.
+ * a grade if the points may have changed and the old reports can no longer be read.
  */
 export async function updateGrade(
   { student, reportFolder }: Pick<PreparedSubmission, 'student' | 'reportFolder'>,
@@ -125,6 +127,10 @@ export async function updateGrade(
   const { isDraft = false } = graded ?? {};
   const setup = isDraft ? asDraft(given) : given;
   if (graded === undefined || graded.weightHash === gradingHashOf(student, setup)) return saved;
+  const hasSamePoints = samePointsVersions.some(
+    (version) => graded.weightHash === gradingHashOf(student, setup, version),
+  );
+  const fallback = hasSamePoints ? saved : rest;
   try {
     const again = gradeReports(
       student,
@@ -134,12 +140,12 @@ export async function updateGrade(
       reportFolder,
       graded.tookMs,
     );
-    if (!again.ok) return rest;
+    if (!again.ok) return fallback;
     const updated = { ...rest, graded: { ...again.value, isDraft } };
     saveGrading(reportFolder, updated);
     return updated;
   } catch {
-    return rest;
+    return fallback;
   }
 }
 
@@ -156,11 +162,15 @@ function gradeReports(
   return success({ tookMs, weightHash: gradingHashOf(student, setup), row: rowOf(grade) });
 }
 
-function gradingHashOf(student: string, { rubric, corrections }: GradingSetup): string {
+function gradingHashOf(
+  student: string,
+  { rubric, corrections }: GradingSetup,
+  weighing = gradingVersion,
+): string {
   const { title } = rubric;
   const items = withoutIds(rubric.items);
   const decided = [...(corrections.get(student) ?? [])];
-  return jsonHash({ student, title, items, corrections: decided, weighing: gradingVersion });
+  return jsonHash({ student, title, items, corrections: decided, weighing });
 }
 
 async function replaceFolder(old: string, by: string): Promise<void> {

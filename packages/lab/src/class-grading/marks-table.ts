@@ -6,13 +6,8 @@
 import { stringify } from 'csv-stringify/sync';
 import type { Grade } from '../grading/grade.js';
 import { escapeName } from '../reports/event-text.js';
-import {
-  formatPoints,
-  itemPointsOf,
-  type Points,
-  roundPoints,
-  scoreOf,
-} from '../reports/points.js';
+import { gradeView } from '../reports/grade-view.js';
+import { formatPoints, type Points, roundPoints, scoreOf } from '../reports/points.js';
 
 /** The whole file. The columns are the rubric's items with their points. */
 export function marksTable(rows: readonly ClassRow[]): string {
@@ -57,23 +52,12 @@ export interface ClassRow {
 }
 
 /** The row of a grade. */
-export function rowOf({ submission, items, earned, open, possible, notGraded }: Grade): ClassRow {
-  const isDecided = scoreOf(items.map(itemPointsOf), earned) !== undefined;
-  const why = isDecided ? undefined : ['not graded: no item could be judged; the report says why'];
-  const note = notGraded ?? why;
-  return {
-    student: submission,
-    earned,
-    open,
-    possible,
-    items: items
-      .filter(({ points }) => points > 0)
-      .map((item) => ({
-        ...itemPointsOf(item),
-        item: item.item,
-        points: item.points,
-        isCorrected: item.correction !== undefined,
-      })),
-    ...(note && { note: note.join(' · ') }),
-  };
+export function rowOf(grade: Grade): ClassRow {
+  const { submission, scored, score, earned, open, possible } = gradeView(grade);
+  const why = score === undefined && 'not graded: no item could be judged; the report says why';
+  const note = grade.notGraded?.join(' · ') ?? why;
+  const items = scored.map(({ earned, lost, open, item, points, correction }) => {
+    return { earned, lost, open, item, points, isCorrected: correction !== undefined };
+  });
+  return { student: submission, earned, open, possible, items, ...(note && { note }) };
 }

@@ -14,8 +14,8 @@ import { parseFileName } from '../class-grading/student-names.js';
 import { asDraft, gradeAndWrite, loadGradingSetup } from '../grading/grading-setup.js';
 import { scoredExpectations } from '../grading/rubric.js';
 import { projectFolder } from '../project-folder.js';
+import { gradeView } from '../reports/grade-view.js';
 import { writeJobSummary } from '../reports/job-summary.js';
-import { itemPointsOf, scoreOf } from '../reports/points.js';
 import { pointsTable } from '../reports/points-table.js';
 import { failureLines, scenarioLines } from '../reports/scenario-lines.js';
 import { createRunFolder } from '../scenarios/run-folder.js';
@@ -149,14 +149,15 @@ export const gradeCommand = defineSubcommand(program, async (settings, [folderAr
     // Otherwise each expectation would repeat why the program does not start.
     if (grade.notGraded === undefined) print(failureLines(reports, style));
     if (!page.ok) process.stderr.write(`lab: ${page.error}\n`);
-    const summaryError = writeJobSummary(grade, process.env, played);
+    const view = gradeView(grade, played);
+    const summaryError = writeJobSummary(view, process.env);
     if (summaryError !== undefined) process.stderr.write(`lab: ${summaryError}\n`);
-    print(pointsTable(grade, page.ok ? relative('', page.value) : folder, style));
+    print(pointsTable(view, page.ok ? relative('', page.value) : folder, style));
     if (settings.json) {
       const { reports: _, ...rest } = grade;
       process.stdout.write(`${JSON.stringify(rest)}\n`);
     }
     if (!page.ok) return 2;
-    return scoreOf(grade.items.map(itemPointsOf), grade.earned) === undefined ? 1 : 0;
+    return view.score === undefined ? 1 : 0;
   });
 });

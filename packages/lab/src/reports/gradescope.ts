@@ -7,66 +7,30 @@
  * autograder failed; a number or an empty list of tests would count as a zero.
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import type { Grade, GradedItem } from '../grading/grade.js';
-import { type PlayedProgram, Replay } from './page-replay.js';
-import {
-  durationOf,
-  finalVerdictOf,
-  formatPoints,
-  itemPointsOf,
-  roundPoints,
-  scoreOf,
-} from './points.js';
+import type { GradeView, ItemView } from './grade-view.js';
+import { durationOf, formatPoints, roundPoints } from './points.js';
 
-/** One box in the student's list. */
-interface GradescopeTest {
-  readonly name: string;
-  readonly score: number;
-  readonly max_score: number;
-  readonly status: 'passed' | 'failed';
-  readonly output: string;
-  readonly output_format: 'text';
-  readonly visibility: 'visible';
-  readonly tags: readonly string[];
-}
+const visibleText = { output_format: 'text', visibility: 'visible' } as const;
 
-/** The whole file. */
-export interface GradescopeResults {
-  readonly score?: number;
-  /** In seconds. */
-  readonly execution_time: number;
-  readonly output: string;
-  readonly output_format: 'text';
-  readonly visibility: 'visible';
-  readonly tests?: readonly GradescopeTest[];
-}
-
-/** The content of `results.json`. @param program how the submission was run. */
-export function gradescopeResults(grade: Grade, program?: PlayedProgram): GradescopeResults {
-  const replay = new Replay(program, grade.reports);
-  const { rubric, earned, possible, open, items, reports, notGraded = [] } = grade;
-  const score = scoreOf(items.map(itemPointsOf), earned);
-  const total = `${formatPoints(earned)} of ${formatPoints(possible)} points`;
+/** The content of `results.json`. */
+export function gradescopeResults(view: GradeView) {
+  const { rubric, score, scoreText, open, items, reports, notGraded } = view;
   const openNote =
     `${formatPoints(open)} more points are open: the evidence was not sufficient, and staff ` +
     'decides about them.';
   const lines =
     score === undefined
       ? noGradeLines(notGraded)
-      : [...notGraded, `${total} (${rubric})`, ...(open > 0 ? [openNote] : [])];
+      : [...notGraded, `${scoreText} (${rubric})`, ...(open > 0 ? [openNote] : [])];
   return {
-    ...(score !== undefined && {
-      score: roundPoints(score),
-      tests: items.map((item) => testOf(item, replay)),
-    }),
+    ...(score !== undefined && { score: roundPoints(score), tests: items.map(testOf) }),
     execution_time: Math.round(durationOf(reports) / 1_000),
     output: lines.map(escapeControlCharacters).join('\n'),
-    output_format: 'text',
-    visibility: 'visible',
+    ...visibleText,
   };
 }
 
-/** Says that a missing grade is no zero, and the reason. @param notGraded as in {@link Grade}. */
+/** Says that a missing grade is no zero, and the reason. */
 function noGradeLines(notGraded: readonly string[]): string[] {
   const [reason = 'the evidence was not sufficient for any item', ...more] = notGraded;
   return [
@@ -76,27 +40,17 @@ function noGradeLines(notGraded: readonly string[]): string[] {
   ];
 }
 
-function testOf(item: GradedItem, replay: Replay): GradescopeTest {
-  const { item: text, points, outcomes, correction } = item;
-  const { earned, open } = itemPointsOf(item);
-  const finalVerdict = finalVerdictOf(item);
-  const isOpen = finalVerdict === 'unknown';
-  const tags = [...(isOpen ? ['open'] : []), ...(points === 0 ? ['advice'] : [])];
+/** One box in the student's list. */
+function testOf({ title, verdict, earned, points, fullExplanation }: ItemView) {
+  const isOpen = verdict === 'unknown';
   const mark = isOpen ? 'OPEN: ' : points === 0 ? 'Advice: ' : '';
-  const notes = [
-    ...(open > 0 ? [`${formatPoints(open)} points are open: staff decides about them.`] : []),
-    ...(correction === undefined
-      ? []
-      : [`Decided by staff: ${escapeControlCharacters(correction.because)}`]),
-  ];
   return {
-    name: `${mark}${escapeControlCharacters(text)}`,
+    name: `${mark}${title}`,
     score: roundPoints(earned),
     max_score: points,
-    status: finalVerdict === 'pass' ? 'passed' : 'failed',
-    output: [...notes, ...outcomes.map((outcome) => replay.explain(outcome))].join('\n\n'),
-    output_format: 'text',
-    visibility: 'visible',
-    tags,
+    status: verdict === 'pass' ? 'passed' : 'failed',
+    output: fullExplanation,
+    ...visibleText,
+    tags: [...(isOpen ? ['open'] : []), ...(points === 0 ? ['advice'] : [])],
   };
 }

@@ -2,14 +2,14 @@
  * Writes scenarios as JUnit XML, which most CI systems display: a suite for each scenario, a case
  * for each expectation. GitLab and Jenkins group the cases by `classname`, list the `message`s, and
  * show the text of a failure; Jenkins also shows the `system-out`. An expectation that is open, or
- * that is not met but costs no points, is `skipped`, with its reason.
+ * that is not met but costs no points, is `skipped`, with its reason. The decisions of staff are a
+ * suite of their own, since they can cost points although every expectation is met.
  */
 import type { Verdict } from '../judge/check.js';
 import type { Outcome, ScenarioReport } from '../scenarios/outcome.js';
 import { formatEvent, truncate } from './event-text.js';
+import type { GradeView, ItemView } from './grade-view.js';
 import { html, Markup } from './html.js';
-import type { Replay } from './page-replay.js';
-import type { PointCosts } from './point-costs.js';
 import { durationOf } from './points.js';
 
 /** Characters of a message, which CI systems show in one line. */
@@ -17,17 +17,11 @@ const messageCharactersMax = 200;
 
 const lineEnd = new Markup('\n');
 
-/** What is known of a graded submission. */
-interface GradedRun {
-  readonly costs: PointCosts;
-  readonly replay: Replay;
-}
-
 /** The XML document. @param name of the whole run. */
 export function junitXml(
   name: string,
   reports: readonly ScenarioReport[],
-  { costs, replay }: Partial<GradedRun> = {},
+  { costs, replay, items = [] }: Partial<GradeView> = {},
 ): string {
   const suites = reports.map((report) => ({
     report,
@@ -35,13 +29,14 @@ export function junitXml(
       const isFree = costs?.isFree(report.id, outcome) === true;
       const result = isFree ? 'unknown' : outcome.verdict;
       const done = result === 'fail' ? replay?.doneBefore(outcome, report.id) : undefined;
-      return { outcome, isFree, result, done };
+      return { outcome, isFree, verdict: result, done };
     }),
   }));
-  const counts = countsOf(suites.flatMap(({ cases }) => cases));
+  const decided = items.filter(({ staffNote }) => staffNote !== undefined);
+  const counts = countsOf([...suites.flatMap(({ cases }) => cases), ...decided]);
   return html`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="${name}" ${counts} time="${secondsOf(durationOf(reports))}">
-${suites.map(({ report, cases }) => suiteOf(report, cases))}</testsuites>
+${suites.map(({ report, cases }) => suiteOf(report, cases))}${staffSuite(decided)}</testsuites>
 `.text;
 }
 
@@ -49,7 +44,7 @@ interface TestCase {
   readonly outcome: Outcome;
   readonly isFree: boolean;
   /** What CI systems count it as; `unknown` is skipped. */
-  readonly result: Verdict;
+  readonly verdict: Verdict;
   /** What the lab had done before a failure. */
   readonly done: string | undefined;
 }
@@ -58,8 +53,8 @@ function secondsOf(ms: number): string {
   return (ms / 1_000).toFixed(3);
 }
 
-function countsOf(cases: readonly TestCase[]): Markup {
-  const count = (wanted: Verdict): number => cases.filter(({ result }) => result === wanted).length;
+function countsOf(cases: readonly { readonly verdict: Verdict }[]): Markup {
+  const count = (wanted: Verdict): number => cases.filter((one) => one.verdict === wanted).length;
   return html`tests="${cases.length}" failures="${count('fail')}" errors="0"
  skipped="${count('unknown')}"`;
 }
@@ -79,8 +74,25 @@ ${
 `;
 }
 
+function staffSuite(decided: readonly ItemView[]): Markup | undefined {
+  if (decided.length === 0) return undefined;
+  const cases = decided.map(({ title, verdict, pointsText, staffNote }) => {
+    const text = `${staffNote} (${pointsText})`;
+    const message = truncate(text, messageCharactersMax);
+    return html`<testcase classname="staff" name="${title}">${
+      verdict === 'pass'
+        ? html`<system-out>${text}</system-out>`
+        : html`<failure message="${message}">${text}</failure>`
+    }</testcase>
+`;
+  });
+  return html`<testsuite name="staff" ${countsOf(decided)} time="0.000">
+${cases}</testsuite>
+`;
+}
+
 /** The schema that Jenkins checks puts `system-out` last. */
-function caseOf(id: string, { outcome, isFree, result, done }: TestCase): Markup {
+function caseOf(id: string, { outcome, isFree, verdict: result, done }: TestCase): Markup {
   const { name, verdict, expected, saw, evidence } = outcome;
   const why = isFree && verdict === 'fail' ? `not met, but costs no points: ${saw}` : saw;
   const message = truncate(why, messageCharactersMax);

@@ -8,16 +8,15 @@ import {
   type RunHeader,
 } from '@hearsay/web/read/events-file';
 import { singleFile } from '@hearsay/web/single-file';
-import type { GradedItem } from '../grading/grade.js';
 import type { RunEvent } from '../history/run-event.js';
 import { formatNumber } from '../number-format.js';
 import type { Outcome, ScenarioReport } from '../scenarios/outcome.js';
 import { evidenceOf, sampleEvenly, selectEvents } from './event-selection.js';
 import { truncate } from './event-text.js';
+import type { ItemView } from './grade-view.js';
 import { networkEventsOf, type TranslatedEvent } from './network-events.js';
 import { networkPageName, sawCharactersMax } from './page-scenario.js';
 import { PointCosts } from './point-costs.js';
-import { pointsText } from './points.js';
 
 /** Of a scenario: copies of messages, liveness requests, log lines that change nothing. */
 const routineEventsMax = 1_500;
@@ -27,7 +26,7 @@ export function writeNetworkPage(
   subject: string,
   reports: readonly ScenarioReport[],
   folder: string,
-  items: readonly GradedItem[],
+  items: readonly ItemView[],
 ): void {
   if (reports.length === 0) return;
   const file = openSync(join(folder, eventsFileName), 'w');
@@ -81,7 +80,7 @@ function headerOf(
   subject: string,
   { id, title, folder, tookMs, outcomes }: ScenarioReport,
   events: readonly TranslatedEvent[],
-  items: readonly GradedItem[],
+  items: readonly ItemView[],
 ): Omit<RunHeader, 'notes'> {
   const costs = new PointCosts(items);
   const numbers = new Map(events.map(({ source }, index) => [source, index + 1]));
@@ -105,10 +104,10 @@ function headerOf(
 }
 
 /** `0 of 10 points for “Seeds remove dead peers”`, for each item that needs the expectation. */
-function pointsOf(id: string, { name }: Outcome, items: readonly GradedItem[]): string | undefined {
+function pointsOf(id: string, { name }: Outcome, items: readonly ItemView[]): string | undefined {
   if (items.length === 0) return undefined;
   const texts = items
     .filter(({ shownBy, points }) => points > 0 && shownBy.includes(`${id}/${name}`))
-    .map((item) => `${pointsText(item)} points for “${item.item}”`);
+    .map((item) => `${item.pointsText} points for “${item.item}”`);
   return texts.length === 0 ? 'No points depend on this.' : texts.join('; ');
 }

@@ -5,14 +5,12 @@
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Adapter } from '../adapters/adapter.js';
-import type { ItemOutcome } from '../grading/grade.js';
 import { formatNames } from '../judge/check-helpers.js';
 import { projectFolder } from '../project-folder.js';
 import type { NamedScenario } from '../scenarios/load-scenarios.js';
 import type { Outcome, ScenarioReport } from '../scenarios/outcome.js';
 import { atOwnIntervals, withOwnIntervals } from '../scenarios/own-intervals.js';
 import { timingOf } from '../scenarios/run-scenario.js';
-import { explanationOf } from './event-text.js';
 import { type HomeGuide, type HomeStep, homeGuideFor, type SourceChange } from './home-guide.js';
 import { html, Markup } from './html.js';
 import { describeSteps, playedStepsFor } from './played-steps.js';
@@ -29,11 +27,6 @@ export class Replay {
     private readonly program: PlayedProgram | undefined,
     private readonly reports: readonly ScenarioReport[],
   ) {}
-
-  /** {@link explanationOf}, with what was done before if the expectation was not met. */
-  explain(outcome: ItemOutcome): string {
-    return explanationOf(outcome, this.doneBefore(outcome, outcome.scenario));
-  }
 
   /** What was done before an expectation was not met; undefined if nothing was, or if it was met. */
   doneBefore(outcome: Outcome, id: string): string | undefined {

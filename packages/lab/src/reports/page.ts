@@ -6,24 +6,16 @@
  */
 
 import { pluralize } from '@hearsay/common/pluralize';
-import type { Grade, GradedItem } from '../grading/grade.js';
+import type { Grade } from '../grading/grade.js';
 import type { Verdict } from '../judge/check.js';
 import { formatSeconds } from '../number-format.js';
 import { type ScenarioReport, verdictOfAll } from '../scenarios/outcome.js';
+import { type GradeView, gradeView, type ItemView } from './grade-view.js';
 import { type Content, html, type Markup } from './html.js';
-import { type PlayedProgram, Replay } from './page-replay.js';
+import type { PlayedProgram } from './page-replay.js';
 import { outcomeBlock, scenarioBlock, verdictBadge } from './page-scenario.js';
 import { style } from './page-style.js';
-import { PointCosts } from './point-costs.js';
-import {
-  durationOf,
-  finalVerdictOf,
-  formatPoints,
-  isPartlyEarned,
-  itemPointsOf,
-  pointsText,
-  scoreOf,
-} from './points.js';
+import { durationOf, formatPoints } from './points.js';
 
 const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
@@ -34,24 +26,22 @@ to. Each time is a link to that moment in network.html, if that file lies beside
 
 /** The page of a graded submission. @param program how it was run, to say how to repeat that. */
 export function gradePage(grade: Grade, program?: PlayedProgram): string {
-  const { submission, rubric, earned, open, items, reports, notGraded = [] } = grade;
-  const scored = items.filter(({ points }) => points > 0);
+  const view = gradeView(grade, program);
+  const { submission, rubric, earned, lost, open, items, scored, reports, notGraded } = view;
   const advice = items.filter(({ points }) => points === 0);
-  const lost = scored.reduce((sum, item) => sum + itemPointsOf(item).lost, 0);
-  const ids = new Map(items.map((item, index) => [item, `item-${index + 1}`]));
-  const context = { replay: new Replay(program, reports), costs: new PointCosts(items) };
-  const blockOf = (item: GradedItem): Markup => itemBlock(item, ids.get(item) ?? '', context);
+  const idOf = (item: ItemView): string => `item-${items.indexOf(item) + 1}`;
+  const blockOf = (item: ItemView): Markup => itemBlock(item, idOf(item), view);
   return pageOf(submission, [
     html`<header><div><p class="soft">${rubric}</p><h1>${submission}</h1></div>
-<p class="total">${totalOf(grade)}</p></header>`,
+<p class="total">${totalOf(view)}</p></header>`,
     barOf(
-      scored.map((item) => {
-        const share = `${item.item}: ${pointsText(item)}`;
-        const verdict = finalVerdictOf(item);
-        const earnedShare = isPartlyEarned(item) ? item.earned / item.points : undefined;
-        const id = ids.get(item) ?? '';
-        return { verdict, weight: item.points, earnedShare, id, title: share };
-      }),
+      scored.map((item) => ({
+        verdict: item.verdict,
+        weight: item.points,
+        earnedShare: item.label === 'part' ? item.earned / item.points : undefined,
+        id: idOf(item),
+        title: `${item.title}: ${item.pointsText}`,
+      })),
     ),
     html`<p class="sums"><span class="pass"><b>${formatPoints(earned)}</b> earned</span>
 <span class="fail"><b>${formatPoints(lost)}</b> lost</span>
@@ -64,12 +54,11 @@ ${runTimeText(reports)}</p>`,
     advice.length > 0 && html`<h2>Advice</h2><p class="soft">No points depend on this.</p>`,
     advice.map(blockOf),
     html`<h2>What happened</h2>${introduction}`,
-    reports.map((report) => scenarioBlock(report, context.costs)),
+    reports.map((report) => scenarioBlock(report, view.costs)),
   ]);
 }
 
-function totalOf({ items, earned, possible }: Grade): Markup {
-  const score = scoreOf(items.map(itemPointsOf), earned);
+function totalOf({ score, possible }: GradeView): Markup {
   if (score === undefined) return html`<b>no grade</b> yet`;
   return html`<b>${formatPoints(score)}</b> of ${formatPoints(possible)} points`;
 }
@@ -147,23 +136,16 @@ function runTimeText(reports: readonly ScenarioReport[]): Markup {
   return html`<span class="soft">${time}${text}</span>`;
 }
 
-interface ItemContext {
-  readonly replay: Replay;
-  readonly costs: PointCosts;
-}
-
-function itemBlock(item: GradedItem, id: string, { replay, costs }: ItemContext): Markup {
-  const finalVerdict = finalVerdictOf(item);
-  const { correction, outcomes, shownBy, points } = item;
-  const tone = points === 0 && finalVerdict !== 'pass' ? 'advice' : finalVerdict;
-  const missing = shownBy.length - outcomes.length;
-  const unmet = outcomes.filter(({ verdict }) => verdict !== 'pass');
+function itemBlock(item: ItemView, id: string, { replay, costs }: GradeView): Markup {
+  const { title, verdict, label, points, pointsText, staffNote, uncheckedNote, outcomes } = item;
+  const tone = points === 0 && verdict !== 'pass' ? 'advice' : verdict;
+  const unmet = outcomes.filter((outcome) => outcome.verdict !== 'pass');
   const scenarios = [...new Set(unmet.map(({ scenario }) => scenario))];
-  return html`<details class="${tone}"${openIf(finalVerdict !== 'pass')}>
-<summary>${verdictBadge(tone, isPartlyEarned(item) ? 'part' : finalVerdict)}<h3>${item.item}</h3>
-<span class="points">${pointsText(item)}</span></summary>
+  return html`<details class="${tone}"${item.explanation !== '' && html` open`}>
+<summary>${verdictBadge(tone, label)}<h3>${title}</h3>
+<span class="points">${pointsText}</span></summary>
 <div class="body" id="${id}">
-${correction && html`<p class="outcome">Decided by staff: ${correction.because}</p>`}
+${staffNote && html`<p class="outcome">${staffNote}</p>`}
 ${outcomes.map((outcome) => {
   const { scenario } = outcome;
   const done = replay.doneBefore(outcome, scenario);
@@ -179,16 +161,7 @@ ${scenarios.map((scenario) =>
     scenario,
   ),
 )}
-${
-  missing > 0 &&
-  html`<p class="outcome">${pluralize(missing, 'expectation')} could not be checked, since
-the scenario did not run.</p>`
-}
+${uncheckedNote && html`<p class="outcome">${uncheckedNote}</p>`}
 </div></details>
 `;
-}
-
-/** The attribute that opens a `details` element. */
-function openIf(isOpen: boolean): Content {
-  return isOpen && html` open`;
 }

@@ -2,10 +2,10 @@
  * Tells which unmet expectations of a graded submission cost points. A scenario checks more than a
  * rubric demands, and staff can decide that a failure costs nothing.
  */
-import type { GradedItem } from '../grading/grade.js';
+import type { RubricItem } from '../grading/rubric.js';
 import type { Verdict } from '../judge/check.js';
 import { type Outcome, type ScenarioReport, verdictOfAll } from '../scenarios/outcome.js';
-import { itemPointsOf } from './points.js';
+import type { Points } from './points.js';
 
 /** What a scenario shows for the points; `advice` if no points depend on what it found. */
 export type PointsVerdict = Verdict | 'advice';
@@ -16,11 +16,10 @@ export class PointCosts {
 
   private readonly inItems: ReadonlySet<string>;
 
-  constructor(items: readonly GradedItem[]) {
+  constructor(items: readonly (RubricItem & Points)[]) {
     this.inItems = new Set(items.flatMap(({ shownBy }) => shownBy));
-    for (const item of items.filter(({ points }) => points > 0)) {
-      const { lost, open } = itemPointsOf(item);
-      for (const reference of item.shownBy) {
+    for (const { shownBy, lost, open } of items.filter(({ points }) => points > 0)) {
+      for (const reference of shownBy) {
         const isMissing = lost + open > 0 || this.areMissing.get(reference) === true;
         this.areMissing.set(reference, isMissing);
       }

@@ -3,9 +3,10 @@
  */
 import { clip, printable } from '@hearsay/runtime/cli/printable';
 import { type ColumnVariant, formatTable } from '@hearsay/runtime/cli/text-table';
-import type { Grade } from '../grading/grade.js';
+import { stableName } from '../grading/rubric.js';
 import type { TerminalStyle } from '../start/node-tables.js';
-import { finalVerdictOf, formatPoints, itemPointsOf, type Points, scoreOf } from './points.js';
+import { type GradeView, openNotes } from './grade-view.js';
+import { formatPoints, type Points } from './points.js';
 import { colorize, verdictLabels } from './scenario-lines.js';
 import { wrap } from './wrap.js';
 
@@ -13,38 +14,28 @@ import { wrap } from './wrap.js';
 const pointsWidth = 27;
 const itemWidthMin = 24;
 
+const words = { ...verdictLabels, part: 'PART' };
+
 /** The table with its total. @param page the path of the report. */
 export function pointsTable(
-  grade: Grade,
+  view: GradeView,
   page: string,
   { columns, colors }: TerminalStyle,
 ): string[] {
-  const { items, submission, rubric, earned, open, possible, notGraded = [] } = grade;
-  const hasScore = scoreOf(items.map(itemPointsOf), earned) !== undefined;
-  const itemPoints = items.map(itemPointsOf);
-  const finalVerdicts = items.map(finalVerdictOf);
-  const lost = itemPoints.reduce((sum, one) => sum + one.lost, 0);
-  const column = (title: keyof Points, total: number): ColumnVariant => {
-    const cells = itemPoints.map(({ [title]: points }) =>
-      points === 0 ? '' : formatPoints(points),
-    );
-    const sum = title === 'open' || hasScore ? formatPoints(total) : '-';
+  const { items, submission, rubric, score, open, possible, notGraded } = view;
+  const column = (title: keyof Points): ColumnVariant => {
+    const cells = items.map(({ [title]: points }) => (points === 0 ? '' : formatPoints(points)));
+    const sum = title === 'open' || score !== undefined ? formatPoints(view[title]) : '-';
     return { title, cells: [...cells, sum], align: 'right' };
   };
-  const texts = items.map(({ item, correction, points }) => {
-    if (correction !== undefined) return `${item} (staff: ${correction.because})`;
-    return points === 0 ? `${item} (advice)` : item;
-  });
+  const texts = items.map(({ item, points }) => (points === 0 ? `${item} (advice)` : item));
   const labels = [...texts, `of ${formatPoints(possible)} points`];
   const room = Math.max(itemWidthMin, columns - pointsWidth);
   const table = [
-    {
-      name: 'verdict',
-      variants: [{ title: '', cells: finalVerdicts.map((one) => verdictLabels[one]) }],
-    },
-    { name: 'earned', variants: [column('earned', earned)] },
-    { name: 'lost', variants: [column('lost', lost), undefined] },
-    { name: 'open', variants: [column('open', open)] },
+    { name: 'verdict', variants: [{ title: '', cells: items.map(({ label }) => words[label]) }] },
+    { name: 'earned', variants: [column('earned')] },
+    { name: 'lost', variants: [column('lost'), undefined] },
+    { name: 'open', variants: [column('open')] },
     {
       name: 'item',
       variants: [
@@ -54,17 +45,25 @@ export function pointsTable(
     },
   ];
   const lines = formatTable(table, ['item', 'lost'], columns, (text, name, row) => {
-    const finalVerdict = finalVerdicts[row];
+    const verdict = items[row]?.verdict;
     if (row < 0) return colors.dim(text);
-    if (finalVerdict === undefined) return colors.bold(text);
-    return name === 'verdict' ? colorize(text, finalVerdict, colors) : text;
+    if (verdict === undefined) return colors.bold(text);
+    return name === 'verdict' ? colorize(text, verdict, colors) : text;
   });
-  const openNote = 'Open points could not be decided from the evidence: staff decides.';
+  const wrapped = (text: string): string[] => wrap(printable(text), columns);
+  const names = items.filter((item) => item.open > 0).map((item) => `\`${stableName(item)}\``);
+  const remedy = score === undefined ? '' : ` In corrections.yaml, name ${names.join(', ')}.`;
   return [
-    ...wrap(printable(`${submission} · ${rubric}`), columns).map((line) => colors.bold(line)),
+    ...wrapped(`${submission} · ${rubric}`).map((line) => colors.bold(line)),
     ...lines.map((line) => line.trimEnd()),
-    ...notGraded.flatMap((line) => wrap(printable(line), columns)).map(colors.yellow),
-    ...(open > 0 ? wrap(openNote, columns).map(colors.yellow) : []),
-    ...[`report: ${page}`],
+    ...items.flatMap(({ item, staffNote }) =>
+      staffNote === undefined
+        ? []
+        : [...wrapped(item), ...wrap(printable(staffNote), columns, '  ')],
+    ),
+    ...[...notGraded, ...openNotes(open).map((note) => note + remedy)]
+      .flatMap(wrapped)
+      .map(colors.yellow),
+    `report: ${page}`,
   ];
 }

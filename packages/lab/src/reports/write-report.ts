@@ -11,12 +11,12 @@ import { classroom50Results } from './classroom50.js';
 import { evidenceOf, selectEvents } from './event-selection.js';
 import { eventTextOf, joinEventText, truncate } from './event-text.js';
 import { classroomResults } from './github-classroom.js';
+import { type GradeView, gradeView } from './grade-view.js';
 import { gradescopeResults } from './gradescope.js';
 import { junitXml } from './junit.js';
 import { writeNetworkPage } from './network-page.js';
 import { gradePage, runPage } from './page.js';
-import { type PlayedProgram, Replay } from './page-replay.js';
-import { PointCosts } from './point-costs.js';
+import type { PlayedProgram } from './page-replay.js';
 
 /** The page for people; the other files are for programs. */
 const pageName = 'report.html';
@@ -32,17 +32,14 @@ export function writeGrade(
   folder: string,
   program?: PlayedProgram,
 ): Result<string, string> {
-  const { submission, reports, items } = grade;
-  const classroom50 = classroom50Results(grade, process.env, program);
-  return writeFiles(folder, grade, {
+  const view = gradeView(grade, program);
+  const classroom50 = classroom50Results(view, process.env);
+  return writeFiles(folder, view, {
     ...(classroom50 && { 'classroom50.json': jsonText(classroom50) }),
     [pageName]: gradePage(grade, program),
-    'results.json': jsonText(gradescopeResults(grade, program)),
-    'classroom.json': jsonText(classroomResults(grade, program)),
-    'junit.xml': junitXml(submission, reports, {
-      costs: new PointCosts(items),
-      replay: new Replay(program, reports),
-    }),
+    'results.json': jsonText(gradescopeResults(view)),
+    'classroom.json': jsonText(classroomResults(view)),
+    'junit.xml': junitXml(view.submission, view.reports, view),
   });
 }
 
@@ -64,7 +61,7 @@ export function writeRun(
 
 function writeFiles(
   folder: string,
-  { submission, reports, items }: Pick<Grade, 'submission' | 'reports' | 'items'>,
+  { submission, reports, items }: Pick<GradeView, 'submission' | 'reports' | 'items'>,
   files: Readonly<Record<string, string>>,
 ): Result<string, string> {
   try {

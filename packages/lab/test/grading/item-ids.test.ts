@@ -147,7 +147,7 @@ test.each([
   expect(!ours.ok && ours.error.at(-1)?.fix).toBe(fix);
 });
 
-test('a grade that was saved before items had ids stays as it is, even without its reports', async () => {
+test('a grade that was saved before items had ids is kept, even without its reports', async () => {
   const { title, items } = rubric;
   const before = items.map(({ item, points, shownBy }) => ({ item, points, shownBy }));
   const weights = { student: 'Ann', title, items: before, corrections: [], weighing: 5 };

@@ -8,9 +8,11 @@
   Who refuses a connection is no neighbor: [refusal-is-no-neighbor, 3]
   All peers hang together: [overlay-connected, 4]
   No peer has more than four neighbors: [four-neighbors, 4]
-  It gossips at its interval, as often as it is to, and not before it has a neighbor: [gossips-on-time, 5]
+  It gossips at its interval, as often as it is to, and not before it has a neighbor:
+    [gossips-on-time, 5]
   No two messages are the same: [messages-distinct, 4]
-  Every message reaches everybody, since each peer passes it on to its other neighbors: [forwards-to-all, 9]
+  Every message reaches everybody, since each peer passes it on to its other neighbors:
+    [forwards-to-all, 9]
   It never sends a message back to where it came from: [not-back-to-sender, 4]
   A message goes over a link once in each direction at most: [once-per-link, 3]
   Messages that come in one piece are all heard: [glued-messages, 2]
@@ -24,7 +26,8 @@
   It tells all seeds that it is registered with: [reports-to-all-seeds, 3]
   It reports a death once, not again and again: [reports-once, 1]
   The seeds take the dead off their lists, and nobody else: [seeds-remove-dead, 5]
-  Seeds write down registrations and dead-node messages; peers write down the lists they get: [logs-membership, 3]
+  Seeds write down registrations and dead-node messages; peers write down the lists they get:
+    [logs-membership, 3]
   A peer that comes late takes part: [late-joiner, 2]
   Nothing ends by itself, or keeps a processor busy when somebody hangs up: [keeps-running, 2]
   A false dead-node message does not remove a peer that lives: [forged-report, 0]
@@ -42,9 +45,11 @@
   Who refuses a connection is no neighbor: [refusal-is-no-neighbor, 3]
   All peers hang together: [overlay-connected, 4]
   The numbers of neighbors follow a power law, with a few that have many: [power-law, 4]
-  It gossips at its interval, as often as it is to, and not before it has a neighbor: [gossips-on-time, 5]
+  It gossips at its interval, as often as it is to, and not before it has a neighbor:
+    [gossips-on-time, 5]
   No two messages are the same: [messages-distinct, 4]
-  Every message reaches everybody, since each peer passes it on to its other neighbors: [forwards-to-all, 9]
+  Every message reaches everybody, since each peer passes it on to its other neighbors:
+    [forwards-to-all, 9]
   It never sends a message back to where it came from: [not-back-to-sender, 4]
   A message goes over a link once in each direction at most: [once-per-link, 3]
   Messages that come in one piece are all heard: [glued-messages, 2]
@@ -58,7 +63,8 @@
   It tells all seeds that it is registered with: [reports-to-all-seeds, 3]
   It reports a death once, not again and again: [reports-once, 1]
   The seeds take the dead off their lists, and nobody else: [seeds-remove-dead, 5]
-  Seeds write down registrations and dead-node messages; peers write down the lists they get: [logs-membership, 3]
+  Seeds write down registrations and dead-node messages; peers write down the lists they get:
+    [logs-membership, 3]
   A peer that comes late takes part: [late-joiner, 2]
   Nothing ends by itself, or keeps a processor busy when somebody hangs up: [keeps-running, 2]
   A false dead-node message does not remove a peer that lives: [forged-report, 0]
@@ -80,9 +86,11 @@
   A lying seed cannot make the others remove a live peer: [lying-seed-cannot-remove, 4]
   Seeds without a majority list no new peer: [minority-lists-no-peer, 7]
   Seeds without a majority remove no peer: [minority-removes-no-peer, 6]
-  It gossips at its interval, as often as it is to, and not before it has a neighbor: [gossips-on-time, 5]
+  It gossips at its interval, as often as it is to, and not before it has a neighbor:
+    [gossips-on-time, 5]
   No two messages are the same: [messages-distinct, 3]
-  Every message reaches everybody, since each peer passes it on to its other neighbors: [forwards-to-all, 9]
+  Every message reaches everybody, since each peer passes it on to its other neighbors:
+    [forwards-to-all, 9]
   It never sends a message back to where it came from: [not-back-to-sender, 4]
   A message goes over a link once in each direction at most: [once-per-link, 3]
   Messages that come in one piece are all heard: [glued-messages, 2]
@@ -96,11 +104,13 @@
   It tells all seeds that it is registered with: [reports-to-all-seeds, 3]
   It reports a death once, not again and again: [reports-once, 1]
   The seeds take the dead off their lists, and nobody else: [seeds-remove-dead, 5]
-  Seeds write down registrations and dead-node messages; peers write down the lists they get: [logs-membership, 3]
+  Seeds write down registrations and dead-node messages; peers write down the lists they get:
+    [logs-membership, 3]
   A peer that comes late takes part: [late-joiner, 2]
   Nothing ends by itself, or keeps a processor busy when somebody hangs up: [keeps-running, 2]
   A lying seed cannot add a peer that the others cannot reach: [lying-seed-cannot-add, 0]
-  A peer that registered with a minority is listed when the other seeds return: [listed-after-minority, 0]
+  A peer that registered with a minority is listed when the other seeds return:
+    [listed-after-minority, 0]
   The numbers of neighbors follow a power law, with a few that have many: [power-law, 0]
   A message that comes in two pieces is one message: [split-message, 0]
   A neighbor that talks but never answers is dead all the same: [silent-neighbor, 0]

@@ -9,6 +9,7 @@ import type { Rubric } from '../../src/grading/rubric.js';
 import { startProblem } from '../../src/grading/start-problem.js';
 import type { RunEvent } from '../../src/history/run-event.js';
 import { classroomResults } from '../../src/reports/github-classroom.js';
+import { gradeView } from '../../src/reports/grade-view.js';
 import { gradescopeResults } from '../../src/reports/gradescope.js';
 import { junitXml } from '../../src/reports/junit.js';
 import { gradePage } from '../../src/reports/page.js';
@@ -105,15 +106,15 @@ test('no format has a zero for a submission that was not graded', () => {
   const [, cells = ''] = marksTable([rowOf(grade)]).split('\n');
   expect(cells).toMatch(/^Ann,,,10,0,"?not graded: /);
   // Gradescope reads an empty list of tests as a total of zero.
-  const { score, tests, output } = gradescopeResults(grade);
+  const { score, tests, output } = gradescopeResults(gradeView(grade));
   expect([score, tests]).toEqual([undefined, undefined]);
   expect(output).toContain('tried: python3 src/seed.py');
   // The reporter of GitHub Classroom skips a runner whose `max_score` is zero.
-  expect(classroomResults(grade)).toMatchObject({ status: 'error', max_score: 0 });
+  expect(classroomResults(gradeView(grade))).toMatchObject({ status: 'error', max_score: 0 });
   expect(junitXml('Ann', grade.reports)).toMatch(/failures="0" errors="0"\s+skipped="1"/);
   expect(gradePage(grade)).toContain('<b>no grade</b> yet');
   expect(gradePage(grade)).toContain('the folder holds');
-  expect(pointsTable(grade, 'page', terminalStyleOf({}, {})).join('\n')).toMatch(
+  expect(pointsTable(gradeView(grade), 'page', terminalStyleOf({}, {})).join('\n')).toMatch(
     /\n +- +- +10 +of 10 points/,
   );
 });
@@ -121,6 +122,6 @@ test('no format has a zero for a submission that was not graded', () => {
 test('points from staff become the grade of a submission that was not graded', () => {
   const grade = ungraded(new Map([['It gossips', { points: 0, because: 'it is a poem' }]]));
   expect(grade.notGraded).toBeUndefined();
-  expect(gradescopeResults(grade).score).toBe(0);
+  expect(gradescopeResults(gradeView(grade)).score).toBe(0);
   expect(marksTable([rowOf(grade)])).toContain('\nAnn,0,0,0,1,');
 });

@@ -7,6 +7,7 @@ import { expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Grade } from '../../src/grading/grade.js';
 import { classroom50Results } from '../../src/reports/classroom50.js';
+import { gradeView } from '../../src/reports/grade-view.js';
 import { jobSummary, writeJobSummary } from '../../src/reports/job-summary.js';
 import { hostileTexts, sampleGrade, samplePlayed } from './sample-reports.js';
 
@@ -45,7 +46,7 @@ function partsOf(markdown: string): string[] {
 }
 
 test('the summary of a job has the points, and what was expected and seen', () => {
-  const lines = jobSummary(sampleGrade()).split('\n');
+  const lines = jobSummary(gradeView(sampleGrade())).split('\n');
   expect(lines[0]).toBe('## team-07-gossip: 10 of 21.3 points');
   expect(lines).toContain('5 points are open: staff decides about them.');
   expect(lines).toContain(
@@ -60,7 +61,7 @@ test('the summary says what was done before a failure', () => {
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-summary-'));
   const file = join(folder, 'summary.md');
   const step = { GITHUB_STEP_SUMMARY: file };
-  expect(writeJobSummary(sampleGrade(), step, samplePlayed())).toBeUndefined();
+  expect(writeJobSummary(gradeView(sampleGrade(), samplePlayed()), step)).toBeUndefined();
   expect(readFileSync(file, 'utf8').split('\n')).toContain(done);
   rmSync(folder, { recursive: true });
 });
@@ -68,16 +69,16 @@ test('the summary says what was done before a failure', () => {
 test('the summary calls an item with a part of its points partly met', () => {
   const item = 'The seeds remove a peer that was reported dead';
   const grade = sampleGrade('half', new Map([[item, { points: 2, because: 'one seed does' }]]));
-  expect(jobSummary(grade)).toContain(`| 2 of 4.2 | partly met | ${item} |`);
+  expect(jobSummary(gradeView(grade))).toContain(`| 2 of 4.2 | partly met | ${item} |`);
 });
 
 test('no text of a submission becomes Markdown', () => {
-  const parts = partsOf(jobSummary(gradeOfTexts('plain')));
+  const parts = partsOf(jobSummary(gradeView(gradeOfTexts('plain'))));
   expect(parts.filter((part) => part === 'block')).toHaveLength(5);
   const markdown = fc.constantFrom('```', '````\n# x', '| a |', '[x](http://y)', '@all', 'www.x.y');
   fc.assert(
     fc.property(fc.array(fc.oneof(hostileTexts, markdown)), (texts) => {
-      expect(partsOf(jobSummary(gradeOfTexts(`x${texts.join('')}`)))).toEqual(parts);
+      expect(partsOf(jobSummary(gradeView(gradeOfTexts(`x${texts.join('')}`))))).toEqual(parts);
     }),
     { numRuns: 50 },
   );
@@ -87,11 +88,13 @@ test('the summary is appended to the file that GitHub names, and only there', ()
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-summary-'));
   const file = join(folder, 'summary.md');
   writeFileSync(file, 'before\n');
-  expect(writeJobSummary(sampleGrade(), {})).toBeUndefined();
-  expect(writeJobSummary(sampleGrade(), { GITHUB_STEP_SUMMARY: file })).toBeUndefined();
-  expect(readFileSync(file, 'utf8')).toBe(`before\n${jobSummary(sampleGrade())}`);
+  expect(writeJobSummary(gradeView(sampleGrade()), {})).toBeUndefined();
+  expect(writeJobSummary(gradeView(sampleGrade()), { GITHUB_STEP_SUMMARY: file })).toBeUndefined();
+  expect(readFileSync(file, 'utf8')).toBe(`before\n${jobSummary(gradeView(sampleGrade()))}`);
   const gone = join(folder, 'gone', 'summary.md');
-  expect(writeJobSummary(sampleGrade(), { GITHUB_STEP_SUMMARY: gone })).toMatch(/ENOENT/);
+  expect(writeJobSummary(gradeView(sampleGrade()), { GITHUB_STEP_SUMMARY: gone })).toMatch(
+    /ENOENT/,
+  );
   rmSync(folder, { recursive: true });
 });
 
@@ -133,7 +136,7 @@ const resultSchema = z.strictObject({
 });
 
 test('Classroom 50 gets whole points, in the same proportion', () => {
-  const result = resultSchema.parse(classroom50Results(sampleGrade(), runner));
+  const result = resultSchema.parse(classroom50Results(gradeView(sampleGrade()), runner));
   expect([result.score, result['max-score']]).toEqual([100, 213]);
   expect(result.tests.map((one) => [one.passed, one.score, one['max-score']])).toEqual([
     ...[
@@ -150,7 +153,7 @@ test('Classroom 50 gets whole points, in the same proportion', () => {
 });
 
 test('Classroom 50 gets what was done before a failure', () => {
-  const results = classroom50Results(sampleGrade(), runner, samplePlayed());
+  const results = classroom50Results(gradeView(sampleGrade(), samplePlayed()), runner);
   const { tests } = resultSchema.parse(results);
   const outputs = tests.map(({ output }) => String(output).split('\n')[0]);
   expect(outputs.slice(0, 4)).toEqual(['', '', done, done]);
@@ -159,6 +162,8 @@ test('Classroom 50 gets what was done before a failure', () => {
 test('without a grade, and outside of Classroom 50, there is no result for it', () => {
   const grade = sampleGrade();
   const open = grade.items.map((item) => ({ ...item, verdict: 'unknown' as const, earned: 0 }));
-  expect(classroom50Results({ ...grade, items: open, earned: 0 }, runner)).toBeUndefined();
-  expect(classroom50Results(grade, { ...runner, SUBMISSION_TAG: '' })).toBeUndefined();
+  expect(
+    classroom50Results(gradeView({ ...grade, items: open, earned: 0 }), runner),
+  ).toBeUndefined();
+  expect(classroom50Results(gradeView(grade), { ...runner, SUBMISSION_TAG: '' })).toBeUndefined();
 });

@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { SaxesParser } from 'saxes';
 import { expect, test } from 'vitest';
+import { gradeView } from '../../src/reports/grade-view.js';
 import { junitXml } from '../../src/reports/junit.js';
-import { PointCosts } from '../../src/reports/point-costs.js';
 import {
   gradeWithoutLoss,
   hostileTexts,
@@ -74,8 +74,8 @@ test('an open expectation is skipped with its reason, and a long reason is cut',
 });
 
 test('a failure that costs no points is skipped, and says so', () => {
-  const { items, reports } = gradeWithoutLoss();
-  const suites = parse(junitXml('all', reports, { costs: new PointCosts(items) }));
+  const view = gradeView(gradeWithoutLoss());
+  const suites = parse(junitXml('all', view.reports, view));
   expect(suites.attributes).toMatchObject({ tests: '3', failures: '0', skipped: '2' });
   const [suite] = suites.children;
   expect(suite?.attributes).toMatchObject({ failures: '0', skipped: '2' });

@@ -6,8 +6,8 @@ import { afterEach, expect, test } from 'vitest';
 import { z } from 'zod';
 import type { RunEvent } from '../../src/history/run-event.js';
 import { classroomResults } from '../../src/reports/github-classroom.js';
+import { gradeView } from '../../src/reports/grade-view.js';
 import { gradescopeResults } from '../../src/reports/gradescope.js';
-import { itemPointsOf } from '../../src/reports/points.js';
 import { writeGrade, writeRun } from '../../src/reports/write-report.js';
 import {
   eventsOfRun,
@@ -34,7 +34,7 @@ const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a +
 
 test('all points add up: earned, lost and open are what was possible', () => {
   const grade = sampleGrade();
-  const points = grade.items.map(itemPointsOf);
+  const points = gradeView(grade).items;
   expect(sum(points.map(({ earned }) => earned))).toBeCloseTo(grade.earned);
   expect(sum(points.map(({ open }) => open))).toBeCloseTo(grade.open);
   const all = sum(points.flatMap(({ earned, lost, open }) => [earned, lost, open]));
@@ -42,7 +42,7 @@ test('all points add up: earned, lost and open are what was possible', () => {
 });
 
 test('Gradescope gets the points of each item, and reads which of them are open', () => {
-  const { tests = [], ...results } = gradescopeResults(sampleGrade());
+  const { tests = [], ...results } = gradescopeResults(gradeView(sampleGrade()));
   expect(results.score).toBe(10);
   expect(sum(tests.map(({ score }) => score))).toBe(results.score);
   expect(sum(tests.map(({ max_score }) => max_score))).toBeCloseTo(21.3);
@@ -85,10 +85,12 @@ const gradescopeSchema = z.strictObject({
 
 test('Gradescope gets its documented fields, and without a grade neither a score nor tests', () => {
   const grade = sampleGrade();
-  expect(gradescopeSchema.parse(gradescopeResults(grade)).tests).toHaveLength(7);
+  expect(gradescopeSchema.parse(gradescopeResults(gradeView(grade))).tests).toHaveLength(7);
   const items = grade.items.map((item) => ({ ...item, verdict: 'unknown' as const, earned: 0 }));
   const notGraded = ['not graded: it does not start'];
-  const results = gradescopeResults({ ...grade, items, earned: 0, open: 21.3, notGraded });
+  const results = gradescopeResults(
+    gradeView({ ...grade, items, earned: 0, open: 21.3, notGraded }),
+  );
   expect(Object.keys(gradescopeSchema.parse(results)).sort()).toEqual([
     ...['execution_time', 'output', 'output_format', 'visibility'],
   ]);
@@ -101,10 +103,10 @@ test('without a grade Gradescope reads that there is none yet, and why', () => {
   const noGrade =
     'There is no grade yet. This does not mean 0 points: the teaching staff will decide.\n';
   const notGraded = ['not graded: it does not start', 'tried: python3 seed.py'];
-  expect(gradescopeResults({ ...open, notGraded }).output).toBe(
+  expect(gradescopeResults(gradeView({ ...open, notGraded })).output).toBe(
     `${noGrade}Reason: it does not start\ntried: python3 seed.py`,
   );
-  expect(gradescopeResults(open).output).toBe(
+  expect(gradescopeResults(gradeView(open)).output).toBe(
     `${noGrade}Reason: the evidence was not sufficient for any item`,
   );
 });
@@ -115,15 +117,17 @@ test('what staff has decided is neither open nor lost, and says why', () => {
     undefined,
     new Map([[item, { points: 3, because: 'it is in out.log' }]]),
   );
-  const results = gradescopeResults(grade);
+  const results = gradescopeResults(gradeView(grade));
   const test = results.tests?.find(({ name }) => name === item);
   expect(test).toMatchObject({ score: 3, status: 'passed', tags: [] });
   expect(test?.output).toMatch(/^Decided by staff: it is in out\.log\n/);
-  expect(classroomResults(grade).tests.filter(({ status }) => status === 'error')).toHaveLength(1);
+  expect(
+    classroomResults(gradeView(grade)).tests.filter(({ status }) => status === 'error'),
+  ).toHaveLength(1);
 });
 
 test('GitHub Classroom gets the same points, and an open item as one that could not be tested', () => {
-  const results = classroomResults(sampleGrade());
+  const results = classroomResults(gradeView(sampleGrade()));
   expect(results).toMatchObject({ version: 1, status: 'fail', max_score: 21.3 });
   expect(results.tests.map(({ status, score }) => [status, score])).toEqual([
     ...[
@@ -157,7 +161,7 @@ test('a graded run writes all files, and a run without a rubric those that need 
     ],
   ]);
   const results = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8'));
-  expect(results).toEqual(gradescopeResults(sampleGrade()));
+  expect(results).toEqual(gradescopeResults(gradeView(sampleGrade())));
   const other = newFolder();
   expect(writeRun('hearsay', sampleReports(), other).ok).toBe(true);
   expect(readdirSync(other).sort()).toEqual([

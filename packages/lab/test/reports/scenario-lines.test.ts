@@ -1,5 +1,6 @@
 /** The terminal output of scenarios and grades. */
 import { expect, test } from 'vitest';
+import { gradeView } from '../../src/reports/grade-view.js';
 import { pointsTable } from '../../src/reports/points-table.js';
 import {
   failureLines,
@@ -20,7 +21,7 @@ function linesOn(out: { isTTY?: boolean; columns?: number }): string[] {
     ...reports.flatMap((report) => scenarioLines(report, style)),
     ...failureLines(reports, style),
     ...summaryLines(reports, 20_000, style),
-    ...pointsTable(sampleGrade(), page, style),
+    ...pointsTable(gradeView(sampleGrade()), page, style),
   ];
 }
 
@@ -74,7 +75,7 @@ test('why a program did not start is said once', () => {
 });
 
 test('the table of points has what is earned, lost and open of each item, and their sums', () => {
-  const lines = pointsTable(sampleGrade(), page, terminalStyleOf({}, {}));
+  const lines = pointsTable(gradeView(sampleGrade()), page, terminalStyleOf({}, {}));
   expect(lines.map((line) => line.split(/\s{2,}/).slice(0, 5))).toEqual(
     expect.arrayContaining([
       ['FAIL', '2.1', 'A neighbor is dead after three unanswered requests, not before'],

@@ -169,10 +169,15 @@ async function makeRunnable(
     const submission = await findProgramFolder(root, adapter);
     const content = await contentHash(submission);
     const judgeHash = await hashJudge();
-    const hashOf = (hashed: readonly unknown[]) =>
-      jsonHash({ content, adapter, scenarios: hashed, judge: firstJudgeHash });
+    const hashOf = (hashed: readonly unknown[], described: unknown = adapter) =>
+      jsonHash({ content, adapter: described, scenarios: hashed, judge: firstJudgeHash });
     const runHash = hashOf(scenarios.map(withoutTexts));
-    const earlierRunHashes = [hashOf(scenarios), hashOf(withFormerTexts(scenarios))];
+    // The adapters of the first version had no `examples`.
+    const { examples, ...formerAdapter } = adapter;
+    const adapters = Object.keys(examples).length === 0 ? [adapter, formerAdapter] : [adapter];
+    const earlierRunHashes = [scenarios, withFormerTexts(scenarios)].flatMap((hashed) =>
+      adapters.map((described) => hashOf(hashed, described)),
+    );
     return success({ submission, adapter, runHash, earlierRunHashes, judgeHash });
   } catch (error) {
     return unreadable(`it cannot be read: ${(error as Error).message}`);

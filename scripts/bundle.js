@@ -17,7 +17,7 @@ const read = (...path) => readFileSync(join(root, ...path), 'utf8');
 const sourceOf = (name) => join(root, 'packages', `${name.replace('/', '/src/')}.ts`);
 
 const bundles = [
-  commonJs(nodes.bundle, { seed: 'seed/main', peer: 'peer/main' }),
+  commonJs(nodes.bundle, { seed: 'seed/main', peer: 'peer/main', mesh: 'peer/commands/mesh' }),
   // One file for both entry points, so that they throw the same classes of errors.
   commonJs(join(dist, 'library.cjs'), {
     index: 'library/index',

@@ -30,6 +30,7 @@ const programs = await Promise.all(
   [
     ...[
       ...controlCommands.map((part) => ['hearsay', part]),
+      ['hearsay', 'mesh'],
       ['hearsay'],
       ['seed'],
       ['peer', 'keygen'],
@@ -71,7 +72,7 @@ ${programs
 
 /** The nodes first, then what `npm` starts, then the lab. */
 function order([program = '', part = '']: readonly string[]): number {
-  if (controlCommands.includes(part)) return 1.2;
+  if (part === 'mesh' || controlCommands.includes(part)) return 1.2;
   if (program !== 'lab') return ['hearsay', 'seed', 'peer', 'bench'].indexOf(program) - 1;
   return ['start', 'soak', 'graph'].includes(part) ? 1.5 : 3;
 }

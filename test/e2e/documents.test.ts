@@ -46,7 +46,7 @@ const watchedCommands = [
   { command: /^npx .*\bseed\b/, works: / seed-started /, ...node },
   { command: /^npx .*\bpeer\b.* --transport udp/, works: / peer-started .*transport=udp/, ...node },
   { command: /^npx .*\bpeer\b.* --share docs/, works: / peer-started .*share=docs/, ...node },
-  { command: /^npx .*\bpeer\b.* --overlay mesh/, works: / peer-started .*overlay=mesh/, ...node },
+  { command: /^npx .*(hearsay|--overlay) mesh/, works: / peer-started .*overlay=mesh/, ...node },
   { command: /^npx .*\bpeer\b/, works: / majority-reached /, ...node, seeds: true },
 ];
 

@@ -352,8 +352,10 @@ export const LIMITS = {
   inquiriesPerSecondMax: 2,
   /** Liveness intervals that witnesses can delay a report: as long again as the default strikes. */
   suspicionIntervals: 3,
-  /** Rows of the message list that are logged at exit or on `/ml`; these are kept at any age. */
+  /** Rows of the message list that are logged at once; as many are kept at any age. */
   messageRowsMax: 100,
+  /** Milliseconds after which new rows are logged. A killed peer's log lacks only these. */
+  newRowsMs: 1_000,
   /**
    * Milliseconds: maximum age of repaired messages. Half of the message window, so that they are
    * still accepted on arrival.

@@ -28,6 +28,7 @@ const program = {
     start: 'starts seeds and peers, and shows them live',
     seed: 'keeps the list of peers',
     peer: 'joins a network, sends and forwards messages',
+    mesh: 'runs a member of an encrypted full mesh',
     ...controlCommands,
     lab: 'tests, grades and simulates networks',
   },
@@ -43,13 +44,11 @@ if (Object.hasOwn(controlCommands, args[0] ?? '')) {
   await import(pathToFileURL(join(projectFolder, 'dist/tools/peer-control.js')).href);
 } else if (Object.hasOwn(program.commands, args[0] ?? '')) {
   const [command, ...rest] = args[0] === 'start' ? ['lab', ...args] : args;
-  const launcher = join(projectFolder, `packages/${command}/bin/${command}.js`);
+  const role = command === 'mesh' ? 'peer' : `${command}`;
+  const launcher = join(projectFolder, `packages/${role}/bin/${command}.js`);
   process.argv = [process.execPath, launcher, ...rest];
   // By this a node knows that npm has started it, and ends with npm.
-  process.env.npm_lifecycle_script &&= process.env.npm_lifecycle_script.replace(
-    'hearsay',
-    `${command}`,
-  );
+  process.env.npm_lifecycle_script &&= process.env.npm_lifecycle_script.replace('hearsay', role);
   await import(pathToFileURL(launcher).href);
 } else {
   const { printHelpOrError } = await import('./commands/subcommand.js');

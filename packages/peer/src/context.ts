@@ -44,6 +44,10 @@ export interface PeerSettings {
   readonly isFullMesh?: boolean | undefined;
   /** Log each answer to a liveness request. */
   readonly logsPings?: boolean | undefined;
+  /** Log the text of each liveness request and reply. */
+  readonly logsLiveness?: boolean | undefined;
+  /** Log the rows of the message list as it grows. */
+  readonly logsNewRows?: boolean | undefined;
   /** Accept no connections of classic peers. */
   readonly refusesClassic?: boolean | undefined;
   /** Time between two status records. */

@@ -107,6 +107,8 @@ function withDefaults(
     neighborsMax: settings.neighborsMax ?? defaultNeighborsMax(overlay),
     isFullMesh: settings.isFullMesh ?? overlay === 'mesh',
     logsPings: settings.logsPings,
+    logsLiveness: settings.logsLiveness,
+    logsNewRows: settings.logsNewRows,
     refusesClassic: settings.refusesClassic ?? transport !== 'tcp',
     statusIntervalMs: settings.statusIntervalMs ?? 10_000,
   };

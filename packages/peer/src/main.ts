@@ -1,44 +1,26 @@
 /** The `peer` command. */
-import { commandLineOrExit } from '@hearsay/runtime/cli/command-line';
+import { existsSync } from 'node:fs';
+import { commandLineOrExit, variableOf } from '@hearsay/runtime/cli/command-line';
 import { commandMachine } from '@hearsay/runtime/machine';
-import { runNode } from '@hearsay/runtime/run-node';
-import type { SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
-import { orExit } from '@hearsay/runtime/start-error';
-import { serveControl } from './commands/serve-control.js';
-import { peerProgram } from './options.js';
-import type { Peer } from './peer.js';
-import { setUpPeer } from './setup.js';
+import { runPeer } from './commands/run-peer.js';
+import { peerProgram, usesSeeds } from './options.js';
 
 const values = commandLineOrExit(peerProgram);
+const machine = commandMachine('peer');
 
-// No `await`, since this is bundled as CommonJS.
-void orExit('peer', setUpPeer(values, commandMachine('peer'))).then((setup) =>
-  runNode({
-    ...setup,
-    logDir: values.logDir,
-    logFormat: values.logFormat,
-    quiet: values.quiet,
-    readsInput: values.stdin,
-    ...(values.control === 'on' && { openControl }),
-    advice: {
-      'majority-lacking': `Too few seeds answer. Start one in another terminal: ${seedCommand()}`,
-    },
-  }),
-);
-
-function openControl({ control }: Peer, runtime: SocketRuntime) {
-  return serveControl(runtime.listenAddress, {
-    agent: control.agent,
-    transport: values.transport,
-    leave: () => control.leave(),
-    record: (record) => runtime.record(record),
-  });
+// `peer --period 5 --port 8080` is how people start the first member of a mesh, which has no seeds.
+const startsAlone =
+  values.period !== undefined && usesSeeds(values) && !namesConfig() && !existsSync(values.config);
+if (startsAlone) {
+  machine.warn(
+    `there is no ${values.config}, so this peer starts a network without seeds, which others ` +
+      'join with --connect. For an encrypted full mesh, use: npx --no-install hearsay mesh',
+  );
 }
+runPeer({ ...values, noSeeds: values.noSeeds || startsAlone }, machine);
 
-/** Starts a seed that this peer can use. */
-function seedCommand(): string {
-  const { config, transport } = values;
-  const name = config.includes(' ') ? `"${config}"` : config;
-  const configOption = config === 'config.txt' ? '' : ` --config ${name}`;
-  return `npx --no-install seed${configOption}${transport === 'tls' ? ' --transport tls' : ''}`;
+function namesConfig(): boolean {
+  const { flag } = peerProgram.settings.config;
+  const isTyped = process.argv.some((word) => word.split('=')[0] === flag);
+  return isTyped || (process.env[variableOf(flag)] ?? '') !== '';
 }

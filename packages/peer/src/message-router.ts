@@ -5,7 +5,7 @@ import { decode } from '@hearsay/common/protocol/codec';
 import type { LivenessRequest, Message } from '@hearsay/common/protocol/message';
 import type { AgentExtension } from './agent/agent-extension.js';
 import type { PeerContext } from './context.js';
-import type { Discovery } from './discovery/discovery.js';
+import type { NeighborLists } from './discovery/neighbor-lists.js';
 import type { Gossip } from './gossip/gossip.js';
 import type { GossipTarget } from './gossip/gossip-target.js';
 import type { Liveness } from './liveness/liveness.js';
@@ -22,7 +22,7 @@ type Source =
 
 interface RouterParts {
   readonly context: PeerContext;
-  readonly discovery: Discovery;
+  readonly neighborLists: NeighborLists;
   readonly neighbors: Neighbors;
   readonly gossip: Gossip;
   readonly liveness: Liveness;
@@ -81,8 +81,8 @@ export class MessageRouter {
       const { from: by } = connection;
       const { reason } = message;
       this.parts.context.log.write({ event: 'neighbor-refused', neighbor: by, reason, by });
-    } else if (message.kind === 'register' && this.parts.discovery.sendPeerList !== undefined) {
-      this.parts.discovery.sendPeerList(connection, message.peer);
+    } else if (message.kind === 'register') {
+      this.parts.neighborLists.answer(connection, message.peer);
     } else {
       return false;
     }

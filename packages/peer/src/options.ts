@@ -53,8 +53,8 @@ export const peerProgram = {
       does: 'a node with fixed neighbors, without seeds',
     },
     {
-      command: 'npx --no-install peer --overlay mesh --transport tls --period 5s --port 8080',
-      does: 'the first peer of an encrypted mesh',
+      command: 'npx --no-install peer --period 3 --port 8081 --connect 127.0.0.1:8080',
+      does: 'join through another peer, and show the pings',
     },
     {
       command: 'npx --no-install peer --share files --no-seeds --port 6001',
@@ -226,6 +226,15 @@ export const peerProgram = {
     }),
     logDir: { ...logDirSetting, heading: 'Logging:' },
     logFormat: logFormatSetting,
+    logLiveness: setting<'on' | 'off'>({
+      flag: '--log-liveness',
+      value: 'on|off',
+      meaning: 'write each liveness request and reply to the log file',
+      parse: oneOf(['on', 'off']),
+      fallback: 'on',
+      fallbackText: 'on',
+      isNeverGuessed: true,
+    }),
     quiet: quietSetting,
     stdin: {
       flag: '--stdin',
@@ -257,7 +266,9 @@ export const peerProgram = {
       flag: '--period',
       heading: 'Liveness:',
       value: 'TIME',
-      meaning: 'the same as --liveness-interval, and logs each answer',
+      meaning:
+        'the same as --liveness-interval, and shows each answer as a ping; without a config.txt, ' +
+        'the peer then starts without seeds',
       parse: duration({ min: 50, max: 3_600_000, example: 5_000 }),
       fallback: undefined,
       fallbackText: 'off',

@@ -12,6 +12,7 @@ import { AgentExtension } from './agent/agent-extension.js';
 import { PeerConsole } from './console/peer-console.js';
 import type { PeerContext } from './context.js';
 import type { Discovery } from './discovery/discovery.js';
+import { NeighborLists } from './discovery/neighbor-lists.js';
 import { FileSharing } from './files/file-sharing.js';
 import { Gossip } from './gossip/gossip.js';
 import type { GossipTarget } from './gossip/gossip-target.js';
@@ -19,6 +20,7 @@ import { MessageList } from './gossip/message-list.js';
 import { Repair, type WithheldFilter } from './gossip/repair.js';
 import { MessageHashCache } from './gossip/seen-messages.js';
 import { Liveness } from './liveness/liveness.js';
+import { LivenessLog } from './liveness/liveness-log.js';
 import { AddressVerifier } from './liveness/liveness-probe.js';
 import { SelfCheck } from './liveness/self-check.js';
 import { MessageRouter } from './message-router.js';
@@ -71,6 +73,7 @@ export class Peer extends BaseNode {
     });
     const base = { runtime, timers, connections, log, random, limits, settings, self, selfId };
     this.context = { ...base, messageFormat, banList, knownKeys, peerStore };
+    if (settings.logsLiveness === true) connections.observer = new LivenessLog(this.context);
     const addressVerifier = new AddressVerifier(this.context, (id) =>
       this.discovery.addressVerified?.(id),
     );
@@ -145,7 +148,7 @@ export class Peer extends BaseNode {
     this.extensions = extensions;
     const routed = {
       context,
-      discovery,
+      neighborLists: new NeighborLists(context, discovery, () => neighbors.ids()),
       neighbors,
       gossip,
       liveness,
@@ -193,7 +196,7 @@ export class Peer extends BaseNode {
     this.files?.stop();
     this.agent.stop();
     this.gossip.flush();
-    this.gossip.logMessageList();
+    this.gossip.listLog.writeNewest();
     this.runtime.record({ event: 'stopped', reason });
     this.runtime.exit();
   }

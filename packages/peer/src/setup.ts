@@ -156,6 +156,9 @@ function settingsOf(values: PeerValues, contacts: Contacts, limits: Limits): Pee
     detectsFast: values.detect === 'fast',
     indirectProbes: values.indirectProbes,
     logsPings: values.period !== undefined,
+    logsLiveness: values.logLiveness === 'on',
+    // A peer of the library has a log file only on request.
+    logsNewRows: values.logDir !== '',
     wantsHistory: values.history,
     statusIntervalMs: values.statusInterval,
   };

@@ -1,5 +1,7 @@
 /** What the start of a node takes from the machine. `hearsay/testing` has a simulated one. */
 import { randomBytes, randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { Shell } from '@hearsay/common/node/shell';
@@ -7,6 +9,7 @@ import { randomSeedMax } from './cli/common-settings.js';
 import type { ResolveOptions } from './host-names.js';
 import { type Credentials, makeCredentials } from './keys/credentials.js';
 import { limitsOrWarn } from './sockets/connection-limits.js';
+import { socketIp } from './sockets/socket-address.js';
 import { systemShell } from './system-shell.js';
 
 export interface Machine {
@@ -45,4 +48,18 @@ export function realMachine(
 export function commandMachine(program: string, resolveOptions?: Machine['resolveOptions']) {
   const warn = (line: string) => process.stderr.write(`${program}: ${line}\n`);
   return { ...realMachine(warn, resolveOptions), shell: systemShell };
+}
+
+/** Asks the routing table: connecting a UDP socket sends nothing. Undefined without a route. */
+export async function ipToward({ ip, port }: Address): Promise<string | undefined> {
+  const socket = createSocket(ip.includes(':') ? 'udp6' : 'udp4');
+  try {
+    socket.bind({ exclusive: true }, () => socket.connect(port, ip));
+    await once(socket, 'connect');
+    return socketIp(socket.address().address);
+  } catch {
+    return undefined;
+  } finally {
+    socket.close();
+  }
 }

@@ -3,7 +3,15 @@ import { connectControl } from '@hearsay/peer/commands/connect-control';
 import { withRealNetwork } from '../real-network.js';
 import { shellCommand, timeoutMs, type WithNetwork } from './network.js';
 
-const peerFlags = ['--quiet', '--gossip-interval', '1h', '--on', `query=${shellCommand}`];
+const peerFlags = [
+  '--quiet',
+  '--log-liveness',
+  'off',
+  '--gossip-interval',
+  '1h',
+  '--on',
+  `query=${shellCommand}`,
+];
 
 export const withHandlerPeers: WithNetwork = ({ nodes }, use) =>
   withRealNetwork({ seeds: 3, peers: nodes, seedFlags: ['--quiet'], peerFlags }, (cluster) => {

@@ -40,7 +40,7 @@ export function measurePeerDeaths(options: DetectionOptions): Promise<DetectionR
   const detection =
     system === 'hearsay --detect fast' ? ['--detect', 'fast'] : ['--liveness-interval', '1s'];
   const common = ['--quiet', '--status-interval', '1s'];
-  const peerFlags = [...common, '--gossip-count', '0', ...detection];
+  const peerFlags = [...common, '--log-liveness', 'off', '--gossip-count', '0', ...detection];
   return withRealNetwork(
     {
       seeds,

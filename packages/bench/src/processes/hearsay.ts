@@ -9,7 +9,7 @@ import { withRealNetwork } from '../real-network.js';
 import type { MessageTimes, WithProcessCluster } from './process-cluster.js';
 
 /** The peers send only what they are told to. */
-const peerFlags = ['--quiet', '--gossip-interval', '1h'];
+const peerFlags = ['--quiet', '--log-liveness', 'off', '--gossip-interval', '1h'];
 
 export const withPeers: WithProcessCluster = (nodes, use) => {
   const options = { seeds: 3, peers: nodes, seedFlags: ['--quiet'], peerFlags, takesInput: true };

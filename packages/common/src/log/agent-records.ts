@@ -62,4 +62,13 @@ export const AGENT_RECORDS = {
     fields: { reason: 'text' },
     meaning: 'peer: a client of the control socket was disconnected at a limit',
   },
+  'control-lost': {
+    fields: { path: 'text', reason: 'text' },
+    meaning:
+      'peer: the file of its control socket was removed or replaced, or cannot be made again',
+  },
+  'control-reopened': {
+    fields: { path: 'text' },
+    meaning: 'peer: it listens at a control socket again',
+  },
 } as const;

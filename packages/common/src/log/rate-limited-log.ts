@@ -59,6 +59,11 @@ export class RateLimitedLog {
     this.writeOrCount(extraLimit?.take(nowMs) !== false && bucket.take(nowMs), record);
   }
 
+  /** Logs a record within a limit of the caller's own. */
+  writeWithin(limit: TokenBucket, record: LogRecord): void {
+    this.writeOrCount(limit.take(this.runtime.monotonicMs()), record);
+  }
+
   /** Reports the number of suppressed records, once a second and at the end of a run. */
   flushSuppressed(): void {
     if (this.suppressed === 0) return;

@@ -120,11 +120,11 @@ export const RECORDS = {
     meaning: 'seed: the peer answered the dial-back and is now included in lists',
   },
   removed: {
-    fields: { peer: 'text', reason: 'text', listed: 'number', reporter: 'text?' },
+    fields: { peer: 'text', reason: 'text', listed: 'number', reporter: 'text?', note: 'text?' },
     meaning: 'seed: the peer was removed from the list',
   },
   'report-refused': {
-    fields: { peer: 'text', reason: 'text', reporter: 'text', from: 'text' },
+    fields: { peer: 'text', reason: 'text', reporter: 'text', note: 'text?', from: 'text' },
     meaning:
       'seed: a dead report removed no peer because it was `already removed`, `it answers`, or' +
       ' it was `not on the list`',
@@ -140,6 +140,10 @@ export const RECORDS = {
   'voter-absent': {
     fields: { seed: 'text', reason: 'text', voters: 'number', needed: 'number' },
     meaning: 'seed: another seed does not vote, and why',
+  },
+  'own-key-refused': {
+    fields: { by: 'text', remedy: 'text' },
+    meaning: 'seed: a seed or a peer knows another key for this seed and refuses it; what to do',
   },
   voted: {
     fields: { peer: 'text', found: 'text', step: 'number', round: 'number' },
@@ -230,8 +234,18 @@ export const RECORDS = {
     fields: { neighbor: 'text', ms: 'number' },
     meaning: 'peer: a neighbor answered a liveness request after this many milliseconds',
   },
+  'liveness-sent': {
+    fields: { message: 'text', to: 'text' },
+    meaning: 'peer: a liveness request or reply was sent (`--log-liveness`)',
+    screen: false,
+  },
+  'liveness-received': {
+    fields: { message: 'text', from: 'text' },
+    meaning: 'peer: a liveness request or reply was received (`--log-liveness`)',
+    screen: false,
+  },
   'neighbor-refused': {
-    fields: { neighbor: 'text', reason: 'text', by: 'text' },
+    fields: { neighbor: 'text', reason: 'text', by: 'text', note: 'text?' },
     meaning: 'peer: a connect request was refused, by this node or by the other',
   },
   'connect-failed': {
@@ -239,7 +253,7 @@ export const RECORDS = {
     meaning: 'peer: a peer could not be dialed or did not answer a connect request',
   },
   'neighbor-lost': {
-    fields: { neighbor: 'text', reason: 'text' },
+    fields: { neighbor: 'text', reason: 'text', note: 'text?' },
     meaning: 'peer: a neighbor was removed',
   },
   'gossip-made': {
@@ -286,16 +300,21 @@ export const RECORDS = {
     meaning: 'peer: a witness has found the suspected neighbor `alive` or `silent`',
   },
   'dead-reported': {
-    fields: { peer: 'text', message: 'text', seeds: 'list?', from: 'text?' },
+    fields: { peer: 'text', message: 'text', seeds: 'list?', note: 'text?', from: 'text?' },
     meaning:
       'peer: a dead-node message was sent to these seeds; seed: a dead-node message was ' +
       'received',
   },
   'ml-entry': {
-    fields: { hash: 'text', message: 'text', sentTo: 'list', from: 'text' },
+    fields: { hash: 'text', message: 'text', sentTo: 'list', row: 'number?', from: 'text' },
     meaning:
       'peer: one row of the message list, with the connections it was sent to and received ' +
-      'from',
+      'from; a row that is written as the list grows has its number, and is only in the file',
+  },
+  'ml-skipped': {
+    fields: { count: 'number' },
+    meaning: 'peer: messages came so fast that this many rows of the message list were not logged',
+    screen: false,
   },
   'ml-size': {
     fields: { entries: 'number', shown: 'number', windowMs: 'number' },
@@ -384,6 +403,12 @@ const fieldsByEvent = new Map<string, Fields>(
 /** In the order of the log line. */
 export function fieldsOf(event: EventName): Fields {
   return fieldsByEvent.get(event) as Fields;
+}
+
+/** Whether a record is also shown on the screen, and not only written to the file. */
+export function isForScreen(record: LogRecord): boolean {
+  if (record.event === 'ml-entry') return record.row === undefined;
+  return !('screen' in RECORDS[record.event]);
 }
 
 export function isEventName(text: string): text is EventName {

@@ -1,5 +1,9 @@
-/** The events that stand out on the screen, and that a program's logger gets as warnings. */
-import type { EventName } from './records.js';
+/**
+ * Which records stand out on the screen and reach a program's logger as warnings, and which only
+ * sound like a problem.
+ */
+import { decode } from '../protocol/codec.js';
+import type { EventName, LogRecord } from './records.js';
 
 export const deathEvents = new Set<EventName>(['dead-reported', 'removed']);
 export const warningEvents = new Set<EventName>([
@@ -11,6 +15,8 @@ export const warningEvents = new Set<EventName>([
   'register-refused',
   'report-refused',
   'voter-absent',
+  'own-key-refused',
+  'key-refused',
   'votes-missing',
   'abstained',
   'majority-lacking',
@@ -26,4 +32,56 @@ export const warningEvents = new Set<EventName>([
   'answer-failed',
   'handler-failed',
   'control-closed',
+  'control-lost',
 ]);
+
+export function severityOf(record: LogRecord): 'death' | 'warning' | 'normal' {
+  if (noteFor(record) !== undefined) return 'normal';
+  if (deathEvents.has(record.event)) return 'death';
+  return warningEvents.has(record.event) ? 'warning' : 'normal';
+}
+
+/**
+ * Says in plain words what happened, if a record is part of a normal leave or of the usual reports
+ * after a death. Scripts compare the events and reasons, so these keep their alarming names.
+ */
+export function noteFor(record: LogRecord): string | undefined {
+  switch (record.event) {
+    case 'report-refused':
+      if (record.reason === 'already removed')
+        return `nothing to do: this seed has already removed ${record.peer}`;
+      if (record.reason === 'not on the list')
+        return `nothing to do: ${record.peer} is not on this seed's list`;
+      return undefined;
+    case 'neighbor-lost':
+      if (record.reason === 'refused: leaving') return `${record.neighbor} has left the network`;
+      if (record.reason === 'refused: surplus' || record.reason === 'surplus')
+        return `the connection to ${record.neighbor} is not needed any more`;
+      return undefined;
+    case 'neighbor-refused':
+      if (record.reason !== 'leaving') return undefined;
+      return `${record.by === 'us' ? 'this peer' : record.neighbor} is leaving the network`;
+    case 'dead-reported':
+      if (!isOwnReport(record.message)) return undefined;
+      return `${record.peer} announces that it leaves the network`;
+    case 'removed':
+      if (record.reporter !== record.peer) return undefined;
+      return `${record.peer} has left the network and is off the list`;
+    default:
+      return undefined;
+  }
+}
+
+/** A peer that leaves reports itself, since the assignment has no other message for that. */
+function isOwnReport(text: string): boolean {
+  const report = decode(text);
+  if (!report.ok || report.value.kind !== 'dead-node') return false;
+  const { ip, port, reporterIp, reporterPort } = report.value;
+  return port !== undefined && ip === reporterIp && port === reporterPort;
+}
+
+/** The record as it is written: with its note, if it has one. */
+export function withNote(record: LogRecord): LogRecord {
+  const note = noteFor(record);
+  return note === undefined ? record : ({ ...record, note } as LogRecord);
+}

@@ -7,7 +7,7 @@
  * incoming connections never exceed `connectionsMax`; silent connections are closed; send queues
  * are bounded.
  */
-import { type Address, formatAddress } from '../address.js';
+import { type Address, formatAddress, type NodeId } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { Limits } from '../limits.js';
 import type { RateLimitedLog } from '../log/rate-limited-log.js';
@@ -19,6 +19,8 @@ import { SendQueue } from './send-queue.js';
 import type { Timer, Timers } from './timers.js';
 
 export interface ConnectionHandler {
+  /** The address of the node at the other end, if the handler knows it. */
+  readonly nodeId?: NodeId;
   opened?(connection: Connection): void;
   messageReceived(connection: Connection, text: string): void;
   /**
@@ -29,6 +31,12 @@ export interface ConnectionHandler {
   ended?(connection: Connection): void;
   /** The connection is closed, or the dial has failed. */
   closed(connection: Connection, reason: CloseReason): void;
+}
+
+/** Sees the messages of all connections, except those that are forwarded for other nodes. */
+export interface TrafficObserver {
+  sent(connection: Connection, text: string): void;
+  received(connection: Connection, text: string): void;
 }
 
 export type CloseReason =
@@ -87,6 +95,7 @@ export class Connections {
   private queuedBytes = 0;
   /** Messages dropped because a send queue was full. */
   lostMessages = 0;
+  observer: TrafficObserver | undefined;
 
   /**
    * @param initialHandler handles each incoming connection until it passes it on.
@@ -145,7 +154,9 @@ export class Connections {
 
   /** Sends a message. Returns false if the connection is closed or its queue is full. */
   send(connection: Connection, text: string): boolean {
-    return this.sendOrQueue(connection, text, false);
+    const isSent = this.sendOrQueue(connection, text, false);
+    if (isSent) this.observer?.sent(connection, text);
+    return isSent;
   }
 
   /** Forwards another node's message. It is queued behind the node's own and dropped first. */
@@ -301,6 +312,7 @@ export class Connections {
   private deliver(connection: Connection, event: FrameEvent | undefined): void {
     if (event === undefined || connection.isClosed) return;
     if (event.kind === 'message') {
+      this.observer?.received(connection, event.text);
       connection.handler.messageReceived(connection, event.text);
       return;
     }

@@ -3,6 +3,7 @@
  * event, only one end's entry is shown.
  */
 import type { LogEntry } from '@hearsay/common/log/log-line';
+import { noteFor } from '@hearsay/common/log/severity';
 import { pluralize } from '@hearsay/common/pluralize';
 
 /** `bad`: a node or connection is missing. `good`: one has been added. */
@@ -17,6 +18,8 @@ export interface Notice {
 export function noticeFor({ role, address, record, wallMs }: LogEntry): Notice | undefined {
   const notice = (tone: Notice['tone'], text: string): Notice => ({ wallMs, tone, text });
   const node = `${role} ${address}`;
+  // Of a leave, the event `left` says enough. Most reports of a death come after the first one.
+  if (noteFor(record) !== undefined) return undefined;
   switch (record.event) {
     case 'seed-started':
     case 'peer-started':
@@ -55,10 +58,9 @@ export function noticeFor({ role, address, record, wallMs }: LogEntry): Notice |
     case 'removed':
       return notice('bad', `${node} removed ${record.peer} (${record.reason})`);
     case 'report-refused':
-      // Every neighbor of a dead peer reports it; all reports after the first come too late.
-      return record.reason === 'not on the list' || record.reason === 'already removed'
-        ? undefined
-        : notice('bad', `${node} rejected a report about ${record.peer} (${record.reason})`);
+      return notice('bad', `${node} rejected a report about ${record.peer} (${record.reason})`);
+    case 'own-key-refused':
+      return notice('bad', `${node} is refused by ${record.by}: ${record.remedy}`);
     case 'clock-differs':
       return notice('bad', `${node} has a wrong clock: ${record.remedy}`);
     case 'unreachable':

@@ -117,7 +117,7 @@ export class PeerConsole {
 
   /** The rows are log records. Print them only if the user does not see these. */
   private showMessageList(): void {
-    const rows = this.parts.gossip.logMessageList();
+    const rows = this.parts.gossip.listLog.writeNewest();
     if (this.options.isQuiet !== true) return;
     this.print(messageListLines(rows, this.parts.messages.size));
   }

@@ -1,6 +1,5 @@
 /** Discovery of other peers: through seeds, through members of the network, or as a full mesh. */
-import type { Address, NodeId } from '@hearsay/common/address';
-import type { Connection } from '@hearsay/common/node/connections';
+import type { NodeId } from '@hearsay/common/address';
 import type { PeerContext } from '../context.js';
 import type { ProtocolExtension } from '../neighbors/neighbor.js';
 
@@ -38,8 +37,6 @@ export interface Discovery {
   addressVerified?(id: NodeId): void;
   /** The peer moved to another address. */
   forgetAddress?(id: NodeId): void;
-  /** Answers a request for peers, if there are no seeds. */
-  sendPeerList?(connection: Connection, requester: Address): void;
 }
 
 export type DiscoveryFactory = (context: PeerContext, events: DiscoveryEvents) => Discovery;

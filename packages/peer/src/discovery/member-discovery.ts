@@ -4,11 +4,9 @@
  * asked in turn. With fixed neighbors only, the peer looks for no others.
  */
 import { type Address, addressOf, formatAddress, type NodeId } from '@hearsay/common/address';
-import type { Connection } from '@hearsay/common/node/connections';
 import { OneShotRequest, type OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import { decodePeerList, encode } from '@hearsay/common/protocol/codec';
-import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import type { Discovery, DiscoveryEvents, DiscoveryFactory } from './discovery.js';
 
@@ -29,7 +27,6 @@ class MemberDiscovery implements Discovery {
   private readonly permanentIds: ReadonlySet<NodeId>;
   private readonly known: Set<NodeId>;
   private ids: readonly NodeId[];
-  private readonly answerRate: TokenBucket;
   private readonly retryTimer: Timer;
   private readonly earlyRetryTimer: Timer;
   private askedAtMs = Number.NEGATIVE_INFINITY;
@@ -44,7 +41,7 @@ class MemberDiscovery implements Discovery {
     fixedNeighbors: readonly Address[],
     members: readonly Address[],
   ) {
-    const { limits, timers } = context;
+    const { timers } = context;
     this.members = members.map(formatAddress);
     // A member must first be asked for its neighbors. Otherwise all new peers would connect to it
     // alone.
@@ -52,8 +49,6 @@ class MemberDiscovery implements Discovery {
     this.ids = [...this.known];
     this.fixedIds = this.ids;
     this.permanentIds = new Set([...this.ids, ...this.members]);
-    const { strangerMessagesMax, strangerMessagesPerSecondMax } = limits;
-    this.answerRate = new TokenBucket(strangerMessagesMax, strangerMessagesPerSecondMax);
     this.retryTimer = timers.create((nowMs) => this.retry(nowMs));
     this.earlyRetryTimer = timers.create(() => this.requestPeers());
   }
@@ -109,19 +104,6 @@ class MemberDiscovery implements Discovery {
 
   resetAfterPause(): void {}
 
-  /** Lists as many neighbors as fit into one message. */
-  sendPeerList(connection: Connection, requester: Address): void {
-    const { runtime, random, limits, connections } = this.context;
-    if (!this.answerRate.take(runtime.monotonicMs())) return connections.close(connection);
-    const others = random.shuffle([...this.events.neighborIds()]).map(addressOf);
-    const textOf = (count: number) =>
-      encode({ kind: 'peer-list', peers: [...others.slice(0, count), requester] });
-    let count = others.length;
-    while (textOf(count).length >= limits.messageBytesMax) count = Math.floor(0.9 * count);
-    // A trailing comma marks a list of one address.
-    connections.send(connection, count > 0 ? textOf(count) : `${textOf(0)},`);
-  }
-
   private requestPeers(): void {
     if (this.members.length === 0 || this.request !== undefined) return;
     const { random, self, connections, timers, runtime, limits } = this.context;
@@ -154,21 +136,27 @@ class MemberDiscovery implements Discovery {
   }
 
   private handleAnswer(from: NodeId, outcome: OneShotRequestOutcome, text: string): void {
-    const { selfId, limits, log, runtime } = this.context;
+    const { selfId, log, runtime } = this.context;
     const list = decodePeerList(text);
     if (outcome.kind !== 'answered' || !list.ok) {
       const reason = outcome.kind === 'failed' ? outcome.reason : 'unanswered';
       if (!this.wasUnanswered) log.write({ event: 'connect-failed', neighbor: from, reason });
       this.wasUnanswered = true;
+      // Older peers that use seeds or form a mesh send no list, but accept neighbors.
+      if (reason === 'unanswered' && this.known.size === 0) this.addPeers([from]);
       return;
     }
     this.wasUnanswered = false;
     const peers = list.value.peers.map(formatAddress).filter((id) => id !== selfId);
     const newIds = [from, ...peers].filter((id) => id !== selfId && !this.known.has(id));
     if (newIds.length === 0) return;
-    for (const id of newIds) this.known.add(id);
-    this.forgetOldest(this.known.size - limits.namedPeersMax);
     runtime.record({ event: 'list', peers, from });
+    this.addPeers(newIds);
+  }
+
+  private addPeers(ids: readonly NodeId[]): void {
+    for (const id of ids) this.known.add(id);
+    this.forgetOldest(this.known.size - this.context.limits.namedPeersMax);
     this.ids = [...this.known];
     this.events.knownPeersChanged();
   }

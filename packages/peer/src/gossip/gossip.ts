@@ -6,7 +6,6 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { pluralize } from '@hearsay/common/pluralize';
-import { broadcastTypeOf } from '@hearsay/common/protocol/agent-message';
 import { type Message, type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
 import { Diffusion } from './diffusion.js';
@@ -18,7 +17,8 @@ import type {
   OutgoingMessage,
 } from './gossip-target.js';
 import { type MessageInfo, typedTextOf } from './message-format.js';
-import type { HistoryEntry, MessageCheck, MessageList, MessageStatus } from './message-list.js';
+import type { MessageCheck, MessageList, MessageStatus } from './message-list.js';
+import { MessageListLog } from './message-list-log.js';
 import type { WithheldFilter } from './repair.js';
 
 /** A message to forward, with the nodes that have it: its author, and those that sent a copy. */
@@ -57,6 +57,7 @@ export class Gossip {
   sent = 0;
   /** They must not call the peer. */
   readonly listeners: ((message: DeliveredMessage) => void)[] = [];
+  readonly listLog: MessageListLog;
   private automaticCount = 0;
   private nextSendMs = 0;
   private readonly rateLimits: GossipRateLimits;
@@ -81,6 +82,7 @@ export class Gossip {
     this.diffusion =
       settings.diffusionMs === undefined ? undefined : new Diffusion(context, settings.diffusionMs);
     this.sendTimer = context.timers.create((nowMs) => this.sendAutomatic(nowMs));
+    this.listLog = new MessageListLog(context, messages, () => this.forwardPending());
     const now = {
       monotonicMs: context.runtime.monotonicMs(),
       wallMs: context.runtime.wallMs(),
@@ -125,6 +127,7 @@ export class Gossip {
     this.context.peerStore?.saveMessage({ hash, stampMs });
     this.messageNumber += 1;
     this.made += 1;
+    this.listLog.schedule();
     const neighbors = this.sendToTargets(
       {
         text: message,
@@ -165,6 +168,7 @@ export class Gossip {
       // Use the stored string: peers of one process share it, and comparing it is quicker.
       const { text: storedText, hash } = hashed;
       this.received += 1;
+      this.listLog.schedule();
       const received = { event: 'gossip-received', message: storedText, hash, from } as const;
       const signer = proof?.signer;
       const isPlain = logFields === undefined && signer === undefined;
@@ -275,23 +279,6 @@ export class Gossip {
       return proof?.isGenuine() === false ? 'signature missing or wrong' : undefined;
     };
     return this.messages.addIfNew(text, stampMs, from, { monotonicMs, wallMs }, refusalOf);
-  }
-
-  /** Logs the newest rows of the message list, and returns them. */
-  logMessageList(): readonly HistoryEntry[] {
-    const { runtime, limits } = this.context;
-    // The agent's broadcasts are not the assignment's messages, and may be for other peers.
-    const rows = this.messages.history
-      .newest(limits.messageRowsMax)
-      .filter(({ hashed }) => broadcastTypeOf(hashed.text) === undefined);
-    const windowMs = limits.messageWindowMs;
-    const entries = this.messages.size;
-    runtime.record({ event: 'ml-size', entries, shown: rows.length, windowMs });
-    for (const { hashed, sentTo, from } of rows) {
-      const { hash, text } = hashed;
-      runtime.record({ event: 'ml-entry', hash, message: text, sentTo, from });
-    }
-    return rows;
   }
 
   private isFinished(): boolean {

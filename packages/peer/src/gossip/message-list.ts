@@ -232,6 +232,10 @@ export class MessageHistory {
     return this.added - 1;
   }
 
+  get oldestRow(): number {
+    return this.added - this.count;
+  }
+
   /** Called before ranges are compared: otherwise only a new message evicts old ones. */
   evictOld(wallMs: number): void {
     this.evict(wallMs, 0);

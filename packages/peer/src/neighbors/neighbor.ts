@@ -127,6 +127,7 @@ export class Neighbor implements GossipTarget {
   private handlerFor(connection: Connection): ConnectionHandler {
     const source = { from: this.id, neighbor: this, connection };
     return {
+      nodeId: this.id,
       messageReceived: (_, text) => this.events.received(text, source),
       closed: () => this.events.connectionClosed(source),
     };

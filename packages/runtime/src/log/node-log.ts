@@ -11,13 +11,14 @@ import { join } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import { formatJsonLine, formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
-import { type EventName, type LogRecord, RECORDS } from '@hearsay/common/log/records';
-import { deathEvents, warningEvents } from '@hearsay/common/log/severity';
+import { type EventName, isForScreen, type LogRecord } from '@hearsay/common/log/records';
+import { withNote } from '@hearsay/common/log/severity';
 import winston from 'winston';
 import Transport from 'winston-transport';
 import type { Colors } from '../cli/colors.js';
 import type { Screen } from '../cli/terminal.js';
 import { LogFile } from './log-file.js';
+import { ScreenView } from './screen-view.js';
 
 export type LogFormat = 'text' | 'json';
 
@@ -117,14 +118,12 @@ export class NodeLog {
   }
 
   private openScreen(screen: Screen): void {
-    const { format, colors } = this.options;
-    const render = (line: LogLine): string => {
-      if (format === 'json') return line.text;
-      const advice = this.options.advice?.[line.event];
-      return colorizeLine(line, colors) + (advice === undefined ? '' : `\n${colors.bold(advice)}`);
-    };
+    const { format, colors, advice } = this.options;
+    const view = new ScreenView(colors, screen.out.isTTY === true, advice);
+    const render = ({ record, text }: LogLine) =>
+      format === 'json' ? text : view.render(record, text);
     this.addSink({
-      render: (lines) => lines.filter(({ event }) => !('screen' in RECORDS[event])).map(render),
+      render: (lines) => lines.filter(({ record }) => isForScreen(record)).flatMap(render),
       write: (lines) => screen.print(lines),
       waitingBytes: () => screen.waitingBytes,
       end: () => screen.flushed(),
@@ -142,8 +141,8 @@ export class NodeLog {
 
   private toLine(record: LogRecord): LogLine {
     const { role, address, wallMs = Date.now } = this.options;
-    const text = this.formatLine({ wallMs: wallMs(), role, address, record });
-    return { event: record.event, text };
+    const entry = { wallMs: wallMs(), role, address, record: withNote(record) };
+    return { record, text: this.formatLine(entry) };
   }
 
   private addSink(sink: LineSink): void {
@@ -151,16 +150,6 @@ export class NodeLog {
     this.logger.add(transport);
     this.transports.push(transport);
   }
-}
-
-/** Colors the event name: red for dead peers, yellow for problems, else cyan. */
-function colorizeLine({ event, text }: LogLine, colors: Colors): string {
-  const paint = deathEvents.has(event)
-    ? colors.red
-    : warningEvents.has(event)
-      ? colors.yellow
-      : colors.cyan;
-  return text.replace(`] ${event}`, `] ${paint(event)}`);
 }
 
 /** A file or the screen. */
@@ -222,7 +211,7 @@ export class LineTransport extends Transport {
 }
 
 export interface LogLine {
-  readonly event: EventName;
+  readonly record: LogRecord;
   /** Without the line end. */
   readonly text: string;
 }

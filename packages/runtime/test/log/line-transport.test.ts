@@ -18,13 +18,13 @@ function createTransport() {
     onFallenBehind: () => {
       complaints += 1;
     },
-    gapLine: (count) => ({ event: 'left-out', text: `${count} missing` }),
+    gapLine: (count) => ({ record: { event: 'left-out', count }, text: `${count} missing` }),
   });
   const batcher = new LineBatcher((lines) => transport.log({ lines }, () => {}));
   return {
     written,
     complaints: () => complaints,
-    log: (text: string) => batcher.add({ event: 'dropped', text }),
+    log: (text: string) => batcher.add({ record: { event: 'stopped', reason: text }, text }),
     pass: () => vi.advanceTimersByTime(LIMITS.gatheredLinesMs),
     taken: (bytes: number) => {
       waiting = Math.max(0, waiting - bytes);

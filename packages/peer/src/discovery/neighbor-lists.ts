@@ -1,0 +1,40 @@
+/**
+ * Answers a peer that joins through this one (`--connect`). It asks as it would ask a seed, and
+ * gets this peer's neighbors, which it can ask in turn. Every kind of peer answers.
+ */
+import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
+import type { Connection } from '@hearsay/common/node/connections';
+import { encode } from '@hearsay/common/protocol/codec';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { PeerContext } from '../context.js';
+import type { Discovery } from './discovery.js';
+
+export class NeighborLists {
+  private readonly answerRate: TokenBucket;
+
+  constructor(
+    private readonly context: PeerContext,
+    private readonly discovery: Discovery,
+    private readonly neighborIds: () => Iterable<NodeId>,
+  ) {
+    const { strangerMessagesMax, strangerMessagesPerSecondMax } = context.limits;
+    this.answerRate = new TokenBucket(strangerMessagesMax, strangerMessagesPerSecondMax);
+  }
+
+  /** Lists as many neighbors as fit into one message. */
+  answer(connection: Connection, requester: Address): void {
+    const { runtime, random, limits, connections, settings } = this.context;
+    if (!this.answerRate.take(runtime.monotonicMs())) return connections.close(connection);
+    // A mesh names only neighbors whose address is confirmed.
+    const isNamed = (id: NodeId) => settings.isFullMesh !== true || this.discovery.knows(id);
+    const others = random.shuffle([...this.neighborIds()].filter(isNamed)).map(addressOf);
+    const textOf = (count: number) =>
+      encode({ kind: 'peer-list', peers: [...others.slice(0, count), requester] });
+    let count = others.length;
+    while (textOf(count).length >= limits.messageBytesMax) count = Math.floor(0.9 * count);
+    // A trailing comma marks a list of one address.
+    connections.send(connection, count > 0 ? textOf(count) : `${textOf(0)},`);
+    // A wrong line in a config.txt may lead here, and must not count as a registration (A3).
+    if (this.discovery.usesSeeds === true) connections.close(connection);
+  }
+}

@@ -1,0 +1,55 @@
+/** Joining with --connect, through each kind of peer. */
+import { Random } from '@hearsay/common/random';
+import { createPeer, type PeerOptions } from '@hearsay/peer/create-peer';
+import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
+import { lastRecordOf, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
+import { expect, test } from 'vitest';
+import { acceptingPeer, ScriptedListener } from '../helpers/scripted-nodes.js';
+
+function startPeer({ simulator }: TestCluster, port: number, options: Partial<PeerOptions>) {
+  const self = addressAt(port);
+  const random = new Random(port);
+  const peer = simulator.spawn(
+    self,
+    (runtime) => createPeer({ ...options, runtime, random, self }),
+    'peer',
+  );
+  simulator.run({ forMs: 1_000 });
+  return peer;
+}
+
+const neighborsOf = (peer: ReturnType<typeof startPeer>) =>
+  recordsOf(peer, 'neighbor').map(({ neighbor }) => neighbor);
+
+test.each<[string, Partial<PeerOptions>]>([
+  ['uses seeds', { seeds: [addressAt(5001)] }],
+  ['uses seeds that do not run', { seeds: [addressAt(5009)] }],
+  ['forms a mesh', { overlay: 'mesh' }],
+  ['has no seeds', {}],
+])('a newcomer joins through a peer that %s, and finds its neighbors', (_, options) => {
+  const cluster = new TestCluster({ seeds: 1 }).startSeeds();
+  const first = startPeer(cluster, 8080, options);
+  const second = startPeer(cluster, 8081, { connect: [addressAt(8080)] });
+  expect(neighborsOf(second)).toEqual([idAt(8080)]);
+  const third = startPeer(cluster, 8082, { connect: [addressAt(8080)] });
+  expect(neighborsOf(third).sort()).toEqual([idAt(8080), idAt(8081)]);
+  expect(recordsOf(first, 'dropped')).toEqual([]);
+});
+
+test('a newcomer joins through an older peer, which sends no list', () => {
+  const cluster = new TestCluster();
+  new ScriptedListener(cluster.simulator, idAt(8080), acceptingPeer(idAt(8080)));
+  const peer = startPeer(cluster, 8081, { connect: [addressAt(8080)] });
+  cluster.simulator.run({ forMs: 10_000 });
+  expect(neighborsOf(peer)).toEqual([idAt(8080)]);
+});
+
+test('A3: a peer that a config.txt names by mistake does not keep a registration', () => {
+  const cluster = new TestCluster({ seeds: 1 }).startSeeds();
+  startPeer(cluster, 6001, { seeds: [addressAt(5001)] });
+  const peer = startPeer(cluster, 6002, { seeds: [addressAt(6001)] });
+  cluster.simulator.run({ forMs: 20_000 });
+  expect(recordsOf(peer, 'seed-lost')[0]).toMatchObject({ seed: idAt(6001) });
+  expect(recordsOf(peer, 'majority-lacking')).not.toEqual([]);
+  expect(lastRecordOf(peer, 'peer-status')?.seeds).toEqual([]);
+});

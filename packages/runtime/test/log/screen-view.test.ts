@@ -1,0 +1,145 @@
+/** What a person at a terminal sees of a log, and what a pipe and the file get. */
+import { PassThrough } from 'node:stream';
+import type { LogRecord } from '@hearsay/common/log/records';
+import { describe, expect, test } from 'vitest';
+import { colorsFor } from '../../src/cli/colors.js';
+import { Screen } from '../../src/cli/terminal.js';
+import { scratchFolder } from '../scratch.js';
+import { linesOf, openLog } from './open-log.js';
+
+async function outputOf(records: readonly LogRecord[], isTTY = true, hasColors = false) {
+  const out = Object.assign(new PassThrough(), { isTTY });
+  const colors = colorsFor({ isTTY: hasColors }, {});
+  const log = openLog(scratchFolder(), { screen: new Screen(out), colors });
+  for (const record of records) log.record(record);
+  await log.close();
+  const withoutHeader = (line: string) => line.replace(/\d{4}-\S+Z \[peer \S+\] /, '');
+  return {
+    screen: `${out.read() ?? ''}`.split('\n').slice(0, -1).map(withoutHeader),
+    file: linesOf(log.path).map(withoutHeader),
+  };
+}
+
+const hash = '0123456789abcdef'.repeat(4);
+const peer = '127.0.0.1:6003';
+const from = '127.0.0.1:6004';
+const header = '1770000000.100:127.0.0.1:6002:GOSSIP1';
+const received = (message: string, more = {}): LogRecord => ({
+  event: 'gossip-received',
+  message,
+  hash,
+  from,
+  ...more,
+});
+
+describe('messages', () => {
+  test('a terminal shows the author and the text first, and the file keeps every field', async () => {
+    const { screen, file } = await outputOf([received(`${header}:see you: $& at 5`)]);
+    const fields = `gossip-received message="${header}:see you: $& at 5"`;
+    expect(screen).toEqual([
+      '127.0.0.1:6002: see you: $& at 5',
+      `  ${fields} hash=012345678… from=${from}`,
+    ]);
+    expect(file).toEqual([`${fields} hash=${hash} from=${from}`]);
+  });
+
+  test('a signed message is shown without its signature', async () => {
+    const message = `${header}:hi:Signed:${'k'.repeat(43)}:${'s'.repeat(86)}`;
+    const more = { text: 'hi', signer: 'QT2S-FRAK-FX2V-VIJO' };
+    expect((await outputOf([received(message, more)])).screen).toEqual([
+      '127.0.0.1:6002: hi',
+      `  gossip-received signer=QT2S-FRAK… message=${header}:hi hash=012345678… from=${from}`,
+    ]);
+  });
+
+  test('an automatic message has one line, so that typed ones stand out', async () => {
+    expect((await outputOf([received(header)])).screen).toEqual([
+      `gossip-received message=${header} hash=012345678… from=${from}`,
+    ]);
+  });
+
+  test.each<[string, LogRecord]>([
+    ['[::1]:6002: hi', received('1770000000.100:[::1]:6002:GOSSIP1:hi')],
+    [
+      `via ${from}: a\\u{a}\\u{1b}[2J`,
+      received('01/02/2026 09:30:00a\n\x1b[2J', { sentAt: '01/02/2026', text: 'a\n\x1b[2J' }),
+    ],
+    [
+      `${peer} on builds: done`,
+      { event: 'delivered', topic: 'builds', text: 'done', bytes: 4, id: 'a', author: peer },
+    ],
+  ])('other kinds of messages begin the same way, as text: %s', async (first, record) => {
+    expect((await outputOf([record])).screen).toEqual([first, expect.stringMatching(/^ {2}\w/)]);
+  });
+
+  test('a pipe gets the lines of the file', async () => {
+    const leave: LogRecord = { event: 'neighbor-lost', neighbor: peer, reason: 'refused: leaving' };
+    const { screen, file } = await outputOf([received(`${header}:hi`), leave], false);
+    expect(screen).toEqual(file);
+  });
+});
+
+test('liveness messages and new rows of the message list are only in the file', async () => {
+  const row = { event: 'ml-entry', hash, message: header, sentTo: [], from } as const;
+  const { screen, file } = await outputOf([
+    { event: 'liveness-sent', message: 'Liveness Request:1:127.0.0.1:6001', to: peer },
+    { event: 'liveness-received', message: 'Liveness Request:1:127.0.0.1:6003', from: peer },
+    { ...row, row: 1 },
+    row,
+  ]);
+  expect(file).toHaveLength(4);
+  expect(screen).toEqual([`ml-entry hash=012345678… message=${header} sentTo="" from=${from}`]);
+});
+
+describe('deaths and leaves', () => {
+  const refusal = (reason: string): LogRecord => ({
+    event: 'report-refused',
+    peer,
+    reason,
+    reporter: from,
+    from,
+  });
+  const report = (message: string): LogRecord => ({ event: 'dead-reported', peer, message, from });
+
+  test('true reports of a peer that the seed never listed are explained once, calmly', async () => {
+    const pair = [report(`Dead Node:${peer}:1:${from}`), refusal('not on the list')];
+    const { screen, file } = await outputOf([...pair, ...pair]);
+    const note = `nothing to do: ${peer} is not on this seed's list`;
+    expect(screen).toEqual([file[0], note, file[0]]);
+    const fields = `peer=${peer} reason="not on the list" reporter=${from}`;
+    expect(file[3]).toBe(`report-refused ${fields} note="${note}" from=${from}`);
+  });
+
+  test.each<[string, LogRecord]>([
+    [
+      `${peer} has left the network`,
+      { event: 'neighbor-lost', neighbor: peer, reason: 'refused: leaving' },
+    ],
+    [
+      `${peer} is leaving the network`,
+      { event: 'neighbor-refused', neighbor: peer, reason: 'leaving', by: peer },
+    ],
+    [
+      `${peer} announces that it leaves the network: "Dead Node:${peer}:1:${peer}:Hearsay/1"`,
+      report(`Dead Node:${peer}:1:${peer}:Hearsay/1`),
+    ],
+    [
+      `${peer} has left the network and is off the list`,
+      { event: 'removed', peer, reason: 'reported', listed: 0, reporter: peer },
+    ],
+    [`nothing to do: this seed has already removed ${peer}`, refusal('already removed')],
+  ])('a normal event is a plain sentence without a color: %s', async (sentence, record) => {
+    expect((await outputOf([record], true, true)).screen).toEqual([sentence]);
+  });
+
+  test.each<[string, LogRecord]>([
+    ['33mreport-refused', refusal('it answers')],
+    ['31mdead-reported', report('Dead Node:127.0.0.1:1:127.0.0.1')],
+    ['31mremoved', { event: 'removed', peer, reason: 'reported', listed: 0, reporter: from }],
+    ['33mneighbor-lost', { event: 'neighbor-lost', neighbor: peer, reason: 'dead' }],
+  ])('a false report and a real death still stand out: %s', async (colored, record) => {
+    const { screen, file } = await outputOf([record], true, true);
+    expect(screen).toEqual([expect.stringContaining(`\x1b[${colored}`)]);
+    expect(file[0]).not.toContain('note=');
+  });
+});

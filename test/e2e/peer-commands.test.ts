@@ -1,0 +1,118 @@
+/** The commands `peer` and `hearsay mesh` as people type them, each test in a folder of its own. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { root } from '../markdown.js';
+import { freePort } from '../ports.js';
+
+const patiently = { timeout: 30_000, interval: 50 };
+
+function newFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'hearsay-peer-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+function start(folder: string, line: string, variables: NodeJS.ProcessEnv = {}) {
+  const launcher = join(root, 'packages/lab/bin/hearsay.js');
+  const env = { ...process.env, HEARSAY_CONTROL_DIR: join(folder, 'control'), ...variables };
+  const child = spawn(process.execPath, [launcher, ...line.split(' ')], { cwd: folder, env });
+  const exited = once(child, 'close');
+  const kill = async () => {
+    child.kill('SIGKILL');
+    await exited;
+  };
+  onTestFinished(kill);
+  let output = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding('utf8').on('data', (text: string) => (output += text));
+  return {
+    kill,
+    exited,
+    output: () => output,
+    shows: (text: string) => expect.poll(() => output, patiently).toContain(text),
+  };
+}
+
+function logOf(folder: string, port: number): string {
+  const path = join(folder, `logs/peerlog_${port}.txt`);
+  return existsSync(path) ? readFileSync(path, 'utf8') : '';
+}
+
+/** Starts two members with the usual options, and waits until each has pinged the other. */
+async function startPair(folder: string, command: string, moreForSecond = '') {
+  const ports = [await freePort(), await freePort()] as const;
+  const first = start(folder, `${command} --period 5 --port ${ports[0]}`);
+  await first.shows('peer-started');
+  const connect = `--connect 127.0.0.1:${ports[0]}${moreForSecond}`;
+  const second = start(folder, `${command} --period 3 --port ${ports[1]} ${connect}`);
+  await first.shows(`ping neighbor=127.0.0.1:${ports[1]} ms=`);
+  await second.shows(`ping neighbor=127.0.0.1:${ports[0]} ms=`);
+  return { first, second, ports };
+}
+
+describe('the usual commands of the mesh', () => {
+  test('connect in an empty folder, and say that there are no seeds', async () => {
+    const { first } = await startPair(newFolder(), 'peer');
+    expect(first.output()).toContain('starts a network without seeds');
+  });
+
+  test('connect beside a config.txt, whose seeds the first peer still uses', async () => {
+    const folder = newFolder();
+    const seed = `127.0.0.1:${await freePort()}`;
+    writeFileSync(join(folder, 'config.txt'), seed);
+    const { first } = await startPair(folder, 'peer');
+    expect(first.output()).toContain(`seed-lost seed=${seed}`);
+  });
+
+  test.each([
+    ['peer', {}],
+    ['peer --period 5 --config config.txt', {}],
+    ['peer --period 5 --config=config.txt', {}],
+    ['peer --period 5', { HEARSAY_CONFIG: 'config.txt' }],
+  ])('a missing config.txt is still an error for: %s %j', async (line, variables) => {
+    const peer = start(newFolder(), line, variables);
+    expect(await peer.exited).toEqual([2, null]);
+    expect(peer.output()).toContain('create one with the IP:port of each seed');
+  });
+});
+
+describe('hearsay mesh', () => {
+  test('forms an encrypted mesh, with the key that it is given', async () => {
+    const folder = newFolder();
+    const keygen = start(folder, 'peer keygen');
+    await keygen.exited;
+    const [fingerprint] = /([A-Z2-7]{4}-){12}[A-Z2-7]{4}/.exec(keygen.output()) ?? [];
+    const { second } = await startPair(folder, 'mesh', ' --key peer.key --cert peer.crt');
+    expect(second.output()).toContain(`transport=tls fingerprint=${fingerprint} overlay=mesh`);
+    expect(second.output()).toContain('livenessIntervalMs=3000');
+  });
+
+  test('has five options, a period of 5 s and port 8080', async () => {
+    const help = start(newFolder(), 'mesh --help');
+    await help.exited;
+    const flags = help.output().match(/(?<=^ {2})--[a-z-]+(?= <)/gm);
+    expect(flags).toEqual(['--period', '--port', '--connect', '--key', '--cert']);
+    // No machine has this address, so the error names the default port without taking it.
+    const atDefault = start(newFolder(), 'mesh', { HEARSAY_HOST: '192.0.2.1' });
+    await atDefault.shows('192.0.2.1:8080');
+    await start(newFolder(), `mesh --port ${await freePort()}`).shows('livenessIntervalMs=5000');
+  });
+});
+
+test('A10, A14: the log of a killed peer has its liveness messages and its message list', async () => {
+  const folder = newFolder();
+  const { first, ports } = await startPair(folder, 'peer', ' --log-liveness off');
+  const row = / ml-entry .*:GOSSIP1 sentTo=\S+ row=\d/;
+  for (const port of ports) await expect.poll(() => logOf(folder, port), patiently).toMatch(row);
+  await first.kill();
+  const log = logOf(folder, ports[0]);
+  for (const way of ['sent', 'received'])
+    for (const kind of ['Request', 'Reply'])
+      expect(log).toContain(` liveness-${way} message="Liveness ${kind}:`);
+  expect(first.output()).not.toMatch(/Liveness Re|ml-entry/);
+  expect(logOf(folder, ports[1])).not.toContain('Liveness Re');
+});

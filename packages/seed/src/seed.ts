@@ -168,14 +168,19 @@ export class Seed extends BaseNode {
         return this.replyToLivenessRequest(connection, message, this.options.self);
       case 'extensions':
         return; // Version 1 has none.
-      default:
-        this.log.recordDropped(
-          `${message.kind} at a seed`,
-          Buffer.byteLength(text),
-          text,
-          connection.from,
-        );
     }
+    // A peer that knows this address by another key says so before it closes the connection.
+    if (message.kind === 'connect-refused' && connection.fingerprint !== undefined)
+      return this.recordKeyRefusal(connection.from);
+    const reason = `${message.kind} at a seed`;
+    this.log.recordDropped(reason, Buffer.byteLength(text), text, connection.from);
+  }
+
+  private recordKeyRefusal(by: string): void {
+    const remedy =
+      "restore this seed's data file, or give its old key with --key and --cert. If the key is " +
+      `lost, type /forget ${formatAddress(this.options.self)} at each peer that knows it`;
+    this.log.write({ event: 'own-key-refused', by, remedy });
   }
 
   // Registration

@@ -134,6 +134,12 @@ function openDataFile(
     const parsed = parseSeedData(found.text?.toString() ?? '');
     if (!parsed.ok) throw new StartError('INVALID_FILE', describeProblem(path, parsed.error));
     const { data, tornLine } = parsed.value;
+    if (found.text?.length === 0) {
+      const effect = 'so the peers and the key of the last run are lost';
+      warn(
+        `${path}: the file is empty, ${effect}; if you have a copy, stop this seed and restore it`,
+      );
+    }
     prepare(data);
     const file = new JournalFile(found.path, seedDataHeader, data.text(), (error) => {
       const effect = 'new peers are refused until the file can be written';

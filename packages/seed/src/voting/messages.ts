@@ -33,6 +33,7 @@ type VotingRequest =
 /** To the seed that has dialed. */
 export type VotingAnswer =
   | { readonly kind: 'key'; readonly key: Fingerprint }
+  | { readonly kind: 'key-refusal' }
   | { readonly kind: 'differences'; readonly buckets: readonly number[] }
   | { readonly kind: 'removal-held'; readonly peer: NodeId; readonly step: number }
   | { readonly kind: 'renewal-request'; readonly peer: NodeId };
@@ -50,6 +51,7 @@ const digestPattern = new RegExp(`^Digest:[0-9a-f]{8}(?:,[0-9a-f]{8}){${digestBu
 const differencesPattern = /^Differences:(\d\d?(?:,\d\d?)*)?$/;
 const heldPattern = new RegExp(String.raw`^Removal Held:${endpoint}:(\d{1,15})$`);
 const renewalPattern = new RegExp(`^Renewal Request:${endpoint}$`);
+const keyRefusalText = 'Voter Key Refused';
 const signatureBytes = ':Signed::'.length + 43 + 86;
 
 export function isListing(step: number): boolean {
@@ -91,6 +93,7 @@ export function decodeRequest(text: string): VotingRequest | undefined {
 export function decodeAnswer(text: string): VotingAnswer | undefined {
   const key = text.slice('Voter Key:'.length);
   if (text.startsWith('Voter Key:') && isFingerprint(key)) return { kind: 'key', key };
+  if (text === keyRefusalText) return { kind: 'key-refusal' };
   if (differencesPattern.test(text))
     return { kind: 'differences', buckets: listAfterTitle(text).map(Number) };
   const [, peer = '', step] = heldPattern.exec(text) ?? renewalPattern.exec(text) ?? [];
@@ -104,6 +107,8 @@ export function encodeAnswer(answer: VotingAnswer): string {
   switch (answer.kind) {
     case 'key':
       return `Voter Key:${answer.key}`;
+    case 'key-refusal':
+      return keyRefusalText;
     case 'differences':
       return `Differences:${answer.buckets.join(',')}`;
     case 'removal-held':

@@ -28,6 +28,7 @@ export interface VoterLinkEvents {
 const absences = {
   classic: 'it does not answer: a classic seed, which never votes, or a stopped one',
   alone: 'it decides alone: start it with --decide majority',
+  refusing: 'it knows another key for this seed, and counts none of its votes',
   otherKey:
     'it has another key than before: start it with its old key, or restart this seed without ' +
     'the `voter` line for it in the data file',
@@ -74,6 +75,11 @@ export class VoterLink implements ConnectionHandler {
     return this.connection?.fingerprint !== undefined;
   }
 
+  /** Whether the key of a TLS connection differs from the one that this seed is known by. */
+  isOtherKey(fingerprint: Fingerprint | undefined): boolean {
+    return fingerprint !== undefined && fingerprint !== (this.key ?? fingerprint);
+  }
+
   /** Connects or compares at once, since the seed may just have started. */
   refresh(): void {
     if (this.connection === undefined) this.dial();
@@ -101,6 +107,7 @@ export class VoterLink implements ConnectionHandler {
   messageReceived(connection: Connection, text: string): void {
     const answer = decodeAnswer(text);
     if (answer?.kind === 'key') this.handleKey(connection, answer.key);
+    else if (answer?.kind === 'key-refusal') this.handleRefusal();
     else if (answer !== undefined && this.isVoting) this.handleAnswer(answer);
     else if (text === 'Extensions:' && !this.isVoting) this.markAbsent(absences.alone);
     else this.context.log.recordDropped('unknown message', Buffer.byteLength(text), text, this.id);
@@ -123,8 +130,7 @@ export class VoterLink implements ConnectionHandler {
    */
   private handleKey({ fingerprint }: Connection, announced: Fingerprint): void {
     if (this.isVoting) return;
-    if (fingerprint !== undefined && fingerprint !== (this.key ?? fingerprint))
-      return this.markAbsent(absences.otherKey);
+    if (this.isOtherKey(fingerprint)) return this.markAbsent(absences.otherKey);
     this.greetingTimer.clear();
     this.dialTimer.clear();
     const key = fingerprint ?? announced;
@@ -136,7 +142,19 @@ export class VoterLink implements ConnectionHandler {
     this.sendDigest();
   }
 
-  private handleAnswer(answer: Exclude<VotingAnswer, { kind: 'key' }>): void {
+  /** This seed has lost its key. Without these records it would look healthy, but list no peer. */
+  private handleRefusal(): void {
+    const isNews = this.absence !== absences.refusing;
+    this.markAbsent(absences.refusing);
+    if (!isNews) return;
+    const remedy =
+      "restore this seed's data file, or give its old key with --key and --cert. If the key is " +
+      `lost, stop ${this.id}, remove the line 'voter ${formatAddress(this.context.self)}' from ` +
+      'its data file if it has one, and start it again';
+    this.context.log.writeRequired({ event: 'own-key-refused', by: this.id, remedy });
+  }
+
+  private handleAnswer(answer: Exclude<VotingAnswer, { kind: 'key' | 'key-refusal' }>): void {
     switch (answer.kind) {
       case 'removal-held':
         return this.certificates.confirmRemoval(this.id, answer.peer, answer.step);

@@ -69,6 +69,11 @@ export class Voters {
     this.refreshTimer.set(this.refreshRate.readyAtMs(this.context.runtime.monotonicMs()));
   }
 
+  /** Whether a seed that greets over TLS has another key than the one whose votes count. */
+  knowsOtherKey(greeter: string, fingerprint: Fingerprint | undefined): boolean {
+    return this.links.find(({ id }) => id === greeter)?.isOtherKey(fingerprint) === true;
+  }
+
   linkWithKey(key: Fingerprint): VoterLink | undefined {
     return this.links.find((link) => link.key === key);
   }

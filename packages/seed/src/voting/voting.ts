@@ -117,8 +117,11 @@ export class Voting {
     const bytesMax = limits.messageBytesMax + signaturesBytesMax(this.options.seedCount);
     connection.handler = this.handler;
     connections.setMessageBytesMax(connection, bytesMax);
-    this.answer(connection, { kind: 'key', key: this.voters.signer.fingerprint });
-    this.voters.refreshSoon(formatEndpoint(reporterIp, reporterPort));
+    const greeter = formatEndpoint(reporterIp, reporterPort);
+    const key = this.voters.signer.fingerprint;
+    const isRefused = this.voters.knowsOtherKey(greeter, connection.fingerprint);
+    this.answer(connection, isRefused ? { kind: 'key-refusal' } : { kind: 'key', key });
+    this.voters.refreshSoon(greeter);
   }
 
   private readonly handler: ConnectionHandler = {

@@ -302,6 +302,29 @@ describe('with TLS', () => {
     );
   });
 
+  test('a seed that has lost its key says once that each other seed refuses it, and what to do', () => {
+    const net = new VotingHarness({ isEncrypted: true });
+    net.join(1);
+    net.seed(2).kill();
+    net.start(2, 'new disk');
+    net.run(120_000);
+    const refusals = recordsOf(net.seed(2), 'own-key-refused');
+    const bySeeds = refusals.filter(({ by }) => [seedId(1), seedId(3)].includes(by));
+    expect(bySeeds.map(({ by }) => by).sort()).toEqual([seedId(1), seedId(3)]);
+    expect(bySeeds[0]?.remedy).toContain(`remove the line 'voter ${seedId(2)}'`);
+    expect(recordsOf(net.seed(2), 'voter-present')).toEqual([]);
+    expect(recordsOf(net.seed(1), 'own-key-refused')).toEqual([]);
+  });
+
+  test('a seed says so when a peer refuses its key', () => {
+    const net = new VotingHarness({ isEncrypted: true });
+    net.send(1, 'New Connect Refused:another key is known there\n', 'key of a peer');
+    net.run(1_000);
+    expect(recordsOf(net.seed(1), 'own-key-refused')).toMatchObject([
+      { remedy: expect.stringContaining(`/forget ${seedId(1)}`) },
+    ]);
+  });
+
   test.each([true, false])('the keys of other seeds are saved only then: %s', (isEncrypted) => {
     const net = new VotingHarness({ isEncrypted });
     expect(net.diskOf(1).text.includes(`voter ${seedId(2)} `)).toBe(isEncrypted);

@@ -45,7 +45,8 @@ export function topicProblem(topic: unknown, limits: TopicLimits = {}): string |
     return `the topic ${topic} has an invalid rate: use 0.001 to ${max} messages per second`;
   }
   if (limits.size === undefined || isSize(limits.size)) return undefined;
-  return `the topic ${topic} has an invalid size: use 1 byte to ${exactBytesText(LIMITS.contentBytesMax)}`;
+  const sizeMax = exactBytesText(LIMITS.contentBytesMax);
+  return `the topic ${topic} has an invalid size: use 1 byte to ${sizeMax}`;
 }
 
 export function timeoutProblem(timeoutMs: unknown): string | undefined {
@@ -84,8 +85,9 @@ export function contentProblem(content: unknown, limits: Limits): AgentError | u
   if (content.length === 0) return invalid('the text is empty: give at least one character');
   const bytes = Buffer.byteLength(content);
   if (bytes > limits.contentBytesMax) {
+    const limit = exactBytesText(limits.contentBytesMax);
     const message =
-      `the message has ${bytes} bytes, but the limit is ${exactBytesText(limits.contentBytesMax)}: ` +
+      `the message has ${bytes} bytes, but the limit is ${limit}: ` +
       'compress or split it, or offer it as a file with --share';
     return { code: 'TEXT_TOO_LONG', message };
   }

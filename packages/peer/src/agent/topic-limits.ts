@@ -39,8 +39,8 @@ export class TopicLimiter {
     const setBy = ({ by }: Limit) => (by === undefined ? '' : ` (set by ${by})`);
     if (bytes > size.value) {
       const message =
-        `the message has ${bytes} bytes, but the topic ${topic} takes ${exactBytesText(size.value)}` +
-        `${setBy(size)}: shorten it, or raise the topic's size`;
+        `the message has ${bytes} bytes, but the topic ${topic} takes ` +
+        `${exactBytesText(size.value)}${setBy(size)}: shorten it, or raise the topic's size`;
       return { code: 'TEXT_TOO_LONG', message };
     }
     const nowMs = runtime.monotonicMs();

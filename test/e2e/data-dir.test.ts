@@ -109,6 +109,13 @@ describe('the data file', () => {
     expect(seed.stderr).not.toContain(file);
   });
 
+  test('that was emptied gives a message, and the seed starts', async () => {
+    writeFileSync(file, '');
+    const seed = await startSeed();
+    await expect.poll(() => seed.stderr).toContain(`${file}: the file is empty`);
+    expect(await register(unusedAddress(1))).toBe(true);
+  });
+
   test('with a torn last line gives a message and all other lines', async () => {
     writeFileSync(file, `${header}peer ${unusedAddress(1)} classic\npeer 127.0.28.2:60\0\0`);
     const seed = await startSeed();

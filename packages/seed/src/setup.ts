@@ -135,10 +135,8 @@ function openDataFile(
     if (!parsed.ok) throw new StartError('INVALID_FILE', describeProblem(path, parsed.error));
     const { data, tornLine } = parsed.value;
     if (found.text?.length === 0) {
-      const effect = 'so the peers and the key of the last run are lost';
-      warn(
-        `${path}: the file is empty, ${effect}; if you have a copy, stop this seed and restore it`,
-      );
+      const remedy = 'if it had data, stop this seed and restore a copy';
+      warn(`${path}: the file is empty, so no peers and no key are restored: ${remedy}`);
     }
     prepare(data);
     const file = new JournalFile(found.path, seedDataHeader, data.text(), (error) => {

@@ -53,7 +53,7 @@ export function seedTable(
     peers: builder.nodeLists('registered peers', 'peers', name, (seed) => seed.peers),
     registrations: [builder.number('registrations', (seed) => seed.registrations), undefined],
     reports: [builder.number('reports', (seed) => seed.reports), undefined],
-    refused: [builder.number('refused', (seed) => seed.refused), undefined],
+    refused: [builder.number('ignored', (seed) => seed.refused), undefined],
     removals: [builder.number('removed', (seed) => seed.removals), undefined],
     log: builder.logPaths(logDir),
   };

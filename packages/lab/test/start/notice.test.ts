@@ -30,3 +30,13 @@ test.each<[string, LogRecord, string]>([
   logged.write(0, 6001, record);
   expect(logged.notices.map(({ tone, text }) => `${tone}: ${text}`)).toEqual([sentence]);
 });
+
+test('a clean leave is one plain sentence, and no loss', () => {
+  const logged = new LoggedNetwork([], [6001, 6002]);
+  const neighbor = addressAt(6002);
+  logged.write(0, 6002, { event: 'left', seeds: [] });
+  logged.write(1, 6001, { event: 'neighbor-lost', neighbor, reason: 'refused: leaving' });
+  expect(logged.notices).toMatchObject([
+    { tone: 'plain', text: 'peer 127.0.0.1:6002 left the network' },
+  ]);
+});

@@ -36,6 +36,15 @@ test('A14: the log of a killed peer has each row once, with its sender and recei
   ]);
 });
 
+test('newRowsMs: a row is logged after that time, and not before', () => {
+  const { simulator, send, rows } = loggingPeer({ newRowsMs: 300 });
+  send(1);
+  simulator.run({ forMs: 299 });
+  expect(rows()).toEqual([]);
+  simulator.run({ forMs: 20 });
+  expect(rows()).toEqual([1]);
+});
+
 test('the rows of a burst are all logged, some in each second', () => {
   const { simulator, send, rows } = loggingPeer({ messageRowsMax: 2 });
   send(5);

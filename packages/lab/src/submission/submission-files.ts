@@ -58,7 +58,8 @@ export async function copySubmission(from: string, to: string): Promise<Result<v
     for (const name of await readdir(join(from, below))) {
       const path = join(below, name);
       const [source, target] = [join(from, path), join(to, path)];
-      if (excludedNames.has(name) || source === to) continue;
+      // The lab's own runs may lie in the submission, with the copies for other nodes.
+      if (excludedNames.has(name) || isInside(source, to)) continue;
       const status = await lstat(source);
       entries += 1;
       if (entries > copiedEntriesMax) return `it has more than ${copiedEntriesMax} files`;

@@ -1,9 +1,10 @@
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
-import { removeFolder } from '../../src/submission/submission-files.js';
+import { copySubmission, removeFolder } from '../../src/submission/submission-files.js';
+import { folderWith } from '../class-grading/temporary-folder.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'remove-'));
 const owner = process.geteuid?.();
@@ -33,4 +34,11 @@ test('a folder is removed even if a program made parts of it read-only', async (
   await removeFolder(target);
   expect(existsSync(target)).toBe(false);
   await removeFolder(target);
+});
+
+test('a copy into a folder of the submission leaves out that folder, with all other copies', async () => {
+  const submission = folderWith({ 'peer.py': '', 'runs/first/seed-1/peer.py': '' });
+  const copy = join(submission, 'runs/first/seed-2');
+  expect(await copySubmission(submission, copy)).toMatchObject({ ok: true });
+  expect(await readdir(copy)).toEqual(['peer.py']);
 });

@@ -12,16 +12,16 @@ jobs:
       matrix:
         part: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v4
-        with: { node-version: 20 }
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
       - run: npm ci && npm run build
       # Exit code 1 says that some submissions have no grade, so the part is complete.
       - run: npx --no-install lab grade-all class --shard ${{ matrix.part }}/4 || [ $? = 1 ]
       # An artifact cannot have all file names that students use, but an archive can.
       - run: tar -czf part-${{ matrix.part }}.tgz runs/class-class-${{ matrix.part }}-of-4
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: part-${{ matrix.part }}
           path: part-${{ matrix.part }}.tgz
@@ -29,15 +29,15 @@ jobs:
     needs: grade
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
-      - uses: actions/setup-node@v4
-        with: { node-version: 20 }
+      - uses: actions/setup-node@v7
+        with: { node-version: 26 }
       - run: npm ci && npm run build
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with: { pattern: part-*, merge-multiple: true }
       - run: for part in part-*.tgz; do tar -xzf "$part"; done
       - run: npx --no-install lab merge runs/class-class-*-of-4 || [ $? = 1 ]
       - run: tar -czf marks.tgz runs/class-class
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with: { name: marks, path: marks.tgz }

@@ -11,7 +11,8 @@ exports.launch = (command, tool) => {
   if (process.argv.length === 3 && process.argv[2] === '--version') {
     return writeSync(1, `${require('../../../package.json').version}\n`);
   }
-  if (!existsSync(join(__dirname, '../../../dist/nodes.cjs'))) {
+  const bundle = tool === undefined ? 'nodes.cjs' : `tools/${tool}.js`;
+  if (!existsSync(join(__dirname, '../../../dist', bundle))) {
     writeSync(
       2,
       `${command}: not built yet. In the project folder, run: npm ci && npm run build\n`,
@@ -21,6 +22,6 @@ exports.launch = (command, tool) => {
   const { isatty } = require('node:tty');
   // Node forgets that nohup has had SIGHUP ignored. What nohup leaves is a lack of terminals.
   if (![0, 1, 2].some((file) => isatty(file))) process.on('SIGHUP', () => {});
-  if (tool !== undefined) return import(`../../../dist/tools/${tool}.js`);
+  if (tool !== undefined) return import(`../../../dist/${bundle}`);
   return require('./compiled-nodes.cjs').loadNodes()[command]();
 };

@@ -9,7 +9,11 @@ import { version } from '@hearsay/runtime/version';
 import { ZipFile } from 'yazl';
 import { loadAdapter } from '../adapters/load-adapter.js';
 import { loadRubric } from '../grading/rubric.js';
-import { type ArchiveFile, autograderFiles } from '../platforms/gradescope-archive.js';
+import {
+  type ArchiveFile,
+  autograderFiles,
+  scenariosWithClassic,
+} from '../platforms/gradescope-archive.js';
 import { rubricSetting } from './grade.js';
 import { failWith, printProblems } from './run-settings.js';
 import { shippedPath } from './shipped-path.js';
@@ -76,15 +80,28 @@ export const gradescopeCommand = defineSubcommand(program, async (settings) => {
       rubric: rubric.value,
       adapter: adapterFile && adapter ? { file: adapterFile, value: adapter.value } : undefined,
       packages,
-      nodeVersion: process.version,
     });
     await writeArchive(files, out);
   } catch (error) {
     return failWith(`the archive cannot be written: ${(error as Error).message}`);
   }
   process.stdout.write(`${out}: upload it to Gradescope (Configure Autograder)\n`);
+  process.stderr.write(contentsWarning(scenariosWithClassic(rubric.value)));
   return 0;
 });
+
+function contentsWarning(classicScenarios: readonly string[]): string {
+  const solution =
+    classicScenarios.length === 0
+      ? 'It has no solution.'
+      : 'It also has a solution: the classic program.\n' +
+        `To leave that out, remove these scenarios from the rubric: ${classicScenarios.join(', ')}`;
+  return (
+    'warning: Classroom 50 publishes this archive, and a submission can read it on any platform.\n' +
+    "It has the rubric, its scenarios, your adapter and the grader's code, with the guest nodes\n" +
+    `that speak the protocol. ${solution}\n`
+  );
+}
 
 const fileMode = 0o100644;
 const programMode = 0o100755;

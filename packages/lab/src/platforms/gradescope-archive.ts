@@ -1,8 +1,9 @@
 /**
- * Collects the files of an autograder for Gradescope: its scripts, the bundled commands,
- * and the course's rubric, scenarios and adapter.
+ * Collects the files of an autograder: the scripts for Gradescope, the code of `lab grade`, and the
+ * course's rubric, scenarios and adapter. Some platforms publish the archive, so it has only what
+ * grading needs. Hearsay's own seed and peer and the reference programs would be solutions.
  */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { parseDocument } from 'yaml';
 import type { Adapter } from '../adapters/adapter.js';
@@ -26,29 +27,62 @@ export interface AutograderParts {
   readonly adapter: { readonly file: string; readonly value: Adapter } | undefined;
   /** More Ubuntu packages, besides those that the adapter's commands need. */
   readonly packages: readonly string[];
-  readonly nodeVersion: string;
 }
 
-/** What the lab needs to run; anything else in the folder may be private. */
+/** What `lab grade` needs besides its modules. */
 const projectFiles = [
-  ...['package.json', 'dist', 'adapters', 'rubrics', 'scenarios'],
-  ...['runtime', 'seed', 'peer', 'lab'].map((name) => `packages/${name}/bin`),
-  ...['packages/lab/reference-graph', 'packages/lab/former-scenario-texts.json'],
+  ...['package.json', 'dist/page', 'dist/THIRD-PARTY-LICENSES.txt'],
+  ...['packages/runtime/bin/launch.cjs', 'packages/lab/former-scenario-texts.json'],
+  ...['lab.js', 'ping.sh', 'watchdog.sh'].map((name) => `packages/lab/bin/${name}`),
 ];
-const leftOut = /^(runs|__pycache__)$|\.(key|crt|log)$/;
+/** The classic program for graphs is also the reference solution for them. */
+const classicFiles = ['classic.yaml', 'node.py'].map(
+  (name) => `packages/lab/reference-graph/${name}`,
+);
 
 /** All files. Throws if one cannot be read. */
 export function autograderFiles(parts: AutograderParts): ArchiveFile[] {
-  const { adapter, packages, nodeVersion } = parts;
-  const needed = adapter === undefined ? [] : packagesFor(adapter.value);
+  const { rubric, adapter, packages } = parts;
+  const needsClassic = scenariosWithClassic(rubric).length > 0;
+  const needed = [
+    ...(adapter === undefined ? [] : packagesFor(adapter.value)),
+    ...(needsClassic ? ['python3'] : []),
+  ];
+  // A report tells how to repeat a scenario only if the project has it under that name.
+  const shippedScenarios = rubric.scenarios
+    .map(({ id }) => `scenarios/${id}.yaml`)
+    .filter((path) => !path.includes('../') && existsSync(join(projectFolder, path)));
+  const paths = [
+    ...projectFiles,
+    ...gradingModules(),
+    ...shippedScenarios,
+    ...(needsClassic ? classicFiles : []),
+  ];
   return [
-    { path: 'setup.sh', content: setupScript(nodeVersion, [...needed, ...packages]) },
-    { path: 'run_autograder', content: runScript(adapter !== undefined) },
-  ]
-    .map((script): ArchiveFile => ({ ...script, isProgram: true }))
-    .concat(projectFiles.flatMap((name) => filesAt(name)))
-    .concat(courseFiles(parts))
-    .map((file) => (/^(setup\.sh|run_autograder)$/.test(file.path) ? file : inProject(file)));
+    { path: 'setup.sh', content: setupScript([...needed, ...packages]), isProgram: true },
+    { path: 'run_autograder', content: runScript(adapter !== undefined), isProgram: true },
+    ...[...paths.flatMap(filesAt), ...courseFiles(parts)].map(inProject),
+  ];
+}
+
+/** The ids of the scenarios that run the classic program among the nodes under test. */
+export function scenariosWithClassic({ scenarios }: Rubric): string[] {
+  return scenarios.filter(({ scenario }) => scenario.network.classic?.length).map(({ id }) => id);
+}
+
+/** The bundled modules that `lab grade` loads: `lab` itself, and all imports of that command. */
+function gradingModules(): string[] {
+  const names = new Set(['lab.js']);
+  for (const name of names) {
+    const code = readFileSync(join(projectFolder, 'dist/tools', name), 'utf8');
+    for (const [, call, imported = ''] of code.matchAll(
+      /(?:from |import |(import\())"\.\/(.+?)"/g,
+    )) {
+      const isCommand = name === 'lab.js' && call !== undefined;
+      if (!isCommand || /^grade-\w+\.js$/.test(imported)) names.add(imported);
+    }
+  }
+  return [...names].map((name) => `dist/tools/${name}`);
 }
 
 function inProject(file: ArchiveFile): ArchiveFile {
@@ -60,10 +94,8 @@ function filesAt(path: string): ArchiveFile[] {
   const place = join(projectFolder, path);
   const status = statSync(place);
   if (status.isDirectory()) {
-    const names = readdirSync(place).filter((name) => !leftOut.test(name));
-    return names.toSorted().flatMap((name) => filesAt(`${path}/${name}`));
+    return readdirSync(place).flatMap((name) => filesAt(`${path}/${name}`));
   }
-  if (!status.isFile()) return [];
   return [{ path, content: readFileSync(place), isProgram: (status.mode & 0o111) !== 0 }];
 }
 

@@ -10,6 +10,8 @@ import { programConfigsOf } from '../adapters/adapter.js';
 const projectPath = '/autograder/source/hearsay';
 /** The folder of the project with the course's own files. */
 export const courseFolder = 'course';
+/** The newest releases of the current LTS line of Node, which is supported until April 2029. */
+const nodeReleases = 'https://nodejs.org/dist/latest-v26.x';
 
 /** Ubuntu's packages for the programs that adapters call. */
 const runtimePackages: readonly (readonly [programs: RegExp, name: string])[] = [
@@ -43,9 +45,10 @@ export function packagesFor(adapter: Adapter): string[] {
   );
 }
 
-/** @param nodeVersion such as `v20.12.0`. @param packages names of Ubuntu packages. */
-export function setupScript(nodeVersion: string, packages: readonly string[]): string {
-  const all = [...new Set(['ca-certificates', 'curl', 'xz-utils', ...packages])];
+/** @param packages names of Ubuntu packages. */
+export function setupScript(packages: readonly string[]): string {
+  // From version 25 on, Node does not start without libatomic.
+  const all = [...new Set(['ca-certificates', 'curl', 'libatomic1', 'xz-utils', ...packages])];
   return `#!/usr/bin/env bash
 # Gradescope runs this once, as root, when it builds the image.
 set -eo pipefail
@@ -56,8 +59,13 @@ apt-get install -y ${all.join(' ')}
 
 # The Node of Ubuntu's packages is too old for the lab.
 case $(uname -m) in aarch64) cpu=arm64 ;; *) cpu=x64 ;; esac
-curl -fsSL "https://nodejs.org/dist/${nodeVersion}/node-${nodeVersion}-linux-$cpu.tar.xz" |
-  tar -xJ -C /usr/local --strip-components=1
+cd "$(mktemp -d)"
+curl -fsSL ${nodeReleases}/SHASUMS256.txt | grep -- "-linux-$cpu.tar.xz$" > checksum
+read -r _ file < checksum
+curl -fsSL "${nodeReleases}/$file" > "$file"
+sha256sum --check checksum
+tar -xJf "$file" -C /usr/local --strip-components=1
+rm "$file"
 `;
 }
 

@@ -21,7 +21,6 @@ function archiveFor(rubricFile: string): ArchiveFile[] {
     rubric: rubric.value,
     adapter: { file: adapterFile, value: adapter.value },
     packages: ['python3-msgpack'],
-    nodeVersion: 'v20.12.0',
   });
 }
 
@@ -48,7 +47,48 @@ test('the archive has both scripts at its root, and a lab that runs without an i
   const lab = join(root, 'source/hearsay/packages/lab/bin/lab.js');
   expect(`${execFileSync(process.execPath, [lab, 'grade', '--help'])}`).toContain('--rubric');
   expect(paths.filter((path) => /node_modules|\/(src|runs|test)\/|\.git\//.test(path))).toEqual([]);
+  const outside = files.filter(({ content }) => /import\("\.\.\//.test(`${content}`));
+  expect(
+    outside.map(({ path }) => path),
+    'modules that load a file which is left out',
+  ).toEqual([]);
   expect(new Set(paths).size).toBe(paths.length);
+});
+
+test.each(['2025', '2026', 'graph', 'files'])(
+  'the archive for rubrics/%s.yaml has no solution, and no other rubric or scenario',
+  (name) => {
+    const files = archiveFor(join(projectFolder, `rubrics/${name}.yaml`));
+    const paths = files.map(({ path }) => path);
+    const secret = /\/(reference|submissions|rubrics|adapters)|\.(py|cache)$|dist\/.*\.cjs$/;
+    expect(paths.filter((path) => secret.test(path))).toEqual([]);
+    // The bundler names the source of each part in a comment.
+    const sources = files.flatMap(
+      ({ content }) => `${content}`.match(/^\/\/ packages\/.+/gm) ?? [],
+    );
+    expect(sources).toContain('// packages/lab/src/commands/grade.ts');
+    expect(sources.filter((source) => /packages\/(seed|peer|library)\//.test(source))).toEqual([]);
+    for (const path of paths.filter((one) => one.startsWith('hearsay/scenarios/'))) {
+      expect(paths).toContain(path.replace('hearsay/', 'hearsay/course/'));
+    }
+  },
+);
+
+test('the classic program is in the archive only if a scenario runs it, and the command warns', () => {
+  const folder = folderWith({
+    'ours.yaml':
+      `title: Ours\nscenarios: ${join(projectFolder, 'scenarios')}\nitems:\n` +
+      '  - { item: It works, points: 1, shown-by: [graph/classic-node/text-reaches-everyone] }\n',
+  });
+  const paths = archiveFor(join(folder, 'ours.yaml')).map(({ path }) => path);
+  expect(paths.filter((path) => path.includes('reference'))).toEqual(
+    ['classic.yaml', 'node.py'].map((name) => `hearsay/packages/lab/reference-graph/${name}`),
+  );
+  const command = [join(projectFolder, 'packages/lab/bin/lab.js'), 'gradescope', '--rubric'];
+  const warningFor = (rubric: string): string =>
+    `${spawnSync(process.execPath, [...command, rubric], { cwd: folder }).stderr}`;
+  expect(warningFor('ours.yaml')).toMatch(/has a solution: .* graph\/classic-node\n$/s);
+  expect(warningFor('rubrics/graph.yaml')).toMatch(/^warning: .* the rubric, .* no solution\.$/ms);
 });
 
 test.each([
@@ -78,8 +118,39 @@ test('the setup installs what the commands of the adapter need', () => {
   expect(packagesFor({ ...adapter.value, build: './gradlew jar' })).toContain('default-jdk');
   const [setup] = archiveFor(join(projectFolder, 'rubrics/2025.yaml'));
   expect(setup?.content).toContain(' python3 python3-msgpack\n');
-  execFileSync('bash', ['-n'], { input: setup?.content });
 });
+
+test.runIf(process.platform === 'linux')(
+  'the setup installs Node 26 if its checksum is right',
+  () => {
+    const name = `node-v26.10.0-linux-${process.arch}`;
+    const root = folderWith({
+      [`${name}/bin/node`]: 'Node',
+      'local/README': '',
+      'tools/apt-get': '#!/bin/sh\necho "$*" >> "$ROOT/apt"\n',
+      'tools/curl': `#!/bin/sh\ncat "$ROOT/\${2#https://nodejs.org/dist/latest-v26.x/}"\n`,
+    });
+    const [setup] = archiveFor(join(projectFolder, 'rubrics/2025.yaml'));
+    writeFileSync(
+      join(root, 'setup.sh'),
+      `${setup?.content}`.replace('/usr/local', `${root}/local`),
+    );
+    const env = {
+      ...process.env,
+      PATH: `${root}/tools:${process.env.PATH}`,
+      ROOT: root,
+      TMPDIR: root,
+    };
+    const run = (command: string) => spawnSync('bash', ['-c', command], { env, cwd: root }).status;
+    const publish = `tar -cJf ${name}.tar.xz ${name} && touch ${name}.tar.gz ${name}-musl.tar.xz`;
+    expect(run(`chmod +x tools/* && ${publish} && sha256sum *.tar.* > SHASUMS256.txt`)).toBe(0);
+    expect(run('bash setup.sh')).toBe(0);
+    expect(readFileSync(join(root, 'local/bin/node'), 'utf8')).toBe('Node');
+    expect(readFileSync(join(root, 'apt'), 'utf8')).toContain(' libatomic1 ');
+    expect(run(`echo changed > ${name}/bin/node && ${publish} && bash setup.sh`)).toBe(1);
+    expect(readFileSync(join(root, 'local/bin/node'), 'utf8')).toBe('Node');
+  },
+);
 
 test('the script for each submission passes the result on, and fails without one', () => {
   const root = folderWith({ 'submission/seed.py': '', 'results/stdout': '' });

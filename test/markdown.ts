@@ -17,6 +17,8 @@ export interface Block {
   /** What stands behind the opening fence. */
   readonly info: string;
   readonly lines: readonly string[];
+  /** The heading above it. */
+  readonly section: string;
   /** The paragraph that follows it, as one line. */
   readonly after: string;
 }
@@ -47,7 +49,9 @@ export class Markdown {
       const begin = rest.findIndex((line) => line !== '');
       const length = rest.slice(begin).indexOf('');
       const after = rest.slice(begin, length < 0 ? undefined : begin + length).join(' ');
-      this.blocks.push({ line: open + 2, info, lines: lines.slice(open + 1, close), after });
+      const section = this.proseLines.slice(0, open).findLast((line) => /^#+ /.test(line)) ?? '';
+      const content = lines.slice(open + 1, close);
+      this.blocks.push({ line: open + 2, info, lines: content, section, after });
       this.proseLines.fill('', open, close + 1);
     }
     this.prose = this.proseLines.join('\n');

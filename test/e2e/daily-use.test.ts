@@ -7,10 +7,12 @@ import { type Block, Markdown } from '../markdown.js';
 import { DailySession, patiently } from './control-harness.js';
 
 const document = new Markdown('docs/DAILY-USE.md');
+const usedBlocks = new Set<Block>();
 
 function blockWith(text: string): Block {
   const block = document.blocks.find(({ lines }) => lines.some((line) => line.includes(text)));
   if (block === undefined) throw new Error(`no block has "${text}"`);
+  usedBlocks.add(block);
   return block;
 }
 
@@ -97,6 +99,11 @@ test('a peer that died is restarted once, and those that leave stay down', async
   const log = read(session.localize('logs/peerlog_6001.txt'));
   expect(log.match(/ handler-(ended|failed) on=dead/g)).toEqual([' handler-ended on=dead']);
   expect(readdirSync(session.sockets)).toEqual([]);
+});
+
+test('the tests above have run every script of the document', () => {
+  const scripts = document.blocks.filter(({ info }) => info === 'sh daily' || info === 'python');
+  expect(scripts.filter((block) => !usedBlocks.has(block))).toEqual([]);
 });
 
 test('the table of limits has those of the control socket', () => {

@@ -1,27 +1,106 @@
 /**
  * Follows the documents from top to bottom: writes the files that they show, types the commands in
- * `sh lab` blocks, and compares the output with the block below, except for numbers. `…` stands for
- * any text. If the lab says that the machine was too busy, nothing is compared.
+ * `sh lab` and `sh yours` blocks, and compares the output with the block below, except for numbers.
+ * `…` stands for any text. If the lab says that the machine was too busy, nothing is compared.
  */
-import { appendFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { commandsOf, startsOwnNode } from '../document-blocks.js';
 import { type Block, documents, root } from '../markdown.js';
+import { handIn, setUpCourse } from './documents-course.js';
 import { Session } from './documents-harness.js';
 
-/** Linked into the session's folder, where the commands run and write. */
-const needed = [
-  'adapters',
-  '.npmrc',
-  'node_modules',
-  'package.json',
-  'packages',
-  'rubrics',
-  'scenarios',
-];
 const documentMs = 900_000;
 
-const followed = documents().filter(({ blocks }) => blocks.some(({ info }) => info === 'sh lab'));
+const isTyped = (block: Block): boolean =>
+  /^sh (lab|yours)$/.test(block.info) && !startsOwnNode(block);
+const followed = documents().filter(({ blocks }) => blocks.some(isTyped));
+
+/** How a command is changed so that it takes seconds. */
+const shortcuts: readonly [RegExp, string][] = [
+  [/fuzz --runs 20/, 'fuzz --runs 2'],
+  // Both parts of two. Exit code 1 says that a submission has no grade.
+  [
+    /^(.*)3\/20(.*)$/,
+    'for n in 1 2; do HEARSAY_RUBRIC=ours.yaml $1$n/2$2 || [ $? = 1 ] || exit 2; done',
+  ],
+  [/-of-20$/, '-of-2'],
+  [/^npm run bench -- (?=--)/, '$&parts '],
+  [/^npm run bench (?!.*--quick).*/, '$& --quick'],
+];
+
+/** What the reader has before some commands, and what the commands must leave behind. */
+interface Recipe {
+  readonly command: RegExp;
+  readonly prepare?: (project: string, command: string) => void;
+  readonly exits?: readonly number[];
+  readonly check?: (read: (path: string) => string, stdout: string) => void;
+}
+
+const recipes: readonly Recipe[] = [
+  {
+    command: / grade \.\.\/submission /,
+    prepare: (project, command) => {
+      const [, kind] = /rubrics\/(graph|files)/.exec(command) ?? [];
+      handIn(join(project, '../submission'), kind && `reference-${kind}`);
+    },
+    check: (_, stdout) => expect(stdout).toMatch(/ (\d+) +0 +0 +of \1 points/),
+  },
+  {
+    // One student needs an adapter, one has brought it, and one has handed in no program.
+    command: / adapt \.\.\/class$/,
+    prepare: (project) => {
+      rmSync(join(project, '../class/Garcia Maria/adapter.yaml'));
+      // The lab waits until the program reports a killed peer.
+      replaceIn(join(project, '../class/Garcia Maria/peer.py'), 'default=13', 'default=1');
+      for (const name of ['adapter.yaml', 'peer.py', 'seed.py']) {
+        rmSync(join(project, '../class/Okafor Ada', name));
+      }
+    },
+    exits: [1],
+    check: (read) => expect(read('../class/Garcia Maria.yaml')).toContain('run: python3 peer.py'),
+  },
+  { command: / grade-all (?!.*--(moodle|shard))/, exits: [1] },
+  {
+    command: / grade-all .*--moodle/,
+    check: (read) => expect(read('runs/class-class/moodle.csv')).toContain('Submitted,100,100.00'),
+  },
+  {
+    command: / merge /,
+    exits: [1],
+    check: (read) => {
+      expect(read('runs/class-class/marks.csv')).toMatch(/^Garcia Maria,.*\b10\b/m);
+      const report = read('runs/class-class/reports/Kim-Jun/report.html');
+      expect(report, 'corrections.yaml counts').toContain('the same random seed every second');
+    },
+  },
+  {
+    // With tiny sizes, a goal may be missed.
+    command: / --goals /,
+    exits: [0, 1],
+    check: (_, stdout) => expect(stdout).toMatch(/\bgoal/),
+  },
+  {
+    // `npm run figures` rewrites the manual, so it gets a copy.
+    command: / --out docs\//,
+    prepare: (project) => {
+      for (const name of ['docs', 'test', 'vitest.config.ts']) {
+        cpSync(join(root, name), join(project, name), { recursive: true });
+      }
+    },
+  },
+  {
+    // It accepts only the results of a full run.
+    command: /^npm run figures$/,
+    prepare: (project) => replaceIn(join(project, 'docs/benchmarks/parts.json'), 'quick', 'full'),
+    check: (read) => expect(read('docs/PERFORMANCE.md')).toMatch(/^One round on .*parts\.json/m),
+  },
+];
+
+function replaceIn(file: string, text: string, by: string): void {
+  writeFileSync(file, readFileSync(file, 'utf8').replace(text, by));
+}
 
 /** The exit code that belongs to an output: 2 for errors in files, 1 for failures. */
 function exitOf(shown: readonly string[]): number {
@@ -49,19 +128,35 @@ function missing(shown: readonly string[], printed: readonly string[]): string[]
 }
 
 /** Types the commands of a block, and compares what they print with the block below it. */
-async function follow(session: Session, { lines }: Block, below: Block | undefined): Promise<void> {
-  const shown = below?.info === '' ? below.lines : [];
+async function follow(session: Session, project: string, block: Block, below?: Block) {
+  const read = (path: string): string => readFileSync(join(project, path), 'utf8');
+  const commands = commandsOf(block);
+  const [, written] = / --out (\S+\.yaml)$/.exec(commands.at(-1) ?? '') ?? [];
+  const isOutput = below?.section === block.section && below.info === (written ? 'yaml' : '');
+  const shown = isOutput && commands.length > 0 ? below.lines : [];
   const printed: string[] = [];
-  for (const line of lines) {
-    // All studies run in packages/lab/test/studies, and their command in study.test.ts.
-    if (/ lab study \w+$/.test(line)) continue;
-    const command = line.replace('fuzz --runs 20', 'fuzz --runs 2');
-    const { exit, stdout, stderr, transcript } = await session.run(command, session.folder);
+  for (const line of commands) {
+    const recipe = recipes.find(({ command }) => command.test(line));
+    recipe?.prepare?.(project, line);
+    const command = shortcuts.reduce((text, [long, short]) => text.replace(long, short), line);
+    const { exit, stdout, stderr, transcript } = await session.run(command, project);
     if (transcript.includes('the machine was too busy to tell')) return;
     printed.push(...stdout.split('\n'), ...stderr.split('\n'));
-    expect(exit, transcript).toBe(line === lines.at(-1) ? exitOf(shown) : 0);
+    const exits = recipe?.exits ?? [line === commands.at(-1) ? exitOf(shown) : 0];
+    expect(exits, transcript).toContain(exit);
+    recipe?.check?.(read, stdout);
   }
-  expect(missing(shown, printed), printed.join('\n')).toEqual([]);
+  if (written !== undefined) printed.push(...read(written).split('\n'));
+  // Stand-ins give other points, and the examples in a draft depend on what the lab happens to see.
+  const beginning = (line: string) => `${(written ? line.split(':')[0] : line)?.trim()}…`;
+  const left =
+    block.info === 'sh yours'
+      ? missing(
+          shown.map(beginning),
+          printed.map((line) => line.trim()),
+        )
+      : missing(shown, printed);
+  expect(left, printed.join('\n')).toEqual([]);
 }
 
 test.concurrent.each(followed)(
@@ -70,13 +165,12 @@ test.concurrent.each(followed)(
   async ({ blocks }) => {
     const session = new Session();
     try {
-      for (const name of needed) symlinkSync(join(root, name), join(session.folder, name));
+      const project = setUpCourse(session.folder);
       for (const [index, block] of blocks.entries()) {
-        const [, more, name] = /^yaml (\+?)(\S+)$/.exec(block.info) ?? [];
+        const [, more, name] = /^yaml (\+?)([^/]+)$/.exec(block.info) ?? [];
         const text = `${block.lines.join('\n')}\n`;
-        if (name !== undefined)
-          (more ? appendFileSync : writeFileSync)(join(session.folder, name), text);
-        if (block.info === 'sh lab') await follow(session, block, blocks[index + 1]);
+        if (name !== undefined) (more ? appendFileSync : writeFileSync)(join(project, name), text);
+        if (isTyped(block)) await follow(session, project, block, blocks[index + 1]);
       }
     } finally {
       await session.end();

@@ -1,33 +1,19 @@
 /**
- * Types every command that a document shows, and checks what it does. The word after `sh` at the
- * block's fence says how:
- * - `run`: each line, to its end
- * - `watch`: until Ctrl-C
- * - `logs`: in a folder with the logs of a network
- * - `nc`: beside a running network
- * - `files`: beside a peer that shares files; so is a program in a `js` block
- * - `lab`: with the files that the document shows (documents-lab.test.ts)
- * - `daily`: block after block, in one folder (daily-use.test.ts)
- * - `installed`: in a project that has installed Hearsay, as are `ts` blocks (package.test.ts)
- * - `yours`: not at all, since it needs files of the reader, or takes minutes
+ * Types the commands that the documents show, and checks what they do. The word after `sh` at a
+ * block's fence says how; document-blocks.ts lists these words.
  *
  * `npm test` types those of README.md and START.md, `npm run test:all` also all others. Ports,
  * config file and log folder are replaced by the test's own, and networks end after 8 seconds.
  * Commands within a sentence are not run; documents-flags.test.ts checks their options.
  */
-import { statSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import { describe, expect, test } from 'vitest';
+import { commandsOf, isForLogrotate, startsOwnNode } from '../document-blocks.js';
 import { codeIn, documents, root } from '../markdown.js';
 import { DocumentNetwork, Session } from './documents-harness.js';
-
-/** Commands that are not typed here, and why. */
-const exempt = new Map([
-  ['npm test', 'it would run this test in itself; CI types it in a fresh clone'],
-  ['npm ci', 'it would remove the packages that this test uses; CI types it in a fresh clone'],
-  ['npm run bench -- parts --quick', 'bench.test.ts runs all benchmarks in this way'],
-]);
 
 /**
  * What a long-running command prints when it works, and what when Ctrl-C has ended it. npx puts a
@@ -53,14 +39,11 @@ const watchedCommands = [
 const fenced = documents().flatMap(({ path, blocks }) =>
   blocks.map((block) => ({ ...block, place: `${path}:${block.line}` })),
 );
-const shown = fenced
-  .filter(({ info }) => info !== '' && !/^(yaml|bash|js|ts|python)\b/.test(info))
-  .map((block) => ({
-    ...block,
-    commands: block.lines
-      .filter((line) => line !== '' && !exempt.has(line))
-      .map((line) => line.replace(/--for \d+s/, '--for 8s')),
-  }));
+const shown = fenced.map((block) => ({
+  ...block,
+  info: startsOwnNode(block) ? 'sh watch' : block.info,
+  commands: commandsOf(block).map((line) => line.replace(/--for \d+s/, '--for 8s')),
+}));
 
 /** The documents whose commands are typed, by the beginnings of their paths. */
 const tried = new RegExp(`^(${process.env.DOCUMENTS ?? ''})`);
@@ -99,25 +82,6 @@ async function withSharingPeer(act: (session: Session) => Promise<void>): Promis
     await session.end();
   }
 }
-
-test('every block of commands says how it is run', () => {
-  const ways = ['run', 'watch', 'logs', 'nc', 'files', 'lab', 'daily', 'installed', 'yours'].map(
-    (how) => `sh ${how}`,
-  );
-  const odd = shown.filter(({ info }) => !ways.includes(info));
-  expect(odd.map(({ place, info }) => `${place}: ${info}`)).toEqual([]);
-  expect(new Set(shown.map(({ info }) => info))).toEqual(new Set(ways));
-  const silent = fenced.filter(({ info }) => info === '');
-  const typed = silent.filter(({ lines }) =>
-    lines.some((line) => /^(\$ |np[mx] |node )/.test(line)),
-  );
-  expect(typed.map(({ place }) => place)).toEqual([]);
-});
-
-test('no command is exempted that no document shows', () => {
-  const lines = shown.flatMap((block) => block.lines);
-  expect([...exempt.keys()].filter((command) => !lines.includes(command))).toEqual([]);
-});
 
 describe('the commands', () => {
   test.each(blocksThat('run'))('%s runs to its end', async (_, { commands }) => {
@@ -185,6 +149,26 @@ describe('the commands', () => {
         );
         expect(odd, transcript).toEqual([]);
       }
+    } finally {
+      await network.end();
+    }
+  });
+
+  const hasLogrotate = spawnSync('logrotate', ['--version']).status === 0;
+  const rotations = fenced.filter((block) => isForLogrotate(block) && tried.test(block.place));
+  test.runIf(hasLogrotate).each(rotations)('logrotate works with $place', async ({ lines }) => {
+    const network = new DocumentNetwork();
+    try {
+      await network.begin();
+      const { folder } = network;
+      const config = lines.join('\n').replace('/srv/hearsay', folder);
+      writeFileSync(join(folder, 'rotation'), config, { mode: 0o644 });
+      const { exit, transcript } = await network.run('logrotate -f -s state rotation', folder);
+      expect(exit, transcript).toBe(0);
+      const logs = () => readdirSync(join(folder, 'logs')).filter((name) => name.includes('log_'));
+      // Each of the three nodes begins a new file beside the rotated one.
+      await expect.poll(logs, { timeout: 30_000 }).toHaveLength(6);
+      expect(logs().filter((name) => /\.txt-\d{8}$/.test(name))).toHaveLength(3);
     } finally {
       await network.end();
     }

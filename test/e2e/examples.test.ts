@@ -1,15 +1,15 @@
 /**
  * The files in examples/ start the parts of a class on other machines. Each is compared with the
- * schema of its system, and its commands run here with two parts and a class that needs no network.
+ * schema of its system, and its commands run here with few parts and a class that needs no network.
  */
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { validateWorkflow } from '@action-validator/core';
 import { Job } from 'kubernetes-models/batch/v1';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { root } from '../markdown.js';
 import { Session } from './documents-harness.js';
+import { runWorkflow } from './documents-workflow.js';
 
 const exampleOf = (name: string): string => readFileSync(join(root, 'examples', name), 'utf8');
 const kubernetes = exampleOf('kubernetes-job.yaml');
@@ -28,6 +28,7 @@ beforeEach(() => {
     '.npmrc',
     'node_modules',
     'package.json',
+    'package-lock.json',
     'packages',
     'rubrics',
     'scenarios',
@@ -102,19 +103,9 @@ test('the Slurm array has valid options, and its tasks grade the whole class', a
 });
 
 test('the GitHub workflow is valid, and its jobs grade the whole class', async () => {
-  expect(validateWorkflow(github).errors).toEqual([]);
-  const { grade, merge } = parse(github).jobs;
-  expect(grade.strategy.matrix.part).toEqual([1, 2, 3, 4]);
-  symlinkSync('../class', join(project, 'class'));
-  const commandsOf = (job: { steps: { run?: string }[] }): string[] =>
-    job.steps.flatMap(({ run = 'npm ci' }) => (run.startsWith('npm ci') ? [] : run));
-  for (const part of ['1', '2']) {
-    for (const command of commandsOf(grade)) {
-      const filled = command.replace(/\$\{\{ matrix\.part \}\}/g, part);
-      await type(filled.replace('/4', '/2').replace('of-4', 'of-2'));
-    }
-  }
-  await type('rm -r runs');
-  for (const command of commandsOf(merge)) await type(command.replace('of-4', 'of-2'));
+  renameSync(join(session.folder, 'class'), join(project, 'class'));
+  rmSync(join(project, 'node_modules'));
+  const artifacts = await runWorkflow(session, github, { own: project });
+  await type(`tar -xzf ${artifacts}/marks/marks.tgz`);
   expect(studentsIn(join(project, 'runs/class-class'))).toEqual(['Ann', 'Bo', 'Cy']);
 });

@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { version } from '@hearsay/runtime/version';
@@ -23,7 +23,10 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Markdown, root } from '../markdown.js';
 
 const scratch = mkdtempSync(join(tmpdir(), 'hearsay-package-'));
-const archive = join(scratch, `hearsay-${version}.tgz`);
+const archive = join(scratch, 'hearsay', `hearsay-${version}.tgz`);
+const [readmeInstall, readmeStart, ...otherCommands] = new Markdown('README.md').blocks.flatMap(
+  ({ info, lines }) => (info === 'sh installed' ? lines : []),
+);
 const repository = join(scratch, 'repository');
 const tsc = join(root, 'node_modules/typescript/bin/tsc');
 const installMs = 600_000;
@@ -47,7 +50,8 @@ function run(command: string, cwd: string) {
 }
 
 beforeAll(async () => {
-  await run(`npm pack --pack-destination "${scratch}"`, root);
+  mkdirSync(dirname(archive));
+  await run(`npm pack --pack-destination "${dirname(archive)}"`, root);
   // The files as they are now, committed or not.
   const { stdout } = await run('git ls-files -z --cached --others --exclude-standard', root);
   const files = stdout.split('\0').filter((file) => file !== '' && existsSync(join(root, file)));
@@ -67,6 +71,10 @@ test('the archive is under 3 MB, and has the manual and licences but no sources 
   expect(paths.filter((path) => /(?<!\.d)\.ts$|\/test\/|\/logs\//.test(path))).toEqual([]);
 });
 
+test('README.md shows no other commands for an installed package than the two that run here', () => {
+  expect(otherCommands).toEqual([]);
+});
+
 describe.each([
   ['the archive', archive],
   ['a git URL', `git+${pathToFileURL(repository)}`],
@@ -77,7 +85,8 @@ describe.each([
   beforeAll(async () => {
     mkdirSync(project);
     writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
-    await run(`npm install --prefer-offline --no-audit "${source}"`, project);
+    const install = source === archive ? readmeInstall : `npm install "${source}"`;
+    await run(`${install} --prefer-offline --no-audit`, project);
   }, installMs);
 
   test("it brings no package but Node's types", () => {
@@ -87,7 +96,7 @@ describe.each([
 
   test('hearsay start runs a network without a config.txt, and writes only logs/', async () => {
     const before = readdirSync(project);
-    const { stdout, stderr } = await npx('hearsay start --for 3s');
+    const { stdout, stderr } = await run(`npm_config_yes=false ${readmeStart} --for 3s`, project);
     expect(stderr).toContain('no config.txt here: using the three default seeds');
     expect(stdout).toMatch(/^messages +[1-9]\d* made/m);
     expect(readdirSync(project).filter((one) => !before.includes(one))).toEqual(['logs']);

@@ -1,0 +1,107 @@
+/** Every script and recipe of the manual is run by a test; document-blocks.ts says by which. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseConfig } from '@hearsay/common/config-text';
+import { expect, test } from 'vitest';
+import { isForLogrotate, platformScripts, runElsewhere } from './document-blocks.js';
+import { type Block, documents, type Markdown, root } from './markdown.js';
+
+const all = documents();
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+/** The fences that tests run in every document. */
+const runEverywhere = /^(sh (run|watch|logs|nc|files|lab|yours)|js|js gossip)$/;
+
+/** The fences that tests run only in one document. */
+const runIn: Readonly<Record<string, readonly string[]>> = {
+  'README.md': ['sh installed', 'ts'],
+  'docs/API.md': ['ts'],
+  'docs/DAILY-USE.md': ['sh daily', 'python'],
+  'docs/PLATFORMS.md': Object.values(platformScripts),
+};
+
+/** Blocks with nothing to run, by their first lines. The output of a command needs no entry. */
+const illustrations: readonly [path: string, firstLine: RegExp, what: string][] = [
+  ['docs/CLI.md', /./, 'the help of a command'],
+  ['docs/', /^\d{4}-\d\d-\d\dT/, 'log lines, which documents.test.ts parses'],
+  ['docs/ARCHITECTURE.md', /^bytes received|^README\.md/, 'a diagram, and the tree of files'],
+  ['docs/DATAGRAMS.md', /^5030 ─/, 'a diagram'],
+  ['docs/FILES.md', / s left /, 'a progress bar'],
+  ['docs/SCENARIOS.md', /^seed-1\/seedlog/, 'an excerpt of a report'],
+  ['docs/PROTOCOL.md', /^address +=/, 'the grammar'],
+  ['docs/GRADING.md', /^not graded: |^first +printf/, 'an excerpt of a report'],
+  ['docs/CLASSES.md', /^corrections\.yaml:\d/, 'an error message'],
+];
+
+/** The adapters with which .ci/run grades the reference programs, without their comments. */
+const referenceAdapters = ['reference', 'reference-graph', 'reference-files'].map((name) =>
+  read(`packages/lab/${name}/adapter.yaml`).replaceAll(/^ *#.*\n/gm, ''),
+);
+
+function isRun(path: string, block: Block): boolean {
+  return runEverywhere.test(block.info) || runIn[path]?.includes(block.info) === true;
+}
+
+/** Whether a later command of the document reads the file that a block shows. */
+function isReadLater(name: string, later: readonly Block[]): boolean {
+  const commands = later.flatMap(({ info, lines }) => (/^sh (lab|yours)$/.test(info) ? lines : []));
+  const isDefault = (line: string) => name === 'corrections.yaml' && / (grade|merge)\b/.test(line);
+  return commands.some((line) => line.split(' ').includes(name) || isDefault(line));
+}
+
+function isCovered({ path, blocks }: Markdown, block: Block, index: number): boolean {
+  const { info, lines, section } = block;
+  const text = `${lines.join('\n')}\n`;
+  const before = blocks[index - 1];
+  const isOutput = before?.section === section && isRun(path, before);
+  const [, file] = /^yaml \+?(\S+)$/.exec(info) ?? [];
+  if (isRun(path, block)) return true;
+  if (file !== undefined) return isReadLater(file, blocks.slice(index + 1));
+  if (info === 'yaml') {
+    const isWritten = isOutput && / --out \S+\.yaml$/.test(before.lines.at(-1) ?? '');
+    return isWritten || referenceAdapters.includes(text.replaceAll(/^ *#.*\n/gm, ''));
+  }
+  if (info !== '' || lines.some((line) => /^(\$ |np[mx] |node )/.test(line))) return false;
+  // The hosts of these seeds do not exist here, so the files are only read.
+  if (path === 'docs/CONFIG.md') return parseConfig(text).ok;
+  const isIllustration = illustrations.some(
+    ([place, firstLine]) => path.startsWith(place) && firstLine.test(lines[0] ?? ''),
+  );
+  return isOutput || isIllustration || isForLogrotate(block);
+}
+
+test('every fenced block is run by a test, or is listed as an illustration', () => {
+  const left = all.flatMap((document) =>
+    document.blocks
+      .filter((block, index) => !isCovered(document, block, index))
+      .map(({ line, info, lines }) => `${document.path}:${line}: \`\`\`${info} ${lines[0]}`),
+  );
+  expect(left, 'give each a fence from test/document-blocks.ts').toEqual([]);
+});
+
+test('no block hides from the tests by an indented fence', () => {
+  expect(all.filter(({ prose }) => /^\s*(```|~~~)/m.test(prose)).map(({ path }) => path)).toEqual(
+    [],
+  );
+});
+
+test.each(runElsewhere)('$file runs the commands like $command', ({ command, file, text }) => {
+  const lines = all.flatMap(({ blocks }) => blocks.flatMap((block) => block.lines));
+  const shown = lines.filter((line) => command.test(line));
+  expect(shown.length, 'a document shows such a command').toBeGreaterThan(0);
+  expect(shown.filter((line) => !read(file).includes(line.replace(command, text)))).toEqual([]);
+});
+
+test('every file in examples/ is named by a test, or imported by another example', () => {
+  const textsIn = (folder: string): string[] =>
+    readdirSync(join(root, folder), { withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map(({ name }) => read(`${folder}/${name}`));
+  const tests = [...textsIn('test/e2e'), ...textsIn('test/browser')].join('\n');
+  const examples = textsIn('examples').join('\n');
+  const isUsed = (path: string): boolean =>
+    tests.includes(path.replace(/^seeing\/(.+)\.yaml$/, "'$1'")) ||
+    examples.includes(`from './${path}'`);
+  const paths = readdirSync(join(root, 'examples'), { recursive: true }).map(String);
+  expect(paths.filter((path) => path.includes('.') && !isUsed(path))).toEqual([]);
+});

@@ -154,7 +154,7 @@ describe('the commands', () => {
     }
   });
 
-  const hasLogrotate = spawnSync('logrotate', ['--version']).status === 0;
+  const hasLogrotate = spawnSync('sh', ['-c', 'command -v logrotate']).status === 0;
   const rotations = fenced.filter((block) => isForLogrotate(block) && tried.test(block.place));
   test.runIf(hasLogrotate).each(rotations)('logrotate works with $place', async ({ lines }) => {
     const network = new DocumentNetwork();

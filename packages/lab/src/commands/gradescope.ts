@@ -95,7 +95,7 @@ function contentsWarning(classicScenarios: readonly string[]): string {
     classicScenarios.length === 0
       ? 'It has no solution.'
       : 'It also has a solution: the classic program.\n' +
-        `To leave that out, remove these scenarios from the rubric: ${classicScenarios.join(', ')}`;
+        `To leave it out, remove from the rubric: ${classicScenarios.join(', ')}`;
   return (
     'warning: Classroom 50 publishes this archive, and a submission can read it on any platform.\n' +
     "It has the rubric, its scenarios, your adapter and the grader's code, with the guest nodes\n" +

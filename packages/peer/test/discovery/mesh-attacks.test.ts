@@ -269,3 +269,16 @@ test('new peers find each other, however many peers were known before', () => {
   mesh.simulator.run({ forMs: 120_000 });
   expect(mesh.isComplete([...ports, 9000, 9001])).toBe(true);
 });
+
+test('a peer that asks for a list over a connection of its own gets only confirmed addresses', () => {
+  const mesh = meshOfFour();
+  new ScriptedDialer(mesh.simulator, mesh.peerAt(8080), idAt(7001), keyOf('guest'));
+  mesh.simulator.run({ forMs: 500 });
+  expect(recordsOf(mesh.peerAt(8080), 'neighbor').at(-1)?.neighbor).toBe(idAt(7001));
+  let list = '';
+  const onData = (_: RawClient, text: string) => (list += text);
+  const asker = mesh.simulator.connect(addressAt(8080), { fingerprint: keyOf('asker'), onData });
+  asker.send(`${idAt(7002)}:Hearsay/1`);
+  mesh.simulator.run({ forMs: 500 });
+  expect(list.trim().split(',').sort()).toEqual([7002, 8081, 8082, 8083].map(idAt));
+});

@@ -1,0 +1,152 @@
+/** A class that a release has graded keeps its grades, its evidence and its corrections. */
+import { execFileSync } from 'node:child_process';
+import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import {
+  copyOf,
+  emptyFolder,
+  files,
+  filesIn,
+  read,
+  readJson,
+  readLines,
+  releases,
+  releasesWith,
+  root,
+  run,
+} from './harness.js';
+
+const out = 'runs/class-class';
+const gradeAll = 'lab grade-all class --rubric ours.yaml --json';
+/** One student has no adapter, and so no grade. */
+const someWithoutGrade = 1;
+
+const marks = [
+  '\ufeffstudent,It registers with a majority of the seeds (7),Seeds log each registration (2),' +
+    'Peers log their lists (1),total,open,corrected,note',
+  'Garcia Maria,7,2,,9,1,0,',
+  'Kim Jun,2.5,2,0,4.5,0,2,',
+  expect.stringMatching(/^Okafor Ada,,,,,10,0,.*no adapter/),
+];
+
+/** What the release saw in Kim Jun's run. Ports differ from run to run. */
+function evidenceIn(text: string): string[] {
+  return [...new Set(text.match(/peer \d → seed \d \(connection \d\): [\d.:]+\d/g))].sort();
+}
+
+describe.each(releases)('the class that %s graded', (release) => {
+  const released = join(files, release, 'course');
+  const report = `${out}/reports/Kim-Jun`;
+
+  test('keeps its marks, and no submission runs again', async () => {
+    const folder = copyOf(release, 'course');
+    const { json } = await run(gradeAll, folder, someWithoutGrade);
+    expect(json()).toMatchObject(readJson(released, 'printed.json'));
+    expect(readLines(folder, out, 'marks.csv')).toEqual(marks);
+    for (const path of filesIn(released, out).filter((path) => /\/joining|\.gz$/.test(path)))
+      expect(readFileSync(join(folder, out, path)), path).toEqual(
+        readFileSync(join(released, out, path)),
+      );
+  });
+
+  test('gets new marks and reports from the stored evidence when a correction changes', async () => {
+    const folder = copyOf(release, 'course');
+    const corrections = read(folder, 'corrections.yaml').replace('2.5', '6');
+    writeFileSync(join(folder, 'corrections.yaml'), corrections);
+    await run(gradeAll, folder, someWithoutGrade);
+    expect(readLines(folder, out, 'marks.csv')).toEqual(marks.with(2, 'Kim Jun,6,2,0,8,0,2,'));
+    const results = readJson(folder, report, 'results.json');
+    expect(results).toMatchObject({
+      score: 8,
+      tests: [
+        { name: 'It registers with a majority of the seeds', score: 6, max_score: 7 },
+        { name: 'Seeds log each registration', score: 2, max_score: 2, status: 'passed' },
+        { name: 'Peers log their lists', score: 0, max_score: 1, status: 'failed' },
+        { name: 'Advice: No program ends by itself', score: 0, max_score: 0 },
+      ],
+    });
+    const evidence = evidenceIn(read(released, report, 'results.json'));
+    expect(evidence).toHaveLength(2);
+    expect(evidenceIn(results.tests[0].output)).toEqual(evidence);
+    expect(results.tests[0].output).toContain('It registers, but only with the first seed.');
+    expect(read(folder, report, 'report.html')).toContain('The peers print nothing.');
+  });
+
+  test('gets the same verdicts if its scenario, adapter and rubric are used anew', async () => {
+    const folder = copyOf(release, 'course');
+    rmSync(join(folder, 'runs'), { recursive: true });
+    const grade = ['lab', 'grade', 'class/Garcia Maria', '--rubric', 'ours.yaml'];
+    rmSync(join(folder, 'corrections.yaml'));
+    await run(grade, folder);
+    const scores = (path: string) =>
+      readJson(path, 'results.json').tests.map(({ name, score }: never) => [name, score]);
+    expect(scores(join(folder, 'runs/latest'))).toEqual(
+      scores(join(released, out, 'reports/Garcia-Maria')),
+    );
+  });
+});
+
+test.each(releasesWith(`course/${out}/settings.json`))(
+  'the class that %s graded remembers its rubric',
+  async (release) => {
+    const folder = copyOf(release, 'course');
+    rmSync(join(folder, out, 'marks.csv'));
+    await run('lab grade-all class', folder, someWithoutGrade);
+    expect(readLines(folder, out, 'marks.csv')).toEqual(marks);
+  },
+);
+
+test.each(releasesWith(`course/${out}-1-of-2`))(
+  'the parts of a class that %s graded merge, with the corrections that they applied',
+  async (release) => {
+    const folder = copyOf(release, 'course');
+    for (const path of [out, 'corrections.yaml']) rmSync(join(folder, path), { recursive: true });
+    await run(`lab merge ${out}-1-of-2 ${out}-2-of-2`, folder, someWithoutGrade);
+    expect(readLines(folder, out, 'marks.csv')).toEqual(marks);
+    const results = 'reports/Kim-Jun/results.json';
+    const evidence = evidenceIn(read(folder, out, results));
+    expect(evidence).toHaveLength(2);
+    expect(evidence).toEqual(evidenceIn(read(files, release, 'course', `${out}-2-of-2`, results)));
+  },
+);
+
+describe.each(releases)('the rubrics that came with %s', (release) => {
+  /** Its student has no adapter, so only corrections give points, and no program runs. */
+  const edition = () => copyOf(release, 'edition');
+
+  test('a correction of an item that was split since keeps its points', async () => {
+    const folder = edition();
+    const [decided] = Object.values<{ points: number }>(
+      parse(read(folder, 'corrections.yaml'))['Kim Jun'],
+    );
+    const { json } = await run('lab grade-all class --json', folder);
+    const points = decided?.points ?? Number.NaN;
+    expect(json()).toMatchObject([{ student: 'Kim Jun', earned: points, open: 100 - points }]);
+    expect(readLines(folder, out, 'marks.csv')[1]).toContain(`,${points},${100 - points},`);
+  });
+
+  test("corrections of all their items count in today's rubrics, and in copies of them", async () => {
+    const shipped = emptyFolder();
+    execFileSync('tar', ['-xzf', join(files, release, 'shipped.tar.gz'), '-C', shipped]);
+    // A teacher's copy of a rubric uses the scenarios that come with the lab.
+    rmSync(join(shipped, 'scenarios'), { recursive: true });
+    symlinkSync(join(root, 'scenarios'), join(shipped, 'scenarios'));
+    for (const name of filesIn(shipped, 'rubrics')) {
+      const items: { item: string; points: number }[] = parse(read(shipped, 'rubrics', name)).items;
+      const decided = items.map(({ item, points }) => [item, { points, because: 'Seen by hand.' }]);
+      const total = items.reduce((sum, { points }) => sum + points, 0);
+      for (const rubric of [`rubrics/${name}`, join(shipped, 'rubrics', name)]) {
+        const folder = edition();
+        const corrections = stringify({ 'Kim Jun': Object.fromEntries(decided) });
+        writeFileSync(join(folder, 'corrections.yaml'), corrections);
+        const { json } = await run(
+          ['lab', 'grade-all', 'class', '--rubric', rubric, '--json'],
+          folder,
+        );
+        expect.soft(json(), rubric).toMatchObject([{ earned: total }]);
+      }
+    }
+  });
+});

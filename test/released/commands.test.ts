@@ -1,0 +1,106 @@
+/** Every command, flag, default, environment variable and npm script of a release still exists. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { Command, emptyFolder, files, read, readJson, releases, root, run } from './harness.js';
+
+const reworded: Record<string, string> = parse(read(root, 'test/released/reworded-defaults.yaml'));
+
+interface Flag {
+  readonly short: string | undefined;
+  readonly takesValue: boolean;
+  readonly fallback: string | undefined;
+}
+
+/** The flags in the text of `--help`, whose descriptions may continue on further lines. */
+function flagsIn(help: string): Map<string, Flag> {
+  const rows = help.replace(/\n {6,}/g, ' ').matchAll(/^ {2}(?:(-\w), )?(--[\w-]+)( <)?(.*)/gm);
+  return new Map(
+    [...rows].map(([, short, name = '', value, meaning = '']) => {
+      const fallback = /\(default: (.*?)(?:, env: \w+)?\)$/.exec(meaning)?.[1];
+      return [name, { short, takesValue: value !== undefined, fallback }];
+    }),
+  );
+}
+
+const helps = releases.flatMap((release) =>
+  read(files, release, 'help.txt')
+    .split(/^\$ /m)
+    .slice(1)
+    .map((help) => ({ release, command: help.slice(0, help.indexOf('\n')), help })),
+);
+const commands = [...new Set(helps.map(({ command }) => command))];
+
+function helpsOf(command: string) {
+  return helps.filter((one) => one.command === command);
+}
+
+test('the lists of the releases are read whole', () => {
+  for (const { command, help } of helps) {
+    const rows = help.match(/^ {2}(-\w, )?--/gm) ?? [];
+    expect(flagsIn(help).size, command).toBe(rows.length);
+    const defaults = [...flagsIn(help).values()].filter(({ takesValue }) => takesValue);
+    expect(defaults.map(({ fallback }) => fallback)).not.toContain(undefined);
+  }
+  expect(commands.length).toBeGreaterThanOrEqual(34);
+});
+
+test.each(commands)('%s has its released flags, with the same defaults', async (command) => {
+  const today = flagsIn((await run(`${command} --help`, emptyFolder())).stdout);
+  for (const { release, help } of helpsOf(command)) {
+    for (const [name, { short, takesValue, fallback }] of flagsIn(help)) {
+      const words = reworded[`${command} ${name} ${fallback}`] ?? reworded[`${name} ${fallback}`];
+      expect
+        .soft(today.get(name), `${name} of ${release}`)
+        .toMatchObject({ ...(short && { short }), takesValue, fallback: words ?? fallback });
+    }
+  }
+});
+
+/** Other commands than `peer` have these flags without a variable, since handlers inherit them. */
+const onlyForPeer = ['--tag', '--topic'];
+/** `hearsay` passes these on to the commands of the same name. */
+const aliases = /^hearsay (seed|peer|start|lab)$/;
+
+test.each(commands.filter((command) => !aliases.test(command)))(
+  '%s reads the environment variable of each released flag',
+  async (command) => {
+    const released = helpsOf(command);
+    const names = new Set(released.flatMap(({ help }) => [...flagsIn(help).keys()]));
+    const without = ['--help', '--version', ...(command === 'peer' ? [] : onlyForPeer)];
+    const needsArgument = released.some(({ help }) => /^Usage: .* <\S+>$/m.test(help));
+    const folder = emptyFolder();
+    for (const name of [...names].filter((name) => !without.includes(name))) {
+      const variable = `HEARSAY_${name.slice(2).replaceAll('-', '_').toUpperCase()}`;
+      // No flag takes this value, so the command ends at once, and names where it came from.
+      const words = needsArgument ? `${command} missing` : command;
+      const started = new Command(words, folder, { [variable]: '--wrong' });
+      const guard = setTimeout(() => started.end(), 30_000);
+      const code = await started.exitCode;
+      clearTimeout(guard);
+      expect({ code, stderr: started.stderr }).toEqual({
+        code: 2,
+        stderr: expect.stringContaining(variable),
+      });
+    }
+  },
+);
+
+describe.each(releases)('package.json of %s', (release) => {
+  const { bin = {}, scripts } = readJson(files, release, 'scripts.json');
+  const today = readJson(root, 'package.json');
+
+  test('its npm scripts exist, and those that start a command start the same', () => {
+    expect(Object.keys(today.scripts)).toEqual(expect.arrayContaining(Object.keys(scripts)));
+    const starters = Object.entries<string>(scripts).filter(([, line]) => line.startsWith('exec '));
+    expect(starters.length).toBeGreaterThan(10);
+    expect(today.scripts).toMatchObject(Object.fromEntries(starters));
+  });
+
+  test('its commands are at the same paths, which adapters and services name', () => {
+    expect(today.bin).toMatchObject(bin);
+    for (const path of Object.values<string>(today.bin))
+      expect(existsSync(join(root, path)), path).toBe(true);
+  });
+});

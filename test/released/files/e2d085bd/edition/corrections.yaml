@@ -1,0 +1,4 @@
+Kim Jun:
+  It tells all seeds that it is registered with:
+    points: 2
+    because: Seen by hand.

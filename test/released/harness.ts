@@ -1,0 +1,142 @@
+/**
+ * Runs today's built commands on copies of what a release wrote. This suite imports nothing from
+ * the packages, so it stays as it is when their code moves.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { expect, onTestFinished } from 'vitest';
+
+export const root = fileURLToPath(new URL('../..', import.meta.url));
+export const files = join(root, 'test/released/files');
+
+export const releases = readdirSync(files).filter((name) => !name.startsWith('.'));
+
+/** The releases that have a file or folder. */
+export function releasesWith(path: string): string[] {
+  const found = releases.filter((release) => filesIn(files, release).some(isAt(path)));
+  if (found.length === 0) throw new Error(`no release has ${path}`);
+  return found;
+}
+
+function isAt(path: string): (file: string) => boolean {
+  return (file) => file === path || file.startsWith(`${path}/`);
+}
+
+/** The files below a folder, sorted, as paths from there. */
+export function filesIn(...folder: string[]): string[] {
+  return readdirSync(join(...folder), { withFileTypes: true })
+    .flatMap((entry) =>
+      entry.isDirectory()
+        ? filesIn(...folder, entry.name).map((path) => `${entry.name}/${path}`)
+        : entry.name,
+    )
+    .sort();
+}
+
+export function read(...path: string[]): string {
+  return readFileSync(join(...path), 'utf8');
+}
+
+export function readLines(...path: string[]): string[] {
+  return read(...path).match(/[^\r\n]+/g) ?? [];
+}
+
+export function readJson(...path: string[]) {
+  return JSON.parse(read(...path));
+}
+
+/** A folder that is removed after the test. */
+export function emptyFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'released-'));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+export function copyOf(release: string, part: string): string {
+  const folder = emptyFolder();
+  cpSync(join(files, release, part), folder, { recursive: true });
+  return folder;
+}
+
+/** For `expect.poll`. */
+export const patiently = { timeout: 60_000, interval: 50 };
+
+type Variables = Readonly<Record<string, string>>;
+
+/** One line of a log, as `--log-format json` writes it. */
+export type LogRecord = { readonly event: string } & Readonly<Record<string, unknown>>;
+
+/** A command that runs. It is killed after the test. */
+export class Command {
+  readonly lines: string[] = [];
+  stderr = '';
+  readonly exitCode: Promise<number | null>;
+  private readonly child: ChildProcess;
+
+  /**
+   * @param words a command of Hearsay and its arguments, or `node` and a script.
+   * @param folder its working folder, which also has its control sockets.
+   */
+  constructor(words: string | readonly string[], folder: string, variables: Variables = {}) {
+    const [name = '', ...rest] = typeof words === 'string' ? words.split(' ') : words;
+    const script = name === 'node' ? [] : [join(root, 'node_modules/.bin', name)];
+    const inherited = Object.entries(process.env).filter(([key]) => !key.startsWith('HEARSAY_'));
+    const env = { ...Object.fromEntries(inherited), HEARSAY_CONTROL_DIR: folder, ...variables };
+    const child = spawn(process.execPath, [...script, ...rest], { cwd: folder, env });
+    createInterface({ input: child.stdout }).on('line', (line) => this.lines.push(line));
+    child.stderr.setEncoding('utf8').on('data', (text) => {
+      this.stderr += text;
+    });
+    this.child = child;
+    this.exitCode = once(child, 'close').then(([code]) => code);
+    onTestFinished(async () => {
+      await this.end('SIGKILL');
+    });
+  }
+
+  /** Its output, if that is one JSON object a line. */
+  get records(): LogRecord[] {
+    return this.lines.map((line) => JSON.parse(line));
+  }
+
+  /** Waits for a line of JSON with these values. */
+  async printed(values: object): Promise<void> {
+    const output = () => [...this.records, { stderr: this.stderr }];
+    await expect.poll(output, patiently).toContainEqual(expect.objectContaining(values));
+  }
+
+  type(line: string): void {
+    this.child.stdin?.write(`${line}\n`);
+  }
+
+  end(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
+    this.child.kill(signal);
+    return this.exitCode;
+  }
+}
+
+/** Starts a seed or a peer that logs JSON, and waits until it runs. */
+export async function startNode(
+  words: string | readonly string[],
+  folder: string,
+  variables: Variables = {},
+) {
+  const node = new Command(words, folder, { HEARSAY_LOG_FORMAT: 'json', ...variables });
+  await node.printed({ event: expect.stringMatching(/-started$/) });
+  const started = node.records.find(({ event }) => event.endsWith('-started')) as LogRecord;
+  return Object.assign(node, { started, address: started.address as string });
+}
+
+/** Runs a command to its end, which must have this exit code. */
+export async function run(words: string | readonly string[], folder: string, exitCode = 0) {
+  const command = new Command(words, folder);
+  const code = await command.exitCode;
+  const stdout = command.lines.join('\n');
+  expect(code, `${words}\n${stdout}\n${command.stderr}`).toBe(exitCode);
+  return { stdout, stderr: command.stderr, json: () => JSON.parse(stdout) };
+}

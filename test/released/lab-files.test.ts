@@ -1,0 +1,80 @@
+/** Plans, scenarios, adapters and the parts of jobs mean what they meant in a release. */
+import { execFileSync } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import {
+  copyOf,
+  emptyFolder,
+  files,
+  filesIn,
+  read,
+  readJson,
+  releases,
+  releasesWith,
+  run,
+} from './harness.js';
+
+/**
+ * The trace hash covers every log line, so it holds only until a line is added or reworded. Take a
+ * release off this list only for such a change, never to let moved code pass.
+ */
+const sameTrace = ['e2d085bd'];
+
+describe.each(releases)('the plans of %s', (release) => {
+  const released = (name: string) => readJson(files, release, 'plans', name);
+
+  test.each(['written.yaml', 'saved.json'])('%s gives the same run', async (plan) => {
+    const folder = copyOf(release, 'plans');
+    const { json } = await run(`lab sim ${plan} --save again.json --json`, folder);
+    expect(readJson(folder, 'again.json')).toMatchObject(released('saved.json'));
+    const { tookMs: _, heldBytes: __, traceHash, logLines, ...results } = released('result.json');
+    expect(json()).toMatchObject({
+      ...results,
+      tookMs: expect.any(Number),
+      heldBytes: expect.any(Number),
+      logLines: sameTrace.includes(release) ? logLines : expect.any(Number),
+      traceHash: sameTrace.includes(release) ? traceHash : expect.stringMatching(/^\w{64}$/),
+    });
+  });
+
+  test('what a plan leaves out has the same defaults', async () => {
+    const folder = emptyFolder();
+    await run('lab sim --for 1s --save defaults.json', folder);
+    expect(readJson(folder, 'defaults.json')).toMatchObject(released('defaults.json'));
+  });
+});
+
+test.each(releases)('every scenario and adapter that came with %s is accepted', async (release) => {
+  const folder = emptyFolder();
+  execFileSync('tar', ['-xzf', join(files, release, 'shipped.tar.gz'), '-C', folder]);
+  const paths = (part: string) => filesIn(folder, part).map((name) => `${part}/${name}`);
+  writeFileSync(join(folder, 'wrong.yaml'), 'no-such-key: 1\n');
+  /** One scenario is wrong, so none runs. The lab names each file that it refuses. */
+  const refused = async (adapter: string, scenarios: readonly string[] = []) => {
+    const words = ['lab', 'run', 'wrong.yaml', ...scenarios, '--adapter', adapter];
+    return [...new Set((await run(words, folder, 2)).stderr.match(/^[^\s:]+\.yaml/gm))];
+  };
+  expect(paths('scenarios').length).toBeGreaterThan(40);
+  expect(await refused('adapters/hearsay.yaml', paths('scenarios'))).toEqual(['wrong.yaml']);
+  for (const adapter of paths('adapters')) expect(await refused(adapter)).toEqual(['wrong.yaml']);
+  // These two show that the lab did read the files.
+  writeFileSync(join(folder, 'other.yaml'), 'no-such-key: 1\n');
+  expect(await refused('other.yaml')).toContain('other.yaml');
+  expect(await refused('adapters/hearsay.yaml', ['other.yaml'])).toContain('other.yaml');
+});
+
+describe.each(releasesWith('course/fuzz.json'))('the parts that %s wrote', (release) => {
+  test('those of a study merge into the same table', async () => {
+    const folder = copyOf(release, 'course');
+    rmSync(join(folder, 'studies'), { recursive: true });
+    await run('lab merge runs/study-loss-1-of-2 runs/study-loss-2-of-2', folder);
+    expect(read(folder, 'studies/loss.csv')).toBe(read(files, release, 'course/studies/loss.csv'));
+  });
+
+  test('those of the fuzzer merge into the same result', async () => {
+    const folder = copyOf(release, 'course');
+    const { json } = await run('lab merge runs/fuzz-1-of-2 runs/fuzz-2-of-2 --json', folder);
+    expect(json()).toMatchObject(readJson(folder, 'fuzz.json'));
+  });
+});

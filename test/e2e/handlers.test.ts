@@ -72,3 +72,14 @@ test('Ctrl-C ends a running handler and removes its files, but an earlier daemon
   const exist = () => ['ended', 'alive'].map((name) => existsSync(join(folder, name)));
   await expect.poll(exist, patiently).toEqual([true, true]);
 });
+
+test('kill -9 leaves no file of a running handler behind', async () => {
+  const handler = 'echo running; while [ -e "$HEARSAY_MESSAGE_FILE" ]; do sleep 0.1; done';
+  const { temporary, other, child, logged } = await peerWith('--on', `message=${handler}`);
+  const folders = () => readdirSync(temporary).filter((name) => name.startsWith('hearsay'));
+  await other.publish('secret');
+  await logged(/text=running/);
+  expect(folders()).toHaveLength(1);
+  child.kill('SIGKILL');
+  await expect.poll(folders, patiently).toEqual([]);
+});

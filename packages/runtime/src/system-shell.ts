@@ -3,9 +3,11 @@
  * and a private temporary folder. Its input is a file there, which it need not read.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { Shell, ShellCommand, ShellListener, ShellProcess } from '@hearsay/common/node/shell';
 
@@ -81,7 +83,7 @@ class SystemProcess implements ShellProcess {
   }
 
   private start({ text, variables, input, file }: ShellCommand): void {
-    this.folder = mkdtempSync(join(tmpdir(), 'hearsay-handler-'));
+    this.folder = mkdtempSync(guardedPrefix());
     const inherited = Object.entries(process.env).filter(([key]) => !ownVariablePattern.test(key));
     const env = { ...Object.fromEntries(inherited), ...variables };
     if (file !== undefined) env[file.variable] = writeFile(this.folder, 'message', file.content);
@@ -154,6 +156,30 @@ class SystemProcess implements ShellProcess {
       return false;
     }
   }
+}
+
+const folderName = `hearsay-handler-${randomBytes(6).toString('hex')}-`;
+const guardedPrefixes = new Set<string>();
+
+/**
+ * The beginning of the paths of this process's temporary folders. A small shell removes them when
+ * its input ends, which happens however this process ends, also by `kill -9`. A file without a name
+ * would need no such guard, but handlers may move their file or pass its path to other programs.
+ */
+function guardedPrefix(): string {
+  const prefix = resolve(tmpdir(), folderName);
+  if (isWindows || guardedPrefixes.has(prefix)) return prefix;
+  const script = 'trap "" HUP INT TERM; read -r _; rm -rf -- "$1"*';
+  const guard = spawn('/bin/sh', ['-c', script, 'hearsay-cleanup', prefix], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+    cwd: '/',
+  });
+  guardedPrefixes.add(prefix);
+  for (const event of ['error', 'exit']) guard.on(event, () => guardedPrefixes.delete(prefix));
+  guard.unref();
+  (guard.stdin as Socket | undefined)?.unref();
+  return prefix;
 }
 
 function writeFile(folder: string, name: string, content: string | Uint8Array): string {

@@ -23,9 +23,9 @@ export function defineSubcommand<const S extends Settings>(
     meaning: program.meaning,
     async run(args) {
       const read = readCommandLine(program, args);
+      process.stderr.write(read.stderr);
       if (read.kind === 'run') return run(read.values, read.args);
       process.stdout.write(read.stdout);
-      process.stderr.write(read.stderr);
       return read.code;
     },
   };

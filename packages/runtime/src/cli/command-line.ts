@@ -1,7 +1,8 @@
 /**
  * Parses command lines for all programs. A flag takes precedence over its environment variable
  * (`--gossip-interval` over `HEARSAY_GOSSIP_INTERVAL`), and the variable over the default. Errors
- * go to stderr with a suggestion, and the exit code is 2.
+ * go to stderr with a suggestion, and the exit code is 2. A value that another replaces is named in
+ * a warning.
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
@@ -13,7 +14,13 @@ const helpColumns = 80;
 
 /** The parsed values, or text to print before exiting. */
 export type CommandLine<S extends Settings> =
-  | { readonly kind: 'run'; readonly values: Values<S>; readonly args: readonly string[] }
+  | {
+      readonly kind: 'run';
+      readonly values: Values<S>;
+      readonly args: readonly string[];
+      /** Warnings. */
+      readonly stderr: string;
+    }
   | {
       readonly kind: 'exit';
       readonly code: 0 | 2;
@@ -48,12 +55,16 @@ export function readCommandLine<const S extends Settings>(
       },
     })
     .exitOverride();
-  const options = Object.entries(program.settings).map(
-    ([name, declared]) => [name, declared, toOption(declared)] as const,
-  );
+  const options = Object.entries(program.settings).map(([name, declared]) => {
+    const texts = new Map<string, unknown>();
+    return { name, declared, texts, option: toOption(declared, texts) };
+  });
   // Help must work even if an environment variable is invalid.
   const asksForHelp = args.includes('--help') || args.includes('-h');
-  for (const [, { heading }, option] of options) {
+  for (const {
+    declared: { heading },
+    option,
+  } of options) {
     if (asksForHelp) delete option.envVar;
     if (heading !== undefined) command.optionsGroup(heading);
     command.addOption(option);
@@ -62,13 +73,17 @@ export function readCommandLine<const S extends Settings>(
   try {
     command.parse(args, { from: 'user' });
     const given = parseArgs(program, command, args);
-    const values = options.map(([name, declared, option]) => [
+    const values = options.map(({ name, declared, option }) => [
       name,
       'parse' in declared
         ? command.getOptionValue(option.attributeName())
         : switchValue(command, option),
     ]);
-    return { kind: 'run', values: Object.fromEntries(values) as Values<S>, args: given };
+    const stderr = options
+      .flatMap(({ declared, texts }) => replacementWarning(declared, [...texts.keys()]) ?? [])
+      .map((line) => `${program.name}: ${escapeControlCharacters(line)}\n`)
+      .join('');
+    return { kind: 'run', values: Object.fromEntries(values) as Values<S>, args: given, stderr };
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     return { kind: 'exit', code: error.exitCode === 0 ? 0 : 2, ...output };
@@ -89,9 +104,9 @@ export function commandLineWithArgsOrExit<const S extends Settings>(
   args: readonly string[] = process.argv.slice(2),
 ): { readonly values: Values<S>; readonly args: readonly string[] } {
   const read = readCommandLine(program, args);
+  if (read.stderr !== '') process.stderr.write(read.stderr);
   if (read.kind === 'run') return read;
   process.stdout.write(read.stdout);
-  process.stderr.write(read.stderr);
   process.exit(read.code);
 }
 
@@ -156,10 +171,15 @@ function parseArgs(
   const argsMax = args === undefined ? 0 : args.allowsMany ? Number.POSITIVE_INFINITY : 1;
   const pasted = operands.find((word) => isPastedFlag(word, known));
   const misplaced = operands.find((word) => Object.hasOwn(program.commands ?? {}, word));
-  const wrong = pasted ?? misplaced ?? unknown[0] ?? operands[argsMax];
+  // Operands are the words before the first unknown option, so this is the first mistake.
+  const wrong = pasted ?? misplaced ?? operands[argsMax] ?? unknown[0];
   if (wrong !== undefined) {
     const isFlag = wrong === pasted || wrong === unknown[0];
-    const lines = [`error: ${isFlag ? 'unknown option' : 'unexpected argument'} '${wrong}'`];
+    const isCommand = program.commands !== undefined && Object.keys(program.settings).length === 0;
+    const what = isFlag ? 'unknown option' : isCommand ? 'unknown command' : 'unexpected argument';
+    const lines = [`error: ${what} '${wrong}'`];
+    const later = isFlag && unknown.find((word) => Object.hasOwn(program.commands ?? {}, word));
+    if (later) lines.push(`The command comes first: ${program.name} ${later} ${wrong} …`);
     // A file name with spaces was probably typed without quotes.
     const isName = !isFlag && argsMax === 1 && !wrong.includes(':');
     const whole = isName ? `"${operands.join(' ')}"` : undefined;
@@ -188,14 +208,32 @@ function knownFlags({ settings }: Program<Settings>): KnownFlag[] {
   return [...own, { flag: '--help' }, { flag: '--version' }];
 }
 
-function toOption(declared: Setting): Option {
+/** A list may be given in parts: `--connect 5000 --connect 5010`. */
+function isList(declared: Setting): boolean {
+  return 'parse' in declared && Array.isArray(declared.fallback);
+}
+
+/** Users expect a flag to override its variable, but they may expect it to add to a list. */
+function replacementWarning(declared: Setting, texts: readonly string[]): string | undefined {
+  const { flag } = declared;
+  if (!isList(declared)) {
+    if (texts.length < 2) return undefined;
+    const dropped = texts.slice(0, -1).join("' and '");
+    return `${flag} takes one value, so '${texts.at(-1)}' replaces '${dropped}': give it only once`;
+  }
+  const variable = variableOf(flag);
+  const dropped = process.env[variable];
+  if (!dropped || texts.includes(dropped)) return undefined;
+  return `${flag} replaces '${dropped}' of ${variable}: to keep that, give it with ${flag} too`;
+}
+
+/** @param texts receives each text that was given, the last one last, and its value. */
+function toOption(declared: Setting, texts: Map<string, unknown>): Option {
   const env = variableOf(declared.flag);
   if (!('parse' in declared)) {
     return withVariable(new Option(declared.flag, declared.meaning), env);
   }
   const { flag, short, value, meaning, parse, fallback, fallbackText } = declared;
-  /** A list may be given in parts: `--connect 5000 --connect 5010`. */
-  const listParts = new Map<string, unknown[]>();
   const names = short === undefined ? flag : `${short}, ${flag}`;
   const help = `${meaning} (default: ${fallbackText})`;
   return withVariable(new Option(`${names} <${value}>`, help), env)
@@ -206,9 +244,9 @@ function toOption(declared: Setting): Option {
       }
       const parsed = parse(text);
       if (parsed.ok) {
-        if (!Array.isArray(parsed.value)) return parsed.value;
-        listParts.set(text, parsed.value);
-        return [...listParts.values()].flat();
+        texts.delete(text);
+        texts.set(text, parsed.value);
+        return isList(declared) ? [...texts.values()].flat() : parsed.value;
       }
       const suggested = suggestValue(text, (value) => parse(value).ok);
       const suggestion = suggested === undefined ? '' : `\nDid you mean ${flag} ${suggested}?`;

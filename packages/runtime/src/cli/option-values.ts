@@ -89,6 +89,14 @@ export function oneOf<const T extends string>(words: readonly T[]): ValueParser<
   };
 }
 
+/** For a repeatable flag with one value each time. */
+export function asList<T>(parse: ValueParser<T>): ValueParser<readonly T[]> {
+  return (text) => {
+    const parsed = parse(text);
+    return parsed.ok ? success([parsed.value]) : parsed;
+  };
+}
+
 /** Also accepts the word `off`. */
 export function orOff<T>(parse: ValueParser<T>): ValueParser<T | 'off'> {
   return (text) => {

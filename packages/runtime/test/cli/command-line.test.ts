@@ -81,6 +81,7 @@ describe('settings', () => {
       kind: 'run',
       values: { port: 6_002, gossipIntervalMs: 2_000, logDir: 'logs', quiet: false },
       args: [],
+      stderr: '',
     });
     expect(read('--gossip-interval=1m')).toMatchObject({ values: { gossipIntervalMs: 60_000 } });
   });
@@ -113,6 +114,35 @@ test('a list can be given in parts, which replace its default and its variable',
   expect(valuesOf()).toMatchObject({ values: { ports: [7, 8] } });
   const parts = valuesOf('--ports', '2,3', '--ports', '4');
   expect(parts).toMatchObject({ values: { ports: [2, 3, 4] } });
+  expect(parts.stderr).toContain("peer: --ports replaces '7,8' of HEARSAY_PORTS");
+  expect(valuesOf('--ports', '7,8', '--ports', '4').stderr).toBe('');
+});
+
+test('of several values for one setting the last counts, and a warning names the others', () => {
+  vi.stubEnv('HEARSAY_PORT', '9');
+  expect(read('--port', '1', '--port', '1')).toMatchObject({ values: { port: 1 }, stderr: '' });
+  expect(read('--port', '1', '--port', '2', '--port=3', '--port', '1')).toMatchObject({
+    values: { port: 1 },
+    stderr: "peer: --port takes one value, so '1' replaces '2' and '3': give it only once\n",
+  });
+});
+
+test('two values that are pairs, such as ranges, are not joined into one list', () => {
+  const parse = (text: string) => ({ ok: true, value: text.split('..') }) as const;
+  const settings = { range: { ...program.settings.port, flag: '--range', parse } } as const;
+  const line = readCommandLine({ ...program, settings }, ['--range', '1..2', '--range', '3..4']);
+  expect(line).toMatchObject({
+    values: { range: ['3', '4'] },
+    stderr: expect.stringContaining('replaces'),
+  });
+});
+
+test.each([
+  [['keygn', '--peer', '6001'], "peer: unknown command 'keygn'\nDid you mean peer keygen?"],
+  [['--peer', '6001', 'keygen'], 'The command comes first: peer keygen --peer …'],
+])('of the words %j, the first mistake is reported', (words, text) => {
+  const line = readCommandLine({ ...program, settings: {} }, words);
+  expect(line).toMatchObject({ code: 2, stderr: expect.stringContaining(text) });
 });
 
 test('an empty variable is ignored', () => {
@@ -121,6 +151,7 @@ test('an empty variable is ignored', () => {
     kind: 'run',
     values: { port: undefined, gossipIntervalMs: 5_000, logDir: 'logs', quiet: false },
     args: [],
+    stderr: '',
   });
 });
 

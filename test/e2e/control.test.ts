@@ -162,11 +162,57 @@ test('a command times out at a peer that is stopped, before or during its reques
     '127.0.0.1:6001 has not answered for 200ms',
   );
   expect([await asking.untilExit(60_000), asking.stderr]).toEqual([
-    3,
-    expect.stringContaining('has not answered for 3s'),
+    4,
+    expect.stringMatching(/sent, but not confirmed: .* has not answered for 3s/),
   ]);
   await signal('CONT', 6001);
   await expectRun('hearsay leave', 0, 'has left');
+});
+
+test('a message that was not sent never goes out, and an unconfirmed one may', async () => {
+  const peer = await startPeer(6001);
+  const other = await startPeer(6002);
+  const publish = 'hearsay publish --peer 6001 --json --timeout';
+  await signal('STOP', 6001);
+  const [refusal] = jsonLines(await expectRun(`${publish} 200ms early`, 3, 'publish: not sent: '));
+  expect(refusal).toMatchObject({ type: 'error', error: { code: 'TIMEOUT', unconfirmed: false } });
+  await signal('CONT', 6001);
+  await expectRun(`${publish} 1m first`, 0);
+  await other.untilPrinted(/first/);
+  expect(peer.stdout + other.stdout).not.toContain('early');
+  await expectRun('hearsay members --peer 6001', 0, '127.0.0.1:6002');
+  // A large message waits for the receipt of the stopped recipient.
+  await signal('STOP', 6002);
+  const waiting = session.start(`echo late | ${publish} 1m -`);
+  await peer.untilPrinted(/ published /);
+  await signal('KILL', 6001);
+  expect(await waiting.untilExit(60_000)).toBe(4);
+  expect(jsonLines(waiting.stdout)).toMatchObject([
+    { error: { code: 'CLOSED', unconfirmed: true } },
+  ]);
+  await signal('CONT', 6002);
+});
+
+test('several values for one tag are alternatives in a filter, and a warning otherwise', async () => {
+  const on = `--on query='echo here'`;
+  const web = await startPeer(6001, `--name web --tag role=x --tag role=web --tag dc=eu ${on}`);
+  await startPeer(6002, `--name db --tag role=db --tag dc=us ${on}`);
+  await startPeer(6003, `--name cache --tag role=cache --tag dc=eu ${on}`);
+  expect(web.stderr).toContain('role=web replaces role=x');
+  const namesOf = async (words: string) =>
+    jsonLines(
+      await expectRun(`hearsay ${words} --tag role=web --tag role=db --json --peer 6001`, 0),
+    )
+      .flatMap(({ name }) => name ?? [])
+      .sort();
+  for (const command of ['members', 'ask x --for 1m']) {
+    expect(await namesOf(command)).toEqual(['db', 'web']);
+    expect(await namesOf(`${command} --tag dc=eu --tag role=web`)).toEqual(['web']);
+  }
+  await expectRun('hearsay tag --peer 6001 --delete a a=1', 0, 'a=1 replaces --delete a');
+  const many = [...'abcdef'].map((key) => `--tag ${key}=1 --tag ${key}=2`).join(' ');
+  await expectRun(`hearsay ask x ${many}`, 2, 'over 32 combinations');
+  await expectRun('hearsay membrs --peer 6001', 2, "unknown command 'membrs'");
 });
 
 test('a full socket refuses a command with the reason, until a client has gone', async () => {
@@ -194,8 +240,8 @@ test('a monitor that is not read is disconnected, and the peer goes on', async (
 });
 
 test('a monitor escapes control characters, and ends with its pipe or its peer', async () => {
-  await startPeer(6001, '--topic t');
-  const [text, json] = [await startMonitor(''), await startMonitor('--json')];
+  await startPeer(6001, '--topic t --topic u');
+  const [text, json] = [await startMonitor(''), await startMonitor('--json --topic t --topic u')];
   const piped = session.start('{ hearsay monitor; echo "exit $?" >&2; } | true');
   await expect.poll(() => piped.stderr, patiently).toContain('watching');
   await session.run(`hearsay publish --topic t "$(printf '\\033[2J\\302\\233')"`);

@@ -109,7 +109,7 @@ test('the tests above have run every script of the document', () => {
 test('the table of limits has those of the control socket', () => {
   const rows = document.tablesBelow('The control socket').at(-1)?.rows.slice(0, -1) ?? [];
   const stated = rows.flatMap(([limit = '']) =>
-    [...limit.matchAll(/(\d[\d,]*)( MiB)?/g)].map(
+    [...limit.matchAll(/(\d[\d,]*)( MB)?/g)].map(
       ([, digits = '', unit]) => Number(digits.replace(',', '')) * (unit ? 2 ** 20 : 1),
     ),
   );

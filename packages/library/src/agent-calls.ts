@@ -63,7 +63,7 @@ export class AgentCalls {
 
   /** Rejects what is pending: a peer that a test has crashed calls nothing back. */
   end(): void {
-    for (const done of this.pending) done({ ok: false, error: closed });
+    for (const done of this.pending) done({ ok: false, error: { ...closed, unconfirmed: true } });
   }
 
   respond(responder: Responder | undefined): void {

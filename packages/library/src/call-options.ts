@@ -13,20 +13,21 @@ type Defer = (callback: () => void) => void;
 
 const timeouts = duration({ min: 1, max: LIMITS.queryMsMax, example: 3_000 });
 
-export function errorOf({ code, message }: Pick<ControlError, 'code' | 'message'>): Error {
+export function errorOf(error: agent.AgentError | ControlError): Error {
+  const { code, message, unconfirmed = false } = error;
   switch (code) {
     case 'INVALID_OPTION':
     case 'INVALID_REQUEST':
-      return new ConfigError('INVALID_OPTION', message);
+      return new ConfigError('INVALID_OPTION', message, { unconfirmed });
     case 'NO_PEER':
     case 'SEVERAL_PEERS':
     case 'TOO_MANY_CLIENTS':
     case 'TIMEOUT':
-      return new ConnectError(code, message.replace('--peer', '`peer`'));
+      return new ConnectError(code, message.replace('--peer', '`peer`'), { unconfirmed });
     case 'TOO_MANY_REQUESTS':
-      return new PublishError('TOO_MANY_MESSAGES', message);
+      return new PublishError('TOO_MANY_MESSAGES', message, { unconfirmed });
     default:
-      return new PublishError(code, message);
+      return new PublishError(code, message, { unconfirmed });
   }
 }
 

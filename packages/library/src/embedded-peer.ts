@@ -178,7 +178,6 @@ export class EmbeddedPeer extends ListenedEmitter<PeerEvents> implements Peer {
   async #serveControl(running: RunningNode<PeerNode>): Promise<void> {
     const socket = await running.serveControl?.({
       agent: this.#agent,
-      transport: this.#values.transport,
       leave: () => void this.close(),
       record: (record) => this.#lifecycle.record(record),
     });
@@ -244,6 +243,8 @@ export class EmbeddedPeer extends ListenedEmitter<PeerEvents> implements Peer {
         return lifecycle.warn(`no seed can reach ${record.advertised}: ${record.remedy}`);
       case 'clock-differs':
         return lifecycle.warn(`this clock differs by ${record.aheadMs} ms: ${record.remedy}`);
+      case 'control-lost':
+        return lifecycle.warn(`the control socket ${record.path} is lost: ${record.reason}`);
       case 'key-refused':
         return lifecycle.warn(
           `${record.peer} was refused (${record.reason}): ` +

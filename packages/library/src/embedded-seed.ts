@@ -52,6 +52,9 @@ export class EmbeddedSeed extends EventEmitter<SeedEvents> implements Seed {
     } else if (record.event === 'removed') {
       const { peer: address, reason } = record;
       this.#lifecycle.notify(() => this.emit('peer-removed', { address, reason }));
+    } else if (record.event === 'own-key-refused') {
+      const line = `${record.by} refuses the key of this seed: ${record.remedy}`;
+      this.#lifecycle.warnRarely(`key ${record.by}`, line);
     }
   }
 }

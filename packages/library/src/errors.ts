@@ -4,10 +4,16 @@
 export class HearsayError<Code extends string = string> extends Error {
   override readonly name: string = 'HearsayError';
   readonly code: Code;
+  /**
+   * True if the call was sent but not confirmed: the peer may have carried it out, or may still do
+   * so. If false, it was not sent and can safely be repeated.
+   */
+  readonly unconfirmed: boolean;
 
-  constructor(code: Code, message: string, options?: { cause?: unknown }) {
+  constructor(code: Code, message: string, options?: { cause?: unknown; unconfirmed?: boolean }) {
     super(message, options);
     this.code = code;
+    this.unconfirmed = options?.unconfirmed ?? false;
   }
 }
 

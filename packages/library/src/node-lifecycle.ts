@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { type Address, formatAddress, type NodeRole } from '@hearsay/common/address';
 import { formatLogLine } from '@hearsay/common/log/log-line';
 import { type LogRecord, RECORDS } from '@hearsay/common/log/records';
-import { deathEvents, warningEvents } from '@hearsay/common/log/severity';
+import { severityOf, withNote } from '@hearsay/common/log/severity';
 import type { Node } from '@hearsay/common/node/runtime';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
 import type { Settings } from '@hearsay/runtime/cli/settings';
@@ -177,9 +177,9 @@ export class NodeLifecycle<N extends Node> {
     this.log?.record(record);
     const { logger } = this.options;
     if (logger !== undefined) {
-      const entry = { wallMs: 0, role: this.kind.program.name, address: this.address, record };
+      const entry = { wallMs: 0, role: this.kind.program.name, address: this.address };
       // Loggers add the time themselves.
-      const line = formatLogLine(entry).replace(/^\S+ /, '');
+      const line = formatLogLine({ ...entry, record: withNote(record) }).replace(/^\S+ /, '');
       this.environment.defer(() => logger[levelOf(record)]?.(line, { record }));
     }
     this.kind.onRecord(record);
@@ -205,7 +205,8 @@ async function loadNodeLog(): Promise<typeof NodeLog> {
   return (await import('@hearsay/runtime/log/node-log')).NodeLog;
 }
 
-function levelOf({ event }: LogRecord): 'debug' | 'info' | 'warn' {
-  if (warningEvents.has(event) || deathEvents.has(event)) return 'warn';
+function levelOf(record: LogRecord): 'debug' | 'info' | 'warn' {
+  if (severityOf(record) !== 'normal') return 'warn';
+  const { event } = record;
   return 'screen' in RECORDS[event] || event.startsWith('ml-') ? 'debug' : 'info';
 }

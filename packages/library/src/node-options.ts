@@ -1,9 +1,8 @@
 /** The options of `createPeer` and `createSeed`: those of the commands, and where they differ. */
-import { LIMITS } from '@hearsay/common/limits';
 import { isObject, type TopicLimits } from '@hearsay/common/protocol/agent-message';
 import { tagsProblem, topicProblem } from '@hearsay/peer/agent/checks';
-import { publishPace } from '@hearsay/peer/gossip/gossip-rate-limits';
 import { type PeerValues, peerProgram, usesSeeds } from '@hearsay/peer/options';
+import { publishRates } from '@hearsay/peer/publish-allowance';
 import { bytesOf } from '@hearsay/peer/sizes';
 import { integer } from '@hearsay/runtime/cli/option-values';
 import type { Settings } from '@hearsay/runtime/cli/settings';
@@ -17,7 +16,6 @@ import type { PeerOptions, SeedOptions, TopicOptions } from './types.js';
 export interface EmbeddedPeerValues extends PeerValues, SeedSource {
   readonly queueSize: number;
   readonly publishRate: number;
-  readonly publishBurst: number;
 }
 
 export const seedOptionNames = optionNames(seedProgram.settings);
@@ -47,8 +45,8 @@ export function readPeerOptions(
   environment: Environment,
 ): EmbeddedPeerValues {
   checkCommonOptions(options, peerOptionNames);
-  const { tags, topics, control = 'off', ...asFlags } = options;
-  const values = readSettings(peerProgram.settings, { ...asFlags, control });
+  const { tags, topics, control = 'off', logLiveness = 'off', ...asFlags } = options;
+  const values = readSettings(peerProgram.settings, { ...asFlags, control, logLiveness });
   const source = seedSource(options, environment.defaultSeeds('peer'));
   if (usesSeeds(values) && source.seeds?.length === 0) {
     throw new ConfigError(
@@ -65,11 +63,13 @@ export function readPeerOptions(
     );
   }
   const isAutomatic = options.gossipInterval !== undefined || options.gossipCount !== undefined;
+  const { usual, max } = publishRates(values);
+  const rates = integer({ min: 1, max, example: usual });
   const queueSizes = integer({ min: 1, max: 1_000_000, example: 1_024 });
   return {
     ...values,
     ...source,
-    ...publishLimits(values, options),
+    publishRate: readValue('publishRate', options.publishRate ?? usual, rates),
     tags: readTags(tags),
     topics: readTopics(topics),
     logDir: options.logDir ?? '',
@@ -137,20 +137,4 @@ function seedSource(
 ): Partial<SeedSource> {
   const named = seeds ?? (config === undefined ? defaultSeeds : undefined);
   return named === undefined ? {} : { seeds: named, config: '`seeds`' };
-}
-
-/**
- * By default a peer publishes no faster than its neighbors accept. Outside of a mesh, they may not
- * have it on their lists yet. With datagrams they limit each author, and ban one that goes on.
- */
-function publishLimits({ transport, overlay }: PeerValues, { publishRate }: PeerOptions) {
-  const isUdp = transport === 'udp';
-  const { burst, perSecond } = publishPace(LIMITS, isUdp);
-  const max = isUdp ? perSecond : LIMITS.neighborMessagesPerSecondMax;
-  const accepted = overlay === 'mesh' ? max : perSecond;
-  const rates = integer({ min: 1, max, example: accepted });
-  return {
-    publishRate: readValue('publishRate', publishRate ?? accepted, rates),
-    publishBurst: burst,
-  };
 }

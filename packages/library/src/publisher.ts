@@ -4,7 +4,6 @@
  */
 import { LIMITS } from '@hearsay/common/limits';
 import type { Result } from '@hearsay/common/result';
-import { TokenBucket } from '@hearsay/common/token-bucket';
 import type * as agent from '@hearsay/peer/agent/agent';
 import { lineProblem } from '@hearsay/peer/agent/checks';
 import type { PeerControl } from '@hearsay/peer/peer-control';
@@ -24,7 +23,6 @@ type Content = string | Uint8Array;
 
 export class Publisher {
   readonly textBytesMax: number;
-  private readonly rate: TokenBucket;
   private meetingEndMs: number;
   private waitingCount = 0;
   private waitingBytes = 0;
@@ -41,7 +39,6 @@ export class Publisher {
     private readonly isClosed: () => boolean,
   ) {
     this.textBytesMax = control.textBytesMax;
-    this.rate = new TokenBucket(values.publishBurst, values.publishRate);
     this.meetingEndMs = environment.monotonicMs() + meetingMs;
   }
 
@@ -84,12 +81,12 @@ export class Publisher {
     if (nowMs < this.meetingEndMs && this.control.neighbors.length > 0 && this.control.hasJoined) {
       this.meetingEndMs = nowMs;
     }
-    return Math.max(this.meetingEndMs, this.rate.readyAtMs(nowMs)) - nowMs;
+    return Math.max(this.meetingEndMs - nowMs, this.control.allowance.delayMs);
   }
 
   /** A message of the assignment, whose result is known at once. */
   private sendLine(text: string): PublishResult {
-    this.takeTurn();
+    this.checkOpen();
     let result!: Result<PublishResult, agent.AgentError>;
     this.control.agent.publish(text, {}, (one) => {
       result = one;
@@ -99,7 +96,7 @@ export class Publisher {
   }
 
   private send(content: Content, options: agent.PublishOptions): Promise<PublishResult> {
-    this.takeTurn();
+    this.checkOpen();
     const token = {};
     this.held = token;
     const release = () => {
@@ -117,11 +114,10 @@ export class Publisher {
     );
   }
 
-  private takeTurn(): void {
+  private checkOpen(): void {
     if (this.isClosed()) {
       throw new PublishError('CLOSED', 'the peer is closed: await publish() before close()');
     }
-    this.rate.take(this.environment.monotonicMs());
   }
 
   /** An error must not wait for the turn of its text. */

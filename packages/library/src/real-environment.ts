@@ -1,15 +1,11 @@
 /** Runs the nodes of the library with real sockets and clocks. */
-import { createSocket } from 'node:dgram';
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { setTimeout as elapsed } from 'node:timers/promises';
-import type { Address } from '@hearsay/common/address';
 import type { Node } from '@hearsay/common/node/runtime';
 import { serveControl } from '@hearsay/peer/commands/serve-control';
 import { configSetting } from '@hearsay/runtime/cli/common-settings';
-import { realMachine } from '@hearsay/runtime/machine';
+import { ipToward, realMachine } from '@hearsay/runtime/machine';
 import { bindPorts, type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
-import { socketIp } from '@hearsay/runtime/sockets/socket-address';
 import { SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
 import type { Environment, NodeListener, RunningNode } from './environment.js';
 
@@ -73,18 +69,4 @@ async function waitUntil(condition: () => boolean, withinMs: number): Promise<bo
     await elapsed(pollMs);
   }
   return true;
-}
-
-/** Asks the routing table: connecting a UDP socket sends nothing. Undefined without a route. */
-async function ipToward({ ip, port }: Address): Promise<string | undefined> {
-  const socket = createSocket(ip.includes(':') ? 'udp6' : 'udp4');
-  try {
-    socket.bind({ exclusive: true }, () => socket.connect(port, ip));
-    await once(socket, 'connect');
-    return socketIp(socket.address().address);
-  } catch {
-    return undefined;
-  } finally {
-    socket.close();
-  }
 }

@@ -113,6 +113,8 @@ interface PeerSettings extends NodeSettings {
   livenessInterval: Duration;
   /** The same as `livenessInterval`, and logs each answer. */
   period: Duration;
+  /** `on`: log each liveness request and reply. Default: `off`. */
+  logLiveness: 'on' | 'off';
   /** Unanswered requests in a row before a neighbor counts as dead. Default: 3. */
   strikes: number;
   /** `fast`: probe a neighbor at once when its connection closes. Default: `interval`. */

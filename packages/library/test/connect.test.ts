@@ -1,11 +1,13 @@
 /** `control: 'on'` and `connectPeer`, with real sockets. */
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { scratchFolder } from '../../runtime/test/scratch.js';
-import { ConnectError, connectPeer, type Message } from '../src/index.js';
+import { ConnectError, type ConnectedPeer, connectPeer, type Message } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
-import { portOf, real, textsOf } from './nodes.js';
+import { numbers, portOf, real, textsOf } from './nodes.js';
 
 let folder: string;
 
@@ -39,17 +41,28 @@ test('a connected program has the calls and events of an embedded peer', async (
   expect(await client.publish('hello')).toEqual({ sentTo: 1 });
   await real.runUntil(() => texts.includes('hello') && messages.length === 2);
   expect(messages).toMatchObject([{ topic: 't', data: Buffer.of(0, 255) }, { text: 'hello' }]);
-  await expect(client.publish('a\nb')).rejects.toMatchObject({ name: 'PublishError' });
+  await expect(client.publish('a\nb')).rejects.toMatchObject({
+    name: 'PublishError',
+    unconfirmed: false,
+  });
   await expect(client.setTags({ a: undefined as never })).rejects.toThrow('invalid value');
 });
 
 test('leave closes the peer, removes its socket, and rejects what is pending', async () => {
   const { peer, client } = await connected();
   peer.respond(() => new Promise(() => {}));
-  const pending = client.ask('load', { timeout: '1m' }).catch(({ code }) => code);
+  const pending = client.ask('load', { timeout: '1m' }).catch((error) => error);
   const closed = once(client, 'close');
   await client.leave();
-  expect([peer.closed, client.closed, await pending]).toEqual([true, true, 'CLOSED']);
+  expect([peer.closed, client.closed, await pending]).toMatchObject([
+    true,
+    true,
+    { code: 'CLOSED', unconfirmed: true },
+  ]);
+  await expect(client.publish('late')).rejects.toMatchObject({
+    code: 'CLOSED',
+    unconfirmed: false,
+  });
   expect(readdirSync(folder)).toEqual([]);
   await closed;
 });
@@ -60,4 +73,70 @@ test('a peer has no socket by default, nor in a simulated network', async () => 
   const error = await connectPeer().catch((one) => one);
   expect(error).toBeInstanceOf(ConnectError);
   expect([error.code, readdirSync(folder)]).toEqual(['NO_PEER', []]);
+});
+
+/** Stands in for a peer that greets, and hangs up at the first request. @returns its visits. */
+async function hangingUp(ip: string, port: number, address = `${ip}:${port}`) {
+  const visits: unknown[] = [];
+  const server = createServer((client) => {
+    visits.push(client.on('error', () => {}).on('data', () => client.destroy()));
+    client.write(`${JSON.stringify({ protocol: 1, address, name: 'other' })}\n`);
+  });
+  onTestFinished(() => void server.close());
+  await once(server.listen(join(folder, `${ip}_${port}.sock`)), 'listening');
+  return visits;
+}
+
+test('a port or an address leads to its peer without touching any other socket', async () => {
+  const visits = await hangingUp('127.0.0.1', 1);
+  const advertise = '127.0.0.2:2';
+  const peer = await real.createPeer({ noSeeds: true, control: 'on', advertise, name: '3' });
+  const [, port] = /_(\d+)@/.exec(readdirSync(folder).join()) as string[];
+  for (const one of [port, `127.0.0.1:${port}`, advertise, 3]) {
+    const client = await connectPeer({ peer: one });
+    await client.close();
+    expect(client.address).toBe(advertise);
+  }
+  for (const one of [4, '127.0.0.1:4', '127.0.0.3:1']) {
+    await expect(connectPeer({ peer: one })).rejects.toThrow(/no peer matches .* 127.0.0.1:1, /);
+  }
+  expect(visits).toEqual([]);
+  await expect(connectPeer()).rejects.toThrow('2 peers run');
+  await peer.close();
+  expect(readdirSync(folder)).toEqual(['127.0.0.1_1.sock']);
+});
+
+test('an older peer that listens on all IPs is found by its advertised address', async () => {
+  await hangingUp('0.0.0.0', 1, '127.0.0.2:1');
+  await (await connectPeer({ peer: '127.0.0.2:1' })).close();
+  await expect(connectPeer({ peer: '127.0.0.3:1' })).rejects.toMatchObject({ code: 'NO_PEER' });
+});
+
+test.each<[string, boolean, (client: ConnectedPeer) => Promise<unknown>]>([
+  ['publish', true, (client) => client.publish('hello')],
+  ['ask', true, (client) => client.ask('load')],
+  ['setTags', true, (client) => client.setTags({ role: 'web' })],
+  ['leave', true, (client) => client.leave()],
+  ['fetchMembers', false, (client) => client.fetchMembers()],
+])('%s without a reply rejects with unconfirmed: %s', async (_, unconfirmed, call) => {
+  await hangingUp('127.0.0.1', 1);
+  await expect(call(await connectPeer())).rejects.toMatchObject({ code: 'CLOSED', unconfirmed });
+});
+
+test('a query that an embedded peer has sent before it closes is unconfirmed', async () => {
+  const peer = await real.createPeer({ noSeeds: true });
+  peer.respond(() => new Promise(() => void peer.close()));
+  await expect(peer.ask('load')).rejects.toMatchObject({ code: 'CLOSED', unconfirmed: true });
+  await expect(peer.ask('load')).rejects.toMatchObject({ code: 'CLOSED', unconfirmed: false });
+});
+
+test('a program and the clients of its control socket share one allowance', async () => {
+  const peer = await real.createPeer({ overlay: 'mesh', control: 'on', publishRate: 1 });
+  await real.createPeer({ overlay: 'mesh', connect: [peer.address] });
+  const client = await connectPeer();
+  onTestFinished(() => client.close());
+  await Promise.all(numbers(400).map((text) => peer.publish(text)));
+  // On a slow machine, the allowance has grown by a few messages meanwhile.
+  const more = Promise.all(numbers(60).map((text) => client.publish(text)));
+  await expect(more).rejects.toMatchObject({ code: 'TOO_MANY_MESSAGES', unconfirmed: false });
 });

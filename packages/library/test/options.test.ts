@@ -135,3 +135,29 @@ test('all peers of a mesh can have the same connect list', async () => {
   await createPeer({ ...options, port: 7001 });
   expect((await createPeer({ ...options, port: 7002 })).members()).toHaveLength(2);
 });
+
+test.each([undefined, 'on'] as const)(
+  'liveness messages are logged only on request: %s',
+  async (logLiveness) => {
+    const [network, logDir] = [createNetwork(), scratchFolder()];
+    const { sender } = await pair(network, { logDir, logLiveness });
+    await network.run('30s');
+    await network.close();
+    const log = readFileSync(join(logDir, `peerlog_${portOf(sender)}.txt`), 'utf8');
+    expect(log.includes('Liveness Re')).toBe(logLiveness === 'on');
+  },
+);
+
+test('a seed that has lost its key warns that the other seeds refuse it', async () => {
+  const network = createNetwork();
+  const seeds = ['127.0.0.1:5001', '127.0.0.1:5002', '127.0.0.1:5003'];
+  const start = (port: number) =>
+    network.createSeed({ seeds, port, transport: 'tls', decide: 'majority' });
+  const [first] = [await start(5001), await start(5002), await start(5003)];
+  await network.run('30s');
+  await first.close();
+  const warnings: string[] = [];
+  (await start(5001)).on('warning', (text) => warnings.push(text));
+  await network.run('30s');
+  expect(warnings).toContainEqual(expect.stringMatching(/5002 refuses the key of this seed: \w/));
+});

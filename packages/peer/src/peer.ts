@@ -206,7 +206,10 @@ export class Peer extends BaseNode {
   }
 
   protected onInputLine(line: string): void {
+    const { made } = this.gossip;
     this.console.handleLine(line);
+    // A typed message never waits, but the library and the control socket yield to it.
+    if (this.gossip.made > made) this.control.allowance.take();
   }
 
   // Messages

@@ -26,6 +26,10 @@ export function parseTag(text: string): Result<Entries<string>, string> {
   return unless(tagsProblem({ [key]: value }), [[key, value]]);
 }
 
+export function parseTopicName(text: string): Result<string, string> {
+  return unless(topicProblem(text), text);
+}
+
 /** `builds`, or `builds,rate=5,size=1MB`, which gives an entry for each limit. */
 export function parseTopic(text: string): Result<Entries<TopicLimits>, string> {
   const [topic = '', ...parts] = text.split(',');

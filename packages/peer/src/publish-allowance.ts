@@ -1,11 +1,10 @@
 /**
  * How fast a peer may publish, so that its neighbors refuse nothing. The library, the control
- * socket and typed lines all draw on this one allowance.
+ * socket, which handlers use, and typed lines all draw on this one allowance.
  */
 import { LIMITS } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import { publishPace } from './gossip/gossip-rate-limits.js';
 
 interface PublishOptions {
   readonly transport: string;
@@ -18,9 +17,13 @@ interface PublishOptions {
  * datagrams they limit each author, and ban one that goes on.
  */
 export function publishRates({ transport, overlay }: PublishOptions) {
-  const { burst, perSecond } = publishPace(LIMITS, transport === 'udp');
-  const max = transport === 'udp' ? perSecond : LIMITS.neighborMessagesPerSecondMax;
-  return { burst, usual: overlay === 'mesh' ? max : perSecond, max };
+  const isUdp = transport === 'udp';
+  const [burst, perSecond] = isUdp
+    ? [LIMITS.ownMessagesMax, LIMITS.ownMessagesPerSecondMax]
+    : [LIMITS.strangerMessagesMax, LIMITS.strangerMessagesPerSecondMax];
+  const max = isUdp ? perSecond : LIMITS.neighborMessagesPerSecondMax;
+  // The rest of the burst is for messages that were delayed and arrive together.
+  return { burst: 0.8 * burst, usual: overlay === 'mesh' ? max : perSecond, max };
 }
 
 /** Unlimited until `limitTo` is called: simulations and benchmarks flood on purpose. */

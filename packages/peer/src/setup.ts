@@ -25,6 +25,7 @@ import { createPeer } from './create-peer.js';
 import { attachHandlers } from './handlers/handlers.js';
 import { conflictIn, neighborsMaxOf, type PeerValues, usesSeeds } from './options.js';
 import type { Peer } from './peer.js';
+import { mergeTags, mergeTopics } from './profile-values.js';
 
 /** The nodes that the options name. */
 interface Contacts {
@@ -46,7 +47,7 @@ export async function setUpPeer(
 ): Promise<NodeSetup<Peer>> {
   const conflict = conflictIn(values);
   if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
-  const profile = profileOf(values);
+  const profile = profileOf(values, machine);
   const { transport, overlay, alpha, share, knownPeers } = values;
   const named = await findContacts(values, machine);
   const listen = { ip: await chooseIp(values, named, machine), port: values.port };
@@ -100,6 +101,7 @@ export async function setUpPeer(
         logFile,
         profile,
       });
+      peer.control.allowance.limitTo(values);
       if (values.on.length > 0 && machine.shell !== undefined) {
         const { on: handlers, handlerTimeout: timeoutMs, handlersMax: concurrency } = values;
         attachHandlers(peer, { runtime, shell: machine.shell, handlers, timeoutMs, concurrency });
@@ -110,7 +112,7 @@ export async function setUpPeer(
 }
 
 /** Throws if name, tags and topics are too large together. */
-function profileOf({ name, tags, topics, on }: PeerValues): Profile {
+function profileOf({ name, tags, topics, on }: PeerValues, { warn }: Machine): Profile {
   const handled = on.flatMap(({ event, filter }) =>
     event === 'message' && filter !== undefined ? [[filter, {}] as const] : [],
   );
@@ -118,8 +120,8 @@ function profileOf({ name, tags, topics, on }: PeerValues): Profile {
   const profile = {
     version,
     ...(name !== undefined && { name }),
-    ...(tags.length > 0 && { tags: Object.fromEntries(tags) }),
-    ...(subscribed.length > 0 && { topics: Object.fromEntries(subscribed) }),
+    ...(tags.length > 0 && { tags: mergeTags(tags, warn) }),
+    ...(subscribed.length > 0 && { topics: mergeTopics(subscribed, warn) }),
   };
   const problem = profileProblem(profile);
   if (problem !== undefined) throw new StartError('INVALID_OPTION', problem);

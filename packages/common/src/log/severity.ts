@@ -5,7 +5,7 @@
 import { decode } from '../protocol/codec.js';
 import type { EventName, LogRecord } from './records.js';
 
-export const deathEvents = new Set<EventName>(['dead-reported', 'removed']);
+const deathEvents = new Set<EventName>(['dead-reported', 'removed']);
 export const warningEvents = new Set<EventName>([
   'dropped',
   'dropped-more',

@@ -59,6 +59,8 @@ export interface AgentError {
     | 'CLOSED';
   /** The cause and the remedy. */
   readonly message: string;
+  /** The message or query had gone out before the error. */
+  readonly unconfirmed?: true;
 }
 
 export interface NamedPeer {

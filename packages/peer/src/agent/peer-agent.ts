@@ -4,6 +4,7 @@ import { isObject } from '@hearsay/common/protocol/agent-message';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { PeerContext } from '../context.js';
 import type { DeliveredMessage } from '../gossip/gossip.js';
+import type { PublishAllowance } from '../publish-allowance.js';
 import type {
   Agent,
   AgentError,
@@ -29,6 +30,7 @@ import {
 /** The messages of the assignment. */
 export interface PlainGossip {
   readonly textBytesMax: number;
+  readonly allowance: PublishAllowance;
   isDecodable(text: string): boolean;
   subscribe(listener: (message: DeliveredMessage) => void): void;
   publish(text: string): Result<number, string>;
@@ -38,7 +40,9 @@ export interface PlainGossip {
 
 type Done<T> = (result: Result<T, AgentError>) => void;
 
-const closed = failure<AgentError>({ code: 'CLOSED', message: 'the peer has ended meanwhile' });
+const ended = { code: 'CLOSED', message: 'the peer has ended meanwhile' } as const;
+const closed = failure<AgentError>(ended);
+const closedAfterSending = failure<AgentError>({ ...ended, unconfirmed: true });
 
 function invalidOption(message: string) {
   return failure<AgentError>({ code: 'INVALID_OPTION', message });
@@ -116,6 +120,13 @@ export class PeerAgent implements Agent {
       (topic === undefined ? undefined : topicProblem(topic)) ??
       (timeoutMs === undefined ? undefined : timeoutProblem(timeoutMs));
     if (problem !== undefined) return done(invalidOption(problem));
+    const { allowance } = this.gossip;
+    if (!allowance.take()) {
+      const message =
+        `this peer may publish ${allowance.perSecond} messages a second, or its neighbors would ` +
+        'refuse them: wait, or publish several lines as one message';
+      return done(failure({ code: 'TOO_MANY_MESSAGES', message }));
+    }
     if (isPlain) return done(this.publishPlain(content));
     // The caller may change its bytes afterwards.
     const kept = typeof content === 'string' ? content : Buffer.from(content);
@@ -190,7 +201,7 @@ export class PeerAgent implements Agent {
       return done(invalidOption(`${line}: use a peer without it`));
     }
     if (extension.isStopped) return done(closed);
-    const finish: Done<T> = (result) => done(extension.isStopped ? closed : result);
+    const finish: Done<T> = (result) => done(extension.isStopped ? closedAfterSending : result);
     this.run(() =>
       extension.members.whenSettled(() => (extension.isStopped ? done(closed) : send(finish))),
     );

@@ -1,19 +1,31 @@
 /** The `hearsay ask` command: prints the answers to a query as they come, then a summary. */
 import { LIMITS } from '@hearsay/common/limits';
+import type { Tags } from '@hearsay/common/protocol/agent-message';
 import { duration, formatDuration } from '@hearsay/runtime/cli/option-values';
 import { printable } from '@hearsay/runtime/cli/printable';
-import { repeatable, setting } from '@hearsay/runtime/cli/settings';
-import type { Answer, NamedPeer } from '../agent/agent.js';
-import { parseTag } from '../profile-values.js';
-import { defineControlCommand, exitCodes, print, printJson } from './control-command.js';
+import { setting } from '@hearsay/runtime/cli/settings';
+import type { Answer, NamedPeer, QueryResult } from '../agent/agent.js';
+import type { Entries } from '../profile-values.js';
+import { asUnconfirmed, ControlError } from './control-client.js';
+import {
+  defineControlCommand,
+  exitCodes,
+  print,
+  printJson,
+  tagFilterSetting,
+  valuesByKey,
+} from './control-command.js';
 
 const noHandler = 'no handler';
+/** Queries of one command: half of the requests that a client may have in flight. */
+const combinationsMax = 32;
 
 export const ask = defineControlCommand(
   {
     name: 'hearsay ask',
     meaning: 'Asks all members, or those with tags. Their query handlers answer.',
     incomplete: 'no answer, or a member failed or is silent',
+    acts: true,
     examples: [
       { command: 'npx --no-install hearsay ask load', does: 'run the handlers for query:load' },
       {
@@ -23,7 +35,7 @@ export const ask = defineControlCommand(
     ],
     args: { value: 'TEXT', meaning: 'the query', isRequired: true, allowsMany: false },
     settings: {
-      tags: repeatable('--tag', 'KEY=VALUE', parseTag, 'ask only members with this tag'),
+      tags: tagFilterSetting('ask only members with this tag'),
       timeoutMs: setting<number>({
         flag: '--for',
         value: 'TIME',
@@ -35,11 +47,13 @@ export const ask = defineControlCommand(
     },
   },
   async ({ values: { tags, timeoutMs, json }, args: [text = ''], connect, tell }) => {
-    const { answers, silent, dead, ms } = await (await connect()).ask(text, {
-      tags: Object.fromEntries(tags),
-      timeoutMs,
-      onAnswer: (answer) => (json ? printJson({ type: 'answer', ...answer }) : printAnswer(answer)),
-    });
+    const combinations = combinationsOf(tags);
+    const client = await connect();
+    const onAnswer = (answer: Answer) =>
+      json ? printJson({ type: 'answer', ...answer }) : printAnswer(answer);
+    const { answers, silent, dead, ms } = await merged(
+      combinations.map((one) => client.ask(text, { tags: one, timeoutMs, onAnswer })),
+    );
     const groups = {
       answered: answers.filter(({ error }) => error === undefined),
       noHandler: answers.filter(({ error }) => error === noHandler),
@@ -73,6 +87,39 @@ export const ask = defineControlCommand(
     return isComplete ? exitCodes.done : exitCodes.incomplete;
   },
 );
+
+/**
+ * A query names one value for each key, so alternatives take a query each. No member matches two of
+ * them, since it has only one value for a key.
+ */
+function combinationsOf(filter: Entries<string>): Tags[] {
+  let combinations: Tags[] = [{}];
+  for (const [key, values] of valuesByKey(filter)) {
+    combinations = combinations.flatMap((tags) => values.map((one) => ({ ...tags, [key]: one })));
+    if (combinations.length > combinationsMax) {
+      const cause = `the values of --tag have over ${combinationsMax} combinations`;
+      throw new ControlError('INVALID_OPTION', `${cause}: give these members a common tag`);
+    }
+  }
+  return combinations;
+}
+
+async function merged(queries: readonly Promise<QueryResult>[]): Promise<QueryResult> {
+  const outcomes = await Promise.allSettled(queries);
+  const results = outcomes.flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
+  const errors = outcomes.flatMap((one): ControlError[] =>
+    one.status === 'rejected' ? [one.reason] : [],
+  );
+  const error = errors.find(({ unconfirmed }) => unconfirmed) ?? errors[0];
+  // If one query has gone out, repeating the command would ask some members twice.
+  if (error) throw results.length > 0 && !error.unconfirmed ? asUnconfirmed(error) : error;
+  return {
+    answers: results.flatMap(({ answers }) => answers),
+    silent: results.flatMap(({ silent }) => silent),
+    dead: results.flatMap(({ dead }) => dead),
+    ms: Math.max(...results.map(({ ms }) => ms)),
+  };
+}
 
 /** Each line begins with the name, so that `sort` and `grep` keep it. */
 function printAnswer({ name, text, error }: Answer): void {

@@ -1,9 +1,11 @@
 /** Finds a running peer of this user by its port, address or name, and connects to it. */
-import { formatAddress, parseAddress, parsePort } from '@hearsay/common/address';
+import { formatAddress } from '@hearsay/common/address';
 import { quote } from '@hearsay/common/log/log-line';
 import {
   folderProblem,
   folderVariable,
+  isSocketOf,
+  portOrAddress,
   removeIfStale,
   type SocketFile,
   searchedFolders,
@@ -37,19 +39,25 @@ export async function connectControl({
   silenceMs = defaultSilenceMs,
 }: ConnectOptions = {}): Promise<ControlClient> {
   const { files, problems } = findSockets();
-  const address = parseAddress(peer ?? '');
-  const wanted = address.ok ? formatAddress(address.value) : peer;
-  const port = parsePort(peer ?? '');
-  const isNamed = ({ listen }: SocketFile) =>
-    listen.port === port || formatAddress(listen) === wanted;
-  // If the name of a file matches, no other peer is asked: it might be suspended.
-  let running = await greet(files.filter(isNamed), silenceMs);
+  const wanted = portOrAddress(peer ?? '');
+  const sockets = files.filter(({ alias }) => alias === undefined);
+  const isWanted = ({ address, name }: Greeting) =>
+    peer === undefined || name === peer || address === wanted;
+  const greetWanted = (among: readonly SocketFile[]) =>
+    greet(
+      among.filter((one) => wanted !== undefined && isSocketOf(one, wanted)),
+      silenceMs,
+    );
+  // The peer that listens at a port or address comes before one that has it as an alias.
+  let running = await greetWanted(sockets);
+  if (running.length === 0) running = await greetWanted(files);
   let matching = running;
   if (running.length === 0) {
-    const isWanted = ({ address, name }: Greeting) => name === peer || address === wanted;
-    running = await greet(files, silenceMs, isWanted);
-    matching = running.filter(
-      ({ outcome }) => peer === undefined || (!(outcome instanceof Error) && isWanted(outcome)),
+    // Only a peer knows its name. For a port or an address, no other peer is asked.
+    const asked = sockets.filter((one) => wanted === undefined || listensEverywhere(one, wanted));
+    running = await greet(asked, silenceMs, peer === undefined ? undefined : isWanted);
+    matching = running.filter(({ outcome }) =>
+      outcome instanceof ControlError ? peer === undefined : isWanted(outcome),
     );
   }
   const chosen = matching.length === 1 ? matching[0] : undefined;
@@ -62,11 +70,14 @@ export async function connectControl({
   }
   if (matching.length > 1) {
     const cause = `${matching.length} peers ${peer === undefined ? 'run' : `match ${quote(peer)}`}`;
-    throw new ControlError('SEVERAL_PEERS', `${cause}; choose one with --peer: ${list(matching)}`);
+    throw new ControlError('SEVERAL_PEERS', `${cause}; ${choices(matching.map(describe))}`);
   }
-  if (running.length > 0) {
-    const line = `no peer matches ${quote(peer ?? '')}; choose one with --peer: ${list(running)}`;
-    throw new ControlError('NO_PEER', line);
+  const others =
+    wanted === undefined
+      ? running.map(describe)
+      : sockets.filter((one) => !isSocketOf(one, wanted)).map((one) => formatAddress(one.listen));
+  if (others.length > 0) {
+    throw new ControlError('NO_PEER', `no peer matches ${quote(peer ?? '')}; ${choices(others)}`);
   }
   const places = problems.length > 0 ? problems : [`no socket in ${searchedFolders().join(', ')}`];
   throw new ControlError(
@@ -74,6 +85,11 @@ export async function connectControl({
     `no peer of this user runs here (${places.join('; ')}): start one with "hearsay peer", ` +
       `or set ${folderVariable} as it is set for the peer`,
   );
+}
+
+/** An older peer has no socket for its advertised address, but may listen there on all IPs. */
+function listensEverywhere({ listen }: SocketFile, address: string): boolean {
+  return ['0.0.0.0', '::'].includes(listen.ip) && address.endsWith(`:${listen.port}`);
 }
 
 function findSockets(): { files: SocketFile[]; problems: string[] } {
@@ -122,11 +138,12 @@ async function greet(
   return all.flat();
 }
 
-function list(candidates: readonly Candidate[]): string {
-  const names = candidates.slice(0, listedMax).map(({ client: { address }, outcome }) => {
-    if (outcome instanceof ControlError) return `${address} (does not answer)`;
-    return outcome.name === address ? address : `${address} (${outcome.name})`;
-  });
-  const more = candidates.length - names.length;
-  return names.join(', ') + (more > 0 ? `, and ${more} more` : '');
+function describe({ client: { address }, outcome }: Candidate): string {
+  if (outcome instanceof ControlError) return `${address} (does not answer)`;
+  return outcome.name === address ? address : `${address} (${outcome.name})`;
+}
+
+function choices(peers: readonly string[]): string {
+  const more = peers.length > listedMax ? `, and ${peers.length - listedMax} more` : '';
+  return `choose one with --peer: ${peers.slice(0, listedMax).join(', ')}${more}`;
 }

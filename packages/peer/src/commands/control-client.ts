@@ -26,10 +26,15 @@ import {
 import { exactBytesText } from '../sizes.js';
 
 export class ControlError extends Error {
-  /** @param message the cause and the remedy. */
+  /**
+   * @param message the cause and the remedy.
+   * @param unconfirmed the peer may have carried the request out, or may still do so. Otherwise it
+   * never will, and the request can safely be repeated.
+   */
   constructor(
     readonly code: ControlFailure['code'] | 'NO_PEER' | 'SEVERAL_PEERS' | 'TIMEOUT',
     message: string,
+    readonly unconfirmed = false,
   ) {
     super(message);
   }
@@ -47,6 +52,9 @@ const silentChecksMax = 5;
 const textCharactersMax = 1_000_000;
 /** The greeting is awaited like the result of a request. */
 const greetingId = 0;
+
+/** Requests that must not be repeated blindly. */
+const actions: readonly Method[] = ['publish', 'ask', 'setTags', 'leave'];
 
 /** Methods reject with a {@link ControlError}. Callbacks must not throw. */
 export class ControlClient {
@@ -136,7 +144,7 @@ export class ControlClient {
     const end = await new Promise<ControlError>((reject) => {
       this.pending.set('end', { resolve: () => {}, reject });
     });
-    if (end.code === 'TIMEOUT') throw end;
+    if (end.code === 'TIMEOUT') throw asUnconfirmed(end);
   }
 
   /** Stops reading events until the promise resolves, for a listener whose output is full. */
@@ -160,7 +168,12 @@ export class ControlClient {
       if (this.endReason !== undefined) throw this.endReason;
       this.lastId += 1;
       this.socket.write(encodeLine({ id: this.lastId, method, params }));
-      this.pending.set(this.lastId, { resolve, reject, onUpdate });
+      // A written request cannot be taken back: a stopped peer reads it when it continues.
+      const fail = (error: ControlError) => {
+        const isRefusal = this.endReason === undefined && error.code !== 'CLOSED';
+        reject(isRefusal || !actions.includes(method) ? error : asUnconfirmed(error));
+      };
+      this.pending.set(this.lastId, { resolve, reject: fail, onUpdate });
     });
   }
 
@@ -221,6 +234,11 @@ export class ControlClient {
     this.pending.clear();
     return this.endReason;
   }
+}
+
+export function asUnconfirmed({ code, message }: ControlError): ControlError {
+  const advice = 'the peer may have carried it out or may still do so, so check before you retry';
+  return new ControlError(code, `sent, but not confirmed: ${message}; ${advice}`, true);
 }
 
 export function tooLargeError(cause: string): ControlError {

@@ -6,14 +6,19 @@ import { failure, success } from '@hearsay/common/result';
 import { commandLineWithArgsOrExit } from '@hearsay/runtime/cli/command-line';
 import { duration, formatDuration } from '@hearsay/runtime/cli/option-values';
 import { printable } from '@hearsay/runtime/cli/printable';
-import { type Program, type Settings, setting, type Values } from '@hearsay/runtime/cli/settings';
+import {
+  type Program,
+  repeatable,
+  type Settings,
+  setting,
+  type Values,
+} from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
-import { topicProblem } from '../agent/checks.js';
-import { unless } from '../profile-values.js';
+import { type Entries, parseTag } from '../profile-values.js';
 import { connectControl, defaultSilenceMs } from './connect-control.js';
 import { type ControlClient, ControlError } from './control-client.js';
 
-export const exitCodes = { done: 0, incomplete: 1, refused: 2, noPeer: 3 } as const;
+export const exitCodes = { done: 0, incomplete: 1, refused: 2, noPeer: 3, unconfirmed: 4 } as const;
 
 const refusals: readonly ControlError['code'][] = [
   'TEXT_TOO_LONG',
@@ -46,16 +51,20 @@ const lastSettings = {
   }),
 } as const;
 
-export function topicSetting(meaning: string) {
-  return setting<string | undefined>({
-    flag: '--topic',
-    value: 'TOPIC',
-    meaning,
-    parse: (text) => unless(topicProblem(text), text),
-    fallback: undefined,
-    fallbackText: 'none',
-    isNeverGuessed: true,
-  });
+/** `--tag` as a filter: a member must have each key, with one of the values given for it. */
+export function tagFilterSetting(meaning: string) {
+  const rule = 'values of one key are alternatives';
+  return repeatable('--tag', 'KEY=VALUE', parseTag, `${meaning} (${rule})`);
+}
+
+/** The values that such a filter accepts for each key. */
+export function valuesByKey(filter: Entries<string>): Map<string, string[]> {
+  const values = new Map<string, string[]>();
+  for (const [key, value] of filter) {
+    const others = (values.get(key) ?? []).filter((one) => one.normalize() !== value.normalize());
+    values.set(key, [...others, value]);
+  }
+  return values;
 }
 
 export interface Invocation<S extends Settings> {
@@ -69,6 +78,8 @@ export interface Invocation<S extends Settings> {
 export interface ControlProgram<S extends Settings> extends Omit<Program<S>, 'version'> {
   /** What the exit code 1 means, if the command has it. */
   readonly incomplete?: string;
+  /** Whether it makes the peer act. Its errors then say whether it can safely be repeated. */
+  readonly acts?: true;
 }
 
 /** @param run returns the exit code, or rejects with a {@link ControlError}. */
@@ -80,12 +91,10 @@ export function defineControlCommand<const S extends Settings>(
     // They are meant for a peer: in its container, they must not redirect messages and queries.
     delete process.env.HEARSAY_TAG;
     delete process.env.HEARSAY_TOPIC;
-    const one = program.incomplete === undefined ? '' : `1 ${program.incomplete}; `;
-    const codes = `Exit codes: 0 done; ${one}2 invalid or refused; 3 the peer cannot be reached.`;
     // A stray word after a text is rather a part of it than a peer.
     const peer = program.args ? { ...peerSetting, isNeverGuessed: true as const } : peerSetting;
     const settings: Settings = { peer, ...program.settings, ...lastSettings };
-    const meaning = `${program.meaning}\n\n${codes}`;
+    const meaning = `${program.meaning}\n\n${exitCodesHelp(program)}`;
     const read = commandLineWithArgsOrExit({ ...program, version, meaning, settings }, words);
     const values = read.values as Values<S> & { json: boolean; peer?: string; timeout: number };
     const tell = (line: string) => process.stderr.write(`${program.name}: ${printable(line)}\n`);
@@ -98,18 +107,30 @@ export function defineControlCommand<const S extends Settings>(
     process.stdout.on('error', ({ code }: NodeJS.ErrnoException) => {
       // `| head` has all that it wants.
       if (code !== 'EPIPE') tell(`cannot write the output (${code})`);
-      process.exit(code === 'EPIPE' ? exitCodes.done : exitCodes.refused);
+      const failed = program.acts && client ? exitCodes.unconfirmed : exitCodes.refused;
+      process.exit(code === 'EPIPE' ? (process.exitCode ?? exitCodes.done) : failed);
     });
     try {
       return await run({ values, args: read.args, connect, tell });
     } catch (error) {
       if (!(error instanceof ControlError)) throw error;
-      tell(error.message);
-      return refusals.includes(error.code) ? exitCodes.refused : exitCodes.noPeer;
+      const { code, message, unconfirmed } = error;
+      tell(program.acts && !unconfirmed ? `not sent: ${message}` : message);
+      if (program.acts && values.json) {
+        printJson({ type: 'error', error: { code, message, unconfirmed } });
+      }
+      if (unconfirmed) return exitCodes.unconfirmed;
+      return refusals.includes(code) ? exitCodes.refused : exitCodes.noPeer;
     } finally {
       client?.close();
     }
   };
+}
+
+function exitCodesHelp({ incomplete, acts }: ControlProgram<Settings>): string {
+  const one = incomplete === undefined ? '' : `1 ${incomplete}; `;
+  const four = acts ? '; 4 sent, but not confirmed. After 2 and 3 nothing was sent' : '';
+  return `Exit codes: 0 done; ${one}2 invalid or refused; 3 the peer cannot be reached${four}.`;
 }
 
 /** The line must be printable. Returns false if the output is full. */

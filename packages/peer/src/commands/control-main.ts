@@ -2,8 +2,9 @@
 import { printable } from '@hearsay/runtime/cli/printable';
 import { repeatable } from '@hearsay/runtime/cli/settings';
 import { tagsProblem } from '../agent/checks.js';
-import { parseTag, unless } from '../profile-values.js';
+import { mergeTags, parseTag, unless } from '../profile-values.js';
 import { ask } from './ask.js';
+import { ControlError } from './control-client.js';
 import { defineControlCommand, exitCodes, print, printJson, tagTexts } from './control-command.js';
 import { members } from './members.js';
 import { monitor } from './monitor.js';
@@ -13,6 +14,7 @@ const tag = defineControlCommand(
   {
     name: 'hearsay tag',
     meaning: 'Changes the tags of a running peer until it ends, and prints all its tags.',
+    acts: true,
     examples: [
       { command: 'npx --no-install hearsay tag role=db', does: 'set a tag' },
       { command: 'npx --no-install hearsay tag --delete role', does: 'remove it' },
@@ -32,12 +34,12 @@ const tag = defineControlCommand(
     for (const text of args) {
       const parsed = parseTag(text);
       if (!parsed.ok) {
-        tell(`'${text.slice(0, 40)}${text.length > 40 ? '…' : ''}' is invalid. ${parsed.error}`);
-        return exitCodes.refused;
+        const shown = `${text.slice(0, 40)}${text.length > 40 ? '…' : ''}`;
+        throw new ControlError('INVALID_OPTION', `'${shown}' is invalid. ${parsed.error}`);
       }
       changes.push(...parsed.value);
     }
-    const tags = await (await connect()).setTags(Object.fromEntries(changes));
+    const tags = await (await connect()).setTags(mergeTags(changes, tell));
     if (json) printJson(tags);
     else for (const text of tagTexts(tags)) print(printable(text));
     return exitCodes.done;
@@ -48,6 +50,7 @@ const leave = defineControlCommand(
   {
     name: 'hearsay leave',
     meaning: 'Makes a running peer leave the network and end. Members list it as left, not dead.',
+    acts: true,
     examples: [
       { command: 'npx --no-install hearsay leave', does: 'the only peer on this machine' },
       { command: 'npx --no-install hearsay leave --peer 6001', does: 'one of several' },

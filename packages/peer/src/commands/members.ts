@@ -1,20 +1,21 @@
 /** The `hearsay members` command: the member list as a table or as JSON. */
 import { type MemberStatus, memberStatuses } from '@hearsay/common/protocol/agent-message';
-import { success } from '@hearsay/common/result';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
-import { oneOf } from '@hearsay/runtime/cli/option-values';
+import { asList, oneOf } from '@hearsay/runtime/cli/option-values';
 import { clip } from '@hearsay/runtime/cli/printable';
 import { repeatable } from '@hearsay/runtime/cli/settings';
 import { type Column, formatTable } from '@hearsay/runtime/cli/text-table';
 import type { Member } from '../agent/agent.js';
 import { hasTags } from '../agent/queries.js';
-import { parseTag } from '../profile-values.js';
-import { defineControlCommand, exitCodes, print, printJson, tagTexts } from './control-command.js';
-
-function parseStatus(text: string) {
-  const status = oneOf(memberStatuses)(text);
-  return status.ok ? success([status.value]) : status;
-}
+import {
+  defineControlCommand,
+  exitCodes,
+  print,
+  printJson,
+  tagFilterSetting,
+  tagTexts,
+  valuesByKey,
+} from './control-command.js';
 
 export const members = defineControlCommand(
   {
@@ -29,19 +30,22 @@ export const members = defineControlCommand(
       },
     ],
     settings: {
-      tags: repeatable('--tag', 'KEY=VALUE', parseTag, 'only members with this tag'),
+      tags: tagFilterSetting('only members with this tag'),
       statuses: repeatable(
         '--status',
         'STATUS',
-        parseStatus,
+        asList(oneOf(memberStatuses)),
         'only members that are alive, suspect, dead or left',
       ),
     },
   },
   async ({ values: { tags, statuses, json }, connect, tell }) => {
     const all = await (await connect()).members();
+    const filter = [...valuesByKey(tags)];
+    const matches = (member: Member) =>
+      filter.every(([key, values]) => values.some((one) => hasTags(member.tags, { [key]: one })));
     const shown = all
-      .filter((member) => hasTags(member.tags, Object.fromEntries(tags)))
+      .filter(matches)
       .filter(({ status }) => statuses.length === 0 || statuses.includes(status))
       .sort((a, b) => sortKey(a).localeCompare(sortKey(b)));
     if (shown.length === 0) {

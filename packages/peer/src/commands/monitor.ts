@@ -1,16 +1,12 @@
 /** The `hearsay monitor` command: prints the events of a running peer as they come. */
 import { once } from 'node:events';
+import { asList } from '@hearsay/runtime/cli/option-values';
 import { printable } from '@hearsay/runtime/cli/printable';
+import { repeatable } from '@hearsay/runtime/cli/settings';
 import { eventToJson, type JsonEvent } from '../control/protocol.js';
+import { parseTopicName } from '../profile-values.js';
 import { bytesText } from '../sizes.js';
-import {
-  defineControlCommand,
-  exitCodes,
-  print,
-  printJson,
-  tagTexts,
-  topicSetting,
-} from './control-command.js';
+import { defineControlCommand, exitCodes, print, printJson, tagTexts } from './control-command.js';
 
 /** Of a large message, people see the beginning. */
 const shownCharactersMax = 200;
@@ -26,15 +22,22 @@ export const monitor = defineControlCommand(
         does: 'the messages of one topic, for a program',
       },
     ],
-    settings: { topic: topicSetting('only messages on this topic, to which the peer subscribes') },
+    settings: {
+      wanted: repeatable(
+        '--topic',
+        'TOPIC',
+        asList(parseTopicName),
+        'only messages on this topic, to which the peer subscribes',
+      ),
+    },
   },
-  async ({ values: { topic, json }, connect, tell }) => {
+  async ({ values: { wanted, json }, connect, tell }) => {
     const client = await connect();
     let isPaused = false;
     const { topics } = await client.monitor((event) => {
-      if (topic !== undefined && (event.event !== 'message' || event.message.topic !== topic)) {
-        return;
-      }
+      const isWanted = (topic: string) =>
+        event.event === 'message' && event.message.topic === topic;
+      if (wanted.length > 0 && !wanted.some(isWanted)) return;
       const time = new Date().toISOString();
       const shown = eventToJson(event);
       const hasRoom = json
@@ -47,7 +50,8 @@ export const monitor = defineControlCommand(
         isPaused = false;
       });
     });
-    if (topic !== undefined && !topics.includes(topic)) {
+    const topic = wanted.find((one) => !topics.includes(one));
+    if (topic !== undefined) {
       tell(`${client.address} does not subscribe to ${topic}: start it with --topic ${topic}`);
       return exitCodes.refused;
     }

@@ -7,21 +7,17 @@ import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import { setting } from '@hearsay/runtime/cli/settings';
 import type { PublishProgress, PublishResult } from '../agent/agent.js';
 import { secondsText } from '../files/transfer-progress.js';
+import { parseTopicName } from '../profile-values.js';
 import { bytesText } from '../sizes.js';
 import { ControlError, tooLargeError } from './control-client.js';
-import {
-  defineControlCommand,
-  exitCodes,
-  print,
-  printJson,
-  topicSetting,
-} from './control-command.js';
+import { defineControlCommand, exitCodes, print, printJson } from './control-command.js';
 
 export const publish = defineControlCommand(
   {
     name: 'hearsay publish',
     meaning: 'Sends a message of up to 16 MB through a running peer.',
     incomplete: 'no other peer gets it, or a recipient lacks a large message',
+    acts: true,
     examples: [
       { command: 'npx --no-install hearsay publish "hello"', does: 'a line to all peers' },
       {
@@ -36,7 +32,15 @@ export const publish = defineControlCommand(
       allowsMany: false,
     },
     settings: {
-      topic: topicSetting('topic of the message; only its subscribers see it'),
+      topic: setting<string | undefined>({
+        flag: '--topic',
+        value: 'TOPIC',
+        meaning: 'topic of the message; only its subscribers see it',
+        parse: parseTopicName,
+        fallback: undefined,
+        fallbackText: 'none',
+        isNeverGuessed: true,
+      }),
       file: setting<string | undefined>({
         flag: '--file',
         value: 'FILE',
@@ -57,8 +61,8 @@ export const publish = defineControlCommand(
   },
   async ({ values: { topic, file, timeoutMs, json }, args: [text], connect, tell }) => {
     if ((text === undefined) === (file === undefined)) {
-      tell('give one message: a text in quotes, --file FILE, or - for standard input');
-      return exitCodes.refused;
+      const remedy = 'give one message: a text in quotes, --file FILE, or - for standard input';
+      throw new ControlError('INVALID_OPTION', remedy);
     }
     const source = text === '-' ? text : file;
     if (source === '-' && process.stdin.isTTY) tell('type the message, then press Ctrl-D');
@@ -125,7 +129,8 @@ function resultText(result: PublishResult, bytes: number, ms: number): string {
 
 function problemsOf(result: PublishResult, topic: string | undefined): string[] {
   if (result.sentTo === 0) {
-    return ['not sent to another peer: no neighbor can take it; check with "hearsay members"'];
+    // Repair brings it to peers that were cut off.
+    return ['published, but no neighbor has it yet; it may arrive later: see "hearsay members"'];
   }
   if (result.recipients !== 0) {
     return (result.missing ?? []).map(({ name, reason }) => `${name} lacks it: ${reason}`);

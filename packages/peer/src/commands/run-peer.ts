@@ -20,7 +20,6 @@ export function runPeer(values: PeerValues, machine: Machine): void {
         openControl: ({ control }, runtime) =>
           serveControl(runtime.listenAddress, {
             agent: control.agent,
-            transport: values.transport,
             leave: () => control.leave(),
             record: (record) => runtime.record(record),
           }),

@@ -1,7 +1,9 @@
 /** Gives a running peer its control socket: for the `peer` command and the library. */
 import type { Address } from '@hearsay/common/address';
-import type { Result } from '@hearsay/common/result';
+import { type Result, success } from '@hearsay/common/result';
 import { type ControlSocket, listenForControl } from '@hearsay/runtime/control/listen-for-control';
+import { isSocketOf, portOrAddress } from '@hearsay/runtime/control/socket-files';
+import type { Member } from '../agent/agent.js';
 import { type ControlledPeer, ControlServer } from '../control/control-server.js';
 
 /**
@@ -9,10 +11,24 @@ import { type ControlledPeer, ControlServer } from '../control/control-server.js
  * @param listen the bound address of the peer.
  * @returns the socket, or a warning. It never rejects.
  */
-export function serveControl(
+export async function serveControl(
   listen: Address,
   peer: Omit<ControlledPeer, 'monotonicMs'>,
 ): Promise<Result<ControlSocket, string>> {
   const server = new ControlServer({ ...peer, monotonicMs: () => performance.now() });
-  return listenForControl(listen, (channel) => server.accept(channel));
+  const owner = { accept: server.accept.bind(server), record: peer.record };
+  const main = await listenForControl({ listen }, owner);
+  if (!main.ok) return main;
+  const sockets = [main.value];
+  const { address, name } = peer.agent.members()[0] as Member;
+  for (const alias of new Set([address, name].map(portOrAddress))) {
+    if (alias === undefined || isSocketOf({ listen }, alias)) continue;
+    const opened = await listenForControl({ listen, alias }, owner);
+    if (opened.ok) sockets.push(opened.value);
+    else peer.record({ event: 'control-lost', path: main.value.path, reason: opened.error });
+  }
+  const close = () => {
+    for (const socket of sockets) socket.close();
+  };
+  return success({ path: main.value.path, close });
 }

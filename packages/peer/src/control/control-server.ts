@@ -1,11 +1,9 @@
 /** The peer's side of the control socket: admits clients and passes their requests to the agent. */
-import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
 import { failure, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent, Member } from '../agent/agent.js';
-import { publishPace } from '../gossip/gossip-rate-limits.js';
 import { ControlSession, type Replier, type SessionOwner } from './control-session.js';
 import {
   CONTROL_LIMITS,
@@ -20,8 +18,6 @@ import type { Request } from './requests.js';
 
 export interface ControlledPeer {
   readonly agent: Agent;
-  /** Neighbors accept fewer messages by datagram. */
-  readonly transport: string;
   leave(): void;
   record(record: LogRecord): void;
   monotonicMs(): number;
@@ -33,17 +29,11 @@ export class ControlServer implements SessionOwner {
   private stopListening: (() => void) | undefined;
   /** A client in a loop must not fill the log. */
   private readonly recordRate = new TokenBucket(20, 1);
-  private readonly publishRate: TokenBucket;
-  private readonly publishesPerSecond: number;
 
   constructor(
     private readonly peer: ControlledPeer,
     readonly limits: ControlLimits = CONTROL_LIMITS,
-  ) {
-    const { burst, perSecond } = publishPace(LIMITS, peer.transport === 'udp');
-    this.publishRate = new TokenBucket(burst, perSecond);
-    this.publishesPerSecond = perSecond;
-  }
+  ) {}
 
   accept(channel: ControlChannel): ControlListener {
     const session = new ControlSession(channel, this);
@@ -101,12 +91,6 @@ export class ControlServer implements SessionOwner {
     if (typeof content !== 'string' && content.toString('base64') !== base64) {
       const message = '"base64" is invalid: use standard Base64 with padding, in one line';
       return reply.done(failure({ code: 'INVALID_REQUEST', message }));
-    }
-    if (!this.publishRate.take(this.peer.monotonicMs())) {
-      const message =
-        `neighbors accept only ${this.publishesPerSecond} messages a second: ` +
-        'wait, or publish several lines as one message';
-      return reply.done(failure({ code: 'TOO_MANY_MESSAGES', message }));
     }
     this.peer.agent.publish(content, { ...options, onProgress: reply.update }, reply.done);
   }

@@ -16,15 +16,6 @@ import type { GossipTarget } from './gossip-target.js';
 
 export type MessageSender = Pick<GossipTarget, 'id' | 'isUnlisted' | 'kind'>;
 
-/** How fast a peer may publish, so that even a neighbor that has not listed it yet accepts all. */
-export function publishPace(limits: Limits, isUdp: boolean): { burst: number; perSecond: number } {
-  const [burst, perSecond] = isUdp
-    ? [limits.ownMessagesMax, limits.ownMessagesPerSecondMax]
-    : [limits.strangerMessagesMax, limits.strangerMessagesPerSecondMax];
-  // The rest of the burst is for messages that were delayed and arrive together.
-  return { burst: 0.8 * burst, perSecond };
-}
-
 export class GossipRateLimits {
   private readonly unlistedRate: TokenBucket;
   private readonly neighborRates = new Map<NodeId, { own: TokenBucket; any: TokenBucket }>();

@@ -58,11 +58,11 @@ function setUp(limits: Partial<ControlLimits> = {}, transport = 'tcp') {
   const run = (forMs: number) => cluster.simulator.run({ forMs });
   run(5_000);
   const { control } = own.node;
+  control.allowance.limitTo({ transport, overlay: 'ranked' });
   const records: LogRecord[] = [];
   const server = new ControlServer(
     {
       agent: control.agent,
-      transport,
       leave: () => control.leave(),
       record: (record) => records.push(record),
       monotonicMs: () => cluster.simulator.nowMs,
@@ -307,5 +307,17 @@ describe('a full socket', () => {
     expect(client.last).toMatchObject(errorOf('TOO_MANY_MESSAGES', `${perSecond} messages a`));
     expect(client.lines.filter((line) => 'result' in line)).toHaveLength(burst + perSecond);
     expect(received).toHaveLength(burst + perSecond);
+  });
+
+  test('typed messages use up the allowance of the socket, but are never held back', () => {
+    const { connect, run, received, own } = setUp();
+    const client = connect();
+    for (let count = 0; count < 399; count += 1) own.node.lineEntered(`line ${count}`);
+    own.node.lineEntered('/peers');
+    expect(client.request('publish', { text: 'the 400th' }).last).toHaveProperty('result');
+    expect(client.request('publish', { text: 'one more' }).last).toHaveProperty('error');
+    own.node.lineEntered('typed');
+    run(1_000);
+    expect(received.slice(399).map(({ text }) => text)).toEqual(['the 400th', 'typed']);
   });
 });

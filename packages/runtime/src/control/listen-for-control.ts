@@ -1,8 +1,12 @@
-/** Opens a peer's control socket, and passes its connections to the pure sessions. */
+/**
+ * Opens a peer's control socket, and passes its connections to the pure sessions. If the file is
+ * lost, as when the runtime folder is removed at logout, it listens again.
+ */
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { chmodSync, mkdirSync, renameSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
-import type { Address } from '@hearsay/common/address';
+import { dirname } from 'node:path';
+import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
 import { failure, type Result, success } from '@hearsay/common/result';
 import {
@@ -12,7 +16,7 @@ import {
   pathBytesMax,
   peerFolders,
   removeIfStale,
-  removeSocket,
+  type SocketName,
   socketPath,
   socketsIn,
   usesPipes,
@@ -24,8 +28,22 @@ export interface ControlSocket {
   close(): void;
 }
 
+interface SocketOwner {
+  accept(channel: ControlChannel): ControlListener;
+  record(record: LogRecord): void;
+}
+
+/** A server, and the file that it has made. */
+interface Binding {
+  readonly server: Server;
+  readonly path: string;
+  readonly identity: string | undefined;
+}
+
 /** Time for a disconnected client to read its last line. */
 const lingerMs = 5_000;
+/** Time between two looks at the file. */
+const checkMs = 1_000;
 /** Stale files are removed after the start, not during it. */
 const sweepDelayMs = 1_000;
 /** Sockets that one peer checks: fifty peers that start together must not all dial each other. */
@@ -34,27 +52,101 @@ const sweptMax = 16;
 const openSockets = new Set<ControlSocket>();
 
 /**
- * Uses the first folder that is fit for it. The socket does not keep the process alive.
- * @param listen the bound address of the peer: no other peer on this machine has it.
+ * The socket does not keep the process alive.
  * @returns the socket, or a warning with cause and remedy.
  */
 export async function listenForControl(
-  listen: Address,
-  accept: (channel: ControlChannel) => ControlListener,
+  name: SocketName,
+  owner: SocketOwner,
 ): Promise<Result<ControlSocket, string>> {
-  const problems: string[] = [];
-  for (const folder of peerFolders()) {
-    const path = socketPath(folder, listen);
-    const server = createServer({ allowHalfOpen: true }).unref();
-    const clients = new Set<Socket>();
-    server.on('connection', (socket) => {
+  const folders = peerFolders();
+  const clients = new Set<Socket>();
+  const listen = () =>
+    listenInFirst(folders, name, (socket) => {
       clients.add(socket.on('close', () => clients.delete(socket)));
-      serve(socket, accept);
+      serve(socket, owner);
     });
+  const first = await listen();
+  return first.ok ? success(new WatchedSocket(first.value, listen, clients, owner)) : first;
+}
+
+class WatchedSocket implements ControlSocket {
+  path: string;
+  private binding: Binding | undefined;
+  private lastProblem: string | undefined;
+  private readonly checkTimer = setTimeout(() => void this.check(), checkMs).unref();
+  private readonly sweepTimer: NodeJS.Timeout | undefined;
+
+  constructor(
+    first: Binding,
+    private readonly listen: () => Promise<Result<Binding, string>>,
+    private readonly clients: ReadonlySet<Socket>,
+    private readonly owner: SocketOwner,
+  ) {
+    this.binding = first;
+    this.path = first.path;
+    // In a folder that the user has chosen, a peer leaves all other sockets alone.
+    if (!usesPipes && !process.env[folderVariable]) {
+      this.sweepTimer = setTimeout(() => sweep(this.path).catch(() => {}), sweepDelayMs).unref();
+    }
+    if (openSockets.size === 0) process.on('exit', closeAll);
+    openSockets.add(this);
+  }
+
+  close(): void {
+    if (!openSockets.delete(this)) return;
+    if (openSockets.size === 0) process.off('exit', closeAll);
+    clearTimeout(this.checkTimer);
+    clearTimeout(this.sweepTimer);
+    if (this.binding !== undefined) unbind(this.binding);
+    for (const client of this.clients) client.destroy();
+  }
+
+  /** Clients that are connected stay so. */
+  private async check(): Promise<void> {
+    const identity = identityOf(this.path);
+    if (this.binding !== undefined && identity !== this.binding.identity) {
+      this.recordLoss(`the file was ${identity === undefined ? 'removed' : 'replaced'}`);
+      unbind(this.binding);
+      this.binding = undefined;
+    }
+    if (this.binding === undefined) await this.listenAgain();
+    if (openSockets.has(this)) this.checkTimer.refresh();
+  }
+
+  private async listenAgain(): Promise<void> {
+    const opened = await this.listen();
+    if (!openSockets.has(this)) return opened.ok ? unbind(opened.value) : undefined;
+    if (!opened.ok) return this.recordLoss(`${opened.error}; the peer keeps trying`);
+    this.binding = opened.value;
+    this.path = opened.value.path;
+    this.lastProblem = undefined;
+    this.owner.record({ event: 'control-reopened', path: this.path });
+  }
+
+  private recordLoss(reason: string): void {
+    if (reason === this.lastProblem) return;
+    this.lastProblem = reason;
+    this.owner.record({ event: 'control-lost', path: this.path, reason });
+  }
+}
+
+/** Uses the first folder that is fit for it. */
+async function listenInFirst(
+  folders: readonly string[],
+  name: SocketName,
+  onConnection: (socket: Socket) => void,
+): Promise<Result<Binding, string>> {
+  const problems: string[] = [];
+  for (const folder of folders) {
+    const path = socketPath(folder, name);
+    const server = createServer({ allowHalfOpen: true }, onConnection).unref();
+    // Without file descriptors, accepting fails. The client sees that; the peer goes on.
+    server.on('error', () => {});
     const problem = await bind(server, folder, path).catch(
       ({ code }: NodeJS.ErrnoException) => `${folder} cannot be used (${code})`,
     );
-    if (problem === undefined) return success(keepOpen(server, clients, folder, path));
+    if (problem === undefined) return success({ server, path, identity: identityOf(path) });
     server.close();
     problems.push(problem);
   }
@@ -67,8 +159,8 @@ export async function listenForControl(
 /** @returns why the path cannot be used. Throws system errors. */
 async function bind(server: Server, folder: string, path: string): Promise<string | undefined> {
   // `exclusive` keeps a worker of node:cluster from sharing the socket.
-  const listenAt = (at: string) => once(server.listen({ path: at, exclusive: true }), 'listening');
-  if (usesPipes) return listenAt(path).then(() => undefined);
+  const listen = () => once(server.listen({ path, exclusive: true }), 'listening');
+  if (usesPipes) return listen().then(() => undefined);
   if (Buffer.byteLength(path) > pathBytesMax) return `${path} has over ${pathBytesMax} bytes`;
   try {
     mkdirSync(folder, { mode: 0o700 });
@@ -79,55 +171,48 @@ async function bind(server: Server, folder: string, path: string): Promise<strin
   if (problem !== undefined) return problem;
   // A peer in another container can have the same address.
   if (!(await removeIfStale(path))) return `${path} is in use`;
-  // It gets its name when it has its mode and listens, so it never looks stale. Changing the umask
-  // instead would affect the files of other threads.
-  const draft = path.replace(/sock$/, 'new');
-  rmSync(draft, { force: true });
-  await listenAt(draft);
-  chmodSync(draft, 0o600);
-  renameSync(draft, path);
+  // systemd-tmpfiles spares a socket only under the name with which it was bound, so the file is
+  // never renamed. Until it has its mode, the folder keeps other users out.
+  await listen();
+  chmodSync(path, 0o600);
   return undefined;
 }
 
-function keepOpen(server: Server, clients: Set<Socket>, folder: string, path: string) {
-  const identity = usesPipes ? undefined : identityOf(path);
-  const sweeping = setTimeout(() => sweep(folder, path).catch(() => {}), sweepDelayMs).unref();
-  // Without file descriptors, accepting fails. The client sees that; the peer goes on.
-  server.on('error', () => {});
-  const socket: ControlSocket = {
-    path,
-    close() {
-      if (!openSockets.delete(socket)) return;
-      if (openSockets.size === 0) process.off('exit', closeAll);
-      clearTimeout(sweeping);
-      if (!usesPipes) removeSocket(path, identity);
-      server.close();
-      for (const client of clients) client.destroy();
-    },
-  };
-  if (openSockets.size === 0) process.on('exit', closeAll);
-  openSockets.add(socket);
-  return socket;
+/** Closing a server removes the file at its path, so a file that has replaced its own steps aside. */
+function unbind({ server, path, identity }: Binding): void {
+  const aside = `${path}.${process.pid}`;
+  const hasMoved = identityOf(path) !== identity && tryToRename(path, aside);
+  server.close();
+  if (hasMoved) tryToRename(aside, path);
+}
+
+function tryToRename(from: string, to: string): boolean {
+  try {
+    renameSync(from, to);
+    return true;
+  } catch {
+    // The file is gone, or the folder is read-only.
+    return false;
+  }
 }
 
 function closeAll(): void {
   for (const socket of openSockets) socket.close();
 }
 
-/** Removes files of killed peers. Each peer leaves at most one, and removes many. */
-async function sweep(folder: string, ownPath: string): Promise<void> {
-  if (usesPipes) return;
-  const others = socketsIn(folder).filter(({ path }) => path !== ownPath);
+/** Removes files of killed peers. Each peer leaves few, and removes many. */
+async function sweep(ownPath: string): Promise<void> {
+  const others = socketsIn(dirname(ownPath)).filter(({ path }) => path !== ownPath);
   for (let count = 0; count < sweptMax && others.length > 0; count += 1) {
     const [file] = others.splice(Math.floor(Math.random() * others.length), 1);
     if (file !== undefined) await removeIfStale(file.path);
   }
 }
 
-function serve(socket: Socket, accept: (channel: ControlChannel) => ControlListener): void {
+function serve(socket: Socket, owner: SocketOwner): void {
   // `close` follows.
   socket.on('error', () => {});
-  const listener = accept({
+  const listener = owner.accept({
     write: (bytes) => socket.write(bytes),
     end: () => {
       // Closing at once would fail the client's writes before it has read the reason.

@@ -6,7 +6,7 @@ import { lstatSync, readdirSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import type { Address } from '@hearsay/common/address';
+import { type Address, formatAddress, parseAddress, parsePort } from '@hearsay/common/address';
 
 export const usesPipes = process.platform === 'win32';
 
@@ -16,12 +16,32 @@ export const folderVariable = 'HEARSAY_CONTROL_DIR';
 export const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 
 const pipeFolder = '\\\\.\\pipe\\';
-const namePattern = /^([\da-f.-]+)_(\d{1,5})\.sock$/;
+const namePattern = /^([\da-f.-]+)_(\d{1,5})(?:@(.+))?\.sock$/;
 
-export interface SocketFile {
-  readonly path: string;
-  /** Where its peer listens for other nodes. */
+export interface SocketName {
+  /** Where its peer listens for other nodes: no other peer on this machine does. */
   readonly listen: Address;
+  /**
+   * Marks a further socket of that peer, for an advertised address or a name such as `7`. With it,
+   * a command finds the peer without asking any other.
+   */
+  readonly alias?: string | undefined;
+}
+
+export interface SocketFile extends SocketName {
+  readonly path: string;
+}
+
+/** A port or an address in its usual spelling; undefined for any other text. */
+export function portOrAddress(text: string): string | undefined {
+  const address = parseAddress(text);
+  return address.ok ? formatAddress(address.value) : parsePort(text)?.toString();
+}
+
+/** @param wanted a result of {@link portOrAddress}. */
+export function isSocketOf({ listen, alias }: SocketName, wanted: string): boolean {
+  if (alias !== undefined) return alias === wanted;
+  return wanted === `${listen.port}` || wanted === formatAddress(listen);
 }
 
 /** The folders that a peer tries, in this order. */
@@ -39,8 +59,9 @@ export function searchedFolders(): string[] {
   return [...new Set([...peerFolders(), `/run/user/${userId()}/hearsay`])];
 }
 
-export function socketPath(folder: string, { ip, port }: Address): string {
-  return pathIn(folder, `${ip.replaceAll(':', '-')}_${port}.sock`);
+export function socketPath(folder: string, { listen, alias }: SocketName): string {
+  const name = `${listen.ip}_${listen.port}${alias === undefined ? '' : `@${alias}`}.sock`;
+  return pathIn(folder, name.replaceAll(':', '-'));
 }
 
 /** Why other users could reach or replace the sockets in a folder. Throws system errors. */
@@ -57,10 +78,10 @@ export function socketsIn(folder: string): SocketFile[] {
   const prefix = namePrefix();
   return readdirSync(folder).flatMap((entry) => {
     const name = entry.startsWith(prefix) ? entry.slice(prefix.length) : '';
-    const [, ip, port] = namePattern.exec(name) ?? [];
+    const [, ip, port, alias] = namePattern.exec(name) ?? [];
     if (ip === undefined) return [];
     const listen = { ip: ip.replaceAll('-', ':'), port: Number(port) };
-    return [{ path: pathIn(folder, name), listen }];
+    return [{ path: pathIn(folder, name), listen, alias: alias?.replaceAll('-', ':') }];
   });
 }
 
@@ -91,7 +112,7 @@ export function identityOf(path: string): string | undefined {
 }
 
 /** Leaves any other file of this name alone. */
-export function removeSocket(path: string, identity: string | undefined): void {
+function removeSocket(path: string, identity: string | undefined): void {
   try {
     if (identityOf(path) === identity && lstatSync(path).isSocket()) rmSync(path);
   } catch {

@@ -6,12 +6,15 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
+  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { connect } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
+import type { LogRecord } from '@hearsay/common/log/records';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { listenForControl } from '../../src/control/listen-for-control.js';
 import { searchedFolders, socketsIn } from '../../src/control/socket-files.js';
@@ -19,10 +22,12 @@ import { scratchFolder } from '../scratch.js';
 
 let base: string;
 let folder: string;
+let records: LogRecord[];
 const userId = process.geteuid?.() as number;
 
 beforeEach(() => {
   base = scratchFolder();
+  records = [];
   folder = join(base, 'sockets');
   vi.stubEnv('HEARSAY_CONTROL_DIR', folder);
 });
@@ -34,12 +39,18 @@ afterEach(() => {
 
 /** A socket that greets with a word. */
 async function open(word = 'hello', ip = '127.0.0.1') {
-  const opened = await listenForControl({ ip, port: 6001 }, (channel) => {
-    channel.write(Buffer.from(word));
-    return { received: () => {}, drained: () => {}, ended: channel.end, closed: () => {} };
-  });
+  const opened = await listenForControl(
+    { listen: { ip, port: 6001 } },
+    {
+      accept: (channel) => {
+        channel.write(Buffer.from(word));
+        return { received: () => {}, drained: () => {}, ended: channel.end, closed: () => {} };
+      },
+      record: (record) => records.push(record),
+    },
+  );
   if (!opened.ok) throw new Error(opened.error);
-  onTestFinished(opened.value.close);
+  onTestFinished(() => opened.value.close());
   return opened.value;
 }
 
@@ -52,13 +63,24 @@ async function greetingAt(path: string): Promise<string> {
 
 /** The sockets of a process that was killed. */
 function leaveStale(ports: readonly number[]): void {
-  mkdirSync(folder, { mode: 0o700 });
+  mkdirSync(folder, { mode: 0o700, recursive: true });
   const program = `for (const port of ${JSON.stringify(ports)})
     require('net').createServer().listen('127.0.0.1_' + port + '.sock');
     process.kill(process.pid, 'SIGKILL');`;
   spawnSync(process.execPath, ['-e', program], { cwd: folder });
   expect(readdirSync(folder)).toHaveLength(ports.length);
 }
+
+function useDefaultFolders(): void {
+  vi.stubEnv('HEARSAY_CONTROL_DIR', '');
+  vi.stubEnv('TMPDIR', base);
+  vi.stubEnv('XDG_RUNTIME_DIR', join(base, 'run'));
+  folder = join(base, 'run', 'hearsay');
+  mkdirSync(join(base, 'run'));
+}
+
+const untilRecorded = (count: number) =>
+  expect.poll(() => records, { timeout: 20_000 }).toHaveLength(count);
 
 test('the socket has mode 0600 in a folder of mode 0700, whatever the umask', async () => {
   const umask = process.umask(0);
@@ -98,7 +120,8 @@ test('a file that is not a socket is never replaced', async () => {
   expect(readFileSync(path, 'utf8')).toBe('notes');
 });
 
-test('a new peer replaces its stale socket and removes those of others, but no live one', async () => {
+test('in a default folder, a new peer removes stale sockets, but no live one', async () => {
+  useDefaultFolders();
   leaveStale([6001, 6002, 6003]);
   const sockets = [await open('new'), await open('other', '127.0.0.2')];
   await expect.poll(() => readdirSync(folder), { timeout: 20_000 }).toHaveLength(2);
@@ -137,4 +160,72 @@ test('XDG_RUNTIME_DIR comes first, then the temporary folder; commands search bo
   expect((await open()).path).toBe(join(folders[1] as string, '127.0.0.1_6001.sock'));
   vi.stubEnv('XDG_RUNTIME_DIR', undefined);
   expect(searchedFolders(), 'under cron').toContain(`/run/user/${userId}/hearsay`);
+});
+
+test('in a chosen folder, a new peer replaces its stale socket and touches no other', async () => {
+  leaveStale([6001, 6002]);
+  const { path } = await open('new');
+  // This is noticed after the time of the sweep.
+  rmSync(path);
+  await untilRecorded(2);
+  expect(await greetingAt(path)).toBe('new');
+  expect(readdirSync(folder)).toEqual(['127.0.0.1_6001.sock', '127.0.0.1_6002.sock']);
+});
+
+test.runIf(process.platform === 'linux')('systemd-tmpfiles can see that it is live', async () => {
+  const { path } = await open();
+  expect(readFileSync('/proc/net/unix', 'utf8')).toContain(` ${path}\n`);
+});
+
+test.each<[string, string, (path: string) => void]>([
+  ['folder', 'removed', () => rmSync(folder, { recursive: true })],
+  ['file', 'removed', (path) => rmSync(path)],
+  [
+    'file',
+    'replaced',
+    (path) => {
+      rmSync(path);
+      leaveStale([6001]);
+    },
+  ],
+])('after its %s was %s, a peer listens again and keeps its clients', async (_, how, damage) => {
+  const socket = await open();
+  const { path } = socket;
+  const client = connect(path);
+  await once(client, 'data');
+  damage(path);
+  await untilRecorded(2);
+  expect(records).toEqual([
+    { event: 'control-lost', path, reason: `the file was ${how}` },
+    { event: 'control-reopened', path },
+  ]);
+  expect([await greetingAt(path), client.closed]).toEqual(['hello', false]);
+  socket.close();
+  await once(client, 'close');
+  expect(readdirSync(folder)).toEqual([]);
+});
+
+test('without its runtime folder, a peer moves to the temporary one', async () => {
+  useDefaultFolders();
+  const socket = await open();
+  rmSync(join(base, 'run'), { recursive: true });
+  await untilRecorded(2);
+  expect(socket.path).toBe(join(base, `hearsay-${userId}`, '127.0.0.1_6001.sock'));
+  expect(await greetingAt(socket.path)).toBe('hello');
+});
+
+test('a live socket that has replaced its own stays, and the peer waits for its end', async () => {
+  const { path } = await open();
+  const other = createServer((client) => client.on('error', () => {}).end('other'));
+  onTestFinished(() => void other.close());
+  await once(other.listen(join(folder, 'other')), 'listening');
+  renameSync(join(folder, 'other'), path);
+  await untilRecorded(2);
+  expect(records[1]).toMatchObject({ reason: expect.stringMatching(/is in use.*keeps trying/) });
+  // The next attempt fails alike, and is not logged again.
+  await once(other, 'connection');
+  expect(await greetingAt(path)).toBe('other');
+  other.close();
+  await untilRecorded(3);
+  expect([records[2]?.event, await greetingAt(path)]).toEqual(['control-reopened', 'hello']);
 });

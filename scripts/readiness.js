@@ -11,13 +11,13 @@ import { join } from 'node:path';
 export function nodeProblem(version, isForChecks = false) {
   const [major, minor] = version.split('.').map(Number);
   if (major < 20 || (major === 20 && minor < 12)) {
-    return `Node ${version} is too old: install Node 20.12 or later (https://nodejs.org)`;
+    return `Node ${version} is too old: install Node 26, or at least 20.12 (https://nodejs.org)`;
   }
   const checksFrom = { 20: 19, 21: Number.POSITIVE_INFINITY, 22: 12, 23: Number.POSITIVE_INFINITY };
   if (!isForChecks || minor >= (checksFrom[major] ?? 0)) return undefined;
   return (
     `Node ${version} runs the network, but not its checks: ` +
-    'these need 20.19, 22.12 or 24, or a later one of each (https://nodejs.org)'
+    'install Node 26; 20.19, 22.12 and 24 work too (https://nodejs.org)'
   );
 }
 

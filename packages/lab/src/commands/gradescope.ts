@@ -91,16 +91,18 @@ export const gradescopeCommand = defineSubcommand(program, async (settings) => {
 });
 
 function contentsWarning(classicScenarios: readonly string[]): string {
-  const solution =
-    classicScenarios.length === 0
-      ? 'It has no solution.'
-      : 'It also has a solution: the classic program.\n' +
-        `To leave it out, remove from the rubric: ${classicScenarios.join(', ')}`;
-  return (
-    'warning: Classroom 50 publishes this archive, and a submission can read it on any platform.\n' +
-    "It has the rubric, its scenarios, your adapter and the grader's code, with the guest nodes\n" +
-    `that speak the protocol. ${solution}\n`
-  );
+  const lines = [
+    'warning: Classroom 50 publishes this archive, and on any platform a submission',
+    "can read it. It has the rubric, its scenarios, your adapter and the grader's",
+    'code, with the guest nodes that speak the protocol.',
+    ...(classicScenarios.length === 0
+      ? ['It has no solution.']
+      : [
+          'It also has a solution: the classic program. To leave that out, remove',
+          `these scenarios from the rubric: ${classicScenarios.join(', ')}`,
+        ]),
+  ];
+  return `${lines.join('\n')}\n`;
 }
 
 const fileMode = 0o100644;

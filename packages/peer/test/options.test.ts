@@ -14,7 +14,11 @@ test('tags, topics and handlers can be given several times', () => {
   expect(read(...words)).toMatchObject({
     values: {
       tags: Object.entries({ role: 'web', query: 'a=b,c', empty: '' }),
-      topics: Object.entries({ builds: { rate: 0.5, size: 1_536 }, news: {} }),
+      topics: [
+        ['builds', { rate: 0.5 }],
+        ['builds', { size: 1_536 }],
+        ['news', {}],
+      ],
       on: [
         { event: 'message', filter: 'builds', command: 'A=1 ./deploy.sh' },
         { event: 'dead', filter: undefined, command: './restart.sh' },

@@ -41,11 +41,11 @@ export function launcherPath(role: NodeRole): string {
 
 /**
  * Removes Hearsay's own variables: a single `HEARSAY_PORT` would apply to every node. Nodes get
- * flags instead.
+ * flags instead. The folder of control sockets has no flag, and holds for all nodes.
  */
 function inheritedEnvironment(): NodeJS.ProcessEnv {
   const variables = Object.entries(process.env);
-  return Object.fromEntries(variables.filter(([name]) => !/^HEARSAY_/i.test(name)));
+  return Object.fromEntries(variables.filter(([name]) => !/^HEARSAY_(?!CONTROL_DIR$)/i.test(name)));
 }
 
 export class NodeProcess extends RunningProcess {

@@ -43,6 +43,8 @@ export function programEnvironment(
     ...(Object.fromEntries(inherited) as Record<string, string>),
     ...lineBuffering,
     PYTHONUNBUFFERED: '1',
+    // A Hearsay peer under test stays out of the folder with the sockets of the user's own peers.
+    HEARSAY_CONTROL: 'off',
     ...overrides,
   };
   const path = [...pathFolders, variables.PATH ?? '/usr/local/bin:/usr/bin:/bin'];

@@ -139,8 +139,10 @@ test('if a node exits before it listens, the error contains its stderr', async (
 test('nodes inherit the environment without the variables that set flags', async () => {
   vi.stubEnv('HEARSAY_ADVERTISE', '127.0.0.1:6001');
   vi.stubEnv('FLEETTEST_OTHER', '1');
+  vi.stubEnv('HEARSAY_CONTROL_DIR', folder);
   const started = await createCluster('names-variables').startPeer(range);
-  expect(started).toMatchObject({ ok: false, error: { stderr: 'FLEETTEST_OTHER' } });
+  const names = started.ok ? [] : started.error.stderr.split(' ');
+  expect(names.sort()).toEqual(['FLEETTEST_OTHER', 'HEARSAY_CONTROL_DIR']);
 });
 
 test('a seed whose port is in use gives an error that says so', async () => {

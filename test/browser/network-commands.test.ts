@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { writeGrade } from '@hearsay/lab/reports/write-report';
@@ -34,7 +35,7 @@ async function serve(...args: string[]) {
 describe.skipIf(!hasBrowser)('the page of real processes', () => {
   const { folder, open } = useBrowser();
 
-  test('start --web shows a peer die; new lines do not move a chosen moment, and L returns', async () => {
+  test('start --web shows a forged report and a death; new lines do not move a chosen moment, and L returns', async () => {
     const [config, logs] = [join(folder, 'config.txt'), join(folder, 'logs')];
     const ports = [await freePort(), await freePort(), await freePort()];
     writeFileSync(config, ports.map((port) => `127.0.0.1:${port}\n`).join(''));
@@ -50,6 +51,13 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
     await textOf(page, '[data-action=live]').toBe('Live');
     const name = (await page.locator('.panel [data-node]').last().getAttribute('data-node')) ?? '';
     const port = name.split(':')[1];
+    const forger = connect(ports[0] as number, '127.0.0.1');
+    onTestFinished(() => void forger.destroy());
+    await once(forger, 'connect');
+    forger.write(`Dead Node:${name}:1770000000.5:127.0.0.1:7000\n`);
+    await textOf(page, '.accusation').toContain(
+      `False report: peer ${port} was running. The report came to seed ${ports[0]} from 127.0.0.1:${forger.localPort}. It names 127.0.0.1:7000 `,
+    );
     await page.locator('[type=range]').fill('100');
     await expect.poll(() => secondsOf(page), patience).toBe(0.1);
     const endMs = async () => Number(await page.locator('[type=range]').getAttribute('max'));
@@ -59,17 +67,17 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
     await expect.poll(endMs, patience).toBeGreaterThan(beforeMs + 2_000);
     expect(await secondsOf(page)).toBe(0.1);
     await page.keyboard.press('L');
-    await textOf(page, 'h1').toContain(`peer ${port} silent since`);
+    await textOf(page, `.panel tr:has([data-node="${name}"])`).toContain('silent since');
     await textOf(page, '.accusation').toMatch(
       new RegExp(`^Right report: peer ${port} .*removed it`),
     );
     // Its replacement has joined.
-    await textOf(page, 'h1').toMatch(/^3 seeds, 5 peers; peer \d+ silent since [\d.]+ s$/);
+    await textOf(page, 'h1').toBe('3 seeds, 5 peers; all connected');
     expect(await stop()).toBe(0);
     await textOf(page, '[role=alert]').toContain('lab watch FOLDER');
     // Afterwards the page opens at the last moment before the shutdown.
-    await textOf(await open((await serve('watch', logs)).url), 'h1').toMatch(
-      new RegExp(`^3 seeds, 5 peers.*peer ${port} silent`),
+    await textOf(await open((await serve('watch', logs)).url), 'h1').toBe(
+      '3 seeds, 5 peers; all connected',
     );
   });
 

@@ -42,7 +42,8 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
 
   test('Is my network whole? The headline says so, or names what is wrong', async () => {
     await textOf(await show('five', 't=5'), 'h1').toBe('3 seeds, 5 peers; all connected');
-    await textOf(await show('five'), 'h1').toMatch(
+    await textOf(await show('five'), 'h1').toBe('3 seeds, 4 peers; all connected');
+    await textOf(await show('five', 't=10'), 'h1').toMatch(
       /^3 seeds, 4 peers; peer 6003 silent since (7\.\d|8\.0) s$/,
     );
     await textOf(await show('split', 't=25'), 'h1').toContain('split into 2 parts of 10 and 6');
@@ -136,9 +137,31 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
       await page.locator('.panel tbody tr').count(),
       await page.locator('.odd').count(),
     ]).toEqual([16, 0]);
+    await textOf(page, '.agreement').toMatch(/^The seeds agree: their lists differ only because/);
     await page.locator('[type=range]').fill('25000');
+    await textOf(page, '.agreement').toMatch(/^The seeds disagree about \d+ peers\.$/);
     await textOf(page, '.odd:has-text("6011")').toBe('6011 ✕ ✕ ● removed only by some');
     await textOf(page, 'h1').toContain('the seeds disagree');
+  });
+
+  test('a peer that has left is no fault on the map, on the timeline or in a table', async () => {
+    const page = await show('leave', 'tab=seeds');
+    await textOf(page, 'h1').toBe('3 seeds, 4 peers; all connected');
+    await textOf(page, '.accusation').toMatch(
+      /^No death: peer 6003 left, and told its seeds\.( seed 500\d [\d.]+ s (removed|did not list) it){3}$/,
+    );
+    const labels = await labelsOf(page);
+    const names = ['6003 left', 'report', 'report refused', 'dead or silent', 'no answer'];
+    expect(names.filter((name) => labels.has(name))).toEqual(['6003 left']);
+    expect(await page.locator('.odd').count()).toBe(0);
+    await page.locator('[data-tab=nodes]').click();
+    await textOf(page, '.panel tr:has-text("peer 6003")').toMatch(
+      /^peer 6003 left at 8\.5 s none$/,
+    );
+    expect(await page.locator('.odd').count()).toBe(0);
+    await page.locator('[data-tab=events]').click();
+    await textOf(page, '.panel').toContain('127.0.0.1:6003 has left the network');
+    await textOf(page, '.panel').not.toMatch(/refused|dead-reported/);
   });
 
   test('When did it break? A click on a mark of the timeline leads to its event', async () => {
@@ -163,7 +186,7 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
     expect(await ports(await show('fifty', 'node=127.0.0.1:6040'))).toSatisfy(
       (all) => all[0] === '6040' && all.length > 2,
     );
-    const thousand = await show('thousand');
+    const thousand = await show('thousand', 't=27');
     await textOf(thousand, 'h1').toBe('3 seeds, 998 peers; peer 6300, peer 6700 silent');
     expect(await ports(thousand)).toEqual(['6300 silent', '6700 silent']);
   });

@@ -65,7 +65,7 @@ function packRun(run: Run, limit: number): { run: PackedRun; leftOut: string[] }
   });
   const alignedTimes = recording.times(true);
   const lines = rows.map((row): PackedLine => {
-    const { id, place, text } = texts.read(row);
+    const { id, place, text, note = '' } = texts.read(row);
     const atMs = index.times[row] as number;
     return [
       atMs,
@@ -77,6 +77,7 @@ function packRun(run: Run, limit: number): { run: PackedRun; leftOut: string[] }
       id,
       place === id ? '' : place,
       text,
+      note,
     ];
   });
   // Then the lines of one message are near each other, and compress to a third.

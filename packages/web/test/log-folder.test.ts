@@ -21,6 +21,7 @@ import {
   address,
   folderWith,
   linked,
+  logLine,
   made,
   open,
   quickPeers,
@@ -230,8 +231,24 @@ test('the filter finds all its words in any case, in all files', async () => {
   expect(found.map(({ node }) => node).sort()).toEqual([6001, 6004, 6005].map(address));
 });
 
-test('the quick reading of a receipt gives the same event as the general parser', () => {
-  const line = received(6002, 1_234, 6001, 77).trimEnd();
+const [request, reply] = [
+  'Liveness Request:1.5:127.0.0.1:6002',
+  'Liveness Reply:1.5:127.0.0.1:6002:127.0.0.1:6001',
+];
+const from = address(6001);
+
+test.each([
+  ['receive', received(6002, 1_234, 6001, 77)],
+  ['answer', logLine(6002, 1, { event: 'liveness-received', message: reply, from })],
+  ['other', logLine(6002, 1, { event: 'liveness-received', message: request, from })],
+  ['other', logLine(6002, 1, { event: 'liveness-sent', message: reply, to: from })],
+  [
+    'other',
+    logLine(6002, 1, { event: 'ml-entry', hash: 'ab', message: 'x', sentTo: [], row: 1, from }),
+  ],
+])('the quick reading and the general parser both give `%s` for %s', (kind, text) => {
+  const line = text.trimEnd();
+  expect(eventOfLogLine(line)?.kind).toBe(kind);
   expect(eventOfLogLine(line)).toEqual(eventOfLogLine(asJson(line)));
   expect(eventOfLogLine(line.replace('-02-01', '-13-01'))).toBeUndefined();
 });

@@ -1,17 +1,17 @@
 /** What the page concludes from logs, compared with what the simulator did. */
-import type { PlanInput } from '@hearsay/simulator/plans/plan';
 import { expect, test } from 'vitest';
 import { accusationsIn, judge } from '../src/model/accusation.js';
-import { headlineOf } from '../src/model/headline.js';
 import { Network } from '../src/model/network.js';
 import { compareSeeds } from '../src/model/seed-lists.js';
 import { spreadOf } from '../src/model/spread.js';
 import {
   address,
   folderWith,
+  headlineAt,
   linked,
   logLine,
   made,
+  networkOf,
   open,
   quickPeers,
   received,
@@ -20,13 +20,6 @@ import {
   startMs,
 } from './sample-logs.js';
 
-async function networkOf(plan: PlanInput): Promise<Network> {
-  const { files } = simulate({ peers: 5, forMs: 20_000, peer: quickPeers, ...plan });
-  return (await open(folderWith(files))).network;
-}
-
-const headlineAt = (network: Network, afterMs: number) =>
-  headlineOf(network, network.stateAt(startMs + afterMs));
 const verdictsOf = (network: Network) =>
   accusationsIn(network).map((one) => [one.peer, judge(network, one).verdict]);
 
@@ -59,9 +52,10 @@ test.each([
     const [silence, ...others] = network.overview.silences;
     expect([silence?.node, silence?.toMs, others]).toEqual([address(6003), undefined, []]);
     expect(startMs + 16_500 - (silence?.fromMs ?? 0)).toSatisfy((ms) => ms >= 0 && ms <= 1_000);
-    expect(headlineAt(network, 24_000)).toMatch(
+    expect(headlineAt(network, 18_000)).toMatch(
       /^3 seeds, 4 peers; peer 6003 silent since 1[56]\.\d s$/,
     );
+    expect(headlineAt(network, 24_000)).toBe('3 seeds, 4 peers; all connected');
     expect(verdictsOf(network)).toEqual([[address(6003), 'right']]);
   },
 );
@@ -109,11 +103,30 @@ test('a report that comes after the restart of a peer is late, not false', async
   expect(verdictsOf(network)).toEqual([[peer, 'late']]);
 });
 
-test('a peer that leaves has not been accused falsely', async () => {
-  const network = await networkOf({
-    faults: [{ kind: 'leave', atMs: 5_000, forMs: null, node: 'peer 2' }],
+test('a logged liveness reply is the last answer before a strike, and ends the strike', async () => {
+  const neighbor = address(6002);
+  const reply = (afterMs: number) =>
+    logLine(6001, afterMs, {
+      event: 'liveness-received',
+      message: 'Liveness Reply:1.5',
+      from: neighbor,
+    });
+  const strike = logLine(6001, 3_010, { event: 'strike', neighbor, strikes: 1 });
+  const { network } = await open(
+    folderWith({
+      'peerlog_6001.txt':
+        started(6001) + linked(6001, 1, neighbor) + reply(1_001) + strike + reply(3_500),
+      'peerlog_6002.txt': started(6002) + made(6002, 4_000),
+    }),
+  );
+  expect(accusationsIn(network)[0]?.marks[0]?.heard).toEqual({
+    atMs: startMs + 1_001,
+    line: 'peerlog_6001.txt:3',
   });
-  expect(verdictsOf(network)).toEqual([[address(6002), 'left']]);
+  expect([3_499, 3_500].map((ms) => headlineAt(network, ms))).toEqual([
+    '2 peers; no peer has a neighbor',
+    '2 peers; all connected',
+  ]);
 });
 
 test('strikes from before its restart do not cut a peer off', async () => {

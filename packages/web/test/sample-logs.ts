@@ -7,6 +7,7 @@ import type { LogRecord } from '@hearsay/common/log/records';
 import { type PlanInput, planSchema } from '@hearsay/simulator/plans/plan';
 import { SimulationRun } from '@hearsay/simulator/simulation-run';
 import { onTestFinished } from 'vitest';
+import { headlineOf } from '../src/model/headline.js';
 import { Network } from '../src/model/network.js';
 import type { Run } from '../src/read/events-file.js';
 import { openFolder } from '../src/read/open-folder.js';
@@ -50,6 +51,15 @@ export async function open(folder: string) {
   const { recording } = opened.value.runs[0] as Run;
   return { ...opened.value, recording, network: new Network(recording.overview(false)) };
 }
+
+/** Five busy peers, unless the plan says otherwise. */
+export async function networkOf(plan: PlanInput): Promise<Network> {
+  const { files } = simulate({ peers: 5, forMs: 20_000, peer: quickPeers, ...plan });
+  return (await open(folderWith(files))).network;
+}
+
+export const headlineAt = (network: Network, afterMs: number) =>
+  headlineOf(network, network.stateAt(startMs + afterMs));
 
 /** A line of the node on this port; seeds have ports below 6000. */
 export function logLine(port: number, afterMs: number, record: LogRecord): string {

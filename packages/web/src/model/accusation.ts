@@ -1,16 +1,22 @@
 /** Follows the suspicion against a peer from its last answer to its removal, and judges it. */
 import { isUp, lifeText, type Network } from './network.js';
-import { onPurpose } from './network-event.js';
+import { type EventKind, forwarded, isRefutation, onPurpose } from './network-event.js';
+import { entryOf, type ListEntry, seedsOf } from './seed-lists.js';
 import type { Mark } from './source.js';
 
 export interface Accusation {
   readonly peer: string;
-  /** Strikes, reports, refusals and removals, in order of time. */
+  /** Strikes, reports, their arrivals at seeds, refusals and removals, in order of time. */
   readonly marks: Mark[];
 }
 
 /** After this time without a strike in progress, the next strike or report is a new accusation. */
 const pauseMs = 2_000;
+
+/** A seed decides on a report within so many marks, unless the network is very busy. */
+const decisionMarksMax = 200;
+
+const accusingKinds: readonly EventKind[] = ['strike', 'report', 'arrival'];
 
 /** All accusations of a network, in the order in which they began. */
 export function accusationsIn(network: Network): Accusation[] {
@@ -24,44 +30,104 @@ export function accusationsIn(network: Network): Accusation[] {
   );
   const stayedDown = (peer: string, fromMs: number, toMs: number) =>
     network.downTimesOf(peer).some(([downMs, upMs]) => downMs <= fromMs && toMs < upMs);
-  for (const mark of marks) {
-    const { kind, node, other: peer, atMs } = mark;
+  const causes = causesIn(marks);
+  const homes = new Map<Mark, Accusation>();
+  for (const [index, mark] of marks.entries()) {
+    if (causes.has(mark)) continue;
+    const { kind, node, atMs } = mark;
     if (kind === 'start' && atMs > (current.get(node)?.untilMs ?? 0)) current.delete(node);
-    const isAccusing = kind === 'strike' || kind === 'report';
+    const peer = kind === 'arrival' ? accusedAt(marks, index) : mark.other;
+    const isAccusing = accusingKinds.includes(kind);
     if (peer === undefined || !(isAccusing || kind === 'refusal' || kind === 'remove')) continue;
     let open = current.get(peer);
     const isOver =
       open !== undefined && atMs > open.untilMs + pauseMs && !stayedDown(peer, open.untilMs, atMs);
-    if (open === undefined || (isAccusing && isOver)) {
+    // A death right after a forged report is another story, and does not make that report right.
+    const first = open?.accusation.marks[0];
+    const hasDiedSince =
+      first?.kind === 'arrival' &&
+      stayedDown(peer, atMs, atMs) &&
+      !stayedDown(peer, first.atMs, atMs);
+    if (open === undefined || (isAccusing && (isOver || hasDiedSince))) {
       open = { accusation: { peer, marks: [] }, untilMs: atMs };
       current.set(peer, open);
       all.push(open.accusation);
     }
     open.accusation.marks.push(mark);
+    homes.set(mark, open.accusation);
     const endMs = kind === 'strike' ? strikeEnds.get(`${node} ${peer} ${atMs}`) : atMs;
     open.untilMs = Math.max(open.untilMs, endMs ?? Number.POSITIVE_INFINITY);
   }
+  for (const [mark, report] of causes) homes.get(report)?.marks.push(mark);
+  for (const accusation of all) accusation.marks.sort((a, b) => a.atMs - b.atMs);
   return all;
+}
+
+/**
+ * For the lines of seeds: the report in a peer's log that they are about. Time cannot tell, since a
+ * report may be under way for minutes. A second copy that no seed has forwarded is a replay.
+ */
+function causesIn(marks: readonly Mark[]): Map<Mark, Mark> {
+  const sent = marks.filter(({ kind }) => kind === 'report');
+  const reports = new Map(sent.map((one) => [`${one.node} ${one.other} ${one.stamp}`, one]));
+  const delivered = new Set<string>();
+  /** By seed, reporter and accused peer: the cause of the latest arrival. */
+  const latest = new Map<string, Mark | undefined>();
+  const causes = new Map<Mark, Mark>();
+  for (const mark of marks) {
+    const { kind, node: seed, reporter, other, stamp, reason } = mark;
+    if (reporter === undefined) continue;
+    const [subject, message] = [`${seed} ${reporter} ${other}`, `${reporter} ${other} ${stamp}`];
+    if (kind === 'arrival') {
+      const isReplay = reason !== forwarded && delivered.has(`${seed} ${message}`);
+      if (reason !== forwarded) delivered.add(`${seed} ${message}`);
+      latest.set(subject, isReplay ? undefined : reports.get(message));
+    }
+    const cause = latest.get(subject);
+    if (cause !== undefined) causes.set(mark, cause);
+  }
+  return causes;
+}
+
+/** A report may name only an IP. Then the seed's decision shows which peer it was about. */
+function accusedAt(marks: readonly Mark[], index: number): string | undefined {
+  const { node, other, reporter } = marks[index] as Mark;
+  if (/:\d+$/.test(other ?? '')) return other;
+  const isDecision = (mark: Mark) =>
+    mark.kind !== 'arrival' &&
+    mark.node === node &&
+    mark.reporter === reporter &&
+    `${mark.other}:`.startsWith(`${other}:`);
+  return marks.slice(index, index + decisionMarksMax).find(isDecision)?.other ?? other;
+}
+
+/** The first report in the log of a peer. Without one: the first line of a seed about a report. */
+export function reportOf({ marks }: Accusation): Mark | undefined {
+  return (
+    marks.find(({ kind }) => kind === 'report') ??
+    marks.find(({ kind, reason }) => kind === 'arrival' && reason !== forwarded) ??
+    marks.find(({ reporter }) => reporter !== undefined)
+  );
 }
 
 export interface Judgement {
   readonly verdict: 'right' | 'late' | 'false' | 'unknown' | 'unreported' | 'left';
   readonly text: string;
-  /** The first report, or else the first strike. */
-  readonly lead: Mark | undefined;
 }
 
 /** Compares the first report with what the accused peer's own log says at that time. */
-export function judge(network: Network, { peer, marks }: Accusation): Judgement {
+export function judge(network: Network, accusation: Accusation): Judgement {
+  const { peer, marks } = accusation;
   const title = network.titleOf(peer);
-  const report = marks.find(({ kind }) => kind === 'report');
-  if (report === undefined) {
-    const lead = marks.find(({ kind }) => kind === 'strike');
-    return { verdict: 'unreported', text: `No log has a report of ${title}.`, lead };
-  }
+  const result = (verdict: Judgement['verdict'], text: string) => ({ verdict, text });
+  const report = reportOf(accusation);
+  if (report === undefined)
+    return result('unreported', `No log has a report of ${title} at that time.`);
   const node = network.stateAt(report.atMs).get(peer);
-  const result = (verdict: Judgement['verdict'], text: string) => ({ verdict, text, lead: report });
-  if (report.node === peer) return result('left', `No death: ${title} left, and told its seeds.`);
+  const isRefuted = marks.some(isRefutation);
+  // Any sender can put the name of the accused peer under a report.
+  if (report.node === peer || (report.reporter === peer && node?.life !== 'running' && !isRefuted))
+    return result('left', `No death: ${title} left, and told its seeds.`);
   if (node?.life === 'running') {
     const strike = marks.find(({ kind, node }) => kind === 'strike' && node === report.node);
     if (strike?.reason === onPurpose)
@@ -75,9 +141,60 @@ export function judge(network: Network, { peer, marks }: Accusation): Judgement 
     return result('false', `False report: ${title} was running${cut}.`);
   }
   if (node !== undefined && node.life !== 'no log') {
-    return result('right', `Right report: ${title} was ${lifeText(network, node)}.`);
+    const verb = node.life === 'left' || node.life === 'stopped' ? 'had' : 'was';
+    return result('right', `Right report: ${title} ${verb} ${lifeText(network, node)}.`);
   }
-  return marks.some(({ kind, reason }) => kind === 'refusal' && reason === 'it answers')
+  return isRefuted
     ? result('false', `False report: ${title} answered a seed.`)
     : result('unknown', `Unknown whether the report was right: ${title} has no log here.`);
+}
+
+/** Where a report came from that only seeds have logged. */
+export function originOf(network: Network, accusation: Accusation): string | undefined {
+  const { node, reporter, from, reason } = reportOf(accusation) ?? {};
+  if (node === undefined || reporter === undefined) return undefined;
+  const arrived = reason === forwarded ? 'was forwarded' : 'came';
+  const socket = from === undefined ? '' : ` from ${from}`;
+  const hasLog = network.nodes.some(({ name, hasLog }) => name === reporter && hasLog);
+  const log = hasLog ? 'whose log has no such report at that time' : 'which has no log here';
+  return (
+    `The report ${arrived} to ${network.titleOf(node)}${socket}. ` +
+    `It names ${network.titleOf(reporter)} as its sender, ${log}.`
+  );
+}
+
+/** Of a seed that has logged no decision. */
+const entryTexts: Readonly<Record<ListEntry, string>> = {
+  listed: 'still listed it',
+  removed: 'no longer listed it',
+  absent: 'did not list it',
+  unknown: 'unknown',
+  down: 'was down',
+};
+
+/** The reasons of refusals that say nothing against the report. */
+const needlessReports = new Map([
+  ['not on the list', entryTexts.absent],
+  ['not listed yet', 'did not list it yet'],
+  ['already removed', 'had already removed it'],
+]);
+
+/** For each seed: the line in which it decided, and the decision. */
+export function decisionsOf(network: Network, accusation: Accusation) {
+  const { peer, marks } = accusation;
+  const state = network.stateAt((marks.at(-1) as Mark).atMs);
+  const { verdict } = judge(network, accusation);
+  return seedsOf(state).map((seed): { seed: string; mark: Mark | undefined; text: string } => {
+    const own = marks.filter(({ node }) => node === seed.name);
+    const removal = own.find(({ kind }) => kind === 'remove');
+    const mark = removal ?? own.find(isRefutation) ?? own.find(({ kind }) => kind === 'refusal');
+    const result = (text: string) => ({ seed: seed.name, mark, text });
+    if (mark === undefined) return result(entryTexts[entryOf(seed, peer)]);
+    const { reason = 'reported' } = mark;
+    if (removal === undefined) return result(needlessReports.get(reason) ?? `refused: ${reason}`);
+    // A seed that votes may remove a leaving peer before the report reaches it.
+    return result(
+      reason === 'reported' || verdict === 'left' ? 'removed it' : `removed it: ${reason}`,
+    );
+  });
 }

@@ -1,7 +1,7 @@
 /** Says in one sentence whether a network is whole. */
 import { pluralize } from '@hearsay/common/pluralize';
 import { isUp, lifeText, type Network, type NetworkState, type NodeState } from './network.js';
-import { compareSeeds } from './seed-lists.js';
+import { compareSeeds, seedsOf } from './seed-lists.js';
 
 /** The groups of peers that can reach each other, the largest first. */
 export function partsOf(state: NetworkState): string[][] {
@@ -39,8 +39,15 @@ export function headlineOf(network: Network, state: NetworkState): string {
   const counts = (['seed', 'peer'] as const)
     .filter((role) => role === 'peer' || network.nodes.some((node) => node.role === role))
     .map((role) => pluralize(nodes.filter((one) => one.role === role && isUp(one)).length, role));
+  const seeds = seedsOf(state).filter(isUp);
+  // The network has healed from the end of a peer when no neighbor and no seed counts on it.
+  const isHealed = ({ name, role, life, neighbors, strikes }: NodeState) =>
+    role === 'peer' &&
+    ['silent', 'killed', 'stopped', 'left'].includes(life) &&
+    neighbors.size + strikes.size === 0 &&
+    !seeds.some(({ list }) => list.get(name));
   const named = (life: NodeState['life'], text?: string, test = (_: NodeState) => true) => {
-    const some = nodes.filter((node) => node.life === life && test(node));
+    const some = nodes.filter((node) => node.life === life && !isHealed(node) && test(node));
     const [first] = some;
     if (first === undefined) return [];
     const said = text ?? (some.length === 1 ? lifeText(network, first) : life);
@@ -60,6 +67,8 @@ export function headlineOf(network: Network, state: NetworkState): string {
   return [
     counts.join(', '),
     ...(isConnected ? ['all connected'] : problems),
+    ...named('leaving', 'leaving'),
+    ...named('left'),
     ...named('stopped'),
     ...named('no log', 'without a log'),
   ].join('; ');

@@ -7,6 +7,7 @@ import type { NodeRole } from '@hearsay/common/address';
 /** Rare enough to list and to step through. */
 const notableKinds = [
   'start',
+  'leave',
   'stop',
   'kill',
   'suspend',
@@ -17,6 +18,7 @@ const notableKinds = [
   'doubt',
   'pause',
   'report',
+  'arrival',
   'refusal',
   'add',
   'remove',
@@ -49,6 +51,17 @@ export const noNode = '';
 /** The `reason` of a strike against a node that the lab plays. */
 export const onPurpose = 'on purpose';
 
+/** The `reason` of an `arrival`, a dead report at a seed, that another seed has passed on. */
+export const forwarded = 'forwarded';
+
+/** Whether a seed has refused a report because all accused peers answered its probes. */
+export function isRefutation({
+  kind,
+  reason = '',
+}: Pick<NetworkEvent, 'kind' | 'reason'>): boolean {
+  return kind === 'refusal' && /^it answers|^(\d+) of \1 peers/.test(reason);
+}
+
 export interface NetworkEvent {
   /** By the clock of `node`. */
   readonly atMs: number;
@@ -69,4 +82,12 @@ export interface NetworkEvent {
   /** Of `start`: the liveness interval. Of `pause`: how long the node has just been paused. */
   readonly durationMs?: number | undefined;
   readonly reason?: string | undefined;
+  /** Of a seed's line about a report: the reporter that the report names, which may be forged. */
+  readonly reporter?: string | undefined;
+  /** Of `report` and `arrival`: the timestamp in the report, which tells it from other reports. */
+  readonly stamp?: string | undefined;
+  /** Of a seed's line about a report: the socket that the report came from. */
+  readonly from?: string | undefined;
+  /** Of a seed's `start`: whether it decides by majority. */
+  readonly isVoting?: boolean | undefined;
 }

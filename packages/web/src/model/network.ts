@@ -1,11 +1,16 @@
 /** What the page knows about a network, and its state at any moment. */
 import type { NodeRole } from '@hearsay/common/address';
 import { pluralize } from '@hearsay/common/pluralize';
-import { type LifeKind, lifeKinds, type Mark, type Overview, type Span } from './source.js';
+import {
+  type LifeKind,
+  lifeKinds,
+  type Mark,
+  type NodeInfo,
+  type Overview,
+  type Span,
+} from './source.js';
 
-export interface NodeState {
-  readonly name: string;
-  readonly role: NodeRole;
+export interface NodeState extends NodeInfo {
   life: LifeKind | 'no log';
   sinceMs: number;
   /** Whether lines are missing in its log. */
@@ -22,8 +27,8 @@ export interface NodeState {
 /** The nodes that have appeared until a moment, seeds first and then by name. */
 export type NetworkState = ReadonlyMap<string, NodeState>;
 
-/** Nodes that stop within this time at the end were shut down together. */
-const shutdownMs = 3_000;
+/** The longest pause between two nodes of one shutdown: a user goes from terminal to terminal. */
+const shutdownPauseMs = 5_000;
 export const byName = new Intl.Collator('en', { numeric: true }).compare;
 
 export class Network {
@@ -82,12 +87,26 @@ export class Network {
     return `${((atMs - this.overview.startMs) / 1_000).toFixed(decimals)} s`;
   }
 
-  /** The last moment before the network was shut down. */
+  /** The last moment before the network was shut down, or else the end. */
   get lastMomentMs(): number {
-    const { endMs } = this.overview;
+    const { startMs, endMs } = this.overview;
     if ([...this.stateAt(endMs).values()].some(({ life }) => life === 'running')) return endMs;
-    const stop = this.marks.find(({ kind, atMs }) => kind === 'stop' && atMs > endMs - shutdownMs);
-    return stop === undefined ? endMs : Math.max(this.overview.startMs, stop.atMs - 1);
+    const ends = this.spans.filter(({ kind }) => kind === 'leaving' || kind === 'stopped');
+    let shutdownMs = endMs + 1;
+    let hasStoppedPeer = false;
+    for (const { kind, node, fromMs } of ends.sort((a, b) => b.fromMs - a.fromMs)) {
+      // The other peers ran on after this end, so it belongs to the story and not to the shutdown.
+      const isNoticed = (mark: Mark) =>
+        mark.kind === 'report' &&
+        mark.other === node &&
+        fromMs < mark.atMs &&
+        mark.atMs < shutdownMs;
+      if (hasStoppedPeer && (kind === 'leaving' || this.marks.some(isNoticed))) break;
+      if (shutdownMs - fromMs > shutdownPauseMs) break;
+      hasStoppedPeer ||= kind === 'stopped' && this.roles.get(node) === 'peer';
+      shutdownMs = fromMs;
+    }
+    return Math.max(startMs, shutdownMs - 1);
   }
 
   /** The times in which a node was not running. */
@@ -106,7 +125,7 @@ export class Network {
   }
 
   stateAt(atMs: number): NetworkState {
-    const all = new Map(this.nodes.map(({ name, role }) => [name, newState(name, role)]));
+    const all = new Map(this.nodes.map((node) => [node.name, newState(node)]));
     const present = new Set<string | undefined>();
     const relations: Span[] = [];
     const listings: Span[] = [];
@@ -136,8 +155,8 @@ export class Network {
         node.cutFrom.add(otherName);
         other.cutFrom.add(name);
       }
-      // The log of a dead node still has its last neighbors.
-      if (node.life !== 'running') continue;
+      // The log of a dead node still has its last neighbors, and a leaving peer has none.
+      if (node.life !== 'running' || other.life === 'leaving') continue;
       present.add(otherName);
       // A neighbor keeps its strikes against a restarted peer until the next answer.
       const isOutdated = other.life === 'running' && fromMs < other.sinceMs;
@@ -159,6 +178,11 @@ export function isUp({ life }: NodeState): boolean {
   return life === 'running' || life === 'no log';
 }
 
+/** Whether a node has ended in good order, or is about to. */
+export function hasEndedInOrder({ life }: NodeState): boolean {
+  return life === 'leaving' || life === 'left' || life === 'stopped';
+}
+
 /** The peers on the list of a seed. */
 export function listedPeers({ list }: NodeState): string[] {
   return [...list.keys()].filter((peer) => list.get(peer));
@@ -168,7 +192,7 @@ export function listedPeers({ list }: NodeState): string[] {
 export function lifeText(network: Network, { life, sinceMs, hasGap }: NodeState): string {
   if (life === 'no log') return 'unknown: no log';
   if (life === 'running') return hasGap ? 'running, partly unknown' : life;
-  const word = life === 'killed' || life === 'stopped' ? 'at' : 'since';
+  const word = life === 'killed' || life === 'stopped' || life === 'left' ? 'at' : 'since';
   return `${life} ${word} ${network.timeOf(sinceMs)}`;
 }
 
@@ -180,10 +204,9 @@ function isLife(kind: Span['kind']): kind is LifeKind {
   return (lifeKinds as readonly string[]).includes(kind);
 }
 
-function newState(name: string, role: NodeRole): NodeState {
+function newState(node: NodeInfo): NodeState {
   return {
-    name,
-    role,
+    ...node,
     life: 'no log',
     sinceMs: 0,
     hasGap: false,

@@ -29,6 +29,8 @@ export type PackedLine = readonly [
   /** Empty if it is the ID. */
   place: string,
   text: string,
+  /** Empty for none. */
+  note: string,
 ];
 
 /** Unpacks a run when it is first asked for. */
@@ -53,9 +55,9 @@ async function unpack(base64: string) {
   const { raw, aligned = raw, lines } = (await new Response(json).json()) as PackedRun;
   const index = new LineIndex();
   const texts = new MemoryTexts();
-  for (const [atMs, , kind, node, other, message, id, place, text] of lines) {
+  for (const [atMs, , kind, node, other, message, id, place, text, note] of lines) {
     index.add({ atMs, kind, node, other, message: message < 0 ? undefined : message });
-    texts.add({ id, place: place || id, text });
+    texts.add({ id, place: place || id, text, note: note || undefined });
   }
   const alignedTimes = lines.map(([atMs, aheadMs]) => atMs - aheadMs);
   return {

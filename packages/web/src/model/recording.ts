@@ -75,6 +75,7 @@ export class Recording {
           name: node.name,
           role: node.role,
           hasLog: node.lastRow !== undefined,
+          isVoting: node.isVoting,
         }),
       ),
       spans: this.spansSince(sinceRow, times),

@@ -1,6 +1,6 @@
 /** All that the page can ask for, from a server or from the data in its own file. */
 import type { NodeRole } from '@hearsay/common/address';
-import type { EventKind } from './network-event.js';
+import type { EventKind, NetworkEvent } from './network-event.js';
 
 export interface Source {
   overview(query: OverviewQuery): Promise<Overview>;
@@ -72,9 +72,19 @@ export interface NodeInfo {
   readonly role: NodeRole;
   /** Otherwise it is known only from the lines of others. */
   readonly hasLog: boolean;
+  /** Whether it is a seed that decides by majority. */
+  readonly isVoting: boolean;
 }
 
-export const lifeKinds = ['running', 'suspended', 'silent', 'stopped', 'killed'] as const;
+export const lifeKinds = [
+  'running',
+  'suspended',
+  'silent',
+  'leaving',
+  'left',
+  'stopped',
+  'killed',
+] as const;
 export type LifeKind = (typeof lifeKinds)[number];
 
 /** A state of `node` during `[fromMs, toMs)`, by its own clock. */
@@ -89,14 +99,12 @@ export interface Span {
 }
 
 /** An event on the timeline. */
-export interface Mark {
-  readonly kind: EventKind;
-  readonly atMs: number;
+export interface Mark
+  extends Pick<
+    NetworkEvent,
+    'kind' | 'atMs' | 'node' | 'other' | 'count' | 'reason' | 'reporter' | 'stamp' | 'from'
+  > {
   readonly line: string;
-  readonly node: string;
-  readonly other?: string | undefined;
-  readonly count?: number | undefined;
-  readonly reason?: string | undefined;
   /** Of a strike or report: when `node` last heard from `other`. Without a line it is an estimate. */
   readonly heard?: { readonly atMs: number; readonly line?: string } | undefined;
 }
@@ -127,6 +135,8 @@ export interface LineText {
   /** File and line number, or what the lab saw. */
   readonly place: string;
   readonly text: string;
+  /** What has happened, in plain words, if the line only sounds like a problem. */
+  readonly note?: string | undefined;
 }
 
 export interface Line extends LineText {

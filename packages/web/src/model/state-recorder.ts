@@ -4,7 +4,7 @@
  */
 import type { NodeRole } from '@hearsay/common/address';
 import type { LineIndex } from './line-index.js';
-import { type EventKind, type NetworkEvent, noNode } from './network-event.js';
+import { type EventKind, isRefutation, type NetworkEvent, noNode } from './network-event.js';
 import { type Sign, Silences } from './silences.js';
 import type { LifeKind, Span } from './source.js';
 
@@ -19,10 +19,11 @@ export interface RowSpan {
   changedRow: number;
 }
 
-export interface RowMark extends Pick<NetworkEvent, 'kind' | 'count' | 'reason'> {
+export interface RowMark
+  extends Pick<NetworkEvent, 'kind' | 'count' | 'reason' | 'reporter' | 'stamp' | 'from'> {
   readonly row: number;
   readonly heardRow: number | undefined;
-  /** Of a first strike: the time since the last request that was answered. */
+  /** Of a first strike in a log without answers: the time since the last answered request. */
   readonly unansweredMs: number | undefined;
 }
 
@@ -32,7 +33,7 @@ type Relation = 'neighbor' | 'strike' | 'listed' | 'cut';
 const nodesMax = 20_000;
 /** Spans and marks together. The page holds them all. */
 const factsMax = 500_000;
-const reasonCharactersMax = 200;
+const textCharactersMax = 200;
 
 const unmarkedKinds: ReadonlySet<EventKind> = new Set([
   'link',
@@ -57,6 +58,8 @@ export class RecordedNode {
   life: RowSpan | undefined;
   unknown: RowSpan | undefined;
   livenessIntervalMs: number | undefined;
+  logsAnswers = false;
+  isVoting = false;
   /** By the number of a name: the last row with a message from there. */
   readonly heardRows = new Map<number, number>();
   readonly open: Record<Relation, Map<string, RowSpan>> = {
@@ -91,6 +94,8 @@ export class StateRecorder {
     if (node === undefined) return event.kind === 'fault' ? this.mark(event) : undefined;
     node.role = event.role ?? node.role;
     this.updateLife(node, event);
+    if (event.kind === 'answer' || event.kind === 'start')
+      node.logsAnswers = event.kind === 'answer';
     const other = this.index.others[row] as number;
     // A Hearsay peer logs a link once the neighbor has answered; the lab may know of one earlier.
     const isAnswered = event.kind === 'link' && node.livenessIntervalMs !== undefined;
@@ -100,7 +105,7 @@ export class StateRecorder {
     node.lastRow = row;
   }
 
-  private updateLife(node: RecordedNode, { kind, durationMs }: NetworkEvent): void {
+  private updateLife(node: RecordedNode, { kind, durationMs, isVoting }: NetworkEvent): void {
     const { life, lastRow } = node;
     if (kind === 'start' && life?.kind === 'running')
       this.silences.addCrash(lastRow as number, this.row);
@@ -111,7 +116,9 @@ export class StateRecorder {
       this.setKnown(node, true);
     }
     if (kind === 'start') node.livenessIntervalMs = durationMs;
-    if (kind === 'stop') this.setLife(node, 'stopped');
+    if (isVoting !== undefined) node.isVoting = isVoting;
+    if (kind === 'stop') this.setLife(node, life?.kind === 'leaving' ? 'left' : 'stopped');
+    else if (kind === 'leave') this.setLife(node, 'leaving');
     else if (kind === 'kill') this.setLife(node, 'killed');
     else if (kind === 'suspend') this.setLife(node, 'suspended');
     else if (kind === 'start' || kind === 'resume' || life === undefined)
@@ -145,11 +152,13 @@ export class StateRecorder {
   private noteSignOfLife(node: RecordedNode, event: NetworkEvent, other: string): void {
     const { kind, count, reason } = event;
     const { silences, row } = this;
-    const answers = kind === 'refusal' && reason === 'it answers';
-    if (kind === 'link' || kind === 'register' || answers) silences.observe(other, row, 'alive');
+    // A live peer that a seed removes without a probe logs at once that it has lost this seed.
+    const isFoundSilent = kind === 'remove' && (reason === 'silent' || reason === 'reported');
+    if (kind === 'link' || kind === 'register' || isRefutation(event))
+      silences.observe(other, row, 'alive');
     else if (kind === 'strike' && count === 1)
       silences.observe(other, row, 'silent', unansweredMsOf(node, event));
-    else if (kind === 'remove' && reason === 'silent') silences.observe(other, row, 'silent');
+    else if (isFoundSilent) silences.observe(other, row, 'silent');
     else if (kind === 'doubt') silences.observe(other, row, seedSigns.get(reason) ?? 'unreachable');
   }
 
@@ -231,16 +240,22 @@ export class StateRecorder {
     span.changedRow = this.row;
   }
 
-  private mark({ kind, count, reason }: NetworkEvent, node?: RecordedNode): void {
+  private mark(
+    { kind, count, reason, reporter, stamp, from }: NetworkEvent,
+    node?: RecordedNode,
+  ): void {
     if (!this.hasRoom()) return;
     const { row } = this;
     const isAccusation = kind === 'strike' || kind === 'report';
     this.marks.push({
       kind,
       row,
-      unansweredMs: node && unansweredMsOf(node, { kind, count }),
+      unansweredMs: node?.logsAnswers === false ? unansweredMsOf(node, { kind, count }) : undefined,
       count: kind === 'strike' ? count : undefined,
-      reason: structuredClone(reason?.slice(0, reasonCharactersMax)),
+      reason: shortCopyOf(reason),
+      reporter: shortCopyOf(reporter),
+      stamp: shortCopyOf(stamp),
+      from: shortCopyOf(from),
       heardRow: isAccusation ? node?.heardRows.get(this.index.others[row] as number) : undefined,
     });
   }
@@ -252,7 +267,12 @@ export class StateRecorder {
   }
 }
 
-/** Answers are not logged. A first strike comes two intervals after the last answered request. */
+/** A slice of a line would keep the whole line in memory. */
+function shortCopyOf(text: string | undefined): string | undefined {
+  return text && structuredClone(text.slice(0, textCharactersMax));
+}
+
+/** A first strike comes two intervals after the last answered request. */
 function unansweredMsOf(
   { livenessIntervalMs }: RecordedNode,
   { kind, count }: Pick<NetworkEvent, 'kind' | 'count'>,

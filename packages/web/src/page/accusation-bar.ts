@@ -1,17 +1,35 @@
 /** Shows an accusation as one bar: last answer, strikes, report, and what each seed did. */
-import { type Accusation, judge } from '../model/accusation.js';
+import { type Accusation, decisionsOf, judge, originOf, reportOf } from '../model/accusation.js';
 import type { Network } from '../model/network.js';
-import { compareSeeds, seedsOf } from '../model/seed-lists.js';
-import type { Mark } from '../model/source.js';
 import { type Child, h } from './dom.js';
 import { listOf, nodeButton, terms, timeButton } from './parts.js';
 
 export function accusationBar(network: Network, accusation: Accusation): Child {
   const { peer, marks } = accusation;
-  const { verdict, text, lead } = judge(network, accusation);
+  const { verdict, text } = judge(network, accusation);
+  const glyph = (kind: string) => h('span', { class: `glyph ${kind}` });
+  const decisions = decisionsOf(network, accusation).map(
+    ({ seed, mark, text }): [string, Child] => [
+      network.titleOf(seed),
+      [mark?.kind === 'remove' && glyph('remove'), mark && [timeButton(network, mark), ' '], text],
+    ],
+  );
+  const tone =
+    verdict === 'right' || verdict === 'left' ? 'pass' : verdict === 'false' ? 'fail' : 'unknown';
+  const section = (...parts: Child[]) =>
+    h('section', { class: 'accusation' }, h('h2', { class: tone }, text), parts);
+  if (verdict === 'left') return section(terms(decisions));
+  const report = reportOf(accusation);
+  const origin = originOf(network, accusation);
+  // No log has the answers and strikes of this reporter, so a bar would be empty.
+  if (report !== undefined && origin !== undefined)
+    return section(
+      h('p', {}, origin),
+      terms([['report', [glyph('report'), timeButton(network, report)]], ...decisions]),
+    );
   // The bar follows the first reporter; the others count their own strikes.
+  const lead = report ?? marks.find(({ kind }) => kind === 'strike');
   const strikes = marks.filter(({ kind, node }) => kind === 'strike' && node === lead?.node);
-  const report = lead?.kind === 'report' ? lead : undefined;
   const reporters = new Set(marks.filter(({ kind }) => kind === 'report').map(({ node }) => node));
   // The first strike has the best estimate.
   const heard = (strikes[0] ?? lead)?.heard;
@@ -19,7 +37,6 @@ export function accusationBar(network: Network, accusation: Accusation): Child {
     heard?.line === undefined
       ? heard && `about ${network.timeOf(heard.atMs)}`
       : timeButton(network, { ...heard, line: heard.line });
-  const decisions = decisionsOf(network, accusation);
   const removals = marks.filter(({ kind }) => kind === 'remove');
   const steps = [
     ...(heard ? [{ ...heard, kind: 'answer' }] : []),
@@ -31,13 +48,7 @@ export function accusationBar(network: Network, accusation: Accusation): Child {
   const [fromMs, toMs] = [Math.min(...times), Math.max(...times)];
   const percentOf = (atMs: number) =>
     100 * Math.min(1, Math.max(0, (atMs - fromMs) / (toMs - fromMs || 1)));
-  const glyph = (kind: string) => h('span', { class: `glyph ${kind}` });
-  const tone =
-    verdict === 'right' || verdict === 'left' ? 'pass' : verdict === 'false' ? 'fail' : 'unknown';
-  return h(
-    'section',
-    { class: 'accusation' },
-    h('h2', { class: tone }, text),
+  return section(
     h(
       'div',
       { class: 'bar', 'aria-hidden': true },
@@ -66,39 +77,7 @@ export function accusationBar(network: Network, accusation: Accusation): Child {
           reporters.size > 1 && `, then by ${reporters.size - 1} more`,
         ],
       ],
-      ...decisions.map(([seed, mark, said]): [string, Child] => [
-        network.titleOf(seed),
-        [
-          mark?.kind === 'remove' && glyph('remove'),
-          mark && [timeButton(network, mark), ' '],
-          said,
-        ],
-      ]),
+      ...decisions,
     ]),
   );
-}
-
-/** For each seed: the line in which it decided, and the decision. */
-function decisionsOf(network: Network, { peer, marks }: Accusation) {
-  const state = network.stateAt((marks.at(-1) as Mark).atMs);
-  const { entries = [] } = compareSeeds(state).find((row) => row.peer === peer) ?? {};
-  return seedsOf(state).map(({ name }, index): [string, Mark | undefined, string] => {
-    const own = marks.filter(({ node }) => node === name);
-    const removal = own.find(({ kind }) => kind === 'remove');
-    if (removal !== undefined) return [name, removal, `removed it${reasonText(removal)}`];
-    const refusal = own.find(({ kind }) => kind === 'refusal');
-    if (refusal !== undefined) return [name, refusal, `refused: ${refusal.reason ?? 'no reason'}`];
-    const said = {
-      listed: 'still listed it',
-      removed: 'no longer listed it',
-      absent: 'did not list it',
-      unknown: 'unknown',
-      down: 'was down',
-    };
-    return [name, undefined, said[entries[index] ?? 'absent']];
-  });
-}
-
-function reasonText({ reason = 'reported' }: Mark): string {
-  return reason === 'reported' ? '' : `: ${reason}`;
 }

@@ -1,6 +1,6 @@
 /** Describes what is selected: a verdict, a line, its message, a node, and the accusation of it. */
 import { pluralize } from '@hearsay/common/pluralize';
-import type { Accusation } from '../model/accusation.js';
+import { type Accusation, reportOf } from '../model/accusation.js';
 import {
   lifeText,
   listedPeers,
@@ -60,9 +60,8 @@ function accusationFor({
   const hasBegun = ({ marks }: Accusation) => (marks[0] as Mark).atMs <= atMs;
   const name = selected === undefined ? view.node : selected.other || selected.node;
   const own = accusations.filter(({ peer }) => peer === name);
-  const isReported = ({ marks }: Accusation) => marks.some(({ kind }) => kind === 'report');
   if (view.line === '' && view.node === '' && verdict === undefined)
-    return accusations.findLast((one) => hasBegun(one) && isReported(one));
+    return accusations.findLast((one) => hasBegun(one) && reportOf(one) !== undefined);
   return own.findLast(hasBegun) ?? (view.line === '' ? own[0] : undefined);
 }
 

@@ -1,6 +1,7 @@
 /** Draws the network at one moment: seeds in a row, and below them the peers with their links. */
 import { isWorking, partsOf } from '../model/headline.js';
 import {
+  hasEndedInOrder,
   isUp,
   listedPeers,
   type Network,
@@ -51,7 +52,7 @@ export function mapPicture(content: MapContent, size: Size): MapPicture {
           ...chosen,
           ...nodes.filter(({ role }) => role === 'seed'),
           ...nodes
-            .filter((node) => isOdd(node) && node.life !== 'stopped')
+            .filter((node) => isOdd(node) && !hasEndedInOrder(node))
             .slice(0, problemLabelsMax),
           ...(layout.size <= symbolsMax ? nodes.filter(isNear) : []),
         ];
@@ -85,8 +86,9 @@ export function mapPicture(content: MapContent, size: Size): MapPicture {
   return { ...size, shapes, places: new Map([...places].filter(([name]) => state.has(name))) };
 }
 
-function lookOf({ name, life, hasGap }: NodeState, apart: ReadonlySet<string>): Look {
-  if (life === 'stopped') return 'stopped';
+function lookOf(node: NodeState, apart: ReadonlySet<string>): Look {
+  const { name, life, hasGap } = node;
+  if (hasEndedInOrder(node)) return 'stopped';
   if (life !== 'running' && life !== 'no log') return 'crossed';
   return life === 'no log' || hasGap ? 'unknown' : apart.has(name) ? 'hollow' : 'filled';
 }
@@ -188,7 +190,7 @@ function legendItems(
     symbol('peer', 'filled'),
     looks.has('hollow') && symbol('cut off from the largest part', 'hollow'),
     looks.has('crossed') && symbol('dead or silent', 'crossed'),
-    looks.has('stopped') && symbol('stopped', 'stopped'),
+    looks.has('stopped') && symbol('stopped or left', 'stopped'),
     looks.has('unknown') && symbol('unknown', 'unknown'),
     hasLists && dashed('on the list', 'seed', [2, 3]),
     nodes.some(isFailing) && dashed('no answer', 'fail', [5, 4]),

@@ -3,13 +3,14 @@
 import { partsOf } from '../model/headline.js';
 import { matcherFor } from '../model/line-texts.js';
 import {
+  hasEndedInOrder,
   lifeText,
   listedPeers,
   type Network,
   type NetworkState,
   type NodeState,
 } from '../model/network.js';
-import { compareSeeds, type ListEntry, seedsOf } from '../model/seed-lists.js';
+import { agreementOf, compareSeeds, type ListEntry, seedsOf } from '../model/seed-lists.js';
 import { type Line, verdictsByWeight } from '../model/source.js';
 import { type Child, h } from './dom.js';
 import { lineItem, nodeButton, verdictBadge } from './parts.js';
@@ -92,7 +93,7 @@ function nodeTable({ view }: Session, network: Network, state: NetworkState): Ch
     .map((node) => ({
       node,
       text: stateText(node),
-      isOdd: node.life !== 'running' || node.strikes.size > 0,
+      isOdd: !hasEndedInOrder(node) && (node.life !== 'running' || node.strikes.size > 0),
     }))
     .filter(({ node, text }) => matches(`${node.role} ${node.name} ${text}`));
   return table(['node', 'state', 'neighbors or list'], rows, ({ node, text }) => [
@@ -112,12 +113,13 @@ const entrySymbols: Readonly<Record<ListEntry, readonly [symbol: string, meaning
 
 function seedGrid({ view }: Session, network: Network, state: NetworkState): Child {
   const matches = matcherFor(view.filter);
-  const rows = compareSeeds(state)
-    .map((row) => ({ ...row, isOdd: row.problem !== undefined }))
-    .filter(({ peer, problem = '' }) => matches(`${peer} ${problem}`));
+  const rows = compareSeeds(state).filter(({ peer, problem = '' }) =>
+    matches(`${peer} ${problem}`),
+  );
   const seeds = seedsOf(state).map(({ name }) => network.labelOf(name));
   const key = Object.values(entrySymbols).map((entry) => entry.join('\u00a0'));
   return [
+    h('p', { class: 'agreement' }, agreementOf(network, state)),
     table(['peer', ...seeds, 'difference'], rows, ({ peer, entries, problem }) => [
       h('th', { scope: 'row' }, nodeButton(network, peer, network.labelOf(peer))),
       entries.map((entry) => {
@@ -126,7 +128,7 @@ function seedGrid({ view }: Session, network: Network, state: NetworkState): Chi
       }),
       h('td', {}, problem),
     ]),
-    nothing(`${key.join(', ')}. A peer registers with a majority of the seeds, not with all.`),
+    nothing(key.join(', ')),
   ];
 }
 

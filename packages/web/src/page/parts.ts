@@ -36,11 +36,13 @@ export function verdictBadge({ verdict }: Verdict): Child {
 }
 
 /** A line in a list, without the parts that only take room. */
-export function lineItem(network: Network, line: Line, isSelected: boolean, note?: Child): Child {
+export function lineItem(network: Network, line: Line, isSelected: boolean, badge?: Child): Child {
   const logged = /^\S+Z \[\w+ \S+\] (.*)$/.exec(line.text)?.[1]?.replace(/ hash=\w+/, '');
   const isOfLog = line.place === line.id;
   const writer = line.node === '' ? 'simulator' : network.titleOf(line.node);
-  const [source, text] = isOfLog ? [writer, logged ?? line.text] : [line.place, line.text];
+  const [source, text] = isOfLog
+    ? [writer, line.note ?? logged ?? line.text]
+    : [line.place, line.text];
   return h(
     'li',
     { class: line.isLater === true && 'later' },
@@ -48,7 +50,7 @@ export function lineItem(network: Network, line: Line, isSelected: boolean, note
       'button',
       { 'data-line': line.id, 'aria-current': isSelected },
       h('span', { class: 'time' }, network.timeOf(line.atMs, 3)),
-      h('span', {}, note, h('i', {}, source), ' ', text),
+      h('span', {}, badge, h('i', {}, source), ' ', text),
     ),
   );
 }

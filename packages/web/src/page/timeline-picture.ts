@@ -1,7 +1,7 @@
 /** Draws the whole time: the density of gossip, marks of events above it, and the moment. */
 import { axisTicks } from '../axis-ticks.js';
 import type { Network } from '../model/network.js';
-import type { EventKind } from '../model/network-event.js';
+import { type EventKind, forwarded, isRefutation } from '../model/network-event.js';
 import type { Mark } from '../model/source.js';
 import type { Point } from './layout.js';
 import {
@@ -49,9 +49,12 @@ const death = symbol('dead or silent', 0, (at) => ({
   stroke: 'fail',
   width: 2,
 }));
+const stop = symbol('stop', 0, (at) => ({ path: cross(at, 3), stroke: 'soft' }));
+const report = symbol('report', 1, (at) => ({ path: polygon(at, 5, corners.down), fill: 'fail' }));
 const symbols: Partial<Record<EventKind, MarkSymbol>> = {
   start,
-  stop: symbol('stop', 0, (at) => ({ path: cross(at, 3), stroke: 'soft' })),
+  leave: stop,
+  stop,
   kill: death,
   suspend: death,
   resume: start,
@@ -64,7 +67,8 @@ const symbols: Partial<Record<EventKind, MarkSymbol>> = {
     stroke: 'fail',
     width: 1.5,
   })),
-  report: symbol('report', 1, (at) => ({ path: polygon(at, 5, corners.down), fill: 'fail' })),
+  report,
+  arrival: report,
   remove: symbol('removal', 2, (at) => ({ path: square(at, 4), fill: 'seed' })),
   refusal: symbol('report refused', 2, (at) => ({ path: circle(at, 3.5), stroke: 'ink' })),
 };
@@ -115,11 +119,18 @@ export function timelinePicture(network: Network, atMs: number, size: Size): Tim
   return { ...size, shapes, places, timeAt };
 }
 
+function isWorthDrawing(mark: Mark): boolean {
+  const { kind, node, other, reporter = node, reason } = mark;
+  // Most refusals only say that another seed was first.
+  if (kind === 'refusal') return isRefutation(mark);
+  // A peer that leaves reports itself.
+  return symbols[kind] !== report || (reporter !== other && reason !== forwarded);
+}
+
 /** With the moments at which a node fell silent, which no line states. */
 function marksOf({ marks, overview }: Network): Mark[] {
   return [
-    // Most refusals only say that another seed was first.
-    ...marks.filter(({ kind, reason }) => kind !== 'refusal' || reason === 'it answers'),
+    ...marks.filter(isWorthDrawing),
     ...overview.silences.map(
       ({ node, fromMs }): Mark => ({ kind: 'kill', node, atMs: fromMs, line: '' }),
     ),

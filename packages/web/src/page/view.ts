@@ -13,7 +13,7 @@ export interface View {
   /** Undefined: the verdicts if there are any, or else the nodes. */
   tab: Tab | undefined;
   isAligned: boolean;
-  /** Whether the list of events includes gossip and status lines. */
+  /** Whether the list of events includes gossip, liveness and status lines. */
   showsAll: boolean;
 }
 

@@ -1,5 +1,7 @@
 /** Finds the text of a row in its log file. Only the places of blocks are kept in memory. */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { parseLogLine } from '@hearsay/common/log/log-line';
+import { noteFor } from '@hearsay/common/log/severity';
 import { rangeAt } from '../model/line-index.js';
 import { type LineTexts, matcherFor } from '../model/line-texts.js';
 import type { LineText } from '../model/source.js';
@@ -48,8 +50,11 @@ export class FileTexts implements LineTexts {
     const line = this.cache.get(block)?.[row - block.fromRow] ?? '(no longer in the file)';
     const text = line.length > shownCharactersMax ? `${line.slice(0, shownCharactersMax)}…` : line;
     const id = this.idOf(row);
+    const entry = parseLogLine(text);
+    const note = entry.ok ? noteFor(entry.value.record) : undefined;
     // A slice would keep its whole block in memory.
-    return { id, place: id, text: structuredClone(escapeControlCharacters(text)) };
+    const copyOf = (slice: string) => structuredClone(escapeControlCharacters(slice));
+    return { id, place: id, text: copyOf(text), note: note && copyOf(note) };
   }
 
   search(filter: string): (row: number) => boolean {

@@ -1,13 +1,24 @@
 /** Turns the lines of a node's log, and of the simulator's story, into events. */
-import type { NodeRole } from '@hearsay/common/address';
+import { formatEndpoint, type NodeRole } from '@hearsay/common/address';
 import { type LogEntry, parseLogLine } from '@hearsay/common/log/log-line';
-import { isEventName } from '@hearsay/common/log/records';
-import { warningEvents } from '@hearsay/common/log/severity';
-import { type NetworkEvent, noNode } from '../model/network-event.js';
+import { isEventName, type RecordOf } from '@hearsay/common/log/records';
+import { severityOf } from '@hearsay/common/log/severity';
+import { decode } from '@hearsay/common/protocol/codec';
+import { forwarded, type NetworkEvent, noNode } from '../model/network-event.js';
 
-/** Nine of ten lines; the general parser is too slow for millions of them. */
-const receiptPattern =
-  /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d{3})Z \[peer ([\d.:]{1,21})\] gossip-received message=[!#-[\]-~]+ hash=([0-9a-f]{13})[0-9a-f]* from=([\d.:]{1,21})$/;
+type Meaning = Omit<NetworkEvent, 'atMs' | 'node'>;
+
+/** Nine of ten lines are of these forms; the general parser is too slow for millions of them. */
+const routineForms = [
+  /gossip-received message=[!#-[\]-~]+ hash=([0-9a-f]{13})[0-9a-f]* from=([\d.:]{1,21})/,
+  /liveness-received message="Liveness Reply:[\d.:]+" from=([\d.:]{1,21})/,
+  /liveness-(?:sent|received) message="Liveness Re(?:quest|ply):[\d.:]+" (?:to|from)=[\d.:]+/,
+  /ml-entry hash=[0-9a-f]+ message=[!#-[\]-~]+ sentTo=(?:""|[\d.:,]+) row=\d+ from=[\d.:]+/,
+];
+const routinePattern = new RegExp(
+  String.raw`^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d{3})Z \[peer ([\d.:]{1,21})\] ` +
+    `(?:${routineForms.map(({ source }) => source).join('|')})$`,
+);
 /** The time, the node and the event of a text line. */
 const headPattern = /^(\S{24}) \[(seed|peer) (\S{1,100})\] ([a-z-]+) \w+=/;
 const nameCharactersMax = 100;
@@ -17,13 +28,22 @@ let lastSecondMs = 0;
 
 /** Undefined if the line is not from a Hearsay node, or is damaged. */
 export function eventOfLogLine(line: string): NetworkEvent | undefined {
-  const receipt = receiptPattern.exec(line);
-  if (receipt === null) return parseEvent(line.trimEnd());
-  const [, second = '', ms, node = '', hash = '', other] = receipt;
+  const routine = routinePattern.exec(line);
+  if (routine === null) return parseEvent(line.trimEnd());
+  const [, second = '', ms, node = '', hash, sender, responder] = routine;
   if (second !== lastSecond) [lastSecond, lastSecondMs] = [second, Date.parse(`${second}Z`)];
   if (Number.isNaN(lastSecondMs)) return undefined;
   const atMs = lastSecondMs + Number(ms);
-  return { atMs, node, role: 'peer', kind: 'receive', other, message: messageKeyOf(hash) };
+  if (hash !== undefined)
+    return {
+      atMs,
+      node,
+      role: 'peer',
+      kind: 'receive',
+      other: sender,
+      message: messageKeyOf(hash),
+    };
+  return { atMs, node, role: 'peer', kind: responder ? 'answer' : 'other', other: responder };
 }
 
 /** The same for the start of a line that is too long to read. */
@@ -46,12 +66,14 @@ function parseEvent(line: string): NetworkEvent | undefined {
   return names.some(({ length }) => length > nameCharactersMax) ? undefined : event;
 }
 
-function meaningOf({ record }: LogEntry, role: NodeRole): Omit<NetworkEvent, 'atMs' | 'node'> {
+function meaningOf({ record }: LogEntry, role: NodeRole): Meaning {
   switch (record.event) {
     case 'seed-started':
-      return { kind: 'start', count: record.process };
+      return { kind: 'start', count: record.process, isVoting: record.decide === 'majority' };
     case 'peer-started':
       return { kind: 'start', count: record.process, durationMs: record.livenessIntervalMs };
+    case 'left':
+      return { kind: 'leave' };
     case 'stopped':
       return { kind: 'stop' };
     case 'woke-late':
@@ -66,11 +88,18 @@ function meaningOf({ record }: LogEntry, role: NodeRole): Omit<NetworkEvent, 'at
     case 'listed':
       return { kind: 'add', other: record.peer };
     case 'removed':
-      return { kind: 'remove', other: record.peer, reason: record.reason };
-    case 'report-refused':
-      return { kind: 'refusal', other: record.peer, reason: record.reason };
+      return {
+        kind: 'remove',
+        other: record.peer,
+        reason: record.reason,
+        reporter: record.reporter,
+      };
+    case 'report-refused': {
+      const { peer: other, reason, reporter, from } = record;
+      return { kind: 'refusal', other, reason, reporter, from };
+    }
     case 'dead-reported':
-      return { kind: role === 'peer' ? 'report' : 'note', other: record.peer };
+      return meaningOfReport(record, role);
     case 'seed-status':
       return { kind: 'status', peers: record.peers, count: record.listed };
     case 'peer-status':
@@ -81,6 +110,10 @@ function meaningOf({ record }: LogEntry, role: NodeRole): Omit<NetworkEvent, 'at
       return { kind: 'unlink', other: record.neighbor };
     case 'ping':
       return { kind: 'answer', other: record.neighbor };
+    case 'liveness-received':
+      return /^ *Liveness +Reply/.test(record.message)
+        ? { kind: 'answer', other: record.from }
+        : { kind: 'other' };
     case 'strike':
       return { kind: 'strike', other: record.neighbor, count: record.strikes };
     case 'gossip-made':
@@ -88,15 +121,24 @@ function meaningOf({ record }: LogEntry, role: NodeRole): Omit<NetworkEvent, 'at
     case 'gossip-received':
       return { kind: 'receive', other: record.from, message: messageKeyOf(record.hash) };
     default:
-      return { kind: warningEvents.has(record.event) || isNews(record.event) ? 'note' : 'other' };
+      return { kind: severityOf(record) !== 'normal' || isNews(record.event) ? 'note' : 'other' };
   }
+}
+
+function meaningOfReport(record: RecordOf<'dead-reported'>, role: NodeRole): Meaning {
+  const { peer: other, message, from } = record;
+  const decoded = decode(message);
+  const report = decoded.ok && decoded.value.kind === 'dead-node' ? decoded.value : undefined;
+  if (role === 'peer') return { kind: 'report', other, stamp: report?.timestamp };
+  if (report === undefined) return { kind: 'note', other };
+  const reporter = formatEndpoint(report.reporterIp, report.reporterPort);
+  const reason = report.isForwarded || report.isTagged ? forwarded : undefined;
+  return { kind: 'arrival', other, reason, reporter, stamp: report.timestamp, from };
 }
 
 function isNews(event: string): boolean {
   return (
-    /^(file-(got|missed)|clock-differs|unreachable|key-refused|cut-off|shut-out|left)$/.test(
-      event,
-    ) ||
+    /^(file-(got|missed)|clock-differs|unreachable|cut-off|shut-out)$/.test(event) ||
     /^(voted|certified|voter-present|suspected|witness-answered|published|query-ended)$/.test(event)
   );
 }

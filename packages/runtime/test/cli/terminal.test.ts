@@ -54,7 +54,7 @@ test.each([
   for (const character of typed) prompt.write(character);
   const logLines = ['first line', 'second line', 'third line'];
   for (const text of logLines) screen.print(`${text}\n`);
-  const shown = renderTerminal(`${out.read()}`);
+  const shown = renderTerminal(`${out.read(out.readableLength)}`);
   prompt.close();
   expect(shown.slice(0, 3)).toEqual(logLines);
   expect(

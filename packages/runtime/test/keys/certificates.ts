@@ -60,9 +60,13 @@ export async function createForgedCertificate(): Promise<TestCertificate> {
  */
 export async function createStolenCertificate(): Promise<TestCertificate> {
   const [victim, thief] = [await createTestCertificate('EC'), await createTestCertificate('EC')];
-  const theirs = createPrivateKey(victim.key).export({ format: 'jwk' });
-  const { d } = createPrivateKey(thief.key).export({ format: 'jwk' }) as { d: string };
-  const claimed = createPrivateKey({ key: { ...theirs, d }, format: 'jwk' });
+  const [theirs, own] = [victim, thief].map(({ key }) =>
+    createPrivateKey(key).export({ type: 'sec1', format: 'der' }),
+  ) as [Buffer, Buffer];
+  // The public key is the end of this format.
+  const publicBytes = 65;
+  const key = Buffer.concat([own.subarray(0, -publicBytes), theirs.subarray(-publicBytes)]);
+  const claimed = createPrivateKey({ key, type: 'sec1', format: 'der' });
   return { key: toPem(claimed), cert: victim.cert };
 }
 

@@ -121,7 +121,7 @@ describe('a log file that cannot be written causes one warning, and the node kee
       /^cannot write the log file .*peerlog_6001\.txt \(ENOSPC.*will retry/,
     );
     // The link is kept, and the screen is not affected.
-    expect(`${printed.read()}`.split('\n')).toHaveLength(21);
+    expect(`${printed.read(printed.readableLength)}`.split('\n')).toHaveLength(21);
   });
 
   test.runIf(existsSync('/dev/full'))('when the disk is full only at the end', async () => {

@@ -172,7 +172,9 @@ test('the refusal names a scale if the assignment has one, and a file that is mi
 });
 
 test('the lab names the students with a grade of 0, and the lines that it leaves out', () => {
-  const loaded = readWorksheet(Buffer.from(linesOf('sep=,', 'Title', header, maria, jun, 'End')));
+  const loaded = readWorksheet(
+    Buffer.from(linesOf('sep=,', 'Title', header, maria, jun, 'End', ' ', ',,')),
+  );
   if (!loaded.ok) throw new Error(loaded.error);
   const rows = [
     { ...rowOf(sampleGrade('Garcia Maria')), open: 0 },

@@ -191,7 +191,7 @@ export class Session {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  /** The environment of a person who has set nothing but where config and logs are. */
+  /** The environment of a person who has set nothing but where config, logs and sockets are. */
   private environment(): NodeJS.ProcessEnv {
     const set = Object.entries(process.env).filter(([name]) => !/^HEARSAY_|_COLOR$/.test(name));
     return {
@@ -200,6 +200,7 @@ export class Session {
       NO_COLOR: '1',
       HEARSAY_CONFIG: this.config,
       HEARSAY_LOG_DIR: this.logDir,
+      HEARSAY_CONTROL_DIR: join(this.folder, 'sockets'),
     };
   }
 }

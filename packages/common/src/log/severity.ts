@@ -6,7 +6,7 @@ import { decode } from '../protocol/codec.js';
 import type { EventName, LogRecord } from './records.js';
 
 const deathEvents = new Set<EventName>(['dead-reported', 'removed']);
-export const warningEvents = new Set<EventName>([
+const warningEvents = new Set<EventName>([
   'dropped',
   'dropped-more',
   'left-out',

@@ -127,6 +127,20 @@ describe.each(releases)('the rubrics that came with %s', (release) => {
     expect(readLines(folder, out, 'marks.csv')[1]).toContain(`,${points},${100 - points},`);
   });
 
+  test('a correction of 1 point for that item means what it meant then, at each grading', async () => {
+    const folder = edition();
+    const edit = (path: string, from: RegExp, to: string) =>
+      writeFileSync(join(folder, path), read(folder, path).replace(from, to));
+    // Only corrections give points here, so the row has no other such number before the item's.
+    edit('corrections.yaml', /points: \d/, 'points: 1');
+    edit(join(out, 'marks.csv'), /,[23],(?=,)/, ',1,');
+    const decided = release === 'f7b051c' ? 3 : 2;
+    for (let grading = 0; grading < 2; grading += 1) {
+      const { json } = await run('lab grade-all class --json', folder);
+      expect(json()).toMatchObject([{ earned: 1, open: 100 - decided }]);
+    }
+  });
+
   test("corrections of all their items count in today's rubrics, and in copies of them", async () => {
     const shipped = emptyFolder();
     execFileSync('tar', ['-xzf', join(files, release, 'shipped.tar.gz'), '-C', shipped]);

@@ -2,7 +2,7 @@
  * Remembers the files that a class is graded with, so that they are named only once: without its
  * rubric all grades would be replaced, and without the corrections these would be lost.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { shellWord } from '../reports/shell-word.js';
@@ -36,6 +36,10 @@ export function withLastSettings(given: ClassSettings, folder: string): ClassSet
     rubric: fileOf('rubric'),
     corrections: fileOf('corrections'),
   };
+}
+
+export function hasSettings(folder: string): boolean {
+  return existsSync(join(folder, settingsFile));
 }
 
 /** Saves the options for the next time. Throws if the file cannot be written. */

@@ -14,6 +14,7 @@ import {
 } from '../class-grading/class-settings.js';
 import { formatRoughly } from '../class-grading/duration-estimator.js';
 import { findSubmissions, type StudentSubmission } from '../class-grading/find-submissions.js';
+import { keepFirstMarks, readFirstMarks } from '../class-grading/first-marks.js';
 import { lockFolder } from '../class-grading/folder-lock.js';
 import { gradeClass } from '../class-grading/grade-class.js';
 import {
@@ -156,6 +157,7 @@ export const gradeAllCommand = defineSubcommand(
     const setup = loadGradingSetup(files.rubric ?? rubricSetting.fallback, files.corrections, {
       submissions,
       areAll: true,
+      firstMarks: readFirstMarks(out),
     });
     if (!setup.ok) return printProblems(setup.error);
     printProblems(setup.value.warnings);
@@ -187,6 +189,7 @@ export const gradeAllCommand = defineSubcommand(
           return failWith(`process ${lock.error} grades into ${relative('', out)}: ${fix}`);
         }
         unlock = lock.value;
+        keepFirstMarks(out);
         saveSettings(files, out);
         let graded = 0;
         let all = 0;

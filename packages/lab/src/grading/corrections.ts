@@ -48,6 +48,8 @@ export interface CorrectableSubmissions {
   readonly submissions: readonly NamedSubmission[];
   /** Whether these are all submissions, so that any other name is a mistake. */
   readonly areAll: boolean;
+  /** The rows of the marks.csv that the first version of the lab wrote for this class. */
+  readonly firstMarks?: readonly Readonly<Record<string, string>>[];
 }
 
 /** Read if no other file is named. */
@@ -59,7 +61,7 @@ export const defaultCorrectionsFile = 'corrections.yaml';
 export function loadCorrections(
   file: string | undefined,
   { items }: Rubric,
-  { submissions, areAll }: CorrectableSubmissions,
+  { submissions, areAll, firstMarks = [] }: CorrectableSubmissions,
 ): Result<LoadedCorrections, readonly Problem[]> {
   const found = new Map<string, Map<string, Correction>>();
   const warnings: Problem[] = [];
@@ -80,8 +82,10 @@ export function loadCorrections(
       return problemAt([name], unknownStudentFix(name, submissions));
     const decided = found.get(student ?? name) ?? new Map<string, Correction>();
     if (student !== undefined) found.set(student, decided);
+    const marks = firstMarks.find((row) => findStudent(row.student ?? '', submissions) === student);
+    const context = { siblings: Object.keys(corrections), all, marks };
     return Object.entries(corrections).flatMap(([given, { points, because }]) => {
-      const { parts, doubt } = readingOf(given, points, items, Object.keys(corrections), all);
+      const { parts, doubt } = readingOf(given, points, items, context);
       if (parts.length === 0) return problemAt([name, given], unknownItemFix(given, items));
       if (points > worthOf(parts)) {
         const fix = `the item is worth ${worthOf(parts)} points at most`;
@@ -107,19 +111,25 @@ export function loadCorrections(
   return problems.length > 0 ? failure(problems) : loaded;
 }
 
+interface ReadingContext {
+  /** The names of the student's corrections. */
+  readonly siblings: readonly string[];
+  /** The corrections of the whole file. */
+  readonly all: readonly (readonly [string, Correction])[];
+  /** The student's row of the first version's marks. */
+  readonly marks: Readonly<Record<string, string>> | undefined;
+}
+
 /**
  * The items that a correction decides. The name of an item that was split stands for all its parts.
- * If one part has kept the title, the title can also mean that part alone, and the file has to show
- * which is meant.
- *
- * @param siblings the names of the student's corrections. @param all the corrections of the file.
+ * If one part has kept the title, the title can also mean that part alone, and the file or the
+ * earlier marks have to show which is meant.
  */
 function readingOf(
   name: string,
   points: number,
   items: readonly RubricItem[],
-  siblings: readonly string[],
-  all: readonly (readonly [string, Correction])[],
+  { siblings, all, marks }: ReadingContext,
 ): { readonly parts: readonly RubricItem[]; readonly doubt?: string } {
   const current = items.findLast((item) => isNamed(item, name));
   const others = items.filter((item) => item !== current && wasNamed(item, name));
@@ -130,7 +140,8 @@ function readingOf(
   if (points > current.points) return { parts: whole };
   // One correction with more points than the part has shows that the file is older than the split.
   const isOlder = all.some(([other, one]) => other === name && one.points > current.points);
-  const parts = isOlder ? whole : [current];
+  const wasMarkedWhole = marks?.[`${current.item} (${worthOf(whole)})`] === `${points}`;
+  const parts = isOlder || wasMarkedWhole ? whole : [current];
   const rest = others.map((item) => `\`${stableName(item)}\``).join(' and ');
   const doubt =
     `this item had ${worthOf(whole)} points before ${rest} was split off, and has ` +

@@ -174,8 +174,7 @@ test('a message that was not sent never goes out, and an unconfirmed one may', a
   const other = await startPeer(6002);
   const publish = 'hearsay publish --peer 6001 --json --timeout';
   await signal('STOP', 6001);
-  const [refusal] = jsonLines(await expectRun(`${publish} 200ms early`, 3, 'publish: not sent: '));
-  expect(refusal).toMatchObject({ type: 'error', error: { code: 'TIMEOUT', unconfirmed: false } });
+  expect(await expectRun(`${publish} 200ms early`, 3, 'publish: not sent: ')).toBe('');
   await signal('CONT', 6001);
   await expectRun(`${publish} 1m first`, 0);
   await other.untilPrinted(/first/);
@@ -187,9 +186,7 @@ test('a message that was not sent never goes out, and an unconfirmed one may', a
   await peer.untilPrinted(/ published /);
   await signal('KILL', 6001);
   expect(await waiting.untilExit(60_000)).toBe(4);
-  expect(jsonLines(waiting.stdout)).toMatchObject([
-    { error: { code: 'CLOSED', unconfirmed: true } },
-  ]);
+  expect(waiting.stderr).toContain('publish: sent, but not confirmed: ');
   await signal('CONT', 6002);
 });
 

@@ -1,7 +1,9 @@
 /** `lab watch`: shows a folder of logs in the browser, or saves that page as one file. */
+
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { failure } from '@hearsay/common/result';
+import { bytesText } from '@hearsay/peer/sizes';
 import { path } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
@@ -97,7 +99,7 @@ function save({ title, runs }: OpenedFolder, out: string): number {
   }
   for (const text of leftOut) tell(text);
   const isWhole = leftOut.length === 0 && runs.every(({ recording }) => recording.notes.size === 0);
-  const size = `${(Buffer.byteLength(html) / 1e6).toFixed(1)} MB`;
+  const size = bytesText(Buffer.byteLength(html));
   process.stdout.write(`${out}: ${size}${isWhole ? ', nothing left out' : ''}\n`);
   return 0;
 }

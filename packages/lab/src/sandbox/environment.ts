@@ -4,6 +4,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { delimiter } from 'node:path';
+import { folderVariable } from '@hearsay/runtime/control/socket-files';
 
 /** Variables for the lab's own tools, and everything that looks like a secret of the grader. */
 const privatePattern =
@@ -38,13 +39,13 @@ export function programEnvironment(
   pathFolders: readonly string[] = [],
 ): Record<string, string> {
   lineBuffering ??= findLineBuffering();
-  const inherited = Object.entries(process.env).filter(([name]) => !privatePattern.test(name));
+  // A Hearsay peer under test must keep to the folder of control sockets that the user has chosen.
+  const isInherited = (name: string) => name === folderVariable || !privatePattern.test(name);
+  const inherited = Object.entries(process.env).filter(([name]) => isInherited(name));
   const variables: Record<string, string> = {
     ...(Object.fromEntries(inherited) as Record<string, string>),
     ...lineBuffering,
     PYTHONUNBUFFERED: '1',
-    // A Hearsay peer under test stays out of the folder with the sockets of the user's own peers.
-    HEARSAY_CONTROL: 'off',
     ...overrides,
   };
   const path = [...pathFolders, variables.PATH ?? '/usr/local/bin:/usr/bin:/bin'];

@@ -37,6 +37,9 @@ export interface CopyError {
   readonly fix: string;
 }
 
+/** The folder of a run begins with its time. */
+const runFolderPattern = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-/;
+
 /** Whether a path is the folder itself or lies below it. */
 export function isInside(folder: string, path: string): boolean {
   const relativePath = relative(folder, path);
@@ -59,7 +62,8 @@ export async function copySubmission(from: string, to: string): Promise<Result<v
       const path = join(below, name);
       const [source, target] = [join(from, path), join(to, path)];
       // The lab's own runs may lie in the submission, with the copies for other nodes.
-      if (excludedNames.has(name) || isInside(source, to)) continue;
+      const isRun = runFolderPattern.test(name) && isInside(dirname(source), to);
+      if (excludedNames.has(name) || source === to || isRun) continue;
       const status = await lstat(source);
       entries += 1;
       if (entries > copiedEntriesMax) return `it has more than ${copiedEntriesMax} files`;

@@ -3,8 +3,9 @@ import { programEnvironment } from '../../src/sandbox/environment.js';
 
 afterEach(() => void vi.unstubAllEnvs());
 
-test("a program under test neither learns of the user's control sockets nor opens one", () => {
+test("a program under test gets the user's folder of control sockets, and no other option", () => {
   vi.stubEnv('HEARSAY_CONTROL_DIR', 'sockets');
+  vi.stubEnv('HEARSAY_PORT', '6001');
   const own = Object.entries(programEnvironment()).filter(([name]) => name.startsWith('HEARSAY_'));
-  expect(own).toEqual([['HEARSAY_CONTROL', 'off']]);
+  expect(own).toEqual([['HEARSAY_CONTROL_DIR', 'sockets']]);
 });

@@ -36,9 +36,11 @@ test('a folder is removed even if a program made parts of it read-only', async (
   await removeFolder(target);
 });
 
-test('a copy into a folder of the submission leaves out that folder, with all other copies', async () => {
-  const submission = folderWith({ 'peer.py': '', 'runs/first/seed-1/peer.py': '' });
-  const copy = join(submission, 'runs/first/seed-2');
+test('a copy into a folder of the submission leaves out the runs, but not the files beside them', async () => {
+  const run = 'src/runs/2026-02-01T09-30-00-ann';
+  const submission = folderWith({ 'src/peer.py': '', [`${run}/seed-1/src/peer.py`]: '' });
+  const copy = join(submission, run, 'seed-2');
   expect(await copySubmission(submission, copy)).toMatchObject({ ok: true });
-  expect(await readdir(copy)).toEqual(['peer.py']);
+  const copied = await readdir(copy, { recursive: true });
+  expect(copied.sort()).toEqual(['src', join('src', 'peer.py'), join('src', 'runs')]);
 });

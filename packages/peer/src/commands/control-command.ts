@@ -116,9 +116,6 @@ export function defineControlCommand<const S extends Settings>(
       if (!(error instanceof ControlError)) throw error;
       const { code, message, unconfirmed } = error;
       tell(program.acts && !unconfirmed ? `not sent: ${message}` : message);
-      if (program.acts && values.json) {
-        printJson({ type: 'error', error: { code, message, unconfirmed } });
-      }
       if (unconfirmed) return exitCodes.unconfirmed;
       return refusals.includes(code) ? exitCodes.refused : exitCodes.noPeer;
     } finally {

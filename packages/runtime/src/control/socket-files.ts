@@ -103,6 +103,8 @@ export async function removeIfStale(path: string): Promise<boolean> {
 
 /** Tells a socket file from a later one of the same name. Undefined if there is no file. */
 export function identityOf(path: string): string | undefined {
+  // A named pipe lives as long as its server, and looking at it would connect to it.
+  if (usesPipes) return undefined;
   try {
     const { ino, mtimeMs } = lstatSync(path);
     return `${ino} ${mtimeMs}`;

@@ -54,7 +54,7 @@ export class EmbeddedSeed extends EventEmitter<SeedEvents> implements Seed {
       this.#lifecycle.notify(() => this.emit('peer-removed', { address, reason }));
     } else if (record.event === 'own-key-refused') {
       const line = `${record.by} refuses the key of this seed: ${record.remedy}`;
-      this.#lifecycle.warnRarely(`key ${record.by}`, line);
+      this.#lifecycle.warnRarely('own key', line);
     }
   }
 }

@@ -31,6 +31,7 @@ import { isNumberedRegistration, toNumberedList } from '@hearsay/common/protocol
 import type { Random } from '@hearsay/common/random';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import { examineReport } from './dead-reports.js';
+import { keyRefusal } from './key-refusal.js';
 import { Membership, type MembershipEvents } from './membership.js';
 import { classicListText, matchesKey, type RegisteredPeer } from './peer-list.js';
 import { ReportForwarder } from './report-forwarder.js';
@@ -82,6 +83,8 @@ export class Seed extends BaseNode {
   private readonly store: StoreWriter | undefined;
   private readonly forwarders: readonly ReportForwarder[];
   private readonly statusTimer: Timer;
+  /** Each peer retries for ever, and one record a minute says enough. */
+  private readonly keyRefusalRate = new TokenBucket(1, 1 / 60);
   private registrations = 0;
   private reports = 0;
 
@@ -177,10 +180,9 @@ export class Seed extends BaseNode {
   }
 
   private recordKeyRefusal(by: string): void {
-    const remedy =
-      "restore this seed's data file, or give its old key with --key and --cert. If the key is " +
-      `lost, type /forget ${formatAddress(this.options.self)} at each peer that knows it`;
-    this.log.write({ event: 'own-key-refused', by, remedy });
+    if (!this.keyRefusalRate.take(this.runtime.monotonicMs())) return;
+    const ifLost = `type /forget ${formatAddress(this.options.self)} at each peer that knows it`;
+    this.runtime.record(keyRefusal(by, ifLost));
   }
 
   // Registration

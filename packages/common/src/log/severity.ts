@@ -63,10 +63,11 @@ export function noteFor(record: LogRecord): string | undefined {
       return `${record.by === 'us' ? 'this peer' : record.neighbor} is leaving the network`;
     case 'dead-reported':
       if (!isOwnReport(record.message)) return undefined;
-      return `${record.peer} announces that it leaves the network`;
+      // Any node can send such a report, so a seed only knows what it says.
+      return `a report in the name of ${record.peer} says that it leaves`;
     case 'removed':
       if (record.reporter !== record.peer) return undefined;
-      return `${record.peer} has left the network and is off the list`;
+      return `${record.peer} is off the list, since a report in its name said that it leaves`;
     default:
       return undefined;
   }

@@ -147,6 +147,9 @@ export const hearsayTag = 'Hearsay/1';
 /** Offered by a seed with `--decide majority`, right before a registration's first list (A16). */
 export const majorityExtension = 'majority';
 
+/** Sent before a list by a peer that is asked like a seed, but must not be taken for one. */
+export const noSeedExtension = 'no-seed';
+
 /** A message that ends with the tag is complete without a line end. */
 export function endsWithTag(text: string): boolean {
   return text.endsWith(`:${hearsayTag}`);

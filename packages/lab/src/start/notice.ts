@@ -18,8 +18,10 @@ export interface Notice {
 export function noticeFor({ role, address, record, wallMs }: LogEntry): Notice | undefined {
   const notice = (tone: Notice['tone'], text: string): Notice => ({ wallMs, tone, text });
   const node = `${role} ${address}`;
-  // Of a leave, the event `left` says enough. Most reports of a death come after the first one.
-  if (noteFor(record) !== undefined) return undefined;
+  // Of a leave, `left` and the removal say enough. Later reports of a death say nothing new.
+  const note = noteFor(record);
+  if (note !== undefined)
+    return record.event === 'removed' ? notice('plain', `${node}: ${note}`) : undefined;
   switch (record.event) {
     case 'seed-started':
     case 'peer-started':

@@ -5,6 +5,7 @@
 import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
 import type { Connection } from '@hearsay/common/node/connections';
 import { encode } from '@hearsay/common/protocol/codec';
+import { noSeedExtension } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import type { Discovery } from './discovery.js';
@@ -24,6 +25,14 @@ export class NeighborLists {
   /** Lists as many neighbors as fit into one message. */
   answer(connection: Connection, requester: Address): void {
     const { runtime, random, limits, connections, settings } = this.context;
+    // A wrong line in a config.txt may lead here, and must not count as a registration (A3). Only a
+    // peer with neither seeds nor a mesh may stand in for a seed.
+    const isNoSeed = this.discovery.usesSeeds === true || settings.isFullMesh === true;
+    if (isNoSeed) {
+      // A classic program could not be told.
+      if (!connection.isLineFramed) return connections.close(connection);
+      connections.send(connection, encode({ kind: 'extensions', names: [noSeedExtension] }));
+    }
     if (!this.answerRate.take(runtime.monotonicMs())) return connections.close(connection);
     // A mesh names only neighbors whose address is confirmed.
     const isNamed = (id: NodeId) => settings.isFullMesh !== true || this.discovery.knows(id);
@@ -34,7 +43,7 @@ export class NeighborLists {
     while (textOf(count).length >= limits.messageBytesMax) count = Math.floor(0.9 * count);
     // A trailing comma marks a list of one address.
     connections.send(connection, count > 0 ? textOf(count) : `${textOf(0)},`);
-    // A wrong line in a config.txt may lead here, and must not count as a registration (A3).
-    if (this.discovery.usesSeeds === true) connections.close(connection);
+    // Older peers ignore the extension, but notice this.
+    if (isNoSeed) connections.close(connection);
   }
 }

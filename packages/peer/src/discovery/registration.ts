@@ -10,7 +10,7 @@ import { type Address, formatAddress, type NodeId } from '@hearsay/common/addres
 import type { CloseReason, Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
-import { majorityExtension } from '@hearsay/common/protocol/message';
+import { majorityExtension, noSeedExtension } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
 import { checkHangUp } from '../liveness/liveness-probe.js';
 import { looksLikeList, ReceivedPeerList } from './peer-lists.js';
@@ -18,17 +18,15 @@ import { looksLikeList, ReceivedPeerList } from './peer-lists.js';
 /** `retrying`: the connection was lost, and is dialed again after a pause. */
 export type RegistrationState = 'unused' | 'connecting' | 'registering' | 'registered' | 'retrying';
 
+type LossReason = CloseReason | 'unanswered' | 'it is a peer, not a seed';
+
 export interface RegistrationEvents {
   /** @param isFirst whether the peer was not registered before. */
   listReceived(isFirst: boolean): void;
   /** The seed runs with `--decide majority`. */
   majorityOffered(): void;
   /** The seed did not answer, or the connection closed. */
-  registrationLost(
-    registration: Registration,
-    reason: CloseReason | 'unanswered',
-    retryMs: number,
-  ): void;
+  registrationLost(registration: Registration, reason: LossReason, retryMs: number): void;
 }
 
 export class Registration implements ConnectionHandler {
@@ -188,6 +186,8 @@ export class Registration implements ConnectionHandler {
     const message = decode(text);
     if (message.ok && message.value.kind === 'extensions') {
       if (message.value.names.includes(majorityExtension)) this.events.majorityOffered();
+      if (message.value.names.includes(noSeedExtension))
+        this.handleLoss('it is a peer, not a seed');
       return;
     }
     const reason = message.ok ? `${message.value.kind} from a seed` : message.error.reason;
@@ -203,7 +203,7 @@ export class Registration implements ConnectionHandler {
     this.connection = this.context.connections.dial(this.address, this);
   }
 
-  private handleLoss(reason: CloseReason | 'unanswered'): void {
+  private handleLoss(reason: LossReason): void {
     const { runtime, random, limits, connections } = this.context;
     const nowMs = runtime.monotonicMs();
     if (this.state === 'registering' && reason === 'closed') {

@@ -127,7 +127,7 @@ export class Gossip {
     this.context.peerStore?.saveMessage({ hash, stampMs });
     this.messageNumber += 1;
     this.made += 1;
-    this.listLog.schedule();
+    this.listLog.rowAdded();
     const neighbors = this.sendToTargets(
       {
         text: message,
@@ -168,7 +168,7 @@ export class Gossip {
       // Use the stored string: peers of one process share it, and comparing it is quicker.
       const { text: storedText, hash } = hashed;
       this.received += 1;
-      this.listLog.schedule();
+      this.listLog.rowAdded();
       const received = { event: 'gossip-received', message: storedText, hash, from } as const;
       const signer = proof?.signer;
       const isPlain = logFields === undefined && signer === undefined;

@@ -8,8 +8,8 @@ import type { PeerContext } from '../context.js';
 import type { HistoryEntry, MessageList } from './message-list.js';
 
 export class MessageListLog {
-  /** The first row that was not written yet. */
-  private nextRow = 0;
+  /** Rows of gossip that are not written yet, oldest first. The history has other rows too. */
+  private waitingRows: number[] = [];
   private readonly timer: Timer | undefined;
 
   /** @param forwardPending completes the newest rows, which name the recipients. */
@@ -25,10 +25,11 @@ export class MessageListLog {
     });
   }
 
-  /** Called when the list has a new row. An idle peer has no timer running. */
-  schedule(): void {
-    if (this.timer === undefined || this.timer.atMs !== undefined) return;
-    this.timer.set(this.context.runtime.monotonicMs() + this.context.limits.newRowsMs);
+  /** Called when a gossip message was added to the list. */
+  rowAdded(): void {
+    if (this.timer === undefined) return;
+    this.waitingRows.push(this.messages.history.newestRow);
+    this.schedule();
   }
 
   /** Logs the size of the list and its newest rows, and returns these. */
@@ -45,15 +46,21 @@ export class MessageListLog {
   private writeNewRows(): void {
     const { runtime, limits } = this.context;
     const { history } = this.messages;
-    const skipped = history.oldestRow - this.nextRow;
+    const kept = this.waitingRows.filter((row) => row >= history.oldestRow);
+    const skipped = this.waitingRows.length - kept.length;
     if (skipped > 0) runtime.record({ event: 'ml-skipped', count: skipped });
-    const firstRow = Math.max(this.nextRow, history.oldestRow);
-    this.nextRow = Math.min(firstRow + limits.messageRowsMax, history.newestRow + 1);
-    for (let row = firstRow; row < this.nextRow; row += 1) {
+    for (const row of kept.splice(0, limits.messageRowsMax)) {
       const entry = history.entryBefore(history.newestRow - row) as HistoryEntry;
-      if (isGossip(entry)) runtime.record({ ...recordOf(entry), row: row + 1 });
+      runtime.record({ ...recordOf(entry), row: row + 1 });
     }
-    if (this.nextRow <= history.newestRow) this.schedule();
+    this.waitingRows = kept;
+    if (kept.length > 0) this.schedule();
+  }
+
+  /** An idle peer has no timer running. */
+  private schedule(): void {
+    if (this.timer?.atMs !== undefined) return;
+    this.timer?.set(this.context.runtime.monotonicMs() + this.context.limits.newRowsMs);
   }
 }
 

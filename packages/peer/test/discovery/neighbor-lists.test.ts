@@ -2,7 +2,7 @@
 import { Random } from '@hearsay/common/random';
 import { createPeer, type PeerOptions } from '@hearsay/peer/create-peer';
 import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { lastRecordOf, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
+import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { acceptingPeer, ScriptedListener } from '../helpers/scripted-nodes.js';
 
@@ -44,12 +44,19 @@ test('a newcomer joins through an older peer, which sends no list', () => {
   expect(neighborsOf(peer)).toEqual([idAt(8080)]);
 });
 
-test('A3: a peer that a config.txt names by mistake does not keep a registration', () => {
+test.each<[string, Partial<PeerOptions>]>([
+  ['uses seeds', { seeds: [addressAt(5001)] }],
+  ['forms a mesh', { overlay: 'mesh' }],
+])('A3: a peer that %s is no seed, even if a config.txt names it', (_, options) => {
   const cluster = new TestCluster({ seeds: 1 }).startSeeds();
-  startPeer(cluster, 6001, { seeds: [addressAt(5001)] });
+  const named = startPeer(cluster, 6001, options);
   const peer = startPeer(cluster, 6002, { seeds: [addressAt(6001)] });
+  const classicAnswers: string[] = [];
+  const onData = (_client: unknown, text: string) => classicAnswers.push(text);
+  cluster.simulator.connect(named.address, { onData }).send(idAt(6003));
   cluster.simulator.run({ forMs: 20_000 });
-  expect(recordsOf(peer, 'seed-lost')[0]).toMatchObject({ seed: idAt(6001) });
-  expect(recordsOf(peer, 'majority-lacking')).not.toEqual([]);
-  expect(lastRecordOf(peer, 'peer-status')?.seeds).toEqual([]);
+  expect(recordsOf(peer, 'seed-lost')[0]?.reason).toBe('it is a peer, not a seed');
+  expect(recordsOf(peer, 'majority-lacking')).toHaveLength(1);
+  expect(recordsOf(peer, 'registered')).toEqual([]);
+  expect(classicAnswers).toEqual([]);
 });

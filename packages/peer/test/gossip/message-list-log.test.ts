@@ -2,6 +2,7 @@
 import type { Limits } from '@hearsay/common/limits';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
+import { AgentCluster } from '../helpers/agent-cluster.js';
 import { peerWithDialers, quietSettings, sha256 } from '../helpers/scripted-nodes.js';
 
 function loggingPeer(limits: Partial<Limits> = {}) {
@@ -60,4 +61,18 @@ test('rows that are evicted before their turn are counted', () => {
   simulator.run({ forMs: 10_000 });
   expect(recordsOf(peer, 'ml-skipped')).toMatchObject([{ count: 4 }]);
   expect(rows()).toEqual([5, 6, 7]);
+});
+
+test('messages on topics neither delay a row nor count as skipped', () => {
+  const limits = { messageRowsMax: 2, recentMessagesMax: 8 };
+  const cluster = new AgentCluster({ peer: { logsNewRows: true }, limits });
+  cluster.line({}, { topics: { news: {} } });
+  for (let n = 0; n < 20; n += 1) cluster.publish(1, `item ${n}`, { topic: 'news' });
+  cluster.simulator.run({ forMs: 100 });
+  const peer = cluster.peerAt(2);
+  expect(recordsOf(peer, 'delivered')).toHaveLength(20);
+  cluster.peerAt(1).type('hello');
+  cluster.simulator.run({ forMs: 1_100 });
+  expect(recordsOf(peer, 'ml-entry')).toMatchObject([{ message: expect.stringMatching(/hello$/) }]);
+  expect(recordsOf(peer, 'ml-skipped')).toEqual([]);
 });

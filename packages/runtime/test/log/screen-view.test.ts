@@ -120,11 +120,11 @@ describe('deaths and leaves', () => {
       { event: 'neighbor-refused', neighbor: peer, reason: 'leaving', by: peer },
     ],
     [
-      `${peer} announces that it leaves the network: "Dead Node:${peer}:1:${peer}:Hearsay/1"`,
+      `a report in the name of ${peer} says that it leaves: "Dead Node:${peer}:1:${peer}:Hearsay/1"`,
       report(`Dead Node:${peer}:1:${peer}:Hearsay/1`),
     ],
     [
-      `${peer} has left the network and is off the list`,
+      `${peer} is off the list, since a report in its name said that it leaves`,
       { event: 'removed', peer, reason: 'reported', listed: 0, reporter: peer },
     ],
     [`nothing to do: this seed has already removed ${peer}`, refusal('already removed')],

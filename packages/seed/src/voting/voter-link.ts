@@ -9,6 +9,7 @@ import type { CloseReason, Connection, ConnectionHandler } from '@hearsay/common
 import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { Timer } from '@hearsay/common/node/timers';
 import { TokenBucket } from '@hearsay/common/token-bucket';
+import { keyRefusal } from '../key-refusal.js';
 import type { Certificates } from './certificates.js';
 import {
   certificateText,
@@ -147,11 +148,10 @@ export class VoterLink implements ConnectionHandler {
     const isNews = this.absence !== absences.refusing;
     this.markAbsent(absences.refusing);
     if (!isNews) return;
-    const remedy =
-      "restore this seed's data file, or give its old key with --key and --cert. If the key is " +
-      `lost, stop ${this.id}, remove the line 'voter ${formatAddress(this.context.self)}' from ` +
-      'its data file if it has one, and start it again';
-    this.context.log.writeRequired({ event: 'own-key-refused', by: this.id, remedy });
+    const ifLost =
+      `stop ${this.id}, remove the line 'voter ${formatAddress(this.context.self)}' from its ` +
+      'data file if it has one, and start it again';
+    this.context.log.writeRequired(keyRefusal(this.id, ifLost));
   }
 
   private handleAnswer(answer: Exclude<VotingAnswer, { kind: 'key' | 'key-refusal' }>): void {

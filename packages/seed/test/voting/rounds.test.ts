@@ -316,9 +316,10 @@ describe('with TLS', () => {
     expect(recordsOf(net.seed(1), 'own-key-refused')).toEqual([]);
   });
 
-  test('a seed says so when a peer refuses its key', () => {
+  test('a seed says so when a peer refuses its key, but not at each retry', () => {
     const net = new VotingHarness({ isEncrypted: true });
-    net.send(1, 'New Connect Refused:another key is known there\n', 'key of a peer');
+    for (let retry = 0; retry < 3; retry += 1)
+      net.send(1, 'New Connect Refused:another key is known there\n', 'key of a peer');
     net.run(1_000);
     expect(recordsOf(net.seed(1), 'own-key-refused')).toMatchObject([
       { remedy: expect.stringContaining(`/forget ${seedId(1)}`) },

@@ -1,11 +1,12 @@
 /** `lab fuzz-parsers`: gives each parser many almost valid texts. */
+import { once } from 'node:events';
 import { Random } from '@hearsay/common/random';
 import { integer } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { mutate } from '../parser-fuzzing/mutate.js';
-import { type Parser, parsers } from '../parser-fuzzing/parsers.js';
+import { type Parser, removeScratchFolder } from '../parser-fuzzing/parser.js';
 import { usedBytes } from '../threads/used-memory.js';
 import { commandOutput, interruptible, jsonSetting, rngSetting } from './run-settings.js';
 import { defineSubcommand } from './subcommand.js';
@@ -34,7 +35,7 @@ const program = {
     inputs: setting({
       flag: '--inputs',
       value: 'N',
-      meaning: 'number of texts for each parser',
+      meaning: 'number of texts for each parser; a tenth for some slow ones',
       parse: integer({ min: 1, max: 1_000_000_000, example: 1_000_000 }),
       fallback: 100_000,
       fallbackText: '100000',
@@ -54,25 +55,30 @@ interface ParserResult {
   readonly harm: { readonly text: string; readonly how: string } | null;
 }
 
-export const fuzzParsersCommand = defineSubcommand(program, ({ inputs, rng, json }) =>
+export const fuzzParsersCommand = defineSubcommand(program, ({ inputs: all, rng, json }) =>
   interruptible(async (signal) => {
     const line = new ProgressLine(process.stderr, () => performance.now());
     const { print, style } = commandOutput(json);
+    // Loaded only now, since `lab --help` loads this file.
+    const { parsers } = await import('../parser-fuzzing/parsers.js');
+    const nameColumns = Math.max(...parsers.map(({ name }) => name.length));
     const results: ParserResult[] = [];
     for (const parser of parsers) {
+      const inputs = parser.isCostly ? Math.ceil(all / 10) : all;
       const result = await fuzzParser(parser, inputs, new Random(rng), (done) => {
         line.show(`${parser.name}: ${Math.floor((100 * done) / inputs)} %`);
         return !signal.aborted;
-      });
+      }).finally(removeScratchFolder);
       line.clear();
       if (signal.aborted) return 130;
       results.push(result);
       const isGood = result.harm === null && result.grownBytes <= grownBytesMax;
       const sign = isGood ? style.colors.green('passed') : style.colors.red('FAILED');
-      const share = ((100 * result.taken) / inputs).toFixed(1);
+      const share = ((100 * result.taken) / inputs).toFixed(1).padStart(4);
+      const count = String(inputs).padStart(String(all).length);
       const grown = (Math.max(0, result.grownBytes) / 1_048_576).toFixed(1);
       print([
-        `${sign}  ${parser.name.padEnd(9)} ${inputs} texts, ${share} % accepted, ` +
+        `${sign}  ${parser.name.padEnd(nameColumns)} ${count} texts, ${share} % accepted, ` +
           `slowest ${result.slowestMs.toFixed(1)} ms, ${grown} MiB of memory`,
         ...harmLines(result),
       ]);
@@ -100,9 +106,10 @@ export async function fuzzParser(
   shouldContinue: (done: number) => boolean,
 ): Promise<ParserResult> {
   // The first calls compile code and fill caches, which is not growth.
-  for (const sample of parser.samples) parser.accepts(sample);
+  for (const sample of parser.samples) await parser.accepts(sample);
   const beforeBytes = usedBytes().all;
   let [taken, slowestMs, harm]: [number, number, ParserResult['harm']] = [0, 0, null];
+  let allowedMs: number | undefined;
   for (let done = 0; done < inputs; done += 1) {
     if (done % batch === 0) {
       await new Promise((resolve) => setImmediate(resolve));
@@ -112,15 +119,15 @@ export async function fuzzParser(
     const text = mutate(sample, random);
     try {
       const startMs = performance.now();
-      if (parser.accepts(text)) taken += 1;
+      if (await catchingCallbacks(parser.accepts(text))) taken += 1;
       const tookMs = performance.now() - startMs;
       if (tookMs <= slowestMs) continue;
       // Other programs may have slowed the parser, so its CPU time decides.
-      const ownMs = Math.min(tookMs, leastProcessorMs(parser, [text]));
+      const ownMs = Math.min(tookMs, await leastProcessorMs(parser, [text]));
       slowestMs = Math.max(slowestMs, ownMs);
-      if (ownMs > slowMs && ownMs > allowanceMs(parser)) {
-        harm ??= { text, how: `took ${ownMs.toFixed(0)} ms` };
-      }
+      if (ownMs <= slowMs) continue;
+      allowedMs ??= await allowanceMs(parser);
+      if (ownMs > allowedMs) harm ??= { text, how: `took ${ownMs.toFixed(0)} ms` };
     } catch (error) {
       harm ??= { text, how: `threw ${error}` };
     }
@@ -129,18 +136,28 @@ export async function fuzzParser(
   return { parser: parser.name, inputs, taken, slowestMs, grownBytes, harm };
 }
 
-/** The best of three runs. */
-function leastProcessorMs({ accepts }: Parser, texts: readonly string[]): number {
-  const times = [1, 2, 3].map(() => {
-    const before = process.cpuUsage();
-    for (const text of texts) accepts(text);
-    const { user, system } = process.cpuUsage(before);
-    return (user + system) / 1_000;
-  });
-  return Math.min(...times);
+/** Also rejects if the parser throws in a callback, which would end the process. */
+async function catchingCallbacks(result: boolean | Promise<boolean>): Promise<boolean> {
+  if (typeof result === 'boolean') return result;
+  const ended = new AbortController();
+  const thrown = once(process, 'uncaughtException', { signal: ended.signal });
+  const crash = thrown.then(([error]) => Promise.reject(error));
+  return Promise.race([result, crash]).finally(() => ended.abort());
 }
 
-function allowanceMs(parser: Parser): number {
+/** The best of three runs. */
+async function leastProcessorMs({ accepts }: Parser, texts: readonly string[]): Promise<number> {
+  let leastMs = Number.POSITIVE_INFINITY;
+  for (let run = 0; run < 3; run += 1) {
+    const before = process.cpuUsage();
+    for (const text of texts) await accepts(text);
+    const { user, system } = process.cpuUsage(before);
+    leastMs = Math.min(leastMs, (user + system) / 1_000);
+  }
+  return leastMs;
+}
+
+function allowanceMs(parser: Parser): Promise<number> {
   const { samples, allowedCharacters = 0 } = parser;
   const rounds = Math.ceil(allowedCharacters / samples.join('').length);
   return leastProcessorMs(parser, Array.from({ length: rounds }, () => samples).flat());

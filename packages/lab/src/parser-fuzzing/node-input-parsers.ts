@@ -1,0 +1,190 @@
+/** The parsers of what nodes read on their machine: files, options, typed lines and requests. */
+import { parseConfig } from '@hearsay/common/config-text';
+import { LIMITS } from '@hearsay/common/limits';
+import { parseLogLine } from '@hearsay/common/log/log-line';
+import {
+  InMemoryPeerStore,
+  parsePeerStore,
+  peerStoreHeader,
+} from '@hearsay/common/node/peer-store';
+import { success } from '@hearsay/common/result';
+import {
+  contentProblem,
+  tagsProblem,
+  timeoutProblem,
+  topicProblem,
+} from '@hearsay/peer/agent/checks';
+import { parseCommand } from '@hearsay/peer/console/command-parser';
+import { ControlSession } from '@hearsay/peer/control/control-session';
+import { CONTROL_LIMITS } from '@hearsay/peer/control/protocol';
+import type { Request } from '@hearsay/peer/control/requests';
+import { peerProgram } from '@hearsay/peer/options';
+import { parseTopicName } from '@hearsay/peer/profile-values';
+import { readCommandLine } from '@hearsay/runtime/cli/command-line';
+import { decodeText } from '@hearsay/runtime/files/text-file';
+import { readCredentials } from '@hearsay/runtime/keys/credentials-file';
+import { findLogOwner } from '@hearsay/runtime/log/log-rotation';
+import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
+import { eventOfCutLine, eventOfLogLine, eventOfStoryLine } from '@hearsay/web/read/log-line-event';
+import { shardSetting } from '../shards/shard.js';
+import {
+  bytesOf,
+  fingerprint,
+  halvesOf,
+  logTime,
+  type Parser,
+  sampleKey,
+  scratchFile,
+  stamp,
+  textOf,
+} from './parser.js';
+import { certificate } from './wire-parsers.js';
+
+/** Of `sampleKey`; valid until 2120. */
+const certificateDer = Buffer.from(
+  'MIHWMIGJoAMCAQICAQEwBQYDK2VwMBIxEDAOBgNVBAMTB2hlYXJzYXkwIBcNMjAwMTAxMDAwMDAwWhgPMjEyMDAxMDEw' +
+    'MDAwMDBaMBIxEDAOBgNVBAMTB2hlYXJzYXkwKjAFBgMrZXADIQAsdbZLyAX0T9dd78XqSc3FPNKWJQ0uDW68J5mGcDj6' +
+    'r6MCMAAwBQYDK2VwA0EAUjhtbWjbwBVFtukqsFUM8ZycQvo1uWs19bMxmz/b/GfJUnISn5noZ/wkLmIWsh8tCPKtRfbY' +
+    'DwvziIO5w5rrDQ==',
+  'base64',
+);
+const keyBase64 = sampleKey.export({ type: 'pkcs8', format: 'der' }).toString('base64');
+const keyPem = sampleKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+
+const config = '# seeds\n127.0.0.1:5001\r\n127.0.0.1,5002 # one more\n[::1]:5003\n';
+const started =
+  `${logTime} [seed 127.0.0.1:5001] seed-started version=1 node=v20 process=0 ` +
+  'config=a seeds="" trustReports=false probeIntervalMs=1';
+
+export const nodeInputParsers: readonly Parser[] = [
+  {
+    name: 'config',
+    accepts: (text) => parseConfig(decodeText(bytesOf(text)).text).ok,
+    // Twice the longest text, whose 10,000 lines take almost 100 ms on a slow machine.
+    allowedCharacters: 200_000,
+    samples: [
+      config,
+      textOf(Buffer.from(`\ufeff${config}`, 'utf16le')),
+      'Node ID;IP;Port\nnode1;"seed1";5001 # caf\xe9\n',
+    ],
+  },
+  {
+    name: 'memory',
+    accepts: (text) => parsePeerStore(Buffer.from(text), new InMemoryPeerStore(LIMITS)).ok,
+    samples: [
+      `${peerStoreHeader}peer 127.0.0.1:6001 ${fingerprint}\n` +
+        `peer [::1]:6002\nheard ${'0f'.repeat(32)} ${stamp}\nforgotten [::1]:6002\n`,
+    ],
+  },
+  {
+    name: 'seed data',
+    accepts: (text) => {
+      const parsed = parseSeedData(text);
+      if (!parsed.ok) return false;
+      const { peers, certificates, floor } = parsed.value.data;
+      return peers.length + certificates.length + floor > 0;
+    },
+    samples: [
+      `own key ${keyBase64}\nown tls QUJD end\nown floor 4\nvoter [::1]:5002 ${fingerprint}\n`,
+      'peer 127.0.0.1:6001 hearsay\r\npeer [::1]:6002 classic\npeer [::1]:6002 deleted\npeer 1',
+      `certificate 127.0.0.1:6001 ${certificate}\n`,
+    ].map((lines) => seedDataHeader + lines),
+  },
+  {
+    name: 'key files',
+    isCostly: true,
+    accepts: (text) => {
+      // Changed bytes reach further than changed Base64, so one sample is the bare certificate.
+      const pem = text.startsWith('0') ? keyPem + certificatePemOf(bytesOf(text)) : text;
+      const [key = '', cert = ''] = pem.split(/(?=-----BEGIN C)/);
+      return readCredentials(scratchFile('key', key), scratchFile('cert', cert)).ok;
+    },
+    samples: [
+      `Bag Attributes\n  friendlyName: a sample\n${keyPem}${certificatePemOf(certificateDer)}`,
+      textOf(certificateDer),
+    ],
+  },
+  {
+    name: 'log line',
+    accepts: (text) => {
+      // The page reads the same lines, and those of a simulation's story.
+      const events = [eventOfLogLine(text), eventOfCutLine(text)];
+      if (text.includes('-started')) findLogOwner(scratchFile('log', `${text}\n`));
+      return parseLogLine(text).ok ? events.some(Boolean) : eventOfStoryLine(text) !== undefined;
+    },
+    samples: [
+      `${logTime} [peer 127.0.0.1:6001] gossip-received message="a \\"b\\" \\u{a}" hash=e5 from=x`,
+      `${logTime} [seed [::1]:5001] list peers=127.0.0.1:6001,127.0.0.1:6002 from=127.0.0.1:5001`,
+      `{"time":"${logTime}","role":"seed","address":"x","event":"listed","peer":"127.0.0.1:6001"}`,
+      `${logTime} [peer 10.0.0.1:1] gossip-received message=a hash=${'0f'.repeat(32)} from=[::1]:2`,
+      `${logTime} [peer 10.0.0.1:1] strike neighbor=10.0.0.2:1 strikes=2`,
+      started,
+      '   20.000  peer 4 crashes',
+    ],
+  },
+  {
+    name: 'typed line',
+    accepts: (text) => parseCommand(text).kind !== 'unknown',
+    samples: ['hello \u202e', '//text', '/peers', '/get "a b.txt"', '/forget [::1]:6001', '/leave'],
+  },
+  {
+    name: 'command line',
+    isCostly: true,
+    accepts: (text) => {
+      // Other commands have these values.
+      const others = [shardSetting.parse(text), parseTopicName(text)];
+      return (
+        readCommandLine(peerProgram, text.split(' ')).kind === 'run' || others.some(({ ok }) => ok)
+      );
+    },
+    samples: [
+      '--port 6001 --host ::1 --advertise [::1]:6001 --connect 5000,seed1:5001 --alpha 0.5',
+      '--name a --tag role=web --topic builds,rate=5,size=1MB --on query:load=uptime',
+      '--gossip-interval off --period 1.5s --transport tls --no-seeds',
+      '3/20',
+    ],
+  },
+  {
+    name: 'control request',
+    accepts: acceptsRequests,
+    samples: [
+      '{"id":1,"method":"members"}\n{"id":"b","method":"monitor","params":{}}\r\n\n{"method":"ping"}',
+      '{"id":2,"method":"publish","params":{"text":"a\\n\\u00e9","topic":"t","timeoutMs":5}}\n',
+      '{"id":3,"method":"ask","params":{"text":"load","tags":{"role":"web"}}}\n',
+      '{"id":4,"method":"setTags","params":{"tags":{"role":"db","zone":"a"}}}\n',
+    ],
+  },
+];
+
+function certificatePemOf(der: Buffer): string {
+  return `-----BEGIN CERTIFICATE-----\n${der.toString('base64')}\n-----END CERTIFICATE-----\n`;
+}
+
+/** Gives the text to a session of the control socket, and its requests to the agent's checks. */
+function acceptsRequests(text: string): boolean {
+  let isAccepted = false;
+  const session = new ControlSession(
+    { write: () => true, end: () => {} },
+    {
+      limits: CONTROL_LIMITS,
+      unfinishedBytes: 0,
+      remove: () => {},
+      handle: (request, reply) => {
+        isAccepted ||= problemsOf(request).every((problem) => problem === undefined);
+        reply.done(success({}));
+      },
+    },
+  );
+  for (const half of halvesOf(text)) session.received(bytesOf(half));
+  session.ended();
+  return isAccepted;
+}
+
+function problemsOf({ params }: Request): unknown[] {
+  return [
+    'text' in params ? contentProblem(params.text, LIMITS) : undefined,
+    'tags' in params ? tagsProblem(params.tags) : undefined,
+    'topic' in params ? topicProblem(params.topic) : undefined,
+    'timeoutMs' in params ? timeoutProblem(params.timeoutMs) : undefined,
+  ];
+}

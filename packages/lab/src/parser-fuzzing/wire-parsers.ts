@@ -1,0 +1,154 @@
+/** The parsers of what nodes receive from other nodes. */
+import { parseNodeIds } from '@hearsay/common/address';
+import { decodeAgentMessage } from '@hearsay/common/protocol/agent-message';
+import { decode } from '@hearsay/common/protocol/codec';
+import { decodeDatagram } from '@hearsay/common/protocol/datagram';
+import {
+  decodeFileMessage,
+  encodeFileMessage,
+  type FileMessage,
+  isFileMessage,
+} from '@hearsay/common/protocol/file-message';
+import { FrameDecoder } from '@hearsay/common/protocol/framing';
+import { isLocalTime, localTimeLength, parseLocalTime } from '@hearsay/common/protocol/local-time';
+import { readSigned } from '@hearsay/common/signatures';
+import {
+  decodeAnswer,
+  decodeRequest,
+  digestBuckets,
+  statementText,
+} from '@hearsay/seed/voting/messages';
+import { FileMessageReader } from '../proxy/file-message-reader.js';
+import { bytesOf, fingerprint, halvesOf, type Parser, sign, stamp, textOf } from './parser.js';
+
+const messages = [
+  '127.0.0.1:6001:Hearsay/1',
+  '127.0.0.1:6001,[2001:db8::1]:6002,127.0.0.1:6003',
+  'New Connect Request From:[::1]:6001:Hearsay/1',
+  'New Connect Refused:full',
+  `Liveness Request:${stamp}:127.0.0.1:6001`,
+  `Liveness Reply:${stamp}:127.0.0.1:6001:[::1]:6002`,
+  `${stamp}:127.0.0.1:6001:GOSSIP12:hello, world: [x]`,
+  `${stamp}:10.0.0.1:7`,
+  `Dead Node:127.0.0.1:6001:${stamp}:127.0.0.1:6002`,
+  'Extensions:repair,other',
+  `Compare:${stamp}:${stamp}:a:${Array(16).fill('0123abcd')}`,
+  `Holding:${stamp}:${stamp}::0123456789abcdef`,
+  'Wanted:0123456789abcdef,0123456789abcdef',
+  `Liveness Inquiry:127.0.0.1:6001:${fingerprint}`,
+  '20/12/2026 19:38:23good morning',
+  // Other spellings.
+  "[('127.0.0.1', 6001), ('127.0.0.1', 6002)]",
+  'New Connection Request From : :6001',
+  'Liveness Request:21-12-2026 23-05-09:127.0.0.1',
+];
+
+const signed = (text: string) => text + sign(text);
+const vote = 'Vote:127.0.0.1:6001:hearsay:1:1769938200';
+export const certificate = `${vote.replace('Vote', 'Certificate')}${sign(vote)}${sign(vote)}`;
+
+const peer = { ip: '127.0.0.1', port: 6001 };
+const sha256 = '0f'.repeat(32);
+const fileMessages: readonly FileMessage[] = [
+  { msgtype: 'ping', msgid: 2n ** 40n },
+  { msgtype: 'pong', replyto: Uint8Array.of(1, 2) },
+  { msgtype: 'peerlist', replyto: 1.5, peers: [peer, { ip: '::1', port: 1 }] },
+  { msgtype: 'search', msgid: 'a', filename: 'a.txt', searchid: 'b', hops: 3 },
+  { msgtype: 'searchresult', replyto: 'a', atpeer: peer },
+  { msgtype: 'getfile', msgid: 7, filename: 'a', offset: 2 ** 33, length: 9, token: 't', sha256 },
+  { msgtype: 'filecontents', replyto: 7, filecontents: Uint8Array.of(0, 255), size: 2, sha256 },
+];
+
+export const wireParsers: readonly Parser[] = [
+  {
+    name: 'frame',
+    accepts: (text) => {
+      const frame = new FrameDecoder(1_024);
+      const events = halvesOf(text).flatMap((half) => [...frame.push(bytesOf(half))]);
+      return [...events, frame.end()].some((event) => event?.kind === 'message');
+    },
+    samples: [`${messages.join('\n')}\n`, ...messages, `${messages[0]}\r\n\r\n`],
+  },
+  { name: 'message', accepts: (text) => decode(text).ok, samples: messages },
+  {
+    name: 'peer list',
+    accepts: (text) => parseNodeIds(text) !== undefined,
+    samples: ['127.0.0.1:6001,,[2001:DB8:0::1]:6002,10.0.0.1:65535'],
+  },
+  {
+    name: 'datagram',
+    accepts: (text) => {
+      const datagram = decodeDatagram(bytesOf(text));
+      const time = datagram?.text.slice(0, localTimeLength) ?? '';
+      return isLocalTime(time) && parseLocalTime(time, 0) > 0;
+    },
+    samples: ['', '\n0123456789abcdef:', '\n0123456789abcdef:[::1]:6001'].map(
+      (trailer) => `20/12/2026 19:38:23good morning${trailer}`,
+    ),
+  },
+  {
+    name: 'signature',
+    // Also a false signature has been read to its end.
+    accepts: (text) => readSigned(text)?.isGenuine() !== undefined,
+    samples: [signed(`${stamp}:127.0.0.1:6001:GOSSIP1:hello`)],
+  },
+  {
+    name: 'vote',
+    accepts: (text) => {
+      const request = decodeRequest(text);
+      if (request === undefined || request.kind === 'digest')
+        return (request ?? decodeAnswer(text)) !== undefined;
+      return request.signatures.every((one) => readSigned(statementText(request) + one));
+    },
+    samples: [
+      signed(vote),
+      signed('Vote:[::1]:6001:classic:2:1'),
+      certificate,
+      `Digest:${Array(digestBuckets).fill('0123abcd')}`,
+      `Voter Key:${fingerprint}`,
+      'Voter Key Refused',
+      'Differences:0,17,63',
+      'Removal Held:127.0.0.1:6001:2',
+      'Renewal Request:[::1]:6001',
+    ],
+  },
+  {
+    name: 'agent message',
+    accepts: (text) => decodeAgentMessage(text) !== undefined,
+    samples: [
+      'Member:alive:[::1]:6001:1769938200123:{"version":"1","tags":{"a":"b"},"topics":{"t":{}}}',
+      `Topic:${stamp}:127.0.0.1:6001:1:{"topic":"builds","text":"a\\nb"}`,
+      `Large:${stamp}:127.0.0.1:6001:2:{"sha256":"${'0f'.repeat(32)}","size":40000}`,
+      `Query:${stamp}:127.0.0.1:6001:3:{"text":"load","tags":{},"ms":3000}:Signed:a:b`,
+      'Answer:0123456789abcdef:127.0.0.1:6002:{"text":"","error":"no handler"}',
+      'Block:0123456789abcdef:1:QUJD',
+      'Block:0123456789abcdef:1',
+      'Content Held:0123456789abcdef',
+      'Members:0123abcd',
+      'Member:left:10.0.0.1:1:2:{"version":"1","name":"a","topics":{"t":{"rate":5,"size":9}}}',
+    ],
+  },
+  {
+    name: 'file message',
+    accepts: (text) => {
+      const bytes = bytesOf(text);
+      // The lab's proxy reads the same datagrams.
+      new FileMessageReader(() => 'peer 1').read('peer 1', 'peer 2', bytes);
+      const decoded = decodeFileMessage(bytes);
+      if (!decoded.ok || !isFileMessage(bytes)) return false;
+      // An answer repeats the ID, whatever it is.
+      const { value } = decoded;
+      return (
+        !('msgid' in value) ||
+        encodeFileMessage({ msgtype: 'pong', replyto: value.msgid }).length > 0
+      );
+    },
+    samples: [
+      ...fileMessages.flatMap((one) =>
+        [true, false].map((is) => textOf(encodeFileMessage(one, is))),
+      ),
+      // Its ID is a list with a map, an extension type and a long text.
+      '\x82\xa7msgtype\xa4ping\xa5msgid\x93\x81\x01\x02\xd4\x01\x02\xda\0\x01a',
+    ],
+  },
+];

@@ -1,0 +1,83 @@
+/** Each parser in the sources runs when the fuzzer's samples are read. V8 counts the calls. */
+import { Session } from 'node:inspector/promises';
+import { relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { findParsers, packages, parsersIn } from './find-parsers.js';
+
+/** What looks like a parser and is not fuzzed, with the reason. */
+const exceptions: Readonly<Record<string, string>> = {
+  'lab/src/class-grading/prepared-submission.ts formerTexts':
+    'reads a file that comes with the lab',
+  'lab/src/grading/rubric.ts withShippedIds': 'reads the rubrics that come with the lab',
+  'lab/src/grading/submission-selftest.ts loadKnownSubmissions': "reads the self-test's own files",
+  'lab/src/grading/variations.ts loadVariations': "reads the self-test's own files",
+  'lab/src/adapters/load-adapter.ts loadAdapter': 'is the parser `adapter` for a file',
+  'lab/src/commands/sim.ts simCommand': 'runs a plan; the parser `plan` has its schema',
+  'simulator/src/plans/plan.ts parsePlan': 'applies that schema to an object of the program',
+  'lab/src/proxy/proxy-connection.ts decodeUtf8': "is one call of Node's `Buffer`",
+  'lab/src/start/datagram-example.ts parseExampleCommand': 'reads two words before a `typed line`',
+  'lab/src/submission/replacements.ts splitIgnoringLineEnds': 'splits at a fixed text',
+  'peer/src/commands/control-client.ts parseLine': 'reads the replies of a peer of the same user',
+  'runtime/src/keys/credentials.ts makeCredentials': 'reads the certificate that it has made',
+  'runtime/src/version.ts version': 'reads package.json',
+  'seed/src/setup.ts keepKey': 'gives two values of `seed data` to OpenSSL, as `key files` does',
+  'web/src/page/main.ts data': 'reads the data that the lab has put into the page',
+};
+
+/** The functions that run for the samples, as `common/src/address.ts parseIp`. */
+async function functionsOfSamples(): Promise<Set<string>> {
+  const session = new Session();
+  session.connect();
+  await session.post('Profiler.enable');
+  await session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: false });
+  const { parsers } = await import('@hearsay/lab/parser-fuzzing/parsers');
+  const { removeScratchFolder } = await import('@hearsay/lab/parser-fuzzing/parser');
+  // This resets the counts, so that calls during the import do not count.
+  await session.post('Profiler.takePreciseCoverage');
+  for (const { accepts, samples } of parsers) for (const sample of samples) await accepts(sample);
+  const { result } = await session.post('Profiler.takePreciseCoverage');
+  session.disconnect();
+  removeScratchFolder();
+  const names = result.flatMap(({ url, functions }) => {
+    const path = relative(packages, url.startsWith('file:') ? fileURLToPath(url) : url);
+    return functions
+      .filter(({ ranges }) => (ranges[0]?.count ?? 0) > 0)
+      .map(({ functionName }) => `${path.replaceAll(sep, '/')} ${functionName}`);
+  });
+  return new Set(names);
+}
+
+test('the samples reach every parser: add a new one to src/parser-fuzzing, with samples', async () => {
+  const called = await functionsOfSamples();
+  const found = findParsers();
+  const missed = found.filter(({ path, functions }) =>
+    functions.every((name) => !called.has(`${path} ${name}`)),
+  );
+  expect(found.length).toBeGreaterThan(100);
+  expect(missed.map(({ path, name }) => `${path} ${name}`).sort()).toEqual(
+    Object.keys(exceptions).sort(),
+  );
+});
+
+test('a parser is found by its name or by what it calls, and other code is not', () => {
+  const source = `
+/** Unlike JSON.parse(text), it never throws. */
+export function formatVote(vote: Vote): string {}
+export function decodeVote(text: string): Vote {}
+const parseRow = (row: string) => row.split(',');
+function readHeader(bytes: Uint8Array): number {}
+function readFolder(path: string): string[] {}
+export async function restore(path: string) {
+  return JSON.parse(await readFile(path));
+}
+class VoteSplitter {}
+`;
+  expect(parsersIn(source).map(({ name }) => name)).toEqual([
+    'decodeVote',
+    'parseRow',
+    'readHeader',
+    'restore',
+    'VoteSplitter',
+  ]);
+});

@@ -5,11 +5,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { expect, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, vi } from 'vitest';
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 export const files = join(root, 'test/released/files');
@@ -63,6 +64,17 @@ export function copyOf(release: string, part: string): string {
   return folder;
 }
 
+/** The files name ports from 9301 to 9341, partly under signatures. Test files take turns. */
+export function takeFixedPorts(): void {
+  const turn = createServer();
+  const take = () => once(turn.listen(9300, '127.0.0.1'), 'listening');
+  beforeAll(
+    async () => void (await vi.waitFor(take, { timeout: 240_000, interval: 500 })),
+    250_000,
+  );
+  afterAll(() => void turn.close());
+}
+
 /** For `expect.poll`. */
 export const patiently = { timeout: 60_000, interval: 50 };
 
@@ -76,6 +88,7 @@ export class Command {
   readonly lines: string[] = [];
   stderr = '';
   readonly exitCode: Promise<number | null>;
+  private hasEnded = false;
   private readonly child: ChildProcess;
 
   /**
@@ -93,7 +106,10 @@ export class Command {
       this.stderr += text;
     });
     this.child = child;
-    this.exitCode = once(child, 'close').then(([code]) => code);
+    this.exitCode = once(child, 'close').then(([code]) => {
+      this.hasEnded = true;
+      return code;
+    });
     onTestFinished(async () => {
       await this.end('SIGKILL');
     });
@@ -106,8 +122,10 @@ export class Command {
 
   /** Waits for a line of JSON with these values. */
   async printed(values: object): Promise<void> {
-    const output = () => [...this.records, { stderr: this.stderr }];
-    await expect.poll(output, patiently).toContainEqual(expect.objectContaining(values));
+    const check = () =>
+      expect(this.records, this.stderr).toContainEqual(expect.objectContaining(values));
+    await vi.waitFor(() => void (this.hasEnded || check()), patiently);
+    check();
   }
 
   type(line: string): void {

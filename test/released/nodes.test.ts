@@ -2,10 +2,9 @@
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { chmodSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
-import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import {
   copyOf,
   files,
@@ -16,16 +15,11 @@ import {
   releases,
   releasesWith,
   startNode,
+  takeFixedPorts,
 } from './harness.js';
 import { eventsOf, linesIn, recordOf } from './log-reader.js';
 
-// The files name ports from 9301 to 9341, partly under signatures. Runs of this file take turns.
-const turn = createServer();
-beforeAll(async () => {
-  const take = () => once(turn.listen(9300, '127.0.0.1'), 'listening');
-  await vi.waitFor(take, { timeout: 240_000, interval: 500 });
-}, 250_000);
-afterAll(() => void turn.close());
+takeFixedPorts();
 
 /** The lines of a data file or a file of known peers, without comments. */
 function entriesOf(...path: string[]): string[] {

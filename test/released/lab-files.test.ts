@@ -42,6 +42,9 @@ describe.each(releases)('the plans of %s', (release) => {
     const folder = emptyFolder();
     await run('lab sim --for 1s --save defaults.json', folder);
     expect(readJson(folder, 'defaults.json')).toMatchObject(released('defaults.json'));
+    // That file cannot show the default of `--for`.
+    await run('lab sim --peers 2 --save long.json', folder);
+    expect(readJson(folder, 'long.json').forMs).toBe(120_000);
   });
 });
 

@@ -84,6 +84,8 @@ class ExtractionGuard {
     if (path.startsWith('/') || !isInside(this.folder, target)) {
       throw new Error(`${JSON.stringify(path)} is a path outside of it`);
     }
+    // The tar library would throw where no caller can catch it.
+    if (path.includes('\0')) throw new Error('it is damaged: a file name has a zero byte');
     this.entries += 1;
     if (this.entries > entriesMax) throw new Error(`it holds more than ${entriesMax} files`);
     const isLeftOut = isLink || path.split('/').some(isSystemName);

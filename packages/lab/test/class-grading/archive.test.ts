@@ -55,6 +55,12 @@ test('the first file of a tar archive may be called like the beginning of a zip'
   expect((await unpacked(tarOf('PK-seed.py', 3))).files).toEqual(['PK-seed.py']);
 });
 
+test('a tar archive with a zero byte within a name is refused, and the lab goes on', async () => {
+  const { result, files } = await unpacked(tarOf('peer.py\0\r', 3));
+  expect(result).toMatchObject({ ok: false, error: expect.stringContaining('a zero byte') });
+  expect(files).toEqual([]);
+});
+
 test('names are read as they were written on Windows and macOS', async () => {
   const { files } = await zipped(
     { path: 'Übung\\seed.py', text: 'x', isUnmarked: true },

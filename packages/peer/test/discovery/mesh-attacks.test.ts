@@ -280,5 +280,7 @@ test('a peer that asks for a list over a connection of its own gets only confirm
   const asker = mesh.simulator.connect(addressAt(8080), { fingerprint: keyOf('asker'), onData });
   asker.send(`${idAt(7002)}:Hearsay/1`);
   mesh.simulator.run({ forMs: 500 });
-  expect(list.trim().split(',').sort()).toEqual([7002, 8081, 8082, 8083].map(idAt));
+  const [marker, addresses = ''] = list.split('\n');
+  expect(marker).toBe('Extensions:no-seed');
+  expect(addresses.split(',').sort()).toEqual([7002, 8081, 8082, 8083].map(idAt));
 });

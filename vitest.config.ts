@@ -26,7 +26,11 @@ const quick = [
   'test/e2e/{first-network,documents,documents-flags}.test.ts',
   'packages/library/test/*.test.ts',
 ];
-const crowded = ['test/e2e/{attacks,package,thirty-peers}.test.ts'];
+const crowded = [
+  'test/e2e/{attacks,package,thirty-peers}.test.ts',
+  // It needs a lost point, and on a busy machine the lab rightly leaves that point open.
+  'test/browser/network-commands.test.ts',
+];
 
 /** With more workers, the intervals of real programs would be too late on two processors. */
 const realTime = {

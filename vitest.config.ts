@@ -16,11 +16,14 @@ const alias = [{ find: /^@hearsay\/([a-z]+)\/(.+)$/, replacement: `${packages}$1
 const shared = { pool: 'threads', isolate: false, testTimeout: 60_000 } as const;
 
 const tools = [
-  'packages/{bench,web}/test/**/*.test.ts',
-  'packages/lab/test/{adapters,grading,guests,judge,reports,start,statistics,studies,yaml}/**/*.test.ts',
+  'packages/{bench,studies,web}/test/**/*.test.ts',
+  'packages/cluster/test/start/*.test.ts',
+  'packages/grader/test/{program/adapters,grade,run/guests,judge,report,yaml}/*.test.ts',
 ];
 const programs = [
-  'packages/lab/test/{class-grading,sandbox,submission,reference,scenarios,proxy}/**/*.test.ts',
+  'packages/grader/test/{program/sandbox,program/submission,run,run/proxy}/*.test.ts',
+  'packages/grader/test/{class,selftest/reference}/*.test.ts',
+  'packages/lab/test/commands/{class-settings,run}.test.ts',
 ];
 const quick = [
   'test/e2e/{first-network,documents,documents-flags}.test.ts',
@@ -61,7 +64,7 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: [
-            'packages/{runtime,lab}/test/**/*.test.ts',
+            'packages/{runtime,cluster,grader,lab}/test/**/*.test.ts',
             'packages/simulator/test/conformance/**/*.test.ts',
             'test/{prepare,browser/pages}.test.ts',
           ],

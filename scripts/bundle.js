@@ -28,7 +28,7 @@ const bundles = [
   modules(join(dist, 'tools'), {
     hearsay: 'lab/hearsay-command',
     lab: 'lab/main',
-    worker: 'lab/threads/worker',
+    worker: 'simulator/threads/worker',
     'peer-control': 'peer/commands/control-main',
     'peer-get': 'peer/commands/get',
     'peer-search': 'peer/commands/search',
@@ -50,12 +50,12 @@ const publicTypes = ['index', 'types', 'errors', 'testing/index', 'testing/types
 const replacements = {
   [sourceOf('runtime/version')]:
     `export const version = '${JSON.parse(read('package.json')).version}';`,
-  [sourceOf('lab/project-folder')]:
+  [sourceOf('runtime/project-folder')]:
     "import { fileURLToPath } from 'node:url';\n" +
     "export const projectFolder = fileURLToPath(new URL('../../', import.meta.url));",
   [sourceOf('web/page-folder')]: "export const pageFolder = new URL('../page/', import.meta.url);",
-  [sourceOf('lab/class-grading/judge-hash')]:
-    `export const hashJudge = async () => '${hashOfFolder('packages/lab/src/judge')}';`,
+  [sourceOf('grader/class/judge-hash')]:
+    `export const hashJudge = async () => '${hashOfFolder('packages/grader/src/judge')}';`,
 };
 
 const workspaceSources = {

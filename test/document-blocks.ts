@@ -36,7 +36,7 @@ export const runElsewhere: readonly { command: RegExp; file: string; text: strin
   // The tests of the lab run every study of this list, and e2e/study.test.ts the command.
   {
     command: /^npx --no-install lab study (\w+)$/,
-    file: 'packages/lab/src/studies/studies.ts',
+    file: 'packages/studies/src/studies.ts',
     text: '$1',
   },
 ];

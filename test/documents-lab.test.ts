@@ -4,23 +4,23 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { adapterSchema, placeholders } from '@hearsay/lab/adapters/adapter';
-import { fieldMeanings } from '@hearsay/lab/adapters/template';
-import { correctionsSchema } from '@hearsay/lab/grading/corrections';
-import { loadRubric, rubricSchema } from '@hearsay/lab/grading/rubric';
-import { selftestMarkdown } from '@hearsay/lab/grading/selftest-table';
-import { loadVariations } from '@hearsay/lab/grading/variations';
-import type { Check } from '@hearsay/lab/judge/check';
-import { checks } from '@hearsay/lab/judge/check-registry';
-import { timingOf } from '@hearsay/lab/scenarios/run-scenario';
+import { correctionsSchema } from '@hearsay/grader/grade/corrections';
+import { loadRubric, rubricSchema } from '@hearsay/grader/grade/rubric';
+import type { Check } from '@hearsay/grader/judge/check';
+import { checks } from '@hearsay/grader/judge/check-registry';
+import { adapterSchema, placeholders } from '@hearsay/grader/program/adapters/adapter';
+import { fieldMeanings } from '@hearsay/grader/program/adapters/template';
+import { timingOf } from '@hearsay/grader/run/run-scenario';
 import {
   actionNames,
   manners,
   modifiersOf,
   provocations,
   scenarioSchema,
-} from '@hearsay/lab/scenarios/scenario';
-import { parseYaml } from '@hearsay/lab/yaml/yaml-file';
+} from '@hearsay/grader/run/scenario/scenario';
+import { selftestMarkdown } from '@hearsay/grader/selftest/selftest-table';
+import { loadVariations } from '@hearsay/grader/selftest/variations';
+import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
 import { expect, test } from 'vitest';
 import { codeIn, Markdown, plain, root } from './markdown.js';
 

@@ -2,7 +2,7 @@
  * SIMULATOR.md lists the plans, faults and properties of the simulator. e2e/documents-lab.test.ts
  * runs its commands.
  */
-import { parseYaml } from '@hearsay/lab/yaml/yaml-file';
+import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
 import { faultSchemas, parsePlan, planSchema } from '@hearsay/simulator/plans/plan';
 import { properties } from '@hearsay/simulator/properties/properties';
 import { expect, test } from 'vitest';

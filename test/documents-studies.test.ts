@@ -5,10 +5,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatNumber } from '@hearsay/lab/number-format';
-import { drawFigure } from '@hearsay/lab/studies/figure';
-import { studies } from '@hearsay/lab/studies/studies';
-import type { Row, Study } from '@hearsay/lab/studies/study';
+import { formatNumber } from '@hearsay/common/number-format';
+import { drawFigure } from '@hearsay/studies/figure';
+import { studies } from '@hearsay/studies/studies';
+import type { Row, Study } from '@hearsay/studies/study';
 import { expect, test } from 'vitest';
 import { bytesToAgree, digests, idsOfTwo } from './digest-cost.js';
 import { Markdown, root } from './markdown.js';

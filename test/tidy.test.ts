@@ -41,7 +41,9 @@ const sources = code.filter(({ path }) => /^packages\/[^/]+\/src\//.test(path));
 const core = sources.filter(
   ({ path }) =>
     /^packages\/(common|seed|peer|simulator)\/src\//.test(path) &&
-    !/\/(seed|peer)\/src\/((main|options|setup)\.ts|commands\/)/.test(path),
+    !/\/(seed|peer)\/src\/((main|options|setup)\.ts|commands\/|cli\/)|simulator\/src\/(threads|fuzz)\//.test(
+      path,
+    ),
 );
 
 /** The lines that match, as `path:line: text`; comments are left out. */
@@ -78,7 +80,9 @@ test.each([
 });
 
 test('only the lab imports the page, and the page makes no markup from text', () => {
-  const others = sources.filter(({ path }) => !path.startsWith('packages/lab/'));
+  const others = sources.filter(
+    ({ path }) => !/^packages\/(lab|grader|cluster|bench)\//.test(path),
+  );
   expect(findings(others, /['"]@hearsay\/web\//)).toEqual([]);
   const page = sources.filter(({ path }) => path.startsWith('packages/web/'));
   expect(findings(page, /\b(innerHTML|outerHTML|insertAdjacentHTML)\b/)).toEqual([]);
@@ -98,7 +102,9 @@ test('no line is over 100 columns: break the text or the expression', () => {
 test('no text or comment says whoever, nobody, somebody or lest: name the peer, user or attacker', () => {
   const self = 'test/tidy.test.ts';
   const texts = code.filter(
-    ({ path }) => path !== self && !/^packages\/lab\/(src|test)\/adapt\//.test(path),
+    ({ path }) =>
+      path !== self &&
+      !/^packages\/(grader\/(src|test)\/adapt\/|lab\/test\/commands\/adapt)/.test(path),
   );
   const lines = texts.flatMap(({ path, lines }) =>
     lines.flatMap((line, index) =>

@@ -5,9 +5,9 @@ import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { writeGrade } from '@hearsay/lab/reports/write-report';
+import { writeGrade } from '@hearsay/grader/report/write-report';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { hostileText, sampleGrade } from '../../packages/lab/test/reports/sample-reports.js';
+import { hostileText, sampleGrade } from '../../packages/grader/test/report/sample-reports.js';
 import { linked, logLine, made, started } from '../../packages/web/test/sample-logs.js';
 import { root } from '../markdown.js';
 import { freePort } from '../ports.js';

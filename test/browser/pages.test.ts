@@ -5,9 +5,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { classPage } from '@hearsay/lab/class-grading/class-page';
-import { rowOf } from '@hearsay/lab/class-grading/marks-table';
-import { gradePage, runPage } from '@hearsay/lab/reports/page';
+import { classPage } from '@hearsay/grader/class/class-page';
+import { rowOf } from '@hearsay/grader/class/marks-table';
+import { gradePage, runPage } from '@hearsay/grader/report/page';
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -18,7 +18,7 @@ import {
   sampleGrade,
   samplePlayed,
   sampleReports,
-} from '../../packages/lab/test/reports/sample-reports.js';
+} from '../../packages/grader/test/report/sample-reports.js';
 import { root } from '../markdown.js';
 import { hasBrowser, launchBrowser } from './browser.js';
 

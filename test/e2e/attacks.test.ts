@@ -8,8 +8,8 @@ import { once } from 'node:events';
 import { statSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import type { RecordOf } from '@hearsay/common/log/records';
-import type { NodeProcess } from '@hearsay/lab/cluster/node-process';
 import { afterEach, expect, test } from 'vitest';
 import { RealNetwork } from './real-network.js';
 

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { NodeProcess } from '@hearsay/lab/cluster/node-process';
+import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { freePort } from '../ports.js';
 import { pollUntil } from './classic-harness.js';

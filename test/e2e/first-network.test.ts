@@ -3,7 +3,7 @@
  * test is a chapter, and its log files are the evidence. The intervals are short, so that all of it
  * takes some ten seconds.
  */
-import type { NodeProcess } from '@hearsay/lab/cluster/node-process';
+import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { RealNetwork } from './real-network.js';
 

@@ -8,7 +8,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { portState } from '@hearsay/lab/cluster/port-state';
+import { portState } from '@hearsay/cluster/ports/port-state';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { freePort } from '../ports.js';
 import { pollUntil } from './classic-harness.js';

@@ -2,11 +2,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { LocalCluster } from '@hearsay/cluster/processes/local-cluster';
+import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { parseAddress } from '@hearsay/common/address';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
-import { LocalCluster } from '@hearsay/lab/cluster/local-cluster';
-import type { NodeProcess } from '@hearsay/lab/cluster/node-process';
 import { freePort } from '../ports.js';
 import { ClassicNetwork, type ClassicProcess } from './classic-harness.js';
 

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runSoakOnce } from '@hearsay/lab/start/soak';
+import { runSoakOnce } from '@hearsay/cluster/start/soak';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
 let logDir: string;

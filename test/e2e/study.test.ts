@@ -1,8 +1,8 @@
-/** The command `lab study`. packages/lab/test/studies runs every study. */
+/** The command `lab study`. packages/studies/test runs every study. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { studies } from '@hearsay/lab/studies/studies';
+import { studies } from '@hearsay/studies/studies';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { root } from '../markdown.js';
 import { Session } from './documents-harness.js';

@@ -1,5 +1,5 @@
 /** A network of 33 real processes, which needs the whole machine. */
-import type { NodeProcess } from '@hearsay/lab/cluster/node-process';
+import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { afterAll, expect, test } from 'vitest';
 import { RealNetwork } from './real-network.js';
 

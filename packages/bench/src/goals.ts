@@ -2,9 +2,9 @@
  * Performance goals. A goal is a figure of one round, mostly the ratio of two neighboring trials,
  * so that a slow hour of the machine does not change it.
  */
-import { medianOf } from '@hearsay/lab/statistics/averages';
-import { groupsOf, medianAt } from '@hearsay/lab/studies/rows';
-import type { Row, Value } from '@hearsay/lab/studies/study';
+import { medianOf } from '@hearsay/common/averages';
+import { groupsOf, medianAt } from '@hearsay/studies/rows';
+import type { Row, Value } from '@hearsay/studies/study';
 
 /** The column with the number of the round. */
 export const roundColumn = 'round';

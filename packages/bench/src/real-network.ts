@@ -1,13 +1,14 @@
 /**
  * Starts a network of real processes for a measurement. A trial whose network does not form fails.
  */
-import type { LogEntry } from '@hearsay/common/log/log-line';
-import type { LocalCluster } from '@hearsay/lab/cluster/local-cluster';
+
+import type { LocalCluster } from '@hearsay/cluster/processes/local-cluster';
 import {
   type TemporaryClusterOptions,
   withTemporaryCluster,
-} from '@hearsay/lab/cluster/temporary-cluster';
-import { NetworkState } from '@hearsay/lab/start/network-state';
+} from '@hearsay/cluster/processes/temporary-cluster';
+import { NetworkState } from '@hearsay/cluster/start/network-state';
+import type { LogEntry } from '@hearsay/common/log/log-line';
 import { trialFolder } from './child.js';
 
 /** Milliseconds for a network to form on a busy machine. */

@@ -1,12 +1,12 @@
 /** The results as text for the terminal: one table per benchmark, and one of all goals. */
 
-import { formatNumber, formatPercent } from '@hearsay/lab/number-format';
-import { wrap } from '@hearsay/lab/reports/wrap';
-import type { TerminalStyle } from '@hearsay/lab/start/node-tables';
-import { medianOf } from '@hearsay/lab/statistics/averages';
-import { groupsOf, numbersOf } from '@hearsay/lab/studies/rows';
-import type { Row } from '@hearsay/lab/studies/study';
+import { medianOf } from '@hearsay/common/averages';
+import { formatNumber, formatPercent } from '@hearsay/common/number-format';
+import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { type Column, formatTable } from '@hearsay/runtime/cli/text-table';
+import { wrap } from '@hearsay/runtime/cli/wrap';
+import { groupsOf, numbersOf } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
 import type { Benchmark } from './benchmark.js';
 import type { GoalResult } from './goals.js';
 

@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem, type } from 'node:os';
 import { join } from 'node:path';
-import { drawFigure } from '@hearsay/lab/studies/figure';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
+import { drawFigure } from '@hearsay/studies/figure';
 import type { Benchmark } from './benchmark.js';
 
 import { versionsIn } from './rivals.js';

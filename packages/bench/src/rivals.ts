@@ -9,7 +9,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Row } from '@hearsay/lab/studies/study';
+import type { Row } from '@hearsay/studies/study';
 
 const folder = fileURLToPath(new URL('../rivals/', import.meta.url));
 

@@ -1,7 +1,7 @@
 /** Quantiles and exponents. */
 
 import { exponentOf } from '@hearsay/bench/scaling/scaling';
-import { quantileOf } from '@hearsay/lab/statistics/averages';
+import { quantileOf } from '@hearsay/common/averages';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 

@@ -20,3 +20,11 @@ export function escapeControlCharacters(text: string): string {
 export function escapeCharacter(character: string): string {
   return `\\u{${(character.codePointAt(0) as number).toString(16)}}`;
 }
+
+/**
+ * Also escapes characters that change the direction of text, which could make one name look like
+ * another.
+ */
+export function escapeName(text: string): string {
+  return escapeControlCharacters(text).replace(/[\u061c\u200e\u200f]/g, escapeCharacter);
+}

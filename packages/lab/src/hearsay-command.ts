@@ -1,8 +1,8 @@
 /** The `hearsay` command: all other commands under the name of the package. */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { projectFolder } from '@hearsay/runtime/project-folder';
 import { version } from '@hearsay/runtime/version';
-import { projectFolder } from './project-folder.js';
 
 /** These talk to a running peer. */
 const controlCommands = {

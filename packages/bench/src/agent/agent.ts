@@ -1,8 +1,8 @@
 /** Large messages and queries among real processes. */
 
-import { formatNumber } from '@hearsay/lab/number-format';
-import { medianAt, rowsWith } from '@hearsay/lab/studies/rows';
-import type { Row } from '@hearsay/lab/studies/study';
+import { formatNumber } from '@hearsay/common/number-format';
+import { medianAt, rowsWith } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
 import type { Benchmark } from '../benchmark.js';
 import { runInChild } from '../child.js';
 import type { Goal } from '../goals.js';

@@ -1,7 +1,7 @@
 /** The process of one trial: starts a network, and sends messages or queries one at a time. */
 import { setTimeout as elapsed } from 'node:timers/promises';
-import { medianOf, quantileOf } from '@hearsay/lab/statistics/averages';
-import type { Row } from '@hearsay/lab/studies/study';
+import { medianOf, quantileOf } from '@hearsay/common/averages';
+import type { Row } from '@hearsay/studies/study';
 import { runAsChild } from '../child.js';
 import { readBytesOf } from '../processes/usage.js';
 import { isSerf, type SerfSystem } from '../rivals.js';

@@ -1,9 +1,9 @@
 /** Gossip by datagram with packet loss: deliveries, latency and cost. */
 
-import { formatNumber, formatPercent } from '@hearsay/lab/number-format';
-import { quantileOf } from '@hearsay/lab/statistics/averages';
-import { groupsOf, medianAt, rowsWith } from '@hearsay/lab/studies/rows';
-import type { Row, Value } from '@hearsay/lab/studies/study';
+import { quantileOf } from '@hearsay/common/averages';
+import { formatNumber, formatPercent } from '@hearsay/common/number-format';
+import { groupsOf, medianAt, rowsWith } from '@hearsay/studies/rows';
+import type { Row, Value } from '@hearsay/studies/study';
 import type { Benchmark } from '../benchmark.js';
 import { runInChild } from '../child.js';
 import { type Goal, ratioOf } from '../goals.js';

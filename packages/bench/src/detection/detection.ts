@@ -1,8 +1,9 @@
 /** Failure detection: how long it takes, and whether running nodes are ever taken for dead. */
-import { formatNumber } from '@hearsay/lab/number-format';
-import { medianOf } from '@hearsay/lab/statistics/averages';
-import { medianAt, rowsWith } from '@hearsay/lab/studies/rows';
-import type { Row } from '@hearsay/lab/studies/study';
+
+import { medianOf } from '@hearsay/common/averages';
+import { formatNumber } from '@hearsay/common/number-format';
+import { medianAt, rowsWith } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Trial } from '../benchmark.js';
 import { runInChild } from '../child.js';
 import type { Goal } from '../goals.js';

@@ -1,9 +1,10 @@
 /** Stops peers of a real network, and reads from the logs when other nodes noticed. */
+
+import type { LocalCluster } from '@hearsay/cluster/processes/local-cluster';
+import type { NetworkState } from '@hearsay/cluster/start/network-state';
 import type { NodeId } from '@hearsay/common/address';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { EventName } from '@hearsay/common/log/records';
-import type { LocalCluster } from '@hearsay/lab/cluster/local-cluster';
-import type { NetworkState } from '@hearsay/lab/start/network-state';
 import { withRealNetwork } from '../real-network.js';
 import { loadProcessors } from './busy.js';
 import type { DeathDetection, DetectionOptions, DetectionResult } from './detection.js';

@@ -1,8 +1,8 @@
 /** Gossip among the nodes of one process: latency and throughput. */
 
-import { formatNumber } from '@hearsay/lab/number-format';
-import { quantileOf } from '@hearsay/lab/statistics/averages';
-import { medianAt } from '@hearsay/lab/studies/rows';
+import { quantileOf } from '@hearsay/common/averages';
+import { formatNumber } from '@hearsay/common/number-format';
+import { medianAt } from '@hearsay/studies/rows';
 import type { Benchmark, Trial } from '../benchmark.js';
 import { runInChild } from '../child.js';
 import { type Goal, ratioOf } from '../goals.js';

@@ -2,10 +2,10 @@
  * The cost of encrypted connections and signatures, compared with the same gossip in plain text.
  */
 
-import { formatNumber, formatPercent } from '@hearsay/lab/number-format';
-import { quantileOf } from '@hearsay/lab/statistics/averages';
-import { groupsOf, medianAt } from '@hearsay/lab/studies/rows';
-import type { Row } from '@hearsay/lab/studies/study';
+import { quantileOf } from '@hearsay/common/averages';
+import { formatNumber, formatPercent } from '@hearsay/common/number-format';
+import { groupsOf, medianAt } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
 import type { Benchmark } from '../benchmark.js';
 import type { SystemName } from '../dissemination/child.js';
 import { missingRequirementOf, runTrial } from '../dissemination/dissemination.js';

@@ -1,9 +1,9 @@
 /** File sharing compared with a plain copy over TCP, which verifies nothing. */
 
-import { formatNumber, formatPercent } from '@hearsay/lab/number-format';
-import { quantileOf } from '@hearsay/lab/statistics/averages';
-import { groupsOf, medianAt } from '@hearsay/lab/studies/rows';
-import type { Row } from '@hearsay/lab/studies/study';
+import { quantileOf } from '@hearsay/common/averages';
+import { formatNumber, formatPercent } from '@hearsay/common/number-format';
+import { groupsOf, medianAt } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
 import type { Benchmark } from '../benchmark.js';
 import { runInChild } from '../child.js';
 import { ratioOf, roundColumn } from '../goals.js';

@@ -3,8 +3,8 @@
  * digests are random numbers, so hashing is not measured.
  */
 import { Random } from '@hearsay/common/random';
-import { usedBytes } from '@hearsay/lab/threads/used-memory';
 import { DigestSet } from '@hearsay/peer/gossip/seen-messages';
+import { usedBytes } from '@hearsay/simulator/threads/used-memory';
 import { type Amount, measureRate, type PartResult } from './measure-rate.js';
 
 /** Lookups between two looks at the clock. */

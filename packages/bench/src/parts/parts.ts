@@ -1,7 +1,7 @@
 /** The parts in which a busy peer spends most of its time, each measured alone. */
 
-import { formatNumber } from '@hearsay/lab/number-format';
-import { medianAt } from '@hearsay/lab/studies/rows';
+import { formatNumber } from '@hearsay/common/number-format';
+import { medianAt } from '@hearsay/studies/rows';
 import type { Benchmark } from '../benchmark.js';
 import { runInChild } from '../child.js';
 import type { Goal } from '../goals.js';

@@ -2,7 +2,7 @@
  * The process of one trial with real processes: starts them and sends messages at several rates.
  */
 import { setTimeout as elapsed } from 'node:timers/promises';
-import { meanOf, quantileOf } from '@hearsay/lab/statistics/averages';
+import { meanOf, quantileOf } from '@hearsay/common/averages';
 import { runAsChild } from '../child.js';
 import type { SerfSystem } from '../rivals.js';
 import { withPeers } from './hearsay.js';

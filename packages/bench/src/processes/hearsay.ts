@@ -4,7 +4,7 @@
  */
 import { createReadStream } from 'node:fs';
 import { createInterface } from 'node:readline';
-import type { NodeProcess } from '@hearsay/lab/cluster/node-process';
+import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { withRealNetwork } from '../real-network.js';
 import type { MessageTimes, WithProcessCluster } from './process-cluster.js';
 

@@ -1,8 +1,8 @@
 /** Gossip among real processes as users run them: latency and maximum throughput. */
 
-import { formatNumber } from '@hearsay/lab/number-format';
-import { medianAt, numbersOf, rowsWith } from '@hearsay/lab/studies/rows';
-import type { Row } from '@hearsay/lab/studies/study';
+import { formatNumber } from '@hearsay/common/number-format';
+import { medianAt, numbersOf, rowsWith } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Trial } from '../benchmark.js';
 import { runInChild } from '../child.js';
 import { type Goal, ratioOf } from '../goals.js';

@@ -1,5 +1,5 @@
 /** Runs serf agents, which forward messages as events. */
-import { claimPorts } from '@hearsay/lab/cluster/run-ports';
+import { claimPorts } from '@hearsay/cluster/ports/run-ports';
 import { encodedGossip } from '../dissemination/measured-cluster.js';
 import { rivalModule, type SerfSystem } from '../rivals.js';
 import type { MessageTimes, WithProcessCluster } from './process-cluster.js';

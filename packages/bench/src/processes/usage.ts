@@ -1,6 +1,6 @@
 /** CPU time and memory of processes on Linux (proc(5)). */
 import { readFileSync } from 'node:fs';
-import { meanOf } from '@hearsay/lab/statistics/averages';
+import { meanOf } from '@hearsay/common/averages';
 
 /** Clock ticks per second in /proc: USER_HZ, always 100 on Linux. */
 const ticksPerS = 100;

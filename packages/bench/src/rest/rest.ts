@@ -1,7 +1,7 @@
 /** What an idle process uses, compared with a program that does nothing. */
 
-import { formatNumber } from '@hearsay/lab/number-format';
-import { medianAt } from '@hearsay/lab/studies/rows';
+import { formatNumber } from '@hearsay/common/number-format';
+import { medianAt } from '@hearsay/studies/rows';
 import type { Benchmark } from '../benchmark.js';
 import { runInChild } from '../child.js';
 import { type Goal, ratioOf } from '../goals.js';

@@ -1,8 +1,8 @@
 /** The cost of a delivery as the network, its degree, its load and its messages grow. */
 
-import { formatNumber } from '@hearsay/lab/number-format';
-import { groupsOf, medianAt, rowsWith } from '@hearsay/lab/studies/rows';
-import type { Row } from '@hearsay/lab/studies/study';
+import { formatNumber } from '@hearsay/common/number-format';
+import { groupsOf, medianAt, rowsWith } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
 import type { Benchmark } from '../benchmark.js';
 import { runTrial } from '../dissemination/dissemination.js';
 

@@ -1,8 +1,8 @@
 /** What a long peer list costs a seed: its memory, and each request for it. */
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { Random } from '@hearsay/common/random';
-import { usedBytes } from '@hearsay/lab/threads/used-memory';
 import { Seed } from '@hearsay/seed/seed';
+import { usedBytes } from '@hearsay/simulator/threads/used-memory';
 import { measureRate } from '../parts/measure-rate.js';
 import { AnsweringRuntime } from './answering-runtime.js';
 

@@ -1,7 +1,7 @@
 /** The capacity of a seed: long peer lists, thousands of peers that register at once, restarts. */
 
-import { formatNumber } from '@hearsay/lab/number-format';
-import { medianAt, numbersOf, rowsWith } from '@hearsay/lab/studies/rows';
+import { formatNumber } from '@hearsay/common/number-format';
+import { medianAt, numbersOf, rowsWith } from '@hearsay/studies/rows';
 import type { Benchmark } from '../benchmark.js';
 import { runInChild } from '../child.js';
 import type { SeedOptions, SeedResult } from './child.js';

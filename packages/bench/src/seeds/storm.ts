@@ -7,11 +7,11 @@ import { connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as elapsed } from 'node:timers/promises';
+import type { LocalCluster } from '@hearsay/cluster/processes/local-cluster';
+import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
+import { withTemporaryCluster } from '@hearsay/cluster/processes/temporary-cluster';
 import { type Address, addressOf, formatAddress } from '@hearsay/common/address';
 import { decode, encode } from '@hearsay/common/protocol/codec';
-import type { LocalCluster } from '@hearsay/lab/cluster/local-cluster';
-import type { NodeProcess } from '@hearsay/lab/cluster/node-process';
-import { withTemporaryCluster } from '@hearsay/lab/cluster/temporary-cluster';
 import { trialFolder } from '../child.js';
 import { cpuSecondsOf, cpuShareDuring, residentMbOf } from '../processes/usage.js';
 

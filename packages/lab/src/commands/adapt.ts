@@ -1,20 +1,20 @@
 /** `lab adapt`: drafts the adapter of a submission, or of each one in a class. */
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
+import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
+import { adaptClass, type ClassDraft, isClassFolder } from '@hearsay/grader/adapt/adapt-class';
+import { adaptSubmission } from '@hearsay/grader/adapt/adapt-submission';
+import { watchMsMax } from '@hearsay/grader/adapt/watch';
+import { archivePattern } from '@hearsay/grader/class/uploads/archive';
+import { findSubmissions } from '@hearsay/grader/class/uploads/find-submissions';
+import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';
+import { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
+import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { path } from '@hearsay/runtime/cli/option-values';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
+import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { version } from '@hearsay/runtime/version';
-import { adaptClass, type ClassDraft, isClassFolder } from '../adapt/adapt-class.js';
-import { adaptSubmission } from '../adapt/adapt-submission.js';
-import { watchMsMax } from '../adapt/watch.js';
-import { archivePattern } from '../class-grading/archive.js';
-import { findSubmissions } from '../class-grading/find-submissions.js';
-import { unpackSubmission } from '../class-grading/unpack-submission.js';
-import { formatSeconds } from '../number-format.js';
-import { shellWord } from '../reports/shell-word.js';
-import { ProcessSupervisor } from '../sandbox/process-supervisor.js';
-import { createRunFolder } from '../scenarios/run-folder.js';
 import { failWith, interruptible, runsSetting } from './run-settings.js';
 import { defineSubcommand } from './subcommand.js';
 

@@ -5,9 +5,9 @@ import { integer } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
+import { usedBytes } from '@hearsay/simulator/threads/used-memory';
 import { mutate } from '../parser-fuzzing/mutate.js';
 import { type Parser, removeScratchFolder } from '../parser-fuzzing/parser.js';
-import { usedBytes } from '../threads/used-memory.js';
 import { commandOutput, interruptible, jsonSetting, rngSetting } from './run-settings.js';
 import { defineSubcommand } from './subcommand.js';
 

@@ -1,13 +1,13 @@
 /** `lab fuzz`: simulates random networks, and shrinks the plan of each run that fails. */
 import { availableParallelism } from 'node:os';
+import { type ShardFile, writeShardFile } from '@hearsay/grader/class/shard-file';
 import { duration, integer, path } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
+import { shardFolder, shardLine, shardSetting } from '@hearsay/runtime/cli/shard';
 import { version } from '@hearsay/runtime/version';
-import { type FuzzResult, fuzzPlans, fuzzSummary } from '../plan-fuzzing/fuzz-plans.js';
-import { shardFolder, shardLine, shardSetting } from '../shards/shard.js';
-import { type ShardFile, writeShardFile } from '../shards/shard-file.js';
-import { WorkerPool } from '../threads/worker-pool.js';
+import { type FuzzResult, fuzzPlans, fuzzSummary } from '@hearsay/simulator/fuzz/fuzz-plans';
+import { WorkerPool } from '@hearsay/simulator/threads/worker-pool';
 import {
   commandOutput,
   decideSetting,

@@ -3,33 +3,40 @@
 import { mkdirSync, statSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';
-import { path } from '@hearsay/runtime/cli/option-values';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
-import { version } from '@hearsay/runtime/version';
-import { loadAdapter } from '../adapters/load-adapter.js';
 import {
   lastSettingsLines,
   saveSettings,
   withLastSettings,
-} from '../class-grading/class-settings.js';
-import { formatRoughly } from '../class-grading/duration-estimator.js';
-import { findSubmissions, type StudentSubmission } from '../class-grading/find-submissions.js';
-import { keepFirstMarks, readFirstMarks } from '../class-grading/first-marks.js';
-import { lockFolder } from '../class-grading/folder-lock.js';
-import { gradeClass } from '../class-grading/grade-class.js';
+} from '@hearsay/grader/class/class-settings';
+import { formatRoughly } from '@hearsay/grader/class/duration-estimator';
+import { keepFirstMarks, readFirstMarks } from '@hearsay/grader/class/first-marks';
+import { lockFolder } from '@hearsay/grader/class/folder-lock';
+import { gradeClass } from '@hearsay/grader/class/grade-class';
+import {
+  loadWorksheet,
+  oldWorksheetLines,
+  writeMoodleGrades,
+} from '@hearsay/grader/class/platforms/moodle-grades';
 import {
   closingLines,
   ProgressPrinter,
   preparationLines,
   rowLine,
   ungradedCount,
-} from '../class-grading/progress.js';
-import { defaultCorrectionsFile } from '../grading/corrections.js';
-import { loadGradingSetup } from '../grading/grading-setup.js';
-import { findStudent, unknownStudentFix } from '../grading/student-lookup.js';
-import { loadWorksheet, oldWorksheetLines, writeMoodleGrades } from '../platforms/moodle-grades.js';
-import { terminalStyleOf } from '../reports/scenario-lines.js';
-import { itemsOfShard, shardFolder, shardLine, shardSetting } from '../shards/shard.js';
+} from '@hearsay/grader/class/progress';
+import {
+  findSubmissions,
+  type StudentSubmission,
+} from '@hearsay/grader/class/uploads/find-submissions';
+import { defaultCorrectionsFile } from '@hearsay/grader/grade/corrections';
+import { findStudent, unknownStudentFix } from '@hearsay/grader/grade/student-lookup';
+import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
+import { loadGradingSetup } from '@hearsay/grader/report/grading-setup';
+import { terminalStyleOf } from '@hearsay/grader/report/scenario-lines';
+import { path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
+import { itemsOfShard, shardFolder, shardLine, shardSetting } from '@hearsay/runtime/cli/shard';
+import { version } from '@hearsay/runtime/version';
 import { correctionsSetting, quickSetting, rubricSetting } from './grade.js';
 import {
   failWith,

@@ -1,26 +1,26 @@
 /** `lab grade`: grades one submission by a rubric. */
 
 import { join, relative } from 'node:path';
-import { path } from '@hearsay/runtime/cli/option-values';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
-import { version } from '@hearsay/runtime/version';
 import {
   durationText,
   estimateConfirmationMs,
   estimateDurationMs,
   formatRoughly,
-} from '../class-grading/duration-estimator.js';
-import { parseFileName } from '../class-grading/student-names.js';
-import { asDraft, gradeAndWrite, loadGradingSetup } from '../grading/grading-setup.js';
-import { scoredExpectations } from '../grading/rubric.js';
-import { projectFolder } from '../project-folder.js';
-import { gradeView } from '../reports/grade-view.js';
-import { writeJobSummary } from '../reports/job-summary.js';
-import { pointsTable } from '../reports/points-table.js';
-import { failureLines, scenarioLines } from '../reports/scenario-lines.js';
-import { createRunFolder } from '../scenarios/run-folder.js';
-import { runSuite } from '../scenarios/suite-run.js';
-import { adapterMisfit } from '../submission/adapter-misfit.js';
+} from '@hearsay/grader/class/duration-estimator';
+import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
+import { scoredExpectations } from '@hearsay/grader/grade/rubric';
+import { adapterMisfit } from '@hearsay/grader/program/submission/adapter-misfit';
+import { gradeView } from '@hearsay/grader/report/grade-view';
+import { asDraft, gradeAndWrite, loadGradingSetup } from '@hearsay/grader/report/grading-setup';
+import { writeJobSummary } from '@hearsay/grader/report/job-summary';
+import { pointsTable } from '@hearsay/grader/report/points-table';
+import { failureLines, scenarioLines } from '@hearsay/grader/report/scenario-lines';
+import { createRunFolder } from '@hearsay/grader/run/run-folder';
+import { runSuite } from '@hearsay/grader/run/suite-run';
+import { path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { version } from '@hearsay/runtime/version';
 import {
   commandOutput,
   interruptible,

@@ -3,17 +3,17 @@
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { failure, success } from '@hearsay/common/result';
-import { path } from '@hearsay/runtime/cli/option-values';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
-import { version } from '@hearsay/runtime/version';
-import { ZipFile } from 'yazl';
-import { loadAdapter } from '../adapters/load-adapter.js';
-import { loadRubric } from '../grading/rubric.js';
 import {
   type ArchiveFile,
   autograderFiles,
   scenariosWithClassic,
-} from '../platforms/gradescope-archive.js';
+} from '@hearsay/grader/class/platforms/gradescope-archive';
+import { loadRubric } from '@hearsay/grader/grade/rubric';
+import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
+import { path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
+import { version } from '@hearsay/runtime/version';
+import { ZipFile } from 'yazl';
 import { rubricSetting } from './grade.js';
 import { failWith, printProblems } from './run-settings.js';
 import { shippedPath } from './shipped-path.js';

@@ -1,10 +1,10 @@
 /** `lab graph`, which `npm run example:datagram` runs: six nodes that gossip by datagram. */
 
+import { runDatagramExample } from '@hearsay/cluster/start/datagram-example';
 import { integer, path } from '@hearsay/runtime/cli/option-values';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import { firstPort, portsSpan } from '@hearsay/simulator/testing/six-node-graph';
-import { runDatagramExample } from '../start/datagram-example.js';
 import { defineSubcommand } from './subcommand.js';
 
 const program = {

@@ -1,25 +1,25 @@
 /** `lab merge`: puts the parts of a class, a study or a fuzzing run together. */
 import { copyFileSync, existsSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
-import { path } from '@hearsay/runtime/cli/option-values';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
-import { makeFolder } from '@hearsay/runtime/files/make-folder';
-import { version } from '@hearsay/runtime/version';
 import {
   type ClassShard,
   mergeClass,
   submissionsIn,
   unfinishedLines,
-} from '../class-grading/class-shard.js';
-import { lockFolder } from '../class-grading/folder-lock.js';
-import { closingLines, ungradedCount } from '../class-grading/progress.js';
-import { defaultCorrectionsFile, loadCorrections } from '../grading/corrections.js';
-import { fuzzSummary, planFileOf, sortFailures } from '../plan-fuzzing/fuzz-plans.js';
-import { loadWorksheet, writeMoodleGrades } from '../platforms/moodle-grades.js';
-import { joinShards } from '../shards/shard.js';
-import { type FoundShards, readShards } from '../shards/shard-file.js';
-import { studies } from '../studies/studies.js';
-import { writeStudy } from '../studies/write-study.js';
+} from '@hearsay/grader/class/class-shard';
+import { lockFolder } from '@hearsay/grader/class/folder-lock';
+import { loadWorksheet, writeMoodleGrades } from '@hearsay/grader/class/platforms/moodle-grades';
+import { closingLines, ungradedCount } from '@hearsay/grader/class/progress';
+import { type FoundShards, readShards } from '@hearsay/grader/class/shard-file';
+import { defaultCorrectionsFile, loadCorrections } from '@hearsay/grader/grade/corrections';
+import { path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
+import { joinShards } from '@hearsay/runtime/cli/shard';
+import { makeFolder } from '@hearsay/runtime/files/make-folder';
+import { version } from '@hearsay/runtime/version';
+import { fuzzSummary, planFileOf, sortFailures } from '@hearsay/simulator/fuzz/fuzz-plans';
+import { studies } from '@hearsay/studies/studies';
+import { writeStudy } from '@hearsay/studies/write-study';
 import { corpusFolder, type FuzzShard } from './fuzz.js';
 import { correctionsSetting } from './grade.js';
 import { classFolder, moodleSetting } from './grade-all.js';

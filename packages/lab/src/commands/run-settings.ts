@@ -1,11 +1,11 @@
 /** The settings that all subcommands running scenarios share. */
 
+import { terminalStyleOf } from '@hearsay/grader/report/scenario-lines';
+import { formatProblem, type Problem } from '@hearsay/grader/yaml/problem';
+import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
+import { endNow, onInterrupt } from '@hearsay/runtime/cli/interrupt';
 import { integer, oneOf, path } from '@hearsay/runtime/cli/option-values';
 import { setting } from '@hearsay/runtime/cli/settings';
-import { endNow, onInterrupt } from '../interrupt.js';
-import { terminalStyleOf } from '../reports/scenario-lines.js';
-import type { TerminalStyle } from '../start/node-tables.js';
-import { formatProblem, type Problem } from '../yaml/problem.js';
 
 export const runsSetting = setting({
   flag: '--runs-dir',

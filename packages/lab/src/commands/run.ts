@@ -1,20 +1,20 @@
 /** `lab run`: runs scenarios with Hearsay or any other program. */
 
 import { join, relative, resolve } from 'node:path';
+import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
+import { findProgramFolder } from '@hearsay/grader/program/submission/program-folder';
+import { formatEvent } from '@hearsay/grader/report/event-text';
+import { ownAdapterFile } from '@hearsay/grader/report/grading-setup';
+import { failureLines, scenarioLines, summaryLines } from '@hearsay/grader/report/scenario-lines';
+import { writeRun } from '@hearsay/grader/report/write-report';
+import { exitCodeOf, type ScenarioReport, verdictOfAll } from '@hearsay/grader/run/outcome';
+import { createRunFolder } from '@hearsay/grader/run/run-folder';
+import { loadScenarios } from '@hearsay/grader/run/scenario/load-scenarios';
+import { runSuite } from '@hearsay/grader/run/suite-run';
 import { path } from '@hearsay/runtime/cli/option-values';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
+import { projectFolder } from '@hearsay/runtime/project-folder';
 import { version } from '@hearsay/runtime/version';
-import { loadAdapter } from '../adapters/load-adapter.js';
-import { ownAdapterFile } from '../grading/grading-setup.js';
-import { projectFolder } from '../project-folder.js';
-import { formatEvent } from '../reports/event-text.js';
-import { failureLines, scenarioLines, summaryLines } from '../reports/scenario-lines.js';
-import { writeRun } from '../reports/write-report.js';
-import { loadScenarios } from '../scenarios/load-scenarios.js';
-import { exitCodeOf, type ScenarioReport, verdictOfAll } from '../scenarios/outcome.js';
-import { createRunFolder } from '../scenarios/run-folder.js';
-import { runSuite } from '../scenarios/suite-run.js';
-import { findProgramFolder } from '../submission/program-folder.js';
 import {
   commandOutput,
   interruptible,

@@ -2,28 +2,28 @@
 
 import { join, relative } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { integer, path } from '@hearsay/runtime/cli/option-values';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
-import { version } from '@hearsay/runtime/version';
-import { loadAdapter } from '../adapters/load-adapter.js';
-import { loadRubric } from '../grading/rubric.js';
-import { runSelftest } from '../grading/selftest.js';
+import { loadRubric } from '@hearsay/grader/grade/rubric';
+import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
+import { createRunFolder } from '@hearsay/grader/run/run-folder';
+import { processLimitFor } from '@hearsay/grader/run/suite-run';
+import { runSelftest } from '@hearsay/grader/selftest/selftest';
 import {
   selftestFailures,
   selftestMarkdown,
   selftestTable,
   submissionLines,
   submissionTable,
-} from '../grading/selftest-table.js';
+} from '@hearsay/grader/selftest/selftest-table';
 import {
   fairnessOf,
   loadKnownSubmissions,
   runSubmissionSelftest,
-} from '../grading/submission-selftest.js';
-import { loadVariations } from '../grading/variations.js';
-import { projectFolder } from '../project-folder.js';
-import { createRunFolder } from '../scenarios/run-folder.js';
-import { processLimitFor } from '../scenarios/suite-run.js';
+} from '@hearsay/grader/selftest/submission-selftest';
+import { loadVariations } from '@hearsay/grader/selftest/variations';
+import { integer, path } from '@hearsay/runtime/cli/option-values';
+import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { version } from '@hearsay/runtime/version';
 import { rubricSetting } from './grade.js';
 import {
   commandOutput,

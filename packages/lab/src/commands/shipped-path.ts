@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { path, type ValueParser } from '@hearsay/runtime/cli/option-values';
-import { projectFolder } from '../project-folder.js';
+import { projectFolder } from '@hearsay/runtime/project-folder';
 
 const shippedPattern = /^(scenarios|adapters|rubrics|packages[/\\]lab)([/\\]|$)/;
 

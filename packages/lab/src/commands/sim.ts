@@ -1,5 +1,6 @@
 /** `lab sim`: runs seeds and peers in a simulated network. */
 import { writeFileSync } from 'node:fs';
+import { readYamlFile } from '@hearsay/grader/yaml/yaml-file';
 import { variableOf } from '@hearsay/runtime/cli/command-line';
 import { decimal, duration, integer, oneOf, path } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
@@ -13,11 +14,9 @@ import {
   planCharactersMax,
   planSchema,
 } from '@hearsay/simulator/plans/plan';
-import { simulationLines } from '../reports/simulation-lines.js';
-import { hasOtherLogs } from '../threads/run-log-folder.js';
-import type { RunProgress } from '../threads/simulation-task.js';
-import { WorkerPool } from '../threads/worker-pool.js';
-import { readYamlFile } from '../yaml/yaml-file.js';
+import { hasOtherLogs } from '@hearsay/simulator/threads/run-log-folder';
+import type { RunProgress } from '@hearsay/simulator/threads/simulation-task';
+import { WorkerPool } from '@hearsay/simulator/threads/worker-pool';
 import {
   commandOutput,
   decideSetting,
@@ -26,6 +25,7 @@ import {
   printProblems,
 } from './run-settings.js';
 import { distribution, share } from './sim-values.js';
+import { simulationLines } from './simulation-lines.js';
 import { defineSubcommand } from './subcommand.js';
 import { isWritable } from './writable.js';
 

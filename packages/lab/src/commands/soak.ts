@@ -1,9 +1,9 @@
 /** `lab soak`, which `npm run soak` runs: peers are killed and restarted repeatedly. */
 
+import { soak } from '@hearsay/cluster/start/soak';
 import { duration, integer, path } from '@hearsay/runtime/cli/option-values';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
-import { soak } from '../start/soak.js';
 import { defineSubcommand } from './subcommand.js';
 
 const program = {

@@ -1,11 +1,11 @@
 /** `lab start`, which `npm start` runs: starts a network and shows it live. */
 
+import type { Overlay } from '@hearsay/cluster/start/network-state';
+import type { Timing, TransportName } from '@hearsay/cluster/start/node-flags';
+import { start } from '@hearsay/cluster/start/start';
 import { duration, integer, oneOf, path } from '@hearsay/runtime/cli/option-values';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
-import type { Overlay } from '../start/network-state.js';
-import type { Timing, TransportName } from '../start/node-flags.js';
-import { start } from '../start/start.js';
 import { decideSetting } from './run-settings.js';
 import { defineSubcommand } from './subcommand.js';
 import { servePage, webSettings } from './web-settings.js';

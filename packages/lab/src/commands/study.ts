@@ -1,19 +1,19 @@
 /** `lab study`: answers a question about gossip with simulations. */
 import { availableParallelism } from 'node:os';
 import { pluralize } from '@hearsay/common/pluralize';
+import { type ShardFile, writeShardFile } from '@hearsay/grader/class/shard-file';
 import { integer, path } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
+import { shardFolder, shardLine, shardSetting } from '@hearsay/runtime/cli/shard';
 import { version } from '@hearsay/runtime/version';
+import { WorkerPool } from '@hearsay/simulator/threads/worker-pool';
+import { runStudy } from '@hearsay/studies/run-study';
+import { studies } from '@hearsay/studies/studies';
+import type { Row } from '@hearsay/studies/study';
+import { studyListLines } from '@hearsay/studies/study-lines';
+import { writeStudy } from '@hearsay/studies/write-study';
 import { closest } from 'fastest-levenshtein';
-import { studyListLines } from '../reports/study-lines.js';
-import { shardFolder, shardLine, shardSetting } from '../shards/shard.js';
-import { type ShardFile, writeShardFile } from '../shards/shard-file.js';
-import { runStudy } from '../studies/run-study.js';
-import { studies } from '../studies/studies.js';
-import type { Row } from '../studies/study.js';
-import { writeStudy } from '../studies/write-study.js';
-import { WorkerPool } from '../threads/worker-pool.js';
 import { commandOutput, interruptible, jsonSetting, threadsSetting } from './run-settings.js';
 import { defineSubcommand } from './subcommand.js';
 import { isWritable } from './writable.js';

@@ -1,11 +1,11 @@
 /** Opens the submission that is given to `lab grade` and `lab check`. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import type { Adapter } from '../adapters/adapter.js';
-import { loadAdapter } from '../adapters/load-adapter.js';
-import { ownAdapterFile } from '../grading/grading-setup.js';
-import { shellWord } from '../reports/shell-word.js';
-import { findProgramFolder } from '../submission/program-folder.js';
+import type { Adapter } from '@hearsay/grader/program/adapters/adapter';
+import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
+import { findProgramFolder } from '@hearsay/grader/program/submission/program-folder';
+import { ownAdapterFile } from '@hearsay/grader/report/grading-setup';
+import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { printProblems } from './run-settings.js';
 
 /** A submission and how it is run. */

@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
+import { formatNumber } from '@hearsay/common/number-format';
 import { failure } from '@hearsay/common/result';
 import { bytesText } from '@hearsay/peer/sizes';
 import { path } from '@hearsay/runtime/cli/option-values';
@@ -12,7 +13,6 @@ import { version } from '@hearsay/runtime/version';
 import { isSavedPage } from '@hearsay/web/page-document';
 import { type OpenedFolder, openFolder } from '@hearsay/web/read/open-folder';
 import { singleFile } from '@hearsay/web/single-file';
-import { formatNumber } from '../number-format.js';
 import { failWith, interruptible } from './run-settings.js';
 import { defineSubcommand } from './subcommand.js';
 import { servePage, webSettings } from './web-settings.js';

@@ -1,18 +1,18 @@
 /** The parsers of the files that staff write for the lab, and of those that it has stored. */
 import { gzipSync } from 'node:zlib';
+import { withLastSettings } from '@hearsay/grader/class/class-settings';
+import { fillWorksheet, readWorksheet } from '@hearsay/grader/class/platforms/moodle-worksheet';
+import { loadReports, loadSavedGrading } from '@hearsay/grader/class/saved-grading';
+import { readShards } from '@hearsay/grader/class/shard-file';
+import { loadCorrections } from '@hearsay/grader/grade/corrections';
+import { loadRubric, type Rubric } from '@hearsay/grader/grade/rubric';
+import { parseAdapter } from '@hearsay/grader/program/adapters/load-adapter';
+import { parseScenario } from '@hearsay/grader/run/scenario/load-scenarios';
+import { parsedCharactersMax } from '@hearsay/grader/yaml/syntax-correction';
+import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
 import { planCharactersMax, planSchema } from '@hearsay/simulator/plans/plan';
 import { parseLink } from '@hearsay/web/page/view';
 import { readEventsFile } from '@hearsay/web/read/events-file';
-import { parseAdapter } from '../adapters/load-adapter.js';
-import { withLastSettings } from '../class-grading/class-settings.js';
-import { loadReports, loadSavedGrading } from '../class-grading/saved-grading.js';
-import { loadCorrections } from '../grading/corrections.js';
-import { loadRubric, type Rubric } from '../grading/rubric.js';
-import { fillWorksheet, readWorksheet } from '../platforms/moodle-worksheet.js';
-import { parseScenario } from '../scenarios/load-scenarios.js';
-import { readShards } from '../shards/shard-file.js';
-import { parsedCharactersMax } from '../yaml/syntax-correction.js';
-import { parseYaml } from '../yaml/yaml-file.js';
 import { bytesOf, type Parser, scratchFile, scratchFolder } from './parser.js';
 
 /** Twice what the search for a YAML mistake parses, which takes over 100 ms on a slow machine. */

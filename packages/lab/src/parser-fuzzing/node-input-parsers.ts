@@ -21,12 +21,12 @@ import type { Request } from '@hearsay/peer/control/requests';
 import { peerProgram } from '@hearsay/peer/options';
 import { parseTopicName } from '@hearsay/peer/profile-values';
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
+import { shardSetting } from '@hearsay/runtime/cli/shard';
 import { decodeText } from '@hearsay/runtime/files/text-file';
 import { readCredentials } from '@hearsay/runtime/keys/credentials-file';
 import { findLogOwner } from '@hearsay/runtime/log/log-rotation';
 import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
 import { eventOfCutLine, eventOfLogLine, eventOfStoryLine } from '@hearsay/web/read/log-line-event';
-import { shardSetting } from '../shards/shard.js';
 import {
   bytesOf,
   fingerprint,

@@ -1,17 +1,17 @@
 /** The parsers of what students hand in, and of what their programs send and print. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
+import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';
+import { adapterSchema } from '@hearsay/grader/program/adapters/adapter';
+import { changeTexts, unwrapMessages } from '@hearsay/grader/program/adapters/envelope';
+import { LogReader } from '@hearsay/grader/program/adapters/log-reader';
+import { MessageCodec } from '@hearsay/grader/program/adapters/message-codec';
+import { MessageSplitter } from '@hearsay/grader/program/adapters/message-splitter';
+import { unpickle } from '@hearsay/grader/program/adapters/pickle';
+import { findMentions, translateAddresses } from '@hearsay/grader/run/proxy/address-translation';
+import { LineSplitter } from '@hearsay/runtime/log/line-splitter';
 import { Header } from 'tar';
-import { adapterSchema } from '../adapters/adapter.js';
-import { changeTexts, unwrapMessages } from '../adapters/envelope.js';
-import { LogReader } from '../adapters/log-reader.js';
-import { MessageCodec } from '../adapters/message-codec.js';
-import { MessageSplitter } from '../adapters/message-splitter.js';
-import { unpickle } from '../adapters/pickle.js';
-import { parseFileName } from '../class-grading/student-names.js';
-import { unpackSubmission } from '../class-grading/unpack-submission.js';
-import { findMentions, translateAddresses } from '../proxy/address-translation.js';
-import { LineSplitter } from '../sandbox/line-splitter.js';
 import {
   bytesOf,
   halvesOf,

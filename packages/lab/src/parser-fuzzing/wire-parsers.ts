@@ -12,13 +12,13 @@ import {
 import { FrameDecoder } from '@hearsay/common/protocol/framing';
 import { isLocalTime, localTimeLength, parseLocalTime } from '@hearsay/common/protocol/local-time';
 import { readSigned } from '@hearsay/common/signatures';
+import { FileMessageReader } from '@hearsay/grader/run/proxy/file-message-reader';
 import {
   decodeAnswer,
   decodeRequest,
   digestBuckets,
   statementText,
 } from '@hearsay/seed/voting/messages';
-import { FileMessageReader } from '../proxy/file-message-reader.js';
 import { bytesOf, fingerprint, halvesOf, type Parser, sign, stamp, textOf } from './parser.js';
 
 const messages = [

@@ -7,17 +7,18 @@ import { findParsers, packages, parsersIn } from './find-parsers.js';
 
 /** What looks like a parser and is not fuzzed, with the reason. */
 const exceptions: Readonly<Record<string, string>> = {
-  'lab/src/class-grading/prepared-submission.ts formerTexts':
-    'reads a file that comes with the lab',
-  'lab/src/grading/rubric.ts withShippedIds': 'reads the rubrics that come with the lab',
-  'lab/src/grading/submission-selftest.ts loadKnownSubmissions': "reads the self-test's own files",
-  'lab/src/grading/variations.ts loadVariations': "reads the self-test's own files",
-  'lab/src/adapters/load-adapter.ts loadAdapter': 'is the parser `adapter` for a file',
+  'grader/src/class/prepared-submission.ts formerTexts': 'reads a file that comes with the lab',
+  'grader/src/grade/rubric.ts withShippedIds': 'reads the rubrics that come with the lab',
+  'grader/src/selftest/submission-selftest.ts loadKnownSubmissions':
+    "reads the self-test's own files",
+  'grader/src/selftest/variations.ts loadVariations': "reads the self-test's own files",
+  'grader/src/program/adapters/load-adapter.ts loadAdapter': 'is the parser `adapter` for a file',
   'lab/src/commands/sim.ts simCommand': 'runs a plan; the parser `plan` has its schema',
   'simulator/src/plans/plan.ts parsePlan': 'applies that schema to an object of the program',
-  'lab/src/proxy/proxy-connection.ts decodeUtf8': "is one call of Node's `Buffer`",
-  'lab/src/start/datagram-example.ts parseExampleCommand': 'reads two words before a `typed line`',
-  'lab/src/submission/replacements.ts splitIgnoringLineEnds': 'splits at a fixed text',
+  'grader/src/run/proxy/proxy-connection.ts decodeUtf8': "is one call of Node's `Buffer`",
+  'cluster/src/start/datagram-example.ts parseExampleCommand':
+    'reads two words before a `typed line`',
+  'grader/src/program/submission/replacements.ts splitIgnoringLineEnds': 'splits at a fixed text',
   'peer/src/commands/control-client.ts parseLine': 'reads the replies of a peer of the same user',
   'runtime/src/keys/credentials.ts makeCredentials': 'reads the certificate that it has made',
   'runtime/src/version.ts version': 'reads package.json',

@@ -2,10 +2,10 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { readShards, type ShardFile, writeShardFile } from '@hearsay/grader/class/shard-file';
 import { mergeCommand } from '@hearsay/lab/commands/merge';
-import { fuzzPlans } from '@hearsay/lab/plan-fuzzing/fuzz-plans';
-import { itemsOfShard, joinShards, type Shard } from '@hearsay/lab/shards/shard';
-import { readShards, type ShardFile, writeShardFile } from '@hearsay/lab/shards/shard-file';
+import { itemsOfShard, joinShards, type Shard } from '@hearsay/runtime/cli/shard';
+import { fuzzPlans } from '@hearsay/simulator/fuzz/fuzz-plans';
 import type { Plan } from '@hearsay/simulator/plans/plan';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';

@@ -7,6 +7,12 @@ import pc from 'picocolors';
 /** Functions of picocolors; they return the text unchanged if colors are off. */
 export type Colors = ReturnType<typeof pc.createColors>;
 
+/** The width and the colors with which text is laid out for one output stream. */
+export interface TerminalStyle {
+  readonly columns: number;
+  readonly colors: Colors;
+}
+
 /** The rule of picocolors would also color pipes on CI machines. */
 export function colorsFor(out: { readonly isTTY?: boolean }, env: NodeJS.ProcessEnv): Colors {
   const { NO_COLOR: no = '', FORCE_COLOR: force = '', TERM: term } = env;

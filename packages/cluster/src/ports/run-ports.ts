@@ -1,0 +1,190 @@
+/**
+ * Claims the ports of a run (see `port-plan.ts`) until the run releases them or its process exits.
+ */
+
+import { randomInt } from 'node:crypto';
+import { createServer, type Server } from 'node:net';
+import { setTimeout as elapsed } from 'node:timers/promises';
+import type { Address } from '@hearsay/common/address';
+import { Random } from '@hearsay/common/random';
+import { failure, type Result, success } from '@hearsay/common/result';
+import {
+  blocksFrom,
+  labIp,
+  lockPort,
+  ownIpsFor,
+  type PortBlock,
+  type PortDigits,
+  type PortRange,
+  portRanges,
+  slotsFor,
+  slotsIn,
+  sparePorts,
+} from './port-plan.js';
+import { connectionPorts, portState } from './port-state.js';
+
+/** For about this long, the system keeps ports of closed connections from being used again. */
+const rememberedMs = 65_000;
+const retryMs = 1_000;
+
+export interface PortOptions {
+  /** Number of digits of each port. */
+  readonly digits?: PortDigits;
+  /** Whether each node gets its own IP. */
+  readonly ownIps?: boolean;
+}
+
+export class RunPorts {
+  /** The next unused port of each block. */
+  private readonly nextPorts = new Map<string, number>();
+  private readonly ownAddresses = new Map<string, Address>();
+
+  private constructor(
+    private readonly blocks: ReadonlyMap<string, PortBlock>,
+    private readonly locks: readonly Server[],
+    /** Only of nodes that have their own. */
+    readonly ips: ReadonlyMap<string, string>,
+  ) {
+    for (const [name, { from }] of blocks) this.nextPorts.set(name, from);
+  }
+
+  /** The error is a sentence for the report. */
+  static async claim(
+    names: readonly string[],
+    random: Random,
+    { digits = 5, ownIps = false }: PortOptions = {},
+  ): Promise<Result<RunPorts, string>> {
+    const range = portRanges[digits];
+    const ips = ownIps ? ownIpsFor(names) : new Map<string, string>();
+    const [ip = labIp] = ips.values();
+    if ((await portState({ ip, port: 0 })) === 'not-here') {
+      return failure(
+        `Only Linux has a loopback IP for each node: ${ip} does not belong to this machine.`,
+      );
+    }
+    const places = slotsIn(range) - slotsFor(names.length) + 1;
+    if (places < 1) return failure(`There are not enough ports for ${names.length} nodes.`);
+    const untilMs = performance.now() + rememberedMs;
+    while (performance.now() < untilMs) {
+      const ports = await RunPorts.claimFrom(random.below(places), names, range, ips);
+      if (ports !== undefined) return success(ports);
+      await elapsed(retryMs);
+    }
+    return failure('Other runs use all ports: wait until some of them have ended.');
+  }
+
+  /** Claims the first free slots, beginning with this one. Undefined if there are none. */
+  private static async claimFrom(
+    firstSlot: number,
+    names: readonly string[],
+    range: PortRange,
+    ips: ReadonlyMap<string, string>,
+  ): Promise<RunPorts | undefined> {
+    const needed = slotsFor(names.length);
+    const slotCount = slotsIn(range);
+    let slot = firstSlot;
+    for (let tried = 0; tried < slotCount; ) {
+      const locks = await lockSlots(slot, needed, range);
+      if (locks.length === needed) {
+        const ports = new RunPorts(blocksFrom(slot, names, range), locks, ips);
+        if (await ports.chooseOwnAddresses()) return ports;
+      }
+      for (const server of locks) server.close();
+      // Continue after the first slot that is taken.
+      tried += locks.length + 1;
+      slot += locks.length + 1;
+      if (slot > slotCount - needed) slot = 0;
+    }
+    return undefined;
+  }
+
+  /** The address at which a node listens. */
+  addressOf(name: string): Address {
+    const address = this.ownAddresses.get(name);
+    if (address === undefined) throw new Error(`no ports were claimed for ${name}`);
+    return address;
+  }
+
+  ipOf(name: string): string {
+    return this.ips.get(name) ?? labIp;
+  }
+
+  /** The next unused port of a node's block, if any is left. */
+  takePort(name: string): number | undefined {
+    const port = this.nextPorts.get(name);
+    const block = this.blocks.get(name);
+    if (port === undefined || block === undefined || port > block.to) return undefined;
+    this.nextPorts.set(name, port + 1);
+    return port;
+  }
+
+  release(): void {
+    for (const server of this.locks) server.close();
+  }
+
+  /** @returns false if other programs use all ports of a block. */
+  private async chooseOwnAddresses(): Promise<boolean> {
+    const remembered = connectionPorts();
+    const all = [...this.blocks.keys()].map(async (name) => {
+      for (let skipped = 0; skipped <= sparePorts; skipped += 1) {
+        const port = this.takePort(name);
+        if (port === undefined || remembered.has(port)) continue;
+        const address = { ip: this.ipOf(name), port };
+        if ((await portState(address)) !== 'free') continue;
+        this.ownAddresses.set(name, address);
+        return true;
+      }
+      return false;
+    });
+    return (await Promise.all(all)).every((isFound) => isFound);
+  }
+}
+
+/** Locks consecutive slots, up to the first that is taken. */
+async function lockSlots(slot: number, count: number, range: PortRange): Promise<Server[]> {
+  const locks: Server[] = [];
+  while (locks.length < count) {
+    const server = await listenOn(lockPort(slot + locks.length, range));
+    if (server === undefined) break;
+    locks.push(server);
+  }
+  return locks;
+}
+
+function listenOn(port: number): Promise<Server | undefined> {
+  return new Promise((resolve) => {
+    const server = createServer((socket) => socket.destroy());
+    server.once('error', () => resolve(undefined));
+    server.listen({ host: labIp, port, exclusive: true }, () => {
+      server.unref();
+      resolve(server);
+    });
+  });
+}
+
+/** In ascending order. */
+export interface ClaimedPorts {
+  readonly ip: string;
+  readonly ports: readonly number[];
+  release(): void;
+}
+
+/** Claims ports for something other than a scenario run. */
+export async function claimPorts(count: number): Promise<ClaimedPorts> {
+  // A claim for n names has more than n² ports, since a run needs one for each pair.
+  const names = Array.from({ length: Math.ceil(Math.sqrt(count)) }, (_, index) => String(index));
+  const claimed = await RunPorts.claim(names, new Random(randomInt(2 ** 31)));
+  if (!claimed.ok) throw new Error(claimed.error);
+  const ports: number[] = [];
+  for (const name of names) {
+    for (let port = claimed.value.takePort(name); port; port = claimed.value.takePort(name)) {
+      if (ports.length < count && (await portState({ ip: labIp, port })) === 'free')
+        ports.push(port);
+    }
+  }
+  if (ports.length < count) {
+    claimed.value.release();
+    throw new Error(`too few ports of ${labIp} are free`);
+  }
+  return { ip: labIp, ports, release: () => claimed.value.release() };
+}

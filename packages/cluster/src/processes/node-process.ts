@@ -1,0 +1,126 @@
+/**
+ * A `seed` or `peer` process.
+ *
+ * It runs in its own session, so that Ctrl-C reaches only the lab, which then ends its nodes in
+ * order. It also holds an IPC channel to the lab and exits when that closes
+ * (`bin/end-with-parent.cjs`); only a suspended process cannot notice.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
+import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/running-process';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+
+export interface NodeProcessOptions {
+  readonly role: NodeRole;
+  readonly address: Address;
+  /** The file that lists the seeds. */
+  readonly config: string;
+  readonly logDir: string;
+  /** Additional flags, such as `--gossip-interval`, `1s`. */
+  readonly flags?: readonly string[];
+  /** Whether it reads lines from standard input. */
+  readonly takesInput?: boolean;
+  /** Replaces the program, for tests. */
+  readonly program?: string;
+  /** Called with each line on stderr. */
+  readonly onStderr?: (line: string) => void;
+}
+
+/** The last characters are kept, since they hold the cause of a crash. */
+const stderrCharactersMax = 8_192;
+/** Time to write the last records after SIGTERM. */
+const graceMs = 3_000;
+
+const endWithParentHook = join(projectFolder, 'packages/lab/bin/end-with-parent.cjs');
+
+export function launcherPath(role: NodeRole): string {
+  return join(projectFolder, `packages/${role}/bin/${role}.js`);
+}
+
+/**
+ * Removes Hearsay's own variables: a single `HEARSAY_PORT` would apply to every node. Nodes get
+ * flags instead. The folder of control sockets has no flag, and holds for all nodes.
+ */
+function inheritedEnvironment(): NodeJS.ProcessEnv {
+  const variables = Object.entries(process.env);
+  return Object.fromEntries(variables.filter(([name]) => !/^HEARSAY_(?!CONTROL_DIR$)/i.test(name)));
+}
+
+export class NodeProcess extends RunningProcess {
+  readonly role: NodeRole;
+  readonly address: NodeId;
+  readonly port: number;
+  readonly logFile: string;
+  /** Milliseconds since the epoch. */
+  readonly startedMs = Date.now();
+  /** Undefined if no process could be started. */
+  readonly pid: number | undefined;
+  readonly exited: Promise<ExitStatus>;
+  private readonly child: ChildProcess;
+  private stderrText = '';
+
+  constructor(private readonly options: NodeProcessOptions) {
+    super(graceMs);
+    this.role = options.role;
+    this.address = formatAddress(options.address);
+    this.port = options.address.port;
+    this.logFile = join(options.logDir, `${options.role}log_${this.port}.txt`);
+    const program = options.program ?? launcherPath(options.role);
+    const flags = [
+      ...['--port', String(this.port), '--host', options.address.ip],
+      ...['--config', options.config, '--log-dir', options.logDir],
+      ...(options.takesInput === true ? ['--stdin'] : []),
+      ...(options.flags ?? []),
+    ];
+    this.child = spawn(process.execPath, ['--require', endWithParentHook, program, ...flags], {
+      stdio: [options.takesInput === true ? 'pipe' : 'ignore', 'ignore', 'pipe', 'ipc'],
+      detached: true,
+      env: inheritedEnvironment(),
+    });
+    this.pid = this.child.pid;
+    this.exited = this.watchExit();
+  }
+
+  get stderr(): string {
+    return this.stderrText;
+  }
+
+  /** Types a line into standard input: a message or a command. */
+  type(line: string): void {
+    this.child.stdin?.write(`${line}\n`);
+  }
+
+  protected signal(signal: NodeJS.Signals): void {
+    this.child.kill(signal);
+  }
+
+  private watchExit(): Promise<ExitStatus> {
+    this.child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      this.stderrText = (this.stderrText + text).slice(-stderrCharactersMax);
+    });
+    if (this.child.stderr !== null) {
+      const lines = createInterface({ input: this.child.stderr });
+      lines.on('line', (line) => this.options.onStderr?.(line));
+    }
+    return new Promise((resolve) => {
+      const recordExit = (code: number | null, signal: NodeJS.Signals | null): void => {
+        this.exit ??= { code, signal, wallMs: Date.now() };
+      };
+      this.child.on('exit', recordExit);
+      this.child.on('close', (code, signal) => {
+        recordExit(code, signal);
+        resolve(this.exit as ExitStatus);
+      });
+      this.child.on('error', (error) => {
+        this.stderrText += error.message;
+        // If there is no process, `close` never follows.
+        if (this.pid === undefined) {
+          recordExit(1, null);
+          resolve(this.exit as ExitStatus);
+        }
+      });
+    });
+  }
+}

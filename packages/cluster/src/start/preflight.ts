@@ -1,0 +1,93 @@
+/**
+ * Checks before a network starts: the log folder is writable, the config file is valid, and the
+ * ports of the seeds are free. Each error is one line that says how to fix it.
+ */
+import { lstatSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Address, formatAddress } from '@hearsay/common/address';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { unwritableReason } from '@hearsay/runtime/files/make-folder';
+import { readConfigFile } from '@hearsay/runtime/node-config';
+import { portState } from '../ports/port-state.js';
+
+export interface PreflightResult {
+  /** Those that are addresses of this machine. */
+  readonly seeds: readonly Address[];
+  readonly notes: readonly string[];
+  /** The file that the nodes read. */
+  readonly config: string;
+  /** Whether that file has the default seeds, because there is no config.txt. */
+  readonly isDefault: boolean;
+}
+
+const defaultSeedsText = `# Written by each \`hearsay start\` that finds no config.txt.
+127.0.0.1:5001
+127.0.0.1:5002
+127.0.0.1:5003
+`;
+
+/** @param given the config that the user has named. */
+export async function preflight(
+  given: string | undefined,
+  logDir: string,
+  hasSeeds: boolean,
+): Promise<Result<PreflightResult, string>> {
+  const problem = unwritableReason(logDir);
+  if (problem !== undefined) return failure(problem);
+  const isDefault =
+    hasSeeds && given === undefined && !lstatSync('config.txt', { throwIfNoEntry: false });
+  const config = isDefault ? join(logDir, 'default-seeds.txt') : (given ?? 'config.txt');
+  if (!hasSeeds) return success({ seeds: [], notes: [], config, isDefault });
+  try {
+    if (isDefault) writeFileSync(config, defaultSeedsText);
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    return failure(`cannot write ${config} (${code}): choose another folder with --log-dir`);
+  }
+  const file = await readConfigFile(config, (line) => process.stderr.write(`lab: ${line}\n`));
+  if (!file.ok) return file;
+  const notes = [...file.value.warnings];
+  const localSeeds: Address[] = [];
+  for (const seed of file.value.seeds) {
+    const address = formatAddress(seed);
+    switch (await portState(seed)) {
+      case 'taken':
+        return failure(portTakenMessage(address, { config, isDefault }));
+      case 'not-allowed':
+        return failure(
+          `port ${seed.port} of seed ${address} needs root rights: use a port from 1024 on in ` +
+            `${config}`,
+        );
+      case 'not-here':
+        notes.push(`seed ${address} is not an address of this machine, so it is not started here`);
+        break;
+      case 'free':
+        localSeeds.push(seed);
+    }
+  }
+  if (localSeeds.length === 0) {
+    return failure(
+      `no seed in ${config} is an address of this machine: add a line like 127.0.0.1:5001`,
+    );
+  }
+  const duplicate = localSeeds.find(
+    (seed, index) => localSeeds.findIndex(({ port }) => port === seed.port) < index,
+  );
+  if (duplicate !== undefined) {
+    return failure(
+      `two seeds in ${config} use port ${duplicate.port} and would share a log file: ` +
+        'change one of them',
+    );
+  }
+  return success({ seeds: localSeeds, notes, config, isDefault });
+}
+
+export function portTakenMessage(
+  address: string,
+  { config, isDefault }: Pick<PreflightResult, 'config' | 'isDefault'>,
+): string {
+  const fix = isDefault
+    ? 'write other seeds into a config.txt, one per line, like 127.0.0.1:15001'
+    : `change the port in ${config}`;
+  return `the port of seed ${address} is in use: stop the other program, or ${fix}`;
+}

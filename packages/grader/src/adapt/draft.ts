@@ -1,0 +1,248 @@
+/**
+ * Writes the adapter of a program from what the lab has seen: only what differs from the defaults,
+ * with an example beside each log line, and at the end what was not understood.
+ */
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { pluralize } from '@hearsay/common/pluralize';
+import { Document, stringify, visit } from 'yaml';
+import { dialectSchema, messageKinds } from '../program/adapters/dialect.js';
+import { MessageCodec } from '../program/adapters/message-codec.js';
+import type { StartKeys } from './find-start.js';
+import { learnLog } from './learn-lines.js';
+import { type LearnedKind, type LearnedMessages, learnMessages } from './learn-messages.js';
+import { folderMark } from './lines-written.js';
+import { marksIn } from './marks.js';
+import { measureTiming } from './measure-timing.js';
+import { exampleFor, templateOf } from './message-template.js';
+import type { Observation } from './observation.js';
+
+export interface Draft {
+  readonly yaml: string;
+  /** Messages and log lines whose meaning was not found, as sentences. */
+  readonly notUnderstood: readonly string[];
+  /** Whether the death of a peer was reported. */
+  readonly knowsDeath: boolean;
+}
+
+const classic = dialectSchema.parse(undefined);
+
+const messageNames = {
+  register: 'registration',
+  registered: 'confirmation of a registration',
+  'list-request': 'request for the list',
+  list: 'list of peers',
+  connect: 'connection request',
+  accepted: 'accepted connection',
+  refused: 'refused connection',
+  'liveness-request': 'liveness request',
+  'liveness-reply': 'liveness reply',
+  gossip: 'gossip message',
+  'dead-node': 'dead-node message',
+} as const satisfies Record<LearnedKind, string>;
+
+/** Without these, most scenarios cannot be judged. */
+const necessaryKinds = ['register', 'list', 'connect', 'gossip', 'dead-node'] as const;
+const unknownMax = 12;
+const exampleCharactersMax = 100;
+
+export function draftAdapter(start: StartKeys, observation: Observation): Draft {
+  const messages = learnMessages(observation);
+  const logs = {
+    seed: learnLog('seed', observation, messages),
+    peer: learnLog('peer', observation, messages),
+  };
+  const dialect = draftDialect(messages, observation, logs.peer.gossipTexts);
+  const notUnderstood = [
+    ...necessaryKinds
+      .filter((kind) => !messages.groups.has(kind))
+      .map((kind) => `no ${messageNames[kind]} was recognized`),
+    ...messages.unknown
+      .filter(({ messages: all }) => all.length > 2)
+      .map(({ from, to, messages: all }) => {
+        const [first] = all;
+        return `${pluralize(all.length, 'message')} ${from} → ${to}: ${first?.text}`;
+      }),
+    ...(['seed', 'peer'] as const).flatMap((role) =>
+      logs[role].unknown.map(
+        ({ text, count }) => `${pluralize(count, 'log line')} of ${role}s: ${text}`,
+      ),
+    ),
+  ].map((text) => escapeControlCharacters(text));
+  const { name, build, seed, peer, ...settings } = start;
+  const lines = [
+    '# Drafted by `lab adapt` from a run of the program. Compare each line with its example, then',
+    '# delete these comments. docs/ADAPTERS.md explains all keys.',
+    ...entries({ name, ...(build !== undefined && { build }) }),
+    ...entries({ seed: { ...seed, ...logOf(logs.seed) }, peer: { ...peer, ...logOf(logs.peer) } }),
+    ...entries(withoutDefaults(settings)),
+    ...entries({ timing: measureTiming(messages, observation) }),
+    ...entries({ dialect: dialect.templates }),
+    'examples:',
+    ...Object.entries(dialect.examples).map(([kind, text]) => `  ${kind}: ${inYaml(text)}`),
+    'lines:',
+    ...(['seed', 'peer'] as const).flatMap((role) => lineEntries(role, logs[role].lines)),
+    ...(notUnderstood.length === 0 ? [] : ['# Not understood:']),
+    ...notUnderstood.slice(0, unknownMax).map((text) => `#   ${shorten(text)}`),
+  ];
+  const knowsDeath = messages.groups.has('dead-node');
+  return { yaml: `${lines.join('\n')}\n`, notUnderstood, knowsDeath };
+}
+
+function logOf({ files }: ReturnType<typeof learnLog>): { log?: string | readonly string[] } {
+  const [first] = files;
+  if (files.length > 1) return { log: files };
+  return first === undefined || first === 'stdout' ? {} : { log: first };
+}
+
+function withoutDefaults({
+  config,
+  ...settings
+}: Omit<StartKeys, 'name' | 'peer'>): Record<string, unknown> {
+  if (config === undefined) return settings;
+  const { file, line, first, 'last-newline': hasEnd } = config;
+  const changed = {
+    ...(file !== 'config.txt' && { file }),
+    ...(line !== '{ip}:{port}' && { line }),
+    ...(first !== undefined && { first }),
+    ...(!hasEnd && { 'last-newline': false }),
+  };
+  return { config: changed, ...settings };
+}
+
+/** Top-level keys with their values, without those that are empty. */
+function entries(values: Readonly<Record<string, unknown>>): string[] {
+  const filled = Object.entries(values).filter(
+    ([, value]) => typeof value !== 'object' || Object.keys(value ?? {}).length > 0,
+  );
+  if (filled.length === 0) return [];
+  const style = { lineWidth: 0, singleQuote: true, blockQuote: false } as const;
+  const document = new Document(Object.fromEntries(filled));
+  visit(document, {
+    Scalar(_, scalar) {
+      if (String(scalar.value).includes('\n')) scalar.type = 'QUOTE_DOUBLE';
+    },
+  });
+  return document.toString(style).trimEnd().split('\n');
+}
+
+interface DialectDraft {
+  readonly templates: Readonly<Record<string, unknown>>;
+  readonly examples: Readonly<Record<string, string>>;
+}
+
+function draftDialect(
+  messages: LearnedMessages,
+  observation: Observation,
+  loggedGossip: readonly string[],
+): DialectDraft {
+  const { groups, framing } = messages;
+  const learned = messageKinds.flatMap((kind) => {
+    const group = groups.get(kind);
+    if (group === undefined) return [];
+    const template = templateOf(kind, group, observation.killed);
+    return { kind, template, example: exampleFor(kind, group).raw };
+  });
+  const isClassic = (kind: LearnedKind, template: string): boolean =>
+    [classic[kind]].flat().includes(template);
+  const texts: Record<string, string | readonly string[]> = Object.fromEntries(
+    learned
+      .filter(({ kind, template }) => !isClassic(kind, template))
+      .map(({ kind, template }) => [kind, template]),
+  );
+  const forms = formsInLogs(messages, observation, loggedGossip, texts.gossip);
+  if (forms.length > 0) {
+    const sent = learned.find(({ kind }) => kind === 'gossip')?.template;
+    texts.gossip = withSameFields([...(sent === undefined ? [] : [sent]), ...forms]);
+  }
+  // The lab must not wait for answers that the program never gives, or give them itself.
+  const isUsual = (kind: 'connect' | 'accepted'): boolean => texts[kind] === undefined;
+  const speaksAsClassic = groups.has('connect') && isUsual('connect') && isUsual('accepted');
+  const answers = speaksAsClassic ? (['accepted'] as const) : (['accepted', 'refused'] as const);
+  // A program that says all else as an object does not report a death in the classic words.
+  const isObject = (kind: LearnedKind): boolean => /^[[{]/.test([texts[kind]].flat()[0] ?? '');
+  const report = isObject('register') && isObject('gossip') ? (['dead-node'] as const) : [];
+  const absent = (['connect', ...answers, ...report] as const).filter(
+    (kind) => groups.has('gossip') && !groups.has(kind),
+  );
+  const ends = Object.entries(framing).filter(
+    ([key, value]) => value !== classic[key as keyof typeof framing],
+  );
+  return {
+    templates: {
+      ...texts,
+      ...Object.fromEntries(absent.map((kind) => [kind, []])),
+      ...Object.fromEntries(ends),
+    },
+    examples: Object.fromEntries(learned.map(({ kind, example }) => [kind, example])),
+  };
+}
+
+/** A message is known by its fields, so it needs the same ones wherever it stands. */
+function withSameFields(templates: readonly string[]): string[] {
+  const missing = ['{ip}', '{port}'].filter((field) =>
+    templates.some((template) => !template.includes(field)),
+  );
+  return templates.map((template) =>
+    missing
+      .reduce((text, field) => text.replace(field, '{*}'), template)
+      .replace(/(?:\{\*\})+/g, '{*}'),
+  );
+}
+
+/** Messages may stand in logs without their envelope, or written in another way. */
+function formsInLogs(
+  { groups }: LearnedMessages,
+  { nodes, beganWallMs, tookMs }: Observation,
+  logged: readonly string[],
+  gossip: string | readonly string[] | undefined,
+): string[] {
+  if (!groups.has('gossip')) return [];
+  const codec = new MessageCodec(dialectSchema.parse(gossip === undefined ? {} : { gossip }));
+  const forms = logged
+    .filter((text) => codec.gossipId(text) === undefined)
+    .map((text) => {
+      const used = new Set<string>();
+      const marks = marksIn(text, { nodes, wallMs: beganWallMs + tookMs / 2 });
+      return marks
+        .map(({ kind, text: words }) => {
+          if (kind === 'words') return words;
+          const isNew = kind !== 'hash' && !used.has(kind);
+          used.add(kind);
+          return isNew ? `{${kind}}` : '{*}';
+        })
+        .join('');
+    });
+  return [...new Set(forms)];
+}
+
+function lineEntries(role: 'seed' | 'peer', lines: ReturnType<typeof learnLog>['lines']): string[] {
+  const events = new Map<string, typeof lines>();
+  for (const line of lines) events.set(line.event, [...(events.get(line.event) ?? []), line]);
+  if (events.size === 0) return [`  ${role}: {}`];
+  return [
+    `  ${role}:`,
+    ...[...events].flatMap(([event, all]) => {
+      const withExamples = all.map(
+        ({ template, example }) =>
+          `${inYaml(template)}  # ${shorten(escapeControlCharacters(example))}`,
+      );
+      if (withExamples.length === 1) return [`    ${event}: ${withExamples[0]}`];
+      return [`    ${event}:`, ...withExamples.map((text) => `      - ${text}`)];
+    }),
+  ];
+}
+
+/** On one line, with all control characters escaped. */
+function inYaml(text: string): string {
+  if (/[^ -~\u00a0-\u{10ffff}]/u.test(text)) {
+    const escaped = text.replace(/[\\"]/g, '\\$&').replaceAll('\n', '\\n');
+    const inHex = (one: string): string => one.charCodeAt(0).toString(16).padStart(2, '0');
+    return `"${escaped.replace(/[^ -~]/g, (one) => `\\x${inHex(one)}`)}"`;
+  }
+  return stringify(text, { lineWidth: 0, singleQuote: true }).trimEnd();
+}
+
+function shorten(line: string): string {
+  const text = line.replaceAll(folderMark, '…');
+  return text.length > exampleCharactersMax ? `${text.slice(0, exampleCharactersMax)}…` : text;
+}

@@ -1,0 +1,97 @@
+/**
+ * A trial on the terminal: how the nodes started, each template with what it matched, and then what
+ * was not understood. Beside a template that has to be corrected stands what might be meant.
+ */
+
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { formatSeconds } from '@hearsay/common/number-format';
+import { pluralize } from '@hearsay/common/pluralize';
+import type { Colors, TerminalStyle } from '@hearsay/runtime/cli/colors';
+import type { NodeName, RunEvent } from '../history/run-event.js';
+import type { Finding, Findings } from './findings.js';
+import type { Sample, Shape } from './shapes.js';
+
+/** Shapes without a template that are shown; the most frequent come first. */
+const shapesShown = 8;
+/** Columns of a line in a pipe; what is longer is a flood or a list of many peers. */
+const pipeColumns = 200;
+
+const signs = { matched: 'ok  ', missed: 'MISS', 'no-occasion': '-   ' } as const;
+
+/** When each node began to listen after its start, or that it did not. */
+export function startLines(facts: readonly RunEvent[], paper: TerminalStyle): string[] {
+  const started = facts.flatMap((fact) => (fact.kind === 'started' ? [fact] : []));
+  return started.map(({ node, atMs }) => {
+    const ready = facts.find((fact) => isListening(fact, node) && fact.atMs >= atMs);
+    const sign = signFor(ready === undefined ? 'missed' : 'matched', paper.colors);
+    const after = ready && `listens where it was told, after ${formatSeconds(ready.atMs - atMs)}`;
+    return `${sign}  ${node.padEnd(8)} ${after ?? 'does not listen where it was told'}`;
+  });
+}
+
+function isListening(fact: RunEvent, node: NodeName): boolean {
+  return fact.kind === 'listening' && fact.node === node;
+}
+
+/** Every template, and what none of them matched. */
+export function findingLines(findings: Findings, paper: TerminalStyle): string[] {
+  const { messages, lines, unread, unknown } = findings;
+  return [
+    ...section('messages', messages, paper),
+    ...section('log lines', lines, paper),
+    ...leftOver('messages that the dialect cannot read', unread, paper),
+    ...leftOver('log lines that no template knows', unknown, paper),
+  ];
+}
+
+function section(title: string, findings: readonly Finding[], paper: TerminalStyle): string[] {
+  if (findings.length === 0) return [];
+  const width = Math.max(...findings.map(({ what }) => what.length));
+  return ['', paper.colors.bold(title), ...findings.flatMap((one) => lineOf(one, width, paper))];
+}
+
+function lineOf(
+  { what, template, state, seen, near }: Finding,
+  width: number,
+  paper: TerminalStyle,
+) {
+  const { colors } = paper;
+  const indent = ' '.repeat(width + 8);
+  const head = `${signFor(state, colors)}  ${what.padEnd(width)}  `;
+  const text = state === 'no-occasion' ? `${template}  (nothing to match)` : template;
+  return [
+    head + fitted(text, width + 8, paper),
+    ...(seen === undefined ? [] : [colors.dim(indent + fitted(shown(seen), width + 8, paper))]),
+    ...near.map(({ first }) => indent + fitted(`is it  ${shown(first)}`, width + 8, paper)),
+  ];
+}
+
+function leftOver(title: string, shapes: readonly Shape[], paper: TerminalStyle): string[] {
+  if (shapes.length === 0) return [];
+  const more = shapes.length - shapesShown;
+  return [
+    '',
+    paper.colors.bold(title),
+    ...shapes.slice(0, shapesShown).map(({ first, times }) => {
+      const count = `${times}×`.padStart(6);
+      return `${count}  ${fitted(shown(first), 8, paper)}`;
+    }),
+    ...(more > 0 ? [`        and ${pluralize(more, 'other kind')}`] : []),
+  ];
+}
+
+function shown({ where, text }: Sample): string {
+  return `${where}  ${text}`;
+}
+
+/** A text that stands behind `taken` columns, on what is left of the line. */
+function fitted(text: string, taken: number, { columns }: TerminalStyle): string {
+  const room = Math.min(columns, pipeColumns) - taken;
+  // The arrow is this program's own, and one column wide.
+  return text.split('→').map(escapeControlCharacters).join('→').slice(0, Math.max(0, room));
+}
+
+function signFor(state: Finding['state'], colors: Colors): string {
+  const paint = { matched: colors.green, missed: colors.red, 'no-occasion': colors.dim }[state];
+  return paint(signs[state]);
+}

@@ -1,0 +1,226 @@
+/**
+ * What a trial shows about each template of an adapter: what it matched, or what it should have.
+ *
+ * A template is only wrong if it had an occasion. A message is missed only if one between the same
+ * nodes matched no template, and a log line only if the messages show what it is about.
+ */
+
+import type { LogEventName, RunEvent, RunEventOf, WireMessage } from '../history/run-event.js';
+import type { Adapter } from '../program/adapters/adapter.js';
+import { type Dialect, dialectSchema } from '../program/adapters/dialect.js';
+import { findAddress } from '../program/adapters/partial-address.js';
+import { compileTemplate } from '../program/adapters/template.js';
+import { sharesFiles } from '../run/startup-addresses.js';
+import { type Sample, type Shape, shapesAmong, shapesLike } from './shapes.js';
+import type { LogLine } from './written.js';
+
+/** One template, or one kind of message, and what became of it. */
+export interface Finding {
+  /** `gossip`, `peer received`. */
+  readonly what: string;
+  readonly template: string;
+  readonly state: 'matched' | 'missed' | 'no-occasion';
+  /** What it matched first. */
+  readonly seen: Sample | undefined;
+  /** Of one that was missed: what might be meant, best first. */
+  readonly near: readonly Shape[];
+}
+
+/** Everything that a trial shows. */
+export interface Findings {
+  readonly messages: readonly Finding[];
+  readonly lines: readonly Finding[];
+  /** Messages that the dialect could not read. */
+  readonly unread: readonly Shape[];
+  /** Log lines that no template knows. */
+  readonly unknown: readonly Shape[];
+}
+
+type Said = RunEventOf<'said'>;
+type Kind = WireMessage['kind'];
+
+/** Shapes that are named for one template. */
+const nearMax = 2;
+
+/** Which way each message goes. */
+const ways = {
+  register: 'peer→seed',
+  'list-request': 'peer→seed',
+  registered: 'seed→peer',
+  list: 'seed→peer',
+  connect: 'peer→peer',
+  accepted: 'peer→peer',
+  refused: 'peer→peer',
+  'liveness-request': 'peer→peer',
+  'liveness-reply': 'peer→peer',
+  gossip: 'peer→peer',
+  'dead-node': 'peer→seed',
+} as const satisfies Partial<Record<Kind, string>>;
+
+type Phrase = keyof typeof ways;
+
+const phrases = Object.keys(ways) as Phrase[];
+
+/** Without these there is no such network. */
+const necessary: ReadonlySet<Phrase> = new Set(['register', 'list', 'gossip']);
+
+/** The message on the wire without which an event is in no log; undefined where silence is one. */
+const occasions: Readonly<Record<LogEventName, Phrase | undefined>> = {
+  registered: 'register',
+  removed: 'dead-node',
+  'dead-heard': 'dead-node',
+  list: 'list',
+  union: 'list',
+  neighbor: 'connect',
+  lost: undefined,
+  made: 'gossip',
+  received: 'gossip',
+  'ml-entry': 'gossip',
+  reported: 'dead-node',
+  'cut-off': undefined,
+  stranger: undefined,
+  moved: undefined,
+};
+
+const classic = dialectSchema.parse(undefined);
+
+/** Looks at what was said and written. */
+export function findingsOf(
+  adapter: Adapter,
+  facts: readonly RunEvent[],
+  lines: readonly LogLine[],
+): Findings {
+  const said = facts.filter(
+    (fact): fact is Said => fact.kind === 'said' && fact.from !== 'lab' && fact.to !== 'lab',
+  );
+  const kinds = new Set<Kind>(said.map(({ message }) => message.kind));
+  const unread = said.filter(({ message }) => message.kind === 'other');
+  const known = new Set<string>();
+  const found = lineTemplates(adapter).map(({ role, event, template }) => {
+    const ofRole = lines.filter((line) => line.role === role);
+    const read = reader(template, 'within');
+    const matched = ofRole.filter(({ text }) => read(text));
+    for (const { where } of matched) known.add(where);
+    return { role, event, template, seen: matched[0] };
+  });
+  const unknown = lines.filter(({ where }) => !known.has(where));
+  return {
+    messages: sharesFiles(adapter)
+      ? answerFindings(said)
+      : phrases.flatMap((phrase) => messageFindings(phrase, adapter.dialect, said, unread)),
+    lines: found.map(({ role, event, template, seen }) => {
+      const isFound = found.some((one) => one.role === role && one.event === event && one.seen);
+      const occasion = occasions[event];
+      const isDue = !isFound && occasion !== undefined && kinds.has(occasion);
+      const near = unknown.filter((line) => line.role === role);
+      return finding(`${role} ${event}`, template, seen, isDue ? near : undefined);
+    }),
+    unread: shapesAmong(unread.map(sampleOf)),
+    unknown: shapesAmong(unknown),
+  };
+}
+
+/** Whether an adapter has done all that it could. */
+export function isAllFound({ messages, lines }: Findings): boolean {
+  return [...messages, ...lines].every(({ state }) => state !== 'missed');
+}
+
+/** What answers each question where files are shared. */
+const fileAnswers = {
+  ping: 'pong',
+  getpeerlist: 'peerlist',
+  search: 'searchresult',
+  getfile: 'filecontents',
+} as const;
+
+/**
+ * The answers to a guest. They have no template that could be wrong; but a program that gives none
+ * at all does not listen where it should.
+ */
+function answerFindings(said: readonly Said[]): Finding[] {
+  const toGuests = said.filter(({ to }) => to.startsWith('guest'));
+  return Object.entries(fileAnswers).map(([what, answer]) => {
+    const seen = toGuests.find(
+      ({ message }) => message.kind === 'files' && message.what === answer,
+    );
+    return finding(what, answer, seen && sampleOf(seen), toGuests.length > 0 ? undefined : []);
+  });
+}
+
+function messageFindings(
+  phrase: Phrase,
+  dialect: Dialect,
+  said: readonly Said[],
+  unread: readonly Said[],
+): Finding[] {
+  const texts = [dialect[phrase]].flat();
+  const heard = said.filter(({ message }) => message.kind === phrase);
+  const near = unread.filter((fact) => wayOf(fact) === ways[phrase]).map(sampleOf);
+  const all = texts.map((template) => {
+    const read = phrase === 'list' ? () => true : reader(template, 'whole');
+    const fitting = heard.filter(({ text }) => read(text));
+    // The first list is empty, and shows little.
+    const seen = fitting.find(({ text }) => /\d/.test(text)) ?? fitting[0];
+    const one = finding(phrase, template, seen && sampleOf(seen), heard[0] ? undefined : near);
+    const isLikely = one.near.length > 0 && phrase !== 'refused';
+    if (one.state !== 'missed' || isLikely) return one;
+    // Not every program has all messages; but there is no such network without some.
+    if (!necessary.has(phrase) || near.length === 0)
+      return { ...one, state: 'no-occasion' as const };
+    const named = shapesAmong(near.filter(({ text }) => findAddress(text) !== undefined));
+    return { ...one, near: named.slice(0, nearMax) };
+  });
+  const [first] = heard;
+  if (first !== undefined && all.every(({ seen }) => seen === undefined)) {
+    // The lab knows some forms by itself, such as addresses in an object of Python's.
+    all.unshift(finding(phrase, '(known without a template)', sampleOf(first), undefined));
+  }
+  // A program uses one of the classic forms; the others are defaults.
+  const isClassic = String(texts) === String([classic[phrase]].flat());
+  const shown = isClassic ? all.filter(({ seen }) => seen !== undefined) : all;
+  // Nobody has to refuse anything in so small a network.
+  return shown.length > 0 || (isClassic && phrase === 'refused') ? shown : all.slice(0, 1);
+}
+
+/** @param near where a missed template is looked for; undefined if it need not match. */
+function finding(
+  what: string,
+  template: string,
+  seen: Sample | undefined,
+  near: readonly Sample[] | undefined,
+): Finding {
+  if (seen !== undefined) return { what, template, state: 'matched', seen, near: [] };
+  if (near === undefined) return { what, template, state: 'no-occasion', seen, near: [] };
+  const alike = shapesLike(`${template} ${what}`, shapesAmong(near), nearMax);
+  return { what, template, state: 'missed', seen, near: alike };
+}
+
+function sampleOf({ from, to, text }: Said): Sample {
+  return { where: `${from} → ${to}`, text };
+}
+
+function wayOf({ from, to }: Said): string {
+  const role = (name: string): string => (name.startsWith('seed') ? 'seed' : 'peer');
+  return `${role(from)}→${role(to)}`;
+}
+
+function reader(template: string, where: 'whole' | 'within'): (text: string) => boolean {
+  const compiled = compileTemplate(template, where);
+  return (text) => compiled.ok && compiled.value.read(text) !== undefined;
+}
+
+interface LineTemplate {
+  readonly role: 'seed' | 'peer';
+  readonly event: LogEventName;
+  readonly template: string;
+}
+
+function lineTemplates({ lines }: Adapter): LineTemplate[] {
+  return (['seed', 'peer'] as const).flatMap((role) =>
+    Object.entries(lines[role]).flatMap(([event, texts]) =>
+      texts === undefined || texts === 'never'
+        ? []
+        : texts.map((template) => ({ role, event: event as LogEventName, template })),
+    ),
+  );
+}

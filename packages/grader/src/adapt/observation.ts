@@ -1,0 +1,38 @@
+/** What the lab saw of a program that it does not know yet, in a network of three seeds. */
+import type { Address, NodeRole } from '@hearsay/common/address';
+import type { NodeName } from '../history/run-event.js';
+import type { WirePiece } from '../run/proxy/proxy-connection.js';
+
+/** In all texts, nodes have their own addresses, whatever the writer calls them. */
+export interface Observation {
+  readonly nodes: ReadonlyMap<NodeName, Address>;
+  /** The peer that was killed. */
+  readonly killed: NodeName;
+  readonly killedAtMs: number;
+  /** Milliseconds since the epoch at the start of the run. */
+  readonly beganWallMs: number;
+  readonly tookMs: number;
+  readonly pieces: readonly TimedPiece[];
+  readonly lines: readonly ObservedLine[];
+  /** Whether peers chose their ports. */
+  readonly choosesPorts: boolean;
+  /** Whether peers asked the `ping` command about one another. */
+  readonly pings: boolean;
+}
+
+export interface TimedPiece extends WirePiece {
+  readonly atMs: number;
+}
+
+export interface ObservedLine {
+  readonly node: NodeName;
+  /** Relative to the node's folder, or `stdout`. */
+  readonly file: string;
+  /** From 1. */
+  readonly line: number;
+  readonly text: string;
+}
+
+export function roleOf(node: NodeName): NodeRole {
+  return node.startsWith('seed') ? 'seed' : 'peer';
+}

@@ -1,0 +1,148 @@
+/**
+ * Runs a program once in a small network, whose traffic passes through the lab, and collects all
+ * that its nodes say and write. One peer is killed, so that its death is reported too.
+ */
+import { setTimeout as elapsed } from 'node:timers/promises';
+import type { Address } from '@hearsay/common/address';
+import { Random } from '@hearsay/common/random';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { EventRecorder } from '../history/event-recorder.js';
+import type { NodeName } from '../history/run-event.js';
+import { assignmentTiming } from '../history/run-history.js';
+import type { Adapter } from '../program/adapters/adapter.js';
+import { dialectSchema } from '../program/adapters/dialect.js';
+import { MessageCodec } from '../program/adapters/message-codec.js';
+import { readCharactersMax } from '../program/adapters/template.js';
+import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import { ProgramBuilds } from '../program/submission/build.js';
+import { StepError } from '../run/scenario/step-error.js';
+import { ScenarioNetwork } from '../run/scenario-network.js';
+import { linesWritten } from './lines-written.js';
+import type { Observation, TimedPiece } from './observation.js';
+
+export interface WatchOptions {
+  /** How the program is started; nothing is known about its messages. */
+  readonly adapter: Adapter;
+  readonly submission: string;
+  readonly folder: string;
+  readonly supervisor: ProcessSupervisor;
+  readonly signal: AbortSignal;
+}
+
+const watchedSeeds = ['seed 1', 'seed 2', 'seed 3'];
+const watchedPeers = ['peer 1', 'peer 2', 'peer 3', 'peer 4', 'peer 5'];
+/** The others know the first peer, whichever way they find neighbors. */
+const killed = 'peer 1';
+
+/** Two rounds of the assignment's liveness requests, and some messages. */
+const beforeDeathMs = 30_000;
+/** Three misses, and the time until they are noticed. */
+const afterDeathMs = 62_000;
+/** For the seeds to write down a report. */
+const settleMs = 3_000;
+const pollMs = 250;
+
+/** The longest time that watching takes, without the starts. */
+export const watchMsMax = beforeDeathMs + afterDeathMs + settleMs;
+
+/** A dialect without any message: everything is recorded as it is. */
+const unknownDialect = dialectSchema.parse({
+  ...{ register: [], connect: [], accepted: [], refused: [], gossip: [], 'dead-node': [] },
+  ...{ 'liveness-request': [], 'liveness-reply': [] },
+});
+
+/** The error is a sentence. */
+export async function watchProgram(options: WatchOptions): Promise<Result<Observation, string>> {
+  const { adapter, folder, signal, submission, supervisor } = options;
+  const { build, limits } = adapter;
+  const pieces: TimedPiece[] = [];
+  const recorder = new EventRecorder({
+    nodes: [],
+    timing: assignmentTiming,
+    expectedTiming: assignmentTiming,
+    logs: { seed: new Set(), peer: new Set(), never: new Set() },
+    mayPing: true,
+    canRefuse: true,
+  });
+  const opened = await ScenarioNetwork.open({
+    ...options,
+    ...{ seeds: watchedSeeds, peers: watchedPeers, guests: [], classic: [], links: [], files: [] },
+    guestSeeds: false,
+    ...(build !== undefined && {
+      builds: new ProgramBuilds(submission, build, limits, folder, supervisor, signal),
+    }),
+    timing: assignmentTiming,
+    recorder,
+    codec: new MessageCodec(unknownDialect),
+    random: new Random(1),
+    onPiece: (piece) => {
+      const text = piece.text.slice(0, readCharactersMax);
+      pieces.push({ ...piece, text, atMs: recorder.nowMs });
+    },
+  });
+  if (!opened.ok) return opened;
+  const network = opened.value;
+  const { proxy } = network;
+  let killedAtMs = 0;
+  const nodes = new Map<NodeName, Address>();
+  try {
+    await network.start([...watchedSeeds, ...watchedPeers]);
+    await wait(beforeDeathMs, signal);
+    for (const name of [...watchedSeeds, ...watchedPeers]) {
+      const address = proxy.addressOf(name);
+      if (address !== undefined) nodes.set(name, address);
+    }
+    // Some peers report a closed connection before the lab has seen the process end.
+    killedAtMs = recorder.nowMs;
+    await network.signal([killed], 'kill');
+    const port = String(nodes.get(killed)?.port);
+    // Seeds name all peers to each other.
+    const reporters = watchedPeers.filter((name) => name !== killed);
+    const isReported = () =>
+      pieces.some(
+        ({ atMs, from, to, text }) =>
+          atMs > killedAtMs &&
+          reporters.includes(from) &&
+          watchedSeeds.includes(to) &&
+          text.includes(port),
+      );
+    const untilMs = killedAtMs + afterDeathMs;
+    while (recorder.nowMs < untilMs && !isReported() && !signal.aborted) await wait(pollMs, signal);
+    await wait(settleMs, signal);
+  } catch (error) {
+    if (error instanceof StepError) return failure(error.message);
+    throw error;
+  } finally {
+    await network.close();
+  }
+  if (signal.aborted) return failure('interrupted');
+  const ownText = (text: string): string => withOwnSockets(text, proxy, nodes);
+  return success({
+    ...{ nodes, killed, killedAtMs, pieces },
+    beganWallMs: recorder.beganWallMs,
+    tookMs: recorder.nowMs,
+    lines: linesWritten({
+      ...{ folder, submission, ownText },
+      nodes: [...watchedSeeds, ...watchedPeers],
+      seedList: adapter.config.file,
+    }),
+    choosesPorts: adapter['chooses-ports'],
+    pings: recorder.events.some(({ kind }) => kind === 'pinged'),
+  });
+}
+
+function wait(ms: number, signal: AbortSignal): Promise<void> {
+  return elapsed(ms, undefined, { signal }).catch(() => undefined);
+}
+
+/** Programs may log the socket from which a node has connected. */
+function withOwnSockets(
+  text: string,
+  proxy: ScenarioNetwork['proxy'],
+  nodes: ReadonlyMap<NodeName, Address>,
+): string {
+  return proxy.withOwnAddresses(text).replace(/(?<![\d.])\d{5}(?![\d.]\d)/g, (digits) => {
+    const node = proxy.nameOfSocket(Number(digits));
+    return String((node && nodes.get(node)?.port) ?? digits);
+  });
+}

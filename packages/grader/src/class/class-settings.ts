@@ -1,0 +1,71 @@
+/**
+ * Remembers the files that a class is graded with, so that they are named only once: without its
+ * rubric all grades would be replaced, and without the corrections these would be lost.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { shellWord } from '@hearsay/runtime/cli/shell-word';
+import { z } from 'zod';
+import { replaceFile } from './saved-grading.js';
+
+/** Options that name files, in the order in which they are printed. */
+const names = ['adapter', 'rubric', 'corrections'] as const;
+
+/** Paths of files; undefined if the option is not given. */
+export type ClassSettings = Readonly<Record<(typeof names)[number], string | undefined>>;
+
+const settingsFile = 'settings.json';
+const formatVersion = 1;
+const file = z.string().min(1).optional();
+const savedSchema = z.object({
+  version: z.literal(formatVersion),
+  adapter: file,
+  rubric: file,
+  corrections: file,
+});
+
+/** The options of the last time for those that are not given. */
+export function withLastSettings(given: ClassSettings, folder: string): ClassSettings {
+  const last = readLast(folder);
+  const fileOf = (name: keyof ClassSettings) => {
+    const path = last[name];
+    return given[name] ?? (path && relative('', resolve(folder, path)));
+  };
+  return {
+    adapter: fileOf('adapter'),
+    rubric: fileOf('rubric'),
+    corrections: fileOf('corrections'),
+  };
+}
+
+export function hasSettings(folder: string): boolean {
+  return existsSync(join(folder, settingsFile));
+}
+
+/** Saves the options for the next time. Throws if the file cannot be written. */
+export function saveSettings(settings: ClassSettings, folder: string): void {
+  const files = names.flatMap((name) => {
+    const path = settings[name];
+    // Relative, so that the folders can be moved together.
+    return path === undefined ? [] : [[name, relative(folder, resolve(path))]];
+  });
+  const saved = { version: formatVersion, ...Object.fromEntries(files) };
+  replaceFile(join(folder, settingsFile), `${JSON.stringify(saved, undefined, 2)}\n`);
+}
+
+/** A line with the options that `used` has and `given` has not, as they are typed. */
+export function lastSettingsLines(given: ClassSettings, used: ClassSettings): string[] {
+  const options = names.flatMap((name) => {
+    const path = used[name];
+    return given[name] === undefined && path !== undefined ? `--${name} ${shellWord(path)}` : [];
+  });
+  return options.length === 0 ? [] : [`as the last time: ${options.join(' ')}`];
+}
+
+function readLast(folder: string): Partial<ClassSettings> {
+  try {
+    return savedSchema.parse(JSON.parse(readFileSync(join(folder, settingsFile), 'utf8')));
+  } catch {
+    return {}; // The first time, or a damaged file.
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * Writes what `lab merge` needs of a part of a class, and puts the parts together: the folder is
+ * then the same as if one machine had graded the class.
+ */
+import { existsSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
+import { join, relative, resolve } from 'node:path';
+import { pluralize } from '@hearsay/common/pluralize';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { joinShards, type Shard } from '@hearsay/runtime/cli/shard';
+import type { Corrections } from '../grade/corrections.js';
+import type { Correction } from '../grade/grade.js';
+import type { NamedSubmission } from '../grade/student-lookup.js';
+import { isInside, removeFolder } from '../program/submission/submission-files.js';
+import type { GradingSetup } from '../report/grading-setup.js';
+import { type OverviewOptions, rowFor, writeOverview } from './class-overview.js';
+import { updateGrade } from './grade-submission.js';
+import type { ClassRow } from './marks-table.js';
+import type { PreparedSubmission } from './prepared-submission.js';
+import { loadSavedGrading } from './saved-grading.js';
+import { type ShardFile, writeShardFile } from './shard-file.js';
+
+/** A submission as the file has it. The paths in the folder of the reports are relative to it. */
+interface ShardSubmission
+  extends Pick<
+    PreparedSubmission,
+    'student' | 'aliases' | 'folderName' | 'otherAttempts' | 'runnable'
+  > {
+  /** Why it could not be graded. */
+  readonly problem?: string | undefined;
+  readonly isGraded: boolean;
+  /** The decisions of staff that were applied, by item. */
+  readonly corrections: readonly (readonly [string, Correction])[];
+}
+
+/** What a part of a class writes for `lab merge`. */
+export type ClassShard = ShardFile<
+  {
+    readonly class: string;
+    readonly rubric: GradingSetup['rubric'];
+    /** All students of the class. */
+    readonly students: readonly string[];
+  },
+  readonly ShardSubmission[]
+>;
+
+/** A part of a class that is graded. */
+export interface ClassPart {
+  readonly shard: Shard;
+  /** All students of the class. */
+  readonly students: readonly string[];
+}
+
+/**
+ * Writes the file of a part.
+ *
+ * @param problems why submissions could not be graded.
+ */
+export function writeClassShard(
+  submissions: readonly PreparedSubmission[],
+  problems: ReadonlyMap<PreparedSubmission, string>,
+  { shard, students }: ClassPart,
+  { out, title, setup: { rubric, corrections } }: OverviewOptions,
+): void {
+  const results = submissions.map((one): ShardSubmission => {
+    const { student, aliases, folderName, otherAttempts, runnable, saved } = one;
+    return {
+      ...{ student, aliases, folderName, otherAttempts },
+      runnable: withSubmissionFolder(runnable, (folder) =>
+        isInside(out, folder) ? relative(out, folder) : folder,
+      ),
+      problem: problems.get(one),
+      isGraded: saved?.graded !== undefined,
+      corrections: [...(corrections.get(student) ?? [])],
+    };
+  });
+  const file: ClassShard = {
+    command: 'grade-all',
+    shard,
+    job: { class: title, rubric, students },
+    results,
+  };
+  writeShardFile(out, file);
+}
+
+function withSubmissionFolder(
+  runnable: PreparedSubmission['runnable'],
+  change: (folder: string) => string,
+): PreparedSubmission['runnable'] {
+  if (!runnable.ok) return runnable;
+  return success({ ...runnable.value, submission: change(runnable.value.submission) });
+}
+
+/** A part of a class, and the folder that it is in. */
+type FoundClassShard = ClassShard & { readonly folder: string };
+
+/** The submissions of all parts, by which corrections can name them. */
+export function submissionsIn(shards: readonly ClassShard[]): readonly NamedSubmission[] {
+  return shards.flatMap(({ results }) => results);
+}
+
+/** Names the parts that were interrupted, whose last submissions are not graded yet. */
+export function unfinishedLines(shards: readonly ClassShard[]): string[] {
+  return shards.flatMap(({ shard, results }) => {
+    const left = results.filter(
+      ({ runnable, isGraded, problem }) => runnable.ok && !isGraded && problem === undefined,
+    ).length;
+    if (left === 0) return [];
+    return `part ${shard.number} is not finished: ${pluralize(left, 'submission')} not graded yet`;
+  });
+}
+
+/**
+ * Puts all parts of a class together, and returns the rows.
+ *
+ * @param out the folder for the class. @param corrections those to apply; by default those that the
+ * parts have applied. @returns an error if a part is not complete; then nothing was written.
+ */
+export async function mergeClass(
+  shards: readonly FoundClassShard[],
+  out: string,
+  corrections?: Corrections,
+): Promise<Result<readonly ClassRow[], string>> {
+  const [first] = shards;
+  if (first === undefined) return failure('there are no parts');
+  for (const { folder, results } of shards) {
+    // A submission may have changed the file, and folders are replaced below.
+    const strange = results.find(({ folderName }) => !/^[\w-]+$/.test(folderName));
+    if (strange !== undefined)
+      return failure(`${folder} has a submission with a wrong folder name`);
+    const lost = results.find(
+      ({ isGraded, folderName }) => isGraded && !existsSync(join(folder, 'reports', folderName)),
+    );
+    if (lost === undefined) continue;
+    return failure(`${join(folder, 'reports', lost.folderName)} is missing: copy the whole folder`);
+  }
+  const all = joinShards(
+    shards.map(({ results, folder }) => results.map((one) => ({ ...one, folder }))),
+  );
+  const applied = new Map(all.map((one) => [one.student, new Map(one.corrections)]));
+  const setup = { rubric: first.job.rubric, corrections: corrections ?? applied };
+  const rows: ClassRow[] = [];
+  for (const { folder, problem, ...one } of all) {
+    for (const kind of ['reports', 'submissions']) {
+      await replaceBy(join(folder, kind, one.folderName), join(out, kind, one.folderName));
+    }
+    const reportFolder = join(out, 'reports', one.folderName);
+    const runnable = withSubmissionFolder(one.runnable, (path) => resolve(out, path));
+    const saved = runnable.ok ? loadSavedGrading(reportFolder, runnable.value) : undefined;
+    const updated =
+      runnable.ok && saved
+        ? await updateGrade({ ...one, reportFolder }, runnable.value, setup, saved)
+        : saved;
+    rows.push(rowFor({ ...one, runnable, saved: updated }, setup, problem));
+  }
+  writeOverview(rows, { out, title: first.job.class, setup });
+  return success(rows);
+}
+
+/** Replaces a folder by a copy of another, which may not exist. */
+async function replaceBy(from: string, to: string): Promise<void> {
+  await removeFolder(to);
+  if (existsSync(from)) await cp(from, to, { recursive: true, verbatimSymlinks: true });
+}

@@ -1,0 +1,45 @@
+/**
+ * Prevents two labs from grading a class into the same folder, where each would delete the other's
+ * work as leftovers. The lock is a file that names the process.
+ */
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { readProcess } from '../program/sandbox/process-table.js';
+
+const fileName = 'grading.pid';
+
+/**
+ * Locks the folder of a class. Returns a function that unlocks it, or the id of the process that
+ * has the lock. The lock of a dead process is replaced.
+ */
+export function lockFolder(folder: string): Result<() => void, number> {
+  const file = join(folder, fileName);
+  const owner = lockOwnerOf(file);
+  if (owner !== undefined) return failure(owner);
+  if (existsSync(file)) rmSync(file, { force: true });
+  // If two start at the same moment, one fails here. Both could continue only if they found the
+  // lock of a dead process.
+  writeFileSync(file, processSignature(process.pid), { flag: 'wx' });
+  return success(() => rmSync(file, { force: true }));
+}
+
+function lockOwnerOf(file: string): number | undefined {
+  if (!existsSync(file)) return undefined;
+  const signature = readFileSync(file, 'utf8');
+  const pid = Number.parseInt(signature, 10);
+  return pid > 0 && isProcessAlive(pid) && signature === processSignature(pid) ? pid : undefined;
+}
+
+/** The system reuses process ids, so the signature includes the start time. */
+function processSignature(pid: number): string {
+  return `${pid} ${readProcess(pid)?.startTicks ?? ''}\n`;
+}
+
+function isProcessAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0); // Signal 0 only checks that the process exists.
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EPERM';
+  }
+}

@@ -1,0 +1,182 @@
+/**
+ * Grades one submission of a class. It runs in a temporary folder beside the reports, which
+ * replaces its old report only when the new one is complete.
+ */
+import { existsSync } from 'node:fs';
+import { mkdir, rename } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { scoredExpectations, withoutIds } from '../grade/rubric.js';
+import type { GradedProgram } from '../grade/start-problem.js';
+import { adapterMisfit } from '../program/submission/adapter-misfit.js';
+import { removeFolder } from '../program/submission/submission-files.js';
+import { asDraft, type GradingSetup, gradeAndWrite } from '../report/grading-setup.js';
+import type { ScenarioReport } from '../run/outcome.js';
+import { runSuite } from '../run/suite-run.js';
+import { rowOf } from './marks-table.js';
+import type { PreparedSubmission, RunnableSubmission } from './prepared-submission.js';
+import { prune } from './prune.js';
+import {
+  jsonHash,
+  loadReports,
+  type SavedGrading,
+  saveGrading,
+  saveReports,
+} from './saved-grading.js';
+
+/** How submissions are run. */
+export interface GradingOptions {
+  /** The folder of the class's reports. */
+  readonly out: string;
+  readonly setup: GradingSetup;
+  /** Whether failures are not confirmed by a second run. */
+  readonly isDraft: boolean;
+  readonly processesMax: number | undefined;
+  readonly rng: number;
+  readonly signal: AbortSignal;
+}
+
+/** Increase it to recalculate the points of all graded submissions without running them again. */
+const gradingVersion = 6;
+/** Versions with the same points as today, whose reports were only worded differently. */
+const samePointsVersions = [5];
+
+/**
+ * The folder in which submissions run. A folder that is left there shows that the lab ended during
+ * that submission.
+ */
+export function runningFolderOf(out: string): string {
+  return join(out, 'running');
+}
+
+/**
+ * Runs the scenarios and writes the report.
+ *
+ * @param onScenarioEnd is called after each scenario. @returns what to save, or a sentence about
+ * why there is no grade.
+ */
+export async function gradeSubmission(
+  { student, folderName, reportFolder, saved: formerResult }: PreparedSubmission,
+  { submission, adapter, runHash, judgeHash }: RunnableSubmission,
+  { out, setup: given, isDraft, ...options }: GradingOptions,
+  onScenarioEnd: () => void,
+  onConfirming: (scenario: string, expectations: readonly string[]) => void,
+): Promise<Result<SavedGrading, string>> {
+  const beganMs = performance.now();
+  const setup = isDraft ? asDraft(given) : given;
+  const folder = join(runningFolderOf(out), folderName);
+  // The nodes' folders are copies of the built program, if there is a build step.
+  const original = adapter.build === undefined ? submission : join(folder, 'build');
+  const cleanups: Promise<void>[] = [];
+  try {
+    await removeFolder(folder);
+    await mkdir(folder, { recursive: true });
+    const isFit = adapterMisfit(submission, adapter) === undefined;
+    const run = () =>
+      runSuite({
+        ...options,
+        adapter,
+        submission,
+        folder,
+        scenarios: setup.rubric.scenarios,
+        scored: isDraft ? new Set() : scoredExpectations(setup.rubric),
+        callbacks: {
+          onRepeat: ({ id }, expectations) => {
+            // Not awaited: the repetition has a folder of its own.
+            cleanups.push(removeFolder(join(folder, id)).catch(() => {}));
+            onConfirming(id, expectations);
+          },
+          onFinish: (report) => {
+            cleanups.push(prune(report.folder, original));
+            onScenarioEnd();
+          },
+          onRetry: (report) => cleanups.push(prune(report.folder, original)),
+        },
+      });
+    const reports = isFit ? await run() : [];
+    await Promise.all(cleanups);
+    if (options.signal.aborted) return failure('it was interrupted');
+    await removeFolder(join(folder, 'build'));
+    await saveReports(reports, folder);
+    const tookMs = performance.now() - beganMs;
+    const graded = gradeReports(student, setup, { adapter, submission }, reports, folder, tookMs);
+    if (!graded.ok) return graded;
+    const trouble = formerResult?.trouble ?? null;
+    const saved = { runHash, judge: judgeHash, trouble, graded: { ...graded.value, isDraft } };
+    saveGrading(folder, saved);
+    await replaceFolder(reportFolder, folder);
+    return success(saved);
+  } catch (error) {
+    return failure(`the lab failed: ${(error as Error).message}`);
+  } finally {
+    await removeFolder(folder).catch(() => {}); // The next submission has a folder of its own.
+  }
+}
+
+/**
+ * Recalculates the grade if points or corrections have changed since. Returns what to save; without
+ * a grade if the points may have changed and the old reports can no longer be read.
+ */
+export async function updateGrade(
+  { student, reportFolder }: Pick<PreparedSubmission, 'student' | 'reportFolder'>,
+  program: GradedProgram,
+  given: GradingSetup,
+  saved: SavedGrading,
+): Promise<SavedGrading> {
+  const { graded, ...rest } = saved;
+  const { isDraft = false } = graded ?? {};
+  const setup = isDraft ? asDraft(given) : given;
+  if (graded === undefined || graded.weightHash === gradingHashOf(student, setup)) return saved;
+  const hasSamePoints = samePointsVersions.some(
+    (version) => graded.weightHash === gradingHashOf(student, setup, version),
+  );
+  const fallback = hasSamePoints ? saved : rest;
+  try {
+    const again = gradeReports(
+      student,
+      setup,
+      program,
+      await loadReports(reportFolder),
+      reportFolder,
+      graded.tookMs,
+    );
+    if (!again.ok) return fallback;
+    const updated = { ...rest, graded: { ...again.value, isDraft } };
+    saveGrading(reportFolder, updated);
+    return updated;
+  } catch {
+    return fallback;
+  }
+}
+
+function gradeReports(
+  student: string,
+  setup: GradingSetup,
+  program: GradedProgram,
+  reports: readonly ScenarioReport[],
+  folder: string,
+  tookMs: number,
+): Result<NonNullable<SavedGrading['graded']>, string> {
+  const { grade, page } = gradeAndWrite(student, setup, program, reports, folder);
+  if (!page.ok) return page;
+  return success({ tookMs, weightHash: gradingHashOf(student, setup), row: rowOf(grade) });
+}
+
+function gradingHashOf(
+  student: string,
+  { rubric, corrections }: GradingSetup,
+  weighing = gradingVersion,
+): string {
+  const { title } = rubric;
+  const items = withoutIds(rubric.items);
+  const decided = [...(corrections.get(student) ?? [])];
+  return jsonHash({ student, title, items, corrections: decided, weighing });
+}
+
+async function replaceFolder(old: string, by: string): Promise<void> {
+  const aside = `${by}.old`;
+  await mkdir(dirname(old), { recursive: true });
+  if (existsSync(old)) await rename(old, aside);
+  await rename(by, old);
+  await removeFolder(aside);
+}

@@ -1,0 +1,64 @@
+/**
+ * The marks of a class as CSV, for spreadsheets and learning platforms: a row for each student, a
+ * column for each item. Open items have an empty cell, and so has the total of a submission without
+ * a grade: platforms ignore an empty cell, but a 0 would be a grade.
+ */
+
+import { escapeName } from '@hearsay/common/control-characters';
+import { stringify } from 'csv-stringify/sync';
+import type { Grade } from '../grade/grade.js';
+import { formatPoints, type Points, roundPoints, scoreOf } from '../grade/points.js';
+import { gradeView } from '../report/grade-view.js';
+
+/** The whole file. The columns are the rubric's items with their points. */
+export function marksTable(rows: readonly ClassRow[]): string {
+  const titles =
+    rows[0]?.items.map(({ item, points }) => `${item} (${formatPoints(points)})`) ?? [];
+  const header = ['student', ...titles, 'total', 'open', 'corrected', 'note'];
+  const lines = rows.map(({ student, items, earned, open, note }) => [
+    escapeName(student),
+    ...items.map((item) => (item.open > 0 ? '' : roundPoints(item.earned))),
+    ...[scoreOf(items, earned) === undefined ? '' : roundPoints(earned), roundPoints(open)],
+    items.filter(({ isCorrected }) => isCorrected).length,
+    escapeName(note ?? ''),
+  ]);
+  // Students choose the names of archives, so `=HYPERLINK(…)` must be escaped. The byte order mark
+  // tells spreadsheets that the file is UTF-8.
+  // In countries with decimal commas, spreadsheets split cells at semicolons that are not quoted.
+  return stringify([header, ...lines], { bom: true, escape_formulas: true, quoted_match: /;/ });
+}
+
+/** The marks of one item of the rubric. */
+export interface RowItem extends Points {
+  readonly item: string;
+  readonly points: number;
+  /** Whether staff has decided it. */
+  readonly isCorrected: boolean;
+}
+
+/** The marks of one submission. */
+export interface ClassRow {
+  readonly student: string;
+  /** The items that have points. */
+  readonly items: readonly RowItem[];
+  readonly earned: number;
+  readonly open: number;
+  readonly possible: number;
+  /**
+   * Path of its report, relative to the class's folder, with slashes; undefined if there is none.
+   */
+  readonly page?: string;
+  /** A note for staff: that it does not start, or why it could not be graded. */
+  readonly note?: string;
+}
+
+/** The row of a grade. */
+export function rowOf(grade: Grade): ClassRow {
+  const { submission, scored, score, earned, open, possible } = gradeView(grade);
+  const why = score === undefined && 'not graded: no item could be judged; the report says why';
+  const note = grade.notGraded?.join(' · ') ?? why;
+  const items = scored.map(({ earned, lost, open, item, points, correction }) => {
+    return { earned, lost, open, item, points, isCorrected: correction !== undefined };
+  });
+  return { student: submission, earned, open, possible, items, ...(note && { note }) };
+}

@@ -1,0 +1,148 @@
+/**
+ * Prints the progress of grading a class: what was found, a line for each graded submission, and on
+ * a terminal a status line with the remaining time.
+ */
+
+import { basename, join, relative } from 'node:path';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { pluralize } from '@hearsay/common/pluralize';
+import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
+import { clip } from '@hearsay/runtime/cli/printable';
+import { formatPoints, scoreOf } from '../grade/points.js';
+import { classFiles } from './class-overview.js';
+import { formatRoughly } from './duration-estimator.js';
+import type { ClassRow } from './marks-table.js';
+import type { PreparedSubmission } from './prepared-submission.js';
+import type { Upload } from './uploads/upload.js';
+
+/** Erases the current line. */
+const clearLine = '\r\u001b[K';
+
+/** A stream whose last line can be overwritten. */
+interface Screen {
+  write(text: string): boolean;
+  readonly isTTY?: boolean;
+}
+
+/** Prints permanent lines, and a status line below them. */
+export class ProgressPrinter {
+  private status = '';
+
+  constructor(
+    private readonly screen: Screen,
+    private readonly style: TerminalStyle,
+  ) {}
+
+  /** Prints permanent lines. */
+  print(lines: readonly string[]): void {
+    const status = this.status;
+    this.showStatus('');
+    this.screen.write(lines.map((line) => `${line}\n`).join(''));
+    this.showStatus(status);
+  }
+
+  /** Replaces the status line; an empty text removes it. */
+  showStatus(text: string): void {
+    if (this.screen.isTTY !== true || (text === '' && this.status === '')) return;
+    this.status = text;
+    const { columns, colors } = this.style;
+    // After a full line some terminals would start the next one.
+    this.screen.write(clearLine + (text === '' ? '' : colors.dim(clip(text, columns - 1))));
+  }
+}
+
+/** What was found before anything is graded. */
+export function preparationLines(
+  submissions: readonly PreparedSubmission[],
+  open: readonly PreparedSubmission[],
+  leftMs: number,
+  longestMs: number,
+  { colors }: TerminalStyle,
+): string[] {
+  const notRunnable = (kind: string) =>
+    submissions.flatMap(({ student, runnable }) =>
+      runnable.ok || runnable.error.kind !== kind ? [] : [{ student, why: runnable.error.why }],
+    );
+  const withoutAdapter = notRunnable('no-adapter');
+  const unreadable = notRunnable('unreadable');
+  const notStarted = open.flatMap(({ student, saved }) =>
+    saved?.trouble ? [{ student, ...saved.trouble }] : [],
+  );
+  const done = submissions.length - open.length - withoutAdapter.length - unreadable.length;
+  const repeated = submissions.filter(({ otherAttempts }) => otherAttempts > 0);
+  const block = (title: string, lines: readonly string[]): string[] =>
+    lines.length === 0 ? [] : ['', colors.yellow(title), ...lines];
+  const older = submissions.filter(
+    ({ saved, runnable }) =>
+      saved?.graded !== undefined && runnable.ok && saved.judge !== runnable.value.judgeHash,
+  ).length;
+  const longest =
+    longestMs > leftMs ? `, or up to ${formatRoughly(longestMs)} to confirm failures` : '';
+  const time = open.length === 0 ? '' : `, in about ${formatRoughly(leftMs)}${longest}`;
+  return [
+    pluralize(submissions.length, 'submission'),
+    ...block(
+      'without an adapter: put NAME.yaml beside them, or name one for all with --adapter',
+      withoutAdapter.map(({ student }) => `  ${escapeControlCharacters(student)}`),
+    ),
+    ...block(
+      'cannot be read: these are not graded',
+      unreadable.flatMap(({ student, why }) => indented(student, why.split('\n'))),
+    ),
+    ...block(
+      'not started when they were tried: these come last, so there is time to correct their adapters',
+      notStarted.flatMap(({ student, why, printed }) => indented(student, [why, ...printed])),
+    ),
+    ...block(
+      'several attempts: the last one with a program counts',
+      repeated.flatMap(({ student, uploads }) => indented(student, uploads.map(fileNameOf))),
+    ),
+    '',
+    ...(done > 0 ? [`graded before: ${done}`] : []),
+    ...(older > 0
+      ? [`graded by another version of the lab: ${older} (run again: --again all)`]
+      : []),
+    `to grade now: ${open.length}${time}`,
+  ];
+}
+
+function fileNameOf({ path }: Upload): string {
+  return basename(path);
+}
+
+function indented(student: string, [first = '', ...more]: readonly string[]): string[] {
+  return [
+    `  ${escapeControlCharacters(student)}: ${escapeControlCharacters(first)}`,
+    ...more.map((line) => `    | ${escapeControlCharacters(line)}`),
+  ];
+}
+
+/** A submission that has its grade, or the reason why it has none. */
+export function rowLine(
+  { student, earned, open, possible, note, items }: ClassRow,
+  { colors }: TerminalStyle,
+): string {
+  const points = `${formatPoints(earned).padStart(5)} of ${formatPoints(possible)}`;
+  const isGraded = scoreOf(items, earned) !== undefined;
+  const marks = isGraded ? points : 'no grade'.padStart(points.length);
+  const rest = [
+    ...(open > 0 && isGraded ? [colors.yellow(`${formatPoints(open)} open`)] : []),
+    ...(note === undefined ? [] : [colors.yellow(escapeControlCharacters(note))]),
+  ];
+  return [`${marks}  ${colors.bold(escapeControlCharacters(student))}`, ...rest].join(' · ');
+}
+
+/** What is said at the end: how many have no grade, and where the marks are. */
+export function closingLines(rows: readonly ClassRow[], out: string): string[] {
+  const ungraded = ungradedCount(rows);
+  const places = Object.values(classFiles).map((file) => relative('', join(out, file)));
+  return [
+    ...(ungraded > 0 ? [`${pluralize(ungraded, 'submission')} without a grade`] : []),
+    `marks: ${places.join(' · ')}`,
+  ];
+}
+
+/** The number of submissions without a grade. */
+export function ungradedCount(rows: readonly ClassRow[]): number {
+  return rows.filter(({ items, earned }) => scoreOf(items, earned) === undefined).length;
+}

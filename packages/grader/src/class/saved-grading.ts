@@ -1,0 +1,175 @@
+/**
+ * Saves the results of a submission in its report's folder for the next run of the command. They
+ * are valid only for the same submission, adapter and scenarios.
+ */
+import { createHash } from 'node:crypto';
+import {
+  createReadStream,
+  createWriteStream,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip, createGzip } from 'node:zlib';
+import type { RunEvent } from '../history/run-event.js';
+import type { Outcome, ScenarioReport } from '../run/outcome.js';
+import type { ClassRow } from './marks-table.js';
+import type { StartFailure } from './start-check.js';
+
+const gradingFile = 'memory.json';
+
+/** The saved results. */
+export interface SavedGrading {
+  /** {@link jsonHash} of everything that determines how the scenarios run. */
+  readonly runHash: string;
+  /** The hash of the judge's code; folders of the first version do not have it. */
+  readonly judge?: string;
+  /** Why the program does not start; `null` if it does. */
+  readonly trouble: StartFailure | null;
+  readonly graded?: {
+    /** Milliseconds that grading took. */
+    readonly tookMs: number;
+    /** {@link jsonHash} of everything that determines the points for the verdicts. */
+    readonly weightHash: string;
+    /** Whether failures were not confirmed; it is replaced when the class is graded for good. */
+    readonly isDraft?: boolean;
+    readonly row: ClassRow;
+  };
+}
+
+/** The SHA-256 of a value's JSON, in hexadecimal digits. */
+export function jsonHash(value: unknown): string {
+  return createHash('sha256').update(JSON.stringify(value)).digest('hex');
+}
+
+/** The hash that identifies a run, and those that earlier versions saved for the same run. */
+export interface RunHashes {
+  readonly runHash: string;
+  readonly earlierRunHashes: readonly string[];
+}
+
+/** The results saved in a folder; undefined if there are none for this run. */
+export function loadSavedGrading(
+  folder: string,
+  { runHash, earlierRunHashes }: RunHashes,
+): SavedGrading | undefined {
+  try {
+    const saved = JSON.parse(readFileSync(join(folder, gradingFile), 'utf8')) as SavedGrading;
+    const isOfThisRun = [runHash, ...earlierRunHashes].includes(saved.runHash);
+    return isOfThisRun ? { ...saved, runHash } : undefined;
+  } catch {
+    return undefined; // The file is missing or incomplete.
+  }
+}
+
+/** Saves the results. Throws if the file cannot be written. */
+export function saveGrading(folder: string, saved: SavedGrading): void {
+  replaceFile(join(folder, gradingFile), `${JSON.stringify(saved)}\n`);
+}
+
+/** Replaces a file atomically, so that it is never incomplete. Throws if it cannot be written. */
+export function replaceFile(path: string, text: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(`${path}.new`, text);
+  renameSync(`${path}.new`, path);
+}
+
+/** The file in the submission's report folder. */
+const reportsFile = 'reports.jsonl.gz';
+/** Lines that are compressed together; one by one takes five times as long. */
+const linesTogether = 500;
+
+/**
+ * An outcome whose evidence is given as indexes of events, or as the event if it is not in the
+ * list.
+ */
+interface SavedOutcome extends Omit<Outcome, 'evidence'> {
+  readonly evidence: readonly (number | RunEvent)[];
+}
+
+/** A report's first line. */
+interface SavedReport extends Omit<ScenarioReport, 'events' | 'outcomes'> {
+  readonly factsCount: number;
+  readonly outcomes: readonly SavedOutcome[];
+}
+
+/** Writes the reports into a submission's folder. Throws if that fails. */
+export async function saveReports(
+  reports: readonly ScenarioReport[],
+  folder: string,
+): Promise<void> {
+  const file = createWriteStream(join(folder, reportsFile));
+  await pipeline(Readable.from(piecesOf(reports)), createGzip({ level: 1 }), file);
+}
+
+function* piecesOf(reports: readonly ScenarioReport[]): Generator<string> {
+  for (const { events, outcomes, ...report } of reports) {
+    const places = new Map(events.map((event, place) => [event, place]));
+    const saved: SavedReport = {
+      ...report,
+      folder: basename(report.folder),
+      factsCount: events.length,
+      outcomes: outcomes.map((outcome) => ({
+        ...outcome,
+        evidence: outcome.evidence.map((event) => places.get(event) ?? event),
+      })),
+    };
+    yield `${JSON.stringify(saved)}\n`;
+    for (let from = 0; from < events.length; from += linesTogether) {
+      const some = events.slice(from, from + linesTogether);
+      yield some.map((event) => `${JSON.stringify(event)}\n`).join('');
+    }
+  }
+}
+
+/** Reads the reports from a submission's folder, which may have moved. Throws if that fails. */
+export async function loadReports(folder: string): Promise<ScenarioReport[]> {
+  const reports: ScenarioReport[] = [];
+  let report: SavedReport | undefined;
+  let events: RunEvent[] = [];
+  const text = createGunzip().setEncoding('utf8');
+  await pipeline(createReadStream(join(folder, reportsFile)), text, async (pieces) => {
+    for await (const line of linesOf(pieces)) {
+      if (report === undefined) report = JSON.parse(line) as SavedReport;
+      else events.push(JSON.parse(line) as RunEvent);
+      if (events.length < report.factsCount) continue;
+      reports.push(restoreReport(report, events, folder));
+      report = undefined;
+      events = [];
+    }
+  });
+  return reports;
+}
+
+/** Node's `readline` also splits at characters that JSON allows inside a line. */
+async function* linesOf(pieces: AsyncIterable<string>): AsyncGenerator<string> {
+  let rest = '';
+  for await (const piece of pieces) {
+    const lines = (rest + piece).split('\n');
+    rest = lines.pop() ?? '';
+    yield* lines;
+  }
+}
+
+function restoreReport(
+  { factsCount: _, outcomes, ...report }: SavedReport,
+  events: readonly RunEvent[],
+  folder: string,
+): ScenarioReport {
+  return {
+    ...report,
+    events,
+    about: report.about,
+    folder: join(folder, report.folder),
+    outcomes: outcomes.map((outcome) => ({
+      ...outcome,
+      evidence: outcome.evidence.flatMap((one) =>
+        typeof one === 'number' ? (events[one] ?? []) : one,
+      ),
+    })),
+  };
+}

@@ -1,0 +1,77 @@
+/**
+ * Checks before grading that a submission's nodes start and listen. Most that fail have a wrong
+ * adapter, and staff can correct it before hours of grading.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import type { Adapter } from '../program/adapters/adapter.js';
+import { truncate } from '../report/event-text.js';
+import type { NamedScenario } from '../run/scenario/load-scenarios.js';
+import { scenarioSchema } from '../run/scenario/scenario.js';
+import { sharesFiles } from '../run/startup-addresses.js';
+import { runSuite, type SuiteRunOptions } from '../run/suite-run.js';
+
+/**
+ * Lines that are kept of a program's first output, which usually shows the cause, and their length.
+ */
+const linesMax = 6;
+const charactersMax = 120;
+
+/** The smallest network that a program supports. */
+function networkFor(adapter: Adapter): object {
+  const files = [{ name: 'notes.txt', bytes: 100, at: 'peer 1' }];
+  if (sharesFiles(adapter)) return { peers: 1, files };
+  return adapter.seed === undefined ? { peers: 2, links: ['1-2'] } : { seeds: 1, peers: 1 };
+}
+
+function startScenarioFor(adapter: Adapter): NamedScenario {
+  const scenario = scenarioSchema.parse({
+    title: 'The least network starts',
+    network: networkFor(adapter),
+    steps: [{ start: 'everything' }],
+  });
+  return { id: 'trial', scenario };
+}
+
+/** Why a program does not start. */
+export interface StartFailure {
+  /** The reason, as a sentence. */
+  readonly why: string;
+  /** The first lines that it printed. */
+  readonly printed: readonly string[];
+}
+
+/** Checks a submission; returns undefined if it starts. */
+export async function checkStart(
+  options: Omit<SuiteRunOptions, 'scenarios' | 'callbacks' | 'processesMax'>,
+): Promise<StartFailure | undefined> {
+  const [report] = await runSuite({
+    ...options,
+    scenarios: [startScenarioFor(options.adapter)],
+    processesMax: undefined,
+    callbacks: {},
+  });
+  if (report === undefined) return undefined;
+  const nodesOf = (kind: string): string[] =>
+    report.events.flatMap((event) => ('node' in event && event.kind === kind ? event.node : []));
+  const listening = nodesOf('listening');
+  const silent = nodesOf('started').find((node) => !listening.includes(node));
+  const [why, ...more] = report.notes.flatMap((note) => note.split('\n'));
+  if (why === undefined) return undefined;
+  const printed = silent === undefined ? more : firstLines(report.folder, silent);
+  return { why, printed: printed.slice(0, linesMax).map(printableLine) };
+}
+
+function firstLines(folder: string, node: string): string[] {
+  try {
+    const text = readFileSync(join(folder, `${node.replace(' ', '-')}.output.txt`), 'utf8');
+    return text.split('\n').filter((line) => line.trim() !== '');
+  } catch {
+    return []; // It printed nothing.
+  }
+}
+
+function printableLine(line: string): string {
+  return truncate(escapeControlCharacters(line.replaceAll('\t', '  ').trimEnd()), charactersMax);
+}

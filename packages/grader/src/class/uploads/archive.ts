@@ -1,0 +1,198 @@
+/**
+ * Unpacks students' archives, which may contain anything. Nothing is written outside the target
+ * folder, no links are created, and the number and size of files are limited. An archive that
+ * violates this is refused as a whole, since that does not happen by accident.
+ */
+import { isUtf8 } from 'node:buffer';
+import { createReadStream, createWriteStream } from 'node:fs';
+import { mkdir, open } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip } from 'node:zlib';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { Unpack } from 'tar';
+import { type Entry, getFileNameLowLevel, openPromise } from 'yauzl';
+import {
+  copiedBytesMax,
+  isInside,
+  isSystemName,
+} from '../../program/submission/submission-files.js';
+
+/**
+ * The names of archives that can be unpacked. Canvas calls the second upload of `p2p.tar.gz`
+ * `p2p.tar-1.gz`.
+ */
+export const archivePattern = /\.(zip|tar|tar(-\d+)?\.gz|tgz)$/i;
+
+/** Other formats that students rename to `.zip`, by their first bytes. */
+const otherKinds = [
+  ['a RAR archive', 'Rar!'],
+  ['a 7-Zip archive', '7z\u00bc\u00af'],
+  ['a PDF', '%PDF'],
+  ['a web page', '<'],
+] as const;
+const signatureBytes = 4;
+const gzipSignature = '\u001f\u008b';
+/** Of archives with files and without. The first file of a tar archive may be called `PK…` too. */
+const zipSignatures = ['PK\u0003\u0004', 'PK\u0005\u0006'];
+
+/**
+ * Files and folders of an archive; one that includes its installed libraries has some thousands.
+ */
+const entriesMax = 20_000;
+/** Bytes of metadata headers in a tar archive; a long name takes some hundred. */
+const metaBytesMax = 65_536;
+/** The file type bits of a mode, and the type of a symbolic link (POSIX). */
+const typeBits = 0o170000;
+const linkType = 0o120000;
+/** The flag of an entry whose name is in UTF-8. */
+const utf8Flag = 0x800;
+/** Files get one of two modes, whatever the archive says. */
+const fileMode = 0o644;
+const programMode = 0o755;
+
+/** Unpacks an archive into a new folder. The error is a sentence about the archive. */
+export async function extractArchive(
+  archive: string,
+  folder: string,
+): Promise<Result<void, string>> {
+  try {
+    await mkdir(folder, { recursive: true });
+    const guard = new ExtractionGuard(folder);
+    // The file extension is often wrong, so decide by the content.
+    const beginning = await beginningOf(archive);
+    const other = otherKinds.find(([, signature]) => beginning.startsWith(signature))?.[0];
+    if (other !== undefined) {
+      return failure(`it is ${other}, whatever its name says: ask for a .zip`);
+    }
+    if (zipSignatures.includes(beginning)) await extractZip(archive, guard);
+    else await extractTar(archive, guard, beginning.startsWith(gzipSignature));
+    if (guard.entries > 0) return success(undefined);
+    return failure('it is not an archive, or it is empty');
+  } catch (error) {
+    const message = (error as Error).message.replace(/^TAR_\w+: /, '');
+    return failure(`it cannot be unpacked: ${message}`);
+  }
+}
+
+/** Decides which entries are extracted. Throws if the whole archive must be refused. */
+class ExtractionGuard {
+  entries = 0;
+  private bytes = 0;
+
+  constructor(readonly folder: string) {}
+
+  /** The path that an entry is written to; undefined if it is skipped. */
+  targetOf(path: string, bytes: number, isLink: boolean): string | undefined {
+    const target = resolve(this.folder, path);
+    if (path.startsWith('/') || !isInside(this.folder, target)) {
+      throw new Error(`${JSON.stringify(path)} is a path outside of it`);
+    }
+    // The tar library would throw where no caller can catch it.
+    if (path.includes('\0')) throw new Error('it is damaged: a file name has a zero byte');
+    this.entries += 1;
+    if (this.entries > entriesMax) throw new Error(`it holds more than ${entriesMax} files`);
+    const isLeftOut = isLink || path.split('/').some(isSystemName);
+    if (isLeftOut) return undefined;
+    this.bytes += bytes;
+    if (this.bytes > copiedBytesMax) {
+      throw new Error(`it holds more than ${copiedBytesMax / 1_048_576} MiB`);
+    }
+    return target;
+  }
+}
+
+async function beginningOf(file: string): Promise<string> {
+  const handle = await open(file);
+  try {
+    const { buffer } = await handle.read(Buffer.alloc(signatureBytes), 0, signatureBytes, 0);
+    return buffer.toString('latin1');
+  } finally {
+    await handle.close();
+  }
+}
+
+async function extractZip(archive: string, guard: ExtractionGuard): Promise<void> {
+  // An entry that is larger than it declares ends with an error.
+  const zip = await openPromise(archive, { validateEntrySizes: true, autoClose: false });
+  try {
+    const targets: [target: string, entry: Entry][] = [];
+    // The central directory lists all entries, so check them before writing anything.
+    for await (const entry of zip.eachEntry()) {
+      if (entry.isEncrypted()) throw new Error('it has a password');
+      const isLink = ((entry.externalFileAttributes >>> 16) & typeBits) === linkType;
+      const target = guard.targetOf(pathOf(entry), entry.uncompressedSize, isLink);
+      if (target !== undefined) targets.push([target, entry]);
+    }
+    for (const [target, entry] of targets) {
+      await mkdir(isFolder(entry) ? target : dirname(target), { recursive: true });
+      if (isFolder(entry)) continue;
+      const mode = safeMode(entry.externalFileAttributes >>> 16);
+      await pipeline(await zip.openReadStreamPromise(entry), createWriteStream(target, { mode }));
+    }
+  } finally {
+    zip.close();
+  }
+}
+
+/** Some programs write names in UTF-8 without saying so. Windows writes backslashes. */
+function pathOf({ fileNameRaw, generalPurposeBitFlag, extraFields }: Entry): string {
+  const flags = generalPurposeBitFlag | (isUtf8(fileNameRaw) ? utf8Flag : 0);
+  return getFileNameLowLevel(flags, fileNameRaw, extraFields, false);
+}
+
+function isFolder({ fileName }: Entry): boolean {
+  return fileName.endsWith('/');
+}
+
+function safeMode(mode: number): number {
+  return (mode & 0o111) === 0 ? fileMode : programMode;
+}
+
+async function extractTar(
+  archive: string,
+  guard: ExtractionGuard,
+  isZipped: boolean,
+): Promise<void> {
+  const file = createReadStream(archive);
+  const source = isZipped ? file.pipe(createGunzip()) : file;
+  const unpacked = new Promise<void>((resolve, reject) => {
+    const unpacking = new Unpack({
+      cwd: guard.folder,
+      preserveOwner: false,
+      maxMetaEntrySize: metaBytesMax,
+      filter: (path, entry) => {
+        if (!('type' in entry)) return false;
+        const isPlain = /^(Old|Contiguous)?File$|^Directory$/.test(entry.type);
+        try {
+          if (guard.targetOf(path, entry.size, !isPlain) === undefined) return false;
+        } catch (error) {
+          reject(error);
+          return false;
+        }
+        entry.mode = entry.type === 'Directory' ? programMode : safeMode(entry.mode ?? 0);
+        return true;
+      },
+    });
+    unpacking.on('close', resolve);
+    unpacking.on('error', reject);
+    // After a warning the library continues, which would leave half of a submission.
+    unpacking.on('warn', (code: string, message: string) => {
+      if (code !== 'TAR_ENTRY_INFO') reject(new Error(message));
+    });
+    // Gigabytes of zeros can follow the end, and the library would buffer them.
+    unpacking.on('eof', () => {
+      source.unpipe();
+      unpacking.end();
+    });
+    file.on('error', reject);
+    source.on('error', reject);
+    source.pipe(unpacking as unknown as NodeJS.WritableStream);
+  });
+  try {
+    await unpacked;
+  } finally {
+    file.destroy();
+    source.destroy();
+  }
+}

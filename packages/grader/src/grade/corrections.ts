@@ -1,0 +1,169 @@
+/**
+ * Reads decisions of staff that override the lab's. They are in a file of their own, so that they
+ * survive another grading: for a submission and an item of the rubric, the points and the reason.
+ */
+import { existsSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { closest } from 'fastest-levenshtein';
+import { z } from 'zod';
+import type { Problem } from '../yaml/problem.js';
+import { readYamlFile } from '../yaml/yaml-file.js';
+import type { Correction } from './grade.js';
+import { roundPoints } from './points.js';
+import { isNamed, type Rubric, type RubricItem, stableName, wasNamed } from './rubric.js';
+import {
+  findStudent,
+  type NamedSubmission,
+  normalizeName,
+  unknownStudentFix,
+} from './student-lookup.js';
+
+const text = z.string().min(1);
+
+export const correctionsSchema = z.record(
+  text,
+  z.record(
+    text,
+    z.strictObject({
+      points: z.number().min(0).describe('what the item is worth all the same'),
+      because: text.describe('the reason, which the student reads'),
+    }),
+  ),
+);
+
+/** Corrections by the submission's student, then by the item's current title. */
+export type Corrections = ReadonlyMap<string, ReadonlyMap<string, Correction>>;
+
+/** The corrections of a file. */
+export interface LoadedCorrections {
+  readonly corrections: Corrections;
+  /** Corrections that can be read in two ways, each with the reading that counts. */
+  readonly warnings: readonly Problem[];
+}
+
+/** The submissions and items that corrections can name. */
+export interface CorrectableSubmissions {
+  readonly submissions: readonly NamedSubmission[];
+  /** Whether these are all submissions, so that any other name is a mistake. */
+  readonly areAll: boolean;
+  /** The rows of the marks.csv that the first version of the lab wrote for this class. */
+  readonly firstMarks?: readonly Readonly<Record<string, string>>[];
+}
+
+/** Read if no other file is named. */
+export const defaultCorrectionsFile = 'corrections.yaml';
+
+/**
+ * Reads the file. If none is given and there is no `corrections.yaml`, there are no corrections.
+ */
+export function loadCorrections(
+  file: string | undefined,
+  { items }: Rubric,
+  { submissions, areAll, firstMarks = [] }: CorrectableSubmissions,
+): Result<LoadedCorrections, readonly Problem[]> {
+  const found = new Map<string, Map<string, Correction>>();
+  const warnings: Problem[] = [];
+  const loaded = success({ corrections: found, warnings });
+  if (file === undefined && !existsSync(defaultCorrectionsFile)) return loaded;
+  const document = readYamlFile(
+    file ?? defaultCorrectionsFile,
+    correctionsSchema,
+    undefined,
+    'on their own lines',
+  );
+  if (!document.ok) return document;
+  const { value, problemAt } = document.value;
+  const all = Object.values(value).flatMap((corrections) => Object.entries(corrections));
+  const problems = Object.entries(value).flatMap(([name, corrections]) => {
+    const student = findStudent(name, submissions);
+    if (student === undefined && areAll)
+      return problemAt([name], unknownStudentFix(name, submissions));
+    const decided = found.get(student ?? name) ?? new Map<string, Correction>();
+    if (student !== undefined) found.set(student, decided);
+    const marks = firstMarks.find((row) => findStudent(row.student ?? '', submissions) === student);
+    const context = { siblings: Object.keys(corrections), all, marks };
+    return Object.entries(corrections).flatMap(([given, { points, because }]) => {
+      const { parts, doubt } = readingOf(given, points, items, context);
+      if (parts.length === 0) return problemAt([name, given], unknownItemFix(given, items));
+      if (points > worthOf(parts)) {
+        const fix = `the item is worth ${worthOf(parts)} points at most`;
+        return problemAt([name, given, 'points'], fix);
+      }
+      if (doubt !== undefined && student !== undefined)
+        warnings.push(problemAt([name, given], doubt));
+      // The points fill one part after the other.
+      return parts.flatMap((part, index) => {
+        const left = Math.max(0, points - worthOf(parts.slice(0, index)));
+        const share = Math.min(part.points, index === 0 ? left : roundPoints(left));
+        const correction = { points: share, because };
+        const before = decided.get(part.item) ?? correction;
+        decided.set(part.item, correction);
+        if (isDeepStrictEqual(before, correction)) return [];
+        // A student and an item may each be listed under two names.
+        const corrected = escapeControlCharacters(student ?? name);
+        const fix = `\`${corrected}\` has two corrections of \`${stableName(part)}\`: keep one`;
+        return problemAt([name, given], fix);
+      });
+    });
+  });
+  return problems.length > 0 ? failure(problems) : loaded;
+}
+
+interface ReadingContext {
+  /** The names of the student's corrections. */
+  readonly siblings: readonly string[];
+  /** The corrections of the whole file. */
+  readonly all: readonly (readonly [string, Correction])[];
+  /** The student's row of the first version's marks. */
+  readonly marks: Readonly<Record<string, string>> | undefined;
+}
+
+/**
+ * The items that a correction decides. The name of an item that was split stands for all its parts.
+ * If one part has kept the title, the title can also mean that part alone, and the file or the
+ * earlier marks have to show which is meant.
+ */
+function readingOf(
+  name: string,
+  points: number,
+  items: readonly RubricItem[],
+  { siblings, all, marks }: ReadingContext,
+): { readonly parts: readonly RubricItem[]; readonly doubt?: string } {
+  const current = items.findLast((item) => isNamed(item, name));
+  const others = items.filter((item) => item !== current && wasNamed(item, name));
+  if (current === undefined) return { parts: others };
+  const isDecided = (item: RubricItem) => siblings.some((sibling) => isNamed(item, sibling));
+  if (others.every(isDecided)) return { parts: [current] };
+  const whole = [current, ...others];
+  if (points > current.points) return { parts: whole };
+  // One correction with more points than the part has shows that the file is older than the split.
+  const isOlder = all.some(([other, one]) => other === name && one.points > current.points);
+  const wasMarkedWhole = marks?.[`${current.item} (${worthOf(whole)})`] === `${points}`;
+  const parts = isOlder || wasMarkedWhole ? whole : [current];
+  const rest = others.map((item) => `\`${stableName(item)}\``).join(' and ');
+  const doubt =
+    `this item had ${worthOf(whole)} points before ${rest} was split off, and has ` +
+    `${current.points} now. The lab reads the correction as ${points} of ${worthOf(parts)}. ` +
+    `Replace the title by \`${stableName(current)}\`; if you mean ${points} of ` +
+    `${worthOf(whole)}, also give ${rest} 0 points`;
+  return { parts, doubt };
+}
+
+function worthOf(items: readonly RubricItem[]): number {
+  // Fewer digits drop the rounding errors of the sum.
+  return Number(items.reduce((sum, { points }) => sum + points, 0).toPrecision(15));
+}
+
+/** Suggests the item that begins with these words, or else the one with the most similar name. */
+function unknownItemFix(given: string, items: readonly RubricItem[]): string {
+  const wanted = normalizeName(given);
+  const names = items.flatMap((item) => [stableName(item), item.item]).map(normalizeName);
+  const name =
+    names.find((one) => one.toLowerCase().startsWith(wanted.toLowerCase())) ??
+    closest(wanted, names);
+  const found = items.find((item) => isNamed(item, name) && item.id !== undefined);
+  const guess = found === undefined ? `\`${name}\`` : `\`${found.id}\` (${found.item})`;
+  return `the rubric has no such item: is it ${guess}?`;
+}

@@ -1,0 +1,170 @@
+/**
+ * Reads rubrics: the items that one edition of the assignment requires, and their points. Several
+ * rubrics can weigh the same scenarios differently. This schema defines `rubrics/*.yaml`, and its
+ * descriptions are the reference in docs/GRADING.md.
+ */
+import { readdirSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { z } from 'zod';
+import { loadScenario, type NamedScenario } from '../run/scenario/load-scenarios.js';
+import { pointsMax } from '../run/scenario/scenario.js';
+import type { Problem } from '../yaml/problem.js';
+import { readYamlFile } from '../yaml/yaml-file.js';
+import { normalizeName } from './student-lookup.js';
+
+const text = z.string().min(1);
+const references = z
+  .array(
+    z.string().regex(/^[\w-]+(\/[\w-]+)+$/, 'write SCENARIO/EXPECTATION, like gossip/gossip-count'),
+  )
+  .min(1);
+
+const names = {
+  id: text.optional().describe('its name in corrections, which stays when the title changes'),
+  formerly: z.array(text).optional().describe('its earlier titles or ids, for older corrections'),
+};
+
+export const rubricSchema = z.strictObject({
+  title: text.describe('the edition, as reports name it'),
+  scenarios: text
+    .default('../scenarios')
+    .describe('the folder of the scenarios, from the folder of this file on'),
+  items: z
+    .array(
+      z.strictObject({
+        ...names,
+        item: text.describe('the requirement, as a student reads it'),
+        points: z.number().positive().max(pointsMax).describe('what it is worth, all or nothing'),
+        'shown-by': references.describe('the expectations that must all be met for it'),
+      }),
+    )
+    .min(1)
+    .describe('the requirements of the edition'),
+  advice: z
+    .array(
+      z.strictObject({
+        ...names,
+        item: text.describe('what would be better, as a student reads it'),
+        'shown-by': references.describe('the expectations that show it'),
+      }),
+    )
+    .default([])
+    .describe('advice: not required, and without points'),
+});
+
+/** One requirement; without points it is advice. */
+export interface RubricItem {
+  readonly id?: string | undefined;
+  /** Earlier titles and ids. A name that several items share is that of an item that was split. */
+  readonly formerly?: readonly string[] | undefined;
+  /** The title. */
+  readonly item: string;
+  readonly points: number;
+  /** `scenario/expectation` */
+  readonly shownBy: readonly string[];
+}
+
+/** A rubric with all scenarios that it needs. */
+export interface Rubric {
+  readonly title: string;
+  readonly items: readonly RubricItem[];
+  readonly scenarios: readonly NamedScenario[];
+}
+
+/** Reads a rubric and its scenarios. */
+export function loadRubric(file: string): Result<Rubric, readonly Problem[]> {
+  const document = readYamlFile(file, rubricSchema);
+  if (!document.ok) return document;
+  const { value, problemAt } = document.value;
+  const folder = resolve(dirname(file), value.scenarios);
+  const scenarios = new Map<string, NamedScenario>();
+  const problems: Problem[] = [];
+  const broken = new Set<string>();
+  const check = (list: 'items' | 'advice', index: number, reference: string): void => {
+    const id = dirname(reference);
+    const name = basename(reference);
+    if (!scenarios.has(id) && !broken.has(id)) {
+      const loaded = loadScenario(join(folder, `${id}.yaml`));
+      if (loaded.ok) scenarios.set(id, { ...loaded.value, id });
+      else problems.push(...loaded.error);
+      if (!loaded.ok) broken.add(id);
+    }
+    const steps = scenarios.get(id)?.scenario.steps;
+    if (steps === undefined || steps.some((step) => (step.name ?? step.expect) === name)) return;
+    const fix = `${id}.yaml expects no \`${name}\``;
+    problems.push(problemAt([list, index, 'shown-by'], fix));
+  };
+  const items = itemsOf(value);
+  for (const list of ['items', 'advice'] as const) {
+    for (const [index, item] of value[list].entries()) {
+      for (const reference of item['shown-by']) check(list, index, reference);
+      const others = items.toSpliced(list === 'items' ? index : value.items.length + index, 1);
+      const fix = nameConflict(item, others);
+      if (fix !== undefined) problems.push(problemAt([list, index], fix));
+    }
+  }
+  if (problems.length > 0) return failure(problems);
+  return success({ title: value.title, items, scenarios: [...scenarios.values()] });
+}
+
+function itemsOf({ items, advice }: z.output<typeof rubricSchema>): RubricItem[] {
+  const all = [...items, ...advice.map((item) => ({ ...item, points: 0 }))];
+  return all.map(({ 'shown-by': shownBy, ...item }) => ({ ...item, shownBy }));
+}
+
+/** Says why a correction could not tell an item from the others; undefined if it can. */
+function nameConflict(
+  { id, item, formerly = [] }: Pick<RubricItem, 'id' | 'item' | 'formerly'>,
+  others: readonly RubricItem[],
+): string | undefined {
+  const own = id === undefined ? [] : [id, item];
+  const shared = own.find((name) => others.some((other) => isNamed(other, name)));
+  if (shared !== undefined) return `another item is also called \`${shared}\`: rename one of them`;
+  const inUse = formerly.find((name) => others.some((other) => isSame(stableName(other), name)));
+  return inUse && `\`${inUse}\` still names another item: give that item a new \`id\``;
+}
+
+/** The name by which corrections should call an item. */
+export function stableName({ id, item }: RubricItem): string {
+  return id ?? item;
+}
+
+/** Whether this is the item's id or its title. */
+export function isNamed(item: RubricItem, name: string): boolean {
+  return isSame(stableName(item), name) || isSame(item.item, name);
+}
+
+/** Whether this is one of the item's earlier names. */
+export function wasNamed({ formerly = [] }: RubricItem, name: string): boolean {
+  return formerly.some((former) => isSame(former, name));
+}
+
+function isSame(name: string, other: string): boolean {
+  return normalizeName(name) === normalizeName(other);
+}
+
+/** The items as versions without ids stored and hashed them. */
+export function withoutIds(items: readonly RubricItem[]): RubricItem[] {
+  return items.map(({ item, points, shownBy }) => ({ item, points, shownBy }));
+}
+
+/** Adds the ids to a shipped rubric that a version without ids has stored. */
+export function withShippedIds(stored: Rubric): Rubric {
+  const folder = join(projectFolder, 'rubrics');
+  for (const name of readdirSync(folder)) {
+    const document = readYamlFile(join(folder, name), rubricSchema);
+    const items = document.ok ? itemsOf(document.value.value) : [];
+    if (document.ok && isDeepStrictEqual(withoutIds(items), stored.items)) {
+      return { ...stored, items };
+    }
+  }
+  return stored;
+}
+
+/** The expectations that cost points, as `scenario/expectation`. */
+export function scoredExpectations({ items }: Rubric): ReadonlySet<string> {
+  return new Set(items.flatMap(({ points, shownBy }) => (points > 0 ? shownBy : [])));
+}

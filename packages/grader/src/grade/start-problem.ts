@@ -1,0 +1,111 @@
+/**
+ * Distinguishes a program that never started from a bad one. Its adapter may name a wrong path, so
+ * it gets no grade, and staff sees which commands were tried and which files the folder contains.
+ */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { NodeRole } from '@hearsay/common/address';
+import type { Adapter } from '../program/adapters/adapter.js';
+import { adapterMisfit } from '../program/submission/adapter-misfit.js';
+import { isSystemName } from '../program/submission/submission-files.js';
+import type { ScenarioReport } from '../run/outcome.js';
+import type { NamedScenario } from '../run/scenario/load-scenarios.js';
+import { nodeNamesOf } from '../run/scenario/node-selection.js';
+
+/** How a submission was run. */
+export interface GradedProgram {
+  readonly adapter: Adapter;
+  /** The submission's folder. */
+  readonly submission: string;
+}
+
+/** Files of a submission that are listed. */
+const filesMax = 12;
+/** Levels of folders that are searched for them. */
+const levelsMax = 2;
+
+/**
+ * Why there is no grade, as lines: the cause, the commands, and the submission's files. Empty if in
+ * at least one scenario all seeds and peers that were started began to listen. Nothing has run if
+ * the adapter names files that are elsewhere.
+ */
+export function startProblem(
+  reports: readonly ScenarioReport[],
+  scenarios: readonly NamedScenario[],
+  { adapter, submission }: GradedProgram,
+): string[] {
+  const misfit = reports.length === 0 ? adapterMisfit(submission, adapter) : undefined;
+  if (misfit !== undefined) return [`not graded: ${misfit}`];
+  const starts = reports.flatMap((report) => nodeStartsOf(report, scenarios));
+  const failed = starts.find(({ role }) => !starts.some((one) => one.role === role && one.listens));
+  const hasPassed = reports.some(({ outcomes }) =>
+    outcomes.some(({ verdict }) => verdict === 'pass'),
+  );
+  const first = failed?.report ?? reports[0];
+  if (first === undefined || (failed === undefined && (starts.length > 0 || hasPassed))) return [];
+  const isProgram = first.outcomes.some(({ verdict }) => verdict === 'fail');
+  const why = (first.notes[0] ?? first.outcomes[0]?.saw ?? 'no scenario began')
+    // The folder of the run is another one by the time that this is read.
+    .replace(new RegExp(`[^\\s'"]*/${first.id}/(seed|peer)-\\d+/`, 'g'), '')
+    .split('\n');
+  if (!isProgram) return [`not graded: ${why[0]}`, ...why.slice(1)];
+  const { run } = (failed?.role === 'peer' ? undefined : adapter.seed) ?? adapter.peer;
+  return [
+    `not graded: it does not start with this adapter: ${why[0]}`,
+    ...why.slice(1),
+    `tried: ${run.trim()}`,
+    `the folder holds ${listFiles(submission)}`,
+  ];
+}
+
+/** A node of the submission that was started. */
+interface NodeStart {
+  readonly role: NodeRole;
+  readonly listens: boolean;
+  readonly report: ScenarioReport;
+}
+
+/**
+ * The started nodes of a scenario, without the lab's own programs, which say nothing about the
+ * submission.
+ */
+function nodeStartsOf(report: ScenarioReport, scenarios: readonly NamedScenario[]): NodeStart[] {
+  const { network } = scenarios.find(({ id }) => id === report.id)?.scenario ?? {};
+  const nodeCounts = { seed: 0, peer: network?.peers ?? 0, guest: 0 };
+  const labNodes = new Set(nodeNamesOf(network?.classic ?? [], nodeCounts));
+  const nodesOf = (wanted: 'started' | 'listening') =>
+    report.events.flatMap((event) =>
+      event.kind === wanted && !labNodes.has(event.node) ? event.node : [],
+    );
+  // Seeds that the lab plays listen too, but were never started.
+  const listening = new Set(nodesOf('listening'));
+  return nodesOf('started').map((node) => ({
+    role: node.startsWith('seed') ? 'seed' : 'peer',
+    listens: listening.has(node),
+    report,
+  }));
+}
+
+/** The names of the first files, which show if a path is wrong. */
+function listFiles(submission: string): string {
+  const files: string[] = [];
+  const collect = (below: string, level: number): void => {
+    const entries = readdirSync(join(submission, below), { withFileTypes: true })
+      .filter(({ name }) => !isSystemName(name))
+      .toSorted((a, b) => Number(a.isDirectory()) - Number(b.isDirectory()));
+    for (const entry of entries) {
+      if (files.length > filesMax) return;
+      const path = join(below, entry.name);
+      if (entry.isDirectory() && level < levelsMax) collect(path, level + 1);
+      else files.push(entry.isDirectory() ? `${path}/` : path);
+    }
+  };
+  try {
+    collect('', 0);
+  } catch (error) {
+    return `what cannot be read: ${(error as Error).message}`;
+  }
+  if (files.length === 0) return 'nothing';
+  const more = files.length > filesMax ? ', …' : '';
+  return files.slice(0, filesMax).join(', ') + more;
+}

@@ -1,0 +1,297 @@
+/**
+ * Messages reach all peers (A8), whether peers generate them, users type them or guests send them.
+ */
+
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { formatSeconds } from '@hearsay/common/number-format';
+import { pluralize } from '@hearsay/common/pluralize';
+import type { NodeName } from '../../history/run-event.js';
+import type { RunHistory } from '../../history/run-history.js';
+import type { Check, CheckParameters, CheckResult } from '../check.js';
+import {
+  allMustPass,
+  checkedLiveNodes,
+  checkedNodes,
+  eventualCheck,
+  failed,
+  formatNames,
+  mostlyUnread,
+  nodesWithRole,
+  notObservable,
+  passed,
+  unsure,
+} from '../check-helpers.js';
+import { missingGossip } from '../inactivity.js';
+import { availabilityIn } from '../projections/availability.js';
+import { cutsIn } from '../projections/cuts.js';
+import { floodsIn } from '../projections/floods.js';
+import { logLinesIn } from '../projections/log-lines.js';
+import {
+  deliveryOf,
+  type MessageDelivery,
+  messagesIndistinct,
+  wireShowsSenders,
+} from '../projections/message-delivery.js';
+import { type MessageTrace, messageTracesIn } from '../projections/message-traces.js';
+import { neighborPeriodsIn } from '../projections/neighbor-periods.js';
+import { componentsOf, overlayGraphOf } from '../projections/overlay-graph.js';
+import { mayBeMissed, unreadTo } from '../projections/unread-messages.js';
+import { generatedMessages } from './gossip-generation.js';
+
+/** The time for a message to cross the network; some programs poll once a second. */
+const deliveryMsMax = 3_000;
+/** The time for a new peer to find its neighbors. */
+const joinMsMax = 5_000;
+/** Liveness intervals after the strikes until a lost neighbor has been replaced. */
+const repairIntervals = 2;
+
+/** The result if deliveries cannot be observed. */
+function deliveryUnobservable(history: RunHistory): CheckResult | undefined {
+  return wireShowsSenders(history)
+    ? messagesIndistinct(history)
+    : (notObservable(history, 'peer', 'received') ?? notObservable(history, 'peer', 'made'));
+}
+
+const gossipReachesEveryone = eventualCheck({
+  rules: ['A8'],
+  expected: 'Gossip reaches all peers: each message of each peer arrives at all other live peers.',
+  takes: {
+    about: 'the peers whose messages must arrive, and that must get those of others (default: all)',
+    count: 'the number of messages of each peer that must have arrived everywhere (default: 1)',
+  },
+  judge(history, parameters) {
+    const unobservable = deliveryUnobservable(history);
+    if (unobservable !== undefined) return unobservable;
+    const peers = checkedLiveNodes(history, parameters, 'peer');
+    const allPeers = checkedNodes(history, { ...parameters, about: undefined }, 'peer');
+    const judgedPeers = new Set(nodesWithRole(history, 'peer', 'no guests'));
+    const deliveries = messageTracesIn(history)
+      .since(parameters.sinceMs)
+      .filter(({ first }) => !floodsIn(history).overlap(first.atMs, first.atMs))
+      .map((trace) => deliveryOf(history, trace, allPeers))
+      .filter(({ authors }) => authors.some((author) => judgedPeers.has(author)));
+    const disturbances = disturbanceTimes(history, allPeers);
+    const livePeers = allPeers.filter(
+      (peer) => availabilityIn(history).currentDowntime(peer) === undefined,
+    );
+    const results = peers.map((peer) => {
+      if (!livePeers.some((other) => other !== peer))
+        return unsure(`${peer} is the only live peer`);
+      // This costs other points.
+      if (!availabilityIn(history).hasListened(peer)) return unsure(`${peer} never listened`);
+      const failure = judgeMissing(history, peer, deliveries, disturbances);
+      return failure ?? judgeArrivals(history, parameters, peer, deliveries);
+    });
+    const result = allMustPass(results, 'no peer runs');
+    if (result.verdict !== 'fail' || missingGossip(history) !== undefined) return result;
+    // That peers have no way to each other costs other points.
+    const groups = componentsOf(overlayGraphOf(history)).length;
+    return groups > 1
+      ? unsure(`${result.saw}; but the peers form ${groups} separate groups`, ...result.evidence)
+      : result;
+  },
+});
+
+/** Fails if a message from or to a peer is missing and no disturbance explains it. */
+function judgeMissing(
+  history: RunHistory,
+  peer: NodeName,
+  deliveries: readonly MessageDelivery[],
+  disturbances: readonly number[],
+): CheckResult | undefined {
+  const availability = availabilityIn(history);
+  for (const { trace, authors, missingReceivers } of deliveries) {
+    const madeMs = trace.first.atMs;
+    if (madeMs + deliveryMsMax > history.nowMs) break;
+    const missing = authors.includes(peer)
+      ? missingReceivers
+      : missingReceivers.filter((one) => one === peer);
+    const settled = missing.filter((one) =>
+      [one, ...authors].every((node) => availability.wasUp(node, madeMs - joinMsMax, madeMs)),
+    );
+    const repairMs = (history.timing.strikes + repairIntervals) * history.timing.livenessMs;
+    const isCalm =
+      !disturbances.some((atMs) => atMs >= madeMs - repairMs && atMs <= madeMs + deliveryMsMax) &&
+      !cutsIn(history).affected(undefined, madeMs - repairMs, madeMs + deliveryMsMax);
+    if (settled.length === 0 || !isCalm) continue;
+    const what = `a message that ${formatNames(authors)} made at ${formatSeconds(madeMs)}`;
+    return failed(`${what} did not reach ${formatNames(settled)}`, trace.first);
+  }
+  return undefined;
+}
+
+/** When peers exited or returned: the others may have had no path for some time. */
+function disturbanceTimes(history: RunHistory, peers: readonly NodeName[]): number[] {
+  const downtimes = peers.flatMap((peer) =>
+    availabilityIn(history).downtimesIn(peer, Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY),
+  );
+  return downtimes.flatMap(({ event, fromMs, toMs }) =>
+    event.kind === 'started' ? [] : [fromMs, toMs],
+  );
+}
+
+/**
+ * Whether enough messages of a peer have reached all others, and one of the others has reached it.
+ */
+function judgeArrivals(
+  history: RunHistory,
+  { count = 1, sinceMs }: CheckParameters,
+  peer: NodeName,
+  deliveries: readonly MessageDelivery[],
+): CheckResult {
+  const own = deliveries.filter(
+    ({ authors, expectedReceivers }) => authors.includes(peer) && expectedReceivers.length > 0,
+  );
+  const complete = own.filter(
+    ({ missingReceivers, unclearReceivers }) =>
+      missingReceivers.length + unclearReceivers.length === 0,
+  );
+  const others = deliveries.filter(({ expectedReceivers }) => expectedReceivers.includes(peer));
+  const received = others.find(({ missingReceivers }) => !missingReceivers.includes(peer));
+  const saw = `${pluralize(complete.length, 'message')} of ${peer} reached all peers`;
+  const events = complete.map(({ trace }) => trace.first);
+  const { gossipCount } = history.timing;
+  const generatedCount = Math.max(
+    ...Object.values(generatedMessages(history, peer)).map((all) => all.length),
+  );
+  const isDone = gossipCount > 0 && generatedCount >= gossipCount;
+  if (
+    complete.length >= count ||
+    (isDone && complete.length > 0 && complete.length === own.length)
+  ) {
+    if (received !== undefined || others.length === 0) return passed(saw, ...events);
+    return failed(`${saw}, but no message of another peer reached ${peer}`, ...events);
+  }
+  if (isDone && own.length === 0) {
+    return unsure(`${peer} had made all its messages before ${formatSeconds(sinceMs)}`);
+  }
+  const unread = unreadTo(history, 'peer', nodesWithRole(history, 'peer', 'no guests'));
+  if (own.some(({ unclearReceivers }) => unclearReceivers.length > 0) || unread.some(mayBeMissed))
+    return unsure(`${saw}, but the lab could not read all messages`, ...unread);
+  return failed(`${saw}, not ${count}`, ...events);
+}
+
+const textReachesEveryone = eventualCheck({
+  rules: ['A8'],
+  expected: 'A line that is typed at one peer reaches all others.',
+  takes: { about: 'the peers that must get it (default: all)', text: 'the typed line' },
+  judge(history, parameters) {
+    const { text } = parameters;
+    if (text === undefined) return unsure('the scenario does not say which text');
+    const unobservable = deliveryUnobservable(history);
+    if (unobservable !== undefined) return unobservable;
+    const peers = checkedLiveNodes(history, parameters, 'peer');
+    // Events have the text with escaped control characters.
+    const searchText = escapeControlCharacters(text);
+    const found = messageTracesIn(history).all.filter(({ first, copies }) =>
+      [first, ...copies].some((event) => 'text' in event && event.text.includes(searchText)),
+    );
+    const unread = unreadTo(history, 'peer', nodesWithRole(history, 'peer', 'no guests'));
+    const mayHaveIt = unread.filter((one) => one.text.includes(searchText));
+    if (found.length === 0 && mayHaveIt.length > 0)
+      return unsure(`"${text}" was only in messages that the lab cannot read`, ...mayHaveIt);
+    if (found.length === 0) return failed(`no message has the text "${text}"`);
+    const results = found.map((trace) =>
+      judgeDelivery(`"${text}"`, deliveryOf(history, trace, peers)),
+    );
+    return allMustPass(results, 'no peer runs');
+  },
+});
+
+/** @param what the message, as the subject of a sentence. */
+function judgeDelivery(what: string, delivery: MessageDelivery): CheckResult {
+  const { trace, expectedReceivers, missingReceivers, receivers, excused } = delivery;
+  const { first } = trace;
+  if (missingReceivers.length > 0)
+    return failed(`${what} did not reach ${formatNames(missingReceivers)}`, first);
+  if (delivery.unclearReceivers.length > 0) {
+    const names = formatNames(delivery.unclearReceivers);
+    return unsure(`${what} may have reached ${names} in a message that cannot be read`, first);
+  }
+  if (expectedReceivers.length > 0 || (receivers.length > 0 && excused.length === 0))
+    return passed(`${what} reached ${formatNames(receivers)}`, first);
+  if (excused.length === 0) return unsure(`no other peer could receive ${what}`, first);
+  const reached =
+    receivers.length > 0 ? `reached ${formatNames(receivers)}, but not` : 'did not reach';
+  const saw = `${what} ${reached} ${formatNames(excused)}, while links were cut or peers were down`;
+  return unsure(saw, first);
+}
+
+const guestMessagesArrive = eventualCheck({
+  rules: ['A8'],
+  expected: 'Messages arrive however TCP splits them: several in one segment, or one in two.',
+  takes: { about: 'the peers that must get them (default: all)' },
+  judge(history, parameters) {
+    const unobservable = deliveryUnobservable(history);
+    if (unobservable !== undefined) return unobservable;
+    const peers = checkedLiveNodes(history, parameters, 'peer');
+    const guests = new Set(history.nodes.filter(({ isGuest }) => isGuest).map(({ name }) => name));
+    const { guestMessages } = messageTracesIn(history);
+    const results = guestMessages
+      .filter(({ first }) => !floodsIn(history).overlap(first.atMs, first.atMs))
+      .map((trace) => {
+        const { id, copies, first } = trace;
+        // Several may be sent at the same time.
+        const number = guestMessages.indexOf(trace) + 1;
+        const what = `the lab's message ${number} (${formatSeconds(first.atMs)})`;
+        // The lab may have failed to send it, or to send it completely.
+        const wasSent =
+          copies.some(({ from }) => guests.has(from)) ||
+          // Some programs close the connection after the first half.
+          peers.some((peer) =>
+            messageTracesIn(history).mayHaveArrivedUnread(id, peer, first.atMs + deliveryMsMax),
+          );
+        if (!wasSent) return unsure(`${what} was never sent`, first);
+        const delivery = deliveryOf(history, trace, peers, (_, peer) =>
+          hasProcessed(history, trace, peer, guests),
+        );
+        const result = judgeDelivery(what, delivery);
+        const isSure = delivery.missingReceivers.some((peer) =>
+          wouldShowReceipt(history, trace, peer, guests),
+        );
+        return result.verdict === 'fail' && !isSure ? unsure(result.saw, trace.first) : result;
+      });
+    const result = allMustPass(results, 'no guest has sent a message');
+    const unreadable = result.verdict === 'pass' ? mostlyUnread(history, 'peer') : undefined;
+    return unreadable ?? result;
+  },
+});
+
+/**
+ * Whether a peer understood a guest's message: it logged it, forwarded it, or got it from another
+ * peer. That the guest's bytes arrived proves nothing.
+ */
+function hasProcessed(
+  history: RunHistory,
+  { copies, receivedLines }: MessageTrace,
+  peer: NodeName,
+  guests: ReadonlySet<NodeName>,
+): boolean {
+  if (receivedLines.has(peer)) return true;
+  if (logsReceipts(history, peer)) return false;
+  return copies.some(({ from, to }) => from === peer || (to === peer && !guests.has(from)));
+}
+
+/** Whether a peer that understood a message would have shown it. */
+function wouldShowReceipt(
+  history: RunHistory,
+  { first }: MessageTrace,
+  peer: NodeName,
+  guests: ReadonlySet<NodeName>,
+): boolean {
+  const hasOther = [...neighborPeriodsIn(history).allOf(peer).keys()].some(
+    (other) =>
+      !guests.has(other) && neighborPeriodsIn(history).at(peer, other, first.atMs) !== undefined,
+  );
+  return hasOther || logsReceipts(history, peer);
+}
+
+function logsReceipts(history: RunHistory, peer: NodeName): boolean {
+  return logLinesIn(history).of(peer, 'received').length > 0;
+}
+
+export const gossipDeliveryChecks = {
+  'gossip-reaches-everyone': gossipReachesEveryone,
+  'text-reaches-everyone': textReachesEveryone,
+  'guest-messages-arrive': guestMessagesArrive,
+} as const satisfies Record<string, Check>;

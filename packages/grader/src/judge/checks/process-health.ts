@@ -1,0 +1,141 @@
+/** Programs start, keep running, and leave the processor to others. */
+
+import { formatSeconds } from '@hearsay/common/number-format';
+import type { NodeName, RunEventOf } from '../../history/run-event.js';
+import { spinningCpuShare } from '../../history/run-event.js';
+import type { RunHistory } from '../../history/run-history.js';
+import type { Check, CheckParameters, Rule } from '../check.js';
+import {
+  type CheckViolation,
+  checkedNodes,
+  eachCheck,
+  failed,
+  formatNames,
+  invariantCheck,
+  passed,
+  unsure,
+} from '../check-helpers.js';
+import { availabilityIn } from '../projections/availability.js';
+import { floodsIn } from '../projections/floods.js';
+import { processesIn } from '../projections/processes.js';
+
+/** Every scenario needs running programs. */
+const allRules: readonly Rule[] = Array.from({ length: 16 }, (_, index): Rule => `A${index + 1}`);
+/** The time in which a program exits after a typed command. */
+const exitAfterCommandMs = 5_000;
+/** Three measurements of about a second each. */
+const busyMsMin = 2_900;
+/** Interpreters and compilers use much processor time at first. */
+const warmUpMs = 2_000;
+
+function checkedSeedsAndPeers(history: RunHistory, parameters: CheckParameters): NodeName[] {
+  return [
+    ...checkedNodes(history, parameters, 'seed'),
+    ...checkedNodes(history, parameters, 'peer'),
+  ];
+}
+
+const listens = eachCheck(
+  'the nodes (default: all started)',
+  () => 'no node was started',
+  checkedSeedsAndPeers,
+)({
+  rules: allRules,
+  expected: 'The programs start and listen on their ports.',
+  judge(history) {
+    const availability = availabilityIn(history);
+    return (node) => {
+      const downtime = availability.currentDowntime(node);
+      if (!availability.wasStarted(node)) return failed(`${node} was not started`);
+      if (downtime === undefined) return passed(`${node} listens`);
+      // It may have been suspended or ended since it listened.
+      if (downtime.event.kind !== 'started')
+        return unsure(`${node} is not running`, downtime.event);
+      const what = downtime.hasEnded ? 'exited before it listened' : 'does not listen';
+      return failed(`${node} ${what}`, downtime.event);
+    };
+  },
+});
+
+const keepsRunning = invariantCheck({
+  rules: allRules,
+  expected: 'No program exits by itself or exceeds a resource limit.',
+  takes: { about: 'the nodes (default: all)' },
+  isConclusive: true,
+  inspect(history, parameters) {
+    const nodes = checkedSeedsAndPeers(history, parameters);
+    const violations = processesIn(history)
+      .failures.filter(
+        ({ node, atMs }) =>
+          nodes.includes(node) &&
+          processesIn(history).linesTypedAt(node, atMs - exitAfterCommandMs, atMs) === 0,
+      )
+      .map((event): CheckViolation => {
+        const what = event.kind === 'ended' ? `ended (${event.how})` : `used ${event.limit}`;
+        return { saw: `${event.node} ${what}`, evidence: [event] };
+      });
+    const passMessage = nodes.length > 0 ? `${formatNames(nodes)} ran until the end` : undefined;
+    return { violations, passMessage, unknownMessage: 'no node was started' };
+  },
+});
+
+const staysCalm = invariantCheck({
+  rules: allRules,
+  expected: 'No program keeps a processor busy without much to do.',
+  takes: { about: 'the nodes (default: all)' },
+  isLoadIndependent: true,
+  isConclusive: true,
+  inspect(history, parameters) {
+    const loads = checkedSeedsAndPeers(history, parameters).map((node) =>
+      loadsOf(history, node, parameters),
+    );
+    const measured = loads.filter((some) => totalMs(some) >= busyMsMin);
+    const violations = measured.flatMap((some): CheckViolation[] => {
+      const events = longestBusyPeriod(some);
+      const [first] = events;
+      if (first === undefined || totalMs(events) < busyMsMin) return [];
+      const percent = Math.round(Math.min(...events.map(({ share }) => share)) * 100);
+      const saw = `for ${formatSeconds(totalMs(events))} ${first.node} used a processor`;
+      return [{ saw: `${saw} ${percent} % of the time, without much to do`, evidence: events }];
+    });
+    return {
+      violations,
+      passMessage: measured.length > 0 ? 'each program was idle in between' : undefined,
+      unknownMessage: 'the processor use was not measured for long enough',
+    };
+  },
+});
+
+type LoadEvent = RunEventOf<'load'>;
+
+function totalMs(loads: readonly LoadEvent[]): number {
+  return loads.reduce((sum, { overMs }) => sum + overMs, 0);
+}
+
+/** The measurements of a node when there was little to do. */
+function loadsOf(history: RunHistory, node: NodeName, { sinceMs }: CheckParameters): LoadEvent[] {
+  return processesIn(history)
+    .loadsOf(node)
+    .filter(({ atMs, overMs }) => {
+      const fromMs = atMs - overMs;
+      const isWarm = fromMs >= availabilityIn(history).runStartMs(node, atMs) + warmUpMs;
+      return atMs >= sinceMs && isWarm && !floodsIn(history).overlap(fromMs, atMs);
+    });
+}
+
+/** The longest sequence of busy measurements. */
+function longestBusyPeriod(loads: readonly LoadEvent[]): LoadEvent[] {
+  let longest: LoadEvent[] = [];
+  let row: LoadEvent[] = [];
+  for (const load of loads) {
+    row = load.share > spinningCpuShare ? [...row, load] : [];
+    if (totalMs(row) > totalMs(longest)) longest = row;
+  }
+  return longest;
+}
+
+export const processHealthChecks = {
+  listens,
+  'keeps-running': keepsRunning,
+  'stays-calm': staysCalm,
+} as const satisfies Record<string, Check>;

@@ -1,0 +1,180 @@
+/**
+ * Finds events in the log lines of a program, using the templates of its adapter. A line may
+ * contain several. Addresses and sockets are replaced by node names. A line that no template knows
+ * is an event too: it may say what seems to be missing.
+ */
+import type { NodeRole } from '@hearsay/common/address';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import type { LogEventName, LoggedEvent, NodeName } from '../../history/run-event.js';
+import type { RunHistory } from '../../history/run-history.js';
+import { type Adapter, isLogPerNode } from './adapter.js';
+import { type MessageCodec, messageIdOf } from './message-codec.js';
+import { findAddress, findAddresses, type PartialAddress } from './partial-address.js';
+import { compileTemplate, type Fields, type Template } from './template.js';
+
+/** Enough for a list of thirty peers. */
+const textCharactersMax = 1_000;
+/** Lines that no template knows. A program that writes more is not judged by them. */
+const unknownLinesMax = 20_000;
+
+export interface NodeNameLookup {
+  nameOf(address: PartialAddress): NodeName | undefined;
+  nameOfSocket(port: number, ip: string): NodeName | undefined;
+  /** A text with the nodes' own addresses in place of those at which its writer knows them. */
+  withOwnAddresses(text: string): string;
+  nodesIn(text: string): NodeName[];
+}
+
+export interface LineSource {
+  /** Undefined if several nodes write to the file. */
+  readonly node: NodeName | undefined;
+  readonly role: NodeRole;
+  readonly file: string;
+  readonly line: number;
+}
+
+type EventTemplates = ReadonlyMap<LogEventName, readonly Template[]>;
+
+export class LogReader {
+  private readonly templates: Readonly<Record<NodeRole, EventTemplates>>;
+  private unknownLines = 0;
+
+  constructor(
+    adapter: Adapter,
+    private readonly codec: MessageCodec,
+    private readonly nodeNames: NodeNameLookup,
+  ) {
+    this.templates = {
+      seed: compileEventTemplates(adapter.lines.seed),
+      peer: compileEventTemplates(adapter.lines.peer),
+    };
+  }
+
+  read(source: LineSource, text: string): LoggedEvent[] {
+    const events: LoggedEvent[] = [];
+    const ownText = this.nodeNames.withOwnAddresses(text);
+    for (const [event, templates] of this.templates[source.role]) {
+      for (const template of templates) {
+        const fields = template.read(ownText);
+        const node =
+          fields?.node === undefined ? source.node : this.writerNamedIn(fields.node, source);
+        if (fields === undefined || node === undefined) continue;
+        // Where a message stands alone in its line, no other line is one.
+        const isBare = fields.message?.trim() === ownText.trim();
+        if (isBare && this.idOf(fields) === undefined) continue;
+        events.push(this.createEvent({ ...source, node }, event, fields, text));
+        break;
+      }
+    }
+    return events.length === 0 ? this.readUnknown(source, text) : events;
+  }
+
+  /** Lines without a number name neither a node nor a message. */
+  private readUnknown(source: LineSource, text: string): LoggedEvent[] {
+    const { node, file, line } = source;
+    if (node === undefined || !/\d/.test(text) || this.unknownLines >= unknownLinesMax) return [];
+    this.unknownLines += 1;
+    const shown = escapeControlCharacters(text.slice(0, textCharactersMax));
+    const peers = this.nodeNames.nodesIn(text);
+    return [{ kind: 'logged', node, event: 'other', peers, file, line, text: shown }];
+  }
+
+  private createEvent(
+    { node, file, line }: LineSource & { readonly node: NodeName },
+    event: LogEventName,
+    fields: Fields,
+    text: string,
+  ): LoggedEvent {
+    const about = fields.peer ?? addressText(fields.ip, fields.port);
+    const { peers, clock } = fields;
+    const from = fields.from ?? addressText(fields['from-ip'], fields['from-port']);
+    const id = this.idOf(fields);
+    const shown = text.slice(0, textCharactersMax);
+    return {
+      kind: 'logged',
+      node,
+      event,
+      file,
+      line,
+      text: escapeControlCharacters(shown),
+      ...(about === undefined ? {} : { about: this.nameIn(about) }),
+      ...(peers === undefined ? {} : { peers: this.namesIn(peers) }),
+      ...(id === undefined ? {} : { id }),
+      ...(from === undefined ? {} : { from: this.senderIn(from) }),
+      ...(clock === undefined ? {} : { time: clock }),
+    };
+  }
+
+  /** `clock` is when the line was written, so it does not identify a message. */
+  private idOf({ message, clock: _, ...fields }: Fields): string | undefined {
+    if (message !== undefined) return this.codec.gossipId(message);
+    const needed = fields.number === undefined ? fields.text : fields.time;
+    return needed === undefined ? undefined : messageIdOf(fields);
+  }
+
+  /** Seeds and peers may share a log with similar lines. */
+  private writerNamedIn(text: string, { node, role }: LineSource): NodeName | undefined {
+    const name = this.nameIn(text);
+    if (name.startsWith(role)) return name;
+    return name.includes(':') ? node : undefined;
+  }
+
+  private nameIn(text: string): NodeName {
+    const endpoint = findAddress(text);
+    return (endpoint && this.nodeNames.nameOf(endpoint)) ?? text;
+  }
+
+  private namesIn(text: string): NodeName[] {
+    return findAddresses(text).map((endpoint) => {
+      const { start, end } = endpoint;
+      return this.nodeNames.nameOf(endpoint) ?? text.slice(start, end);
+    });
+  }
+
+  /** Programs may log the sender's address, or only its socket. */
+  private senderIn(text: string): NodeName {
+    const endpoint = findAddress(text);
+    if (endpoint === undefined) return text;
+    const { ip, port } = endpoint;
+    const name = this.nodeNames.nameOf(endpoint);
+    return name ?? (port === undefined ? undefined : this.nodeNames.nameOfSocket(port, ip)) ?? text;
+  }
+}
+
+function addressText(ip: string | undefined, port: string | undefined): string | undefined {
+  if (port === undefined) return ip;
+  return `${ip ?? 'localhost'}:${port}`;
+}
+
+type LineTemplates = Adapter['lines']['seed'] | Adapter['lines']['peer'];
+
+function compileEventTemplates(lines: LineTemplates): EventTemplates {
+  const patterns = new Map<LogEventName, Template[]>();
+  for (const [event, texts] of Object.entries(lines)) {
+    if (texts === undefined || texts === 'never') continue;
+    const templates = texts.map((text) => {
+      const template = compileTemplate(text, 'within');
+      if (!template.ok) throw new Error(`the adapter was not checked: ${template.error}`);
+      return template.value;
+    });
+    patterns.set(event as LogEventName, templates);
+  }
+  return patterns;
+}
+
+/** The events an adapter can find, and those it says the program never logs. */
+export function knownLogEvents({ lines, folder, ...programs }: Adapter): RunHistory['logs'] {
+  const all = Object.entries({ ...lines.seed, ...lines.peer });
+  const never = all
+    .filter(([, texts]) => texts === 'never')
+    .map(([event]) => event as LogEventName);
+  const found = (role: NodeRole): Set<LogEventName> => {
+    // In a shared log, lines count only if they name their writer.
+    const nameTheirWriter = folder === 'own' || (programs[role]?.log ?? []).every(isLogPerNode);
+    const known = [...compileEventTemplates(lines[role])].filter(
+      ([, templates]) => nameTheirWriter || templates.some(({ fields }) => fields.has('node')),
+    );
+    return new Set(known.map(([event]) => event));
+  };
+  return { seed: found('seed'), peer: found('peer'), never: new Set(never) };
+}

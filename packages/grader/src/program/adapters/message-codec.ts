@@ -1,0 +1,397 @@
+/**
+ * Parses and writes the messages of one implementation, using the templates of its adapter.
+ *
+ * Some messages look alike: an address is a registration when a peer sends it, and a list when a
+ * seed sends it. So parsing needs the direction.
+ */
+
+import type { NodeRole } from '@hearsay/common/address';
+import type { MessageId } from '../../history/run-event.js';
+import type { Dialect, MessageKind } from './dialect.js';
+import { findAddresses, type PartialAddress, parsePartialAddress } from './partial-address.js';
+import { compileTemplate, type FieldPlace, type Fields, type Template } from './template.js';
+
+export interface Direction {
+  readonly from: NodeRole;
+  readonly to: NodeRole;
+}
+
+/** Times and numbers are kept as text. */
+export type ParsedMessage =
+  /** `peer` is the sender. */
+  | {
+      readonly kind: 'register' | 'list-request' | 'connect';
+      readonly peer: PartialAddress | undefined;
+    }
+  /** Includes the peer that asked for the list. */
+  | { readonly kind: 'list'; readonly peers: readonly PartialAddress[] }
+  | { readonly kind: 'registered' | 'accepted' | 'refused' }
+  | { readonly kind: 'other' }
+  | {
+      readonly kind: 'liveness-request';
+      readonly time: string | undefined;
+      readonly peer: PartialAddress | undefined;
+    }
+  | {
+      readonly kind: 'liveness-reply';
+      readonly time: string | undefined;
+      readonly asker: PartialAddress | undefined;
+      readonly peer: PartialAddress | undefined;
+    }
+  | {
+      readonly kind: 'gossip';
+      readonly id: MessageId;
+      readonly time: string | undefined;
+      readonly author: PartialAddress | undefined;
+      readonly number: string | undefined;
+      readonly text: string | undefined;
+    }
+  | {
+      readonly kind: 'dead-node';
+      readonly dead: PartialAddress | undefined;
+      readonly time: string | undefined;
+      /** The reporter. */
+      readonly peer: PartialAddress | undefined;
+      /** Whether the message has more fields, which the template skips. */
+      readonly saysMore?: boolean;
+    };
+
+const messageKinds = [
+  ...(['gossip', 'liveness-request', 'liveness-reply', 'dead-node'] as const),
+  ...(['connect', 'accepted', 'refused', 'list-request', 'register', 'registered'] as const),
+];
+const isPossibleIn = {
+  register: ({ from, to }: Direction) => from === 'peer' && to === 'seed',
+  'list-request': ({ from, to }: Direction) => from === 'peer' && to === 'seed',
+  registered: ({ from }: Direction) => from === 'seed',
+  connect: ({ from, to }: Direction) => from === 'peer' && to === 'peer',
+};
+
+/** One read of a socket (64 KiB) cannot hold more. */
+const messagesPerPieceMax = 4_096;
+/** Search window for the next message: twice the longest message. */
+const lookAheadCharacters = 2_048;
+/** A message contains one or two timestamps. */
+const candidatesMax = 8;
+/** Ten digits are seconds since the epoch, until the year 2286. Some programs write a date. */
+const timePattern = /\d{10}(?=(?:\.\d{1,9})?:)|\d{4}-\d\d-\d\d(?=[T ]\d\d:\d\d:)/g;
+/** Other dates and times of day; the number of the message before may touch them. */
+const clockPattern = /(?=\d\d(?<joint>[:.-])\d\d\k<joint>\d\d)/g;
+/**
+ * Milliseconds since the epoch, 2017 to 2033, whose last ten digits are not a current time in
+ * seconds.
+ */
+const millisecondsPattern = /^1[5-9]\d(?!1[5-9])\d{10}(?!\d)/;
+/** Digits of milliseconds before their last ten. */
+const leadingDigits = 3;
+
+const listItemCharactersMax = 256;
+
+/** The templates have already been validated. */
+export class MessageCodec {
+  private readonly templates: ReadonlyMap<MessageKind, readonly Template[]>;
+  private readonly list: Template;
+  private readonly listItem: Template;
+  private readonly embeddedGossip: readonly Template[];
+  /** Literal text that messages start with. */
+  private readonly prefixes: readonly string[];
+  /** Whether gossip begins with a time as people write it. */
+  private readonly startsWithClock: boolean;
+  /** Those of other messages, whose fields may look like gossip. */
+  private readonly nonGossipPrefixes: readonly string[];
+
+  constructor(readonly dialect: Dialect) {
+    this.templates = new Map(
+      messageKinds.map((kind) => [
+        kind,
+        dialect[kind].map((text) => compileChecked(text, 'whole')),
+      ]),
+    );
+    this.list = compileChecked(dialect.list, 'whole');
+    this.listItem = compileChecked(dialect['list-item'], 'whole');
+    this.embeddedGossip = dialect.gossip.map((text) => compileChecked(text, 'within'));
+    this.nonGossipPrefixes = prefixesOf(messageKinds.slice(1).flatMap((kind) => dialect[kind]));
+    const all = [...messageKinds.flatMap((kind) => dialect[kind])];
+    this.prefixes = [...prefixesOf(all), ...all.flatMap((text) => /^\{"[^{]{3,}/.exec(text) ?? [])];
+    this.startsWithClock = dialect.gossip.some((text) => text.startsWith('{clock}'));
+  }
+
+  get terminator(): string {
+    return { newline: '\n', 'zero-byte': '\0', nothing: '' }[this.dialect['ends-with']];
+  }
+
+  /** Some messages have no terminator. */
+  terminatorFor(text: string): string {
+    const isBare = this.dialect['without-end'].some((kind) =>
+      kind === 'list'
+        ? this.readList(text) !== undefined
+        : this.templates.get(kind)?.some((template) => template.read(text) !== undefined),
+    );
+    return isBare ? '' : this.terminator;
+  }
+
+  /** Whether a message may contain line ends. */
+  get spansLines(): boolean {
+    return JSON.stringify(this.dialect).includes('\\n');
+  }
+
+  has(kind: MessageKind): boolean {
+    return this.dialect[kind].length > 0;
+  }
+
+  /** `other` if no template matches. */
+  read(text: string, direction: Direction): ParsedMessage {
+    for (const kind of messageKinds) {
+      if (kind in isPossibleIn && !isPossibleIn[kind as keyof typeof isPossibleIn](direction))
+        continue;
+      for (const template of this.templates.get(kind) ?? []) {
+        const fields = template.read(text);
+        if (fields !== undefined) return toParsedMessage(kind, fields, template.isOpen);
+      }
+    }
+    const isToSeed = isPossibleIn.register(direction);
+    const peers = isToSeed || direction.from === 'seed' ? this.readList(text) : undefined;
+    if (peers === undefined) return { kind: 'other' };
+    if (!isToSeed) return { kind: 'list', peers };
+    // An address in another format, such as a Python object.
+    const [peer] = peers;
+    return peer !== undefined && peers.length === 1
+      ? { kind: 'register', peer }
+      : { kind: 'other' };
+  }
+
+  /**
+   * Uses the first template that has all fields, or else the first that is complete. Undefined if
+   * none is, since a message with a part missing would be one that no node sends.
+   *
+   * @param asker the peer that asked for a list; the format may require it as the last item.
+   */
+  write(
+    parsed: Exclude<ParsedMessage, { kind: 'other' }>,
+    asker?: PartialAddress,
+  ): string | undefined {
+    if (parsed.kind === 'list') {
+      if (this.list.isOpen) return undefined;
+      const isLast = asker !== undefined && this.dialect['list-ends-with-asker'];
+      const items = [...parsed.peers, ...(isLast ? [asker] : [])];
+      const texts = items.map((peer) => this.listItem.write(addressFields(peer)));
+      if (texts.includes(undefined)) return undefined;
+      return this.list.write({ peers: texts.join(this.dialect['list-joint']) });
+    }
+    const fields = fieldsOf(parsed);
+    const clock = fields.time === undefined ? {} : { clock: formatClock(fields.time) };
+    const values = { ...fields, ...clock };
+    const names = Object.keys(fields) as (keyof Fields)[];
+    const holds = (template: Template, name: keyof Fields): boolean =>
+      template.fields.has(name) || (name === 'time' && template.fields.has('clock'));
+    const complete = (this.templates.get(parsed.kind) ?? []).filter(
+      (template) => template.write(values) !== undefined,
+    );
+    const whole = complete.find((template) => names.every((name) => holds(template, name)));
+    return (whole ?? complete[0])?.write(values);
+  }
+
+  /** Where the fields of a message are; undefined if no template of its kind matches. */
+  locate(kind: Exclude<MessageKind, 'list'>, text: string): readonly FieldPlace[] | undefined {
+    for (const template of this.templates.get(kind) ?? []) {
+      const places = template.locate(text);
+      if (places !== undefined) return places;
+    }
+    return undefined;
+  }
+
+  /**
+   * Identifies a gossip message, however it is wrapped, quoted or logged. Undefined if there is
+   * none.
+   */
+  gossipId(text: string): MessageId | undefined {
+    const withoutQuotes = text.trim();
+    if (this.nonGossipPrefixes.some((prefix) => withoutQuotes.includes(prefix))) return undefined;
+    for (const template of [...(this.templates.get('gossip') ?? []), ...this.embeddedGossip]) {
+      const fields = template.read(withoutQuotes);
+      if (fields !== undefined) return messageIdOf(fields);
+    }
+    return undefined;
+  }
+
+  /** Whether a text may be the start of a gossip message. */
+  mayBeginGossip(text: string): boolean {
+    return (this.templates.get('gossip') ?? []).some((template) => template.begins(text));
+  }
+
+  /**
+   * Splits a text without line ends. Programs without terminators sometimes send two messages in
+   * one piece; these are separated where both parse.
+   */
+  splitMessages(text: string, direction: Direction): string[] {
+    const messages: string[] = [];
+    let rest = text;
+    while (messages.length < messagesPerPieceMax) {
+      const end = this.possibleStartsIn(rest).find(
+        (at) => this.read(rest.slice(0, at), direction).kind !== 'other',
+      );
+      if (end === undefined) break;
+      messages.push(rest.slice(0, end));
+      rest = rest.slice(end);
+    }
+    return [...messages, rest];
+  }
+
+  /** Positions after the first character, in order. */
+  private possibleStartsIn(text: string): number[] {
+    const bounded = text.slice(0, lookAheadCharacters);
+    const times = [...bounded.matchAll(timePattern)].map(({ index }) => {
+      const from = Math.max(0, index - leadingDigits);
+      return millisecondsPattern.test(bounded.slice(from)) ? from : index;
+    });
+    const clocks = this.startsWithClock
+      ? [...bounded.matchAll(clockPattern)].map(({ index }) => index)
+      : [];
+    const prefixPositions = this.prefixes.map((prefix) => bounded.indexOf(prefix, 1));
+    const places = [...times, ...clocks, ...prefixPositions]
+      .filter((at) => at > 0)
+      .sort((a, b) => a - b);
+    return places.slice(0, candidatesMax);
+  }
+
+  /** Items may contain the separator. Undefined if the text is not a list. */
+  private readItems(text: string): PartialAddress[] | undefined {
+    const joint = this.dialect['list-joint'];
+    const peers: PartialAddress[] = [];
+    let item: string | undefined;
+    for (const piece of joint === '' ? [text] : text.split(joint)) {
+      item = item === undefined ? piece : item + joint + piece;
+      if (item.length > listItemCharactersMax) return undefined;
+      const fields = this.listItem.read(item.trim());
+      const peer = fields && localAddressOr(fields.ip, fields.port);
+      if (peer === undefined) continue;
+      peers.push(peer);
+      item = undefined;
+    }
+    // Some lists end with a separator.
+    return (item ?? '').trim() === '' ? peers : undefined;
+  }
+
+  /** An empty text is an empty list. Undefined if the text is not a list. */
+  private readList(text: string): readonly PartialAddress[] | undefined {
+    const items = this.list.read(text.trim())?.peers;
+    const peers = items === undefined ? undefined : this.readItems(items);
+    if (peers !== undefined) return peers;
+    // The wording around the items has shown that it is a list, however they are written.
+    if (items !== undefined && this.dialect.list !== '{peers}') {
+      return findAddresses(items).map(({ ip, port }) => ({ ip, port }));
+    }
+    // Other formats, such as Python or JSON literals, contain only addresses and punctuation.
+    const found = findAddresses(text);
+    let between = '';
+    let from = 0;
+    for (const { start, end } of found) {
+      between += text.slice(from, start);
+      from = end;
+    }
+    between += text.slice(from);
+    // Quoted words are keys or titles, and short numbers belong to a peer, such as its neighbors.
+    const others = between.replace(/"[\w -]*"|'[\w -]*'|(?<!\d)\d{1,4}(?!\d)/g, '');
+    const isList = found.length > 0 ? !/[^\s\p{P}\p{S}]/u.test(others) : !/\w/.test(between);
+    return isList ? found.map(({ ip, port }) => ({ ip, port })) : undefined;
+  }
+}
+
+/** Only prefixes long enough to identify a message. */
+function prefixesOf(templates: readonly string[]): string[] {
+  const prefixes = templates.map((text) => text.split(/\{(?:\*|[a-z][a-z-]*)\}/, 1)[0] ?? '');
+  return [...new Set(prefixes)].filter((prefix) => /[A-Za-z].{3}/.test(prefix));
+}
+
+function compileChecked(text: string, where: 'whole' | 'within'): Template {
+  const template = compileTemplate(text, where);
+  if (!template.ok) throw new Error(`the dialect was not checked: ${template.error}`);
+  return template.value;
+}
+
+function toParsedMessage(
+  kind: Exclude<MessageKind, 'list'>,
+  fields: Fields,
+  saysMore: boolean,
+): ParsedMessage {
+  const peer = localAddressOr(fields.ip, fields.port);
+  const time = fields.time ?? fields.clock;
+  switch (kind) {
+    case 'register':
+    case 'list-request':
+    case 'connect':
+      return { kind, peer };
+    case 'registered':
+    case 'accepted':
+    case 'refused':
+      return { kind };
+    case 'liveness-request':
+      return { kind, time, peer };
+    case 'liveness-reply':
+      return { kind, time, peer, asker: localAddressOr(fields['asker-ip'], fields['asker-port']) };
+    case 'dead-node':
+      return {
+        kind,
+        time,
+        peer,
+        dead: localAddressOr(fields['dead-ip'], fields['dead-port']),
+        ...(saysMore ? { saysMore } : {}),
+      };
+    case 'gossip': {
+      const { number, text } = fields;
+      return { kind, id: messageIdOf(fields), time, author: peer, number, text };
+    }
+  }
+}
+
+/** Local date and time, as Python prints it. */
+function formatClock(time: string): string {
+  const wallMs = Number(time) * 1_000;
+  const offsetMs = new Date(wallMs).getTimezoneOffset() * 60_000;
+  if (!Number.isFinite(offsetMs)) return time;
+  return new Date(wallMs - offsetMs).toISOString().replace('T', ' ').replace('Z', '000');
+}
+
+/** A port without an IP belongs to this machine. */
+function localAddressOr(
+  ip: string | undefined,
+  port: string | undefined,
+): PartialAddress | undefined {
+  return parsePartialAddress(ip ?? (port === undefined ? undefined : 'localhost'), port);
+}
+
+/**
+ * Joins the identifying fields with spaces. The text counts only if there are no other fields
+ * besides the time.
+ */
+export function messageIdOf(fields: Fields): MessageId {
+  const host = parsePartialAddress(fields.ip)?.ip;
+  const time = (fields.time ?? fields.clock)?.replaceAll(' ', '_');
+  const origin = [host, fields.port, fields.number].filter((part) => part !== undefined);
+  const words = origin.length > 0 ? undefined : fields.text?.replaceAll(/\s/g, '_');
+  return [time, ...origin, words].filter((part) => part !== undefined).join(' ');
+}
+
+function addressFields(endpoint: PartialAddress | undefined): Fields {
+  if (endpoint === undefined) return {};
+  const { ip, port } = endpoint;
+  return port === undefined ? { ip } : { ip, port: String(port) };
+}
+
+function fieldsOf(parsed: Exclude<ParsedMessage, { kind: 'other' | 'list' }>): Fields {
+  const fields: Record<string, string | undefined> = {};
+  const putAddress = (prefix: string, endpoint: PartialAddress | undefined): void => {
+    for (const [name, value] of Object.entries(addressFields(endpoint))) {
+      fields[prefix + name] = value;
+    }
+  };
+  if ('time' in parsed) fields.time = parsed.time;
+  if ('peer' in parsed) putAddress('', parsed.peer);
+  if ('asker' in parsed) putAddress('asker-', parsed.asker);
+  if ('dead' in parsed) putAddress('dead-', parsed.dead);
+  if (parsed.kind === 'gossip') {
+    putAddress('', parsed.author);
+    Object.assign(fields, { number: parsed.number, text: parsed.text });
+  }
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
+}

@@ -1,0 +1,148 @@
+/**
+ * Follows the log files of a program, even if they are created late, renamed, truncated, binary, or
+ * written by several processes. Output beyond the limits is skipped and counted.
+ *
+ * `*` in a name matches anything, since some programs put a time or a port into file names.
+ */
+import { readdirSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { FileTail } from '@hearsay/runtime/log/file-tail';
+import {
+  LineSplitter,
+  lineBytesMax,
+  lineText,
+  type OutputLine,
+} from '@hearsay/runtime/log/line-splitter';
+import { OutputLimiter, repeatsReportedMax } from './output-limiter.js';
+
+export interface LogFileLine extends OutputLine {
+  /** Relative to the program's folder. */
+  readonly file: string;
+}
+
+const pollMs = 100;
+/** Limit per file and poll. */
+const pollBytesMax = 4_194_304;
+/** Limit for the last poll. */
+const lastPollBytesMax = 67_108_864;
+/** Limits programs that create a file for each message. */
+const filesMax = 64;
+
+/** The files that match a name with `*`. */
+export function matchingFiles(name: string, folder: string): string[] {
+  const literals = basename(name).split('*');
+  const pattern = literals.map((text) => text.replace(/[^\w]/g, '\\$&')).join('.*');
+  const below = dirname(name);
+  try {
+    const names = readdirSync(join(folder, below));
+    return names
+      .filter((one) => new RegExp(`^${pattern}$`, 's').test(one))
+      .map((one) => join(below, one));
+  } catch {
+    return [];
+  }
+}
+
+class FollowedFile {
+  private readonly tail: FileTail;
+  private readonly splitter = new LineSplitter(
+    lineBytesMax,
+    (line, times) => this.handleLine(line, times),
+    (bytes) => this.limiter.countSkipped(bytes),
+  );
+  private isComplete = true;
+
+  constructor(
+    folder: string,
+    private readonly name: string,
+    private readonly limiter: OutputLimiter,
+    private readonly onLine: (line: LogFileLine) => void,
+  ) {
+    this.tail = new FileTail(join(folder, name), {
+      onBytes: (bytes) => this.handleBytes(bytes),
+      onRestart: () => this.handleRestart(),
+    });
+  }
+
+  poll(): void {
+    this.tail.poll(pollBytesMax);
+  }
+
+  finish(): void {
+    this.tail.poll(lastPollBytesMax);
+    this.limiter.countSkipped(this.tail.unreadBytes);
+    this.endLine();
+    this.tail.close();
+  }
+
+  private handleBytes(bytes: Buffer): void {
+    if (this.limiter.isAccepting) {
+      this.splitter.push(bytes);
+    } else {
+      this.limiter.countSkipped(this.splitter.pendingBytes + bytes.length);
+      this.splitter.skip(bytes);
+    }
+  }
+
+  private handleRestart(): void {
+    this.endLine();
+    this.splitter.lineCount = 0;
+  }
+
+  private endLine(): void {
+    this.isComplete = false;
+    if (this.splitter.pendingBytes > 0) this.splitter.finish();
+    this.isComplete = true;
+  }
+
+  private handleLine(line: Buffer, times: number): void {
+    if (!this.limiter.accepts(line.length)) {
+      this.limiter.countSkipped(times * (line.length + 1));
+      return;
+    }
+    const { name: file, isComplete } = this;
+    const text = lineText(line);
+    for (let time = 1; time <= Math.min(times, repeatsReportedMax + 1); time += 1) {
+      this.onLine({ file, number: this.splitter.lineCount + time, text, isComplete });
+    }
+  }
+}
+
+export class LogFollower {
+  private readonly limiter = new OutputLimiter();
+  private readonly files = new Map<string, FollowedFile>();
+  private readonly timer = setInterval(() => this.poll(), pollMs);
+
+  /** @param names relative to `folder`. */
+  constructor(
+    private readonly folder: string,
+    private readonly names: readonly string[],
+    private readonly onLine: (line: LogFileLine) => void,
+  ) {}
+
+  /** If there are any, a missing log line proves nothing. */
+  get skippedBytes(): number {
+    return this.limiter.skippedBytes;
+  }
+
+  poll(): void {
+    for (const name of this.names) {
+      for (const file of name.includes('*') ? matchingFiles(name, this.folder) : [name])
+        this.follow(file);
+    }
+    for (const file of this.files.values()) file.poll();
+  }
+
+  /** Reads the files to their ends and closes them. */
+  finish(): void {
+    clearInterval(this.timer);
+    this.poll();
+    for (const file of this.files.values()) file.finish();
+    this.files.clear();
+  }
+
+  private follow(name: string): void {
+    if (this.files.has(name) || this.files.size >= filesMax) return;
+    this.files.set(name, new FollowedFile(this.folder, name, this.limiter, this.onLine));
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * Records the output of a program in a file. Repeated lines are stored once with a count, the total
+ * size is limited, and the end is always kept, since it contains the cause of a crash.
+ *
+ * Invariant: every reported line has the same number in the file. The lab's own notes are in
+ * brackets.
+ */
+import { closeSync, openSync, writeSync } from 'node:fs';
+import {
+  LineSplitter,
+  lineBytesMax,
+  lineText,
+  type OutputLine,
+} from '@hearsay/runtime/log/line-splitter';
+import { OutputLimiter, repeatsReportedMax } from './output-limiter.js';
+
+/** Bytes kept from the end of the output. */
+const tailBytesMax = 16_384;
+/** A line that remains unfinished for this long is a prompt. */
+const promptDelayMs = 50;
+
+export class OutputRecorder {
+  private readonly file: number;
+  private readonly limiter = new OutputLimiter();
+  private readonly splitter = new LineSplitter(
+    lineBytesMax,
+    (line, times) => this.handleLine(line, times),
+    (bytes) => this.skip(bytes),
+  );
+  /** Number of the last line in the file. */
+  private lineNumber = 0;
+  /** The last line in the file, if the program wrote it, and how often it was repeated. */
+  private lastLine: Buffer | undefined;
+  private repeatCount = 0;
+  /** Bytes skipped since then. */
+  private gapBytes = 0;
+  private tail: Buffer = Buffer.alloc(0);
+  private lastOutputMs = 0;
+  private isComplete = true;
+  private writeQueue: Buffer[] = [];
+
+  /** @param path is overwritten. */
+  constructor(
+    path: string,
+    private readonly onLine: (line: OutputLine) => void,
+  ) {
+    this.file = openSync(path, 'w');
+  }
+
+  /** If there are any, a missing line proves nothing. */
+  get skippedBytes(): number {
+    return this.limiter.skippedBytes;
+  }
+
+  write(chunk: Buffer): void {
+    this.lastOutputMs = performance.now();
+    const end = Buffer.concat([this.tail, chunk.subarray(-tailBytesMax)]);
+    this.tail = end.subarray(-tailBytesMax);
+    if (this.limiter.isAccepting) {
+      this.splitter.push(chunk);
+    } else {
+      this.skip(this.splitter.pendingBytes + chunk.length);
+      this.splitter.skip(chunk);
+    }
+    this.flush();
+  }
+
+  /**
+   * Records typed input. Like the Enter key in a terminal, it ends the line of the prompt.
+   *
+   * @param atPrompt whether the program is known to have asked.
+   */
+  recordInput(text: string, atPrompt: boolean): void {
+    if (atPrompt || performance.now() - this.lastOutputMs > promptDelayMs) this.endLine();
+    this.writeNote(`typed: ${text}`);
+    this.flush();
+  }
+
+  finish(): void {
+    this.endLine();
+    const tail = this.tail.subarray(-this.gapBytes);
+    if (this.gapBytes > 0) {
+      this.endGap();
+      this.writeNote('end of the output:');
+      this.writeQueue.push(tail.subarray(tail.indexOf('\n') + 1));
+    }
+    this.endRepeats();
+    this.flush();
+    closeSync(this.file);
+  }
+
+  private endLine(): void {
+    if (this.splitter.pendingBytes === 0) return;
+    this.isComplete = false;
+    this.splitter.finish();
+    this.isComplete = true;
+  }
+
+  private handleLine(line: Buffer, times: number): void {
+    let repeatsLeft = times;
+    if (this.gapBytes > 0 || this.lastLine?.equals(line) !== true) {
+      if (!this.limiter.accepts(line.length)) {
+        this.skip(times * (line.length + 1));
+        return;
+      }
+      this.endGap();
+      this.endRepeats();
+      this.lastLine = Buffer.from(line);
+      this.writeLine(this.lastLine);
+      this.emitLastLine();
+      repeatsLeft -= 1;
+    }
+    const emittedCount = Math.min(repeatsLeft, repeatsReportedMax - this.repeatCount);
+    for (let time = 0; time < emittedCount; time += 1) this.emitLastLine();
+    this.repeatCount += repeatsLeft;
+  }
+
+  private emitLastLine(): void {
+    const text = lineText(this.lastLine as Buffer);
+    this.onLine({ number: this.lineNumber, text, isComplete: this.isComplete });
+  }
+
+  private skip(bytes: number): void {
+    this.gapBytes += bytes;
+    this.limiter.countSkipped(bytes);
+  }
+
+  private endGap(): void {
+    if (this.gapBytes === 0) return;
+    this.endRepeats();
+    this.writeNote(`${this.gapBytes} bytes skipped`);
+    this.gapBytes = 0;
+  }
+
+  private endRepeats(): void {
+    const { repeatCount } = this;
+    this.repeatCount = 0;
+    if (repeatCount > 0) this.writeNote(`the last line was repeated ${repeatCount} times`);
+  }
+
+  private writeNote(text: string): void {
+    this.endRepeats();
+    this.writeLine(Buffer.from(`[${text}]`));
+    this.lastLine = undefined;
+  }
+
+  private writeLine(line: Buffer): void {
+    this.writeQueue.push(line, Buffer.from('\n'));
+    this.lineNumber += 1;
+  }
+
+  private flush(): void {
+    if (this.writeQueue.length === 0) return;
+    const bytes = Buffer.concat(this.writeQueue);
+    this.writeQueue = [];
+    try {
+      writeSync(this.file, bytes);
+    } catch {
+      this.limiter.countSkipped(bytes.length); // The disk is full; the run continues.
+    }
+  }
+}

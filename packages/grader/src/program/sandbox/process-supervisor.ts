@@ -1,0 +1,275 @@
+/**
+ * Supervises the processes of all nodes: it scans the process table regularly, measures what each
+ * node uses, and kills nodes that exceed their limits.
+ *
+ * Invariant: when `whenEnded` resolves, none of the node's processes is left. If the lab itself
+ * dies, the watchdog kills them all.
+ */
+
+import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';
+import { CpuLoadMeter } from './cpu-load-meter.js';
+import { diskUsage, diskUsageIfSmall } from './disk-usage.js';
+import { exceededLimit, type Limits } from './limits.js';
+import { hasProcessTable, lowerPriority, type ProcessEntry } from './process-table.js';
+import { ProcessTracker } from './process-tracker.js';
+import { Watchdog } from './watchdog.js';
+
+export interface SupervisedNode {
+  /** Data written below it counts towards the disk limit. */
+  readonly folder: string;
+  readonly limits: Limits;
+  /** The node exceeded a limit, described in words, and is being killed. */
+  onLimitExceeded(limit: string): void;
+  /** About once a second, if the system provides the data. */
+  onLoad(load: CpuLoad): void;
+}
+
+/** Short enough to catch a program that allocates a gigabyte per second. */
+const scanIntervalMs = 250;
+/** While a node is ending, so that callers do not wait long. */
+const urgentScanIntervalMs = 20;
+/** How long the last scan may be reused for queries. */
+const scanValidMs = 100;
+const diskCheckIntervalMs = 1_000;
+/**
+ * Incomplete scans without a process of the node, after which it counts as ended: on a busy
+ * machine, unrelated processes exit during every scan.
+ */
+const emptyScansMax = 20;
+
+/**
+ * After this many seconds without a pause, a node's priority is lowered, so that spinning programs
+ * do not slow down the lab and the other nodes.
+ */
+const busyReportsMax = 5;
+
+interface SupervisedEntry {
+  /** PID of the first process, and also its process group and session. */
+  readonly leaderPid: number;
+  readonly supervised: SupervisedNode;
+  processes: ProcessEntry[];
+  isEnding: boolean;
+  /** Kill each of its processes that is found. */
+  mustDie: boolean;
+  emptyScans: number;
+  readonly ended: Promise<void>;
+  readonly resolveEnded: () => void;
+  /** Size of its folder at the last check; undefined before the first check of a large folder. */
+  folderBytes: number | undefined;
+  /** Bytes written there. */
+  diskBytes: number;
+  readonly loadMeter: CpuLoadMeter;
+  /** Share of the time in which it recently wanted a processor. */
+  cpuShare: number;
+  /** Consecutive reports of a spinning node. */
+  busyReports: number;
+}
+
+function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
+  try {
+    return process.kill(-group, signal);
+  } catch {
+    return false; // Already exited.
+  }
+}
+
+export class ProcessSupervisor {
+  private readonly tracker = new ProcessTracker();
+  private readonly watchdog = new Watchdog(this.tracker.marker);
+  private readonly entries = new Map<number, SupervisedEntry>();
+  private nodeCount = 0;
+  private timer: NodeJS.Timeout | undefined;
+  private nextScanMs = 0;
+  private lastScanMs = 0;
+  private lastDiskCheckMs = 0;
+
+  /**
+   * Starts a node. `spawnFirst` starts its first process, as a session leader and with the given
+   * variables, and returns its PID, if there is one. Returns the node's number.
+   */
+  start(
+    supervised: SupervisedNode,
+    spawnFirst: (markerVariables: Record<string, string>) => number | undefined,
+  ): number {
+    this.watchdog.start();
+    this.nodeCount += 1;
+    const node = this.nodeCount;
+    const folderBytes = diskUsageIfSmall(supervised.folder);
+    const leaderPid = spawnFirst(this.tracker.markerFor(node));
+    if (leaderPid === undefined) return node;
+    this.watchdog.add(leaderPid);
+    this.tracker.add(leaderPid, node);
+    const { promise: ended, resolve: resolveEnded } = withResolvers();
+    const entry: SupervisedEntry = {
+      leaderPid,
+      supervised,
+      ended,
+      resolveEnded,
+      processes: [],
+      emptyScans: 0,
+      isEnding: false,
+      mustDie: false,
+      folderBytes,
+      diskBytes: 0,
+      loadMeter: new CpuLoadMeter(),
+      cpuShare: 0,
+      busyReports: 0,
+    };
+    this.entries.set(node, entry);
+    this.scheduleScan();
+    return node;
+  }
+
+  /** Empty if the system does not list processes. */
+  processesOf(node: number): number[] {
+    if (performance.now() - this.lastScanMs > scanValidMs) this.scan();
+    return (this.entries.get(node)?.processes ?? []).map(({ pid }) => pid);
+  }
+
+  /** Number of nodes that are spinning. */
+  get busyNodeCount(): number {
+    return [...this.entries.values()].filter(({ cpuShare }) => cpuShare > spinningCpuShare).length;
+  }
+
+  signal(node: number, signal: NodeJS.Signals): void {
+    const entry = this.entries.get(node);
+    if (entry === undefined) return;
+    entry.isEnding ||= signal === 'SIGTERM' || signal === 'SIGKILL';
+    if (!hasProcessTable) signalGroup(entry.leaderPid, signal);
+    const groups = new Set<number>();
+    this.scan((process, owner) => {
+      // A process group never spans sessions, and all sessions of a node's processes belong to it.
+      if (owner !== node || groups.has(process.group)) return;
+      groups.add(process.group);
+      signalGroup(process.group, signal);
+    });
+    this.scheduleScan();
+  }
+
+  /** Resolves when none of the node's processes is left. */
+  whenEnded(node: number): Promise<void> {
+    const entry = this.entries.get(node);
+    if (entry === undefined) return Promise.resolve();
+    this.scan();
+    // Otherwise the next scan would come late.
+    this.scheduleScan();
+    return entry.ended;
+  }
+
+  /** Sends SIGKILL to all processes of a node, including those started in the meantime. */
+  end(node: number): Promise<void> {
+    const entry = this.entries.get(node);
+    if (entry === undefined) return Promise.resolve();
+    entry.mustDie = true;
+    this.signal(node, 'SIGKILL');
+    return entry.ended;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.entries.keys()].map((node) => this.end(node)));
+    clearTimeout(this.timer);
+    this.timer = undefined;
+    await this.watchdog.close();
+  }
+
+  /** Schedules the next scan, earlier if a node is ending. */
+  private scheduleScan(): void {
+    const isUrgent = [...this.entries.values()].some(
+      ({ isEnding, emptyScans }) => isEnding || emptyScans > 0,
+    );
+    const delayMs = isUrgent ? urgentScanIntervalMs : scanIntervalMs;
+    const dueMs = performance.now() + delayMs;
+    // Frequent events must not postpone the next scan forever.
+    if (this.timer !== undefined && this.nextScanMs <= dueMs) return;
+    clearTimeout(this.timer);
+    this.nextScanMs = dueMs;
+    this.timer = setTimeout(() => {
+      this.timer = undefined;
+      this.scan();
+      this.enforceLimits();
+      if (this.entries.size > 0) this.scheduleScan();
+    }, delayMs);
+  }
+
+  /** Scans all processes, and removes nodes that have none left. */
+  private scan(onProcess: (process: ProcessEntry, node: number) => void = () => {}): void {
+    this.lastScanMs = performance.now();
+    const seen = new Map<number, ProcessEntry[]>();
+    const killed = new Set<number>();
+    const isComplete = hasProcessTable
+      ? this.tracker.scan((process, node) => {
+          const entry = this.entries.get(node);
+          // A process of an ended node must have been hidden until now.
+          if ((entry === undefined || entry.mustDie) && !killed.has(process.group)) {
+            killed.add(process.group);
+            signalGroup(process.group, 'SIGKILL');
+          }
+          seen.set(node, [...(seen.get(node) ?? []), process]);
+          onProcess(process, node);
+        })
+      : true;
+    for (const [node, entry] of this.entries) {
+      entry.processes = seen.get(node) ?? [];
+      const isRunning = hasProcessTable
+        ? entry.processes.length > 0
+        : signalGroup(entry.leaderPid, 0);
+      entry.emptyScans = isRunning ? 0 : entry.emptyScans + 1;
+      if (isRunning || (!isComplete && entry.emptyScans < emptyScansMax)) continue;
+      this.entries.delete(node);
+      this.watchdog.remove(entry.leaderPid);
+      entry.resolveEnded();
+    }
+  }
+
+  /** Reports the load of all nodes, and kills those that exceed a limit. */
+  private enforceLimits(): void {
+    const nowMs = performance.now();
+    for (const [node, entry] of this.entries) {
+      this.reportLoad(entry);
+      const limit = exceededLimit(entry.processes, entry.diskBytes, entry.supervised.limits);
+      if (limit === undefined || entry.mustDie) continue;
+      void this.end(node);
+      entry.supervised.onLimitExceeded(limit);
+    }
+    if (nowMs - this.lastDiskCheckMs < diskCheckIntervalMs) return;
+    // Prevents a second check before this one has finished.
+    this.lastDiskCheckMs = Number.POSITIVE_INFINITY;
+    void this.measureDisk().finally(() => {
+      this.lastDiskCheckMs = performance.now();
+    });
+  }
+
+  private reportLoad(entry: SupervisedEntry): void {
+    const load = hasProcessTable ? entry.loadMeter.measure(entry.processes) : undefined;
+    if (load === undefined) return;
+    entry.cpuShare = load.share;
+    entry.busyReports = load.share > spinningCpuShare ? entry.busyReports + 1 : 0;
+    // New threads start with normal priority.
+    if (entry.busyReports >= busyReportsMax)
+      for (const { pid } of entry.processes) lowerPriority(pid);
+    entry.supervised.onLoad(load);
+  }
+
+  private async measureDisk(): Promise<void> {
+    const entries = [...this.entries.values()];
+    const bytes = await diskUsage(entries.map(({ supervised }) => supervised.folder));
+    for (const entry of entries) {
+      const { folder } = entry.supervised;
+      const nowBytes = bytes.get(folder);
+      // Takes too long to measure.
+      if (nowBytes === undefined) continue;
+      // In a shared folder, the data is divided equally between the nodes.
+      const nodesInFolder = entries.filter(({ supervised }) => supervised.folder === folder).length;
+      entry.diskBytes += (nowBytes - (entry.folderBytes ?? nowBytes)) / nodesInFolder;
+      entry.folderBytes = nowBytes;
+    }
+  }
+}
+
+function withResolvers(): { promise: Promise<void>; resolve: () => void } {
+  let resolve = (): void => {};
+  const promise = new Promise<void>((settle) => {
+    resolve = settle;
+  });
+  return { promise, resolve };
+}

@@ -1,0 +1,173 @@
+/**
+ * A running program of a submission, in any language. Its output, its child processes and its files
+ * cannot harm the lab, and nothing of it is left once `end` has resolved.
+ *
+ * It runs as long as any of its processes does, since some programs continue in the background
+ * after the first process has exited.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { closeSync } from 'node:fs';
+import type { OutputLine } from '@hearsay/runtime/log/line-splitter';
+import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/running-process';
+import type { CpuLoad } from '../../history/run-event.js';
+import type { PromptAnswer } from '../adapters/invocation.js';
+import { type Limits, limitExceededBySignal, withLimits } from './limits.js';
+import { OutputPipe } from './output-pipe.js';
+import { OutputRecorder } from './output-recorder.js';
+import type { ProcessSupervisor } from './process-supervisor.js';
+import { PromptAnswerer } from './prompt-answerer.js';
+
+export interface SandboxedProgramOptions {
+  /** Words, with all placeholders filled in. */
+  readonly command: readonly string[];
+  /** Working directory; data written there counts towards the disk limit. */
+  readonly folder: string;
+  /** The complete environment (`programEnvironment`). */
+  readonly environment: Readonly<Record<string, string>>;
+  readonly answers: readonly PromptAnswer[];
+  readonly limits: Limits;
+  /**
+   * File that receives its output, preferably outside its folder, where it would count towards the
+   * limit.
+   */
+  readonly output: string;
+}
+
+export interface ProgramCallbacks {
+  /** Output as it comes; prompts have no line end. The buffer is valid only during the call. */
+  onOutput?(piece: Buffer): void;
+  /** From stdout or stderr. */
+  onLine?(line: OutputLine): void;
+  /** About once a second. */
+  onLoad?(load: CpuLoad): void;
+  /** It exceeded a limit, described in words, and is being killed. */
+  onLimitExceeded?(limit: string): void;
+}
+
+/** Time to exit after SIGTERM. */
+const graceMs = 2_000;
+/** Time to read the remaining output after the last process has exited. */
+const outputGraceMs = 1_000;
+/** Limit of unread input, for programs that never read. */
+const inputCharactersMax = 65_536;
+
+export class SandboxedProgram extends RunningProcess {
+  /** Undefined if no process could be started. */
+  readonly pid: number | undefined;
+  /** Resolves when none of its processes is left and its output is read. */
+  readonly exited: Promise<ExitStatus>;
+  private readonly node: number;
+  private readonly output: OutputRecorder;
+  private readonly prompts: PromptAnswerer;
+  private child!: ChildProcess;
+  private hasExceeded = false;
+
+  constructor(
+    private readonly options: SandboxedProgramOptions,
+    private readonly supervisor: ProcessSupervisor,
+    private readonly callbacks: ProgramCallbacks = {},
+  ) {
+    super(graceMs);
+    this.output = new OutputRecorder(options.output, (line) => callbacks.onLine?.(line));
+    this.prompts = new PromptAnswerer(options.answers);
+    const pipe = new OutputPipe();
+    const supervised = {
+      folder: options.folder,
+      limits: options.limits,
+      onLimitExceeded: (limit: string) => this.reportExceededLimit(limit),
+      onLoad: (load: CpuLoad) => callbacks.onLoad?.(load),
+    };
+    this.node = supervisor.start(supervised, (markerVariables) =>
+      this.start(pipe.writeFd, markerVariables),
+    );
+    closeSync(pipe.writeFd);
+    this.pid = this.child.pid;
+    this.exited = this.watchExit(pipe);
+    // Some programs read their input without asking.
+    this.answer(Buffer.alloc(0));
+  }
+
+  /** If there are any, a missing line proves nothing. */
+  get skippedBytes(): number {
+    return this.output.skippedBytes;
+  }
+
+  /** Process IDs; empty if the system does not list processes. */
+  get processes(): number[] {
+    return this.supervisor.processesOf(this.node);
+  }
+
+  /** Writes a line to its standard input. Returns false if it does not read its input. */
+  type(line: string): boolean {
+    return this.writeLine(line, false);
+  }
+
+  protected signal(signal: NodeJS.Signals): void {
+    if (signal === 'SIGKILL') void this.supervisor.end(this.node);
+    else this.supervisor.signal(this.node, signal);
+  }
+
+  private start(outputFd: number, markerVariables: Record<string, string>): number | undefined {
+    const [shell = '', ...words] = withLimits(this.options.command, this.options.limits);
+    this.child = spawn(shell, words, {
+      cwd: this.options.folder,
+      env: { ...this.options.environment, ...markerVariables },
+      // Many programs exit or spin when their input is closed.
+      stdio: ['pipe', outputFd, outputFd],
+      detached: true,
+    });
+    return this.child.pid;
+  }
+
+  private async watchExit(pipe: OutputPipe): Promise<ExitStatus> {
+    const outputRead = pipe.read((piece) => this.handleOutput(piece));
+    this.child.stdin?.on('error', () => {}); // It closed its input, or has exited.
+    const firstExit = await new Promise<ExitStatus>((resolve) => {
+      const finish = (code: number | null, signal: NodeJS.Signals | null): void =>
+        resolve({ code, signal, wallMs: Date.now() });
+      this.child.on('exit', finish);
+      this.child.on('error', (error) => {
+        // If there is no process, `exit` never follows.
+        if (this.pid !== undefined) return;
+        this.output.write(Buffer.from(`${error.message}\n`));
+        finish(127, null);
+      });
+    });
+    const limit = limitExceededBySignal(firstExit.signal, this.options.limits);
+    if (limit !== undefined) this.reportExceededLimit(limit);
+    await this.supervisor.whenEnded(this.node);
+    // Only a process that escaped the supervisor could still hold the pipe.
+    const timer = setTimeout(() => pipe.close(), outputGraceMs);
+    await outputRead;
+    clearTimeout(timer);
+    this.output.finish();
+    this.child.stdin?.destroy();
+    this.exit = { ...firstExit, wallMs: Date.now() };
+    return this.exit;
+  }
+
+  /** The system and the supervisor may both detect the same excess. */
+  private reportExceededLimit(limit: string): void {
+    if (!this.hasExceeded) this.callbacks.onLimitExceeded?.(limit);
+    this.hasExceeded = true;
+  }
+
+  private handleOutput(piece: Buffer): void {
+    this.output.write(piece);
+    this.callbacks.onOutput?.(piece);
+    this.answer(piece);
+  }
+
+  private answer(output: Buffer): void {
+    for (const answer of this.prompts.answersTo(output)) this.writeLine(answer, true);
+  }
+
+  private writeLine(line: string, atPrompt: boolean): boolean {
+    const { stdin } = this.child;
+    if (stdin === null || !stdin.writable || stdin.writableLength > inputCharactersMax)
+      return false;
+    stdin.write(`${line}\n`);
+    this.output.recordInput(line, atPrompt);
+    return true;
+  }
+}

@@ -1,0 +1,92 @@
+/**
+ * Builds a submission that must be compiled. The lab's values are written into its sources first,
+ * so it is built once for each distinct set of values, in a copy from which the nodes start. The
+ * compiler's output is kept for the student.
+ */
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { failure, type Result, success } from '@hearsay/common/result';
+import type { Adapter } from '../adapters/adapter.js';
+import { fillCommand, fillPlaceholders, type PlaceholderValues } from '../adapters/placeholders.js';
+import { machineFaultIn, memoryKills } from '../sandbox/machine-fault.js';
+import { runOneShotCommand } from '../sandbox/one-shot-command.js';
+import type { ProcessSupervisor } from '../sandbox/process-supervisor.js';
+import { replaceAll } from './replacements.js';
+import { copySubmission } from './submission-files.js';
+
+/** The subfolder of a run with all builds but the first. They are not needed after the run. */
+export const laterBuildsFolder = 'builds';
+
+export class ProgramBuilds {
+  /** By the replacements with their values. */
+  private readonly builds = new Map<string, Promise<Result<string, string>>>();
+  /** Compilers that run at the same time, one for each processor. */
+  private readonly lanes: Promise<unknown>[] = Array.from({ length: availableParallelism() });
+  private count = 0;
+
+  constructor(
+    private readonly submission: string,
+    private readonly command: string,
+    private readonly limits: Adapter['limits'],
+    private readonly runFolder: string,
+    private readonly supervisor: ProcessSupervisor,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  /**
+   * The folder of the program with these values. Throws if the machine lacks resources.
+   *
+   * @param values of the node; paths are unknown, since the folder is built before it is copied.
+   */
+  folderFor(
+    replace: Adapter['replace'],
+    values: PlaceholderValues,
+  ): Promise<Result<string, string>> {
+    const filled = replace.map((one) => {
+      const text = fillPlaceholders(one.with, values);
+      return text.ok ? { ...one, with: text.value } : one;
+    });
+    const key = JSON.stringify(filled);
+    const known = this.builds.get(key);
+    if (known !== undefined) return known;
+    this.count += 1;
+    const name = this.count === 1 ? 'build' : join(laterBuildsFolder, String(this.count));
+    const lane = this.count % this.lanes.length;
+    const building = Promise.resolve(this.lanes[lane]).then(() =>
+      this.build(replace, values, join(this.runFolder, name)),
+    );
+    this.lanes[lane] = building.catch(() => {});
+    this.builds.set(key, building);
+    return building;
+  }
+
+  /** Builds again what has failed, the next time that it is needed. */
+  async forgetFailures(): Promise<void> {
+    for (const [key, building] of this.builds) {
+      const built = await building.catch(() => undefined);
+      if (built?.ok !== true) this.builds.delete(key);
+    }
+  }
+
+  private async build(
+    replace: Adapter['replace'],
+    values: PlaceholderValues,
+    folder: string,
+  ): Promise<Result<string, string>> {
+    const { signal, limits } = this;
+    const copied = await copySubmission(this.submission, folder);
+    if (!copied.ok) return failure(copied.error.fix);
+    const replaced = await replaceAll(replace, values, folder);
+    if (!replaced.ok) return failure(replaced.error.fix);
+    if (signal.aborted) return failure('the build was cancelled: the lab was interrupted');
+    const command = fillCommand(this.command, { submission: folder, folder });
+    if (!command.ok) return failure(`\`build\`: ${command.error.fix}`);
+    const buildCommand = { command: command.value, folder, limits, output: `${folder}.output.txt` };
+    const killsBefore = memoryKills();
+    const problem = await runOneShotCommand(buildCommand, this.supervisor, signal);
+    if (problem === undefined) return success(folder);
+    const fault = memoryKills() > killsBefore ? 'the memory was full' : machineFaultIn(problem);
+    if (fault !== undefined) throw new Error(`the build ended because ${fault}\n${problem}`);
+    return failure(`the build failed: ${this.command}\n${problem}`);
+  }
+}

@@ -1,0 +1,153 @@
+/**
+ * Writes an event as one line that a student understands: the time, what happened, and the text of
+ * the message or log line.
+ *
+ * 12.3 s peer 2 → seed 1 (connection 17): Dead Node:127.0.0.1:6003:… (peer 3)
+ * peer-2/peerlog_6002.txt:41: Received … (from peer 4) 12.3 s the lab killed peer 3
+ *
+ * The names in brackets at the end say which nodes the text means: each program knows the others by
+ * different addresses.
+ *
+ * An event is always one line, whatever a program sent or wrote.
+ */
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { formatSeconds } from '@hearsay/common/number-format';
+import { noConnection, type RunEvent, type RunEventOf } from '../history/run-event.js';
+import { formatNames } from '../judge/check-helpers.js';
+import type { Outcome } from '../run/outcome.js';
+
+/** The text, cut to a number of characters. */
+export function truncate(text: string, charactersMax: number): string {
+  if (text.length <= charactersMax) return text;
+  // Do not cut a surrogate pair in half.
+  const end = text.slice(0, charactersMax - 1).replace(/[\ud800-\udbff]$/, '');
+  return `${end}…`;
+}
+
+/** An event in its parts. */
+export interface EventText {
+  /** Time since the scenario began: `12.3 s`. */
+  readonly time: string;
+  /** What happened, or the place in the log: `peer-2/peerlog_6002.txt:41`. */
+  readonly description: string;
+  /** The text that was sent, logged or typed. */
+  readonly text: string | undefined;
+  /** The node that an address in the text stands for: `peer 3`. */
+  readonly subject: string | undefined;
+}
+
+/** Splits an event into its parts, each {@link escapeControlCharacters}. */
+export function eventTextOf(event: RunEvent): EventText {
+  const text = 'text' in event ? escapeControlCharacters(event.text) : undefined;
+  const subject = subjectOf(event);
+  return {
+    time: formatSeconds(event.atMs),
+    description: escapeControlCharacters(descriptionOf(event)),
+    text,
+    subject: subject === undefined ? undefined : escapeControlCharacters(subject),
+  };
+}
+
+/**
+ * The line for an event. A log line begins with its file and line number, which many editors open.
+ */
+export function formatEvent(event: RunEvent): string {
+  const { time, ...parts } = eventTextOf(event);
+  return event.kind === 'logged' ? joinEventText(parts) : `${time}  ${joinEventText(parts)}`;
+}
+
+/** The event without its time, as one line. */
+export function joinEventText({ description, text, subject }: Omit<EventText, 'time'>): string {
+  const said = text === undefined ? description : `${description}: ${text}`;
+  return subject === undefined ? said : `${said} (${subject})`;
+}
+
+function subjectOf(event: RunEvent): string | undefined {
+  if (event.kind === 'logged') {
+    const { about, peers, from, text } = event;
+    // A sender that the lab does not know stays as it is written.
+    if (from !== undefined) return text.includes(from) ? undefined : `from ${from}`;
+    return about ?? (peers && formatNames(peers));
+  }
+  if (event.kind !== 'said') return undefined;
+  const { message, from } = event;
+  if (message.kind === 'dead-node') return message.dead;
+  if (message.kind === 'list') return formatNames(message.peers);
+  if (message.kind === 'files') return message.peers && formatNames(message.peers);
+  const isForAnother = 'peer' in message && message.peer !== from;
+  return isForAnother ? message.peer : undefined;
+}
+
+function descriptionOf(event: RunEvent): string {
+  switch (event.kind) {
+    case 'started':
+      return `the lab started ${event.node}`;
+    case 'listening':
+      return `${event.node} listens`;
+    case 'ended':
+      return exitText(event);
+    case 'stopped':
+      return `the lab suspended ${event.node}`;
+    case 'continued':
+      return `the lab resumed ${event.node}`;
+    case 'exceeded':
+      return `the lab ended ${event.node}, which used ${event.limit}`;
+    case 'load':
+      return loadText(event);
+    case 'cut':
+      return `the lab cut the connection between ${event.between.join(' and ')}`;
+    case 'healed':
+      return `the lab restored the connection between ${event.between.join(' and ')}`;
+    case 'pinged':
+      return (
+        `${event.node} pinged ${event.whom}, which ` +
+        `${event.answered ? 'answered' : 'did not answer'}`
+      );
+    case 'wants-file':
+      return `${event.node} was told to fetch ${event.file}`;
+    case 'has-file':
+      return `${event.node} has ${event.isRight ? '' : 'a different file as '}${event.file}`;
+    case 'typed':
+      return `the lab typed at ${event.node}`;
+    case 'offered':
+      return `${event.node} sends a message of its own`;
+    case 'dialed':
+      return `${event.from} connected to ${event.to} (connection ${event.connection})`;
+    case 'unreachable':
+      return `${event.from} could not connect to ${event.to} (connection ${event.connection})`;
+    case 'hung-up':
+      return `${event.from} closed the connection to ${event.to} (connection ${event.connection})`;
+    case 'said':
+      return `${event.from} → ${event.to} (${transportText(event)})`;
+    case 'logged':
+      return `${event.file}:${event.line}`;
+  }
+}
+
+function transportText({ connection, lost, nameless }: RunEventOf<'said'>): string {
+  if (connection !== noConnection) return `connection ${connection}`;
+  if (nameless) return `a datagram, not from its own port${lost ? ', which was lost' : ''}`;
+  return lost ? 'a datagram, which was lost' : 'a datagram';
+}
+
+function loadText({ node, share, overMs }: RunEventOf<'load'>): string {
+  return `${node} needed a processor for ${Math.round(share * 100)} % of ${formatSeconds(overMs)}`;
+}
+
+function exitText({ node, asked, how }: RunEventOf<'ended'>): string {
+  if (!asked) return `${node} ended by itself (${how})`;
+  return how === 'SIGKILL' ? `the lab killed ${node}` : `the lab ended ${node} (${how})`;
+}
+
+/**
+ * What was expected, what was seen, and the evidence. @param done what the lab had done before, if
+ * the reader needs it.
+ */
+export function explanationOf({ expected, saw, evidence }: Outcome, done?: string): string {
+  const lines = [
+    ...(done === undefined ? [] : [`done: ${escapeControlCharacters(done)}`]),
+    `expected: ${escapeControlCharacters(expected)}`,
+    `saw: ${escapeControlCharacters(saw)}`,
+  ];
+  return [...lines, ...evidence.map((event) => `  ${formatEvent(event)}`)].join('\n');
+}

@@ -1,0 +1,357 @@
+/**
+ * Says how a student repeats a scenario at home with the program's own commands: what to type in
+ * which terminal, in order. The commands come from the adapter, with plain ports.
+ *
+ * Some scenarios need more than the program: a guest that sends half a message, or links that lose
+ * packets. Then only the lab can repeat them.
+ */
+
+import { ownIpsFor } from '@hearsay/cluster/ports/port-plan';
+import type { Address } from '@hearsay/common/address';
+import { formatSeconds } from '@hearsay/common/number-format';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { shellWord } from '@hearsay/runtime/cli/shell-word';
+import type { NodeName } from '../history/run-event.js';
+import type { Timing } from '../history/run-history.js';
+import type { Adapter, ProgramConfig } from '../program/adapters/adapter.js';
+import { createInvocation } from '../program/adapters/invocation.js';
+import {
+  fillCommand,
+  fillPlaceholders,
+  type PlaceholderValues,
+  usesPlaceholder,
+} from '../program/adapters/placeholders.js';
+import { nodeNamesOf } from '../run/scenario/node-selection.js';
+import type { Scenario, Step } from '../run/scenario/scenario.js';
+import { nodeCountsOf, type PlayedStep } from './played-steps.js';
+
+/** Something to type. */
+export interface HomeStep {
+  /** The terminal, and when: `peer 2`, `2.6 s later, in another terminal`. */
+  readonly where: string;
+  /** Whole lines for a shell, or for the program if that is what the terminal runs. */
+  readonly lines: readonly string[];
+  /** What the program then asks for, and what to type. */
+  readonly answers: readonly { readonly after: string; readonly type: string }[];
+}
+
+/** A text that the lab changes in a copy of the program. */
+export type SourceChange = Adapter['replace'][number] & {
+  /** Whether each node has its own values; then those of peer 1 are given. */
+  readonly isPerNode: boolean;
+};
+
+/** A log of the program, and the nodes that write it. */
+export interface HomeLog {
+  /** From the folder of the program on; `stdout` for what a node prints. */
+  readonly file: string;
+  readonly nodes: readonly NodeName[];
+}
+
+/** How to repeat a scenario. */
+export interface HomeGuide {
+  readonly changes: readonly SourceChange[];
+  readonly steps: readonly HomeStep[];
+  readonly logs: readonly HomeLog[];
+}
+
+/** First ports of the nodes; four digits, since some programs assume them. */
+const firstPorts = { seed: 5_001, peer: 5_101 } as const;
+/** How much higher the port of a peer is that comes back at a new address. */
+const newAddressOffset = 100;
+const homeIp = '127.0.0.1';
+/** More terminals than this are not opened by hand. */
+const terminalsMax = 14;
+/** A gap that a person would not notice between two commands. */
+const gapMsMin = 500;
+
+/** The actions that only the lab can carry out. */
+const labActions = ['cut', 'slow', 'lossy', 'heal', 'invite', 'send'] as const;
+/** A text with one of these fields differs from node to node. */
+const perNodePattern = /\{(ip|port|neighbors|neighbor-ports|advertised|shared)\}/;
+
+/**
+ * The guide; the error says what takes the lab, such as `it plays a guest among the peers`.
+ *
+ * @param played the steps to repeat. @param timing the intervals that the program was given.
+ */
+export function homeGuideFor(
+  played: readonly PlayedStep[],
+  scenario: Scenario,
+  adapter: Adapter,
+  timing: Timing,
+): Result<HomeGuide, string> {
+  const { network } = scenario;
+  if (network['guest-seeds']) return failure('it plays the seeds itself');
+  if (network.classic !== undefined) return failure('one node is a program of the lab');
+  const labStep = played.find(({ step }) => labActions.some((action) => step[action]));
+  if (labStep !== undefined) return failure(labReasonOf(labStep.step));
+  const terminals = new Set(played.flatMap(({ nodes }) => nodes)).size;
+  if (terminals > terminalsMax) return failure(`it starts ${terminals} nodes`);
+  const home = new HomeNetwork(scenario, adapter, timing);
+  try {
+    const steps = [...home.preparations(), ...played.flatMap(stepsOf(home))];
+    return success({ changes: home.changes(), steps, logs: home.logs() });
+  } catch (error) {
+    if (error instanceof NoCommand) return failure(error.message);
+    throw error;
+  }
+}
+
+function labReasonOf({ invite, send }: Step): string {
+  return invite !== undefined || send !== undefined
+    ? 'it plays a guest among the peers'
+    : 'it interferes with the connections between the nodes';
+}
+
+/** The adapter gives no command, so the lab could not have run the program either. */
+class NoCommand extends Error {}
+
+function contentOf<T>(result: Result<T, string | { readonly fix: string }>): T {
+  if (result.ok) return result.value;
+  const { error } = result;
+  throw new NoCommand(typeof error === 'string' ? error : error.fix);
+}
+
+/** Turns each played step into what a person types, with the time since the step before it. */
+function stepsOf(home: HomeNetwork): (played: PlayedStep) => HomeStep[] {
+  let doneMs: number | undefined;
+  return ({ step, nodes, span }) => {
+    const gapMs = span === undefined || doneMs === undefined ? 0 : span.fromMs - doneMs;
+    doneMs = span?.toMs ?? doneMs;
+    const later = gapMs < gapMsMin ? '' : `${formatSeconds(gapMs)} later: `;
+    const typed = (node: NodeName, line: string): HomeStep => ({
+      where: `${later}type at ${node}`,
+      lines: [line],
+      answers: [],
+    });
+    const { start, restart, say, fetch, knowing, new: renewed } = step;
+    if (start !== undefined) {
+      const known = nodeNamesOf(knowing ?? [], home.counts);
+      return home.start(nodes, known).map((one) => ({ ...one, where: `${later}${one.where}` }));
+    }
+    if (restart !== undefined) {
+      if (renewed === 'address') home.moveAway(nodes);
+      return home
+        .start(nodes, [], renewed !== 'folder')
+        .map((one) => ({ ...one, where: `${later}${one.where} again` }));
+    }
+    if (say !== undefined) return nodes.map((node) => typed(node, say));
+    if (fetch !== undefined) return nodes.map((node) => typed(node, home.fetchLine(fetch)));
+    const signal = step.kill ? '-9' : step.stop ? '-STOP' : '-CONT';
+    const lines = nodes.map((node) => home.signalLine(node, signal));
+    return [{ where: `${later}in another terminal`, lines, answers: [] }];
+  };
+}
+
+/** The nodes of a scenario, with the addresses that they have at home. */
+class HomeNetwork {
+  readonly counts;
+  private readonly addresses = new Map<NodeName, Address>();
+  private readonly known = new Map<NodeName, readonly NodeName[]>();
+  private readonly writers = new Map<string, Set<NodeName>>();
+
+  constructor(
+    private readonly scenario: Scenario,
+    private readonly adapter: Adapter,
+    private readonly timing: Timing,
+  ) {
+    const { network } = scenario;
+    this.counts = nodeCountsOf(network);
+    const names = nodeNamesOf([{ role: 'seed' }, { role: 'peer' }], this.counts);
+    const ips = adapter['own-ips'] ? ownIpsFor(names) : new Map<NodeName, string>();
+    for (const name of names) {
+      const [role, number] = name.split(' ') as ['seed' | 'peer', string];
+      const port = firstPorts[role] + Number(number) - 1;
+      this.addresses.set(name, { ip: ips.get(name) ?? homeIp, port });
+    }
+    for (const [one, other] of network.links) {
+      this.introduce(`peer ${one}`, [`peer ${other}`]);
+      this.introduce(`peer ${other}`, [`peer ${one}`]);
+    }
+  }
+
+  /** What is typed once, before any node starts. */
+  preparations(): HomeStep[] {
+    const { build } = this.adapter;
+    const lines = [
+      ...(build === undefined ? [] : [lineOf(contentOf(fillCommand(build, folderValues)))]),
+      ...this.seedListLines(),
+      ...this.fileLines(),
+    ];
+    return lines.length === 0 ? [] : [{ where: 'first', lines, answers: [] }];
+  }
+
+  /** The changes of the program's source, with the values of the first peer. */
+  changes(): SourceChange[] {
+    const values = this.valuesFor('peer 1');
+    return this.adapter.replace.map((change) => ({
+      ...change,
+      with: contentOf(fillPlaceholders(change.with, values)),
+      isPerNode: this.hasOwnFolders && perNodePattern.test(change.with),
+    }));
+  }
+
+  /** Whether the nodes cannot all run in one folder, as they do in most people's terminals. */
+  private get hasOwnFolders(): boolean {
+    const { folder, prepare, replace, 'own-ips': ownIps } = this.adapter;
+    const isPerNode = replace.some(({ with: text }) =>
+      perNodePattern.test(ownIps ? text : text.replaceAll('{ip}', homeIp)),
+    );
+    return folder === 'own' && (prepare !== undefined || isPerNode);
+  }
+
+  /** Starts nodes in terminals of their own, or again in those where they ran before. */
+  start(names: readonly NodeName[], known: readonly NodeName[], isAgain = false): HomeStep[] {
+    const { seed, peer, 'one-process-for-all-seeds': isOneProcess } = this.adapter;
+    for (const name of names) {
+      this.introduce(name, known);
+      this.noteLogs(name);
+    }
+    const started = names.filter((name) => !isOneProcess || !/^seed (?!1$)/.test(name));
+    return started.map((name) => {
+      const isSeed = name.startsWith('seed');
+      const values = this.valuesFor(name);
+      const program = (isSeed ? seed : undefined) ?? peer;
+      const { line, answers } = this.commandOf(program, values);
+      const where = isSeed && isOneProcess ? 'all seeds' : name;
+      return { where, lines: [...(isAgain ? [] : this.folderLines(name, values)), line], answers };
+    });
+  }
+
+  /** The logs of all nodes that were started. */
+  logs(): HomeLog[] {
+    return [...this.writers].map(([file, nodes]) => ({ file, nodes: [...nodes] }));
+  }
+
+  private noteLogs(name: NodeName): void {
+    const { seed, peer, 'chooses-ports': choosesPorts } = this.adapter;
+    const isSeed = name.startsWith('seed');
+    const { log } = (isSeed ? seed : undefined) ?? peer;
+    const values = { ...this.valuesFor(name), ...(choosesPorts && !isSeed && { port: '*' }) };
+    const folder = this.hasOwnFolders ? `${ownFolderOf(name)}/` : '';
+    for (const one of log) {
+      const path = contentOf(fillPlaceholders(one, values));
+      const file = one === 'stdout' ? one : `${folder}${path}`;
+      this.writers.set(file, (this.writers.get(file) ?? new Set()).add(name));
+    }
+  }
+
+  /** Makes the folder of a node, if it needs its own. */
+  private folderLines(name: NodeName, values: PlaceholderValues): string[] {
+    const { prepare } = this.adapter;
+    if (!this.hasOwnFolders) return [];
+    const folder = ownFolderOf(name);
+    const copy = `cp -r . ${folder} && cd ${folder}`;
+    return [
+      copy,
+      ...(prepare === undefined ? [] : [lineOf(contentOf(fillCommand(prepare, values)))]),
+    ];
+  }
+
+  /** At their next start, these nodes have new ports. */
+  moveAway(names: readonly NodeName[]): void {
+    for (const name of names) {
+      const { ip, port } = this.addressOf(name);
+      this.addresses.set(name, { ip, port: port + newAddressOffset });
+    }
+  }
+
+  /** `lsof` finds the process by the port on which it listens. */
+  signalLine(name: NodeName, signal: string): string {
+    const { transport, 'chooses-ports': choosesPorts } = this.adapter;
+    const isPeer = name.startsWith('peer');
+    if (isPeer && choosesPorts) return `kill ${signal} PROCESS-NUMBER-OF-${name.replace(' ', '-')}`;
+    const { port } = this.addressOf(name);
+    const socket = isPeer && transport === 'udp' ? `-iUDP:${port}` : `-iTCP:${port} -sTCP:LISTEN`;
+    return `kill ${signal} $(lsof -t ${socket})`;
+  }
+
+  fetchLine(file: string): string {
+    const { fetching = '' } = this.adapter.peer;
+    return contentOf(fillPlaceholders(fetching, { file }));
+  }
+
+  private introduce(name: NodeName, others: readonly NodeName[]): void {
+    const more = others.filter((other) => other !== name);
+    this.known.set(name, [...(this.known.get(name) ?? []), ...more]);
+  }
+
+  private addressOf(name: NodeName): Address {
+    return this.addresses.get(name) ?? { ip: homeIp, port: firstPorts.peer };
+  }
+
+  private commandOf(program: ProgramConfig, values: PlaceholderValues) {
+    const { command, answers, environment } = contentOf(
+      createInvocation(program, this.adapter, values),
+    );
+    const variables = Object.entries(environment).map(([name, value]) => {
+      return `${name}=${shellWord(value)}`;
+    });
+    return { line: [...variables, lineOf(command)].join(' '), answers };
+  }
+
+  private valuesFor(name: NodeName): PlaceholderValues {
+    const { timing, adapter, scenario } = this;
+    const { ip, port } = this.addressOf(name);
+    const neighbors = (this.known.get(name) ?? []).map((other) => this.addressOf(other));
+    return {
+      ...folderValues,
+      ip,
+      port: String(port),
+      advertised: `${ip}:${port}`,
+      shared: sharedFolderOf(name),
+      'config-file': adapter.config.file,
+      'seeds-count': String(scenario.network.seeds),
+      'gossip-seconds': String(timing.gossipMs / 1_000),
+      'gossip-count': String(timing.gossipCount),
+      'liveness-seconds': String(timing.livenessMs / 1_000),
+      strikes: String(timing.strikes),
+      ...(neighbors.length > 0 && {
+        neighbors: neighbors.map((one) => `${one.ip}:${one.port}`).join(','),
+        'neighbor-ports': neighbors.map((one) => one.port).join(','),
+      }),
+    };
+  }
+
+  /** Writes the file that lists the seeds. */
+  private seedListLines(): string[] {
+    const { file, line, first, 'last-newline': endsWithNewline } = this.adapter.config;
+    const seeds = nodeNamesOf([{ role: 'seed' }], this.counts).map((name) => this.addressOf(name));
+    if (seeds.length === 0) return [];
+    const lines = seeds.map(({ ip, port }) =>
+      contentOf(fillPlaceholders(line, { ip, port: String(port) })),
+    );
+    const words = [...(first === undefined ? [] : [first]), ...lines].map(shellWord);
+    const name = shellWord(contentOf(fillPlaceholders(file, folderValues)));
+    if (endsWithNewline) return [`printf '%s\\n' ${words.join(' ')} > ${name}`];
+    const format = words.map(() => '%s').join('\\n');
+    return [`printf '${format}' ${words.join(' ')} > ${name}`];
+  }
+
+  /** Creates the files that peers share. */
+  private fileLines(): string[] {
+    if (!usesPlaceholder(this.adapter, 'shared')) return [];
+    const peers = nodeNamesOf([{ role: 'peer' }], this.counts);
+    const files = this.scenario.network.files.map(({ name, bytes, at }) => {
+      const paths = nodeNamesOf(at, this.counts).map((node) => `${sharedFolderOf(node)}/${name}`);
+      return `head -c ${bytes} /dev/urandom | tee ${paths.map(shellWord).join(' ')} > /dev/null`;
+    });
+    return [`mkdir -p ${peers.map(sharedFolderOf).join(' ')}`, ...files];
+  }
+}
+
+/** At home, everything runs in the folder of the program. */
+const folderValues = { submission: '.', folder: '.' } as const;
+
+function ownFolderOf(name: NodeName): string {
+  return `../${name.replace(' ', '-')}`;
+}
+
+function sharedFolderOf(name: NodeName): string {
+  return `shared-${name.split(' ')[1]}`;
+}
+
+function lineOf(command: readonly string[]): string {
+  return command.map(shellWord).join(' ');
+}

@@ -1,0 +1,113 @@
+/** Writes `events.ndjson` and `network.html` beside a report. */
+import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { formatNumber } from '@hearsay/common/number-format';
+import {
+  eventsFileName,
+  eventsFormat,
+  LabRun,
+  type RunHeader,
+} from '@hearsay/web/read/events-file';
+import { singleFile } from '@hearsay/web/single-file';
+import { PointCosts } from '../grade/point-costs.js';
+import type { RunEvent } from '../history/run-event.js';
+import type { Outcome, ScenarioReport } from '../run/outcome.js';
+import { evidenceOf, sampleEvenly, selectEvents } from './event-selection.js';
+import { truncate } from './event-text.js';
+import type { ItemView } from './grade-view.js';
+import { networkEventsOf, type TranslatedEvent } from './network-events.js';
+import { networkPageName, sawCharactersMax } from './page-scenario.js';
+
+/** Of a scenario: copies of messages, liveness requests, log lines that change nothing. */
+const routineEventsMax = 1_500;
+
+/** Throws if a file cannot be written. @param items of the rubric; empty without one. */
+export function writeNetworkPage(
+  subject: string,
+  reports: readonly ScenarioReport[],
+  folder: string,
+  items: readonly ItemView[],
+): void {
+  if (reports.length === 0) return;
+  const file = openSync(join(folder, eventsFileName), 'w');
+  const runs: LabRun[] = [];
+  try {
+    for (const report of reports) {
+      const { events, notes } = eventsOf(report);
+      const header = { ...headerOf(subject, report, events, items), notes };
+      const lines = [header, ...events.map(({ source: _, ...event }) => event)];
+      writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+      const run = new LabRun(header);
+      for (const event of events) run.add(event);
+      runs.push(run);
+    }
+  } finally {
+    closeSync(file);
+  }
+  const page = singleFile(subject, runs);
+  if (!page.ok) throw new Error(page.error);
+  writeFileSync(join(folder, networkPageName), page.value.html);
+}
+
+/** A class of hundreds would fill the disk with routine events, so only a sample of them is kept. */
+function eventsOf(report: ScenarioReport): { events: TranslatedEvent[]; notes: string[] } {
+  const all = networkEventsOf(selectEvents(report, Number.POSITIVE_INFINITY).events);
+  const evidence = evidenceOf(report);
+  const isRoutine = ({ kind, source }: TranslatedEvent) =>
+    kind === 'other' && !evidence.has(source as RunEvent);
+  const sample = new Set(sampleEvenly(all.filter(isRoutine), routineEventsMax));
+  const events = all.filter((event) => !isRoutine(event) || sample.has(event));
+  // An attempt that was to be repeated, or a program that did not start.
+  const notes =
+    report.events.length === 0
+      ? ['The map is incomplete: this run has no events but its evidence.']
+      : [];
+  if (events.length < all.length)
+    notes.push(
+      `Left out: ${formatNumber(all.length - events.length)} routine lines, which do not change the map.`,
+    );
+  if (report.factsLeftOut > 0) {
+    notes.push(`The last ${formatNumber(report.factsLeftOut)} events were too many to keep.`);
+    const { atMs = 0 } =
+      report.events.findLast(({ kind }) => kind === 'said' || kind === 'logged') ?? {};
+    for (const node of new Set(all.filter(({ kind }) => kind === 'start').map(({ node }) => node)))
+      events.push({ atMs, node, kind: 'gap', place: `later events of ${node} are left out` });
+  }
+  return { events: events.sort((a, b) => a.atMs - b.atMs), notes };
+}
+
+function headerOf(
+  subject: string,
+  { id, title, folder, tookMs, outcomes }: ScenarioReport,
+  events: readonly TranslatedEvent[],
+  items: readonly ItemView[],
+): Omit<RunHeader, 'notes'> {
+  const costs = new PointCosts(items);
+  const numbers = new Map(events.map(({ source }, index) => [source, index + 1]));
+  return {
+    ...eventsFormat,
+    run: id,
+    title,
+    subject,
+    folder: basename(folder),
+    endMs: Math.round(tookMs),
+    verdicts: outcomes.map((outcome) => ({
+      name: outcome.name,
+      verdict: outcome.verdict,
+      expected: outcome.expected,
+      saw: truncate(outcome.saw, sawCharactersMax),
+      points: pointsOf(id, outcome, items),
+      isFree: items.length > 0 && costs.isFree(id, outcome),
+      evidence: outcome.evidence.map((event) => numbers.get(event) as number),
+    })),
+  };
+}
+
+/** `0 of 10 points for “Seeds remove dead peers”`, for each item that needs the expectation. */
+function pointsOf(id: string, { name }: Outcome, items: readonly ItemView[]): string | undefined {
+  if (items.length === 0) return undefined;
+  const texts = items
+    .filter(({ shownBy, points }) => points > 0 && shownBy.includes(`${id}/${name}`))
+    .map((item) => `${item.pointsText} points for “${item.item}”`);
+  return texts.length === 0 ? 'No points depend on this.' : texts.join('; ');
+}

@@ -1,0 +1,134 @@
+/**
+ * Shows on the report's page what the lab did before an expectation was judged, and how a student
+ * can repeat it at home.
+ */
+import { existsSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { html, Markup } from '@hearsay/common/html';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { formatNames } from '../judge/check-helpers.js';
+import type { Adapter } from '../program/adapters/adapter.js';
+import type { Outcome, ScenarioReport } from '../run/outcome.js';
+import { atOwnIntervals, withOwnIntervals } from '../run/own-intervals.js';
+import { timingOf } from '../run/run-scenario.js';
+import type { NamedScenario } from '../run/scenario/load-scenarios.js';
+import { type HomeGuide, type HomeStep, homeGuideFor, type SourceChange } from './home-guide.js';
+import { describeSteps, playedStepsFor } from './played-steps.js';
+
+/** The program and the scenarios of a report. */
+export interface PlayedProgram {
+  readonly adapter: Adapter;
+  readonly scenarios: readonly NamedScenario[];
+}
+
+/** Looks up scenarios for the parts of a page. */
+export class Replay {
+  constructor(
+    private readonly program: PlayedProgram | undefined,
+    private readonly reports: readonly ScenarioReport[],
+  ) {}
+
+  /** What was done before an expectation was not met; undefined if nothing was, or if it was met. */
+  doneBefore(outcome: Outcome, id: string): string | undefined {
+    const found = outcome.verdict === 'pass' ? undefined : this.find(id);
+    if (found === undefined) return undefined;
+    const { scenario, report, timing } = found;
+    const played = playedStepsFor([outcome], scenario, report);
+    return played.length === 0 ? undefined : describeSteps(played, scenario, timing);
+  }
+
+  /** How to repeat the scenario until all of these outcomes can be seen. */
+  homeBlock(outcomes: readonly Outcome[], id: string): Markup | undefined {
+    const found = this.find(id);
+    if (found === undefined) return undefined;
+    const { adapter, scenario, report, timing } = found;
+    const played = playedStepsFor(outcomes, scenario, report);
+    if (played.length === 0) return undefined;
+    const guide = homeGuideFor(played, scenario, adapter, timing);
+    const isInProject = existsSync(join(projectFolder, `scenarios/${id}.yaml`));
+    if (!guide.ok && !isInProject) return undefined;
+    return html`<details class="home"><summary>See it at home (${id})</summary>
+${
+  guide.ok
+    ? [guideBlock(guide.value, adapter), logsBlock(guide.value, outcomes)]
+    : html`<p>Only the lab can repeat this, since ${guide.error}.</p>`
+}
+${isInProject && labBlock(id)}
+</details>`;
+  }
+
+  private find(id: string) {
+    const scenario = this.program?.scenarios.find((one) => one.id === id)?.scenario;
+    const report = this.reports.find((one) => one.id === id);
+    if (this.program === undefined || scenario === undefined || report === undefined) {
+      return undefined;
+    }
+    const { adapter } = this.program;
+    // A failure was confirmed by a second run, which leaves the program its own intervals.
+    const [playedAdapter, played] = basename(report.folder).startsWith(`${basename(id)}-again`)
+      ? [withOwnIntervals(adapter), atOwnIntervals(scenario)]
+      : [adapter, scenario];
+    const { timing } = timingOf(playedAdapter, played);
+    return { adapter: playedAdapter, scenario: played, report, timing };
+  }
+}
+
+function guideBlock({ changes, steps }: HomeGuide, { config }: Adapter): Markup {
+  const listsSeeds = steps.some(({ lines }) => lines.some((line) => line.startsWith('printf ')));
+  return html`<p>Open terminals in the folder of your program (on Windows in WSL), one for each box.
+${listsSeeds && html`The first box replaces <code>${config.file}</code>.`}</p>
+${changes.map(changeBlock)}
+<ol class="boxes">${steps.map(stepBlock)}</ol>`;
+}
+
+function changeBlock({ in: file, find, with: text, isPerNode }: SourceChange): Markup {
+  return html`<p>In <code>${file}</code>, replace</p>${linesBlock(find.split('\n'))}
+<p>by${isPerNode && ' (in the folder of each node, with its own port)'}</p>
+${linesBlock(text.split('\n'))}`;
+}
+
+function stepBlock({ where, lines, answers }: HomeStep): Markup {
+  const inputs = answers.map(({ after, type }) => {
+    const prompt = after === '' ? 'It asks nothing; type' : `When it asks “${after}”, type`;
+    return html`<p>${prompt} <code>${type}</code></p>`;
+  });
+  return html`<li><span>${where}</span><div>${linesBlock(lines)}${inputs}</div></li>`;
+}
+
+/** A click selects all lines, so that they can be copied. */
+function linesBlock(lines: readonly string[]): Markup {
+  return html`<pre>${lines.map((line, index) => [index > 0 && lineEnd, line])}</pre>`;
+}
+
+const lineEnd = new Markup('\n');
+
+/** The logs of the program to look into: those of the nodes that the evidence is about. */
+function logsBlock({ logs }: HomeGuide, outcomes: readonly Outcome[]): Markup {
+  const involved = new Set(
+    outcomes.flatMap(({ evidence }) =>
+      evidence.flatMap((event) => [
+        ...('node' in event ? [event.node] : []),
+        ...('from' in event && 'to' in event ? [event.from, event.to] : []),
+      ]),
+    ),
+  );
+  const chosen = logs.filter(({ nodes }) => nodes.some((node) => involved.has(node)));
+  const shown = chosen.length > 0 ? chosen : logs;
+  const places = shown.map(({ file, nodes }, index) => {
+    const names = formatNames(nodes);
+    const place =
+      file === 'stdout' ? `the output of ${names}` : html`<code>${file}</code> (${names})`;
+    return [index > 0 && ', ', place];
+  });
+  return html`<p>Then look into the logs of your program: ${places}.</p>`;
+}
+
+/** What the lab is, and the command with which a student lets it play the scenario. */
+function labBlock(id: string): Markup {
+  return html`<p>The lab is the test program that graded yours. The teaching staff has it, and also
+the adapter file, which tells it how to start your program. The lab repeats all of this scenario if
+you put your program and <code>adapter.yaml</code> into <code>../mine</code> and type this in the
+folder of the lab:</p>
+${linesBlock([`npx --no-install lab run scenarios/${id}.yaml --submission ../mine`])}
+<p>The logs of your program are then in <code>runs/latest</code>, in a folder for each node.</p>`;
+}

@@ -1,0 +1,167 @@
+/**
+ * Writes a report as one HTML page: the points, then each item with what was expected, what was
+ * seen and the evidence, then a diagram of each scenario. The page loads nothing from other servers
+ * and its Content-Security-Policy forbids scripts, so that no text of a submission can run even if
+ * it became markup.
+ */
+
+import { type Content, html, type Markup } from '@hearsay/common/html';
+import { formatSeconds } from '@hearsay/common/number-format';
+import { pluralize } from '@hearsay/common/pluralize';
+import type { Grade } from '../grade/grade.js';
+import { durationOf, formatPoints } from '../grade/points.js';
+import type { Verdict } from '../judge/check.js';
+import { type ScenarioReport, verdictOfAll } from '../run/outcome.js';
+import { type GradeView, gradeView, type ItemView } from './grade-view.js';
+import type { PlayedProgram } from './page-replay.js';
+import { outcomeBlock, scenarioBlock, verdictBadge } from './page-scenario.js';
+import { style } from './page-style.js';
+
+const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
+
+const introduction = html`<p class="soft">Each scenario started the programs
+anew. In the diagrams, time runs to the right. All connections led through the lab, so each program
+knew the others by different addresses; names in brackets say which node an address belongs
+to. Each time is a link to that moment in network.html, if that file lies beside this one.</p>`;
+
+/** The page of a graded submission. @param program how it was run, to say how to repeat that. */
+export function gradePage(grade: Grade, program?: PlayedProgram): string {
+  const view = gradeView(grade, program);
+  const { submission, rubric, earned, lost, open, items, scored, reports, notGraded } = view;
+  const advice = items.filter(({ points }) => points === 0);
+  const idOf = (item: ItemView): string => `item-${items.indexOf(item) + 1}`;
+  const blockOf = (item: ItemView): Markup => itemBlock(item, idOf(item), view);
+  return pageOf(submission, [
+    html`<header><div><p class="soft">${rubric}</p><h1>${submission}</h1></div>
+<p class="total">${totalOf(view)}</p></header>`,
+    barOf(
+      scored.map((item) => ({
+        verdict: item.verdict,
+        weight: item.points,
+        earnedShare: item.label === 'part' ? item.earned / item.points : undefined,
+        id: idOf(item),
+        title: `${item.title}: ${item.pointsText}`,
+      })),
+    ),
+    html`<p class="sums"><span class="pass"><b>${formatPoints(earned)}</b> earned</span>
+<span class="fail"><b>${formatPoints(lost)}</b> lost</span>
+${open > 0 && html`<span class="unknown"><b>${formatPoints(open)}</b> open: staff decides</span>`}
+${runTimeText(reports)}</p>`,
+    notGraded.length > 0 &&
+      html`<ol class="log">${notGraded.map((line) => html`<li>${line}</li>`)}</ol>`,
+    html`<h2>Requirements</h2>`,
+    scored.map(blockOf),
+    advice.length > 0 && html`<h2>Advice</h2><p class="soft">No points depend on this.</p>`,
+    advice.map(blockOf),
+    html`<h2>What happened</h2>${introduction}`,
+    reports.map((report) => scenarioBlock(report, view.costs)),
+  ]);
+}
+
+function totalOf({ score, possible }: GradeView): Markup {
+  if (score === undefined) return html`<b>no grade</b> yet`;
+  return html`<b>${formatPoints(score)}</b> of ${formatPoints(possible)} points`;
+}
+
+/** The page of scenarios that were run without a rubric. */
+export function runPage(name: string, reports: readonly ScenarioReport[]): string {
+  const verdicts = reports.flatMap(({ outcomes }) => outcomes.map(({ verdict }) => verdict));
+  const count = (wanted: Verdict): number => verdicts.filter((one) => one === wanted).length;
+  return pageOf(name, [
+    html`<header><div><p class="soft">Scenarios</p><h1>${name}</h1></div>
+<p class="total"><b>${count('pass')}</b> of ${pluralize(verdicts.length, 'expectation')} met</p>
+</header>`,
+    barOf(
+      reports.map(({ id, title, outcomes }) => {
+        const verdict = verdictOfAll(outcomes.map((outcome) => outcome.verdict));
+        return { verdict, weight: outcomes.length, id, title };
+      }),
+    ),
+    html`<p class="sums"><span class="pass"><b>${count('pass')}</b> met</span>
+<span class="fail"><b>${count('fail')}</b> not met</span>
+<span class="unknown"><b>${count('unknown')}</b> open</span> ${runTimeText(reports)}</p>`,
+    html`<h2>What happened</h2>${introduction}`,
+    reports.map((report) => scenarioBlock(report, undefined, reports.length === 1)),
+  ]);
+}
+
+/** A whole page. @param styles its style sheet (default: that of the reports). */
+export function pageOf(title: string, body: Content, styles: Content = style): string {
+  const page = html`<!doctype html>
+<html lang="en"><head><meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${policy}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<title>${title}</title><style>${styles}</style></head>
+<body><main>
+${body}
+</main></body></html>
+`;
+  return page.text;
+}
+
+/**
+ * A segment of the bar, which links to its item. A browser opens a closed item only if the target
+ * is inside, so the item's body has the ID.
+ */
+interface BarSegment {
+  readonly verdict: Verdict;
+  readonly weight: number;
+  /** Between 0 and 1, if only a part of the points is earned. */
+  readonly earnedShare?: number | undefined;
+  readonly id: string;
+  readonly title: string;
+}
+
+function barOf(segments: readonly BarSegment[]): Markup {
+  return html`<nav class="bar" aria-label="All parts">${segments.map(
+    ({ verdict, weight, earnedShare, id, title }) =>
+      html`<a class="${verdict}" style="flex:${weight} 1 0${partlyFilled(earnedShare)}"
+ href="#${id}" title="${title}"
+ aria-label="${title}"></a>`,
+  )}</nav>`;
+}
+
+/** Two colours for a segment, as wide as its earned and lost points. */
+function partlyFilled(earnedShare: number | undefined): Content {
+  if (earnedShare === undefined) return undefined;
+  const end = `${Math.round(100 * earnedShare)}%`;
+  return `;background:linear-gradient(90deg,var(--pass) ${end},var(--fail) ${end})`;
+}
+
+function runTimeText(reports: readonly ScenarioReport[]): Markup {
+  const began = new Date(Math.min(...reports.map(({ beganWallMs }) => beganWallMs)));
+  const time = reports.length > 0 && `${began.toISOString().slice(0, 16).replace('T', ' ')} UTC, `;
+  const text = `${pluralize(reports.length, 'scenario')} in ${formatSeconds(durationOf(reports))}`;
+  return html`<span class="soft">${time}${text}</span>`;
+}
+
+function itemBlock(item: ItemView, id: string, { replay, costs }: GradeView): Markup {
+  const { title, verdict, label, points, pointsText, staffNote, uncheckedNote, outcomes } = item;
+  const tone = points === 0 && verdict !== 'pass' ? 'advice' : verdict;
+  const unmet = outcomes.filter((outcome) => outcome.verdict !== 'pass');
+  const scenarios = [...new Set(unmet.map(({ scenario }) => scenario))];
+  return html`<details class="${tone}"${item.explanation !== '' && html` open`}>
+<summary>${verdictBadge(tone, label)}<h3>${title}</h3>
+<span class="points">${pointsText}</span></summary>
+<div class="body" id="${id}">
+${staffNote && html`<p class="outcome">${staffNote}</p>`}
+${outcomes.map((outcome) => {
+  const { scenario } = outcome;
+  const done = replay.doneBefore(outcome, scenario);
+  return outcomeBlock(outcome, scenario, {
+    isApart: true,
+    done,
+    isFree: costs.isFree(scenario, outcome),
+  });
+})}
+${scenarios.map((scenario) =>
+  replay.homeBlock(
+    unmet.filter((outcome) => outcome.scenario === scenario),
+    scenario,
+  ),
+)}
+${uncheckedNote && html`<p class="outcome">${uncheckedNote}</p>`}
+</div></details>
+`;
+}

@@ -1,0 +1,225 @@
+/**
+ * Says in plain words what the lab did in a scenario before an expectation was judged: `3 seeds and
+ * 5 peers were started; peer 2 was killed after 12.0 s`. The times are those of the recorded
+ * events, so they match the log lines of the report.
+ */
+
+import { formatSeconds } from '@hearsay/common/number-format';
+import { pluralize } from '@hearsay/common/pluralize';
+import type { NodeName, RunEvent } from '../history/run-event.js';
+import type { Timing } from '../history/run-history.js';
+import { formatNames } from '../judge/check-helpers.js';
+import { checks } from '../judge/check-registry.js';
+import { durationMs } from '../program/adapters/duration.js';
+import type { Outcome, ScenarioReport } from '../run/outcome.js';
+import {
+  type NodeCounts,
+  type NodeSelection,
+  nodeNamesOf,
+} from '../run/scenario/node-selection.js';
+import type { Action, Scenario, Step } from '../run/scenario/scenario.js';
+
+/** An action of a scenario that was carried out. */
+export interface PlayedStep {
+  readonly step: Step;
+  /** The nodes that it is about. */
+  readonly nodes: readonly NodeName[];
+  /** When it began and ended, in milliseconds since the scenario began, if that was recorded. */
+  readonly span: { readonly fromMs: number; readonly toMs: number } | undefined;
+}
+
+/** Actions that only observe. */
+const observations: readonly Action[] = ['wait', 'wait-for', 'expect', 'ask'];
+
+/** The events by which an action is recognized, for those that are recorded. */
+const traces: Readonly<Partial<Record<Action, readonly RunEvent['kind'][]>>> = {
+  start: ['started', 'listening'],
+  restart: ['started', 'listening'],
+  say: ['typed'],
+  fetch: ['typed'],
+  kill: ['ended'],
+  stop: ['stopped'],
+  continue: ['continued'],
+};
+
+/** The actions before the last of these outcomes was judged, in order. */
+export function playedStepsFor(
+  outcomes: readonly Outcome[],
+  { network, steps }: Scenario,
+  report: ScenarioReport,
+): PlayedStep[] {
+  const counts = nodeCountsOf(network);
+  const end = Math.max(...outcomes.map((outcome) => judgedAfter(outcome, steps)));
+  let sinceMs = 0;
+  const played = steps.slice(0, end).flatMap((step): PlayedStep[] => {
+    const action = actionOf(step);
+    if (action === undefined || observations.includes(action)) return [];
+    const nodes = nodesOf(step, action, counts);
+    const times = report.events.flatMap((event) =>
+      'node' in event &&
+      event.atMs >= sinceMs &&
+      traces[action]?.includes(event.kind) === true &&
+      nodes.includes(event.node)
+        ? { node: event.node, kind: event.kind, atMs: event.atMs }
+        : [],
+    );
+    // A node can be started or killed again later.
+    const first = times.filter(
+      ({ node, kind }, index) =>
+        times.findIndex((one) => one.node === node && one.kind === kind) === index,
+    );
+    if (first.length === 0) return [{ step, nodes, span: undefined }];
+    const span = {
+      fromMs: Math.min(...first.map(({ atMs }) => atMs)),
+      toMs: Math.max(...first.map(({ atMs }) => atMs)),
+    };
+    sinceMs = span.toMs;
+    return [{ step, nodes, span }];
+  });
+  // A scenario that ended early has left out its last steps.
+  const isCutShort = report.outcomes.some(({ isUnseen }) => isUnseen === true);
+  const last = played.findLastIndex(({ span }) => span !== undefined);
+  return isCutShort ? played.slice(0, last + 1) : played;
+}
+
+/** Number of steps before a verdict: all of them if the expectation must hold until the end. */
+function judgedAfter({ name, check }: Outcome, steps: readonly Step[]): number {
+  const at = steps.findIndex((step) => step.expect !== undefined && nameOf(step) === name);
+  const isAwaited = checks[check].holds === 'once';
+  return isAwaited && at >= 0 ? at : steps.length;
+}
+
+function nameOf({ name, expect }: Step): string | undefined {
+  return name ?? expect;
+}
+
+/** Number of nodes in a network; guests have no number until they are invited. */
+export function nodeCountsOf({ seeds, peers }: Scenario['network']): NodeCounts {
+  return { seed: seeds, peer: peers, guest: 0 };
+}
+
+/** The action of a step. */
+function actionOf(step: Step): Action | undefined {
+  const actions = [...observations, ...otherActions] as Action[];
+  return actions.find((action) => step[action] !== undefined);
+}
+
+const otherActions = [
+  ...(['start', 'say', 'fetch', 'kill', 'stop', 'continue', 'restart'] as const),
+  ...(['cut', 'slow', 'lossy', 'heal', 'invite', 'send'] as const),
+] satisfies Action[];
+
+const firstPeer: NodeSelection = [{ role: 'peer', from: 1, to: 1 }];
+const firstGuest: NodeSelection = [{ role: 'guest', from: 1, to: 1 }];
+
+function nodesOf(step: Step, action: Action, counts: NodeCounts): NodeName[] {
+  const typedAt = step.at ?? firstPeer;
+  const selections: Partial<Record<Action, NodeSelection | undefined>> = {
+    start: step.start,
+    restart: step.restart,
+    kill: step.kill,
+    stop: step.stop,
+    continue: step.continue,
+    invite: step.invite,
+    say: typedAt,
+    fetch: typedAt,
+    send: step.by ?? firstGuest,
+  };
+  return nodeNamesOf(selections[action] ?? [], counts);
+}
+
+/** All steps as one text, without a full stop. */
+export function describeSteps(
+  played: readonly PlayedStep[],
+  { network }: Scenario,
+  timing: Timing,
+): string {
+  const counts = nodeCountsOf(network);
+  const groups = (pair: readonly NodeSelection[] | undefined = []): string => {
+    const [one = [], other = []] = pair.map((selection) => nodeNamesOf(selection, counts));
+    const isPair = one.length === 1 && other.length === 1;
+    const sides = [formatNames(one), formatNames(other)];
+    return isPair ? sides.join(' and ') : `${sides.join(' on one side and ')} on the other`;
+  };
+  const texts = played.map(({ step, nodes, span }, index) => {
+    const text = textOf(step, nodes, groups, timing);
+    return span === undefined || index === 0 ? text : `${text} after ${formatSeconds(span.fromMs)}`;
+  });
+  return [...settingOf(network), ...texts].join('; ');
+}
+
+/** What a network has besides its nodes. */
+function settingOf({ links, files, classic, seeds, ...network }: Scenario['network']): string[] {
+  const counts = { seed: seeds, peer: network.peers, guest: 0 };
+  const namesOf = (selection: NodeSelection) => formatNames(nodeNamesOf(selection, counts));
+  const pairs = links.map((pair) => pair.join('-')).join(', ');
+  return [
+    ...(network['guest-seeds'] ? [`the lab played ${pluralize(seeds, 'seed')} itself`] : []),
+    ...(links.length > 0 ? [`the peers were linked as ${pairs}`] : []),
+    ...(classic === undefined ? [] : [`${namesOf(classic)} ran a program of the lab`]),
+    ...files.map(({ name, at }) => `${namesOf(at)} had the file ${name}`),
+  ];
+}
+
+function textOf(
+  step: Step,
+  nodes: readonly NodeName[],
+  groups: (pair: readonly NodeSelection[] | undefined) => string,
+  timing: Timing,
+): string {
+  const names = formatNames(nodes);
+  const were = nodes.length === 1 ? 'was' : 'were';
+  const between = step.between === undefined ? '' : ` between ${groups(step.between)}`;
+  if (step.start) return `${countedNames(nodes)} ${were} started`;
+  if (step.restart) {
+    const renewed = { address: ' at a new address', folder: ' in an empty folder' } as const;
+    return `${names} ${were} started again${step.new === undefined ? '' : renewed[step.new]}`;
+  }
+  if (step.kill) return `${names} ${were} killed`;
+  if (step.stop) return `${names} ${were} suspended`;
+  if (step.continue) return `${names} ${were} resumed`;
+  if (step.say) return `“${step.say}” was typed at ${names}`;
+  if (step.fetch) return `${names} ${were} told to fetch ${step.fetch}`;
+  if (step.cut) return `all connections between ${groups(step.cut)} were cut`;
+  if (step.heal) return `the connections${between} were restored`;
+  if (step.slow) return `all traffic${between} was delayed by ${durationMs(step.slow, timing)} ms`;
+  if (step.lossy) return `${Math.round(step.lossy * 100)} % of the traffic${between} was lost`;
+  if (step.invite) return `the lab's ${names} joined${mannerTexts[step.manner ?? 'good']}`;
+  const times = step.count === undefined || step.count === 1 ? '' : `, ${step.count} times`;
+  const about = formatNames(nodeNamesOf(step.about ?? [], { seed: 0, peer: 0, guest: 0 }));
+  const sent = sentTexts[step.send ?? 'gossip'](step.file ?? about);
+  return `the lab's ${names} ${sent}${times}`;
+}
+
+const mannerTexts: Readonly<Record<NonNullable<Step['manner']>, string>> = {
+  good: '',
+  refusing: ' and refused all connection requests',
+  mute: ' and answered no liveness requests',
+  registering: ' by registering with the seeds',
+};
+
+/** @param what the nodes or the file that it is about. */
+const sentTexts: Readonly<Record<NonNullable<Step['send']>, (what: string) => string>> = {
+  gossip: () => 'sent a gossip message',
+  glued: () => 'sent two gossip messages in one piece',
+  halved: () => 'sent a gossip message in two pieces',
+  garbage: () => 'sent random bytes',
+  silence: () => 'opened a connection and sent nothing',
+  flood: () => 'sent gossip messages at full speed',
+  'dead-report': (what) => `reported ${what} as dead`,
+  'hang-up': () => 'registered and closed the connection',
+  ping: () => 'sent a liveness request',
+  getpeerlist: () => 'asked for the known peers',
+  search: (what) => `searched for the file ${what}`,
+  getfile: (what) => `requested the file ${what}`,
+};
+
+/** `3 seeds and 5 peers`; a single node has its name. */
+function countedNames(nodes: readonly NodeName[]): string {
+  const groups = ['seed', 'peer'].flatMap((role) => {
+    const own = nodes.filter((name) => name.startsWith(role));
+    if (own.length === 0) return [];
+    return own.length === 1 ? (own[0] as NodeName) : pluralize(own.length, role);
+  });
+  return groups.join(' and ');
+}

@@ -1,0 +1,167 @@
+/**
+ * The terminal output of scenarios: a line for each scenario and its expectations, then each
+ * failure with what was expected, what was seen and the evidence. On a terminal the lines fit its
+ * width; in a pipe they are not wrapped or coloured, so that they can be searched.
+ */
+
+import { relative } from 'node:path';
+import { formatSeconds } from '@hearsay/common/number-format';
+import { pluralize } from '@hearsay/common/pluralize';
+import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
+import { type Colors, colorsFor } from '@hearsay/runtime/cli/colors';
+import { clip, printable, widthOf } from '@hearsay/runtime/cli/printable';
+import type { LineStream } from '@hearsay/runtime/cli/progress-line';
+import { wrap } from '@hearsay/runtime/cli/wrap';
+import type { Verdict } from '../judge/check.js';
+import { isOverloaded } from '../run/host-load.js';
+import {
+  type Outcome,
+  type ScenarioReport,
+  verdictOfAll,
+  wasNeverChecked,
+} from '../run/outcome.js';
+import { formatEvent, truncate } from './event-text.js';
+
+/** A verdict in four letters. */
+export const verdictLabels: Readonly<Record<Verdict, string>> = {
+  pass: 'PASS',
+  fail: 'FAIL',
+  unknown: 'OPEN',
+};
+
+/** The width of a terminal that does not report one. */
+const columnsAssumed = 80;
+/** Characters of an evidence line on the terminal; the report has the whole line. */
+const evidenceCharactersMax = 400;
+
+/**
+ * Width and colour for a stream: those of the terminal, or endless lines without colour for a pipe.
+ */
+export function terminalStyleOf(
+  out: Omit<LineStream, 'write'>,
+  env: NodeJS.ProcessEnv,
+): TerminalStyle {
+  const columns = out.isTTY === true ? out.columns || columnsAssumed : Number.POSITIVE_INFINITY;
+  return { columns, colors: colorsFor(out, env) };
+}
+
+/** Colours a text by a verdict. */
+export function colorize(text: string, verdict: Verdict, colors: Colors): string {
+  return { pass: colors.green, fail: colors.red, unknown: colors.yellow }[verdict](text);
+}
+
+/** A scenario that has just ended: its name, and its expectations grouped by verdict. */
+export function scenarioLines(
+  report: ScenarioReport,
+  { columns, colors }: TerminalStyle,
+): string[] {
+  const { id, title, outcomes, notes, tookMs } = report;
+  const verdict = verdictOfAll(outcomes.map((outcome) => outcome.verdict));
+  const time = `  ${formatSeconds(tookMs)}`;
+  const head = `${verdictLabels[verdict]}  ${id}`;
+  const about = clip(`  ${title}`, Math.max(0, columns - widthOf(head) - time.length));
+  const passed = outcomes.filter((outcome) => outcome.verdict === 'pass').map(({ name }) => name);
+  const others = outcomes.filter((outcome) => outcome.verdict !== 'pass');
+  const below = (text: string, first: string): string[] => wrap(printable(text), columns, first);
+  return [
+    `${colorize(verdictLabels[verdict], verdict, colors)}  ${colors.bold(id)}${about}${colors.dim(time)}`,
+    ...(passed.length === 0 ? [] : below(passed.join(', '), '      met: ')).map(colors.dim),
+    ...byReason(others).flatMap(({ names, saw, verdict: one }) => {
+      const text = `${names.join(', ')}: ${saw}`;
+      const [first = '', ...more] = below(text, `      ${verdictLabels[one]}  `);
+      return [
+        first.replace(verdictLabels[one], colorize(verdictLabels[one], one, colors)),
+        ...more,
+      ];
+    }),
+    ...notes
+      .filter((note) => !others.some(({ saw }) => saw === note))
+      .flatMap((note) => below(note, '      note: '))
+      .map(colors.dim),
+  ];
+}
+
+interface Reason extends Pick<Outcome, 'verdict' | 'saw'> {
+  /** The expectations that have this result. */
+  readonly names: string[];
+}
+
+/** Results with the same sentence, as of a program that did not start, are one. */
+function byReason(outcomes: readonly Outcome[]): Reason[] {
+  const reasons: Reason[] = [];
+  for (const { name, verdict, saw } of outcomes) {
+    const same = reasons.find((one) => one.verdict === verdict && one.saw === saw);
+    if (same === undefined) reasons.push({ names: [name], verdict, saw });
+    else same.names.push(name);
+  }
+  return reasons;
+}
+
+/**
+ * All expectations that were not met or are open, failures first, each with its evidence.
+ * {@link scenarioLines} has said why others were never checked.
+ */
+export function failureLines(reports: readonly ScenarioReport[], style: TerminalStyle): string[] {
+  const all = reports.flatMap((report) =>
+    report.outcomes
+      .filter((outcome) => !wasNeverChecked(report, outcome))
+      .map((outcome) => ({ report, outcome })),
+  );
+  return (['fail', 'unknown'] as const).flatMap((verdict) =>
+    all
+      .filter(({ outcome }) => outcome.verdict === verdict)
+      .flatMap(({ report, outcome }) => ['', ...detailLines(report, outcome, style)]),
+  );
+}
+
+function detailLines(report: ScenarioReport, outcome: Outcome, style: TerminalStyle): string[] {
+  const { columns, colors } = style;
+  const { verdict, name, rule, expected, saw, evidence } = outcome;
+  // If an overload has left a failure open, the sentence says so already.
+  const isBusy =
+    verdict === 'unknown' && isOverloaded(report.strain) && !saw.includes('too busy to tell');
+  const [first = '', ...more] = wrap(
+    `${report.id}/${name}${rule === undefined ? '' : ` (${rule})`}`,
+    columns,
+    '      ',
+  );
+  const events = evidence.map((event) => truncate(formatEvent(event), evidenceCharactersMax));
+  const hasLogLine = evidence.some(({ kind }) => kind === 'logged');
+  return [
+    `${colorize(verdictLabels[verdict], verdict, colors)}  ${colors.bold(first.trimStart())}`,
+    ...more.map(colors.bold),
+    ...wrap(printable(expected), columns, '  expected  '),
+    ...wrap(printable(saw), columns, '  saw       '),
+    ...(isBusy ? wrap('the machine was too busy to tell', columns, '  besides   ') : []),
+    ...(hasLogLine ? wrap(relative('', report.folder), columns, '  logs in   ') : []),
+    ...events.flatMap((event, index) =>
+      wrap(printable(event), columns, index === 0 ? '  evidence  ' : '            '),
+    ),
+  ];
+}
+
+/** The end of a run: how many expectations were met, and how long it took. */
+export function summaryLines(
+  reports: readonly ScenarioReport[],
+  tookMs: number,
+  { columns, colors }: TerminalStyle,
+): string[] {
+  const verdicts = reports.flatMap(({ outcomes }) => outcomes.map(({ verdict }) => verdict));
+  const count = (wanted: Verdict): number => verdicts.filter((one) => one === wanted).length;
+  const outcomes = reports.flatMap((report) => report.outcomes);
+  const points = (of: readonly Outcome[]): number => of.reduce((sum, one) => sum + one.points, 0);
+  const earned = points(outcomes.filter(({ verdict }) => verdict === 'pass'));
+  const parts = [
+    `${count('pass')} of ${pluralize(verdicts.length, 'expectation')} met`,
+    // Without a rubric each expectation is worth one point, so the points would only repeat the
+    // count.
+    ...(outcomes.every((outcome) => outcome.points === 1)
+      ? []
+      : [`${earned} of ${pluralize(points(outcomes), 'point')}`]),
+    ...(count('fail') === 0 ? [] : [`${count('fail')} failed`]),
+    ...(count('unknown') === 0 ? [] : [`${count('unknown')} open`]),
+    ...[pluralize(reports.length, 'scenario'), formatSeconds(tookMs)],
+  ];
+  const lines = wrap(parts.join(' · '), columns);
+  return lines.map((line) => colorize(line, verdictOfAll(verdicts), colors));
+}

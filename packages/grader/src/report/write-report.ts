@@ -1,0 +1,122 @@
+/** Writes the files of a report into the folder of its run. */
+import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { formatSeconds } from '@hearsay/common/number-format';
+import { failure, type Result, success } from '@hearsay/common/result';
+import type { Grade } from '../grade/grade.js';
+import type { RunEvent } from '../history/run-event.js';
+import type { ScenarioReport } from '../run/outcome.js';
+import { classroom50Results } from './classroom50.js';
+import { evidenceOf, selectEvents } from './event-selection.js';
+import { eventTextOf, joinEventText, truncate } from './event-text.js';
+import { classroomResults } from './github-classroom.js';
+import { type GradeView, gradeView } from './grade-view.js';
+import { gradescopeResults } from './gradescope.js';
+import { junitXml } from './junit.js';
+import { writeNetworkPage } from './network-page.js';
+import { gradePage, runPage } from './page.js';
+import type { PlayedProgram } from './page-replay.js';
+
+/** The page for people; the other files are for programs. */
+const pageName = 'report.html';
+
+/**
+ * Writes the whole report of a graded submission.
+ *
+ * @param program how it was run, to say how to repeat that. @returns the path of the page, or why
+ * it could not be written.
+ */
+export function writeGrade(
+  grade: Grade,
+  folder: string,
+  program?: PlayedProgram,
+): Result<string, string> {
+  const view = gradeView(grade, program);
+  const classroom50 = classroom50Results(view, process.env);
+  return writeFiles(folder, view, {
+    ...(classroom50 && { 'classroom50.json': jsonText(classroom50) }),
+    [pageName]: gradePage(grade, program),
+    'results.json': jsonText(gradescopeResults(view)),
+    'classroom.json': jsonText(classroomResults(view)),
+    'junit.xml': junitXml(view.submission, view.reports, view),
+  });
+}
+
+/** Writes the report of scenarios without a rubric. @returns as {@link writeGrade}. */
+export function writeRun(
+  name: string,
+  reports: readonly ScenarioReport[],
+  folder: string,
+): Result<string, string> {
+  return writeFiles(
+    folder,
+    { submission: name, reports, items: [] },
+    {
+      [pageName]: runPage(name, reports),
+      'junit.xml': junitXml(name, reports),
+    },
+  );
+}
+
+function writeFiles(
+  folder: string,
+  { submission, reports, items }: Pick<GradeView, 'submission' | 'reports' | 'items'>,
+  files: Readonly<Record<string, string>>,
+): Result<string, string> {
+  try {
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+    // Write one scenario at a time, so that the whole text is never in memory.
+    const timeline = openSync(join(folder, 'timeline.txt'), 'w');
+    try {
+      for (const text of timelineTexts(reports)) writeFileSync(timeline, text);
+    } finally {
+      closeSync(timeline);
+    }
+    writeNetworkPage(submission, reports, folder, items);
+  } catch (error) {
+    return failure(`the report could not be written: ${(error as Error).message}`);
+  }
+  return success(join(folder, pageName));
+}
+
+function jsonText(value: unknown): string {
+  return `${JSON.stringify(value, undefined, 2)}\n`;
+}
+
+/**
+ * Lines of one scenario. Usual scenarios have some thousands, but a program that floods could fill
+ * the disk: 25 scenarios with 10,000 lines of 150 characters take at most 40 MB.
+ */
+const linesMax = 10_000;
+/** Characters of a line, except for those that a verdict rests on. */
+const charactersMax = 300;
+
+/** The content of `timeline.txt`, in pieces. */
+function* timelineTexts(reports: readonly ScenarioReport[]): Generator<string> {
+  for (const report of reports) yield timelineOf(report);
+}
+
+/** The same for all events that were found in one log line. */
+function sourceOf(event: RunEvent): RunEvent | string {
+  return event.kind === 'logged' ? `${event.file}:${event.line}: ${event.text}` : event;
+}
+
+function timelineOf(report: ScenarioReport): string {
+  const { events, leftOut } = selectEvents(report, linesMax);
+  const evidence = new Set([...evidenceOf(report)].map(sourceOf));
+  const shown = new Set<RunEvent | string>();
+  const lines = events.flatMap((event) => {
+    const source = sourceOf(event);
+    if (shown.has(source)) return [];
+    shown.add(source);
+    const { time, ...parts } = eventTextOf(event);
+    const line = `${time.padStart(8)}  ${joinEventText(parts)}`;
+    return evidence.has(source) ? `${line}  ← evidence` : truncate(line, charactersMax);
+  });
+  const { id, title, tookMs, factsLeftOut } = report;
+  const head = [`== ${id}: ${escapeControlCharacters(title)} (${formatSeconds(tookMs)}) ==`];
+  const missing = leftOut + factsLeftOut;
+  if (missing > 0) head.push(`(${missing} more events are left out, most of them gossip)`);
+  return `${[...head, ...lines].join('\n')}\n\n`;
+}

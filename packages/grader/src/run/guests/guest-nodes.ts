@@ -1,0 +1,254 @@
+/**
+ * The nodes of a run that the lab plays itself: guest peers, guest seeds, and a client that asks
+ * the seeds for their lists. The proxy treats them like any other node.
+ */
+import { setTimeout as elapsed } from 'node:timers/promises';
+import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
+import type { Random } from '@hearsay/common/random';
+import type { EventRecorder } from '../../history/event-recorder.js';
+import type { MessageId, NodeName, RunEvent } from '../../history/run-event.js';
+import type { Adapter } from '../../program/adapters/adapter.js';
+import type { MessageCodec } from '../../program/adapters/message-codec.js';
+import { excerptOf } from '../../program/adapters/message-splitter.js';
+import { MessageWriter } from '../../program/adapters/message-writer.js';
+import type { ProxyNetwork } from '../proxy/proxy-network.js';
+import { type FileRequestKind, isFileRequestKind } from '../scenario/scenario.js';
+import { StepError } from '../scenario/step-error.js';
+import { AdversarialClient, type AdversarialMessage } from './adversarial-client.js';
+import { FileGuest } from './file-guest.js';
+import { GuestClient } from './guest-client.js';
+import { type GuestBehavior, GuestPeer, gossipIdOf } from './guest-peer.js';
+import { GuestSeed } from './guest-seed.js';
+import type { SharedFiles } from './shared-files.js';
+
+export interface GuestNodesOptions {
+  readonly codec: MessageCodec;
+  readonly examples: Adapter['examples'];
+  readonly ports: RunPorts;
+  readonly proxy: ProxyNetwork;
+  readonly recorder: EventRecorder;
+  readonly random: Random;
+  readonly files: SharedFiles;
+}
+
+export interface SendRequest {
+  readonly what: AdversarialMessage | FileRequestKind;
+  readonly count: number;
+  readonly to: readonly NodeName[];
+  readonly about: readonly NodeName[];
+  readonly file: string | undefined;
+}
+
+/** Name of the lab's own client. */
+export const labName = 'lab';
+/** For a guest to find a neighbor, and for a seed to send its list. */
+const answerTimeoutMs = 5_000;
+const pollIntervalMs = 20;
+
+interface GuestEntry {
+  readonly peer: GuestPeer;
+  readonly adversary: AdversarialClient;
+}
+
+/** Sent to the guest's neighbors. */
+const needsNeighbor: ReadonlySet<AdversarialMessage> = new Set([
+  'gossip',
+  'glued',
+  'halved',
+  'flood',
+]);
+
+export class GuestNodes {
+  private readonly peers = new Map<NodeName, GuestEntry>();
+  private readonly seeds: GuestSeed[] = [];
+  private readonly fileGuests = new Map<NodeName, FileGuest>();
+  private listsReceived = 0;
+  /** Guests whose ordinary messages were taken up. */
+  private readonly heardGuests = new Set<NodeName>();
+  private readonly client: GuestClient;
+  private readonly writer: MessageWriter;
+
+  constructor(private readonly options: GuestNodesOptions) {
+    const { codec, examples, proxy } = options;
+    const writer = new MessageWriter(codec, examples);
+    this.writer = writer;
+    proxy.onMessage = (from, { parsed, raw }) => {
+      const isGuest = from === labName || from.startsWith('guest');
+      if (!isGuest && parsed.kind !== 'other') writer.learn(parsed.kind, raw);
+    };
+    this.client = new GuestClient(codec, writer, (parsed) => {
+      if (parsed.kind === 'list') this.listsReceived += 1;
+    });
+  }
+
+  /** Why a guest could not answer a program; what the program did then is not its fault. */
+  get problem(): string | undefined {
+    const clients = [...this.seeds, ...[...this.peers.values()].map(({ peer }) => peer.client)];
+    return clients.find(({ problem }) => problem !== undefined)?.problem;
+  }
+
+  /** Each lists a different guest. */
+  async openSeeds(names: readonly NodeName[]): Promise<void> {
+    const { codec, ports } = this.options;
+    for (const [index, name] of names.entries()) {
+      const listed = `guest ${index + 1}`;
+      await this.getOrCreate(listed, 'good');
+      const at = await this.options.proxy.endpointFor(name, listed);
+      const seed = new GuestSeed(codec, this.writer, ports.addressOf(name), [at]);
+      this.seeds.push(seed);
+      await seed.listen(ports.addressOf(name));
+      await this.options.proxy.setListening(name, true);
+      this.options.recorder.add({ kind: 'listening', node: name });
+    }
+  }
+
+  /** Guests register with these seeds and ask these peers for a connection. */
+  async invite(
+    names: readonly NodeName[],
+    behavior: GuestBehavior,
+    seeds: readonly NodeName[],
+    peers: readonly NodeName[],
+  ): Promise<void> {
+    for (const name of names) {
+      const { peer } = await this.getOrCreate(name, behavior);
+      for (const seed of seeds) await peer.register(seed, await this.endpointFor(name, seed));
+      if (behavior === 'registering') continue;
+      await this.assertAnswered(peer, seeds);
+      if (behavior === 'refusing') continue;
+      for (const other of peers) await peer.requestConnection(await this.endpointFor(name, other));
+      // Some peers answer late or never; messages sent next should reach all that accept.
+      await waitFor(() => peer.neighborCount >= peers.length);
+    }
+  }
+
+  async send(names: readonly NodeName[], request: SendRequest): Promise<void> {
+    const { what, count, to, about } = request;
+    for (const name of names) {
+      if (isFileRequestKind(what)) {
+        await this.sendFileRequest(name, what, request);
+        continue;
+      }
+      const guest = this.peers.get(name);
+      if (guest === undefined) throw new StepError('lab', `${name} was not invited`);
+      if (needsNeighbor.has(what) && guest.peer.neighborCount === 0) {
+        throw new StepError('lab', `no peer accepted ${name}, so it could not send anything`);
+      }
+      if (needsNeighbor.has(what)) await this.assertHeard(name, guest.peer);
+      const targets = to.map(async (other) => ({
+        name: other,
+        address: await this.endpointFor(name, other),
+      }));
+      const reportedAddresses = about.map((other) => this.endpointFor(name, other));
+      await guest.adversary.send(what, {
+        count,
+        to: await Promise.all(targets),
+        about: await Promise.all(reportedAddresses),
+      });
+    }
+  }
+
+  /**
+   * If no seed answers, they may not know the guest's format, and then nothing can be judged. Some
+   * seeds send nothing if their list is empty.
+   */
+  private async assertAnswered(peer: GuestPeer, seeds: readonly NodeName[]): Promise<void> {
+    await waitFor(() => peer.answerCount >= seeds.length);
+    if (seeds.length === 0 || peer.answerCount > 0) return;
+    const text = excerptOf(peer.client.textFor('register', { sender: peer.address }));
+    throw new StepError('lab', `no seed answered the lab's guest: ${text}`);
+  }
+
+  /**
+   * Shows with an ordinary message that the peers listen to the guest, before they are judged by
+   * an unusual one.
+   */
+  private async assertHeard(name: NodeName, peer: GuestPeer): Promise<void> {
+    if (this.heardGuests.has(name)) return;
+    const { recorder } = this.options;
+    const text = peer.client.textFor('gossip', { sender: peer.address, number: 0 });
+    peer.markSeen(text);
+    const id = this.recordedIdOf(text);
+    await peer.sendToNeighbors([text]);
+    const isHeard = (event: RunEvent): boolean =>
+      (event.kind === 'logged' && event.id === id) ||
+      (event.kind === 'said' &&
+        event.from !== name &&
+        event.message.kind === 'gossip' &&
+        event.message.id === id);
+    if (id !== undefined && !(await waitFor(() => recorder.events.some(isHeard)))) {
+      const fix = `no peer took up an ordinary message of the lab's guest: ${excerptOf(text)}`;
+      throw new StepError('lab', fix);
+    }
+    this.heardGuests.add(name);
+  }
+
+  /** The proxy records a guest's own address, though the guest may announce another. */
+  private recordedIdOf(text: string): MessageId | undefined {
+    return gossipIdOf(this.options.codec, this.options.proxy.withOwnAddresses(text));
+  }
+
+  /** Clients for files need no invitation. */
+  private async sendFileRequest(
+    name: NodeName,
+    what: FileRequestKind,
+    { to, file = '', count }: SendRequest,
+  ) {
+    const { ports, files } = this.options;
+    let guest = this.fileGuests.get(name);
+    if (guest === undefined) {
+      guest = new FileGuest(ports.addressOf(name), (...fetched) =>
+        files.recordFetched(name, ...fetched),
+      );
+      this.fileGuests.set(name, guest);
+      if (!(await guest.open())) throw new Error(`the port of ${name} is in use`);
+    }
+    if (what === 'getfile') files.expectFile(name, file);
+    for (const other of to)
+      guest.sendRequests(what, await this.endpointFor(name, other), file, count);
+  }
+
+  /** The proxy records the answers. Throws if it is not known how the program asks. */
+  async askSeeds(seeds: readonly NodeName[]): Promise<void> {
+    const { codec, ports } = this.options;
+    const before = this.listsReceived;
+    for (const seed of seeds) {
+      const at = await this.endpointFor(labName, seed);
+      const socket = await this.client.dial(at, { from: 'seed', to: 'peer' });
+      const kind = codec.has('list-request') ? 'list-request' : 'register';
+      if (socket !== undefined) this.client.say(socket, kind, { sender: ports.addressOf(labName) });
+    }
+    await waitFor(() => this.listsReceived >= before + seeds.length);
+  }
+
+  close(): void {
+    this.client.close();
+    for (const { peer } of this.peers.values()) peer.close();
+    for (const seed of this.seeds) seed.close();
+    for (const client of this.fileGuests.values()) client.close();
+  }
+
+  private endpointFor(from: NodeName, target: NodeName) {
+    return this.options.proxy.endpointFor(from, target);
+  }
+
+  private async getOrCreate(name: NodeName, behavior: GuestBehavior): Promise<GuestEntry> {
+    const { codec, ports, proxy, recorder, random } = this.options;
+    const existing = this.peers.get(name);
+    if (existing !== undefined) return existing;
+    const peer = new GuestPeer(codec, this.writer, await proxy.advertisedAddressOf(name), behavior);
+    const adversary = new AdversarialClient(peer, random, (text) =>
+      recorder.add({ kind: 'offered', node: name, id: this.recordedIdOf(text) ?? text, text }),
+    );
+    this.peers.set(name, { peer, adversary });
+    await peer.listen(ports.addressOf(name));
+    await proxy.setListening(name, true);
+    recorder.add({ kind: 'listening', node: name });
+    return { peer, adversary };
+  }
+}
+
+async function waitFor(condition: () => boolean): Promise<boolean> {
+  const deadlineMs = performance.now() + answerTimeoutMs;
+  while (!condition() && performance.now() < deadlineMs) await elapsed(pollIntervalMs);
+  return condition();
+}

@@ -1,0 +1,354 @@
+/**
+ * A program of the submission, across restarts, with its log files. It runs one seed or peer, or
+ * all seeds at once.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as elapsed } from 'node:timers/promises';
+import { connectionPorts } from '@hearsay/cluster/ports/port-state';
+import type { Address, NodeRole } from '@hearsay/common/address';
+import { failure, type Result, success } from '@hearsay/common/result';
+import type { OutputLine } from '@hearsay/runtime/log/line-splitter';
+import type { EventRecorder } from '../history/event-recorder.js';
+import type { CpuLoad, NodeName } from '../history/run-event.js';
+import type { Adapter, ProgramConfig } from '../program/adapters/adapter.js';
+import { createInvocation, type Invocation } from '../program/adapters/invocation.js';
+import type { LogReader } from '../program/adapters/log-reader.js';
+import type { PlaceholderValues } from '../program/adapters/placeholders.js';
+import { programEnvironment } from '../program/sandbox/environment.js';
+import { callerVariable } from '../program/sandbox/fake-ping.js';
+import { resolveInterpreter } from '../program/sandbox/interpreter.js';
+import { type Readiness, waitUntilListening } from '../program/sandbox/listening-ports.js';
+import { LogFollower } from '../program/sandbox/log-follower.js';
+import { machineFaultIn, memoryKills, reportsPortInUse } from '../program/sandbox/machine-fault.js';
+import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import { SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
+import type { NodeFolders } from '../program/submission/node-folders.js';
+import { CrashMessage } from './crash-message.js';
+import type { SharedFiles } from './guests/shared-files.js';
+import { runnablePerCpu } from './host-load.js';
+import { sharesFiles } from './startup-addresses.js';
+
+/** Share of the start timeout to wait if the system does not show which ports are open. */
+const assumedStartShare = 0.2;
+
+/** Limit for extending the start timeout on a busy machine. */
+const startTimeoutFactorMax = 3;
+
+/** Shared by all nodes of a run. */
+export interface RunContext {
+  readonly adapter: Adapter;
+  readonly nodeFolders: NodeFolders;
+  readonly submission: string;
+  /** The folder of the run. */
+  readonly folder: string;
+  /** First entries of the programs' PATH. */
+  readonly paths: readonly string[];
+  readonly supervisor: ProcessSupervisor;
+  readonly recorder: EventRecorder;
+  readonly logReader: LogReader;
+  readonly files: SharedFiles;
+  /** Logs written by several programs, as `role name`. Each is read once. */
+  readonly sharedLogs: Set<string>;
+}
+
+export interface NodeSpec {
+  /** The first node, if the program runs several. */
+  readonly name: NodeName;
+  readonly names: readonly NodeName[];
+  readonly role: NodeRole;
+  readonly program: ProgramConfig;
+  readonly values: PlaceholderValues;
+  /** Empty if the program chooses its port. */
+  readonly ports: readonly number[];
+  /** The seeds as this node is to know them. */
+  readonly seeds: () => Promise<readonly Address[]>;
+  /** Placeholders with its own and other nodes' addresses, for the next start. */
+  readonly startupAddresses: () => Promise<PlaceholderValues>;
+  /** Called when the program listens, and with undefined when it has exited. */
+  readonly onListening: (at: readonly Address[] | undefined) => Promise<void>;
+}
+
+export class NodeUnderTest {
+  private program: SandboxedProgram | undefined;
+  private logFollower: LogFollower | undefined;
+  private hasListened = false;
+  private crashMessage = new CrashMessage();
+  /** The limit that the program was killed for. */
+  private exceededLimit: string | undefined;
+  private startCount = 0;
+  private skippedBytes = 0;
+  /** Whether the lab ended the current process. */
+  private wasEndedByLab = false;
+  /** Whether the scenario has ended. */
+  private isOver = false;
+  private memoryKillsBefore = 0;
+  /** What the machine lacked, if this ended the program. */
+  private fault: string | undefined;
+
+  constructor(
+    private readonly context: RunContext,
+    readonly spec: NodeSpec,
+  ) {}
+
+  get isRunning(): boolean {
+    return this.program !== undefined && this.program.exit === undefined;
+  }
+
+  get isListening(): boolean {
+    return this.isRunning && this.hasListened;
+  }
+
+  /** Running and not suspended. */
+  get isResponsive(): boolean {
+    return this.isRunning && this.program?.isSuspended === false;
+  }
+
+  get hasSkippedOutput(): boolean {
+    return this.skippedBytes > 0;
+  }
+
+  /** Builds the program with the values of this node. `start` reports errors. */
+  async build(): Promise<void> {
+    const { values, startupAddresses } = this.spec;
+    await this.context.nodeFolders.build({ ...values, ...(await startupAddresses()) });
+  }
+
+  /** Resolves when the program listens. The error says why it does not. */
+  async start(): Promise<Result<void, string>> {
+    const { name, onListening } = this.spec;
+    const { adapter } = this.context;
+    if (this.isRunning) return failure(`${name} is already running`);
+    const program = await this.launch();
+    if (!program.ok) return failure(`${name} could not be started: ${program.error}`);
+    this.program = program.value;
+    this.wasEndedByLab = false;
+    this.recordEvent('started');
+    const exitHandled = program.value.exited.then(() => this.handleExit(program.value));
+    // Callers that wait for it still get the error; this only prevents an unhandled rejection.
+    exitHandled.catch(() => {});
+    // The command runs in a shell, so a failed start means that the machine has no process or
+    // memory left, unless the program has removed its own folder.
+    if (program.value.pid === undefined && existsSync(this.folder)) {
+      await exitHandled;
+      throw new Error(`no process could be started for ${name}${this.exitDetails}`);
+    }
+    const ready = await this.waitUntilReady(program.value);
+    const problem = this.startProblemOf(ready);
+    if (problem !== undefined) {
+      if (ready.kind === 'exited') await exitHandled;
+      return failure(problem);
+    }
+    if (ready.kind === 'unknown') await elapsed(adapter['starts-within'] * assumedStartShare);
+    this.hasListened = true;
+    await onListening(ready.kind === 'listening' ? ready.at : []);
+    this.recordEvent('listening');
+    return success(undefined);
+  }
+
+  /** What the machine lacked, as a sentence, if this has ended the program. */
+  get machineFault(): string | undefined {
+    return this.fault && `${this.spec.name} ended because ${this.fault}`;
+  }
+
+  /** Resolves when it has exited. */
+  async kill(): Promise<void> {
+    this.wasEndedByLab = true;
+    this.program?.kill();
+    await this.program?.exited;
+  }
+
+  suspend(): void {
+    this.program?.suspend();
+    this.recordEvent('stopped');
+  }
+
+  resume(): void {
+    this.program?.resume();
+    this.recordEvent('continued');
+  }
+
+  /** Returns false if the program does not read its input. */
+  typeLine(text: string): boolean {
+    this.context.recorder.add({ kind: 'typed', node: this.spec.name, text });
+    return this.program?.type(text) ?? false;
+  }
+
+  /** Ends the program for good and reads the rest of its output. */
+  async end(): Promise<void> {
+    this.wasEndedByLab = true;
+    this.isOver = true;
+    await this.program?.end();
+    await this.context.nodeFolders.close();
+    this.closeLogs();
+  }
+
+  /** At its next start, the program finds none of its old files. */
+  replaceFolder(): void {
+    this.closeLogs();
+    this.context.nodeFolders.replaceFolder(this.spec.name);
+  }
+
+  private closeLogs(): void {
+    this.logFollower?.finish();
+    this.skippedBytes += this.logFollower?.skippedBytes ?? 0;
+    this.logFollower = undefined;
+  }
+
+  /** Extends the timeout in proportion to the processes waiting for a processor. */
+  private async waitUntilReady(program: SandboxedProgram): Promise<Readiness> {
+    const { 'starts-within': withinMs, transport: gossipTransport } = this.context.adapter;
+    // Seeds always accept TCP connections, whatever peers use among themselves.
+    const transport = this.spec.role === 'seed' ? 'tcp' : gossipTransport;
+    const ready = await waitUntilListening(program, this.spec.ports, withinMs, transport);
+    const extraFactor = Math.min(runnablePerCpu(), startTimeoutFactorMax) - 1;
+    if (ready.kind !== 'silent' || extraFactor <= 0) return ready;
+    return waitUntilListening(program, this.spec.ports, withinMs * extraFactor, transport);
+  }
+
+  /** Describes the exit if the lab did not cause it. */
+  get unexpectedExit(): string | undefined {
+    if (this.program?.exit === undefined || this.wasEndedByLab) return undefined;
+    return `${this.spec.name} exited by itself${this.exitDetails}`;
+  }
+
+  private get exitDetails(): string {
+    if (this.exceededLimit !== undefined) return `; it used ${this.exceededLimit}`;
+    const { text } = this.crashMessage;
+    return text === undefined ? ', without any output' : `; it had printed: ${text}`;
+  }
+
+  /** Working directory. */
+  private get folder(): string {
+    return join(this.context.folder, this.context.nodeFolders.folderNameFor(this.spec.name));
+  }
+
+  private recordEvent(kind: 'started' | 'listening' | 'stopped' | 'continued'): void {
+    for (const node of this.spec.names) this.context.recorder.add({ kind, node });
+  }
+
+  private startProblemOf(ready: Readiness): string | undefined {
+    const { name, ports } = this.spec;
+    if (ready.kind === 'exited') return `${name} exited before it listened${this.exitDetails}`;
+    if (ready.kind !== 'silent') return undefined;
+    const expected = ports.length === 0 ? 'somewhere' : `on port ${ports.join(', ')}`;
+    const found = ready.at.map(({ port }) => port);
+    const { text = '' } = this.crashMessage;
+    if (reportsPortInUse(text))
+      return `${name} could not listen ${expected}, and went on without it: ${text}`;
+    const taken = ports.find((port) => !found.includes(port) && connectionPorts().has(port));
+    if (taken !== undefined)
+      return `${name} could not listen on port ${taken}, which is in use, and went on without it`;
+    const where = found.length === 0 ? 'nowhere' : `on port ${found.join(', ')}`;
+    return `${name} should listen ${expected}, but listens ${where}`;
+  }
+
+  private async launch(): Promise<Result<SandboxedProgram, string>> {
+    const { adapter, supervisor, nodeFolders, paths } = this.context;
+    const values = await nodeFolders.prepare({
+      ...this.spec,
+      values: { ...this.spec.values, ...(await this.spec.startupAddresses()) },
+    });
+    if (!values.ok) return values;
+    const { shared } = values.value;
+    if (shared !== undefined && sharesFiles(adapter)) {
+      await this.context.files.copyTo(this.spec.name, shared);
+    }
+    const invocation = createInvocation(this.spec.program, adapter, values.value);
+    if (!invocation.ok) return invocation;
+    const { answers, environment } = invocation.value;
+    const [word = '', ...words] = invocation.value.command;
+    const command = [
+      await resolveInterpreter(word, this.context.submission, environment),
+      ...words,
+    ];
+    if (this.isOver) return failure('the scenario is over');
+    const { folder } = this;
+    this.followLogs(invocation.value, folder);
+    this.startCount += 1;
+    this.hasListened = false;
+    this.crashMessage = new CrashMessage();
+    this.exceededLimit = undefined;
+    this.memoryKillsBefore = memoryKills();
+    const startSuffix = this.startCount === 1 ? '' : `-${this.startCount}`;
+    const output = `${this.spec.name.replace(' ', '-')}.output${startSuffix}.txt`;
+    const caller = { [callerVariable]: this.spec.name };
+    const options = {
+      command,
+      answers,
+      folder,
+      limits: adapter.limits,
+      output: join(this.context.folder, output),
+      environment: programEnvironment({ ...caller, ...environment }, paths),
+    };
+    return success(
+      new SandboxedProgram(options, supervisor, this.callbacksFor(invocation.value, output)),
+    );
+  }
+
+  private callbacksFor({ logsToStdout }: Invocation, output: string) {
+    const { recorder } = this.context;
+    const { name: node } = this.spec;
+    const { crashMessage } = this;
+    return {
+      onLine: (line: OutputLine) => {
+        crashMessage.addLine(line.text);
+        if (logsToStdout) this.readLine(node, output, line);
+      },
+      onLoad: (load: CpuLoad) => recorder.add({ kind: 'load', node, ...load }),
+      onLimitExceeded: (limit: string) => {
+        this.exceededLimit = limit;
+        recorder.add({ kind: 'exceeded', node, limit });
+      },
+    };
+  }
+
+  /** A log that several programs write is read by the first to start. */
+  private followLogs({ logFiles }: Invocation, folder: string): void {
+    if (this.logFollower !== undefined) return;
+    const { sharedLogs, nodeFolders } = this.context;
+    const { name, role } = this.spec;
+    const sharedFiles = logFiles.filter(({ isShared }) => isShared).map((log) => log.name);
+    const files = logFiles.map((log) => log.name);
+    const ownFiles = files.filter((file) => !sharedLogs.has(`${role} ${file}`));
+    if (ownFiles.length === 0) return;
+    for (const file of sharedFiles) sharedLogs.add(`${role} ${file}`);
+    const folderName = nodeFolders.folderNameFor(name);
+    this.logFollower = new LogFollower(folder, ownFiles, (line) => {
+      // In a shared log, only the line itself can tell who wrote it.
+      const isOwn =
+        sharedFiles.length === 0 ||
+        (ownFiles.includes(line.file) && !sharedFiles.includes(line.file));
+      const writer = isOwn ? name : undefined;
+      this.readLine(writer, `${folderName}/${line.file}`, line);
+    });
+  }
+
+  private readLine(
+    node: NodeName | undefined,
+    file: string,
+    { number: line, text, isComplete }: OutputLine,
+  ): void {
+    // An unfinished line may end in the middle of an address.
+    if (!isComplete) return;
+    const { logReader, recorder } = this.context;
+    for (const event of logReader.read({ node, role: this.spec.role, file, line }, text)) {
+      recorder.add(event);
+    }
+  }
+
+  private async handleExit(program: SandboxedProgram): Promise<void> {
+    const { code, signal } = await program.exited;
+    const asked = this.wasEndedByLab;
+    const how = (signal ?? `exit code ${code}`) + (asked ? '' : this.exitDetails);
+    this.skippedBytes += program.skippedBytes;
+    if (!asked && this.exceededLimit === undefined) {
+      const wasKilled = signal === 'SIGKILL' && memoryKills() > this.memoryKillsBefore;
+      const fault = machineFaultIn(this.crashMessage.text ?? '');
+      this.fault ??= wasKilled ? 'the memory was full' : fault;
+    }
+    const { names, onListening } = this.spec;
+    for (const node of names) this.context.recorder.add({ kind: 'ended', node, asked, how });
+    await onListening(undefined);
+  }
+}

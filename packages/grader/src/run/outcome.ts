@@ -1,0 +1,74 @@
+/** The result of a scenario: a verdict for each expectation, with its evidence. */
+import type { RunEvent } from '../history/run-event.js';
+import type { Check, CheckResult, Rule, Verdict } from '../judge/check.js';
+import { type CheckName, checks } from '../judge/check-registry.js';
+import type { HostLoad } from './host-load.js';
+import type { Step } from './scenario/scenario.js';
+
+export interface Outcome extends CheckResult {
+  /** Used in rubrics; unique in its scenario. */
+  readonly name: string;
+  readonly check: CheckName;
+  /** Undefined if the assignment has no such rule. */
+  readonly rule: Rule | undefined;
+  /** Default value if no rubric assigns points. */
+  readonly points: number;
+  /** A sentence. */
+  readonly expected: string;
+  /** The scenario ended before this expectation, because the program did not start in time. */
+  readonly isUnseen?: boolean;
+}
+
+export interface ScenarioReport {
+  /** File name without its extension; used in rubrics. */
+  readonly id: string;
+  readonly title: string;
+  readonly about: string | undefined;
+  readonly outcomes: readonly Outcome[];
+  /** Other facts for the reader, such as steps that failed. */
+  readonly notes: readonly string[];
+  /** In order. If there are too many, the first ones and the lab's own. */
+  readonly events: readonly RunEvent[];
+  /** Number of missing events. Evidence of verdicts is always included. */
+  readonly factsLeftOut: number;
+  /** Another run may show more: it reached its time limit, or the machine lacked something. */
+  readonly wasCutShort?: boolean;
+  readonly strain: HostLoad;
+  readonly tookMs: number;
+  /** Milliseconds since the epoch. */
+  readonly beganWallMs: number;
+  /** Contains the logs of the programs. */
+  readonly folder: string;
+}
+
+/** Undefined for steps without an expectation. */
+export function outcomeOf(
+  step: Step,
+  judgement: CheckResult & Pick<Outcome, 'isUnseen'>,
+): Outcome | undefined {
+  if (step.expect === undefined) return undefined;
+  const check: Check = checks[step.expect];
+  return {
+    ...judgement,
+    name: step.name ?? step.expect,
+    check: step.expect,
+    rule: (step.rule ?? check.rules[0]) as Rule | undefined,
+    points: step.points ?? 1,
+    expected: check.expected,
+  };
+}
+
+/** Whether the scenario ended before it could check this; then a note says why. */
+export function wasNeverChecked({ notes }: ScenarioReport, { saw }: Outcome): boolean {
+  return notes.includes(saw);
+}
+
+/** `fail` if any failed; otherwise `unknown` if any is unknown or there are none. */
+export function verdictOfAll(verdicts: readonly Verdict[]): Verdict {
+  if (verdicts.includes('fail')) return 'fail';
+  return verdicts.length === 0 || verdicts.includes('unknown') ? 'unknown' : 'pass';
+}
+
+export function exitCodeOf(verdict: Verdict): number {
+  return { pass: 0, fail: 1, unknown: 2 }[verdict];
+}

@@ -1,0 +1,53 @@
+/**
+ * When the lab may shorten the intervals of a program, and how it runs at its own, in its unchanged
+ * source. A failure that costs points is confirmed under these conditions.
+ */
+
+import type { Timing } from '../history/run-history.js';
+import { type Adapter, placeholders } from '../program/adapters/adapter.js';
+import {
+  hasPlaceholder,
+  type Placeholder,
+  usesPlaceholder,
+} from '../program/adapters/placeholders.js';
+import type { Scenario } from './scenario/scenario.js';
+
+const intervalPlaceholders: readonly Placeholder[] = [
+  ...(['gossip-seconds', 'gossip-count', 'liveness-seconds', 'strikes'] as const),
+];
+const allPlaceholders = Object.keys(placeholders) as Placeholder[];
+
+/** Long enough for ten processes on a busy processor. */
+export const quickTiming: Timing = { gossipMs: 400, gossipCount: 0, livenessMs: 800, strikes: 3 };
+
+/**
+ * The intervals that the lab may shorten, because all that belongs to them shrinks too. With its
+ * own count of messages, a program would fall silent within seconds; with its own time-out, it
+ * would still wait for one answer when the next request is due.
+ */
+export function shortenableIntervals(adapter: Adapter): Record<'gossip' | 'liveness', boolean> {
+  const { 'gossip-count': count, 'reply-timeout': timeoutMs } = adapter.timing;
+  // A program that takes the interval as an option is expected to adapt its time-out to it.
+  const isOption = usesPlaceholder({ ...adapter, replace: [] }, 'liveness-seconds');
+  const fits = timeoutMs === undefined ? isOption : timeoutMs <= quickTiming.livenessMs;
+  return {
+    gossip:
+      usesPlaceholder(adapter, 'gossip-seconds') &&
+      (usesPlaceholder(adapter, 'gossip-count') || count === 0),
+    liveness: usesPlaceholder(adapter, 'liveness-seconds') && fits,
+  };
+}
+
+/** Leaves out the replacements of intervals and counts; addresses are still replaced. */
+export function withOwnIntervals(adapter: Adapter): Adapter {
+  const replace = adapter.replace.filter(({ with: text }) => {
+    const used = allPlaceholders.filter((name) => hasPlaceholder(text, name));
+    return used.length === 0 || !used.every((name) => intervalPlaceholders.includes(name));
+  });
+  return { ...adapter, replace };
+}
+
+/** A program that is told its intervals is told those of its adapter's `timing`. */
+export function atOwnIntervals(scenario: Scenario): Scenario {
+  return { ...scenario, timing: 'assignment' };
+}

@@ -1,0 +1,138 @@
+/**
+ * Forwards datagrams unchanged. A datagram sent to an endpoint leaves from the endpoint at which
+ * the receiver knows the sender, so its source address identifies the sender.
+ *
+ * Some programs send a request from a temporary socket and wait there for the answer. Such a
+ * datagram leaves from a separate reply port, which forwards the answer back.
+ */
+import { type Address, formatAddress } from '@hearsay/common/address';
+import { isFileMessage } from '@hearsay/common/protocol/file-message';
+import { type NodeName, noConnection, type WireEvent } from '../../history/run-event.js';
+import type { MessageCodec } from '../../program/adapters/message-codec.js';
+import { excerptOf } from '../../program/adapters/message-splitter.js';
+import { DatagramEndpoint } from './datagram-endpoint.js';
+import { FileMessageReader } from './file-message-reader.js';
+import type { LinkConditions } from './link-conditions.js';
+import type { NodeDirectory } from './node-directory.js';
+import type { ProxyEndpoint } from './proxy-endpoint.js';
+
+/** Open reply ports. Most are used once. */
+const replyPortsMax = 128;
+
+export interface DatagramProxyContext {
+  readonly directory: NodeDirectory;
+  readonly conditions: LinkConditions;
+  readonly codec: MessageCodec;
+  readonly report: (event: WireEvent) => void;
+  /** Created on first use. */
+  readonly endpointFor: (
+    client: NodeName,
+    target: NodeName,
+  ) => ProxyEndpoint | Promise<ProxyEndpoint>;
+  readonly ipOf: (name: NodeName) => string;
+  readonly isNotListening: (name: NodeName) => boolean;
+}
+
+interface DatagramRoute {
+  readonly from: NodeName;
+  /** Address of the sending socket. */
+  readonly source: Address;
+  readonly to: NodeName;
+  /** Receiving address, if it is not the node's own. */
+  readonly deliverTo?: Address;
+}
+
+export class DatagramProxy {
+  private readonly fileMessages: FileMessageReader;
+  /** By sending socket, oldest first. */
+  private readonly replyPorts = new Map<string, Promise<DatagramEndpoint | undefined>>();
+
+  /**
+   * Nodes that have sent something since they started. They receive datagrams even before they
+   * count as listening.
+   */
+  private readonly activeNodes = new Set<NodeName>();
+
+  constructor(private readonly context: DatagramProxyContext) {
+    this.fileMessages = new FileMessageReader((address) => context.directory.nameOf(address));
+  }
+
+  /** Drops the datagram if the receiver is not listening. */
+  forward(route: DatagramRoute, bytes: Buffer): void {
+    const { from, source, to } = route;
+    const { directory, conditions, isNotListening } = this.context;
+    const own = directory.addressOf(from);
+    const isFromOtherPort = own !== undefined && own.port !== source.port;
+    this.activeNodes.add(from);
+    const canReceive = this.activeNodes.has(to) || !isNotListening(to);
+    const delayMs = canReceive ? conditions.datagramDelayMs(from, to) : undefined;
+    this.reportDatagram(route, bytes, isFromOtherPort, delayMs === undefined);
+    const address = route.deliverTo ?? directory.addressOf(to);
+    if (delayMs === undefined || address === undefined) return;
+    const send = (port: Pick<DatagramEndpoint, 'send'> | undefined): void => {
+      if (delayMs === 0) port?.send(bytes, address);
+      else setTimeout(() => port?.send(bytes, address), delayMs).unref();
+    };
+    const port = isFromOtherPort
+      ? this.replyPortFor(from, source)
+      : this.context.endpointFor(to, from);
+    // A promise would delay each of the thousands of datagrams of a large file.
+    if (port instanceof Promise) void port.then(send);
+    else send(port);
+  }
+
+  /** To be called when the node's program has exited. */
+  forget(node: NodeName): void {
+    this.activeNodes.delete(node);
+  }
+
+  close(): void {
+    for (const replyPort of this.replyPorts.values()) void replyPort.then((port) => port?.close());
+    this.replyPorts.clear();
+  }
+
+  private reportDatagram(
+    { from, to }: DatagramRoute,
+    bytes: Buffer,
+    isFromOtherPort: boolean,
+    isLost: boolean,
+  ): void {
+    const described = isFileMessage(bytes)
+      ? this.fileMessages.read(from, to, bytes)
+      : this.parseDatagram(bytes);
+    if (described === undefined) return;
+    this.context.report({
+      ...{ kind: 'said', connection: noConnection, from, to, ...described },
+      ...(isLost ? { lost: true } : {}),
+      ...(isFromOtherPort ? { nameless: true } : {}),
+    });
+  }
+
+  private parseDatagram(bytes: Buffer) {
+    const { directory, codec } = this.context;
+    const text = bytes.toString();
+    const message = directory.withNames(codec.read(text, { from: 'peer', to: 'peer' }));
+    return { message, text: excerptOf(text) };
+  }
+
+  private replyPortFor(node: NodeName, source: Address): Promise<DatagramEndpoint | undefined> {
+    const key = formatAddress(source);
+    const known = this.replyPorts.get(key);
+    if (known !== undefined) return known;
+    const replyPort = DatagramEndpoint.open(
+      { ip: this.context.ipOf(node), port: 0 },
+      (bytes, responder) => {
+        const from = this.context.directory.nameOf(responder);
+        if (from !== undefined)
+          this.forward({ from, source: responder, to: node, deliverTo: source }, bytes);
+      },
+    );
+    this.replyPorts.set(key, replyPort);
+    const [oldest] = this.replyPorts;
+    if (this.replyPorts.size > replyPortsMax && oldest !== undefined) {
+      this.replyPorts.delete(oldest[0]);
+      void oldest[1].then((port) => port?.close());
+    }
+    return replyPort;
+  }
+}

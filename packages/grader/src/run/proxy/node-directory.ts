@@ -1,0 +1,152 @@
+/**
+ * Maps addresses to nodes. Every port of a run belongs to one node, as its own or as an endpoint,
+ * so a port identifies a node whatever IP a program uses for this machine.
+ */
+
+import { labIp } from '@hearsay/cluster/ports/port-plan';
+import { type Address, formatEndpoint, isWildcardIp, type NodeRole } from '@hearsay/common/address';
+import type { NodeName, WireMessage } from '../../history/run-event.js';
+import { changeTexts } from '../../program/adapters/envelope.js';
+import type { ParsedMessage } from '../../program/adapters/message-codec.js';
+import type { PartialAddress } from '../../program/adapters/partial-address.js';
+import { type AddressMention, findMentions, translateAddresses } from './address-translation.js';
+
+interface DirectoryEntry {
+  readonly role: NodeRole;
+  /** Undefined until a program that chooses its own port has announced it. */
+  address: Address | undefined;
+}
+
+export class NodeDirectory {
+  private readonly nodes = new Map<NodeName, DirectoryEntry>();
+  private readonly namesByPort = new Map<number, NodeName>();
+  private readonly namesByIp: ReadonlyMap<string, NodeName>;
+
+  /**
+   * @param machineIps other than loopback.
+   * @param ownIps of nodes that have their own IP.
+   */
+  constructor(
+    private readonly machineIps: ReadonlySet<string>,
+    private readonly ownIps: ReadonlyMap<NodeName, string>,
+  ) {
+    this.namesByIp = new Map([...ownIps].map(([name, ip]) => [ip, name]));
+  }
+
+  /** Adds a node, or updates its address. */
+  add(name: NodeName, role: NodeRole, address: Address | undefined): void {
+    this.nodes.set(name, { role, address: undefined });
+    if (address !== undefined) this.setAddress(name, address);
+  }
+
+  /** A port at which other nodes know the target. */
+  addEndpoint(target: NodeName, port: number): void {
+    this.namesByPort.set(port, target);
+  }
+
+  /** Messages that still contain the port refer to the past. */
+  removeEndpoint(port: number): void {
+    this.namesByPort.delete(port);
+  }
+
+  /**
+   * Handles the address that a node announces. It is accepted if the node chooses its own port and
+   * none is known yet, or if only the IP differs, since the node may listen only there. A wrong
+   * port is a fault of the program, and must have the same effect as without the lab.
+   */
+  learnAddress(name: NodeName, { ip, port }: PartialAddress): void {
+    const known = this.nodes.get(name)?.address?.port ?? port;
+    if (port === undefined || port !== known || !this.isLocalIp(ip)) return;
+    if ((this.namesByPort.get(port) ?? name) === name) this.setAddress(name, { ip, port });
+  }
+
+  get firstWithoutAddress(): NodeName | undefined {
+    return [...this.nodes].find(([, { address }]) => address === undefined)?.[0];
+  }
+
+  ownIpOf(name: NodeName): string | undefined {
+    return this.ownIps.get(name);
+  }
+
+  /**
+   * A text with each node's own address in place of those at which its writer knows the others. Two
+   * nodes that write down the same message then have the same text.
+   */
+  withOwnAddresses(text: string): string {
+    return changeTexts(text, (one) =>
+      translateAddresses(one, this.mentionsIn(one), (node) => this.addressOf(node)),
+    );
+  }
+
+  mentionsIn(text: string): AddressMention[] {
+    return findMentions(text, (address) => this.nameOf(address));
+  }
+
+  /** Accepts own addresses and endpoints. */
+  nameOf({ ip, port }: PartialAddress): NodeName | undefined {
+    if (port === undefined) return this.namesByIp.get(ip);
+    return this.isLocalIp(ip) ? this.namesByPort.get(port) : undefined;
+  }
+
+  /** Replaces addresses with node names. Unknown addresses are kept. */
+  withNames(parsed: ParsedMessage): WireMessage {
+    const name = ({ ip, port }: PartialAddress): NodeName =>
+      this.nameOf({ ip, port }) ?? formatEndpoint(ip, port);
+    // An IP alone identifies a node only if each has its own.
+    const nameIfCertain = (endpoint: PartialAddress | undefined): NodeName | undefined =>
+      endpoint?.port === undefined ? endpoint && this.nameOf(endpoint) : name(endpoint);
+    switch (parsed.kind) {
+      case 'register':
+      case 'connect':
+        return { kind: parsed.kind, peer: nameIfCertain(parsed.peer) };
+      case 'list':
+        return { kind: 'list', peers: parsed.peers.map(name) };
+      case 'gossip':
+        return { kind: 'gossip', id: parsed.id };
+      case 'dead-node':
+        return {
+          kind: 'dead-node',
+          dead: nameIfCertain(parsed.dead),
+          by: parsed.peer && name(parsed.peer),
+          lacks: missingFieldOf(parsed),
+        };
+      default:
+        return { kind: parsed.kind };
+    }
+  }
+
+  /** Undefined until it is known. */
+  addressOf(name: NodeName): Address | undefined {
+    return this.nodes.get(name)?.address;
+  }
+
+  roleOf(name: NodeName): NodeRole {
+    return this.nodes.get(name)?.role ?? 'peer';
+  }
+
+  private setAddress(name: NodeName, { ip, port }: Address): void {
+    const entry = this.nodes.get(name);
+    if (entry === undefined) return;
+    // A node that listens on all IPs is reached at the lab's.
+    entry.address = { ip: isWildcardIp(ip) ? (this.ownIps.get(name) ?? labIp) : ip, port };
+    this.namesByPort.set(port, name);
+  }
+
+  private isLocalIp(ip: string): boolean {
+    const isLoopback = ip.startsWith('127.') || ip === '::1';
+    return isLoopback || isWildcardIp(ip) || this.machineIps.has(ip);
+  }
+}
+
+/**
+ * A required field that a dead-node message lacks, unless the template skips part of the message.
+ */
+function missingFieldOf({
+  time,
+  peer,
+  saysMore = false,
+}: Extract<ParsedMessage, { kind: 'dead-node' }>) {
+  if (saysMore) return undefined;
+  if (time === undefined) return 'its time';
+  return peer === undefined ? 'its reporter' : undefined;
+}

@@ -1,0 +1,339 @@
+/**
+ * A proxied connection: a node has connected to an endpoint, and the lab connects to the target.
+ * Messages are recorded and forwarded with translated addresses.
+ *
+ * Both sides behave as without the lab: if the target does not accept, the client's connection is
+ * reset; if one side ends or resets its stream, so does the lab on the other side.
+ */
+import type { Socket } from 'node:net';
+import { labIp } from '@hearsay/cluster/ports/port-plan';
+import { type Address, formatEndpoint } from '@hearsay/common/address';
+import type { NodeName, WireEvent } from '../../history/run-event.js';
+import { changeTexts } from '../../program/adapters/envelope.js';
+import type { Direction, ParsedMessage } from '../../program/adapters/message-codec.js';
+import {
+  type CompleteMessage,
+  excerptOf,
+  type MessageSplitter,
+} from '../../program/adapters/message-splitter.js';
+import type { PartialAddress } from '../../program/adapters/partial-address.js';
+import { translateAddresses } from './address-translation.js';
+import { dialTarget, readFirstPiece } from './dial-target.js';
+import type { LinkConditions } from './link-conditions.js';
+import type { NodeDirectory } from './node-directory.js';
+import { ProxyStream, type StreamHandler } from './proxy-stream.js';
+import { resetConnection } from './reset-connection.js';
+
+/** Data that arrived in one piece, with the nodes' own addresses and one character per byte. */
+export interface WirePiece {
+  readonly connection: number;
+  readonly from: NodeName;
+  readonly to: NodeName;
+  /** Whether the sender opened the connection. */
+  readonly isFromDialer: boolean;
+  readonly text: string;
+}
+
+export interface ProxyContext {
+  readonly directory: NodeDirectory;
+  readonly conditions: LinkConditions;
+  /** Parses one direction of a connection. Undefined if it is encrypted. */
+  splitterFor(route: Direction): MessageSplitter | undefined;
+  /** Whether addresses in messages are translated for their reader. */
+  translates(): boolean;
+  report(event: WireEvent): void;
+  onMessage(from: NodeName, message: CompleteMessage): void;
+  /** Called with all data, before it is split into messages. */
+  onPiece?(piece: WirePiece): void;
+  /** @param reader undefined if it is not identified yet. */
+  addressFor(reader: NodeName | undefined, node: NodeName): Address | Promise<Address>;
+  /** Resolves when the node that dials can be called back. */
+  untilNoticed(dialer: NodeName): Promise<void>;
+  /** The target sees this local port as the dialer's. */
+  onDialedFrom(port: number, dialer: NodeName): void;
+  /** A message could not be parsed or translated. */
+  onUnreadable(): void;
+  /** One side has finished sending; the other may never close. */
+  onHalfClosed(connection: ProxyConnection): void;
+  onClosed(connection: ProxyConnection): void;
+}
+
+/** Events that wait until the dialer is identified. */
+type UnattributedReport = (from: NodeName) => void;
+
+/** A node that only listens never identifies itself. */
+const unattributedMax = 16;
+
+/**
+ * Delay before the end of a stream is forwarded after both sides have ended. On a busy machine, the
+ * lab learns of a process's exit that much later than of its closed connections.
+ */
+const exitDelayMs = 1_000;
+
+export class ProxyConnection {
+  private targetSocket: Socket | undefined;
+  private isClosed = false;
+  private hasEnded = false;
+  private readonly unattributed: UnattributedReport[] = [];
+  private isIdentified: boolean;
+  /** Used if the dialer never identifies itself. */
+  private readonly dialerFallbackName: string;
+
+  /** @param dialer undefined if it is identified later, by its first message. */
+  constructor(
+    private readonly connectionId: number,
+    private dialer: NodeName | undefined,
+    private readonly target: NodeName,
+    private readonly dialerSocket: Socket,
+    private readonly context: ProxyContext,
+  ) {
+    this.isIdentified = dialer !== undefined;
+    this.dialerFallbackName = formatEndpoint(
+      dialerSocket.remoteAddress ?? labIp,
+      dialerSocket.remotePort,
+    );
+    dialerSocket.on('error', () => undefined);
+    dialerSocket.on('close', () => this.close());
+  }
+
+  /** The first is undefined until the dialer is identified. */
+  get ends(): readonly [NodeName | undefined, NodeName] {
+    return [this.dialer, this.target];
+  }
+
+  /** Connects to the target and starts forwarding. */
+  async connect(): Promise<void> {
+    const { dialerSocket, target, context } = this;
+    const { directory, conditions } = context;
+    const dialerIp = this.dialer === undefined ? undefined : directory.ownIpOf(this.dialer);
+    const handler = this.streamHandlerFor(true);
+    const early = await readFirstPiece(dialerSocket);
+    const canSendEarly = early !== undefined && conditions.hasNoFaults && !handler.isPartial(early);
+    const translatedEarly = canSendEarly ? await this.translateEarly(early) : undefined;
+    const isSentEarly = translatedEarly !== undefined && early !== undefined;
+    let port: number | undefined;
+    // What a message leads to must not be recorded before the message.
+    const onConnect = ({ localPort = 0 }: Socket): void => {
+      const isFirst = port === undefined;
+      port = localPort;
+      if (isFirst || this.isIdentified)
+        this.whenIdentified((from) => context.onDialedFrom(port ?? 0, from));
+      if (!isFirst || this.isClosed) return;
+      this.report(true, { kind: 'dialed' });
+      if (isSentEarly) void handler.transform(early);
+    };
+    if (this.dialer !== undefined) await context.untilNoticed(this.dialer);
+    const socket = await dialTarget({
+      dialer: dialerSocket,
+      address: directory.addressOf(target),
+      localIp: dialerIp,
+      firstPiece: translatedEarly,
+      onConnect,
+    });
+    if (this.isClosed || socket === undefined) {
+      resetConnection(socket);
+      if (!this.isClosed && port === undefined) this.report(true, { kind: 'unreachable' });
+      this.flushReports();
+      resetConnection(dialerSocket);
+      return;
+    }
+    this.targetSocket = socket;
+    socket.on('close', () => this.close());
+    new ProxyStream(dialerSocket, socket, handler, isSentEarly ? undefined : early);
+    new ProxyStream(socket, dialerSocket, this.streamHandlerFor(false));
+    dialerSocket.resume();
+  }
+
+  /** Data that is sent together with the connection, before the target has accepted it. */
+  private translateEarly(piece: Buffer): Buffer | Promise<Buffer> {
+    const { directory, splitterFor } = this.context;
+    const splitter = splitterFor({ from: 'peer', to: directory.roleOf(this.target) });
+    if (splitter === undefined) return piece;
+    const text = directory.withOwnAddresses(piece.toString('latin1'));
+    // Only this message may tell which port the dialer has chosen.
+    for (const { parsed } of splitter.split(text)) this.identifyDialer(parsed);
+    return this.context.translates() ? this.translateFor(true, text) : piece;
+  }
+
+  /** Resets the connection on both sides. */
+  reset(): void {
+    this.isClosed = true;
+    resetConnection(this.dialerSocket);
+    resetConnection(this.targetSocket);
+  }
+
+  /**
+   * To be called when the target's process has exited. Connections that end normally would keep its
+   * port in TIME_WAIT for a minute, and many programs could not restart there; a reset avoids that.
+   */
+  resetTarget(): void {
+    const { targetSocket } = this;
+    if (targetSocket === undefined || targetSocket.readableEnded) resetConnection(targetSocket);
+    else targetSocket.once('end', () => resetConnection(targetSocket));
+  }
+
+  /** Closes a connection that one side has ended and the other keeps open. */
+  destroy(): void {
+    this.isClosed = true;
+    this.dialerSocket.destroy();
+    this.targetSocket?.destroy();
+  }
+
+  private close(): void {
+    const isClosed = this.dialerSocket.destroyed && (this.targetSocket?.destroyed ?? true);
+    if (!isClosed) return;
+    this.isClosed = true;
+    this.flushReports();
+    this.context.onClosed(this);
+  }
+
+  private streamHandlerFor(isFromDialer: boolean): StreamHandler {
+    const { directory, conditions } = this.context;
+    const dialerRole = this.dialer === undefined ? 'peer' : directory.roleOf(this.dialer);
+    const ends = [dialerRole, directory.roleOf(this.target)] as const;
+    const [from, to] = isFromDialer ? ends : [ends[1], ends[0]];
+    const splitter = this.context.splitterFor({ from, to });
+    return {
+      isPartial: (piece) => splitter?.isCutShort(piece.toString('latin1')) ?? false,
+      delayMs: () =>
+        this.dialer === undefined
+          ? 0
+          : conditions.delayMs(...this.inOrder(isFromDialer, this.dialer)),
+      transform: (piece) => {
+        if (splitter === undefined) return piece;
+        const text = directory.withOwnAddresses(piece.toString('latin1'));
+        this.reportPiece(isFromDialer, text);
+        const messages = splitter.split(text);
+        for (const message of messages) this.handleMessage(isFromDialer, message);
+        if (from === 'seed' && to === 'peer') this.watchLists(messages);
+        return this.context.translates() ? this.translateFor(isFromDialer, text) : piece;
+      },
+      onEnd: () => {
+        for (const message of splitter?.finish() ?? []) this.handleMessage(isFromDialer, message);
+        if (this.hasEnded || this.isClosed) return;
+        this.hasEnded = true;
+        this.report(isFromDialer, { kind: 'hung-up' });
+        this.context.onHalfClosed(this);
+      },
+      endSink: (sink) => {
+        const isLast = isFromDialer && sink.readableEnded;
+        if (isLast) setTimeout(() => sink.end(), exitDelayMs).unref();
+        else sink.end();
+      },
+    };
+  }
+
+  private reportPiece(isFromDialer: boolean, text: string): void {
+    const { connectionId: connection, dialer, context } = this;
+    if (dialer === undefined) return;
+    const [from, to] = this.inOrder(isFromDialer, dialer);
+    context.onPiece?.({ connection, from, to, isFromDialer, text });
+  }
+
+  private inOrder(isFromDialer: boolean, dialer: NodeName): [NodeName, NodeName] {
+    return isFromDialer ? [dialer, this.target] : [this.target, dialer];
+  }
+
+  private handleMessage(isFromDialer: boolean, complete: CompleteMessage): void {
+    const { text, parsed } = complete;
+    if (isFromDialer) this.identifyDialer(parsed);
+    const from = isFromDialer ? this.dialer : this.target;
+    if (from !== undefined) this.context.onMessage(from, complete);
+    const message = this.context.directory.withNames(parsed);
+    this.report(isFromDialer, { kind: 'said', message, text: excerptOf(decodeUtf8(text)) });
+    if (isFromDialer) this.flushReports();
+  }
+
+  /**
+   * Learns from the first message which node has connected, and the port of a node that chose its
+   * own.
+   */
+  private identifyDialer(parsed: ParsedMessage): void {
+    const { directory } = this.context;
+    const sender = 'peer' in parsed ? parsed.peer : undefined;
+    if (sender === undefined) return;
+    const isIntroduction = parsed.kind === 'register' || parsed.kind === 'connect';
+    this.dialer ??=
+      directory.nameOf(sender) ?? (isIntroduction ? directory.firstWithoutAddress : undefined);
+    if (this.dialer === undefined) return;
+    if (isIntroduction) directory.learnAddress(this.dialer, sender);
+    if (this.context.conditions.isCut(this.dialer, this.target)) this.reset();
+  }
+
+  /** Replaces the nodes' own addresses with those at which the reader knows them. */
+  private translateFor(isFromDialer: boolean, text: string): Buffer | Promise<Buffer> {
+    const { directory } = this.context;
+    const mentioned = new Set<NodeName>();
+    changeTexts(text, (one) => {
+      for (const { node } of directory.mentionsIn(one)) mentioned.add(node);
+      return one;
+    });
+    if (mentioned.size === 0) return Buffer.from(text, 'latin1');
+    const reader = isFromDialer ? this.target : this.dialer;
+    return this.addresses(reader, mentioned).then((addresses) => {
+      const translated = changeTexts(text, (one) =>
+        translateAddresses(one, directory.mentionsIn(one), (node) => addresses.get(node)),
+      );
+      return Buffer.from(translated, 'latin1');
+    });
+  }
+
+  private async addresses(
+    reader: NodeName | undefined,
+    nodes: ReadonlySet<NodeName>,
+  ): Promise<Map<NodeName, Address>> {
+    const addresses = new Map<NodeName, Address>();
+    for (const node of nodes) addresses.set(node, await this.context.addressFor(reader, node));
+    return addresses;
+  }
+
+  /** Detects lists whose addresses were not translated: peers could then connect directly. */
+  private watchLists(messages: readonly CompleteMessage[]): void {
+    const isUnknown = (peer: PartialAddress) =>
+      peer.port !== undefined && this.context.directory.nameOf(peer) === undefined;
+    for (const { parsed, text } of messages) {
+      const hasUnknownPeers = parsed.kind === 'list' && parsed.peers.some(isUnknown);
+      if (hasUnknownPeers || (parsed.kind === 'other' && isBinary(text)))
+        this.context.onUnreadable();
+    }
+  }
+
+  /** Records an event once both nodes are identified. */
+  private report(isFromDialer: boolean, details: WireEventDetails): void {
+    const { connectionId, target } = this;
+    this.whenIdentified((dialer) => {
+      const [from, to] = isFromDialer ? [dialer, target] : [target, dialer];
+      this.context.report({ connection: connectionId, from, to, ...details });
+    });
+  }
+
+  private whenIdentified(reportEvent: UnattributedReport): void {
+    this.unattributed.push(reportEvent);
+    if (this.isIdentified || this.unattributed.length > unattributedMax) this.flushReports();
+  }
+
+  /** Uses the socket address if the dialer is still unidentified. */
+  private flushReports(): void {
+    this.isIdentified = true;
+    for (const reportEvent of this.unattributed.splice(0))
+      reportEvent(this.dialer ?? this.dialerFallbackName);
+  }
+}
+
+type WireEventDetails = WireEvent extends infer Event
+  ? Event extends WireEvent
+    ? Omit<Event, 'connection' | 'from' | 'to'>
+    : never
+  : never;
+
+/** The data was read as Latin-1, which preserves all bytes. */
+function decodeUtf8(text: string): string {
+  return Buffer.from(text, 'latin1').toString('utf8');
+}
+
+/**
+ * Serialized objects contain addresses that only the program itself can read. A few bytes do not.
+ */
+function isBinary(text: string): boolean {
+  return text.length > 8 && /[^\s -~\x80-\xff]/.test(text);
+}

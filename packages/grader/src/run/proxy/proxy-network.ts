@@ -1,0 +1,379 @@
+/**
+ * Proxies all connections between the nodes of a run, so that the lab can record messages and
+ * simulate cut, slow and lossy links without special rights.
+ *
+ * Each node listens at its own address, but knows every other node only by a proxy endpoint, which
+ * exists for that pair. Config files contain endpoints, and addresses in messages are translated
+ * for the reader. Datagrams are forwarded unchanged.
+ *
+ * Addresses in encrypted or signed messages cannot be translated. Then each node has one
+ * endpoint for all others, which are identified by their own IPs.
+ */
+
+import type { Socket } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { setTimeout as elapsed } from 'node:timers/promises';
+import { labIp } from '@hearsay/cluster/ports/port-plan';
+import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
+import type { Address, NodeRole } from '@hearsay/common/address';
+import type { Random } from '@hearsay/common/random';
+import type { NodeName, WireEvent } from '../../history/run-event.js';
+import type { MessageCodec } from '../../program/adapters/message-codec.js';
+import { MessageSplitter } from '../../program/adapters/message-splitter.js';
+import type { PartialAddress } from '../../program/adapters/partial-address.js';
+import { openFilesMax } from '../../program/sandbox/open-files.js';
+import { DatagramProxy } from './datagram-proxy.js';
+import { LinkConditions } from './link-conditions.js';
+import { NodeDirectory } from './node-directory.js';
+import { ProxyConnection, type ProxyContext, type WirePiece } from './proxy-connection.js';
+import { ProxyEndpoint } from './proxy-endpoint.js';
+import { resetConnection } from './reset-connection.js';
+
+/** The lab looks for sockets that listen twice a second. */
+const noticeMs = 600;
+const noticePollMs = 5;
+
+/** `client` is undefined if several nodes share one config file. */
+interface EndpointEntry {
+  readonly client: NodeName | undefined;
+  readonly target: NodeName;
+  readonly endpoint: ProxyEndpoint;
+}
+
+function endpointKey(client: NodeName | undefined, target: NodeName): string {
+  return `${client ?? ''} → ${target}`;
+}
+
+const filesMax = openFilesMax();
+/** Files for each connection: one to the node that dials, and one to its target. */
+const filesPerConnection = 2;
+/** The share of the allowed files that connections may take; without more, the system drops some. */
+const filesShareMax = 0.8;
+/**
+ * Connections that one side has ended, of all runs. Many programs open one for each message and
+ * never close those they accept.
+ */
+const halfClosedMax = Math.min(2_000, (0.25 * filesMax) / filesPerConnection);
+
+export class ProxyNetwork {
+  /** Those of all runs in this process. */
+  private static openConnections = 0;
+  /** Those of all runs, the oldest first. */
+  private static readonly halfClosed = new Set<ProxyConnection>();
+  private hasLackedFiles = false;
+  private readonly directory: NodeDirectory;
+  private readonly conditions: LinkConditions;
+  private readonly endpoints = new Map<string, EndpointEntry>();
+  private readonly connections = new Set<ProxyConnection>();
+  /** By local port of the lab. */
+  private readonly dialersByPort = new Map<number, NodeName>();
+  private readonly notListening = new Set<NodeName>();
+  /** When nodes that are not known to listen first connected to others. */
+  private readonly firstDialsMs = new Map<NodeName, number>();
+  private connectionCount = 0;
+  private hasSeenAll = true;
+  private isBypassed = false;
+  /** Undefined if the nodes use no UDP. */
+  private datagramProxy: DatagramProxy | undefined;
+  private isOpaque = false;
+  private hasSharedEndpoints = false;
+  private readonly context: ProxyContext;
+  /** Called with each message, by the name of its sender. */
+  onMessage: ProxyContext['onMessage'] = () => undefined;
+
+  constructor(
+    private readonly ports: RunPorts,
+    private readonly codec: MessageCodec,
+    random: Random,
+    report: (event: WireEvent) => void,
+    onPiece?: (piece: WirePiece) => void,
+  ) {
+    const interfaces = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
+    this.directory = new NodeDirectory(
+      new Set(interfaces.map(({ address }) => address)),
+      ports.ips,
+    );
+    this.conditions = new LinkConditions(random);
+    this.context = {
+      directory: this.directory,
+      conditions: this.conditions,
+      splitterFor: (route) => (this.isOpaque ? undefined : new MessageSplitter(codec, route)),
+      translates: () => !this.hasSharedEndpoints,
+      report,
+      onMessage: (from, message) => this.onMessage(from, message),
+      ...(onPiece && { onPiece }),
+      addressFor: (reader, node) => this.addressFor(reader, node),
+      untilNoticed: (dialer) => this.untilNoticed(dialer),
+      onDialedFrom: (port, dialer) => this.dialersByPort.set(port, dialer),
+      onUnreadable: () => {
+        this.hasSeenAll = false;
+      },
+      onHalfClosed: (connection) => this.keepHalfClosed(connection),
+      onClosed: (connection) => {
+        if (this.connections.delete(connection)) ProxyNetwork.openConnections -= 1;
+        ProxyNetwork.halfClosed.delete(connection);
+      },
+    };
+  }
+
+  /** Why connections may have failed though the programs did nothing wrong. */
+  get machineFault(): string | undefined {
+    return this.hasLackedFiles ? `the lab may open only ${filesMax} files` : undefined;
+  }
+
+  /** Whether all traffic could be read. */
+  get wireComplete(): boolean {
+    return this.hasSeenAll;
+  }
+
+  /** Lets nodes connect to each other directly. */
+  bypass(): void {
+    this.isBypassed = true;
+    this.hasSeenAll = false;
+  }
+
+  /** To be called before the first endpoint is created. */
+  enableDatagrams(): void {
+    this.datagramProxy = new DatagramProxy({
+      ...{ ...this.context, codec: this.codec },
+      endpointFor: (client, target) => this.currentEndpoint(client, target),
+      ipOf: (name) => this.ports.ipOf(name),
+      isNotListening: (name) => this.notListening.has(name),
+    });
+  }
+
+  /** Gives each node one endpoint, and forwards messages unchanged. Each must have its own IP. */
+  shareEndpoints(): void {
+    this.hasSharedEndpoints = true;
+  }
+
+  /** The address that a node has to announce, so that others reach it through the proxy. */
+  async advertisedAddressOf(name: NodeName): Promise<Address> {
+    return this.hasSharedEndpoints ? this.endpointFor(undefined, name) : this.ports.addressOf(name);
+  }
+
+  /** Like {@link shareEndpoints}, and the traffic is not read. */
+  makeOpaque(): void {
+    this.shareEndpoints();
+    this.isOpaque = true;
+    this.hasSeenAll = false;
+  }
+
+  /**
+   * Adds a node whose ports have been claimed.
+   *
+   * @param address undefined if the program chooses its port; it is then learned from the first
+   * registration.
+   */
+  add(name: NodeName, role: NodeRole, address: Address | undefined): void {
+    this.directory.add(name, role, address);
+  }
+
+  /**
+   * The address at which a client knows the target.
+   *
+   * @param client undefined if several nodes share one config file; they are then identified by
+   * their messages.
+   */
+  async endpointFor(client: NodeName | undefined, target: NodeName): Promise<Address> {
+    const { address } = await this.openEndpoint(
+      this.hasSharedEndpoints ? undefined : client,
+      target,
+    );
+    if (address !== undefined) return address;
+    // Without a free port, the two can only connect directly.
+    this.hasSeenAll = false;
+    return this.directory.addressOf(target) ?? this.ports.addressOf(target);
+  }
+
+  /** Gives a node new endpoints and closes the old ones. */
+  async replaceEndpoints(target: NodeName): Promise<void> {
+    const oldEndpoints = [...this.endpoints].filter(([, entry]) => entry.target === target);
+    for (const [key, { endpoint }] of oldEndpoints) {
+      this.endpoints.delete(key);
+      if (endpoint.address !== undefined) this.directory.removeEndpoint(endpoint.address.port);
+    }
+    await Promise.all(oldEndpoints.map(([, { endpoint }]) => endpoint.destroy()));
+  }
+
+  private async openEndpoint(
+    client: NodeName | undefined,
+    target: NodeName,
+  ): Promise<ProxyEndpoint> {
+    const key = endpointKey(client, target);
+    let entry = this.endpoints.get(key);
+    if (entry === undefined) {
+      const endpoint = new ProxyEndpoint(
+        this.ports.ipOf(target),
+        () => this.ports.takePort(target),
+        (socket) => this.accept(client, target, socket),
+        this.datagramProxy &&
+          ((bytes, source) => this.forwardDatagram(client, source, target, bytes)),
+      );
+      entry = { client, target, endpoint };
+      this.endpoints.set(key, entry);
+    }
+    await this.update(entry);
+    const { address } = entry.endpoint;
+    if (address !== undefined) this.directory.addEndpoint(target, address.port);
+    return entry.endpoint;
+  }
+
+  /** Accepts own addresses and endpoints. */
+  nameOf(address: PartialAddress): NodeName | undefined {
+    return this.directory.nameOf(address);
+  }
+
+  /** A text with the nodes' own addresses in place of those at which its writer knows them. */
+  withOwnAddresses(text: string): string {
+    return this.directory.withOwnAddresses(text);
+  }
+
+  nodesIn(text: string): NodeName[] {
+    return [...new Set(this.directory.mentionsIn(text).map(({ node }) => node))];
+  }
+
+  /** The node whose connection a program sees as coming from this port and IP. */
+  nameOfSocket(port: number, ip: string = labIp): NodeName | undefined {
+    return this.directory.nameOf({ ip, port: undefined }) ?? this.dialersByPort.get(port);
+  }
+
+  /** Undefined until it is known. */
+  addressOf(name: NodeName): Address | undefined {
+    return this.directory.addressOf(name);
+  }
+
+  /**
+   * While a node is not listening, connections to it are refused. Without this call, they are
+   * accepted, and reset if the node does not answer.
+   */
+  async setListening(name: NodeName, isListening: boolean): Promise<void> {
+    if (isListening) this.notListening.delete(name);
+    else this.notListening.add(name);
+    this.firstDialsMs.delete(name);
+    if (!isListening) this.datagramProxy?.forget(name);
+    for (const connection of isListening ? [] : this.connections) {
+      if (connection.ends[1] === name) connection.resetTarget();
+    }
+    const affected = [...this.endpoints.values()].filter(({ target }) => target === name);
+    await Promise.all(affected.map((entry) => this.update(entry)));
+  }
+
+  /** Refuses connections to a node that only dials. */
+  async neverListens(name: NodeName): Promise<void> {
+    await this.setListening(name, false);
+    this.firstDialsMs.set(name, Number.NEGATIVE_INFINITY);
+  }
+
+  /**
+   * Resolves when a node that has just started can be called back. It may listen already, but the
+   * lab needs some time to notice, and refuses connections until then.
+   */
+  private async untilNoticed(name: NodeName): Promise<void> {
+    const firstMs = this.firstDialsMs.get(name) ?? performance.now();
+    if (this.notListening.has(name)) this.firstDialsMs.set(name, firstMs);
+    while (this.notListening.has(name) && performance.now() < firstMs + noticeMs)
+      await elapsed(noticePollMs);
+  }
+
+  /** Resets all connections between two groups, and refuses new ones. */
+  async cut(one: readonly NodeName[], other: readonly NodeName[]): Promise<void> {
+    this.conditions.add(one, other, { cut: true });
+    const updated = Promise.all([...this.endpoints.values()].map((entry) => this.update(entry)));
+    for (const connection of [...this.connections]) {
+      const [dialer, target] = connection.ends;
+      if (dialer !== undefined && this.conditions.isCut(dialer, target)) connection.reset();
+    }
+    await updated;
+  }
+
+  slow(one: readonly NodeName[], other: readonly NodeName[], delayMs: number): void {
+    this.conditions.add(one, other, { delayMs });
+  }
+
+  /** Loses a share of the pieces; TCP retransmits them, so they arrive late. */
+  lossy(one: readonly NodeName[], other: readonly NodeName[], share: number): void {
+    this.conditions.add(one, other, { lossRate: share });
+  }
+
+  /** Restores all links, or those between two groups. */
+  async heal(between?: readonly [readonly NodeName[], readonly NodeName[]]): Promise<void> {
+    if (between === undefined) this.conditions.clear();
+    else this.conditions.add(...between, { healed: true });
+    await Promise.all([...this.endpoints.values()].map((entry) => this.update(entry)));
+  }
+
+  /** The caller releases the ports. */
+  async close(): Promise<void> {
+    this.datagramProxy?.close();
+    const closed = [...this.endpoints.values()].map(({ endpoint }) => endpoint.destroy());
+    for (const connection of [...this.connections]) connection.reset();
+    await Promise.all(closed);
+  }
+
+  /** Opens or closes an endpoint according to the current faults. */
+  private update({ client, target, endpoint }: EndpointEntry): Promise<void> {
+    const isCut = client !== undefined && this.conditions.isCut(client, target);
+    return isCut || this.notListening.has(target) ? endpoint.close() : endpoint.open();
+  }
+
+  private accept(client: NodeName | undefined, target: NodeName, socket: Socket): void {
+    const ip = this.hasSharedEndpoints ? socket.remoteAddress : undefined;
+    const dialer = ip === undefined ? client : this.directory.nameOf({ ip, port: undefined });
+    if (dialer !== undefined && this.conditions.isCut(dialer, target)) {
+      resetConnection(socket);
+      return;
+    }
+    this.connectionCount += 1;
+    const connection = new ProxyConnection(
+      this.connectionCount,
+      dialer,
+      target,
+      socket,
+      this.context,
+    );
+    this.connections.add(connection);
+    ProxyNetwork.openConnections += 1;
+    const files = ProxyNetwork.openConnections * filesPerConnection;
+    this.hasLackedFiles ||= files > filesShareMax * filesMax;
+    void connection.connect();
+  }
+
+  /** Drops the datagram if its sender cannot be identified. */
+  private forwardDatagram(
+    client: NodeName | undefined,
+    source: Address,
+    target: NodeName,
+    bytes: Buffer,
+  ): void {
+    // A program without its own IP may still send from its own port.
+    const byIp = this.hasSharedEndpoints ? { ip: source.ip, port: undefined } : source;
+    const from = client ?? this.directory.nameOf(byIp) ?? this.directory.nameOf(source);
+    if (from !== undefined) this.datagramProxy?.forward({ from, source, to: target }, bytes);
+  }
+
+  /** Synchronous if the endpoint exists. */
+  private currentEndpoint(
+    client: NodeName,
+    target: NodeName,
+  ): ProxyEndpoint | Promise<ProxyEndpoint> {
+    const one = this.hasSharedEndpoints ? undefined : client;
+    const endpoint = this.endpoints.get(endpointKey(one, target))?.endpoint;
+    return endpoint?.address === undefined ? this.openEndpoint(one, target) : endpoint;
+  }
+
+  private addressFor(reader: NodeName | undefined, node: NodeName): Address | Promise<Address> {
+    const isKnown = reader === node || this.isBypassed;
+    const own = isKnown ? this.directory.addressOf(node) : undefined;
+    return own ?? this.endpointFor(reader, node);
+  }
+
+  private keepHalfClosed(connection: ProxyConnection): void {
+    const { halfClosed } = ProxyNetwork;
+    halfClosed.add(connection);
+    const [oldest] = halfClosed;
+    if (oldest === undefined || halfClosed.size <= halfClosedMax) return;
+    halfClosed.delete(oldest);
+    oldest.destroy();
+  }
+}

@@ -1,0 +1,233 @@
+/** Runs one scenario against one implementation. When it resolves, no process is left. */
+import { join, relative } from 'node:path';
+import { Random } from '@hearsay/common/random';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { EventRecorder } from '../history/event-recorder.js';
+import type { NodeName } from '../history/run-event.js';
+import {
+  assignmentTiming,
+  type HistoryNode,
+  type RunHistory,
+  type Timing,
+} from '../history/run-history.js';
+import { checks } from '../judge/check-registry.js';
+import type { Adapter } from '../program/adapters/adapter.js';
+import { knownLogEvents } from '../program/adapters/log-reader.js';
+import { MessageCodec } from '../program/adapters/message-codec.js';
+import { usesPlaceholder } from '../program/adapters/placeholders.js';
+import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import type { ProgramBuilds } from '../program/submission/build.js';
+import { labName } from './guests/guest-nodes.js';
+import { HostLoadMeter } from './host-load.js';
+import type { Outcome, ScenarioReport } from './outcome.js';
+import { quickTiming, shortenableIntervals } from './own-intervals.js';
+import type { NamedScenario } from './scenario/load-scenarios.js';
+import { type NodeCounts, type NodeSelection, nodeNamesOf } from './scenario/node-selection.js';
+import type { Scenario } from './scenario/scenario.js';
+import { ScenarioNetwork } from './scenario-network.js';
+import { sharesFiles } from './startup-addresses.js';
+import { type StepResults, StepRunner } from './step-runner.js';
+
+/**
+ * Half a kilobyte each. A typical scenario has a few thousand; a flooding program reaches the
+ * limit.
+ */
+const reportedEventsMax = 50_000;
+
+export interface ScenarioRunOptions extends NamedScenario {
+  readonly adapter: Adapter;
+  readonly submission: string;
+  /** See {@link RunHistory}. */
+  readonly mayPing: boolean;
+  /** Undefined if there is nothing to build. */
+  readonly builds?: ProgramBuilds | undefined;
+  /** A new folder, in which the programs run and leave their logs. */
+  readonly folder: string;
+  readonly supervisor: ProcessSupervisor;
+  /** Ends the run early. */
+  readonly signal: AbortSignal;
+  /** Random seed of the lab. */
+  readonly rng: number;
+}
+
+/**
+ * The intervals that the programs use, and those they should use. The lab chooses both if the
+ * adapter passes them to the program.
+ */
+export function timingOf(
+  adapter: Adapter,
+  scenario: Scenario,
+): Pick<RunHistory, 'timing' | 'expectedTiming'> {
+  const { gossip, liveness, strikes, 'gossip-count': count } = adapter.timing;
+  const own = { gossipMs: gossip, gossipCount: count, livenessMs: liveness, strikes };
+  const isQuick = scenario.timing === 'quick';
+  const canShorten = shortenableIntervals(adapter);
+  const chosen: Timing = {
+    gossipMs: isQuick && canShorten.gossip ? quickTiming.gossipMs : gossip,
+    gossipCount: scenario.network.messages,
+    livenessMs: isQuick && canShorten.liveness ? quickTiming.livenessMs : liveness,
+    strikes: isQuick ? quickTiming.strikes : strikes,
+  };
+  const isConfigurable = {
+    gossipMs: usesPlaceholder(adapter, 'gossip-seconds'),
+    gossipCount: usesPlaceholder(adapter, 'gossip-count'),
+    livenessMs: usesPlaceholder(adapter, 'liveness-seconds'),
+    strikes: usesPlaceholder(adapter, 'strikes'),
+  };
+  const chosenOr = (own: Timing): Timing => ({
+    gossipMs: isConfigurable.gossipMs ? chosen.gossipMs : own.gossipMs,
+    gossipCount: isConfigurable.gossipCount ? chosen.gossipCount : own.gossipCount,
+    livenessMs: isConfigurable.livenessMs ? chosen.livenessMs : own.livenessMs,
+    strikes: isConfigurable.strikes ? chosen.strikes : own.strikes,
+  });
+  return { timing: chosenOr(own), expectedTiming: chosenOr(assignmentTiming) };
+}
+
+/** The error is a sentence that says why the scenario could not start. */
+export async function runScenario(
+  options: ScenarioRunOptions,
+): Promise<Result<ScenarioReport, string>> {
+  const { id, scenario, adapter, folder, signal } = options;
+  const { title, about, network } = scenario;
+  const incompatibility = incompatibilityOf(adapter, scenario);
+  if (incompatibility !== undefined) return failure(incompatibility);
+  const { timing, expectedTiming } = timingOf(adapter, scenario);
+  const guestSeeds = network['guest-seeds'];
+  const guestCount = guestCountOf(scenario);
+  const nodeCounts: NodeCounts = {
+    seed: network.seeds,
+    peer: network.peers,
+    guest: guestSeeds ? Math.max(network.seeds, guestCount) : guestCount,
+  };
+  const seeds = nodeNames('seed', nodeCounts.seed);
+  const peers = nodeNames('peer', nodeCounts.peer);
+  const guests = nodeNames('guest', nodeCounts.guest);
+  const classic = nodeNamesOf(network.classic ?? [], nodeCounts);
+  const nodes: HistoryNode[] = [
+    ...seeds.map((name): HistoryNode => ({ name, role: 'seed', isGuest: guestSeeds })),
+    ...peers.map((name): HistoryNode => ({ name, role: 'peer', isGuest: classic.includes(name) })),
+    ...[...guests, labName].map((name): HistoryNode => ({ name, role: 'peer', isGuest: true })),
+  ];
+  const codec = new MessageCodec(adapter.dialect);
+  const recorder = new EventRecorder({
+    nodes,
+    timing,
+    expectedTiming,
+    logs: knownLogEvents(adapter),
+    mayPing: options.mayPing,
+    canRefuse: codec.has('refused'),
+  });
+  const opened = await ScenarioNetwork.open({
+    adapter,
+    folder,
+    seeds,
+    peers,
+    guests,
+    guestSeeds,
+    links: network.links.map(([one, other]) => [`peer ${one}`, `peer ${other}`]),
+    classic,
+    files: network.files.map((file) => ({ ...file, at: nodeNamesOf(file.at, nodeCounts) })),
+    timing,
+    recorder,
+    submission: options.submission,
+    builds: options.builds,
+    supervisor: options.supervisor,
+    codec,
+    random: new Random(options.rng),
+  });
+  if (!opened.ok) return failure(opened.error);
+  recorder.setCompletenessSource(opened.value);
+  const stepRunner = new StepRunner(scenario, timing, nodeCounts, recorder, opened.value, signal);
+  const meter = new HostLoadMeter();
+  try {
+    const played = await stepRunner.run();
+    const { machineFault, guests: guestNodes } = opened.value;
+    const results = withoutBlame(played, machineFault, guestNodes.problem);
+    const { events, beganWallMs, nowMs: tookMs } = recorder;
+    const strain = await meter.finish(events, timing);
+    const excerpt = recorder.excerpt(reportedEventsMax);
+    return success({
+      id,
+      title,
+      about,
+      ...results,
+      strain,
+      tookMs,
+      beganWallMs,
+      folder,
+      events: excerpt,
+      factsLeftOut: events.length - excerpt.length,
+    });
+  } finally {
+    meter.stop();
+    await opened.value.close();
+  }
+}
+
+/**
+ * After a fault of the machine or of a guest, no failure counts; nor does it count that nothing
+ * went wrong if a guest did not do its part. If it was the machine, the scenario should run again.
+ */
+export function withoutBlame(
+  results: StepResults,
+  machineFault: string | undefined,
+  guestProblem: string | undefined,
+): StepResults {
+  const fault = machineFault ?? guestProblem;
+  if (fault === undefined) return results;
+  const outcomes = results.outcomes.map((outcome): Outcome => {
+    const isSilence = checks[outcome.check].holds === 'always' && guestProblem !== undefined;
+    const isOpen = outcome.verdict === 'fail' || (outcome.verdict === 'pass' && isSilence);
+    return isOpen ? { ...outcome, verdict: 'unknown' } : outcome;
+  });
+  const notes = [...results.notes, `no failure counts: ${fault}`];
+  return { ...results, outcomes, notes, ...(machineFault !== undefined && { wasCutShort: true }) };
+}
+
+function incompatibilityOf(adapter: Adapter, { network }: Scenario): string | undefined {
+  const takesNeighbors =
+    usesPlaceholder(adapter, 'neighbors') || usesPlaceholder(adapter, 'neighbor-ports');
+  if (network.seeds === 0 && !takesNeighbors) {
+    const { name } = adapter;
+    return name === defaultAdapterName
+      ? `the scenario has no seeds: add --adapter ${adapterWithoutSeeds(network)}`
+      : 'the scenario has no seeds, but the adapter does not pass {neighbors} to the program';
+  }
+  if (network.files.length > 0 && !sharesFiles(adapter)) {
+    return (
+      'the scenario has shared files, but the adapter does not pass their folder to the ' +
+      'program'
+    );
+  }
+  if (network.seeds > 0 && adapter.seed === undefined) {
+    return 'the scenario needs seeds, but the adapter has none';
+  }
+  return undefined;
+}
+
+/** Of `adapters/hearsay.yaml`, which `lab run` uses by default. */
+const defaultAdapterName = 'Hearsay';
+
+/** The adapter for Hearsay in such a network, from the folder where the command was typed. */
+function adapterWithoutSeeds({ files, links }: Scenario['network']): string {
+  const kind = files.length > 0 ? 'files' : links.length > 0 ? 'graph' : 'mesh';
+  return relative('', join(projectFolder, `adapters/hearsay-${kind}.yaml`));
+}
+
+function nodeNames(role: string, count: number): NodeName[] {
+  return Array.from({ length: count }, (_, index) => `${role} ${index + 1}`);
+}
+
+/** The highest guest in the steps; `send` uses the first unless one is named. */
+function guestCountOf({ steps }: Scenario): number {
+  const selections = steps.flatMap(({ invite, send, by }): NodeSelection[] => {
+    return [invite ?? [], by ?? (send === undefined ? [] : [{ role: 'guest', from: 1, to: 1 }])];
+  });
+  return Math.max(
+    0,
+    ...selections.flatMap((selection) =>
+      selection.flatMap(({ role, to = 1 }) => (role === 'guest' ? [to] : [])),
+    ),
+  );
+}

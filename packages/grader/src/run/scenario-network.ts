@@ -1,0 +1,384 @@
+/**
+ * The network of a scenario: the nodes under test, the guests, and the proxy between them. It
+ * carries out the steps, and throws a `StepError` for those it cannot.
+ *
+ * Invariant: when `close` resolves, no process is left.
+ */
+
+import { randomInt } from 'node:crypto';
+import { join } from 'node:path';
+import { setTimeout as elapsed } from 'node:timers/promises';
+import { RunPorts } from '@hearsay/cluster/ports/run-ports';
+import type { Address, NodeRole } from '@hearsay/common/address';
+import { Random } from '@hearsay/common/random';
+import { type Result, success } from '@hearsay/common/result';
+import type { NodeName } from '../history/run-event.js';
+import type { Timing } from '../history/run-history.js';
+import type { ProgramConfig } from '../program/adapters/adapter.js';
+import { classicProgram } from '../program/adapters/load-adapter.js';
+import { LogReader } from '../program/adapters/log-reader.js';
+import type { MessageCodec } from '../program/adapters/message-codec.js';
+import { fillPlaceholders } from '../program/adapters/placeholders.js';
+import { FakePing } from '../program/sandbox/fake-ping.js';
+import type { ProgramBuilds } from '../program/submission/build.js';
+import { NodeFolders } from '../program/submission/node-folders.js';
+import { joinProblems } from './crash-message.js';
+import { GuestNodes, labName, type SendRequest } from './guests/guest-nodes.js';
+import type { GuestBehavior } from './guests/guest-peer.js';
+import { type ScenarioFile, SharedFiles } from './guests/shared-files.js';
+import { type NodeSpec, NodeUnderTest, type RunContext } from './node-under-test.js';
+import type { WirePiece } from './proxy/proxy-connection.js';
+import { ProxyNetwork } from './proxy/proxy-network.js';
+import type { Step } from './scenario/scenario.js';
+import { isFileRequestKind } from './scenario/scenario.js';
+import { StepError } from './scenario/step-error.js';
+import { ScenarioLinks } from './scenario-links.js';
+import {
+  connectsSeedsDirectly,
+  inSeedOrder,
+  isUnreadable,
+  nodePlaceholders,
+  StartupAddresses,
+  sharesFiles,
+  usesCommonAddresses,
+} from './startup-addresses.js';
+
+export interface ScenarioNetworkOptions
+  extends Pick<RunContext, 'adapter' | 'folder' | 'supervisor' | 'recorder'> {
+  readonly submission: string;
+  /** Undefined if there is nothing to build. */
+  readonly builds?: ProgramBuilds | undefined;
+  readonly seeds: readonly NodeName[];
+  readonly peers: readonly NodeName[];
+  readonly guests: readonly NodeName[];
+  /** Whether the lab plays the seeds. */
+  readonly guestSeeds: boolean;
+  /** Initial neighbors; empty if the programs find them on their own. */
+  readonly links: readonly (readonly [NodeName, NodeName])[];
+  /** Peers that run the classic program for graphs, which is not judged. */
+  readonly classic: readonly NodeName[];
+  /** Files that peers share from the start. */
+  readonly files: readonly ScenarioFile[];
+  readonly timing: Timing;
+  readonly codec: MessageCodec;
+  readonly random: Random;
+  /** Called with all data between the nodes. */
+  readonly onPiece?: (piece: WirePiece) => void;
+}
+
+const randomSeedMax = 2 ** 31 - 1;
+
+/**
+ * Seeds that decide together find each other some seconds after they have started, and refuse peers
+ * before. People are slower, so peers are too, unless the intervals of a program are shortened.
+ */
+const seedSettleMs = 3_000;
+const unhurriedLivenessMs = 5_000;
+
+type NodeNameList = readonly NodeName[];
+
+export class ScenarioNetwork {
+  /** A program that runs several nodes has an entry for each. */
+  private readonly nodes = new Map<NodeName, NodeUnderTest>();
+  readonly guests: GuestNodes;
+  private readonly files: SharedFiles;
+  private readonly fakePing: FakePing;
+  private readonly startupAddresses: StartupAddresses;
+  readonly links: ScenarioLinks;
+  /** Resolves when peers may join. */
+  private seedsSettled: Promise<void> = Promise.resolve();
+  private isClosing = false;
+
+  private constructor(
+    private readonly options: ScenarioNetworkOptions,
+    private readonly ports: RunPorts,
+    /** Knows where each node listens. */
+    readonly proxy: ProxyNetwork,
+  ) {
+    const { seeds, peers, guestSeeds, codec, adapter, folder } = options;
+    const files = new SharedFiles(options.files, options.recorder);
+    this.files = files;
+    this.links = new ScenarioLinks(
+      adapter.relayed ? proxy : undefined,
+      options.recorder,
+      connectsSeedsDirectly(adapter) ? seeds : [],
+    );
+    this.guests = new GuestNodes({ ...options, examples: adapter.examples, ports, proxy, files });
+    this.startupAddresses = new StartupAddresses(adapter, ports, proxy, options.links);
+    this.fakePing = new FakePing(join(folder, 'lent'), ({ ip, answered, caller: node }) => {
+      const target = proxy.nameOf({ ip, port: undefined }) ?? ip;
+      if (node !== undefined)
+        options.recorder.add({ kind: 'pinged', node, whom: target, answered });
+    });
+    type Program = Pick<ScenarioNetworkOptions, 'adapter' | 'submission' | 'builds'>;
+    const contextFor = ({ adapter, submission, builds }: Program): RunContext => ({
+      ...options,
+      ...{ adapter, submission, files },
+      nodeFolders: new NodeFolders(adapter, submission, folder, options.supervisor, builds),
+      logReader: new LogReader(adapter, codec, proxy),
+      sharedLogs: new Set(),
+      paths: [this.fakePing.folder],
+    });
+    const context = contextFor(options);
+    const programs = adapter['one-process-for-all-seeds'] ? [seeds] : seeds.map((name) => [name]);
+    if (adapter.seed !== undefined && !guestSeeds) {
+      for (const names of programs) this.addNode(context, names, 'seed', adapter.seed);
+    }
+    const classic = options.classic.length > 0 ? contextFor(classicProgram()) : undefined;
+    for (const name of peers) {
+      const own = (options.classic.includes(name) ? classic : undefined) ?? context;
+      this.addNode(own, [name], 'peer', own.adapter.peer);
+    }
+  }
+
+  /** The error is a sentence. Throws if the machine lacks resources. */
+  static async open(options: ScenarioNetworkOptions): Promise<Result<ScenarioNetwork, string>> {
+    const { seeds, peers, guests, codec, recorder, random } = options;
+    const names = [...seeds, ...peers, ...guests, labName];
+    const { 'own-ips': hasOwnIps, 'port-digits': digits } = options.adapter;
+    const ownIps = hasOwnIps || usesCommonAddresses(options.adapter);
+    // Not the run's own random source: consecutive runs would get the same ports, and programs that
+    // do not reuse addresses could not listen there for a minute.
+    const portRandom = new Random(randomInt(randomSeedMax));
+    const ports = await RunPorts.claim(names, portRandom, { ownIps, digits });
+    if (!ports.ok) return ports;
+    const proxy = new ProxyNetwork(
+      ports.value,
+      codec,
+      random,
+      (event) => recorder.add(event),
+      options.onPiece,
+    );
+    let network: ScenarioNetwork | undefined;
+    try {
+      network = new ScenarioNetwork(options, ports.value, proxy);
+      await network.prepare();
+      return success(network);
+    } catch (error) {
+      // Other runs need the ports.
+      if (network === undefined) ports.value.release();
+      else await network.close();
+      throw error;
+    }
+  }
+
+  private async prepare(): Promise<void> {
+    const { ports, proxy } = this;
+    const { seeds, peers, guests, adapter, guestSeeds } = this.options;
+    for (const name of seeds) proxy.add(name, 'seed', ports.addressOf(name));
+    for (const name of [...guests, labName]) proxy.add(name, 'peer', ports.addressOf(name));
+    for (const name of peers) {
+      proxy.add(name, 'peer', adapter['chooses-ports'] ? undefined : ports.addressOf(name));
+    }
+    if (adapter.transport === 'udp' || sharesFiles(adapter)) proxy.enableDatagrams();
+    if (isUnreadable(adapter)) proxy.makeOpaque();
+    else if (usesCommonAddresses(adapter)) proxy.shareEndpoints();
+    if (!adapter.relayed) proxy.bypass();
+    for (const name of [...seeds, ...peers]) await proxy.setListening(name, false);
+    await proxy.neverListens(labName);
+    if (guestSeeds) await this.guests.openSeeds(seeds);
+    if (this.options.builds !== undefined)
+      await Promise.all([...new Set(this.nodes.values())].map((node) => node.build()));
+  }
+
+  /** Whether the proxy sees all traffic. */
+  get wireComplete(): boolean {
+    return this.proxy.wireComplete;
+  }
+
+  /** What the machine lacked, so that no program is to blame; undefined if it lacked nothing. */
+  get machineFault(): string | undefined {
+    return [...this.nodes.values(), this.proxy].flatMap((one) => one.machineFault ?? [])[0];
+  }
+
+  /** Whether some output of the programs was not read. */
+  get hasSkippedOutput(): boolean {
+    return [...this.nodes.values()].some((node) => node.hasSkippedOutput);
+  }
+
+  /**
+   * Starts the seeds, at once if they have own folders, then the peers one after the other.
+   *
+   * @param knownNodes the nodes they join through, if there are no seeds.
+   */
+  async start(names: NodeNameList, knownNodes: NodeNameList = []): Promise<void> {
+    const all = this.nodesNamed(names);
+    this.startupAddresses.addKnownNodes(names, knownNodes);
+    const seeds = all.filter(({ spec }) => spec.role === 'seed');
+    const problems = new Map<NodeUnderTest, string>();
+    const start = async (node: NodeUnderTest): Promise<void> => {
+      const started = await node.start();
+      if (!started.ok) problems.set(node, started.error);
+    };
+    // In a shared folder, each finds the list that was written for it.
+    if (this.options.adapter.folder === 'shared') for (const seed of seeds) await start(seed);
+    else await Promise.all(seeds.map(start));
+    const { livenessMs } = this.options.timing;
+    if (seeds.length > 0 && livenessMs >= unhurriedLivenessMs)
+      this.seedsSettled = elapsed(seedSettleMs, undefined, { ref: false });
+    const peers = all.filter(({ spec }) => spec.role === 'peer');
+    if (peers.length > 0) await this.seedsSettled;
+    for (const peer of peers) {
+      // If most peers have failed to start, the rest would fail too.
+      if (this.isClosing || problems.size > this.listeningPeers) break;
+      await start(peer);
+      await elapsed(this.options.adapter['starts-apart']);
+    }
+    // Some programs crash right after they have started to listen.
+    for (const node of all) {
+      if (node.unexpectedExit !== undefined && !problems.has(node))
+        problems.set(node, node.unexpectedExit);
+    }
+    if (problems.size === 0) return;
+    // Two peers are a network, which shows what the program does.
+    const hasNetwork = seeds.every((seed) => !problems.has(seed)) && this.listeningPeers > 1;
+    const reasons = [...problems].map(([{ spec }, problem]) => [spec.name, problem] as const);
+    throw new StepError(hasNetwork ? 'few' : 'program', joinProblems(reasons));
+  }
+
+  /** @param renewed what the nodes get anew. */
+  async restart(names: NodeNameList, renewed: Step['new']): Promise<void> {
+    const all = this.nodesNamed(names);
+    if (renewed === 'folder') for (const node of all) node.replaceFolder();
+    if (renewed === 'address')
+      await Promise.all(names.map((name) => this.proxy.replaceEndpoints(name)));
+    return this.start(names);
+  }
+
+  /** Peers that are running and listening. */
+  private get listeningPeers(): number {
+    const peers = [...this.nodes.values()].filter(({ spec }) => spec.role === 'peer');
+    return peers.filter((peer) => peer.isListening).length;
+  }
+
+  async signal(names: NodeNameList, action: 'kill' | 'suspend' | 'resume'): Promise<void> {
+    await Promise.all(this.nodesNamed(names).map((node) => node[action]()));
+    this.updatePing();
+  }
+
+  async typeLine(names: NodeNameList, text: string): Promise<void> {
+    const all = this.nodesNamed(names);
+    const unreadable = all.find((node) => !node.typeLine(text));
+    if (unreadable !== undefined)
+      throw new StepError('lab', `${unreadable.spec.name} does not read its standard input`);
+  }
+
+  /** Types the adapter's command for fetching a file. */
+  async fetch(names: NodeNameList, file: string): Promise<void> {
+    const { fetching } = this.options.adapter.peer;
+    const line = fetching === undefined ? undefined : fillPlaceholders(fetching, { file });
+    if (!line?.ok) throw new StepError('lab', 'the adapter does not say how a file is fetched');
+    for (const name of names) this.files.expectFile(name, file);
+    await this.typeLine(names, line.value);
+  }
+
+  /** Guests join the running nodes. */
+  async invite(names: NodeNameList, behavior: GuestBehavior): Promise<void> {
+    await this.seedsSettled;
+    const living = [...this.nodes].filter(([, node]) => node.isRunning);
+    const namesOf = (role: string) =>
+      living.filter(([, { spec }]) => spec.role === role).map(([name]) => name);
+    return this.guests.invite(names, behavior, namesOf('seed'), namesOf('peer'));
+  }
+
+  /** Sends to all seeds by default, or to all peers if it is about files. */
+  send(
+    names: NodeNameList,
+    request: Omit<SendRequest, 'to'> & { readonly to: NodeNameList | undefined },
+  ): Promise<void> {
+    const { seeds, peers } = this.options;
+    const to = request.to ?? (isFileRequestKind(request.what) ? peers : seeds);
+    return this.guests.send(names, { ...request, to });
+  }
+
+  /** Requests the lists of the running seeds, so that they are recorded. */
+  async askSeeds(names = this.options.seeds): Promise<void> {
+    const seeds = this.options.seeds.filter((name) => names.includes(name));
+    await this.guests.askSeeds(seeds.filter((name) => this.nodes.get(name)?.isRunning));
+  }
+
+  async close(): Promise<void> {
+    this.isClosing = true;
+    await Promise.all([...this.nodes.values()].map((node) => node.end()));
+    this.guests.close();
+    await this.files.close();
+    this.fakePing.close();
+    await this.proxy.close();
+    this.ports.release();
+  }
+
+  /** Throws if a program also runs nodes that are not named. */
+  private nodesNamed(names: NodeNameList): NodeUnderTest[] {
+    const all = [...new Set(names.flatMap((name) => this.nodes.get(name) ?? []))];
+    const partlyNamed = all.find(({ spec }) => !spec.names.every((name) => names.includes(name)));
+    if (partlyNamed === undefined) return all;
+    const some = partlyNamed.spec.names.filter((name) => names.includes(name)).join(', ');
+    throw new StepError('lab', `one process runs all seeds: ${some} cannot be controlled alone`);
+  }
+
+  /** `ping` can only distinguish nodes that have their own IP. */
+  private updatePing(): void {
+    const silent = [...this.nodes].filter(([, node]) => !node.isResponsive);
+    this.fakePing.setUnreachable(silent.flatMap(([name]) => this.ports.ips.get(name) ?? []));
+  }
+
+  private addNode(
+    context: RunContext,
+    names: NodeNameList,
+    role: NodeRole,
+    program: ProgramConfig,
+  ): void {
+    const { adapter } = this.options;
+    const name = names[0] as NodeName;
+    const chooses = role === 'peer' && adapter['chooses-ports'];
+    const own = names.map((one) => this.ports.addressOf(one));
+    const spec: NodeSpec = {
+      name,
+      names,
+      role,
+      program,
+      values: nodePlaceholders(this.ports.addressOf(name), this.options),
+      ports: chooses ? [] : own.map(({ port }) => port),
+      seeds: () => this.seedAddressesFor(role, name, names),
+      startupAddresses: () => this.startupAddresses.valuesFor(name),
+      onListening: async (at) => {
+        const [first] = at ?? [];
+        if (chooses && first !== undefined) this.proxy.add(name, role, first);
+        for (const one of names) await this.proxy.setListening(one, at !== undefined);
+        this.updatePing();
+        const isRead = adapter.folder === 'shared' && role === 'seed' && at !== undefined;
+        if (isRead)
+          await context.nodeFolders.rewriteSeedList({
+            ...spec,
+            seeds: () => this.seedAddressesFor('peer', name, []),
+          });
+      },
+    };
+    const node = new NodeUnderTest(context, spec);
+    for (const one of names) this.nodes.set(one, node);
+  }
+
+  /**
+   * The addresses of the seeds for a program's config file. Seeds that it runs itself are listed
+   * with their own address.
+   */
+  private async seedAddressesFor(
+    role: NodeRole,
+    client: NodeName,
+    ownNodes: NodeNameList,
+  ): Promise<Address[]> {
+    const { adapter, seeds } = this.options;
+    // In a shared config file, each seed must find its own address.
+    const isCommon = adapter.folder === 'shared';
+    const areAll = !adapter.relayed || (isCommon && role === 'seed');
+    const own = areAll ? seeds : ownNodes;
+    const addresses = seeds.map(async (seed) =>
+      own.includes(seed)
+        ? this.ports.addressOf(seed)
+        : this.proxy.endpointFor(isCommon ? undefined : client, seed),
+    );
+    const all = await Promise.all(addresses);
+    const ownAddresses = ownNodes.map((name) => this.ports.addressOf(name));
+    return role === 'peer' ? all : inSeedOrder(all, ownAddresses, adapter);
+  }
+}

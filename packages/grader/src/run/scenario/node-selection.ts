@@ -1,0 +1,71 @@
+/**
+ * Selects nodes: `everything`, `seeds`, `peers`, `guests`, `peer 3`, `peers 1-3`, or several of
+ * these separated by commas. `everything` means all seeds and peers that the lab starts.
+ */
+import { z } from 'zod';
+import type { NodeName } from '../../history/run-event.js';
+
+const roles = ['seed', 'peer', 'guest'] as const;
+const groupPattern = /^(seed|peer|guest)(s)?(?: (\d+)(?:-(\d+))?)?$/;
+/** A run has no ports for more. */
+export const nodeNumberMax = 128;
+
+/** Without numbers, all nodes of the role. */
+interface NodeGroup {
+  readonly role: (typeof roles)[number];
+  readonly from?: number;
+  readonly to?: number;
+}
+
+export type NodeSelection = readonly NodeGroup[];
+
+function parseNodeGroup(text: string): NodeGroup[] | undefined {
+  if (text === 'everything') return [{ role: 'seed' }, { role: 'peer' }];
+  const [, role, plural, first, last = first] = groupPattern.exec(text) ?? [];
+  if (role === undefined || (plural === undefined && first === undefined)) return undefined;
+  const group = { role: role as NodeGroup['role'] };
+  if (first === undefined) return [group];
+  const [from, to] = [Number(first), Number(last)];
+  return from >= 1 && from <= to && to <= nodeNumberMax ? [{ ...group, from, to }] : undefined;
+}
+
+/** Undefined if the text is invalid. */
+export function parseNodeSelection(text: string): NodeSelection | undefined {
+  const groups = text.split(',').map((part) => parseNodeGroup(part.trim()));
+  return groups.every((group) => group !== undefined) ? groups.flat() : undefined;
+}
+
+export type NodeCounts = Readonly<Record<NodeGroup['role'], number>>;
+
+/** Includes numbers beyond the existing nodes. */
+export function nodeNamesOf(selection: NodeSelection, nodeCounts: NodeCounts): NodeName[] {
+  const names = selection.flatMap(({ role, from = 1, to = nodeCounts[role] }) =>
+    Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => `${role} ${from + index}`),
+  );
+  return [...new Set(names)];
+}
+
+export const nodeSelectionText = z.string().transform((text, context) => {
+  const selection = parseNodeSelection(text);
+  if (selection !== undefined) return selection;
+  context.addIssue({ code: 'custom', message: nodeSelectionFix(text) });
+  return z.NEVER;
+});
+
+/** What to write instead of a text that selects no nodes. */
+function nodeSelectionFix(text: string): string {
+  const numbers = text.match(/\d+/g) ?? [];
+  if (numbers.some((number) => Number(number) > nodeNumberMax)) {
+    return `\`${text}\`: the highest number is ${nodeNumberMax}`;
+  }
+  const [role = 'peer'] = /seed|guest/i.exec(text) ?? [];
+  const guess = text
+    .toLowerCase()
+    .replace(/([a-z])[-_ ]*(?=\d)/g, '$1 ')
+    .replace(/ *(?:,|&|\band\b) *(?=\d)/g, `, ${role.toLowerCase()} `)
+    .replace(/s (?=\d+(?:,|$))/g, ' ')
+    .replace(/^(?:seed|peer|guest)$/, '$&s');
+  const examples = '`peer 3`, `peers 1-3`, `peer 1, peer 4`, `seeds`, `guest 1` or `everything`';
+  const isValid = parseNodeSelection(guess) !== undefined;
+  return `\`${text}\` is no node: write ${isValid ? `\`${guess}\`` : examples}`;
+}

@@ -1,0 +1,252 @@
+/**
+ * Runs the steps of a scenario.
+ *
+ * Consecutive expectations are awaited together, each until its own deadline. Those that must
+ * always hold are judged at the end. The scenario ends at its time limit; expectations not reached
+ * by then are `unknown`, never failed.
+ */
+import { setTimeout as elapsed } from 'node:timers/promises';
+import type { EventRecorder } from '../history/event-recorder.js';
+import type { NodeName } from '../history/run-event.js';
+import type { Timing } from '../history/run-history.js';
+import type { Check, CheckParameters, CheckResult } from '../judge/check.js';
+import { type CheckName, checks } from '../judge/check-registry.js';
+import { defaultDeadline, durationMs } from '../program/adapters/duration.js';
+import { type Outcome, outcomeOf, type ScenarioReport } from './outcome.js';
+import {
+  type NodeCounts,
+  type NodeSelection,
+  nodeNamesOf,
+  parseNodeSelection,
+} from './scenario/node-selection.js';
+import type { Scenario, Step } from './scenario/scenario.js';
+import { StepError } from './scenario/step-error.js';
+import type { ScenarioNetwork } from './scenario-network.js';
+
+const pollIntervalMs = 100;
+
+const allNodes = selectNodes('everything, guests');
+
+function selectNodes(text: string): NodeSelection {
+  return parseNodeSelection(text) ?? [];
+}
+
+interface PendingExpectation {
+  readonly index: number;
+  readonly step: Step & { readonly expect: CheckName };
+  readonly check: Check;
+  readonly question: CheckParameters;
+  readonly deadlineMs: number;
+}
+
+export type StepResults = Pick<ScenarioReport, 'outcomes' | 'notes' | 'wasCutShort'>;
+
+export class StepRunner {
+  private readonly judgements = new Map<number, CheckResult>();
+  private readonly permanentExpectations: PendingExpectation[] = [];
+  private readonly notes: string[] = [];
+  private readonly limitMs: number;
+  /** When the scenario ends at the latest. Building the program before it does not count. */
+  private readonly endMs: number;
+  /** When the last action finished; deadlines count from there. */
+  private lastActionMs: number;
+  /** Why the scenario was aborted. */
+  private stepError: StepError | undefined;
+
+  constructor(
+    private readonly scenario: Scenario,
+    private readonly timing: Timing,
+    private readonly nodeCounts: NodeCounts,
+    private readonly recorder: EventRecorder,
+    private readonly network: ScenarioNetwork,
+    private readonly signal: AbortSignal,
+  ) {
+    this.limitMs = durationMs(scenario.limit, timing);
+    this.lastActionMs = recorder.nowMs;
+    this.endMs = recorder.nowMs + this.limitMs;
+  }
+
+  /** Resolves when all expectations have a verdict. */
+  async run(): Promise<StepResults> {
+    const { steps } = this.scenario;
+    for (let index = 0; index < steps.length && !this.isOver; ) {
+      const group = this.expectationsFrom(index);
+      if (group.length > 0) await this.waitForExpectations(group);
+      else await this.runAction(steps[index] as Step);
+      index += Math.max(1, group.length);
+    }
+    const wasCutShort = this.recorder.nowMs >= this.endMs;
+    if (wasCutShort) {
+      this.notes.push(`the scenario reached its time limit of ${formatWholeSeconds(this.limitMs)}`);
+    }
+    if (this.stepError === undefined) await this.judgePermanentExpectations();
+    return { outcomes: this.outcomes(), notes: this.notes, wasCutShort };
+  }
+
+  private get isOver(): boolean {
+    const { signal, stepError, recorder, endMs } = this;
+    return signal.aborted || stepError !== undefined || recorder.nowMs >= endMs;
+  }
+
+  /** The consecutive expectations from this step on. */
+  private expectationsFrom(start: number): PendingExpectation[] {
+    const group: PendingExpectation[] = [];
+    for (const [offset, step] of this.scenario.steps.slice(start).entries()) {
+      if (step.expect === undefined) break;
+      group.push(this.expectationAt(start + offset, { ...step, expect: step.expect }));
+    }
+    return group;
+  }
+
+  private expectationAt(index: number, step: PendingExpectation['step']): PendingExpectation {
+    const withinMs = durationMs(step.within ?? defaultDeadline, this.timing);
+    const question = this.questionOf(step);
+    const deadlineMs = this.lastActionMs + withinMs;
+    return { index, step, check: checks[step.expect], question, deadlineMs };
+  }
+
+  private questionOf(step: Step): CheckParameters {
+    const { about, count, text } = step;
+    return { about: about && this.names(about), sinceMs: this.lastActionMs, count, text };
+  }
+
+  private names(selection: NodeSelection): NodeName[] {
+    return nodeNamesOf(selection, this.nodeCounts);
+  }
+
+  private async waitForExpectations(group: readonly PendingExpectation[]): Promise<void> {
+    this.permanentExpectations.push(...group.filter(({ check }) => check.holds === 'always'));
+    let pending = group.filter(({ check }) => check.holds === 'once');
+    while (pending.length > 0 && !this.isOver) {
+      const due = pending.filter(({ deadlineMs }) => this.recorder.nowMs >= deadlineMs);
+      if (due.some(({ check }) => check.needsSeedLists)) await this.askSeeds();
+      const history = this.recorder.history();
+      pending = pending.filter((one) => {
+        const judgement = one.check.judge(history, one.question);
+        if (judgement.verdict !== 'pass' && !due.includes(one)) return true;
+        this.judgements.set(one.index, judgement);
+        return false;
+      });
+      if (pending.length > 0) await this.pause(pollIntervalMs);
+    }
+  }
+
+  private async judgePermanentExpectations(): Promise<void> {
+    if (this.permanentExpectations.some(({ check }) => check.needsSeedLists)) await this.askSeeds();
+    const history = this.recorder.history(true);
+    for (const { index, check, question } of this.permanentExpectations) {
+      this.judgements.set(index, check.judge(history, question));
+    }
+  }
+
+  private outcomes(): Outcome[] {
+    return this.scenario.steps.flatMap(
+      (step, index) =>
+        outcomeOf(step, this.judgements.get(index) ?? this.judgementIfNotReached()) ?? [],
+    );
+  }
+
+  /** The result of an expectation that was never reached. */
+  private judgementIfNotReached(): CheckResult & Pick<Outcome, 'isUnseen'> {
+    const { stepError } = this;
+    const saw = stepError?.message ?? 'the scenario ended before this could be observed';
+    const last = this.recorder.events.findLast(({ kind }) => kind === 'ended');
+    const evidence = stepError?.kind === 'program' && last !== undefined ? [last] : [];
+    const verdict = stepError?.kind === 'program' ? 'fail' : 'unknown';
+    return { verdict, saw, evidence, isUnseen: true };
+  }
+
+  private async runAction(step: Step): Promise<void> {
+    try {
+      await this.withinLimit(this.startAction(step));
+    } catch (error) {
+      if (!(error instanceof StepError)) throw error;
+      this.notes.push(error.message);
+      if (error.kind !== 'few') this.stepError = error;
+    }
+    this.lastActionMs = this.recorder.nowMs;
+  }
+
+  /** Stops waiting at the time limit or on an interruption. Closing the network ends the action. */
+  private async withinLimit(action: Promise<void>): Promise<void> {
+    let isDone = false;
+    const done = action.finally(() => {
+      isDone = true;
+    });
+    const over = async (): Promise<void> => {
+      while (!isDone && !this.isOver) await this.pause(pollIntervalMs);
+    };
+    await Promise.race([done, over()]);
+  }
+
+  private async startAction(step: Step): Promise<void> {
+    const { network, timing } = this;
+    const names = (selection: NodeSelection | undefined): NodeName[] =>
+      this.names(selection ?? allNodes);
+    if (step.start) return network.start(names(step.start), this.names(step.knowing ?? []));
+    if (step.restart) return network.restart(names(step.restart), step.new);
+    if (step.wait) return this.pause(durationMs(step.wait, timing));
+    if (step['wait-for']) return this.waitFor(step, step['wait-for']);
+    if (step.ask) return this.askSeeds(names(step.ask));
+    if (step.say) return network.typeLine(this.names(step.at ?? selectNodes('peer 1')), step.say);
+    if (step.fetch) return network.fetch(this.names(step.at ?? selectNodes('peer 1')), step.fetch);
+    if (step.kill) return network.signal(names(step.kill), 'kill');
+    if (step.stop) return network.signal(names(step.stop), 'suspend');
+    if (step.continue) return network.signal(names(step.continue), 'resume');
+    if (step.cut) return network.links.cut(names(step.cut[0]), names(step.cut[1]));
+    const [one, other] = [names(step.between?.[0]), names(step.between?.[1])];
+    if (step.heal) return network.links.heal(step.between && [one, other]);
+    if (step.slow) return network.links.slow(one, other, durationMs(step.slow, timing));
+    if (step.lossy) return network.links.lossy(one, other, step.lossy);
+    if (step.invite) return network.invite(names(step.invite), step.manner ?? 'good');
+    if (step.send === undefined) return;
+    return network.send(this.names(step.by ?? selectNodes('guest 1')), {
+      what: step.send,
+      count: step.count ?? 1,
+      to: step.to && this.names(step.to),
+      about: this.names(step.about ?? []),
+      file: step.file,
+    });
+  }
+
+  private async waitFor(step: Step, name: CheckName): Promise<void> {
+    const check: Check = checks[name];
+    const question = this.questionOf(step);
+    const deadlineMs = this.lastActionMs + durationMs(step.within ?? defaultDeadline, this.timing);
+    let judgement = check.judge(this.recorder.history(), question);
+    let askedMs = this.recorder.nowMs;
+    while (judgement.verdict !== 'pass' && this.recorder.nowMs < deadlineMs && !this.isOver) {
+      await this.pause(pollIntervalMs);
+      // The seeds' lists may show what no log contains.
+      if (check.needsSeedLists && this.recorder.nowMs - askedMs > this.timing.livenessMs) {
+        askedMs = this.recorder.nowMs;
+        await this.askSeeds();
+      }
+      judgement = check.judge(this.recorder.history(), question);
+    }
+    if (judgement.verdict !== 'pass') {
+      this.notes.push(`continued without \`${name}\`: ${judgement.saw}`);
+    }
+  }
+
+  /** If the lab does not know how the program asks, the lists stay unknown. */
+  private async askSeeds(names?: readonly NodeName[]): Promise<void> {
+    try {
+      await this.network.askSeeds(names);
+    } catch (error) {
+      if (!(error instanceof StepError)) throw error;
+      if (!this.notes.includes(error.message)) this.notes.push(error.message);
+    }
+  }
+
+  /** Ends early at the time limit or on an interruption. */
+  private async pause(durationMs: number): Promise<void> {
+    const leftMs = Math.max(0, this.endMs - this.recorder.nowMs);
+    const { signal } = this;
+    await elapsed(Math.min(durationMs, leftMs), undefined, { signal }).catch(() => undefined);
+  }
+}
+
+function formatWholeSeconds(ms: number): string {
+  return `${Math.round(ms / 1_000)} s`;
+}

@@ -1,0 +1,174 @@
+/**
+ * Runs many scenarios against one submission. Builds it if necessary, and ends all processes, also
+ * on an interruption.
+ */
+import { setMaxListeners } from 'node:events';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import type { CheckResult, Verdict } from '../judge/check.js';
+import type { Adapter } from '../program/adapters/adapter.js';
+import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import { laterBuildsFolder, ProgramBuilds } from '../program/submission/build.js';
+import { mayPing, readProject } from '../program/submission/project-text.js';
+import { removeFolder } from '../program/submission/submission-files.js';
+import { CapacityLimiter } from './capacity-limiter.js';
+import { outcomeOf, type ScenarioReport } from './outcome.js';
+import { atOwnIntervals, shortenableIntervals, withOwnIntervals } from './own-intervals.js';
+import { runScenario } from './run-scenario.js';
+import type { NamedScenario } from './scenario/load-scenarios.js';
+import { type Job, runSchedule, type ScheduleCallbacks } from './schedule.js';
+import { sharesFiles } from './startup-addresses.js';
+
+export interface SuiteRun {
+  readonly adapter: Adapter;
+  readonly submission: string;
+  readonly scenarios: readonly NamedScenario[];
+  /** Each scenario gets a subfolder. */
+  readonly folder: string;
+  readonly rng: number;
+  /**
+   * Expectations that cost points, as `scenario/expectation`. A failure of these is repeated alone,
+   * with the unchanged program. Undefined: only failures on a busy machine are repeated.
+   */
+  readonly scored?: ReadonlySet<string>;
+}
+
+export interface SuiteRunOptions extends SuiteRun {
+  /** Default: what the machine can handle. */
+  readonly processesMax: number | undefined;
+  readonly callbacks: ScheduleCallbacks;
+  /** Ends all scenarios early. */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Processes per processor for quick networks. With more, timers of the lab itself are late
+ * (measured).
+ */
+const quickProcessesPerCpu = 14;
+/** For programs with the assignment's intervals, which are mostly idle. */
+const slowProcessesPerCpu = 60;
+/**
+ * For nodes that share files. They answer quickly, so the lab spends its time on starting
+ * processes, and many at once would make it late.
+ */
+const sharingProcessesPerCpu = 6;
+/** A network with shorter intervals counts as quick. */
+const quickIntervalMs = 2_000;
+
+/** Returns the reports of finished scenarios, in their original order. */
+export async function runSuite(options: SuiteRunOptions): Promise<ScenarioReport[]> {
+  const { adapter, processesMax = processLimitFor(adapter), callbacks, signal, scored } = options;
+  const supervisor = new ProcessSupervisor();
+  try {
+    const jobs = await createJobs(options, '', supervisor, signal);
+    const reports = await runSchedule(jobs, processesMax, callbacks, signal, scored);
+    return jobs.flatMap(({ id }) => reports.get(id) ?? []);
+  } finally {
+    await supervisor.close();
+    await removeFolder(join(options.folder, laterBuildsFolder));
+  }
+}
+
+/**
+ * Creates the jobs of a suite, so that several suites can share one schedule. If the build fails,
+ * the reports say so.
+ *
+ * @param prefix makes job IDs unique across suites.
+ */
+export async function createJobs(
+  { adapter, submission, scenarios, folder, rng, scored }: SuiteRun,
+  prefix: string,
+  supervisor: ProcessSupervisor,
+  signal: AbortSignal,
+): Promise<Job[]> {
+  // One listener per scenario; Node warns above ten.
+  setMaxListeners(0, signal);
+  const limiter = new CapacityLimiter(() => supervisor.busyNodeCount, signal);
+  const { build, limits } = adapter;
+  const builds =
+    build === undefined
+      ? undefined
+      : new ProgramBuilds(submission, build, limits, folder, supervisor, signal);
+  // Shows whether it can be built at all, before each node gets a build with its values.
+  const buildUnchanged = async () => builds?.folderFor([], {});
+  await buildUnchanged().catch(() => {}); // Reported by each scenario.
+  // Read once, before anything runs: a large project keeps the lab busy for half a second.
+  const canPing = mayPing(readProject(submission));
+  let isFirstConfirmation = true;
+  return scenarios.map(({ id, scenario }): Job => {
+    const weight = scenario.network.seeds + scenario.network.peers;
+    return {
+      id: prefix + id,
+      weight,
+      run: async (attempt) => {
+        const runFolder = join(folder, id + '-again'.repeat(attempt - 1));
+        const isConfirmation = attempt > 1 && scored !== undefined;
+        const named = { id, scenario: isConfirmation ? atOwnIntervals(scenario) : scenario };
+        try {
+          if (isConfirmation && isFirstConfirmation) await builds?.forgetFailures();
+          isFirstConfirmation &&= !isConfirmation;
+          const built = await buildUnchanged();
+          if (built?.ok === false) return reportWithoutRun(named, 'fail', built.error, runFolder);
+          const run = () =>
+            runScenario({
+              ...named,
+              adapter: isConfirmation ? withOwnIntervals(adapter) : adapter,
+              submission,
+              mayPing: canPing,
+              builds,
+              supervisor,
+              signal,
+              folder: runFolder,
+              rng: rng + attempt,
+            });
+          const report = await (hasLongIntervals(adapter) ? limiter.run(weight, run) : run());
+          return report.ok
+            ? report.value
+            : reportWithoutRun(named, 'unknown', report.error, runFolder);
+        } catch (error) {
+          // For example a full disk, which is not the program's fault. Other scenarios may still
+          // work.
+          const why = `the lab could not continue: ${error}`;
+          return { ...reportWithoutRun(named, 'unknown', why, runFolder), wasCutShort: true };
+        }
+      },
+    };
+  });
+}
+
+/** The report of a scenario that could not start or finish. */
+function reportWithoutRun(
+  { id, scenario }: NamedScenario,
+  verdict: Verdict,
+  why: string,
+  folder: string,
+): ScenarioReport {
+  const judgement: CheckResult = { verdict, saw: why, evidence: [] };
+  return {
+    id,
+    title: scenario.title,
+    about: scenario.about,
+    notes: [why],
+    events: [],
+    factsLeftOut: 0,
+    folder,
+    outcomes: scenario.steps.flatMap((step) => outcomeOf(step, judgement) ?? []),
+    strain: { lagMs: 0, busy: 0, heldUp: 0 },
+    tookMs: 0,
+    beganWallMs: Date.now(),
+  };
+}
+
+/** The number of such programs that the machine can run at once. */
+export function processLimitFor(adapter: Adapter): number {
+  const processors = availableParallelism();
+  if (sharesFiles(adapter)) return processors * sharingProcessesPerCpu;
+  return processors * (hasLongIntervals(adapter) ? slowProcessesPerCpu : quickProcessesPerCpu);
+}
+
+/** Programs that share files have no intervals. */
+function hasLongIntervals(adapter: Adapter): boolean {
+  if (sharesFiles(adapter)) return false;
+  return !shortenableIntervals(adapter).liveness && adapter.timing.liveness > quickIntervalMs;
+}

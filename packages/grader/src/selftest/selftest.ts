@@ -1,0 +1,122 @@
+/**
+ * Grades the reference submission and its variations, and compares the items that each lost with
+ * those that it had to lose. This shows that the grader finds every defect and reports no other.
+ */
+import { dirname, join } from 'node:path';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { gradeOf } from '../grade/grade.js';
+import type { Rubric, RubricItem } from '../grade/rubric.js';
+import { loadAdapter } from '../program/adapters/load-adapter.js';
+import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import type { ScenarioReport } from '../run/outcome.js';
+import type { NamedScenario } from '../run/scenario/load-scenarios.js';
+import { type Job, runSchedule, type ScheduleCallbacks } from '../run/schedule.js';
+import { createJobs } from '../run/suite-run.js';
+import { makeVariation, type Variation } from './variations.js';
+
+/** The files and settings of a self-test. */
+export interface SelftestOptions {
+  /** The reference submission's folder. */
+  readonly reference: string;
+  readonly rubric: Rubric;
+  readonly variations: readonly Variation[];
+  readonly folder: string;
+  readonly processesMax: number;
+  readonly rng: number;
+  readonly callbacks: ScheduleCallbacks;
+  readonly signal: AbortSignal;
+}
+
+/** The result of one variation. */
+export interface VariationResult {
+  readonly variation: Variation;
+  readonly earned: number;
+  /** Items that it lost, and items that are undecided. */
+  readonly lost: readonly string[];
+  readonly open: readonly string[];
+  /** Whether it lost exactly the items that it had to lose. */
+  readonly isAsPromised: boolean;
+  readonly reports: readonly ScenarioReport[];
+}
+
+/** Grades them all. */
+export async function runSelftest(
+  options: SelftestOptions,
+): Promise<Result<VariationResult[], string>> {
+  const { rubric, variations, folder, signal, rng } = options;
+  const supervisor = new ProcessSupervisor();
+  try {
+    const jobs = new Map<Variation, Job[]>();
+    for (const variation of variations) {
+      const home = join(folder, variation.name);
+      const submission = join(home, 'submission');
+      makeVariation(options.reference, variation, submission);
+      const adapter = loadAdapter(join(submission, 'adapter.yaml'));
+      if (!adapter.ok) return failure(`${variation.name}: its adapter cannot be read`);
+      const campaign = {
+        submission,
+        folder: home,
+        rng,
+        scenarios: scenariosFor(variation, variation.rubric ?? rubric),
+      };
+      const prefix = `${variation.name}/`;
+      const own = await createJobs(
+        { ...campaign, adapter: adapter.value },
+        prefix,
+        supervisor,
+        signal,
+      );
+      jobs.set(variation, own.map(withoutFacts));
+    }
+    const all = [...jobs.values()].flat();
+    const reports = await runSchedule(all, options.processesMax, options.callbacks, signal);
+    return success(
+      variations.map((variation) => {
+        const own = (jobs.get(variation) ?? []).flatMap(({ id }) => reports.get(id) ?? []);
+        return resultOf(variation, variation.rubric ?? rubric, own);
+      }),
+    );
+  } finally {
+    await supervisor.close();
+  }
+}
+
+/**
+ * Drops the events of a finished scenario. Hundreds of scenarios have a gigabyte of them, and
+ * garbage collection would then pause the lab for up to half a second, which changes when messages
+ * arrive.
+ */
+function withoutFacts(job: Job): Job {
+  return { ...job, run: async (attempt) => ({ ...(await job.run(attempt)), events: [] }) };
+}
+
+/**
+ * Whether an item counts. Advice has no points, and counts only for a mutant that has to cause it.
+ */
+function isCounted({ item, points }: RubricItem, { loses }: Variation): boolean {
+  return points > 0 || loses.includes(item);
+}
+
+function scenariosFor(variation: Variation, { items, scenarios }: Rubric): NamedScenario[] {
+  const shownBy = items
+    .filter((item) => isCounted(item, variation))
+    .flatMap((item) => item.shownBy);
+  return scenarios.filter(({ id }) => shownBy.some((reference) => dirname(reference) === id));
+}
+
+function resultOf(
+  variation: Variation,
+  rubric: Rubric,
+  reports: readonly ScenarioReport[],
+): VariationResult {
+  const { earned, items } = gradeOf(variation.name, rubric, reports);
+  const scored = items.filter((item) => isCounted(item, variation));
+  const itemsWith = (verdict: string) =>
+    scored.filter((item) => item.verdict === verdict).map(({ item }) => item);
+  const [lost, open] = [itemsWith('fail'), itemsWith('unknown')];
+  const isAsPromised =
+    open.length === 0 &&
+    lost.length === variation.loses.length &&
+    lost.every((item) => variation.loses.includes(item));
+  return { variation, earned, lost, open, isAsPromised, reports };
+}

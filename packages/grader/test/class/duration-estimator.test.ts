@@ -1,0 +1,48 @@
+/** How long grading takes, with and without confirming failures. */
+import { expect, test } from 'vitest';
+import {
+  durationText,
+  estimateConfirmationMs,
+  estimateDurationMs,
+} from '../../src/class/duration-estimator.js';
+import { adapterSchema } from '../../src/program/adapters/adapter.js';
+import { scenarioSchema } from '../../src/run/scenario/scenario.js';
+
+const run = 'p {gossip-seconds} {gossip-count} {liveness-seconds}';
+const adapter = adapterSchema.parse({
+  name: 'A',
+  peer: { run },
+  'starts-apart': '0s',
+  dialect: {},
+});
+
+function scenarioWith(id: string) {
+  const steps = [
+    { start: 'everything' },
+    { wait: '2 liveness' },
+    { expect: 'has-neighbors', rule: 'A5', within: '1 liveness' },
+    { expect: 'keeps-running', rule: 'A5' },
+  ];
+  return { id, scenario: scenarioSchema.parse({ title: 'T', network: { peers: 1 }, steps }) };
+}
+
+const rubric = {
+  title: 'T',
+  scenarios: [scenarioWith('one'), scenarioWith('two')],
+  items: [
+    { item: 'x', points: 1, shownBy: ['one/has-neighbors'] },
+    { item: 'advice', points: 0, shownBy: ['two/has-neighbors'] },
+  ],
+};
+
+test('confirming takes the intervals of the program, one scenario after the other, without advice', () => {
+  const startsMs = 4 * 250;
+  expect(estimateDurationMs(adapter, rubric.scenarios, 100)).toBe(startsMs + 2.5 * 800);
+  expect(estimateConfirmationMs(adapter, rubric)).toBe(startsMs + 3 * 13_000);
+});
+
+test('a duration is a range', () => {
+  expect(durationText(20_000, 600_000)).toBe(
+    'takes about 20 s, and up to 11 min if failures in every scenario have to be confirmed',
+  );
+});

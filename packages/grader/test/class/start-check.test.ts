@@ -1,0 +1,28 @@
+/** Before a class is graded, each program is tried in a network of the kind it was written for. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { checkStart } from '../../src/class/start-check.js';
+import { loadAdapter } from '../../src/program/adapters/load-adapter.js';
+
+let folder: string;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'tried-'));
+});
+
+afterEach(() => rmSync(folder, { recursive: true }));
+
+test.runIf(process.platform === 'linux').each(['reference', 'reference-graph', 'reference-files'])(
+  '%s starts',
+  async (name) => {
+    const submission = join(projectFolder, 'packages/lab', name);
+    const adapter = loadAdapter(join(submission, 'adapter.yaml'));
+    if (!adapter.ok) throw new Error(JSON.stringify(adapter.error));
+    const { signal } = new AbortController();
+    const options = { adapter: adapter.value, submission, folder, rng: 1, signal };
+    expect(await checkStart(options)).toBeUndefined();
+  },
+);

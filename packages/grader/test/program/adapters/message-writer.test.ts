@@ -1,0 +1,117 @@
+/** The lab says what a program's own nodes would say: a real message with other values. */
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { dialectSchema } from '../../../src/program/adapters/dialect.js';
+import { unwrapMessages } from '../../../src/program/adapters/envelope.js';
+import { MessageCodec } from '../../../src/program/adapters/message-codec.js';
+import { MessageWriter } from '../../../src/program/adapters/message-writer.js';
+
+const sender = { ip: '127.0.0.1', port: 30_001 };
+
+function writerFor(dialect: object, examples: object = {}): MessageWriter {
+  return new MessageWriter(new MessageCodec(dialectSchema.parse(dialect)), examples);
+}
+
+beforeEach(() => {
+  vi.useFakeTimers({ now: new Date(2026, 1, 3, 4, 5, 6, 789) });
+});
+afterEach(() => vi.useRealTimers());
+
+describe('a repeated message', () => {
+  test.each([
+    ['{time}:{ip}:{port}:{number}', '1770000000.123:127.0.0.1:20001:7', /^1770\d{6}\.789:127/],
+    ['{time}:{ip}:{port}:{number}', '1770000000:127.0.0.1:20001:7', /^1770\d{6}:127/],
+    ['{time}:{ip}:{port}:{number}', '1770000000123:127.0.0.1:20001:7', /^1770\d{6}789:127/],
+    ['{clock}:{ip}:{port}:{number}', '23.03.15:127.0.0.1:20001:7', /^04\.05\.06:127/],
+    [
+      '{clock}:{ip}:{port}:{number}',
+      '21-12-2026 23-05-09:127.0.0.1:20001:7',
+      /^03-02-2026 04-05-06:/,
+    ],
+    [
+      '[{clock}] {ip}:{port}:{number}',
+      '[2026-01-01 23:03:15] 127.0.0.1:20001:7',
+      /^\[2026-02-03 04:/,
+    ],
+  ])('has its time in the form of the program: %s', (gossip, example, expected) => {
+    const text = writerFor({ gossip }, { gossip: example }).write('gossip', { sender, number: 3 });
+    expect(text).toMatch(expected);
+    expect(text).toMatch(/127\.0\.0\.1:30001:3$/);
+  });
+
+  test('keeps its end, and everything that the lab does not know', () => {
+    const dialect = { connect: 'HELLO {ip} {port} {*}' };
+    const connect = 'HELLO 127.0.0.1 20001 v2\r\n';
+    const text = writerFor(dialect, { connect }).write('connect', { sender });
+    expect(text).toBe('HELLO 127.0.0.1 30001 v2\r\n');
+  });
+
+  test('names its sender wherever the program does', () => {
+    const dialect = { gossip: '{*}>{time}:{ip}:{port}:{number}' };
+    const gossip = '127.0.0.1:20001>1770000000:127.0.0.1:20001:7';
+    const writer = writerFor(dialect, { gossip });
+    expect(writer.write('gossip', { sender, number: 3 })).toMatch(
+      /^127\.0\.0\.1:30001>.*:30001:3$/,
+    );
+  });
+
+  test('has the right length before it, and stays a pickled tuple', () => {
+    const dialect = { connect: '["CONNECT","{ip}",{port}]' };
+    const pickled = '\x80\x04\x8c\x07CONNECT\x94\x8c\t127.0.0.1\x94M\x21\x4e\x87\x94.';
+    const connect = `\0\0\0${String.fromCharCode(pickled.length)}${pickled}`;
+    const text = writerFor(dialect, { connect }).write('connect', { sender }) ?? '';
+    expect(unwrapMessages(text)?.[0]?.text).toBe('["CONNECT","127.0.0.1",30001]');
+    expect(text).toMatch(/\x87\x94?\.$/);
+  });
+
+  test('is passed on with the address of the one that passes it on', () => {
+    const writer = writerFor({ gossip: '{*}>{time}:{ip}:{port}:{number}' });
+    const raw = '127.0.0.1:20001>1770000000:127.0.0.1:20001:7\n';
+    const neighbor = { ip: '127.0.0.1', port: 20_001 };
+    expect(writer.passOn(raw, neighbor, sender)).toBe(
+      '127.0.0.1:30001>1770000000:127.0.0.1:20001:7\n',
+    );
+  });
+});
+
+test('without an example, the first real message is repeated; before it, the template is filled in', () => {
+  const writer = writerFor({ connect: 'Hi {ip}:{port}', accepted: 'Yes {*} {ip}' });
+  expect(writer.write('connect', { sender })).toBe('Hi 127.0.0.1:30001');
+  expect(writer.write('accepted', { sender })).toBeUndefined();
+  writer.learn('accepted', 'Yes master 127.0.0.1\n');
+  writer.learn('accepted', 'Yes again 127.0.0.1\n');
+  expect(writer.write('accepted', { sender })).toBe('Yes master 127.0.0.1\n');
+});
+
+test('gossip with its own digest is not repeated, since a second one would count as known', () => {
+  const digest = '9e107d9d372bb6826bd81d3542a419d6';
+  const gossip = `{"id":"5.5:127.0.0.1:1","hash":"${digest}"}`;
+  const writer = writerFor({ gossip: '{"id":"{time}:{ip}:{number}","hash":"{*}"}' }, { gossip });
+  expect(writer.write('gossip', { sender, number: 1 })).toBeUndefined();
+});
+
+test('a list has the peer that the lab names and the one that asks', () => {
+  const list = '{"peers":[["127.0.0.1",20001],["127.0.0.1",20002]]}\n';
+  const writer = writerFor({ list: '{"peers":[["{peers}]]}' }, { list });
+  const peers = [{ ip: '127.0.0.1', port: 30_002 }];
+  expect(writer.write('list', { sender, peers, asker: { ip: '127.0.0.1', port: 30_003 } })).toBe(
+    '{"peers":[["127.0.0.1",30002],["127.0.0.1",30003]]}\n',
+  );
+});
+
+test.each([
+  ['{"peers":["127.0.0.1:20001","127.0.0.1:20002"]}\n', '{"peers":["127.0.0.1:30002"]}\n'],
+  ["Peers: [('127.0.0.1', 20001), ('127.0.0.1', 20002)]", "Peers: [('127.0.0.1', 30002)]"],
+  ['127.0.0.1:20001;127.0.0.1:20002;', '127.0.0.1:30002;'],
+])('without the one that asks, %j becomes %j', (list, expected) => {
+  const peers = [{ ip: '127.0.0.1', port: 30_002 }];
+  expect(writerFor({}, { list }).write('list', { sender, peers })).toBe(expected);
+});
+
+test('a pickled list has the IPs of its peers, too', () => {
+  const pair = (port: string) => `\x8c\t127.0.0.1\x94M${port}\x86\x94`;
+  const list = `\x80\x04]\x94(${pair('\x21\x4e')}${pair('\x22\x4e')}e.`;
+  const peers = [{ ip: '127.0.2.5', port: 30_002 }];
+  const asker = { ip: '127.0.2.6', port: 30_003 };
+  const text = writerFor({}, { list }).write('list', { sender, peers, asker }) ?? '';
+  expect(unwrapMessages(text)?.[0]?.text).toBe('[["127.0.2.5",30002],["127.0.2.6",30003]]');
+});

@@ -1,0 +1,11 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import { programEnvironment } from '../../../src/program/sandbox/environment.js';
+
+afterEach(() => void vi.unstubAllEnvs());
+
+test("a program under test gets the user's folder of control sockets, and no other option", () => {
+  vi.stubEnv('HEARSAY_CONTROL_DIR', 'sockets');
+  vi.stubEnv('HEARSAY_PORT', '6001');
+  const own = Object.entries(programEnvironment()).filter(([name]) => name.startsWith('HEARSAY_'));
+  expect(own).toEqual([['HEARSAY_CONTROL_DIR', 'sockets']]);
+});

@@ -1,0 +1,252 @@
+/** The page that a student reads. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { RunEvent } from '../../src/history/run-event.js';
+import type { Check, Rule } from '../../src/judge/check.js';
+import { checks } from '../../src/judge/check-registry.js';
+import { gradePage, runPage } from '../../src/report/page.js';
+import { describeRule } from '../../src/report/rule-topics.js';
+import { sequenceDiagramOf } from '../../src/report/sequence-diagram.js';
+import { structureOf } from './markup.js';
+import {
+  eventsOfRun,
+  gradeWithoutLoss,
+  hostileText,
+  hostileTexts,
+  outcome,
+  report,
+  sampleGrade,
+  samplePlayed,
+  sampleReports,
+} from './sample-reports.js';
+
+const empty = ['meta'];
+const bodyOf = (page: string): string => page.replace(/<style>[\s\S]*?<\/style>/, '');
+
+test('no text of a submission becomes markup: the elements of the page stay the same', () => {
+  const structures = (text: string): string[][] =>
+    [gradePage(sampleGrade(text), samplePlayed(text)), runPage(text, sampleReports(text))].map(
+      (page) => structureOf(bodyOf(page), empty),
+    );
+  const harmless = structures('plain');
+  fc.assert(
+    // An empty text may be left out with its element, so the page would differ.
+    fc.property(hostileTexts, (text) => {
+      expect(structures(`x${text}`)).toEqual(harmless);
+    }),
+    { numRuns: 30 },
+  );
+});
+
+test('the page loads nothing from other servers and forbids scripts', () => {
+  const pages = [
+    gradePage(sampleGrade()),
+    runPage(hostileText, sampleReports()),
+    runPage('none', []),
+  ];
+  for (const page of pages) {
+    expect(page).toContain(`content="default-src &#39;none&#39;; style-src`);
+    const tags = structureOf(bodyOf(page), empty);
+    expect(tags.filter((tag) => /^<(script|link|img|iframe)| (src|on\w+)\b/.test(tag))).toEqual([]);
+    expect(page.match(/<style>[\s\S]*<\/style>/)?.[0]).not.toMatch(/url\(|@import/);
+    // Besides the page itself, links lead only to the folders and the network's page beside it.
+    expect(page).not.toMatch(/href="(?!#|network\.html#|\.\/[^/:"]+\/")/);
+  }
+});
+
+test('every link of the page has a target, and all ids are different', () => {
+  const page = gradePage(sampleGrade());
+  const ids = [...page.matchAll(/ id="([^"]*)"/g)].map(([, id]) => id);
+  expect(new Set(ids).size).toBe(ids.length);
+  const links = [...page.matchAll(/href="#([^"]*)"/g)].map(([, id]) => id);
+  expect(links.length).toBeGreaterThan(6);
+  expect(links.filter((id) => !ids.includes(id))).toEqual([]);
+});
+
+test('items with lost or open points are expanded and show their evidence', () => {
+  const page = gradePage(sampleGrade());
+  const [requirements = ''] = page.split('<h2>What happened</h2>');
+  const items = [...requirements.matchAll(/<details class="(\w+)"( open)?>/g)];
+  expect(items.map(([, verdict, open]) => [verdict, open !== undefined])).toEqual([
+    ...[
+      ['pass', false],
+      ['pass', false],
+      ['fail', true],
+      ['fail', true],
+    ],
+    ...[
+      ['unknown', true],
+      ['unknown', true],
+      ['advice', true],
+    ],
+  ]);
+  expect(page).toContain('seed-2/seedlog.txt:42:</i> Dead Node:127.0.0.1:6001');
+});
+
+test('a scenario whose points are all earned is met, and its other failure costs nothing', () => {
+  const [, happened = ''] = gradePage(gradeWithoutLoss()).split('<h2>What happened</h2>');
+  expect(happened).toContain('<details class="pass" open>');
+  expect(happened).toContain('<span class="sign pass">met</span>');
+  expect(happened).toContain('Not met, but this costs no points: three-misses-first, removed.');
+  expect(happened).toContain('seed 3 still lists peer 1');
+  expect(happened).not.toMatch(/class="[^"]*\bfail\b/);
+});
+
+test('a scenario on which no points depend is advice, whatever it found', () => {
+  const [lossless] = gradeWithoutLoss().items;
+  const items = lossless === undefined ? [] : [{ ...lossless, points: 0, earned: 0 }];
+  const page = gradePage({ ...gradeWithoutLoss(), items });
+  expect(page).toContain('<span class="sign advice">advice</span><h3>A peer that is killed');
+});
+
+test('a lost point says what was done, and how to see it at home', () => {
+  const page = gradePage(sampleGrade(), samplePlayed());
+  const item = page.split('<details class="fail" open>')[1] ?? '';
+  expect(item).toContain('<dt>done</dt><dd>3 seeds and 5 peers were started; peer 1 was killed');
+  expect(item).toContain('<summary>See it at home (killed-peer)</summary>');
+  expect(item).toContain('<pre>kill -9 $(lsof -t -iTCP:5101 -sTCP:LISTEN)</pre>');
+  const passed = page.split('<details class="pass">')[1] ?? '';
+  expect(passed).not.toContain('at home');
+});
+
+test('an item with a part of its points is partly met, and its bar has that part in green', () => {
+  const item = 'The seeds remove a peer that was reported dead';
+  const page = gradePage(
+    sampleGrade('half', new Map([[item, { points: 2.1, because: 'one seed does' }]])),
+  );
+  expect(page).toContain(
+    'flex:4.2 1 0;background:linear-gradient(90deg,var(--pass) 50%,var(--fail) 50%)',
+  );
+  expect(page).toContain(`<span class="sign fail">partly met</span><h3>${item}</h3>`);
+  expect(page.match(/linear-gradient\(90deg/g)).toHaveLength(1);
+});
+
+test('the number of a rule comes with what the rule is about', () => {
+  expect(gradePage(sampleGrade())).toContain(
+    'rule A12 of the assignment: seeds remove dead peers from their lists',
+  );
+  const rules = Object.values(checks).flatMap((check: Check): readonly Rule[] => check.rules);
+  expect(rules.filter((rule) => !describeRule(rule).includes(': '))).toEqual([]);
+});
+
+test('the legend explains refused connections where the diagram has some, and only there', () => {
+  const legend = '<span class="dot refusal">refused or failed connection</span>';
+  const refused: RunEvent = {
+    ...{ atMs: 2_000, kind: 'said', connection: 3, from: 'peer 1', to: 'peer 2' },
+    ...{ message: { kind: 'refused' }, text: 'No' },
+  };
+  const pageWith = (events: readonly RunEvent[]): string =>
+    runPage('one', [report('one', { events })]);
+  expect(pageWith([...eventsOfRun({}), refused])).toContain(legend);
+  expect(pageWith([...eventsOfRun({}), refused])).toContain('<g class="stroke refusal">');
+  expect(pageWith(eventsOfRun({}))).not.toContain(legend);
+});
+
+test('how to see it at home names the logs to look into, and explains the lab', () => {
+  const page = gradePage(sampleGrade(), samplePlayed());
+  const [, home = ''] = page.split('<summary>See it at home (killed-peer)</summary>');
+  const text = (home.split('</details>')[0] ?? '').replace(/\s+/g, ' ');
+  expect(text).toContain(
+    'Then look into the logs of your program: ' +
+      '<code>seedlog.txt</code> (seed 1, seed 2 and seed 3), <code>peerlog_5102.txt</code> (peer 2).',
+  );
+  expect(text).toContain('The lab is the test program that graded yours.');
+  expect(text).toContain('The teaching staff has it, and also the adapter file');
+});
+
+test('a failure that a second run confirmed is repeated at the intervals of that run', () => {
+  const { adapter, ...played } = samplePlayed();
+  const peer = { ...adapter.peer, run: 'python3 peer.py {liveness-seconds}' };
+  const pageFor = (folder: string): string => {
+    const grade = sampleGrade();
+    const reports = grade.reports.map((one) => ({ ...one, folder: `${one.folder}${folder}` }));
+    return gradePage({ ...grade, reports }, { ...played, adapter: { ...adapter, peer } });
+  };
+  expect(pageFor('')).toContain('<pre>python3 peer.py 0.8</pre>');
+  expect(pageFor('-again')).toContain('<pre>python3 peer.py 13</pre>');
+});
+
+test('a line that a program reads without asking is given without a question', () => {
+  const { adapter, ...played } = samplePlayed();
+  const peer = { ...adapter.peer, answers: [{ after: '', type: '{port}' }] };
+  const page = gradePage(sampleGrade(), { ...played, adapter: { ...adapter, peer } });
+  expect(page).toContain('<p>It asks nothing; type <code>5101</code></p>');
+  expect(page).not.toContain('“”');
+});
+
+test('a scenario whose name ends like that of a second run has had one run', () => {
+  const { adapter, scenarios } = samplePlayed();
+  const peer = { ...adapter.peer, run: 'python3 peer.py {liveness-seconds}' };
+  const rename = <T extends { readonly id: string }>(all: readonly T[]): T[] =>
+    all.map((one) => ({ ...one, id: `${one.id}-again` }));
+  const grade = sampleGrade();
+  const items = grade.items.map((item) => ({
+    ...item,
+    outcomes: item.outcomes.map((one) => ({ ...one, scenario: `${one.scenario}-again` })),
+  }));
+  const reports = rename(grade.reports).map((one) => ({ ...one, folder: `runs/${one.id}` }));
+  const played = { adapter: { ...adapter, peer }, scenarios: rename(scenarios) };
+  expect(gradePage({ ...grade, items, reports }, played)).toContain(
+    '<pre>python3 peer.py 0.8</pre>',
+  );
+});
+
+test('a scenario that passed is closed, unless it is the only one', () => {
+  const [first, second] = [report('first'), report('second')];
+  expect(runPage('two', [first, second])).not.toContain(' open>');
+  expect(runPage('one', [first])).toContain('<details class="pass" open>');
+});
+
+test('a scenario links to the folder with its logs, whatever its name is', () => {
+  const folder = 'runs/one/javascript:alert(1)';
+  expect(runPage('one', [report('one', { folder })])).toContain('href="./javascript%3Aalert(1)/"');
+});
+
+test('why a scenario did not run is said once', () => {
+  const saw = 'the scenario has no seeds';
+  const outcomes = (['listed', 'removed'] as const).map((name) =>
+    outcome(name, { verdict: 'unknown', saw }),
+  );
+  const page = runPage('one', [report('one', { outcomes, notes: [saw] })]);
+  expect(page.split(saw)).toHaveLength(2);
+  expect(page).toContain('Not checked: listed, removed.');
+});
+
+test('very many events do not make a large page', () => {
+  const events = eventsOfRun({ killed: 'peer 2', gossipMs: 5 });
+  expect(events.length).toBeGreaterThan(20_000);
+  const page = runPage('flood', [report('flood', { events })]);
+  expect(page.length).toBeLessThan(60_000);
+});
+
+test('the diagram has a lane for each node, with the times when it ran, was suspended or sent nothing', () => {
+  const events: RunEvent[] = [
+    ...eventsOfRun({ killed: 'peer 2', stopped: 'peer 3' }),
+    { atMs: 9_000, kind: 'started', node: 'peer 2' },
+    { atMs: 14_300, kind: 'ended', node: 'seed 1', asked: true, how: 'SIGTERM' },
+  ];
+  const { lanes } = sequenceDiagramOf(report('death', { events }));
+  expect(lanes.map(({ name }) => name).join()).toBe(
+    'seed 1,seed 2,seed 3,peer 1,peer 2,peer 3,peer 4,peer 5',
+  );
+  expect(lanes[0]?.runs).toEqual([{ fromMs: 0, toMs: 14_200, end: undefined }]);
+  expect(lanes[4]?.runs).toEqual([
+    { fromMs: 360, toMs: 5_000, end: 'killed' },
+    { fromMs: 9_000, toMs: 14_200, end: undefined },
+  ]);
+  expect(lanes[5]?.pauses).toEqual([{ fromMs: 4_000, toMs: 8_000 }]);
+  const stepOf = (ms: number): number => Math.floor((60 * ms) / 14_200);
+  expect(lanes[5]?.messageCounts[stepOf(6_000)]).toBe(0);
+  expect(lanes[5]?.messageCounts[stepOf(10_000)]).toBeGreaterThan(0);
+});
+
+test('the diagram always contains the events that verdicts rest on', () => {
+  const events = eventsOfRun({ gossipMs: 10 });
+  const evidence = events.filter(({ kind }) => kind === 'said').slice(5_000, 5_008);
+  const outcomes = [outcome('once-per-link', { verdict: 'fail', evidence })];
+  const { drawnEvents } = sequenceDiagramOf(report('gossip', { events, outcomes }));
+  expect(drawnEvents.filter(({ isEvidence }) => isEvidence).map(({ event }) => event)).toEqual(
+    evidence,
+  );
+  expect(drawnEvents.length).toBeLessThan(100);
+});

@@ -1,0 +1,26 @@
+import { setTimeout as elapsed } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { assignmentTiming } from '../../src/history/run-history.js';
+import { HostLoadMeter, mayHaveDelayedPrograms } from '../../src/run/host-load.js';
+
+const loadEvent = { kind: 'load', node: 'peer 1', overMs: 1_000 } as const;
+
+test('a blocked event loop is detected', async () => {
+  const meter = new HostLoadMeter();
+  await elapsed(100);
+  const over = elapsed(10);
+  // The load is measured every 20 ms, so this timer is due before the next measurement.
+  for (const untilMs = performance.now() + 500; performance.now() < untilMs; );
+  await over;
+  expect((await meter.finish([], assignmentTiming)).lagMs).toBeGreaterThan(400);
+});
+
+test('waiting for a processor counts as a delay, except for spinning programs', async () => {
+  const timing = { ...assignmentTiming, gossipMs: 400, livenessMs: 800 };
+  const calm = { ...loadEvent, atMs: 1_000, share: 0.7, waitedMs: 600 };
+  const spinning = { ...loadEvent, atMs: 1_000, share: 1, waitedMs: 700 };
+  const held = await new HostLoadMeter().finish([calm], timing);
+  expect(held.heldUp).toBe(1.5);
+  expect(mayHaveDelayedPrograms(held)).toBe(true);
+  expect((await new HostLoadMeter().finish([spinning], timing)).heldUp).toBe(0);
+});

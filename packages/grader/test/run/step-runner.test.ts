@@ -1,0 +1,61 @@
+/** Steps of a scenario that the lab cannot carry out, without a real network. */
+import { expect, test } from 'vitest';
+import { EventRecorder } from '../../src/history/event-recorder.js';
+import { assignmentTiming } from '../../src/history/run-history.js';
+import { adapterSchema } from '../../src/program/adapters/adapter.js';
+import { knownLogEvents } from '../../src/program/adapters/log-reader.js';
+import type { Outcome } from '../../src/run/outcome.js';
+import { withoutBlame } from '../../src/run/run-scenario.js';
+import { scenarioSchema } from '../../src/run/scenario/scenario.js';
+import { StepError } from '../../src/run/scenario/step-error.js';
+import type { ScenarioNetwork } from '../../src/run/scenario-network.js';
+import { StepRunner } from '../../src/run/step-runner.js';
+import { outcome } from '../report/sample-reports.js';
+
+test('if the lab cannot ask the seeds for their lists, the other expectations are judged', async () => {
+  const timing = assignmentTiming;
+  const logs = knownLogEvents(adapterSchema.parse({ name: 'A', peer: { run: 'p' }, dialect: {} }));
+  const nodes = [{ name: 'peer 1', role: 'peer', isGuest: false }] as const;
+  const recorder = new EventRecorder({
+    nodes,
+    timing,
+    expectedTiming: timing,
+    logs,
+    mayPing: false,
+    canRefuse: true,
+  });
+  const network = {
+    start: async () => {
+      recorder.add({ kind: 'started', node: 'peer 1' });
+      recorder.add({ kind: 'listening', node: 'peer 1' });
+    },
+    askSeeds: () => Promise.reject(new StepError('lab', 'no request is known')),
+  } as unknown as ScenarioNetwork;
+  const scenario = scenarioSchema.parse({
+    title: 'A peer runs',
+    network: { seeds: 0, peers: 1 },
+    steps: [
+      { start: 'everything' },
+      { expect: 'listed', within: '0s' },
+      { expect: 'keeps-running', rule: 'A2' },
+    ],
+  });
+  const counts = { seed: 0, peer: 1, guest: 0 };
+  const { signal } = new AbortController();
+  const results = await new StepRunner(scenario, timing, counts, recorder, network, signal).run();
+  expect(results.outcomes.map(({ verdict }) => verdict)).toEqual(['unknown', 'pass']);
+  expect(results.notes).toEqual(['no request is known']);
+});
+
+test('no failure and no silence counts after a guest could not answer, and a repetition would not help', () => {
+  const quiet = outcome('living-stay-listed');
+  const outcomes = [outcome('listed'), outcome('removed', { verdict: 'fail' }), quiet];
+  const verdictsOf = (all: readonly Outcome[]) => all.map(({ verdict }) => verdict);
+  const results = { outcomes, notes: [], wasCutShort: false };
+  const judged = withoutBlame(results, undefined, 'it is mute');
+  expect(verdictsOf(judged.outcomes)).toEqual(['pass', 'unknown', 'unknown']);
+  expect(judged).toMatchObject({ notes: ['no failure counts: it is mute'], wasCutShort: false });
+  const lacking = withoutBlame(results, 'no memory', undefined);
+  expect(lacking.wasCutShort).toBe(true);
+  expect(withoutBlame(results, undefined, undefined)).toBe(results);
+});

@@ -1,0 +1,102 @@
+/**
+ * Runs a network of the reference submission for tests: real processes in a copy of its folder,
+ * with short intervals. Their log files show what happened.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { vi } from 'vitest';
+import { freePort } from '../../../../../test/ports.js';
+
+export const referenceFolder = fileURLToPath(
+  new URL('../../../../lab/reference/', import.meta.url),
+);
+
+const ip = '127.0.0.1';
+const quickFlags = [
+  '--gossip-interval',
+  '0.3',
+  '--liveness-interval',
+  '1.5',
+  '--gossip-count',
+  '0',
+];
+/** Milliseconds that any step may take, since the machine may be busy. */
+const timeoutMs = 20_000;
+
+/** Waits until a condition holds; fails with `what` after a timeout. */
+export function until(what: string, condition: () => boolean): Promise<void> {
+  const check = (): void => {
+    if (!condition()) throw new Error(`it did not happen that ${what}`);
+  };
+  return vi.waitFor(check, { timeout: timeoutMs, interval: 50 });
+}
+
+interface StartedNode {
+  readonly script: 'seed' | 'peer';
+  child: ChildProcess;
+}
+
+/** Some seeds and peers, identified by their ports. */
+export class ReferenceNetwork {
+  readonly folder = mkdtempSync(join(tmpdir(), 'reference-'));
+  readonly seeds: number[] = [];
+  readonly peers: number[] = [];
+  private readonly nodes = new Map<number, StartedNode>();
+
+  /** Starts all nodes, the peers when the seeds listen. */
+  static async start(seeds: number, peers: number): Promise<ReferenceNetwork> {
+    const network = new ReferenceNetwork();
+    cpSync(referenceFolder, network.folder, { recursive: true });
+    while (network.seeds.length < seeds) network.seeds.push(await freePort());
+    while (network.peers.length < peers) network.peers.push(await freePort());
+    const config = network.seeds.map((seed) => `${ip}:${seed}\n`).join('');
+    writeFileSync(join(network.folder, 'config.txt'), config);
+    for (const seed of network.seeds) await network.run('seed', seed);
+    for (const peer of network.peers) await network.run('peer', peer);
+    return network;
+  }
+
+  /** Starts or restarts a node; resolves when it listens. */
+  async run(script: 'seed' | 'peer', port: number): Promise<void> {
+    const flags = ['--port', String(port), ...(script === 'peer' ? quickFlags : [])];
+    const begun = this.linesOf(port).length;
+    const child = spawn('python3', [`${script}.py`, ...flags], {
+      cwd: this.folder,
+      stdio: ['pipe', 'ignore', 'inherit'],
+      env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' },
+    });
+    this.nodes.set(port, { script, child });
+    await until(`${port} listens`, () => this.linesOf(port).length > begun);
+  }
+
+  child(port: number): ChildProcess {
+    return (this.nodes.get(port) as StartedNode).child;
+  }
+
+  /** The lines of a node's log. */
+  linesOf(port: number): string[] {
+    const files = ['seed', 'peer'].map((role) => join(this.folder, `${role}log_${port}.txt`));
+    const file = files.find(existsSync);
+    return file === undefined ? [] : readFileSync(file, 'utf8').split('\n').slice(0, -1);
+  }
+
+  /** The number of its lines that contain all of these texts. */
+  count(port: number, ...texts: string[]): number {
+    return this.linesOf(port).filter((line) => texts.every((text) => line.includes(text))).length;
+  }
+
+  /** Ends all processes, also suspended ones, and resolves when they have exited. */
+  async end(): Promise<void> {
+    const children = [...this.nodes.values()].map(({ child }) => child);
+    const running = children.filter(
+      ({ exitCode, signalCode }) => (exitCode ?? signalCode) === null,
+    );
+    const gone = running.map((child) => new Promise((resolve) => child.once('exit', resolve)));
+    for (const child of running) child.kill('SIGKILL');
+    await Promise.all(gone);
+    rmSync(this.folder, { recursive: true });
+  }
+}

@@ -1,0 +1,33 @@
+/** What is known about the students' programs, and how mistakes of the grader are counted. */
+import { join } from 'node:path';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { expect, test } from 'vitest';
+import {
+  fairnessOf,
+  loadKnownSubmissions,
+  type SubmissionResult,
+} from '../../src/selftest/submission-selftest.js';
+
+test('ten programs and more, in four languages, have defects that cost items of their rubric', () => {
+  const known = loadKnownSubmissions(join(projectFolder, 'packages/lab/submissions'));
+  if (!known.ok) throw new Error(JSON.stringify(known.error));
+  expect(known.value.length).toBeGreaterThanOrEqual(10);
+  expect(new Set(known.value.map(({ language }) => language)).size).toBeGreaterThanOrEqual(4);
+  expect(known.value.filter(({ defects }) => defects.length === 0).length).toBeGreaterThan(4);
+});
+
+function result(more: Partial<SubmissionResult>): SubmissionResult {
+  return {
+    ...{ name: 'one', language: 'Python', earned: 90, possible: 100, openPoints: 10 },
+    defects: [{ what: 'It makes eleven messages.', loses: ['It makes ten'] }],
+    ...{ accused: [], missed: [], open: [], reports: [] },
+    ...more,
+  };
+}
+
+test('a grader is fair without any false accusation, with nearly all defects and few open points', () => {
+  expect(fairnessOf([result({})])).toMatchObject({ defects: 1, found: 1, isFair: true });
+  expect(fairnessOf([result({ accused: ['It answers'] })]).isFair).toBe(false);
+  expect(fairnessOf([result({ missed: ['It makes eleven messages.'] })]).isFair).toBe(false);
+  expect(fairnessOf([result({ openPoints: 11 })]).isFair).toBe(false);
+});

@@ -1,0 +1,121 @@
+/** The terminal output of a simulated run. */
+
+import { pluralize } from '@hearsay/common/pluralize';
+import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
+import { formatDuration } from '@hearsay/runtime/cli/option-values';
+import type { Plan } from '@hearsay/simulator/plans/plan';
+import { breachLines, properties } from '@hearsay/simulator/properties/properties';
+import type { FileOutcome, Percentiles, RunOutcome } from '@hearsay/simulator/run-outcome';
+import type { RunCost } from '@hearsay/simulator/threads/simulation-task';
+
+/** Characters of the trace hash that are shown; `--json` has all. */
+const hashCharacters = 16;
+
+/** The results of a run as lines. */
+export function simulationLines(
+  plan: Plan,
+  outcome: RunOutcome,
+  cost: RunCost,
+  style: TerminalStyle,
+): string[] {
+  const { colors } = style;
+  const { breaches, segments, detectionMs, falseRemovals, files } = outcome;
+  const rows: [string, string][] = [
+    ['network', networkText(plan, outcome)],
+    ['gossip', gossipText(outcome)],
+    ['copies', copiesText(outcome)],
+  ];
+  if (detectionMs.median !== null || falseRemovals > 0) {
+    rows.push(['deaths', deathsText(outcome)]);
+  }
+  if (files !== null) rows.push(['files', filesText(files)]);
+  rows.push(['speed', speedText(plan, segments, outcome.virtualMs, cost)]);
+  rows.push([
+    'trace',
+    `${outcome.traceHash.slice(0, hashCharacters)}…, the hash of all ${formatCount(outcome.logLines)} log lines`,
+  ]);
+  const names = Object.keys(properties).length;
+  const broken = new Set(breaches.map(({ property }) => property)).size;
+  const verdict =
+    broken === 0
+      ? colors.green('hold')
+      : colors.red(`${broken} ${broken === 1 ? 'does' : 'do'} not hold`);
+  return [
+    ...rows.map(([name, text]) => `${colors.dim(name.padEnd(11))}${text}`),
+    `${colors.dim('properties'.padEnd(11))}${broken === 0 ? `all ${names} ${verdict}` : verdict}`,
+    ...breaches.flatMap((breach) => breachLines(breach)).map((line) => `  ${line}`),
+  ];
+}
+
+function networkText({ transport, overlay, seeds, peers }: Plan, outcome: RunOutcome): string {
+  const { formedMs, recoveredMs, livingPeers } = outcome;
+  const hasSeeds = transport !== 'udp' && overlay !== 'mesh';
+  const shape = transport === 'udp' ? 'a graph of' : 'a mesh of';
+  const size = `${hasSeeds ? `${pluralize(seeds, 'seed')},` : shape} ${pluralize(peers, 'peer')}`;
+  const living = livingPeers === peers ? '' : `, ${formatCount(livingPeers)} of them living`;
+  const formed =
+    formedMs === null ? 'not formed before the end' : `formed after ${formatMs(formedMs)}`;
+  const recovered =
+    recoveredMs === null ? 'not recovered' : `recovered after ${formatMs(recoveredMs)}`;
+  return `${size}${living}; ${formed}, ${recovered}`;
+}
+
+function gossipText({ messages, deliveries, deliveriesPossible, delayMs }: RunOutcome): string {
+  const share = deliveriesPossible === 0 ? 1 : deliveries / deliveriesPossible;
+  const reached = `${(100 * Math.min(1, share)).toFixed(2)} % of deliveries made`;
+  return `${pluralize(messages, 'message')}, ${reached}; to a peer ${percentilesText(delayMs)}`;
+}
+
+function copiesText({ copies, deliveries, hops }: RunOutcome): string {
+  const each = deliveries === 0 ? 0 : copies / deliveries;
+  const hopsText =
+    hops.max === null ? '' : `; ${pluralize(hops.median ?? 0, 'hop')}, at most ${hops.max}`;
+  return `${formatCount(copies)} sent, ${each.toFixed(1)} a delivery${hopsText}`;
+}
+
+function deathsText({ detectionMs, falseRemovals }: RunOutcome): string {
+  const seen =
+    detectionMs.median === null ? 'none to remove' : `removed ${percentilesText(detectionMs)}`;
+  const wrong = falseRemovals === 0 ? 'no' : formatCount(falseRemovals);
+  return `${seen}; ${wrong} ${falseRemovals === 1 ? 'removal' : 'removals'} of running peers`;
+}
+
+function filesText({ count, fetched, missed, fetchMs, datagrams }: FileOutcome): string {
+  const fetchedText =
+    fetched === 0 ? 'none fetched' : `${formatCount(fetched)} fetched, ${percentilesText(fetchMs)}`;
+  const missedText = missed === 0 ? '' : `, ${pluralize(missed, 'attempt')} in vain`;
+  return (
+    `${pluralize(count, 'file')}; ` +
+    `${fetchedText}${missedText}; ${formatCount(datagrams)} datagrams`
+  );
+}
+
+function speedText(
+  { seeds, peers }: Plan,
+  segments: number,
+  virtualMs: number,
+  cost: RunCost,
+): string {
+  const { tookMs, heldBytes } = cost;
+  const rate = `${formatCount((1_000 * segments) / tookMs)} segments a second`;
+  const state = `${formatCount(heldBytes / 1_024 / (seeds + peers))} KiB a node`;
+  return `${formatMs(virtualMs)} simulated in ${formatMs(tookMs)}, ${rate}, ${state}`;
+}
+
+function percentilesText({ median, p99, max }: Percentiles): string {
+  if (median === null || p99 === null || max === null) return 'never';
+  return `after ${formatMs(median)}, 99 % within ${formatMs(p99)}, all within ${formatMs(max)}`;
+}
+
+/** Milliseconds in a readable unit, rounded up. */
+function formatMs(ms: number): string {
+  if (ms < 1_000) return `${Math.ceil(ms)} ms`;
+  if (ms < 10_000) return `${(Math.ceil(ms / 100) / 10).toFixed(1)} s`;
+  if (ms < 600_000 && ms % 60_000 !== 0) return `${Math.ceil(ms / 1_000)} s`;
+  return formatDuration(60_000 * Math.ceil(ms / 60_000));
+}
+
+/** A number with thousands separators. */
+function formatCount(value: number): string {
+  return Math.round(value).toLocaleString('en-US');
+}

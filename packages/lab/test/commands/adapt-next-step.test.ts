@@ -1,0 +1,62 @@
+/** What the commands say after an adapter was drafted, or could not be. */
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { failure, success } from '@hearsay/common/result';
+import { runSubmissionSelftest } from '@hearsay/grader/selftest/submission-selftest';
+import { afterEach, expect, test, vi } from 'vitest';
+import { folderWith } from '../../../grader/test/class/temporary-folder.js';
+import { zipOf } from '../../../grader/test/class/zip.js';
+import { adaptCommand } from '../../src/commands/adapt.js';
+import { loadSubmission } from '../../src/commands/submission.js';
+
+vi.mock('@hearsay/grader/adapt/adapt-submission', () => ({
+  adaptSubmission: async ({ name }: { readonly name: string }) =>
+    name === 'broken'
+      ? failure('it "ends"\nat once')
+      : success({ yaml: 'name: A\n', notUnderstood: [] }),
+}));
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
+
+test('the draft of an archive is checked with the folder that it was unpacked into', async () => {
+  const folder = folderWith({ 'mine.zip': zipOf([{ path: 'seed.py', text: 'x' }]) });
+  let printed = '';
+  vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
+    printed += text;
+    return true;
+  });
+  const out = join(folder, 'mine.yaml');
+  const args = [join(folder, 'mine.zip'), '--out', out, '--runs-dir', join(folder, 'runs')];
+  expect(await adaptCommand.run(args)).toBe(0);
+  const [, submission = '', adapter = ''] = /lab check (\S+) --adapter (\S+)/.exec(printed) ?? [];
+  writeFileSync(adapter, 'name: A\npeer: { run: python3 seed.py }\n');
+  expect(await loadSubmission(submission, adapter)).toMatchObject({ adapterFile: out });
+});
+
+test('a class with one hand-in gets its adapter beside it, or where --out says', async () => {
+  const folder = folderWith({ 'class/mine.zip': zipOf([{ path: 'seed.py', text: 'x' }]) });
+  vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const args = [join(folder, 'class'), '--runs-dir', join(folder, 'runs')];
+  const out = join(folder, 'named.yaml');
+  expect(await adaptCommand.run([...args, '--out', out])).toBe(0);
+  expect(await adaptCommand.run(args)).toBe(0);
+  for (const file of [out, join(folder, 'class/mine.yaml')]) expect(existsSync(file)).toBe(true);
+});
+
+test('why a program of the self-test has no adapter is told as it was said', async () => {
+  const folder = folderWith({});
+  const rubric = { title: 'R', items: [], scenarios: [] };
+  const about = { edition: 2025, language: 'C', about: 'It ends.', defects: [], rubric, folder };
+  const [names, problems] = [['broken', 'incomplete'], new Map<string, string | undefined>()];
+  const results = await runSubmissionSelftest({
+    submissions: names.map((name) => ({ ...about, name })),
+    ...{ folder, processesMax: 1, rng: 1, callbacks: {}, signal: new AbortController().signal },
+    onAdapted: (name, problem) => problems.set(name, problem),
+  });
+  expect(problems.get('broken')).toBe('it "ends"\nat once');
+  expect(problems.get('incomplete')).toMatch(/^incomplete\.yaml:1:\d+: /);
+  expect(results.map(({ problem }) => problem)).toEqual(names.map((name) => problems.get(name)));
+});

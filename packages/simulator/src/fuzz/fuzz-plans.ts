@@ -1,0 +1,147 @@
+/** Runs random simulations, and shrinks the plan of each that fails to the least that still fails. */
+import { writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { pluralize } from '@hearsay/common/pluralize';
+import type { Shard } from '@hearsay/runtime/cli/shard';
+import { makeFolder } from '@hearsay/runtime/files/make-folder';
+import type { Plan } from '../plans/plan.js';
+import { randomMajorityPlan, randomPlan } from '../plans/random-plan.js';
+import { shrinkPlan } from '../plans/shrink-plan.js';
+import { type Breach, breachLines } from '../properties/properties.js';
+import type { WorkerPool } from '../threads/worker-pool.js';
+
+/** Maximum runs to shrink a plan; most need a few dozen. */
+const shrinkRunsMax = 300;
+
+/** A run that broke a property. */
+export interface FailedRun {
+  readonly rng: number;
+  readonly breach: Breach;
+}
+
+export interface FuzzOptions {
+  readonly pool: Pick<WorkerPool, 'run'>;
+  /** Number of runs at once. */
+  readonly threads: number;
+  /** Number of runs of all parts together. */
+  readonly runsMax: number;
+  /** The random seed of the first run. */
+  readonly rng: number;
+  /** Whether the plans have seeds that decide by majority, some of which lie. */
+  readonly isMajority?: boolean;
+  /** The part of the runs to do; by default all. */
+  readonly shard?: Shard | undefined;
+  /** The folder for the plans of failed runs. */
+  readonly corpus: string;
+  /** Whether no new run may begin. */
+  readonly mustEnd: () => boolean;
+  /** Whether the user has stopped the runs, so that their errors mean nothing. */
+  readonly signal: AbortSignal;
+  /** Called after each run. */
+  readonly onRun: (done: number, failed: number) => void;
+  readonly print: (lines: readonly string[]) => void;
+}
+
+/** The number of finished runs, and those that failed. */
+export interface FuzzResult {
+  readonly runs: number;
+  readonly failures: readonly FailedRun[];
+}
+
+/** Runs the simulations. Plans are saved as soon as they fail, since shrinking can be stopped. */
+export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
+  const { pool, corpus, signal, print } = options;
+  const { number, count } = options.shard ?? { number: 1, count: 1 };
+  const planOf = options.isMajority ? randomMajorityPlan : randomPlan;
+  const failures: FailedRun[] = [];
+  let [next, done] = [number - 1, 0];
+
+  /** A run that breaks its thread, for example by using all memory, has also failed. */
+  const breachOf = async (plan: Plan): Promise<Breach | undefined> => {
+    try {
+      return (await pool.run({ plan })).outcome.breaches[0];
+    } catch (error) {
+      if (signal.aborted) throw error;
+      const found = (error as Error).message;
+      return { property: 'never-throws', atMs: 0, nodes: [], found };
+    }
+  };
+
+  const fail = async (failure: FailedRun): Promise<void> => {
+    const { rng, breach } = failure;
+    failures.push(failure);
+    savePlan(corpus, failure, planOf(rng));
+    print([
+      ...[`run ${rng} failed`, ...breachLines(breach)],
+      ...[`  again: ${commandFor(failure, corpus)}`, '  shrinking the plan …'],
+    ]);
+    const plan = await shrinkPlan(planOf(rng), shrinkRunsMax, async (smaller) => {
+      return (await breachOf(smaller))?.property === breach.property;
+    });
+    savePlan(corpus, { rng, breach: (await breachOf(plan)) ?? breach }, plan);
+  };
+
+  const work = async (): Promise<void> => {
+    while (next < options.runsMax && !options.mustEnd() && !signal.aborted) {
+      const rng = (options.rng + next) % 2 ** 31;
+      next += count;
+      const breach = await breachOf(planOf(rng));
+      done += 1;
+      options.onRun(done, failures.length);
+      if (breach !== undefined) await fail({ rng, breach });
+    }
+  };
+
+  try {
+    await Promise.all(Array.from({ length: options.threads }, work));
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+  return { runs: done, failures: sortFailures(failures) };
+}
+
+/** In the order of their random seeds, whichever run ended first. */
+export function sortFailures(failures: readonly FailedRun[]): readonly FailedRun[] {
+  return failures.toSorted((a, b) => a.rng - b.rng);
+}
+
+/** The file of a failed run's plan in the corpus. */
+export function planFileOf({ rng, breach }: FailedRun): string {
+  return `${breach.property}-${rng}.yaml`;
+}
+
+/** The result as `--json` prints it, and the line for the terminal. */
+export function fuzzSummary(
+  { runs, failures }: FuzzResult,
+  {
+    rng,
+    tookMs,
+    corpus,
+  }: { readonly rng: number; readonly tookMs: number; readonly corpus: string },
+): { readonly line: string; readonly json: object } {
+  const failed = failures.length === 0 ? 'none failed' : `${failures.length} failed`;
+  return {
+    line: `${pluralize(runs, 'run')} from ${rng} on in ${(tookMs / 1_000).toFixed(0)} s: ${failed}`,
+    json: {
+      runs,
+      tookMs,
+      failures: failures.map((one) => ({ ...one, again: commandFor(one, corpus) })),
+    },
+  };
+}
+
+/** The command that repeats a run. Its plan file is replaced while the plan shrinks. */
+function commandFor(failure: FailedRun, corpus: string): string {
+  const file = relative('', join(corpus, planFileOf(failure)));
+  return `npx --no-install lab sim ${file} --trace story`;
+}
+
+/** Writes a plan and its breach into the corpus. */
+function savePlan(corpus: string, failure: FailedRun, plan: Plan): void {
+  makeFolder(corpus);
+  const found = breachLines(failure.breach).map(
+    (text) => `# ${text.replace(/\s+/g, ' ').trim()}\n`,
+  );
+  const text = `${found.join('')}${JSON.stringify(plan, undefined, 2)}\n`;
+  writeFileSync(join(corpus, planFileOf(failure)), text);
+}

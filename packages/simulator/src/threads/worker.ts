@@ -1,0 +1,65 @@
+/** A worker thread that runs simulations. */
+import { parentPort } from 'node:worker_threads';
+import { MetricsCollector } from '../metrics-collector.js';
+import { breachLines } from '../properties/properties.js';
+import { runOutcomeOf } from '../run-outcome.js';
+import { SimulationRun } from '../simulation-run.js';
+import { RunLogFolder } from './run-log-folder.js';
+import type { RunProgress, SimulationTask, WorkerMessage } from './simulation-task.js';
+import { usedBytes } from './used-memory.js';
+
+/** Milliseconds between two progress messages. */
+const progressMs = 200;
+/** Virtual milliseconds between two looks at the real clock. */
+const stepMs = 100;
+
+/** The memory of this thread before the first simulation. */
+const baselineBytes = usedBytes().all;
+
+function send(message: WorkerMessage): void {
+  parentPort?.postMessage(message);
+}
+
+function run({ plan, traceDir, collectsMetrics = false }: SimulationTask): void {
+  const startMs = performance.now();
+  const folder = traceDir === undefined ? undefined : new RunLogFolder(traceDir);
+  const collector = collectsMetrics ? new MetricsCollector() : undefined;
+  const simulation = new SimulationRun(plan, folder ?? collector);
+  // Stops just before the faults end.
+  const untilMs = collectsMetrics ? plan.forMs - 1 : Number.POSITIVE_INFINITY;
+  let reportedMs = startMs;
+  while (!simulation.isOver && simulation.nowMs < untilMs) {
+    simulation.advance(Math.min(stepMs, untilMs - simulation.nowMs));
+    if (performance.now() - reportedMs < progressMs) continue;
+    reportedMs = performance.now();
+    send({ kind: 'progress', progress: progressOf(simulation) });
+    // The thread may be ended at any time; its log files then show why the run took so long.
+    folder?.flush();
+  }
+  const tookMs = performance.now() - startMs;
+  const outcome = runOutcomeOf(simulation);
+  for (const breach of outcome.breaches) {
+    for (const line of breachLines(breach)) folder?.announced(line, breach.atMs);
+  }
+  folder?.flush();
+  const metrics = collector?.metricsOf(simulation);
+  send({
+    kind: 'done',
+    outcome,
+    cost: { tookMs, heldBytes: usedBytes().all - baselineBytes },
+    metrics,
+  });
+}
+
+function progressOf({ nowMs, phase, cluster, oracle }: SimulationRun): RunProgress {
+  const livingPeers = cluster.running(cluster.peers).length;
+  return {
+    virtualMs: nowMs,
+    phase,
+    livingPeers,
+    messages: oracle.messageCount,
+    deliveries: oracle.deliveryCount,
+  };
+}
+
+parentPort?.on('message', run);

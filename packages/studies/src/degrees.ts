@@ -1,0 +1,138 @@
+/** The degree distribution of the overlay, and whether it follows a power law. */
+
+import { pluralize } from '@hearsay/common/pluralize';
+import { Random } from '@hearsay/common/random';
+import { round } from './coverage.js';
+import { groupsOf, medianAt, numbersOf, rowsWith } from './rows.js';
+import { compareWithExponential } from './statistics/likelihood-ratio.js';
+import { fitPowerLaw, goodnessOfFit, tailShare } from './statistics/power-law.js';
+import { defineStudy, type GuideLine, type Row } from './study.js';
+
+/** Samples per p-value, for an accuracy of 0.03 (Clauset et al., section 4.1). */
+const samples = 250;
+/** The minimum p-value of a plausible power law (section 4.2). */
+const plausibleFrom = 0.1;
+/** Milliseconds between two joining peers, so that each finds the earlier ones. */
+const joinEveryMs = 20;
+/** Milliseconds for the last peers to find their neighbors. */
+const settleMs = 10_000;
+
+/** The default maximum number of neighbors. */
+const neighborsLimit = 64;
+
+/** How peers choose their neighbors. The figure draws later choices on top. */
+const choices = {
+  'by rank without a limit': { alpha: 0.5, neighborsMax: 1_000 },
+  'by rank up to 64 (default)': { alpha: 0.5, neighborsMax: neighborsLimit },
+  'by chance (alpha 0)': { alpha: 0, neighborsMax: neighborsLimit },
+} as const;
+type Choice = keyof typeof choices;
+const [unlimited, usual] = Object.keys(choices) as [Choice, Choice];
+
+/** The columns that a fit gives for each run. */
+const fitColumns = ['exponent', 'from', 'tail', 'p', 'ratio'];
+
+export const degrees = defineStudy({
+  question: 'Power-law degree distribution',
+  setting: '2,000 peers join one after the other; each connects to 4.',
+  sweep: { choice: Object.keys(choices) as Choice[] },
+  quick: {},
+  repetitions: 15,
+  columns: {
+    choice: { title: 'neighbor selection' },
+    degree: { title: 'neighbors' },
+    peers: { title: 'peers with this many neighbors' },
+    exponent: { title: 'exponent of the best-fitting power law' },
+    from: { title: 'smallest number of neighbors that it covers' },
+    tail: { title: 'peers that it covers', isShare: true },
+    p: { title: 'p-value of the power law' },
+    ratio: { title: 'log-likelihood ratio to an exponential law, in standard deviations' },
+  },
+  plan: ({ choice }, isQuick) => {
+    const peers = isQuick ? 200 : 2_000;
+    const joinMs = joinEveryMs * peers;
+    return { peers, joinMs, forMs: joinMs + settleMs, talkers: 0, peer: choices[choice] };
+  },
+  measure: ({ metrics }) => {
+    const all = Object.values(metrics.degrees);
+    const fit = fitOf(all);
+    return [...new Set(all)]
+      .toSorted((a, b) => a - b)
+      .map((degree) => ({ degree, peers: all.filter((one) => one === degree).length, ...fit }));
+  },
+  conclude: (rows) => {
+    const runs = groupsOf(rows, ['choice', 'rng']);
+    const fits = runs.map(([row = {}]): Row => {
+      const { degree: _, peers: _peers, ...fit } = row;
+      return fit;
+    });
+    const medianOfFits = (column: string, choice: Choice, decimals = 2) =>
+      medianAt(fits, column, { choice }).toFixed(decimals);
+    const plausibleIn = (choice: Choice) => {
+      const all = numbersOf(rowsWith(fits, { choice }), 'p');
+      return `${all.filter((p) => p >= plausibleFrom).length} of ${pluralize(all.length, 'run')}`;
+    };
+    const shares = runs.flatMap(sharesOf);
+    return {
+      answer:
+        `From ${medianOfFits('from', usual, 0)} neighbors up, the distribution is close to a ` +
+        `power law with exponent ${medianOfFits('exponent', usual)} (theory: 3). The law is ` +
+        `plausible (p ≥ 0.1) in ${plausibleIn(usual)}, and without the limit of 64 neighbors in ` +
+        `${plausibleIn(unlimited)}.`,
+      panels: [
+        {
+          rows: shares,
+          x: 'degree',
+          y: 'share',
+          series: 'choice',
+          titleY: 'share of peers with at least this many',
+          isLogX: true,
+          isLogY: true,
+          guides: [guideOf(fits, shares)],
+        },
+      ],
+      table: Object.keys(choices).map((choice) => {
+        const medians = fitColumns.map((column) => [column, medianAt(fits, column, { choice })]);
+        return { choice, ...Object.fromEntries(medians) };
+      }),
+    };
+  },
+});
+
+function fitOf(all: readonly number[]): Row {
+  const law = fitPowerLaw(all);
+  if (law === undefined) return { exponent: null, from: null, tail: null, p: null, ratio: null };
+  return {
+    exponent: round(law.exponent, 3),
+    from: law.from,
+    tail: law.tail / all.length,
+    p: goodnessOfFit(all, law, new Random(1), { samples }),
+    ratio: round(compareWithExponential(all, law).ratio, 2),
+  };
+}
+
+/** The degrees in the figure, in steps of a sixth, and the limit. */
+const shownDegrees = [
+  ...new Set([neighborsLimit, ...Array.from({ length: 30 }, (_, n) => Math.round(4 * 1.16 ** n))]),
+].sort((a, b) => a - b);
+
+/** The share of peers with at least so many neighbors, in one run. */
+function sharesOf(run: readonly Row[]): Row[] {
+  const count = (from: number) =>
+    run.reduce((sum, { degree, peers }) => sum + (Number(degree) >= from ? Number(peers) : 0), 0);
+  const { choice = null } = run[0] ?? {};
+  return shownDegrees.map((degree) => ({ choice, degree, share: count(degree) / count(0) }));
+}
+
+/** The median law of the default choice, from its first degree down to the smallest share. */
+function guideOf(fits: readonly Row[], shares: readonly Row[]): GuideLine {
+  const exponent = medianAt(fits, 'exponent', { choice: usual });
+  const from = Math.ceil(medianAt(fits, 'from', { choice: usual }));
+  const degree = shownDegrees.find((one) => one >= from) ?? from;
+  const share = medianAt(shares, 'share', { choice: usual, degree });
+  const least = Math.min(...numbersOf(shares, 'share').filter((one) => one > 0));
+  const points = shownDegrees
+    .filter((x) => x >= degree)
+    .map((x) => ({ x, y: share * tailShare({ exponent, from: degree }, x) }));
+  return { points: points.filter(({ y }) => y >= least), name: `exponent ${exponent.toFixed(2)}` };
+}

@@ -1,0 +1,67 @@
+/** How fast dead peers are removed, and how often running ones, by packet loss and strikes. */
+import { formatNumber } from '@hearsay/common/number-format';
+import { round } from './coverage.js';
+import { medianAt } from './rows.js';
+import { defineStudy } from './study.js';
+
+/** When the first peer dies, and the interval between two deaths, in ms. */
+const firstMs = 60_000;
+const everyMs = 20_000;
+const deaths = 10;
+const forMs = 360_000;
+const hourMs = 3_600_000;
+
+export const detection = defineStudy({
+  question: 'Failure detection and false removals',
+  setting: '100 peers, probed every 13 s as in the assignment; 10 of them lose power.',
+  sweep: { strikes: [1, 2, 3, 4, 5], loss: [0, 0.1, 0.2, 0.3, 0.4] },
+  quick: { strikes: [1, 3], loss: [0, 0.4] },
+  repetitions: 3,
+  columns: {
+    strikes: { title: 'missed probes before a report' },
+    loss: { title: 'packets lost', isShare: true },
+    detectionS: { title: 'seconds from failure to removal' },
+    falseRemovals: { title: 'false removals per live peer and hour, by 3 seeds' },
+    falseReports: { title: 'false reports per live peer and hour' },
+  },
+  plan: ({ strikes, loss }, isQuick) => ({
+    peers: isQuick ? 30 : 100,
+    forMs,
+    talkers: 0,
+    peer: { strikesMax: strikes },
+    network: { loss },
+    faults: Array.from({ length: deaths }, (_, n) => ({
+      kind: 'crash' as const,
+      death: 'silent' as const,
+      forMs: null,
+      atMs: firstMs + n * everyMs,
+      node: `peer ${3 * n + 2}`,
+    })),
+  }),
+  measure: ({ outcome, metrics }) => {
+    const peerHours = (outcome.livingPeers * forMs) / hourMs;
+    const { median } = outcome.detectionMs;
+    return [
+      {
+        detectionS: median === null ? null : median / 1_000,
+        falseRemovals: round(outcome.falseRemovals / peerHours, 3),
+        falseReports: round(metrics.falseReports / peerHours, 3),
+      },
+    ];
+  },
+  conclude: (rows) => {
+    const at = (column: string, strikes: number, loss: number, decimals = 0) =>
+      formatNumber(medianAt(rows, column, { strikes, loss }), decimals);
+    return {
+      answer:
+        `With 3 strikes (default), a dead peer is removed after ${at('detectionS', 3, 0)} s; ` +
+        `with 1 strike, after ${at('detectionS', 1, 0)} s. If 40 % of packets are lost, 3 seeds ` +
+        `wrongly remove each live peer ${at('falseRemovals', 3, 0.4, 1)} times an hour with 3 ` +
+        `strikes and ${at('falseRemovals', 1, 0.4, 1)} times with 1; it then registers again.`,
+      panels: [
+        { x: 'strikes', y: 'detectionS', series: 'loss' },
+        { x: 'strikes', y: 'falseRemovals', series: 'loss' },
+      ],
+    };
+  },
+});

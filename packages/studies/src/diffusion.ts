@@ -1,0 +1,91 @@
+/** How well an observer that controls some peers can identify the author of a message. */
+
+import { meanOf } from '@hearsay/common/averages';
+import { formatNumber, formatPercent } from '@hearsay/common/number-format';
+import { Random } from '@hearsay/common/random';
+import type { MessageMetrics } from '@hearsay/simulator/metrics-collector';
+import { messagesBetween, round } from './coverage.js';
+import { medianAt } from './rows.js';
+import { defineStudy } from './study.js';
+
+/** The share of peers that the observer controls. */
+const observerShare = 0.1;
+/** Random choices of these peers that are evaluated for each run. */
+const observerSamples = 20;
+/**
+ * The peers join within this time, and each sends one message per such interval, so that some
+ * always send.
+ */
+const joinMs = 20_000;
+/**
+ * Milliseconds before messages are measured, in which they are, and for the last ones to arrive.
+ */
+const settleMs = 5_000;
+const measuredMs = 40_000;
+const arrivalMs = 30_000;
+
+/**
+ * The first-seen estimator: the neighbor that first delivered the message to one of the observer's
+ * peers. It is never one of these, since that peer would have had the message earlier.
+ */
+export function firstSeen({ receivers, senders }: MessageMetrics, observed: ReadonlySet<string>) {
+  return senders[receivers.findIndex((name) => observed.has(name))];
+}
+
+export const diffusion = defineStudy({
+  question: 'Sender anonymity',
+  setting: '100 peers gossip by datagram; an observer runs 10 of them and compares their logs.',
+  sweep: { travelMs: [20, 200], meanMs: [0, 100, 500, 2_000, 5_000] },
+  quick: { travelMs: [20], meanMs: [0, 500, 2_000] },
+  repetitions: 3,
+  columns: {
+    travelMs: { title: 'maximum latency of a datagram in ms' },
+    meanMs: { title: '--diffusion in ms; 0 is off' },
+    found: { title: 'senders that the observer identifies', isShare: true },
+    reachedS: { title: 'seconds to reach the last peer' },
+  },
+  plan: ({ travelMs, meanMs }, isQuick) => ({
+    transport: 'udp',
+    peers: isQuick ? 30 : 100,
+    joinMs,
+    forMs: joinMs + settleMs + measuredMs + arrivalMs,
+    peer: {
+      gossipIntervalMs: joinMs,
+      gossipCount: Math.ceil((joinMs + settleMs + measuredMs) / joinMs),
+      ...(meanMs === 0 ? {} : { diffusionMs: meanMs }),
+    },
+    network: { latencyMs: [1, travelMs] },
+  }),
+  measure: ({ metrics }) => {
+    const fromMs = joinMs + settleMs;
+    const messages = messagesBetween(metrics.messages, fromMs, fromMs + measuredMs);
+    const random = new Random(1);
+    const peers = Object.keys(metrics.degrees);
+    const found = Array.from({ length: observerSamples }, () => {
+      const observed = new Set(
+        random.shuffle(peers).slice(0, Math.round(observerShare * peers.length)),
+      );
+      const others = messages.filter(({ author }) => !observed.has(author));
+      return others.filter((one) => firstSeen(one, observed) === one.author).length / others.length;
+    });
+    const reachedMs = meanOf(messages.map(({ delaysMs }) => delaysMs.at(-1) ?? 0));
+    return [{ found: round(meanOf(found), 4), reachedS: round(reachedMs / 1_000, 3) }];
+  },
+  conclude: (rows) => {
+    const at = (meanMs: number) =>
+      formatPercent(medianAt(rows, 'found', { travelMs: 20, meanMs }), 0);
+    const reached = (meanMs: number) =>
+      formatNumber(medianAt(rows, 'reachedS', { travelMs: 20, meanMs }), 1);
+    return {
+      answer:
+        `An observer that runs a tenth of the peers identifies ${at(0)} of senders by the first ` +
+        `copy it receives; with --diffusion 500 it is ${at(500)}, with --diffusion 2000 ` +
+        `${at(2_000)}. The last peer then has a message after ${reached(500)} and ` +
+        `${reached(2_000)} s.`,
+      panels: [
+        { x: 'meanMs', y: 'found', series: 'travelMs', rangeY: [0, 1] },
+        { x: 'meanMs', y: 'reachedS', series: 'travelMs' },
+      ],
+    };
+  },
+});

@@ -1,3 +1,6 @@
+/** Rate limits: one for all events, or one for each key, such as the address of a sender. */
+import { BoundedMap } from './bounded-map.js';
+
 /** A rate limit that allows bursts: a token bucket (RFC 2697). */
 export class TokenBucket {
   private tokens: number;
@@ -36,5 +39,28 @@ export class TokenBucket {
     const elapsedMs = nowMs - this.filledAtMs;
     this.filledAtMs = nowMs;
     this.tokens = Math.min(this.burst, this.tokens + (elapsedMs * this.perSecond) / 1_000);
+  }
+}
+
+/** A token bucket for each key. A key that was evicted starts again with a full bucket. */
+export class RateLimiter<K = string> {
+  private readonly buckets: BoundedMap<K, TokenBucket>;
+
+  constructor(
+    private readonly burst: number,
+    private readonly perSecond: number,
+    keysMax: number,
+  ) {
+    this.buckets = new BoundedMap(keysMax);
+  }
+
+  /** Takes a token from the key's bucket if there is one. */
+  take(key: K, nowMs: number): boolean {
+    return this.bucketOf(key).take(nowMs);
+  }
+
+  /** A key can get a burst and a rate of its own, which apply when its bucket is created. */
+  bucketOf(key: K, burst = this.burst, perSecond = this.perSecond): TokenBucket {
+    return this.buckets.getOrCreate(key, () => new TokenBucket(burst, perSecond));
   }
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { TokenBucket } from '../src/token-bucket.js';
+import { RateLimiter, TokenBucket } from '../src/token-bucket.js';
 
 function taken(bucket: TokenBucket, tries: number, nowMs: number): number {
   return Array.from({ length: tries }, () => bucket.take(nowMs)).filter(Boolean).length;
@@ -62,5 +62,26 @@ describe('a token bucket', () => {
   test('gives no extra tokens if the clock stops or goes back', () => {
     const bucket = new TokenBucket(1, 1_000);
     expect([bucket.take(100), bucket.take(100), bucket.take(50)]).toEqual([true, false, false]);
+  });
+});
+
+describe('a rate limiter', () => {
+  test('limits each key on its own', () => {
+    const limiter = new RateLimiter(2, 1, 10);
+    const takes = ['a', 'a', 'a', 'b'].map((key) => limiter.take(key, 0));
+    expect(takes).toEqual([true, true, false, true]);
+    expect([limiter.take('a', 999), limiter.take('a', 1_000)]).toEqual([false, true]);
+  });
+
+  test('forgets the oldest key when it has too many', () => {
+    const limiter = new RateLimiter(1, 1, 2);
+    const takes = ['a', 'b', 'a', 'c', 'b', 'a'].map((key) => limiter.take(key, 0));
+    expect(takes).toEqual([true, true, false, true, false, true]);
+  });
+
+  test('gives a key the burst and the rate with which it was first used', () => {
+    const limiter = new RateLimiter(1, 1, 10);
+    expect(taken(limiter.bucketOf('a', 5, 3), 9, 0)).toBe(5);
+    expect(taken(limiter.bucketOf('a'), 9, 1_000)).toBe(3);
   });
 });

@@ -20,7 +20,7 @@ import type {
 import { Timers } from './timers.js';
 
 export abstract class BaseNode implements Node {
-  protected readonly timers = new Timers();
+  protected readonly timers: Timers;
   protected readonly log: RateLimitedLog;
   protected readonly connections: Connections;
   private nextWakeMs: number | undefined;
@@ -39,6 +39,7 @@ export abstract class BaseNode implements Node {
     private readonly lateWakeMs: number,
     unidentifiedMax?: number,
   ) {
+    this.timers = new Timers(runtime);
     this.log = new RateLimitedLog(runtime, limits, this.timers);
     const initialHandler: ConnectionHandler = {
       messageReceived: (connection, text) => this.onMessage(connection, text),

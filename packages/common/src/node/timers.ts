@@ -26,6 +26,11 @@ export class Timer {
     this.timers.schedule(this, atMs);
   }
 
+  /** Sets or moves the timer so that it fires `delayMs` from now. */
+  after(delayMs: number): void {
+    this.set(this.timers.clock.monotonicMs() + delayMs);
+  }
+
   clear(): void {
     this.timers.remove(this);
   }
@@ -39,6 +44,8 @@ export class Timers {
   private readonly dueTimesMs: number[] = [];
   private lastOrder = 0;
   private firingAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(readonly clock: { monotonicMs(): number }) {}
 
   /** Creates a timer that is not set yet. */
   create(fire: (nowMs: number) => void): Timer {

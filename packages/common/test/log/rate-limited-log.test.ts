@@ -11,7 +11,7 @@ function createLog(): {
   advance: (ms: number) => void;
 } {
   const runtime = new FakeRuntime();
-  const timers = new Timers();
+  const timers = new Timers(runtime);
   const log = new RateLimitedLog(runtime, LIMITS, timers);
   return {
     runtime,

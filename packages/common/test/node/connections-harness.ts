@@ -47,7 +47,7 @@ export class RecordingHandler implements ConnectionHandler {
 
 export class ConnectionsHarness {
   readonly runtime = new FakeRuntime();
-  readonly timers = new Timers();
+  readonly timers = new Timers(this.runtime);
   readonly initialHandler = new RecordingHandler();
   readonly limits: Limits;
   readonly connections: Connections;

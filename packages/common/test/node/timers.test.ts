@@ -56,7 +56,7 @@ const step = fc.oneof(
 test('timers behave like a sorted list for any sequence of set, move, clear and fire', () => {
   fc.assert(
     fc.property(fc.array(step, { size: 'max', maxLength: 100 }), (steps) => {
-      const timers = new Timers();
+      const timers = new Timers({ monotonicMs: () => 0 });
       const model = new SortedTimerModel();
       timers.fireDue(0);
       const fired: number[] = [];
@@ -92,7 +92,7 @@ describe('a timer', () => {
     fired: string[];
     timer: (name: string, onFire?: () => void) => Timer;
   } {
-    const timers = new Timers();
+    const timers = new Timers({ monotonicMs: () => 0 });
     const fired: string[] = [];
     const timer = (name: string, onFire?: () => void): Timer =>
       timers.create((nowMs) => {
@@ -101,6 +101,16 @@ describe('a timer', () => {
       });
     return { timers, fired, timer };
   }
+
+  test('counts a delay from the time on the clock', () => {
+    let nowMs = 70;
+    const timer = new Timers({ monotonicMs: () => nowMs }).create(() => {});
+    timer.after(30);
+    expect(timer.atMs).toBe(100);
+    nowMs = 90;
+    timer.after(5);
+    expect(timer.atMs).toBe(95);
+  });
 
   test('fires once, not early, and receives the current time', () => {
     const { timers, fired, timer } = createTimers();

@@ -14,7 +14,7 @@ import { type FileOffer, type FindProviders, ProviderSearch } from './provider-s
 export type FileClientRuntime = Pick<Runtime, 'monotonicMs' | 'sendDatagram' | 'wakeAt'>;
 
 export class FileClient {
-  private readonly timers = new Timers();
+  private readonly timers: Timers;
   private readonly context: FileContext;
   private readonly searches: FileSearches;
   private readonly responders = new Set<NodeId>();
@@ -26,7 +26,8 @@ export class FileClient {
     private readonly addresses: readonly Address[],
     secret: string,
   ) {
-    const { timers } = this;
+    const timers = new Timers(runtime);
+    this.timers = timers;
     this.context = { runtime, timers, limits: FILE_LIMITS, secretTokens: new SecretTokens(secret) };
     this.searches = new FileSearches(this.context, {
       filePeers: () => addresses,

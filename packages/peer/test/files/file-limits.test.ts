@@ -32,7 +32,7 @@ class FileContextHarness {
           if (message.ok) this.sent.push(message.value);
         },
       },
-      timers: new Timers(),
+      timers: new Timers({ monotonicMs: () => this.nowMs }),
       limits: { ...FILE_LIMITS, ...limits },
       secretTokens: new SecretTokens('desk'),
     };

@@ -27,7 +27,7 @@ function createKnownKeys(limits: Partial<Limits> = {}, peers: readonly KnownPeer
   };
   const allLimits = { ...LIMITS, ...limits };
   const knownKeys = new KnownKeys({
-    log: new RateLimitedLog(runtime, allLimits, new Timers()),
+    log: new RateLimitedLog(runtime, allLimits, new Timers(runtime)),
     limits: allLimits,
     ownFingerprint: 'own',
     peerStore,

@@ -6,7 +6,6 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseConfig } from '@hearsay/common/config-text';
-import { FILE_LIMITS } from '@hearsay/common/file-limits';
 import { LIMITS } from '@hearsay/common/limits';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import { fieldsOf, isEventName, RECORDS } from '@hearsay/common/log/records';
@@ -122,9 +121,8 @@ function statedQuantities(): [string, number][] {
 
 test("PROTOCOL.md's tables of timers and bounds name every limit with its number, once", () => {
   const stated = statedQuantities().filter(([name]) => !name.startsWith('--'));
-  const limits = { ...LIMITS, ...FILE_LIMITS };
-  expect(stated.map(([name]) => name).toSorted()).toEqual(Object.keys(limits).toSorted());
-  expect(Object.fromEntries(stated)).toEqual(limits);
+  expect(stated.map(([name]) => name).toSorted()).toEqual(Object.keys(LIMITS).toSorted());
+  expect(Object.fromEntries(stated)).toEqual(LIMITS);
 });
 
 test("PROTOCOL.md's table of timers gives the flags the defaults of CLI.md", () => {

@@ -1,14 +1,11 @@
 /**
- * Every limit of a node. The name contains the unit, the comment gives the reason. Tests use
- * smaller values; users never need to change them.
+ * Every limit of a node. The name contains the unit, and the comment gives the reason for the
+ * value. Tests use smaller values; users never need to change them.
+ *
+ * Plan files of the simulator can set each limit by its name, so a name never changes. Some names
+ * are therefore older than the terms in their comments.
  */
-import { AGENT_LIMITS } from './agent-limits.js';
-import { VOTING_LIMITS } from './voting-limits.js';
-
 export const LIMITS = {
-  ...VOTING_LIMITS,
-  ...AGENT_LIMITS,
-
   // Messages and framing
 
   /** Bytes of one message. Classic programs read 1,024 bytes at once and lose the rest. */
@@ -174,6 +171,52 @@ export const LIMITS = {
   seedAnswerMs: 1_500,
   /** Reports queued for another seed until it is connected and its kind is known. */
   forwardsMax: 256,
+
+  // Seeds: majority decisions and the data file
+
+  /**
+   * Milliseconds before a round without a majority is repeated: more than a probe takes. Doubled
+   * each time up to the next value.
+   */
+  roundPauseMs: 2_000,
+  roundPauseMsMax: 30_000,
+  /** Milliseconds for which a removed address is probed again: classic peers register only once. */
+  recheckMs: 600_000,
+  /** Peers without a listing about which a seed votes at once: newcomers and removed peers. */
+  ballotsMax: 25_000,
+  /** Votes of one seed about one peer that are kept: those with the highest steps. */
+  votesPerSeedMax: 4,
+  /**
+   * Burst of probes and skipped steps that one other seed can cause: ten thousand peers can join at
+   * once.
+   */
+  voterProbesMax: 10_000,
+  /** Such probes per second after the burst. */
+  voterProbesPerSecondMax: 200,
+  /**
+   * Steps by which a vote may exceed the highest step that a seed holds, once that is above the
+   * milliseconds since the epoch. At the rate of votes, steps then grow more slowly than those.
+   */
+  jumpStepsMax: 4,
+  /** Removals that wait until all seeds hold them. Beyond this, the oldest is forgotten. */
+  removalsMax: 25_000,
+  /** Milliseconds between two comparisons with another seed. They also detect dead connections. */
+  digestIntervalMs: 30_000,
+  /** Certificates sent to one seed at once: it needs 40 ms to check them. */
+  certificatesAtOnceMax: 200,
+  /** Milliseconds after which the next certificates follow. */
+  certificatePauseMs: 100,
+  /** Listed peers that a seed probes to learn whether its own network works. */
+  controlProbesMax: 7,
+  /**
+   * Milliseconds for which a seed abstains while most peers are silent. Then it votes, since most
+   * peers may really be gone.
+   */
+  abstainMs: 120_000,
+  /** Milliseconds between two attempts to write a data file after an error. */
+  saveAgainMs: 1_000,
+  /** Bytes of a data file: twice the certificates of `peersMax` peers among twenty seeds. */
+  dataFileBytesMax: 524_288_000,
 
   // Peers: seeds and registration
 
@@ -397,6 +440,182 @@ export const LIMITS = {
   memoryFileBytesMax: 69_206_016,
   /** The highest accepted message number: the largest safe integer of a float64. */
   messageNumberMax: Number.MAX_SAFE_INTEGER,
+
+  // Members
+
+  /** Bytes of a member's name, tags and topics as JSON: they fit into a message when signed. */
+  profileBytesMax: 768,
+  /** Peers on the member list. Beyond this, a dead one is forgotten, or the new one is refused. */
+  memberPeersMax: 4_096,
+  /** Burst of changes to the member list from one neighbor: the whole list, twice. */
+  memberClaimsMax: 8_192,
+  /** Such changes per second after the burst. */
+  memberClaimsPerSecondMax: 200,
+  /** Burst of a peer's records about itself: changes of tags, and refutations. */
+  ownClaimsMax: 20,
+  /** Such records per second after the burst; changes in between are sent together. */
+  ownClaimsPerSecondMax: 4,
+  /** Milliseconds for a member that is called dead to refute that, before any event tells of it. */
+  refuteMs: 1_000,
+  /** Milliseconds for which a member that is dead or has left stays on the list. */
+  formerMemberMs: 3_600_000,
+  /** Milliseconds without a new member after which the first member list counts as complete. */
+  memberSettleMs: 300,
+  /** Milliseconds after which it counts as complete anyway. */
+  memberSettleMsMax: 2_000,
+  /** Milliseconds for all members to answer when a user asks for round-trip times. */
+  roundTripMs: 1_000,
+  /** Concurrent probes for that: few, since they would delay each other. */
+  roundTripProbesMax: 8,
+
+  // Topics
+
+  /** Messages per second and author on a topic without a limit of its own. */
+  topicMessagesPerSecondMax: 1_000,
+  /** Milliseconds of a topic's rate that a receiver accepts at once: repair brings bursts. */
+  topicBurstMs: 20_000,
+  /** Milliseconds for the verdict of a validator; then the message is ignored. */
+  validationMs: 5_000,
+  /** Messages that wait for a verdict; further ones are refused. */
+  validatedMessagesMax: 1_024,
+  /** Rejected messages after which their sender is slowed to one message a second. */
+  slowingMessagesMax: 5,
+  /** Rejected messages after which their sender is disconnected. */
+  rejectedMessagesMax: 10,
+  /** Milliseconds without a rejected message after which a sender is forgiven. */
+  rejectionMs: 60_000,
+
+  // Queries
+
+  /** Milliseconds for which a query waits by default; a user may choose up to the next value. */
+  queryMs: 3_000,
+  queryMsMax: 300_000,
+  /** Burst of queries of one peer. Receivers accept twice as many. */
+  queryRequestsMax: 100,
+  /** Queries per second after the burst: each costs every member a connection. */
+  queryRequestsPerSecondMax: 10,
+  /** Bytes of an answer: a screen full of text, several times. */
+  answerBytesMax: 16_384,
+  /** Answers on their way at once, each over a connection of its own. */
+  answerLinksMax: 256,
+
+  // Large messages
+
+  /** Bytes of a large message. Peers hold it in memory. */
+  contentBytesMax: 16_777_216,
+  /** Bytes of all large messages that a peer holds or is fetching. */
+  heldContentBytesMax: 67_108_864,
+  /** Large messages that a peer knows of at once; beyond this, it forgets the oldest. */
+  largeMessagesMax: 1_024,
+  /** Bytes of a block; in Base64 it is a third longer. */
+  contentBlockBytes: 32_768,
+  /** Requests for blocks that wait for one neighbor: they fill less than half of its queue. */
+  blockRequestsMax: 8,
+  /** Milliseconds without a block after which a transfer has failed. */
+  blockSilenceMs: 5_000,
+  /** Bytes per second below which another neighbor is tried: 16 MB must arrive in five minutes. */
+  contentBytesPerSecondMin: 65_536,
+  /** Milliseconds before a peer asks all neighbors for content; doubled up to the next value. */
+  contentPauseMs: 3_000,
+  contentPauseMsMax: 30_000,
+  /** Milliseconds for which the publisher waits for the recipients by default. */
+  deliveryMs: 30_000,
+
+  // Serving files
+
+  /**
+   * Bytes of the longest file that is sent whole: 64,000 as base64, and a datagram holds 65,507.
+   */
+  wholeFileBytesMax: 48_000,
+  /**
+   * Bytes of an answer to an unverified address: fits every network path (RFC 9000, 14), and is too
+   * short to amplify an attack.
+   */
+  unprovenReplyBytesMax: 1_200,
+  /**
+   * Burst of such answers per IP: enough for a classic program to fetch a folder of notes. Each may
+   * be thirty times as long as its request.
+   */
+  unprovenShortRepliesMax: 100,
+  /** Such answers per second after the burst: 60 kB. */
+  unprovenShortRepliesPerSecondMax: 50,
+  /** Milliseconds between two longer answers to an unverified address. */
+  unprovenPauseMs: 1_000,
+  /** Longer answers per second to all unverified addresses: a class that starts at once. */
+  unprovenRepliesPerSecondMax: 64,
+  /** Longer answers that are queued for this limit, as requests and not as files. */
+  waitingRepliesMax: 64,
+  /** Clients whose last longer answer is remembered: more than a minute of them. */
+  answeredClientsMax: 4_096,
+  /** Milliseconds after which tokens change; the previous one stays valid as long again. */
+  tokenMs: 600_000,
+
+  // Searches
+
+  /** Times a search is forwarded: reaches a thousand nodes if each knows three others. */
+  searchHopsMax: 7,
+  /** Milliseconds for which a search is remembered and its answers are returned. */
+  searchMs: 30_000,
+  /** Milliseconds to find the first provider of a file. */
+  findMs: 10_000,
+  /** Milliseconds between searches for more providers during a download. */
+  searchPauseMs: 2_000,
+  /** Searches that are remembered at once. */
+  searchesMax: 4_096,
+  /** Burst of searches from one client; a user types one at a time. */
+  searchesPerClientMax: 20,
+  /** Searches from one client per second after the burst. */
+  searchesPerSecondMax: 5,
+  /**
+   * Burst of forwarded searches in total; each costs a datagram to every file peer. The same number
+   * is accepted from one file peer, since it forwards the searches of others.
+   */
+  forwardedSearchesMax: 200,
+  /** Searches forwarded per second after the burst. */
+  forwardedSearchesPerSecondMax: 50,
+  /** Providers reported for one search: more do not make a download faster. */
+  foundProvidersMax: 16,
+  /** Providers among these that one neighbor may name, since it could invent them. */
+  namedProvidersMax: 8,
+  /** Milliseconds for which a node remembers the providers of a file. */
+  knownProviderMs: 60_000,
+  /** Files whose providers are remembered. */
+  knownFilesMax: 4_096,
+
+  // Other file peers
+
+  /** Known file peers: as many as fit into a peer list of `unprovenReplyBytesMax`. */
+  filePeersMax: 24,
+  /** File peers per IP, except for loopback, since one machine could invent many. */
+  filePeersPerIpMax: 4,
+  /** Neighbors among the file peers that cannot be displaced by others. */
+  sharingNeighborsMax: 16,
+
+  // Downloads
+
+  /** Concurrent downloads of a node. */
+  fetchesMax: 16,
+  /** Bytes of a block sent to another machine: fits every network path with its header. */
+  blockBytes: 1_024,
+  /** Bytes of a block sent within one machine, where datagrams can have any length. */
+  localBlockBytes: 49_152,
+  /** Milliseconds for a provider's first answer, before its delay has been measured. */
+  firstAnswerMs: 1_000,
+  /** Milliseconds of the shortest timeout: a busy process may be delayed. */
+  answerMsMin: 100,
+  /** Consecutive requests that a provider may miss before it is only probed. */
+  unansweredRequestsMax: 4,
+  /** Milliseconds without data after which a download ends; the next one resumes it. */
+  transferSilenceMs: 30_000,
+  /** Bytes fetched ahead of the next missing block; they wait in memory. */
+  aheadBytesMax: 16_777_216,
+  /**
+   * Bytes in flight per provider: eight local blocks fill the default socket buffer of Linux
+   * (425,984). With 50 ms delay that is 8 MB per second.
+   */
+  windowBytesMax: 393_216,
+  /** Milliseconds between two checks: for a hash, a delayed answer, or another provider. */
+  fileCheckMs: 250,
 } as const;
 
 export type Limits = { readonly [K in keyof typeof LIMITS]: number };

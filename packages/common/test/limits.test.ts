@@ -4,14 +4,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { formatAddress } from '../src/address.js';
-import { FILE_LIMITS } from '../src/file-limits.js';
 import { LIMITS } from '../src/limits.js';
 
-const sources = ['limits', 'file-limits', 'voting-limits', 'agent-limits'].map((name) =>
-  readFileSync(new URL(`../src/${name}.ts`, import.meta.url), 'utf8'),
-);
-const source = sources.join('\n');
-const limits: Readonly<Record<string, number>> = { ...LIMITS, ...FILE_LIMITS };
+const source = readFileSync(new URL('../src/limits.ts', import.meta.url), 'utf8');
+const limits: Readonly<Record<string, number>> = LIMITS;
 const names = Object.keys(limits);
 
 /** The last of these words in a name is its unit. */
@@ -31,7 +27,7 @@ const units = [
     'Certificates',
     'Claims',
   ],
-  ...['Replies', 'Askers', 'Hops', 'Searches', 'Holders', 'Files', 'Sharers', 'Fetches'],
+  ...['Replies', 'Clients', 'Hops', 'Searches', 'Providers', 'Files', 'Fetches'],
 ];
 
 /** All words in all other tests. */

@@ -41,7 +41,7 @@ export class AddressTokens {
     const rate = getOrCreate(
       this.shortAnswerRates,
       rateKeyOf(to),
-      limits.answeredAskersMax,
+      limits.answeredClientsMax,
       () => new TokenBucket(unprovenShortRepliesMax, unprovenShortRepliesPerSecondMax),
     );
     return rate.take(runtime.monotonicMs());
@@ -55,7 +55,7 @@ export class AddressTokens {
     if (this.waitingAnswers.length >= this.context.limits.waitingRepliesMax) return;
     this.waitingAnswers.push({ to, answer });
     if (this.answerTimer.atMs === undefined)
-      this.answerTimer.set(nowMs + this.context.limits.lookMs);
+      this.answerTimer.set(nowMs + this.context.limits.fileCheckMs);
   }
 
   private get period(): number {
@@ -74,12 +74,13 @@ export class AddressTokens {
       answer();
       return false;
     });
-    if (this.waitingAnswers.length > 0) this.answerTimer.set(nowMs + this.context.limits.lookMs);
+    if (this.waitingAnswers.length > 0)
+      this.answerTimer.set(nowMs + this.context.limits.fileCheckMs);
   }
 
   private mayAnswer(to: Address, nowMs: number): boolean {
-    const { unprovenPauseMs, answeredAskersMax } = this.context.limits;
-    const last = getOrCreate(this.lastLongAnswers, rateKeyOf(to), answeredAskersMax, () => ({
+    const { unprovenPauseMs, answeredClientsMax } = this.context.limits;
+    const last = getOrCreate(this.lastLongAnswers, rateKeyOf(to), answeredClientsMax, () => ({
       atMs: Number.NEGATIVE_INFINITY,
     }));
     if (nowMs - last.atMs < unprovenPauseMs || !this.longAnswerRate.take(nowMs)) return false;

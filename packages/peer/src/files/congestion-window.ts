@@ -5,7 +5,7 @@
  * This window follows the delay instead, as in RFC 6817: it grows while answers arrive about as
  * quickly as ever. Timeouts are those of TCP (RFC 6298).
  */
-import type { FileLimits } from '@hearsay/common/file-limits';
+import type { Limits } from '@hearsay/common/limits';
 
 /** Answers needed to judge a round. */
 const roundMin = 16;
@@ -40,7 +40,7 @@ export class CongestionWindow {
   private round = newRound();
 
   constructor(
-    private readonly limits: FileLimits,
+    private readonly limits: Limits,
     private readonly windowMax: number,
   ) {}
 

@@ -61,7 +61,7 @@ export class Download {
   add(address: Address, token: string | undefined): void {
     const id = formatAddress(address);
     const isKnown = [...this.providers.values()].some((provider) => provider.id === id);
-    if (isKnown || this.providers.size >= this.context.limits.foundHoldersMax) return;
+    if (isKnown || this.providers.size >= this.context.limits.foundProvidersMax) return;
     const provider = new Provider(this.context, address, this.file, token, this.windowMax);
     this.providers.set(provider.key, provider);
     this.requestMore();

@@ -2,7 +2,7 @@
  * Finds and fetches files for the commands `peer search` and `peer get`, without running a peer.
  */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
-import { FILE_LIMITS } from '@hearsay/common/file-limits';
+import { LIMITS } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Timers } from '@hearsay/common/node/timers';
 import { decodeFileMessage, type FileBlock } from '@hearsay/common/protocol/file-message';
@@ -28,7 +28,7 @@ export class FileClient {
   ) {
     const timers = new Timers(runtime);
     this.timers = timers;
-    this.context = { runtime, timers, limits: FILE_LIMITS, secretTokens: new SecretTokens(secret) };
+    this.context = { runtime, timers, limits: LIMITS, secretTokens: new SecretTokens(secret) };
     this.searches = new FileSearches(this.context, {
       filePeers: () => addresses,
       searchForwarded: () => {},

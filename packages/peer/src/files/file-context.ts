@@ -1,7 +1,7 @@
 /** What the parts of file sharing have in common, in a peer and in a command. */
 import { hash } from 'node:crypto';
 import type { Address } from '@hearsay/common/address';
-import type { FileLimits } from '@hearsay/common/file-limits';
+import type { Limits } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Timers } from '@hearsay/common/node/timers';
 import { encodeToSharedBuffer, type FileMessage } from '@hearsay/common/protocol/file-message';
@@ -9,7 +9,7 @@ import { encodeToSharedBuffer, type FileMessage } from '@hearsay/common/protocol
 export interface FileContext {
   readonly runtime: Pick<Runtime, 'monotonicMs' | 'sendDatagram'>;
   readonly timers: Timers;
-  readonly limits: FileLimits;
+  readonly limits: Limits;
   readonly secretTokens: SecretTokens;
 }
 

@@ -126,13 +126,13 @@ export class FileFetch {
   }
 
   private startDownload(file: RemoteFile, from: NodeId): Download | undefined {
-    const { blockBytes, localBlockBytes, lookMs } = this.context.limits;
+    const { blockBytes, localBlockBytes, fileCheckMs } = this.context.limits;
     const partialFile = this.options.downloadTarget.open(file);
     if (!partialFile.ok) {
       this.failed.add(from);
       this.refusal = partialFile.error;
       // Give others a moment: the first offer may be a file that fits on no disk.
-      this.findTimer.set(this.context.runtime.monotonicMs() + lookMs);
+      this.findTimer.set(this.context.runtime.monotonicMs() + fileCheckMs);
       return undefined;
     }
     this.findTimer.clear();

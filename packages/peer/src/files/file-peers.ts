@@ -58,9 +58,9 @@ export class FilePeers {
 
   /** Pings an address, and lists it if it answers. */
   addCandidate(address: Address): void {
-    const { sharersPerIpMax } = this.context.limits;
+    const { filePeersPerIpMax } = this.context.limits;
     const ofIp = [...this.peers.values()].filter((one) => one.address.ip === address.ip).length;
-    if (ofIp < sharersPerIpMax || isLoopbackIp(address.ip)) this.addAndPing(address);
+    if (ofIp < filePeersPerIpMax || isLoopbackIp(address.ip)) this.addAndPing(address);
   }
 
   private addAndPing(address: Address): void {
@@ -71,7 +71,7 @@ export class FilePeers {
 
   /** Adds neighbors, if necessary in place of others. */
   addNeighbors(): void {
-    const { sharersMax, sharingNeighborsMax } = this.context.limits;
+    const { filePeersMax, sharingNeighborsMax } = this.context.limits;
     const sortKey = (one: Address): string =>
       this.context.secretTokens.tokenFor(`neighbor ${formatAddress(one)}`);
     const chosen = [...this.options.neighbors()]
@@ -79,7 +79,7 @@ export class FilePeers {
       .slice(0, sharingNeighborsMax);
     const missing = chosen.filter((one) => !this.peers.has(formatAddress(one)));
     for (const neighbor of missing) {
-      if (this.peers.size >= sharersMax) this.evictOther(new Set(chosen.map(formatAddress)));
+      if (this.peers.size >= filePeersMax) this.evictOther(new Set(chosen.map(formatAddress)));
       this.addAndPing(neighbor);
     }
   }
@@ -102,7 +102,7 @@ export class FilePeers {
   }
 
   private add(address: Address, isPermanent: boolean): FilePeer | undefined {
-    const isFull = this.peers.size >= this.context.limits.sharersMax;
+    const isFull = this.peers.size >= this.context.limits.filePeersMax;
     if ((isFull && !isPermanent) || sameAddress(address, this.options.self)) return undefined;
     const filePeer = { address, isPermanent, requestId: '', missedPings: 0, isPresent: false };
     this.peers.set(formatAddress(address), filePeer);

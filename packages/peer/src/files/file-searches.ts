@@ -38,8 +38,8 @@ export class FileSearches {
     private readonly context: FileContext,
     private readonly events: SearchEvents,
   ) {
-    const { passedSearchesMax, passedSearchesPerSecondMax } = context.limits;
-    this.forwardRate = new TokenBucket(passedSearchesMax, passedSearchesPerSecondMax);
+    const { forwardedSearchesMax, forwardedSearchesPerSecondMax } = context.limits;
+    this.forwardRate = new TokenBucket(forwardedSearchesMax, forwardedSearchesPerSecondMax);
   }
 
   /** Starts a search of this node. @param found called for each provider. */
@@ -72,7 +72,7 @@ export class FileSearches {
     if (before !== undefined && !(isClassic && this.hasExpired(before))) {
       // Other classic searches for the same file share the answers.
       const { answerCallbacks } = before;
-      if (isClassic && answerCallbacks.length < this.context.limits.foundHoldersMax)
+      if (isClassic && answerCallbacks.length < this.context.limits.foundProvidersMax)
         answerCallbacks.push(answer);
       return;
     }
@@ -88,15 +88,17 @@ export class FileSearches {
   handleResult(replyto: RequestId, provider: Address, from: Address): void {
     const search = typeof replyto === 'string' ? this.byRequestId.get(replyto) : undefined;
     if (search === undefined || this.hasExpired(search)) return;
-    const { foundHoldersMax, namedHoldersMax, knownFilesMax, knownHolderMs } = this.context.limits;
+    const { foundProvidersMax, namedProvidersMax, knownFilesMax, knownProviderMs } =
+      this.context.limits;
     const { filename, providers, answerCallbacks } = search;
     const id = formatAddress(provider);
     const senderId = formatAddress(from);
     // Limited per sender, because providers can be made up.
     const named = [...providers.values()].filter((one) => one === senderId).length;
-    if (providers.has(id) || providers.size >= foundHoldersMax || named >= namedHoldersMax) return;
+    if (providers.has(id) || providers.size >= foundProvidersMax || named >= namedProvidersMax)
+      return;
     providers.set(id, senderId);
-    const untilMs = this.context.runtime.monotonicMs() + knownHolderMs;
+    const untilMs = this.context.runtime.monotonicMs() + knownProviderMs;
     setNewest(this.knownProviders, filename, { address: provider, untilMs }, knownFilesMax);
     for (const answer of answerCallbacks) answer(provider);
   }
@@ -154,8 +156,8 @@ export class FileSearches {
       limits.searchesMax,
       () =>
         isFilePeer
-          ? new TokenBucket(limits.passedSearchesMax, limits.passedSearchesPerSecondMax)
-          : new TokenBucket(limits.searchesPerAskerMax, limits.searchesPerSecondMax),
+          ? new TokenBucket(limits.forwardedSearchesMax, limits.forwardedSearchesPerSecondMax)
+          : new TokenBucket(limits.searchesPerClientMax, limits.searchesPerSecondMax),
     );
     return rate.take(runtime.monotonicMs());
   }

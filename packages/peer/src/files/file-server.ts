@@ -114,10 +114,10 @@ export class FileServer {
 
   /** Logs the first request for a file, but not each block. */
   private logRequest(filename: string, from: Address): void {
-    const { answeredAskersMax, tokenMs } = this.context.limits;
+    const { answeredClientsMax, tokenMs } = this.context.limits;
     const nowMs = this.context.runtime.monotonicMs();
     const key = `${formatAddress(from)} ${filename}`;
-    const last = getOrCreate(this.lastRequests, key, answeredAskersMax, () => ({
+    const last = getOrCreate(this.lastRequests, key, answeredClientsMax, () => ({
       requestedAtMs: Number.NEGATIVE_INFINITY,
     }));
     if (nowMs - last.requestedAtMs >= tokenMs) this.events.fetchStarted(filename, from);

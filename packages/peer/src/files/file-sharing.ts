@@ -9,7 +9,6 @@ import {
   parsePort,
   sameAddress,
 } from '@hearsay/common/address';
-import { FILE_LIMITS } from '@hearsay/common/file-limits';
 import { quote } from '@hearsay/common/log/log-line';
 import type { DownloadTarget, FileStore } from '@hearsay/common/node/file-store';
 import {
@@ -69,7 +68,7 @@ export class FileSharing implements ProtocolExtension {
     this.fileContext = {
       runtime,
       timers,
-      limits: FILE_LIMITS,
+      limits: context.limits,
       secretTokens: new SecretTokens(secret),
     };
     this.self = { ip: context.self.ip, port };
@@ -185,7 +184,7 @@ export class FileSharing implements ProtocolExtension {
         length,
         binary: true,
       });
-      getOrCreate(this.providerQueries, msgid, FILE_LIMITS.searchesMax, () => ({
+      getOrCreate(this.providerQueries, msgid, this.context.limits.searchesMax, () => ({
         provider,
         print,
       }));
@@ -206,8 +205,9 @@ export class FileSharing implements ProtocolExtension {
     if ([...this.fetches].some((one) => one.filename === filename)) {
       return print(`${quote(filename)} is already being downloaded`);
     }
-    if (this.fetches.size >= FILE_LIMITS.fetchesMax) {
-      return print(`${FILE_LIMITS.fetchesMax} downloads are in progress: wait for one to finish`);
+    const { fetchesMax } = this.context.limits;
+    if (this.fetches.size >= fetchesMax) {
+      return print(`${fetchesMax} downloads are in progress: wait for one to finish`);
     }
     const fileFetch = new FileFetch(this.fileContext, {
       filename,

@@ -76,8 +76,8 @@ export class ProviderSearch {
   }
 
   private searchAgain(nowMs: number): void {
-    const { lookMs, searchPauseMs } = this.context.limits;
-    this.searchTimer.set(nowMs + lookMs);
+    const { fileCheckMs, searchPauseMs } = this.context.limits;
+    this.searchTimer.set(nowMs + fileCheckMs);
     if (nowMs - this.searchedAtMs >= searchPauseMs) {
       this.searchedAtMs = nowMs;
       this.find(this.filename, (provider) => this.addProvider(provider));
@@ -88,11 +88,11 @@ export class ProviderSearch {
   private addProvider(address: Address): void {
     const id = formatAddress(address);
     if (this.offers.some((offer) => offer.id === id) || this.silent.includes(id)) return;
-    const { foundHoldersMax } = this.context.limits;
-    if (this.offers.length >= foundHoldersMax) return;
+    const { foundProvidersMax } = this.context.limits;
+    if (this.offers.length >= foundProvidersMax) return;
     // Evict the oldest without an answer.
     const [oldest] = this.unanswered.keys();
-    if (this.unanswered.size >= foundHoldersMax) {
+    if (this.unanswered.size >= foundProvidersMax) {
       this.hashing.delete(formatAddress(this.unanswered.get(oldest as string) as Address));
       this.unanswered.delete(oldest as string);
     }

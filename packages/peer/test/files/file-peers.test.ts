@@ -1,13 +1,13 @@
 /** Which peers a node asks for files, if there are more than it can ask. */
 import { type Address, formatAddress } from '@hearsay/common/address';
-import { FILE_LIMITS } from '@hearsay/common/file-limits';
+import { LIMITS } from '@hearsay/common/limits';
 import { Timers } from '@hearsay/common/node/timers';
 import { decodeFileMessage } from '@hearsay/common/protocol/file-message';
 import { SecretTokens } from '@hearsay/peer/files/file-context';
 import { FilePeers } from '@hearsay/peer/files/file-peers';
 import { expect, test } from 'vitest';
 
-const { sharersMax, sharingNeighborsMax } = FILE_LIMITS;
+const { filePeersMax, sharingNeighborsMax } = LIMITS;
 const intervalMs = 1_000;
 
 /** A list of file peers, and other peers that answer at once while they are running. */
@@ -30,7 +30,7 @@ class FilePeersHarness {
     const runtime = { monotonicMs: () => this.nowMs, sendDatagram };
     const { timers } = this;
     this.filePeers = new FilePeers(
-      { runtime, timers, limits: FILE_LIMITS, secretTokens: new SecretTokens(secret) },
+      { runtime, timers, limits: LIMITS, secretTokens: new SecretTokens(secret) },
       {
         ...{ self: addressAt(0), namedPeers: [], neighbors: () => this.neighbors },
         ...{ intervalMs, strikesMax: 3 },
@@ -66,10 +66,10 @@ test('a neighbor that was silent for a long time is listed again when it answers
 test('neighbors get a place on a list that is full of other peers', () => {
   const harness = new FilePeersHarness('a');
   for (let n = 100; n < 150; n += 1) harness.filePeers.addCandidate(addressAt(n));
-  expect(harness.runIntervals(2)).toHaveLength(sharersMax);
+  expect(harness.runIntervals(2)).toHaveLength(filePeersMax);
   harness.neighbors.push(addressAt(1), addressAt(2));
   const list = harness.runIntervals(2);
-  expect(list).toHaveLength(sharersMax);
+  expect(list).toHaveLength(filePeersMax);
   expect(list).toEqual(expect.arrayContaining(['10.0.0.1:6001', '10.0.0.2:6001']));
 });
 

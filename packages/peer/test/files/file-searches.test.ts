@@ -1,5 +1,5 @@
 /** File searches: they reach all providers, visit each node once, and end. */
-import { FILE_LIMITS } from '@hearsay/common/file-limits';
+import { LIMITS } from '@hearsay/common/limits';
 import { decodeFileMessage, type FileMessage } from '@hearsay/common/protocol/file-message';
 import { FileTestCluster, RawFileClient } from '@hearsay/simulator/testing/file-test-cluster';
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
@@ -60,7 +60,7 @@ test('a node answers from its own memory of earlier answers for a minute', () =>
   const searches = recordSearches(cluster);
   expect(client.request(5001, { msgtype: 'search', filename: 'far.txt' })).toHaveLength(1);
   expect(searches).toHaveLength(1); // The client's own search.
-  cluster.simulator.run({ forMs: FILE_LIMITS.knownHolderMs });
+  cluster.simulator.run({ forMs: LIMITS.knownProviderMs });
   client.request(5001, { msgtype: 'search', filename: 'far.txt' });
   expect(searches).toHaveLength(3);
 });
@@ -94,7 +94,7 @@ test('a search is forwarded a limited number of times', () => {
   for (const [n, hops] of [0, 1, 5, 1_000, undefined].entries()) {
     client.request(5001, { msgtype: 'search', filename: `${n}`, searchid: `${n}`, hops });
   }
-  const { searchHopsMax } = FILE_LIMITS;
+  const { searchHopsMax } = LIMITS;
   expect(hopsHeard()).toEqual([0, 4, searchHopsMax - 1, searchHopsMax - 1]);
 });
 
@@ -149,12 +149,12 @@ test('endless searches of one sender are answered at first, and then a few times
     client.send(cluster.addressOf(5001), { msgtype: 'search', msgid, filename: 'near.txt' });
   for (let n = 0; n < 1_000; n += 1) ask(n);
   cluster.simulator.run({ forMs: 10 });
-  expect(client.received).toHaveLength(FILE_LIMITS.searchesPerAskerMax);
+  expect(client.received).toHaveLength(LIMITS.searchesPerClientMax);
   cluster.simulator.run({ forMs: 1_000 });
   for (let n = 0; n < 1_000; n += 1) ask(n);
   cluster.simulator.run({ forMs: 10 });
-  const { searchesPerAskerMax, searchesPerSecondMax } = FILE_LIMITS;
-  expect(client.received).toHaveLength(searchesPerAskerMax + searchesPerSecondMax);
+  const { searchesPerClientMax, searchesPerSecondMax } = LIMITS;
+  expect(client.received).toHaveLength(searchesPerClientMax + searchesPerSecondMax);
 });
 
 test('searches of many senders together are forwarded up to a common limit', () => {
@@ -171,8 +171,8 @@ test('searches of many senders together are forwarded up to a common limit', () 
     }
   }
   cluster.simulator.run({ forMs: 10 });
-  expect(searches).toHaveLength(500 + FILE_LIMITS.passedSearchesMax);
-  expect(FILE_LIMITS.passedSearchesPerSecondMax).toBeLessThan(FILE_LIMITS.passedSearchesMax);
+  expect(searches).toHaveLength(500 + LIMITS.forwardedSearchesMax);
+  expect(LIMITS.forwardedSearchesPerSecondMax).toBeLessThan(LIMITS.forwardedSearchesMax);
 });
 
 test('a node still finds files itself when the searches of others use up the limit', () => {
@@ -181,8 +181,8 @@ test('a node still finds files itself when the searches of others use up the lim
   cluster.start(5002, [5001]).put('far.txt', contents);
   cluster.simulator.run({ forMs: 2_000 });
   const client = new RawFileClient(cluster, clientAddress);
-  const { searchesPerAskerMax } = FILE_LIMITS;
-  for (let n = 0; n < searchesPerAskerMax; n += 1) {
+  const { searchesPerClientMax } = LIMITS;
+  for (let n = 0; n < searchesPerClientMax; n += 1) {
     client.send(cluster.addressOf(5001), { msgtype: 'search', msgid: n, filename: `no ${n}` });
   }
   cluster.simulator.run({ forMs: 10 });
@@ -197,7 +197,7 @@ test('/search says so if no peer has the file', () => {
   cluster.start(5002, [5001]);
   cluster.simulator.run({ forMs: 2_000 });
   cluster.peerAt(5001).type('/search zork');
-  cluster.simulator.run({ forMs: FILE_LIMITS.findMs + 100 });
+  cluster.simulator.run({ forMs: LIMITS.findMs + 100 });
   expect(cluster.peerAt(5001).printed).toEqual(['no peer that was asked has zork']);
 });
 
@@ -219,10 +219,14 @@ test('of very many providers a limited number is returned, and each neighbor nam
     self.request(5001, { msgtype: 'getpeerlist' });
   }
   const client = new RawFileClient(cluster, clientAddress);
-  const { foundHoldersMax, namedHoldersMax } = FILE_LIMITS;
+  const { foundProvidersMax, namedProvidersMax } = LIMITS;
   liar(1_000);
-  expect(client.request(5001, { msgtype: 'search', filename: 'a' })).toHaveLength(namedHoldersMax);
+  expect(client.request(5001, { msgtype: 'search', filename: 'a' })).toHaveLength(
+    namedProvidersMax,
+  );
   liar(2_000);
   liar(3_000);
-  expect(client.request(5001, { msgtype: 'search', filename: 'b' })).toHaveLength(foundHoldersMax);
+  expect(client.request(5001, { msgtype: 'search', filename: 'b' })).toHaveLength(
+    foundProvidersMax,
+  );
 });

@@ -1,5 +1,5 @@
 /** Peers that share files, as other msgpack programs see them. */
-import { FILE_LIMITS } from '@hearsay/common/file-limits';
+import { LIMITS } from '@hearsay/common/limits';
 import {
   FileTestCluster,
   RawFileClient,
@@ -122,7 +122,7 @@ test('a repeated search is not forwarded, however late it arrives', () => {
   const client = new RawFileClient(cluster, { ip: '127.0.0.1', port: 9_000 });
   const search = { msgtype: 'search', filename: 'a.bin', searchid: 'one' } as const;
   client.request(5001, search);
-  cluster.simulator.run({ forMs: 2 * FILE_LIMITS.searchMs });
+  cluster.simulator.run({ forMs: 2 * LIMITS.searchMs });
   client.request(5001, search);
   expect(recordsOf(cluster.peerAt(5001), 'search-passed')).toHaveLength(1);
 });
@@ -137,7 +137,7 @@ test('answers over 1,200 bytes are sent once per second to an unverified address
   }
   cluster.simulator.run({ forMs: 3_500 });
   expect(client.received).toHaveLength(4);
-  expect(FILE_LIMITS.unprovenPauseMs).toBe(1_000);
+  expect(LIMITS.unprovenPauseMs).toBe(1_000);
 });
 
 test('the console shows that a provider has a file and is still computing its SHA-256', () => {

@@ -3,7 +3,7 @@
  * peer has a folder that outlives its processes. Files are fetched with `/get` as at a terminal,
  * and again after a failure.
  */
-import { FILE_LIMITS } from '@hearsay/common/file-limits';
+import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord, RecordOf } from '@hearsay/common/log/records';
 import { Random } from '@hearsay/common/random';
 import { wrongHashReason } from '@hearsay/peer/files/download';
@@ -148,7 +148,7 @@ export class FileWorkload {
       ? before
       : { processNumber: peer.processNumber, names: new Set<string>() };
     this.pendingFetches.set(peer, pending);
-    if (pending.names.size >= FILE_LIMITS.fetchesMax) return;
+    if (pending.names.size >= LIMITS.fetchesMax) return;
     pending.names.add(name);
     peer.instance?.type(`/get ${name}`);
   }

@@ -3,7 +3,7 @@
  * for nothing, and made-up file peers that use up the room for real ones.
  */
 import type { Address } from '@hearsay/common/address';
-import { FILE_LIMITS } from '@hearsay/common/file-limits';
+import { LIMITS } from '@hearsay/common/limits';
 import { encodeFileMessage, type FileMessage } from '@hearsay/common/protocol/file-message';
 
 /** Requests per file; one second would allow a thousand. */
@@ -21,7 +21,7 @@ export interface ForgedDatagram {
 
 /** @param names the files of the attacked node. */
 export function forgedFileRequests(names: readonly string[]): ForgedDatagram[] {
-  const fakePeers = Array.from({ length: FILE_LIMITS.sharersMax }, (_, n): ForgedDatagram => {
+  const fakePeers = Array.from({ length: LIMITS.filePeersMax }, (_, n): ForgedDatagram => {
     const from = { ip: '203.0.113.8', port: fakePeerPort + n };
     return forged(from, { msgtype: 'getpeerlist', msgid: n });
   });
@@ -36,7 +36,7 @@ export function forgedFileRequests(names: readonly string[]): ForgedDatagram[] {
 }
 
 function requestsFor(filename: string, msgid: number): FileMessage[] {
-  const block = { offset: 0, length: FILE_LIMITS.localBlockBytes };
+  const block = { offset: 0, length: LIMITS.localBlockBytes };
   return [
     { msgtype: 'getfile', msgid, filename },
     { msgtype: 'getfile', msgid, filename, ...block },

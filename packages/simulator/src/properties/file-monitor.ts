@@ -3,7 +3,7 @@
  * make a node flood a victim that asked for nothing.
  */
 import type { NodeId } from '@hearsay/common/address';
-import { FILE_LIMITS } from '@hearsay/common/file-limits';
+import { LIMITS } from '@hearsay/common/limits';
 import {
   decodeFileMessage,
   type FileMessage,
@@ -70,10 +70,10 @@ export class FileMonitor {
   ): void {
     const client = this.knownAddress(sender, to);
     if ('token' in message && message.token !== undefined) client.tokens.add(message.token);
-    if (length <= FILE_LIMITS.unprovenReplyBytesMax || client.isProven) return;
+    if (length <= LIMITS.unprovenReplyBytesMax || client.isProven) return;
     const pauseMs = nowMs - client.lastLongReplyMs;
     client.lastLongReplyMs = nowMs;
-    if (pauseMs >= FILE_LIMITS.unprovenPauseMs / clockRateMax) return;
+    if (pauseMs >= LIMITS.unprovenPauseMs / clockRateMax) return;
     const found = `${length} bytes to ${to} only ${pauseMs} ms after the last`;
     this.onBreach('no-flood', sender, found);
   }
@@ -93,9 +93,7 @@ export class FileMonitor {
     this.searches.set(searchid, search);
     if (sender !== undefined) {
       const hopsMax =
-        search.origin === origin
-          ? FILE_LIMITS.searchHopsMax
-          : (search.hopsByNode.get(origin) ?? 0) - 1;
+        search.origin === origin ? LIMITS.searchHopsMax : (search.hopsByNode.get(origin) ?? 0) - 1;
       const before = search.sendsByProcess.get(sender.processNumber) ?? {
         atMs: nowMs,
         to: new Set(),

@@ -3,9 +3,8 @@ import type { NodeId } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
-import type { MessageFormat } from './gossip/message-format.js';
-import type { BanList } from './neighbors/ban-list.js';
-import type { KnownKeys } from './neighbors/known-keys.js';
+import type { BanList } from './trust/ban-list.js';
+import type { KnownKeys } from './trust/known-keys.js';
 
 export interface PeerSettings {
   /** Time between two automatic messages (A7: 5 s). */
@@ -62,7 +61,6 @@ export function defaultNeighborsMax(overlay: 'ranked' | 'mesh'): number {
 export interface PeerContext extends NodeContext {
   readonly settings: PeerSettings;
   readonly selfId: NodeId;
-  readonly messageFormat: MessageFormat;
   readonly banList: BanList;
   readonly knownKeys: KnownKeys;
   /** Peers and messages known from earlier runs, if they are kept. */

@@ -5,14 +5,13 @@
 import type { Address } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import { defaultNeighborsMax, type PeerSettings } from './context.js';
-import type { DiscoveryFactory } from './discovery/discovery.js';
-import { memberDiscovery } from './discovery/member-discovery.js';
-import { meshDiscovery } from './discovery/mesh-discovery.js';
-import { seedDiscovery } from './discovery/seed-discovery.js';
+import { MemberDiscovery } from './discovery/member-discovery.js';
+import { MeshDiscovery } from './discovery/mesh-discovery.js';
+import { SeedDiscovery } from './discovery/seed-discovery.js';
 import { datedFormat, numberedFormat, signedFormat } from './gossip/message-format.js';
+import type { DiscoveryFactory } from './neighbors/discovery.js';
 import { type NeighborSelector, RankedSelector } from './neighbors/neighbor-selector.js';
-import { Peer } from './peer.js';
-import type { PeerParts } from './peer-parts.js';
+import { Peer, type PeerParts } from './peer.js';
 
 type AssembledParts =
   | 'limits'
@@ -59,30 +58,17 @@ export interface UdpOptions {
 export function createPeer(options: PeerOptions): Peer {
   const { transport = 'tcp', overlay = 'ranked', alpha = 0.5, neighbors = [], udp } = options;
   if (transport === 'udp' && udp === undefined) throw new Error("transport 'udp' needs `udp`");
-  // Spelled out: objects that are spread together have different shapes, which makes thousands of
-  // peers in one process many times slower.
   return new Peer({
-    runtime: options.runtime,
-    random: options.random,
-    self: options.self,
+    ...options,
     discovery: options.discovery ?? discoveryFor(options),
     neighborSelector: options.neighborSelector ?? new RankedSelector(alpha),
     messageFormat: messageFormatFor(options),
-    signer: options.signer,
-    readSigned: options.readSigned,
-    profile: options.profile,
-    peerStore: options.peerStore,
     udpGossip:
       transport === 'udp' && udp !== undefined
         ? { fixedNeighbors: neighbors, secret: udp.secret }
         : undefined,
-    files: options.files,
     settings: withDefaults(options.settings ?? {}, transport, overlay),
-    isQuiet: options.isQuiet,
-    logFile: options.logFile,
-    lastMessageNumber: options.lastMessageNumber,
     limits: options.limits ?? LIMITS,
-    hashCache: options.hashCache,
   });
 }
 
@@ -116,10 +102,11 @@ function withDefaults(
 
 function discoveryFor(options: PeerOptions): DiscoveryFactory {
   const { overlay, seeds, seedCount, neighbors = [], connect = [] } = options;
-  if (overlay === 'mesh') return meshDiscovery(connect);
-  return seeds === undefined
-    ? memberDiscovery(neighbors, connect)
-    : seedDiscovery(seeds, seedCount);
+  return (context, events) => {
+    if (overlay === 'mesh') return new MeshDiscovery(context, events, connect);
+    if (seeds === undefined) return new MemberDiscovery(context, events, neighbors, connect);
+    return new SeedDiscovery(context, events, seeds, seedCount);
+  };
 }
 
 function messageFormatFor({ transport, udp, signer, readSigned }: PeerOptions) {

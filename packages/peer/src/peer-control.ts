@@ -117,8 +117,8 @@ export class PeerControl {
   }
 
   private longestMessage(text: string): string {
-    const { messageFormat, self, runtime, limits } = this.parts.context;
+    const { self, runtime, limits } = this.parts.context;
     const own = { self, number: limits.messageNumberMax, wallMs: runtime.wallMs(), text };
-    return (messageFormat.write(own, () => false) as EncodedMessage).message;
+    return (this.parts.gossip.format.write(own, () => false) as EncodedMessage).message;
   }
 }

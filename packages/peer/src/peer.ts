@@ -1,37 +1,74 @@
 /**
- * A peer: connects its parts, starts and ends them. It has no clock, sockets or randomness of its
- * own: these come from the runtime.
+ * A peer: connects its parts, starts and ends them, and gives each text that it receives to the part
+ * that handles it. It has no clock, sockets or randomness of its own: these come from the runtime.
  */
-import { type Address, addressOf, formatAddress, type NodeId } from '@hearsay/common/address';
+
+import {
+  type Address,
+  addressOf,
+  formatAddress,
+  formatEndpoint,
+  type NodeId,
+} from '@hearsay/common/address';
+import type { Limits } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Connection } from '@hearsay/common/node/connections';
+import type { PeerStore } from '@hearsay/common/node/peer-store';
+import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Timer } from '@hearsay/common/node/timers';
+import { decode } from '@hearsay/common/protocol/codec';
 import { isFileMessage } from '@hearsay/common/protocol/file-message';
-import { AgentExtension } from './agent/agent-extension.js';
-import { PeerConsole } from './console/peer-console.js';
-import type { PeerContext } from './context.js';
-import type { Discovery } from './discovery/discovery.js';
+import type { Message } from '@hearsay/common/protocol/message';
+import type { Random } from '@hearsay/common/random';
+import { AgentExtension, type AgentOptions } from './agent/agent-extension.js';
+import { type ConsoleOptions, PeerConsole } from './console/peer-console.js';
+import type { PeerContext, PeerSettings } from './context.js';
 import { NeighborLists } from './discovery/neighbor-lists.js';
-import { FileSharing } from './files/file-sharing.js';
+import { FileSharing, type FileSharingOptions } from './files/file-sharing.js';
 import { Gossip } from './gossip/gossip.js';
-import type { GossipTarget } from './gossip/gossip-target.js';
+import type { MessageFormat } from './gossip/message-format.js';
 import { MessageList } from './gossip/message-list.js';
 import { Repair, type WithheldFilter } from './gossip/repair.js';
 import { MessageHashCache } from './gossip/seen-messages.js';
 import { Liveness } from './liveness/liveness.js';
 import { LivenessLog } from './liveness/liveness-log.js';
-import { AddressVerifier } from './liveness/liveness-probe.js';
 import { SelfCheck } from './liveness/self-check.js';
-import { MessageRouter } from './message-router.js';
-import { BanList } from './neighbors/ban-list.js';
-import { KnownKeys } from './neighbors/known-keys.js';
-import type { Neighbor, ProtocolExtension } from './neighbors/neighbor.js';
-import { ConfirmedFirstSelector } from './neighbors/neighbor-selector.js';
+import type { Discovery, DiscoveryFactory } from './neighbors/discovery.js';
+import type { Neighbor, NeighborSource, ProtocolExtension } from './neighbors/neighbor.js';
+import { ConfirmedFirstSelector, type NeighborSelector } from './neighbors/neighbor-selector.js';
 import { Neighbors } from './neighbors/neighbors.js';
+import { AddressVerifier } from './neighbors/probe.js';
 import { PeerControl } from './peer-control.js';
-import type { PeerParts } from './peer-parts.js';
-import { UdpGossip } from './udp/udp-gossip.js';
+import { BanList } from './trust/ban-list.js';
+import { KnownKeys } from './trust/known-keys.js';
+import { type ReceivedDatagram, UdpGossip, type UdpGossipOptions } from './udp/udp-gossip.js';
+
+/** What a peer starts with. `createPeer` makes this from plain options. */
+export interface PeerParts extends AgentOptions, ConsoleOptions {
+  readonly runtime: Runtime;
+  readonly random: Random;
+  /** The address that other nodes use. */
+  readonly self: Address;
+  readonly limits: Limits;
+  readonly settings: PeerSettings;
+  readonly discovery: DiscoveryFactory;
+  readonly neighborSelector: NeighborSelector;
+  readonly messageFormat: MessageFormat;
+  readonly peerStore?: PeerStore | undefined;
+  readonly udpGossip?: UdpGossipOptions | undefined;
+  readonly files?: FileSharingOptions | undefined;
+  /** Number of the last message before a restart. */
+  readonly lastMessageNumber?: number | undefined;
+  /** Shared by the peers of one process, if there are many. */
+  readonly hashCache?: MessageHashCache | undefined;
+}
+
+/** The source of a text: a neighbor's connection, another connection, or a datagram. */
+type Source =
+  | NeighborSource
+  | { readonly from: string; readonly connection: Connection; readonly neighbor?: undefined }
+  | ReceivedDatagram;
 
 export class Peer extends BaseNode {
   readonly control: PeerControl;
@@ -48,7 +85,7 @@ export class Peer extends BaseNode {
   private readonly udpGossip: UdpGossip | undefined;
   private readonly files: FileSharing | undefined;
   private readonly agent: AgentExtension;
-  private readonly router: MessageRouter;
+  private readonly neighborLists: NeighborLists;
   private readonly console: PeerConsole;
   private readonly extensions: readonly ProtocolExtension[];
   private readonly statusTimer: Timer;
@@ -56,7 +93,7 @@ export class Peer extends BaseNode {
   private readonly leaveTimer: Timer;
   private reports = 0;
 
-  constructor(private readonly parts: PeerParts) {
+  constructor(parts: PeerParts) {
     const { runtime, random, self, limits, settings, messageFormat, peerStore, signer } = parts;
     super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
     const { timers, connections, log } = this;
@@ -72,97 +109,58 @@ export class Peer extends BaseNode {
       addressDisputed: (id) => addressVerifier.verify(addressOf(id)),
     });
     const base = { runtime, timers, connections, log, random, limits, settings, self, selfId };
-    this.context = { ...base, messageFormat, banList, knownKeys, peerStore };
-    if (settings.logsLiveness === true) connections.observer = new LivenessLog(this.context);
-    const addressVerifier = new AddressVerifier(this.context, (id) =>
-      this.discovery.addressVerified?.(id),
+    const context = { ...base, banList, knownKeys, peerStore };
+    this.context = context;
+    if (settings.logsLiveness === true) connections.observer = new LivenessLog(context);
+    const addressVerifier: AddressVerifier = new AddressVerifier(context, (id) =>
+      discovery.addressVerified?.(id),
     );
-    this.discovery = parts.discovery(this.context, {
-      knownPeersChanged: () => this.neighbors.knownPeersChanged(),
-      neighborIds: () => this.neighbors.ids(),
+    const discovery: Discovery = parts.discovery(context, {
+      knownPeersChanged: () => neighbors.knownPeersChanged(),
+      neighborIds: () => neighbors.ids(),
       verifyAddress: (id) => addressVerifier.verify(addressOf(id)),
-      foundAfterPartition: (peers) => this.neighbors.foundAfterPartition(peers),
-      namedByNeighbor: (peers) => this.neighbors.namedByNeighbor(peers),
-      majorityOffered: () => this.liveness.indirectProbes.turnOn(this.neighbors.list()),
+      foundAfterPartition: (peers) => neighbors.foundAfterPartition(peers),
+      namedByNeighbor: (peers) => neighbors.namedByNeighbor(peers),
+      majorityOffered: () => this.liveness.indirectProbes.turnOn(neighbors.list()),
     });
-    const selector = new ConfirmedFirstSelector(parts.neighborSelector, this.discovery);
-    this.neighbors = new Neighbors(this.context, selector, this.discovery, {
-      received: (text, source) => this.router.receive(text, source),
+    const selector = new ConfirmedFirstSelector(parts.neighborSelector, discovery);
+    const neighbors: Neighbors = new Neighbors(context, selector, discovery, {
+      received: (text, source) => this.receive(text, source),
       added: (neighbor) => this.neighborAdded(neighbor),
       removed: (neighbor) => this.neighborRemoved(neighbor),
       disconnected: (neighbor) => this.liveness.disconnected(neighbor),
       reconnected: (neighbor) => this.liveness.reconnected(neighbor),
-      needsPeers: (needsPeers) => this.discovery.setNeedsPeers(needsPeers),
       extensionsFor: (neighbor) =>
         this.extensions.flatMap((one) => one.extensionNameFor(neighbor) ?? []),
     });
+    this.discovery = discovery;
+    this.neighbors = neighbors;
+    this.neighborLists = new NeighborLists(context, discovery, neighbors);
     const hashCache = parts.hashCache ?? new MessageHashCache(limits.recentTextsMin);
     this.messages = new MessageList(limits, hashCache);
-    this.repair = new Repair(this.context, this.messages, (neighbor) =>
+    this.repair = new Repair(context, this.messages, messageFormat.timestampStepMs, (neighbor) =>
       this.withheldFrom(neighbor),
     );
-    if (parts.udpGossip !== undefined) {
-      const { udpGossip } = parts;
-      this.udpGossip = new UdpGossip(this.context, this.messages, this.neighbors, udpGossip, {
-        classicPeerFound: () => this.startGossip(),
-        offenceCommitted: (offender, reason) => this.recordOffence(offender, reason),
-        incompatible: (neighbor, reason) => this.neighbors.remove(neighbor, reason),
-      });
-    }
-    this.files = parts.files && new FileSharing(this.context, parts.files);
+    this.udpGossip =
+      parts.udpGossip &&
+      new UdpGossip(context, this.messages, neighbors, parts.udpGossip, () => this.startGossip());
+    this.files = parts.files && new FileSharing(context, parts.files);
+    const { messages, repair, udpGossip, files } = this;
+    const agentParts = { discovery, neighbors, udpGossip, messages, repair };
     const lastNumber = parts.lastMessageNumber ?? 0;
-    const targets = this.udpGossip ?? this.neighbors;
-    this.gossip = new Gossip(this.context, this.messages, targets, lastNumber, {
-      // The seeds may have listed it since the last peer list.
-      unlistedLimitReached: () => this.discovery.refreshSoon(),
-      isRequestedHistory: (id, stampMs) => this.repair.isRequestedHistory(id, stampMs),
-      messageRefused: (id, offender, author) => {
-        this.repair.messageRefused(id, offender?.id);
-        this.udpGossip?.messageRefused(offender, author);
-      },
-      signatureInvalid: (offender) => this.recordOffence(offender, 'forged messages', true),
-    });
-    this.liveness = new Liveness(this.context, this.udpGossip !== undefined, {
-      redial: (neighbor) => this.neighbors.redial(neighbor),
-      answered: (neighbor) => {
-        this.neighbors.answered(neighbor);
-        addressVerifier.verify(neighbor.address);
-      },
+    const targets = udpGossip ?? neighbors;
+    this.gossip = new Gossip(context, agentParts, messageFormat, targets, lastNumber);
+    this.liveness = new Liveness(context, neighbors, addressVerifier, udpGossip !== undefined, {
       struck: ({ id }) => this.agent.members.list.accuse(id, 'suspect'),
       dead: (neighbor) => this.removeDead(neighbor),
-      aliveButDisconnected: (neighbor) =>
-        this.neighbors.remove(neighbor, 'connection lost, but the peer answers'),
     });
-    this.selfCheck = new SelfCheck(this.context, {
-      seeds: () => (this.discovery.canRefresh ? this.discovery.registeredSeeds : []),
-      isNeighbor: (id) => this.neighbors.get(id) !== undefined,
-    });
-    const { context, discovery, neighbors, messages, gossip, repair, udpGossip, files } = this;
-    const { liveness, selfCheck } = this;
-    const recordOffence = this.recordOffence.bind(this);
-    const agentParts = { discovery, neighbors, udpGossip, messages, repair };
+    this.selfCheck = new SelfCheck(context, discovery, neighbors);
+    const { gossip, liveness } = this;
+    const recordOffence = neighbors.recordOffence.bind(neighbors);
     const agent = new AgentExtension(context, agentParts, parts, recordOffence);
     const offered = [udpGossip, liveness.indirectProbes, repair, discovery.extension, files, agent];
-    const extensions = offered.filter((one) => one !== undefined);
     this.agent = agent;
-    this.extensions = extensions;
-    const routed = {
-      context,
-      neighborLists: new NeighborLists(context, discovery, () => neighbors.ids()),
-      neighbors,
-      gossip,
-      liveness,
-      selfCheck,
-      agent,
-      extensions,
-    };
-    this.router = new MessageRouter(routed, {
-      livenessRequested: (connection, request, neighbor) => {
-        if (neighbor === undefined) this.control.probesAnswered += 1;
-        this.replyToLivenessRequest(connection, request, self);
-      },
-      offenceCommitted: recordOffence,
-    });
+    this.extensions = offered.filter((one) => one !== undefined);
     const sending = { messages, gossip, repair, udpGossip };
     const all = { context, discovery, neighbors, files, liveness, agent, ...sending };
     const leave = () => this.leave();
@@ -179,7 +177,7 @@ export class Peer extends BaseNode {
     this.udpGossip?.start();
     this.files?.start();
     this.agent.start();
-    this.intervalTimer.set(nowMs + this.parts.settings.livenessIntervalMs);
+    this.intervalTimer.set(nowMs + this.context.settings.livenessIntervalMs);
     this.writeStatus(nowMs);
   }
 
@@ -187,12 +185,12 @@ export class Peer extends BaseNode {
     this.liveness.resetAfterPause();
     this.selfCheck.resetAfterPause();
     this.agent.members.list.resetAfterPause();
-    this.discovery.resetAfterPause(nowMs);
+    this.discovery.resetAfterPause?.(nowMs);
   }
 
   protected onStop(reason: string): void {
     this.onStopping?.();
-    this.discovery.stop();
+    this.discovery.stop?.();
     this.files?.stop();
     this.agent.stop();
     this.gossip.flush();
@@ -220,7 +218,7 @@ export class Peer extends BaseNode {
   }
 
   protected onMessage(connection: Connection, text: string): void {
-    this.router.receive(text, { from: connection.from, connection });
+    this.receive(text, { from: connection.from, connection });
   }
 
   protected override onDatagram(from: Address, bytes: Uint8Array): void {
@@ -228,7 +226,87 @@ export class Peer extends BaseNode {
       return this.files.readDatagram(from, bytes);
     }
     const datagram = this.udpGossip?.read(from, bytes);
-    if (datagram !== undefined) this.router.receive(datagram.text, datagram);
+    if (datagram !== undefined) this.receive(datagram.text, datagram);
+  }
+
+  /**
+   * Handles texts from neighbors, from connections without a neighbor, and from datagrams.
+   * Gossip comes first, because most texts are gossip.
+   */
+  private receive(text: string, source: Source): void {
+    if (this.gossip.receiveCopy(text, source.neighbor)) return;
+    if (source.connection !== undefined && this.agent.receive(text, source)) return;
+    const decoded = decode(text);
+    if (!decoded.ok) {
+      this.drop(decoded.error.reason, text, source.from);
+      return this.handleInvalid(source);
+    }
+    const message = decoded.value;
+    if (this.gossip.receive(text, message, source)) return;
+    if (source.connection === undefined) {
+      this.drop(`${message.kind} in a datagram`, text, source.from, source.bytes);
+      return this.handleInvalid(source);
+    }
+    const isHandled =
+      source.neighbor === undefined
+        ? this.handleRequest(source.connection, message)
+        : this.handleNeighborMessage(source.neighbor, message);
+    if (isHandled || message.kind === 'extensions') return;
+    if (message.kind !== 'liveness-request') {
+      return this.drop(`${message.kind} at a peer`, text, source.from);
+    }
+    this.selfCheck.livenessRequested(formatEndpoint(message.ip, message.port), message);
+    if (source.neighbor === undefined) this.control.probesAnswered += 1;
+    this.replyToLivenessRequest(source.connection, message, this.context.self);
+  }
+
+  /** Handles a message over a connection that belongs to no neighbor. */
+  private handleRequest(connection: Connection, message: Message): boolean {
+    if (message.kind === 'connect-request') {
+      this.neighbors.handleRequest(connection, message);
+    } else if (message.kind === 'connect-refused') {
+      // The other end knows this address by another key, and says so before it closes.
+      const { from: by } = connection;
+      const { reason } = message;
+      this.log.write({ event: 'neighbor-refused', neighbor: by, reason, by });
+    } else if (message.kind === 'register') {
+      this.neighborLists.answer(connection, message.peer);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private handleNeighborMessage(neighbor: Neighbor, message: Message): boolean {
+    if (message.kind === 'liveness-reply') {
+      const own = formatEndpoint(message.ownIp, message.ownPort);
+      this.context.knownKeys.recordClaim(own, neighbor.fingerprint);
+      this.liveness.answered(neighbor);
+    } else if (message.kind === 'connect-refused') {
+      if (message.reason === 'leaving') this.agent.members.neighborGone(neighbor.id, 'left');
+      this.neighbors.remove(neighbor, `refused: ${message.reason}`);
+    } else if (message.kind === 'extensions') {
+      for (const one of this.extensions) {
+        // An extension can remove the neighbor.
+        const isNeighbor = this.neighbors.get(neighbor.id) === neighbor;
+        if (isNeighbor) one.handleExtensions(neighbor, message.names);
+      }
+    } else {
+      // Forward first: otherwise a message that is both requested and pending is sent twice (A9).
+      if (message.kind === 'wanted') this.gossip.forwardPending();
+      return this.extensions.some((one) => one.handleMessage?.(neighbor, message));
+    }
+    return true;
+  }
+
+  private handleInvalid({ connection, neighbor }: Source): void {
+    if (connection === undefined) this.neighbors.recordOffence(neighbor, 'invalid messages');
+    // A classic program would wait minutes for an answer.
+    else if (neighbor === undefined && !connection.isLineFramed) this.connections.close(connection);
+  }
+
+  private drop(reason: string, text: string, from: string, bytes = Buffer.byteLength(text)): void {
+    this.log.recordDropped(reason, bytes, text, from);
   }
 
   private withheldFrom(neighbor: Neighbor): WithheldFilter {
@@ -241,7 +319,7 @@ export class Peer extends BaseNode {
   private neighborAdded(neighbor: Neighbor): void {
     this.liveness.watch(neighbor);
     this.startGossip();
-    if (this.parts.settings.startsEarly !== true || this.neighbors.isConnecting) return;
+    if (this.context.settings.startsEarly !== true || this.neighbors.isConnecting) return;
     // A classic program answers before it is ready, and a peer that dialed may be one of many.
     const isReady = ({ kind, isDialedByUs }: Neighbor) => kind === 'hearsay' && isDialedByUs;
     if ([...this.neighbors.list()].every(isReady)) this.gossip.skipFirstWait();
@@ -268,25 +346,15 @@ export class Peer extends BaseNode {
     if (neighbor !== undefined) this.neighbors.remove(neighbor, 'moved');
   }
 
-  /** Bans a neighbor after too many offences, or after one severe offence. */
-  private recordOffence(offender: GossipTarget | undefined, reason: string, isSevere = false) {
-    if (offender === undefined) return;
-    const forMs = this.context.banList.recordOffence(offender.banKey, isSevere);
-    if (forMs === undefined) return;
-    this.runtime.record({ event: 'shut-out', peer: offender.id, reason, forMs });
-    const neighbor = this.neighbors.get(offender.id);
-    if (neighbor !== undefined) this.neighbors.remove(neighbor, 'shut out');
-  }
-
   private removeDead(neighbor: Neighbor): void {
     this.reports += 1;
     this.agent.members.neighborGone(neighbor.id, 'dead');
     this.neighbors.removeDead(neighbor);
-    this.discovery.reportDead(neighbor.id);
+    this.discovery.reportDead?.(neighbor.id);
   }
 
   private runIntervalTasks(nowMs: number): void {
-    this.intervalTimer.set(nowMs + this.parts.settings.livenessIntervalMs);
+    this.intervalTimer.set(nowMs + this.context.settings.livenessIntervalMs);
     this.neighbors.retryLost();
     this.selfCheck.runChecks(nowMs);
   }
@@ -322,7 +390,7 @@ export class Peer extends BaseNode {
   }
 
   private writeStatus(nowMs: number): void {
-    this.statusTimer.set(nowMs + this.parts.settings.statusIntervalMs);
+    this.statusTimer.set(nowMs + this.context.settings.statusIntervalMs);
     this.recordStatus(this.status());
   }
 

@@ -9,7 +9,7 @@ import { Random } from '@hearsay/common/random';
 import { signerOf } from '@hearsay/common/signatures';
 import type { PeerSettings } from '@hearsay/peer/context';
 import { createPeer } from '@hearsay/peer/create-peer';
-import type { Discovery, DiscoveryFactory } from '@hearsay/peer/discovery/discovery';
+import type { Discovery, DiscoveryFactory } from '@hearsay/peer/neighbors/discovery';
 import type { NeighborSelector } from '@hearsay/peer/neighbors/neighbor-selector';
 import type { Peer } from '@hearsay/peer/peer';
 import { makeCredentials } from '@hearsay/runtime/keys/credentials';

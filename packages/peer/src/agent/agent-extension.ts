@@ -11,11 +11,10 @@ import {
   hasAgentTitle,
   type Profile,
 } from '@hearsay/common/protocol/agent-message';
-import { readSigned } from '@hearsay/common/signatures';
+import { readSigned, type Signer } from '@hearsay/common/signatures';
 import type { PeerContext } from '../context.js';
 import type { WithheldFilter } from '../gossip/repair.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
-import type { PeerParts } from '../peer-parts.js';
 import type { AgentEvent } from './agent.js';
 import type { AgentContext } from './agent-context.js';
 import { Answers } from './answers.js';
@@ -23,6 +22,15 @@ import { type BroadcastParts, Broadcasts } from './broadcasts.js';
 import { Members, type Overlay } from './members.js';
 import { Queries } from './queries.js';
 import { Topics } from './topics.js';
+
+export interface AgentOptions {
+  /** What the peer says about itself on the member list. */
+  readonly profile?: Profile | undefined;
+  /** Signs messages, with TLS. */
+  readonly signer?: Signer | undefined;
+  /** Reads signed messages; a cache can replace it where many peers run in one process. */
+  readonly readSigned?: typeof readSigned | undefined;
+}
 
 /** Where a text came from; `neighbor` is undefined for another connection. */
 interface Source {
@@ -45,7 +53,7 @@ export class AgentExtension implements ProtocolExtension {
   constructor(
     peer: PeerContext,
     parts: BroadcastParts & Overlay,
-    options: Pick<PeerParts, 'profile' | 'signer' | 'readSigned'>,
+    options: AgentOptions,
     recordOffence: AgentContext['recordOffence'],
   ) {
     const { partners } = this;
@@ -112,11 +120,6 @@ export class AgentExtension implements ProtocolExtension {
 
   neighborRemoved(neighbor: Neighbor): void {
     if (this.partners.delete(neighbor)) this.topics.contents.partnerRemoved(neighbor);
-  }
-
-  /** Its messages are not those of the codec: `receive` takes them. */
-  handleMessage(): boolean {
-    return false;
   }
 
   /** @returns false if the text is not for the agent. */

@@ -12,11 +12,11 @@ import {
 } from '@hearsay/common/protocol/agent-message';
 import { formatTimestamp, messageIdOf, timestampMs } from '@hearsay/common/protocol/message';
 import { setNewest } from '../bounded-map.js';
-import type { Discovery } from '../discovery/discovery.js';
 import type { DeliveredMessage } from '../gossip/gossip.js';
 import { GossipRateLimits } from '../gossip/gossip-rate-limits.js';
 import type { MessageList } from '../gossip/message-list.js';
 import type { Repair } from '../gossip/repair.js';
+import type { Discovery } from '../neighbors/discovery.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import { type AgentContext, forgeryReason, sendToPartners, signed } from './agent-context.js';
 

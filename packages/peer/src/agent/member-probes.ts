@@ -7,7 +7,7 @@ import { addressOf } from '@hearsay/common/address';
 import { isTimeout, type OneShotRequest } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { PeerContext } from '../context.js';
-import { probeAddress } from '../liveness/liveness-probe.js';
+import { probeAddress } from '../neighbors/probe.js';
 import { isLive, type MemberEntry, type MemberList } from './member-list.js';
 
 export class MemberProbes {

@@ -10,7 +10,7 @@ import {
   type Profile,
 } from '@hearsay/common/protocol/agent-message';
 import { setNewest } from '../bounded-map.js';
-import type { Discovery } from '../discovery/discovery.js';
+import type { Discovery } from '../neighbors/discovery.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
 import type { UdpGossip } from '../udp/udp-gossip.js';
 import type { Member, NamedPeer } from './agent.js';

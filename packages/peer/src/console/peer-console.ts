@@ -4,15 +4,14 @@ import { formatAddress, parseAddress } from '@hearsay/common/address';
 import { quote } from '@hearsay/common/log/log-line';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { PeerContext } from '../context.js';
-import type { Discovery } from '../discovery/discovery.js';
 import type { FileSharing } from '../files/file-sharing.js';
 import type { Gossip } from '../gossip/gossip.js';
 import { isAscii } from '../gossip/message-format.js';
 import type { HistoryEntry, MessageList } from '../gossip/message-list.js';
 import type { Repair } from '../gossip/repair.js';
 import type { Liveness } from '../liveness/liveness.js';
+import type { Discovery } from '../neighbors/discovery.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
-import type { PeerParts } from '../peer-parts.js';
 import type { UdpGossip } from '../udp/udp-gossip.js';
 import {
   type ConsoleCommand,
@@ -33,6 +32,12 @@ export interface ConsoleParts {
   readonly files: FileSharing | undefined;
 }
 
+export interface ConsoleOptions {
+  /** Whether the user does not see the log records. */
+  readonly isQuiet?: boolean | undefined;
+  readonly logFile?: string | undefined;
+}
+
 interface ExitActions {
   leave(): void;
   quit(): void;
@@ -43,7 +48,7 @@ const noFilesText = 'this peer shares no files: start it with --share DIR';
 export class PeerConsole {
   constructor(
     private readonly parts: ConsoleParts,
-    private readonly options: Pick<PeerParts, 'isQuiet' | 'logFile'>,
+    private readonly options: ConsoleOptions,
     private readonly exitActions: ExitActions,
   ) {}
 

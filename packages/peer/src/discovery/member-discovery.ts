@@ -8,17 +8,9 @@ import { OneShotRequest, type OneShotRequestOutcome } from '@hearsay/common/node
 import type { Timer } from '@hearsay/common/node/timers';
 import { decodePeerList, encode } from '@hearsay/common/protocol/codec';
 import type { PeerContext } from '../context.js';
-import type { Discovery, DiscoveryEvents, DiscoveryFactory } from './discovery.js';
+import type { Discovery, DiscoveryEvents } from '../neighbors/discovery.js';
 
-/** @param fixedNeighbors given by the user. @param members peers to join through. */
-export function memberDiscovery(
-  fixedNeighbors: readonly Address[],
-  members: readonly Address[],
-): DiscoveryFactory {
-  return (context, events) => new MemberDiscovery(context, events, fixedNeighbors, members);
-}
-
-class MemberDiscovery implements Discovery {
+export class MemberDiscovery implements Discovery {
   readonly canRefresh = true;
   readonly registeredSeeds: readonly NodeId[] = [];
   readonly fixedIds: readonly NodeId[];
@@ -35,6 +27,7 @@ class MemberDiscovery implements Discovery {
   private wasUnanswered = false;
   private needsPeers = true;
 
+  /** @param members the peers to join through. */
   constructor(
     private readonly context: PeerContext,
     private readonly events: DiscoveryEvents,
@@ -99,10 +92,6 @@ class MemberDiscovery implements Discovery {
     this.earlyRetryTimer.clear();
     this.request?.cancel();
   }
-
-  stop(): void {}
-
-  resetAfterPause(): void {}
 
   private requestPeers(): void {
     if (this.members.length === 0 || this.request !== undefined) return;

@@ -12,13 +12,8 @@ import { encode } from '@hearsay/common/protocol/codec';
 import type { Message } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
+import type { Discovery, DiscoveryEvents } from '../neighbors/discovery.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
-import type { Discovery, DiscoveryEvents, DiscoveryFactory } from './discovery.js';
-
-/** @param members peers to join through; empty for the first peer. */
-export function meshDiscovery(members: readonly Address[]): DiscoveryFactory {
-  return (context, events) => new MeshDiscovery(context, events, members);
-}
 
 const extensionName = 'members';
 
@@ -34,8 +29,9 @@ interface PeerListRates {
   readonly lines: TokenBucket;
 }
 
-class MeshDiscovery implements Discovery, ProtocolExtension {
+export class MeshDiscovery implements Discovery, ProtocolExtension {
   readonly canRefresh = true;
+  readonly extension: ProtocolExtension = this;
   readonly registeredSeeds: readonly NodeId[] = [];
   /** Oldest first. */
   private readonly known = new Map<NodeId, KnownMember>();
@@ -48,6 +44,7 @@ class MeshDiscovery implements Discovery, ProtocolExtension {
    */
   private pauseMs: number;
 
+  /** @param members the peers to join through; none for the first peer. */
   constructor(
     private readonly context: PeerContext,
     private readonly events: DiscoveryEvents,
@@ -57,10 +54,6 @@ class MeshDiscovery implements Discovery, ProtocolExtension {
     this.retryTimer = context.timers.create((nowMs) => this.refresh(nowMs));
     const found = context.knownKeys.ids;
     for (const id of [...members.map(formatAddress), ...found]) this.addMember(id, true);
-  }
-
-  get extension(): ProtocolExtension {
-    return this;
   }
 
   start(): void {
@@ -82,22 +75,13 @@ class MeshDiscovery implements Discovery, ProtocolExtension {
     return [`no seeds: a full mesh; ${how}`];
   }
 
-  setNeedsPeers(): void {}
-
   refreshSoon(peerId?: NodeId): void {
     if (peerId !== undefined) this.events.verifyAddress(peerId);
   }
 
-  /** There are no seeds to notify, and the peer may come back. */
-  reportDead(): void {}
-
   leave(): void {
     this.retryTimer.clear();
   }
-
-  stop(): void {}
-
-  resetAfterPause(): void {}
 
   addressVerified(id: NodeId): void {
     this.addMember(id, true);

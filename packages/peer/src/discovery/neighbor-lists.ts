@@ -2,13 +2,15 @@
  * Answers a peer that joins through this one (`--connect`). It asks as it would ask a seed, and
  * gets this peer's neighbors, which it can ask in turn. Every kind of peer answers.
  */
+
 import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
 import type { Connection } from '@hearsay/common/node/connections';
 import { encode } from '@hearsay/common/protocol/codec';
 import { noSeedExtension } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
-import type { Discovery } from './discovery.js';
+import type { Discovery } from '../neighbors/discovery.js';
+import type { Neighbors } from '../neighbors/neighbors.js';
 
 export class NeighborLists {
   private readonly answerRate: TokenBucket;
@@ -16,7 +18,7 @@ export class NeighborLists {
   constructor(
     private readonly context: PeerContext,
     private readonly discovery: Discovery,
-    private readonly neighborIds: () => Iterable<NodeId>,
+    private readonly neighbors: Neighbors,
   ) {
     const { strangerMessagesMax, strangerMessagesPerSecondMax } = context.limits;
     this.answerRate = new TokenBucket(strangerMessagesMax, strangerMessagesPerSecondMax);
@@ -36,7 +38,7 @@ export class NeighborLists {
     if (!this.answerRate.take(runtime.monotonicMs())) return connections.close(connection);
     // A mesh names only neighbors whose address is confirmed.
     const isNamed = (id: NodeId) => settings.isFullMesh !== true || this.discovery.knows(id);
-    const others = random.shuffle([...this.neighborIds()].filter(isNamed)).map(addressOf);
+    const others = random.shuffle([...this.neighbors.ids()].filter(isNamed)).map(addressOf);
     const textOf = (count: number) =>
       encode({ kind: 'peer-list', peers: [...others.slice(0, count), requester] });
     let count = others.length;

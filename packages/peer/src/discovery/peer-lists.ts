@@ -156,14 +156,6 @@ export class MergedPeerList {
   }
 }
 
-/** The addresses that at least two lists name. @param lists each without duplicates. */
-export function confirmedIds(lists: readonly (readonly NodeId[])[]): Set<NodeId> {
-  const seen = new Set<NodeId>();
-  const confirmed = new Set<NodeId>();
-  for (const id of lists.flat()) (seen.has(id) ? confirmed : seen).add(id);
-  return confirmed;
-}
-
 function areSame<T>(some: readonly T[], others: readonly T[]): boolean {
   return some.length === others.length && some.every((item, index) => item === others[index]);
 }

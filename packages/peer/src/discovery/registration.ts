@@ -12,7 +12,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import { majorityExtension, noSeedExtension } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
-import { checkHangUp } from '../liveness/liveness-probe.js';
+import { checkHangUp } from '../neighbors/probe.js';
 import { looksLikeList, ReceivedPeerList } from './peer-lists.js';
 
 /** `retrying`: the connection was lost, and is dialed again after a pause. */

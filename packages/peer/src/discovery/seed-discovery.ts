@@ -3,30 +3,21 @@
  * one fails, it is replaced by another, and retried with growing pauses. The merged lists of the
  * seeds are the known peers (A4).
  */
+
 import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
-import type { Discovery, DiscoveryEvents, DiscoveryFactory } from './discovery.js';
-import { confirmedIds, MergedPeerList, PeerListLog } from './peer-lists.js';
+import type { Discovery, DiscoveryEvents } from '../neighbors/discovery.js';
+import { confirmedIds } from '../neighbors/neighbor-selector.js';
+import { MergedPeerList, PeerListLog } from './peer-lists.js';
 import { Registration, type RegistrationEvents } from './registration.js';
 
-/** Seeds to register with (A3). */
-function majorityOf(seedCount: number): number {
-  return Math.floor(seedCount / 2) + 1;
-}
-
-/** @param seedCount seeds in the config; more than `seeds` if some addresses are unknown. */
-export function seedDiscovery(
-  seeds: readonly Address[],
-  seedCount = seeds.length,
-): DiscoveryFactory {
-  return (context, events) => new SeedDiscovery(context, seeds, majorityOf(seedCount), events);
-}
-
-class SeedDiscovery implements Discovery, RegistrationEvents {
+export class SeedDiscovery implements Discovery, RegistrationEvents {
   readonly usesSeeds = true;
+  /** The number of seeds to register with. */
+  private readonly needed: number;
   private readonly mergedList: MergedPeerList;
   private readonly registrations: readonly Registration[];
   private readonly refreshTimer: Timer;
@@ -47,12 +38,14 @@ class SeedDiscovery implements Discovery, RegistrationEvents {
   /** Dead peers found while no seed was reachable. */
   private unreportedDead: NodeId[] = [];
 
+  /** @param seedCount seeds in the config; more than `seeds` if some addresses are unknown. */
   constructor(
     private readonly context: PeerContext,
-    seeds: readonly Address[],
-    private readonly needed: number,
     private readonly events: DiscoveryEvents,
+    seeds: readonly Address[],
+    seedCount = seeds.length,
   ) {
+    this.needed = Math.floor(seedCount / 2) + 1;
     this.registrations = context.random
       .shuffle(seeds)
       .map((seed) => new Registration(context, seed, this));

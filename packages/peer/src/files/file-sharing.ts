@@ -114,10 +114,6 @@ export class FileSharing implements ProtocolExtension {
     this.filePeers.addNeighbors();
   }
 
-  handleMessage(): boolean {
-    return false;
-  }
-
   /** It may still share files, so it stays in the list of file peers. */
   neighborRemoved({ id }: Neighbor): void {
     this.neighbors.delete(id);

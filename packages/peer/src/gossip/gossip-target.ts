@@ -1,13 +1,11 @@
 /** The nodes to which a peer sends gossip. */
-import type { NodeId } from '@hearsay/common/address';
 
-export interface OutgoingMessage {
-  readonly text: string;
-  /** Own messages are sent before forwarded ones. */
-  readonly isOwn: boolean;
+import type { NodeId } from '@hearsay/common/address';
+import type { GossipText } from '../neighbors/neighbor.js';
+
+export interface OutgoingMessage extends GossipText {
   /** Whether classic programs can read it. */
   readonly isClassicSafe: boolean;
-  readonly author: NodeId | undefined;
   /** Its row in the {@link MessageHistory}. */
   readonly historyRow: number;
 }
@@ -28,6 +26,8 @@ export interface GossipTargets {
   readonly size: number;
   list(): Iterable<GossipTarget>;
   get(id: NodeId): GossipTarget | undefined;
+  /** Called when a new message was over a rate limit, or was signed by another peer. */
+  messageRefused?(sender: GossipTarget | undefined, author: NodeId | undefined): void;
 }
 
 /** Where a message came from. */

@@ -3,11 +3,14 @@
  * receives for the first time is logged, added to the message list, and forwarded to every neighbor
  * that does not have it. A neighbor that sends a copy needs none.
  */
+
 import type { NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { pluralize } from '@hearsay/common/pluralize';
-import { type Message, type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
+import { type Message, messageIdOf } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
+import type { Discovery } from '../neighbors/discovery.js';
+import type { Neighbors } from '../neighbors/neighbors.js';
 import { Diffusion } from './diffusion.js';
 import { GossipRateLimits } from './gossip-rate-limits.js';
 import type {
@@ -16,10 +19,10 @@ import type {
   MessageSource,
   OutgoingMessage,
 } from './gossip-target.js';
-import { type MessageInfo, typedTextOf } from './message-format.js';
+import { type MessageFormat, type MessageInfo, typedTextOf } from './message-format.js';
 import type { MessageCheck, MessageList, MessageStatus } from './message-list.js';
 import { MessageListLog } from './message-list-log.js';
-import type { WithheldFilter } from './repair.js';
+import type { Repair, WithheldFilter } from './repair.js';
 
 /** A message to forward, with the nodes that have it: its author, and those that sent a copy. */
 interface ForwardedMessage extends OutgoingMessage {
@@ -37,15 +40,11 @@ export interface DeliveredMessage {
   readonly signer: string | undefined;
 }
 
-export interface GossipEvents {
-  /** The rate limit for unlisted neighbors was reached. */
-  unlistedLimitReached(): void;
-  /** Whether a message is from before this peer joined, and this peer requested it. */
-  isRequestedHistory(id: MessageId, stampMs: number): boolean;
-  /** A new message was refused: over a rate limit, or signed by another peer. */
-  messageRefused(id: MessageId, by: GossipTarget | undefined, author: NodeId | undefined): void;
-  /** Honest neighbors never forward a message with an invalid signature. */
-  signatureInvalid(by: GossipTarget | undefined): void;
+export interface GossipParts {
+  readonly messages: MessageList;
+  readonly repair: Repair;
+  readonly discovery: Discovery;
+  readonly neighbors: Neighbors;
 }
 
 export class Gossip {
@@ -72,12 +71,13 @@ export class Gossip {
   /** @param messageNumber number of the last message before a restart, or 0. */
   constructor(
     private readonly context: PeerContext,
-    private readonly messages: MessageList,
+    private readonly parts: GossipParts,
+    readonly format: MessageFormat,
     private readonly targets: GossipTargets,
     private messageNumber: number,
-    private readonly events: GossipEvents,
   ) {
     const { limits, settings } = context;
+    const { messages } = parts;
     this.rateLimits = new GossipRateLimits(limits, settings.limitsAuthors === true);
     this.diffusion =
       settings.diffusionMs === undefined ? undefined : new Diffusion(context, settings.diffusionMs);
@@ -112,18 +112,18 @@ export class Gossip {
 
   /** Sends a message, with the text that a user typed or without. Returns an error, if any. */
   publish(text?: string): string | undefined {
-    const { runtime, limits, self, selfId, messageFormat } = this.context;
+    const { runtime, limits, self, selfId } = this.context;
     const wallMs = runtime.wallMs();
-    const isKnown = (other: string) => this.messages.checkOwn(other).status === 'known';
+    const isKnown = (other: string) => this.parts.messages.checkOwn(other).status === 'known';
     const own = { self, number: this.messageNumber + 1, wallMs, text };
-    const encoded = messageFormat.write(own, isKnown);
+    const encoded = this.format.write(own, isKnown);
     if (encoded === undefined) return 'not sent: the same text too often within a second';
     const { message, stampMs, isClassicSafe } = encoded;
     const overBytes = Buffer.byteLength(message) - limits.messageBytesMax;
     if (overBytes > 0) return `not sent: ${pluralize(overBytes, 'byte')} too long`;
     const now = { monotonicMs: runtime.monotonicMs(), wallMs };
     this.diffusion?.chooseStemRelay(this.targets.list());
-    const { hash } = this.messages.addOwn(message, stampMs, now);
+    const { hash } = this.parts.messages.addOwn(message, stampMs, now);
     this.context.peerStore?.saveMessage({ hash, stampMs });
     this.messageNumber += 1;
     this.made += 1;
@@ -134,7 +134,7 @@ export class Gossip {
         isOwn: true,
         isClassicSafe,
         author: this.authorToReveal(selfId),
-        historyRow: this.messages.history.newestRow,
+        historyRow: this.parts.messages.history.newestRow,
       },
       noTargets,
     );
@@ -148,16 +148,16 @@ export class Gossip {
    */
   receiveCopy(text: string, neighbor?: GossipTarget): boolean {
     // Gossip begins with a digit: messages that begin with a letter need no lookup.
-    const isCopy = text.charCodeAt(0) <= digitNine && this.messages.isRecent(text);
+    const isCopy = text.charCodeAt(0) <= digitNine && this.parts.messages.isRecent(text);
     if (isCopy) this.recordCopy(text, neighbor);
     return isCopy;
   }
 
   /** Handles a message of another peer. @returns false if it is not gossip. */
   receive(text: string, message: Message, source: MessageSource): boolean {
-    const { runtime, log, settings, messageFormat } = this.context;
+    const { runtime, log, settings } = this.context;
     const wallMs = runtime.wallMs();
-    const info = messageFormat.read(message, text, wallMs);
+    const info = this.format.read(message, text, wallMs);
     if (info === undefined) return false;
     const { stampMs, isClassicSafe, logFields, proof, author = source.author } = info;
     const { from, neighbor } = source;
@@ -182,11 +182,11 @@ export class Gossip {
       // brings it to the rest.
       if (
         settings.wantsHistory === true &&
-        this.events.isRequestedHistory(messageIdOf(hash), stampMs)
+        this.parts.repair.isRequestedHistory(messageIdOf(hash), stampMs)
       )
         return true;
       const alreadyHave = [neighbor, author === undefined ? undefined : this.targets.get(author)];
-      const historyRow = this.messages.history.newestRow;
+      const historyRow = this.parts.messages.history.newestRow;
       const publicAuthor = this.authorToReveal(author);
       if (this.pending.size === 0) runtime.requestBatchEnd();
       this.pending.set(storedText, {
@@ -199,12 +199,14 @@ export class Gossip {
       });
     } else {
       this.refused += 1;
-      if (status === 'signature missing or wrong') this.events.signatureInvalid(neighbor);
+      if (status === 'signature missing or wrong')
+        this.parts.neighbors.recordOffence(neighbor, 'forged messages', true);
       else if (hashed !== undefined) {
-        this.events.messageRefused(messageIdOf(hashed.hash), neighbor, author);
+        this.parts.repair.messageRefused(messageIdOf(hashed.hash), neighbor?.id);
+        this.targets.messageRefused?.(neighbor, author);
       }
       if (neighbor?.isUnlisted === true && status === 'too many new messages') {
-        this.events.unlistedLimitReached();
+        this.parts.discovery.refreshSoon();
       }
       const hint =
         logFields !== undefined && looksLikeTimeZoneError(stampMs - wallMs)
@@ -252,7 +254,7 @@ export class Gossip {
     const unsent = this.diffusion?.markReceived(neighbor, text);
     if (unsent === undefined) return;
     this.sent -= 1;
-    this.messages.history.removeRecipient(unsent.historyRow, neighbor.id);
+    this.parts.messages.history.removeRecipient(unsent.historyRow, neighbor.id);
   }
 
   /** Adds a message to the list if it is new and may be accepted. */
@@ -264,10 +266,11 @@ export class Gossip {
     { from, neighbor }: MessageSource,
   ): MessageCheck {
     if (author === this.context.selfId) {
-      const { status, hashed } = this.messages.checkOwn(text);
+      const { status, hashed } = this.parts.messages.checkOwn(text);
       // After a restart, repair may bring this peer its own earlier messages.
       const isWanted =
-        hashed !== undefined && this.events.isRequestedHistory(messageIdOf(hashed.hash), stampMs);
+        hashed !== undefined &&
+        this.parts.repair.isRequestedHistory(messageIdOf(hashed.hash), stampMs);
       if (!isWanted) return { status };
     }
     const monotonicMs = this.context.runtime.monotonicMs();
@@ -278,7 +281,7 @@ export class Gossip {
       // Last, because it is slow: a flood of forgeries must not use up the processor.
       return proof?.isGenuine() === false ? 'signature missing or wrong' : undefined;
     };
-    return this.messages.addIfNew(text, stampMs, from, { monotonicMs, wallMs }, refusalOf);
+    return this.parts.messages.addIfNew(text, stampMs, from, { monotonicMs, wallMs }, refusalOf);
   }
 
   private isFinished(): boolean {
@@ -314,7 +317,7 @@ export class Gossip {
       if (isSent) sentTo.push(target.id);
     }
     this.sent += sentTo.length;
-    this.messages.history.recordRecipients(message.historyRow, sentTo);
+    this.parts.messages.history.recordRecipients(message.historyRow, sentTo);
     return sentTo.length;
   }
 }

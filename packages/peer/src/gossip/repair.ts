@@ -65,6 +65,7 @@ export class Repair implements ProtocolExtension {
   constructor(
     private readonly context: PeerContext,
     private readonly messages: MessageList,
+    private readonly timestampStepMs: number,
     private readonly withheldFilter: (neighbor: Neighbor) => WithheldFilter,
   ) {
     this.history = messages.history;
@@ -300,12 +301,8 @@ export class Repair implements ProtocolExtension {
    * that messages sent right after joining are included.
    */
   private historyStartMs(): number {
-    const { settings, messageFormat } = this.context;
-    if (settings.wantsHistory === true) return 0;
-    return (
-      Math.floor(this.joinedWallMs() / messageFormat.timestampStepMs) *
-      messageFormat.timestampStepMs
-    );
+    if (this.context.settings.wantsHistory === true) return 0;
+    return Math.floor(this.joinedWallMs() / this.timestampStepMs) * this.timestampStepMs;
   }
 
   /** Wall time of joining, by the clock as it is now: it may have been set since. */

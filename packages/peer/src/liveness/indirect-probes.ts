@@ -13,7 +13,7 @@ import type { LivenessInquiry, Message } from '@hearsay/common/protocol/message'
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
-import { probeAddress } from './liveness-probe.js';
+import { probeAddress } from '../neighbors/probe.js';
 
 /** With three witnesses, false deaths are very rare even if a tenth of all packets is lost. */
 const witnessesMax = 3;

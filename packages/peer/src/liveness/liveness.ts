@@ -13,22 +13,25 @@
  * With {@link IndirectProbes}, the last strike only makes the neighbor a suspect. It is dead when
  * most witnesses find it silent, and `suspicionIntervals` later whatever they say.
  */
+
 import type { NodeId } from '@hearsay/common/address';
 import type { OneShotRequest, OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
+import type { Neighbors } from '../neighbors/neighbors.js';
+import {
+  type AddressVerifier,
+  isLivenessReply,
+  livenessRequest,
+  probeAddress,
+} from '../neighbors/probe.js';
 import { IndirectProbes } from './indirect-probes.js';
-import { isLivenessReply, livenessRequest, probeAddress } from './liveness-probe.js';
 
 export interface LivenessEvents {
-  redial(neighbor: Neighbor): void;
-  answered(neighbor: Neighbor): void;
   struck(neighbor: Neighbor): void;
   dead(neighbor: Neighbor): void;
-  /** It answers at its address, but not over the connection. */
-  aliveButDisconnected(neighbor: Neighbor): void;
 }
 
 interface Watch {
@@ -52,6 +55,8 @@ export class Liveness {
 
   constructor(
     private readonly context: PeerContext,
+    private readonly neighbors: Neighbors,
+    private readonly addressVerifier: AddressVerifier,
     isUdp: boolean,
     private readonly events: LivenessEvents,
   ) {
@@ -139,7 +144,8 @@ export class Liveness {
     watch.isAnswerPending = false;
     watch.answeredAtAddress = false;
     this.indirectProbes.cancel(neighbor);
-    this.events.answered(neighbor);
+    this.neighbors.answered(neighbor);
+    this.addressVerifier.verify(neighbor.address);
   }
 
   /** The process was paused, so answers may have been missed. */
@@ -159,7 +165,8 @@ export class Liveness {
     const { runtime, settings, limits } = this.context;
     const { neighbor } = watch;
     if (watch.isAnswerPending) {
-      if (watch.answeredAtAddress) return this.events.aliveButDisconnected(neighbor);
+      if (watch.answeredAtAddress)
+        return this.neighbors.remove(neighbor, 'connection lost, but the peer answers');
       if (!watch.isConfirmedByOthers) {
         watch.strikes += 1;
         runtime.record({ event: 'strike', neighbor: neighbor.id, strikes: watch.strikes });
@@ -199,7 +206,7 @@ export class Liveness {
     if (isLast) this.indirectProbes.lastRequestSent(neighbor);
     if (isLinked) neighbor.send(request);
     // Only the end that dialed restores a connection. Otherwise both would open one.
-    else if (neighbor.isDialedByUs) return this.events.redial(neighbor);
+    else if (neighbor.isDialedByUs) return this.neighbors.redial(neighbor);
     if (isLast || !isLinked) this.probeAtAddress(watch);
   }
 

@@ -5,16 +5,13 @@
  * - An unreachable address, because of which no seed lists it. A seed connects to a new peer; if
  *   none does, the peer tries to connect to itself.
  */
+
 import type { NodeId } from '@hearsay/common/address';
 import { type LivenessRequest, timestampMs } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
-import { probeAddress } from './liveness-probe.js';
-
-export interface KnownNodes {
-  /** The seeds with which it is registered; none if all of them are classic. */
-  seeds(): readonly NodeId[];
-  isNeighbor(id: NodeId): boolean;
-}
+import type { Discovery } from '../neighbors/discovery.js';
+import type { Neighbors } from '../neighbors/neighbors.js';
+import { probeAddress } from '../neighbors/probe.js';
 
 export class SelfCheck {
   /** How far this clock is ahead of each sender's. */
@@ -25,7 +22,8 @@ export class SelfCheck {
 
   constructor(
     private readonly context: PeerContext,
-    private readonly known: KnownNodes,
+    private readonly discovery: Discovery,
+    private readonly neighbors: Neighbors,
   ) {
     this.addressCheckAtMs = context.runtime.monotonicMs() + context.limits.reachedMs;
   }
@@ -36,7 +34,7 @@ export class SelfCheck {
     if (
       this.addressCheckAtMs !== undefined &&
       nowMs >= this.addressCheckAtMs &&
-      this.known.seeds().length > 0
+      this.seeds.length > 0
     ) {
       this.addressCheckAtMs = undefined;
       this.checkAddress(this.context.settings.strikesMax);
@@ -44,10 +42,10 @@ export class SelfCheck {
   }
 
   livenessRequested(requester: NodeId, { timestamp }: LivenessRequest): void {
-    const isSeed = this.known.seeds().includes(requester);
+    const isSeed = this.seeds.includes(requester);
     if (isSeed) this.addressCheckAtMs = undefined;
     const theirMs = timestampMs(timestamp);
-    if (!(isSeed || this.known.isNeighbor(requester)) || Number.isNaN(theirMs)) return;
+    if (!(isSeed || this.neighbors.has(requester)) || Number.isNaN(theirMs)) return;
     this.clockAheadMs.set(requester, this.context.runtime.wallMs() - theirMs);
   }
 
@@ -56,11 +54,16 @@ export class SelfCheck {
     this.clockAheadMs.clear();
   }
 
+  /** The seeds at which the peer is registered; none if all of them are classic programs. */
+  private get seeds(): readonly NodeId[] {
+    return this.discovery.canRefresh ? this.discovery.registeredSeeds : [];
+  }
+
   private compareClocks(): void {
     const { runtime, limits } = this.context;
-    const seeds = this.known.seeds();
+    const seeds = this.seeds;
     for (const id of this.clockAheadMs.keys()) {
-      if (!seeds.includes(id) && !this.known.isNeighbor(id)) this.clockAheadMs.delete(id);
+      if (!seeds.includes(id) && !this.neighbors.has(id)) this.clockAheadMs.delete(id);
     }
     const sorted = [...this.clockAheadMs.values()].sort((a, b) => a - b);
     if (sorted.length < 2) return;
@@ -90,7 +93,7 @@ export class SelfCheck {
       runtime.record({
         event: 'unreachable',
         advertised: selfId,
-        seeds: this.known.seeds(),
+        seeds: this.seeds,
         remedy:
           'give --advertise an IP:PORT at which others can connect to this peer, and open the ' +
           'port in its firewall: until then no seed lists it',

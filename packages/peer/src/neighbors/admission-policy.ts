@@ -6,7 +6,7 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { PeerContext } from '../context.js';
-import type { Discovery } from '../discovery/discovery.js';
+import type { Discovery } from './discovery.js';
 import type { Neighbor } from './neighbor.js';
 
 export class AdmissionPolicy {

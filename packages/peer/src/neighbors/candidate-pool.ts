@@ -9,9 +9,9 @@ import type { Limits } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
-import { checkHangUp } from '../liveness/liveness-probe.js';
 import type { Neighbor } from './neighbor.js';
 import type { NeighborSelector } from './neighbor-selector.js';
+import { checkHangUp } from './probe.js';
 
 interface Backoff {
   readonly sinceMs: number;

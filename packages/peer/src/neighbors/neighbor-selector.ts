@@ -6,8 +6,7 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
-import type { Discovery } from '../discovery/discovery.js';
-import { confirmedIds } from '../discovery/peer-lists.js';
+import type { Discovery } from './discovery.js';
 
 export interface NeighborSelector {
   /** Selects up to `count` different peers. @param knownPeers oldest first. */
@@ -77,4 +76,12 @@ export class ConfirmedFirstSelector implements NeighborSelector {
       turns = turns.filter((ids) => picks.length < count && pickFrom(ids, 1));
     return picks;
   }
+}
+
+/** The addresses that at least two lists name. @param lists each without duplicates. */
+export function confirmedIds(lists: readonly (readonly NodeId[])[]): Set<NodeId> {
+  const seen = new Set<NodeId>();
+  const confirmed = new Set<NodeId>();
+  for (const id of lists.flat()) (seen.has(id) ? confirmed : seen).add(id);
+  return confirmed;
 }

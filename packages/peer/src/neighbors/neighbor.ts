@@ -9,8 +9,7 @@ import type { Connection, ConnectionHandler } from '@hearsay/common/node/connect
 import { encode } from '@hearsay/common/protocol/codec';
 import type { Message } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
-import type { GossipTarget, OutgoingMessage } from '../gossip/gossip-target.js';
-import { banKeyOf } from './ban-list.js';
+import { banKeyOf } from '../trust/ban-list.js';
 import { ClassicSender } from './classic-sender.js';
 
 /** The source of a text that came over a neighbor's connection. */
@@ -20,12 +19,20 @@ export interface NeighborSource {
   readonly connection: Connection;
 }
 
+/** A gossip message that is ready to be sent. */
+export interface GossipText {
+  readonly text: string;
+  /** The peer's own messages are sent before those that it forwards. */
+  readonly isOwn: boolean;
+  readonly author: NodeId | undefined;
+}
+
 export interface NeighborConnectionEvents {
   received(text: string, source: NeighborSource): void;
   connectionClosed(source: NeighborSource): void;
 }
 
-export class Neighbor implements GossipTarget {
+export class Neighbor {
   readonly id: NodeId;
   /** Undefined for a classic neighbor, and while the connection is broken. */
   connection: Connection | undefined;
@@ -84,7 +91,7 @@ export class Neighbor implements GossipTarget {
     this.send(encode({ kind: 'extensions', names: this.offered }));
   }
 
-  sendGossip({ text, isOwn, author }: OutgoingMessage): boolean {
+  sendGossip({ text, isOwn, author }: GossipText): boolean {
     if (this.sendDatagram === undefined) return isOwn ? this.send(text) : this.forward(text);
     this.sendDatagram(text, author);
     return true;
@@ -185,6 +192,6 @@ export interface ProtocolExtension {
   /** @param names all extensions that the neighbor offers. */
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void;
   /** @returns false if the message does not belong to this extension. */
-  handleMessage(neighbor: Neighbor, message: Message): boolean;
+  handleMessage?(neighbor: Neighbor, message: Message): boolean;
   neighborRemoved(neighbor: Neighbor): void;
 }

@@ -23,12 +23,12 @@ import type { Connection } from '@hearsay/common/node/connections';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { Message } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
-import type { Discovery } from '../discovery/discovery.js';
+import { banKeyOf } from '../trust/ban-list.js';
 import { AdmissionPolicy } from './admission-policy.js';
-import { banKeyOf } from './ban-list.js';
 import { CandidatePool } from './candidate-pool.js';
 import { ConnectAttempt, type ConnectOutcome } from './connect-attempt.js';
 import { type DegreePolicy, FullMeshDegree, StableDegree } from './degree-policy.js';
+import type { Discovery } from './discovery.js';
 import { Neighbor, type NeighborConnectionEvents, type NeighborSource } from './neighbor.js';
 import type { NeighborSelector } from './neighbor-selector.js';
 
@@ -39,10 +39,12 @@ export interface NeighborEvents {
   /** The connection closed, but the node is still a neighbor. */
   disconnected(neighbor: Neighbor): void;
   reconnected(neighbor: Neighbor): void;
-  needsPeers(needsPeers: boolean): void;
   /** The names of the extensions to offer over a new connection. */
   extensionsFor(neighbor: Neighbor): readonly string[];
 }
+
+/** A neighbor, or a classic program that gossips by datagram. */
+type Offender = Pick<Neighbor, 'id' | 'banKey'>;
 
 export class Neighbors {
   private readonly all = new Map<NodeId, Neighbor>();
@@ -86,6 +88,10 @@ export class Neighbors {
 
   ids(): Iterable<NodeId> {
     return this.all.keys();
+  }
+
+  has(id: NodeId): boolean {
+    return this.all.has(id);
   }
 
   get(id: NodeId): Neighbor | undefined {
@@ -133,7 +139,7 @@ export class Neighbors {
     const count = wanted - this.admission.pendingCount();
     for (const id of this.candidates.pick(knownPeers, isEligible, count)) this.startAttempt(id);
     const isStuck = wanted > 0 && this.attempts.size === 0;
-    this.events.needsPeers(this.degreePolicy.needsPeers(this.size) || isStuck);
+    this.discovery.setNeedsPeers?.(this.degreePolicy.needsPeers(this.size) || isStuck);
   }
 
   /**
@@ -174,6 +180,16 @@ export class Neighbors {
     // A full mesh picks it again anyway.
     if (this.context.settings.isFullMesh !== true) this.candidates.recordDead(neighbor);
     this.remove(neighbor, 'dead');
+  }
+
+  /** Bans a neighbor after too many offences, or at once after a severe one. */
+  recordOffence(offender: Offender | undefined, reason: string, isSevere = false): void {
+    if (offender === undefined) return;
+    const forMs = this.context.banList.recordOffence(offender.banKey, isSevere);
+    if (forMs === undefined) return;
+    this.context.runtime.record({ event: 'shut-out', peer: offender.id, reason, forMs });
+    const neighbor = this.all.get(offender.id);
+    if (neighbor !== undefined) this.remove(neighbor, 'shut out');
   }
 
   private close(neighbor: Neighbor, reason: string): void {
@@ -371,7 +387,7 @@ export class Neighbors {
     this.logChange(neighbor, { event: 'neighbor', neighbor: id, kind, dialedBy, from });
     if (before !== undefined) this.events.removed(before);
     this.events.added(neighbor);
-    this.events.needsPeers(this.degreePolicy.needsPeers(this.size));
+    this.discovery.setNeedsPeers?.(this.degreePolicy.needsPeers(this.size));
   }
 
   private attachConnection(connection: Connection, neighbor: Neighbor): void {

@@ -6,6 +6,7 @@
  * which the other adds to its datagrams. A datagram without a key is from a classic program, or
  * from an unknown sender.
  */
+
 import { hash } from 'node:crypto';
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -19,8 +20,9 @@ import type { Message } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
 import type { GossipTarget, GossipTargets, MessageSource } from '../gossip/gossip-target.js';
 import type { MessageList } from '../gossip/message-list.js';
-import { banKeyOf } from '../neighbors/ban-list.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
+import type { Neighbors } from '../neighbors/neighbors.js';
+import { banKeyOf } from '../trust/ban-list.js';
 import { Acknowledgements } from './acknowledgements.js';
 import { ClassicUdpPeer } from './classic-udp-peer.js';
 
@@ -32,19 +34,6 @@ export interface UdpGossipOptions {
   readonly fixedNeighbors: readonly Address[];
   /** Random text from which the keys are derived. */
   readonly secret: string;
-}
-
-export interface UdpGossipEvents {
-  classicPeerFound(): void;
-  offenceCommitted(sender: GossipTarget | undefined, reason: string): void;
-  incompatible(neighbor: Neighbor, reason: string): void;
-}
-
-/** The neighbors with a TCP connection. */
-interface ConnectedNeighbors {
-  readonly size: number;
-  list(): Iterable<Neighbor>;
-  get(id: NodeId): Neighbor | undefined;
 }
 
 export interface ReceivedDatagram extends MessageSource {
@@ -62,12 +51,13 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
   readonly acknowledgements: Acknowledgements;
   private readonly silenceTimer: Timer;
 
+  /** @param connected the neighbors that have a TCP connection. */
   constructor(
     private readonly context: PeerContext,
     messages: MessageList,
-    private readonly connected: ConnectedNeighbors,
+    private readonly connected: Neighbors,
     private readonly options: UdpGossipOptions,
-    private readonly events: UdpGossipEvents,
+    private readonly classicPeerFound: () => void,
   ) {
     this.acknowledgements = new Acknowledgements(context, messages);
     const peers = options.fixedNeighbors.map((address) => new ClassicUdpPeer(context, address));
@@ -138,7 +128,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     const key = names.find((name) => name.startsWith(extensionPrefix));
     if (key === undefined) {
       neighbor.send(encode({ kind: 'connect-refused', reason: 'needs --transport udp' }));
-      return this.events.incompatible(neighbor, 'it was not started with --transport udp');
+      return this.connected.remove(neighbor, 'it was not started with --transport udp');
     }
     // A neighbor could announce a victim's address to flood it. So datagrams go only to addresses
     // that this peer dialed, or to the IP of the neighbor's connection.
@@ -188,7 +178,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
         dialedBy: 'us',
         from: id,
       });
-      this.events.classicPeerFound();
+      this.classicPeerFound();
     }
     return datagram;
   }
@@ -205,7 +195,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     const datagram = decodeDatagram(bytes);
     const isTooLong = Buffer.byteLength(datagram?.text ?? '') > limits.messageBytesMax;
     if (datagram === undefined || isTooLong) {
-      if (classic !== undefined) this.events.offenceCommitted(classic, 'invalid messages');
+      if (classic !== undefined) this.connected.recordOffence(classic, 'invalid messages');
       return drop(isTooLong ? 'too long' : 'not text');
     }
     const { text, trailer } = datagram;
@@ -222,7 +212,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
   /** A message was over a rate limit: an offence if the neighbor is its author. */
   messageRefused(sender: GossipTarget | undefined, author: NodeId | undefined): void {
     const isItsOwn = author === undefined ? sender?.kind === 'classic' : author === sender?.id;
-    if (isItsOwn) this.events.offenceCommitted(sender, 'too many messages');
+    if (isItsOwn) this.connected.recordOffence(sender, 'too many messages');
   }
 
   neighborLost(last: NodeId): void {

@@ -5,11 +5,9 @@ import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import type { PeerContext, PeerSettings } from '@hearsay/peer/context';
-import type { Discovery } from '@hearsay/peer/discovery/discovery';
-import { seedDiscovery } from '@hearsay/peer/discovery/seed-discovery';
-import { numberedFormat } from '@hearsay/peer/gossip/message-format';
-import { BanList } from '@hearsay/peer/neighbors/ban-list';
-import { KnownKeys } from '@hearsay/peer/neighbors/known-keys';
+import { SeedDiscovery } from '@hearsay/peer/discovery/seed-discovery';
+import { BanList } from '@hearsay/peer/trust/ban-list';
+import { KnownKeys } from '@hearsay/peer/trust/known-keys';
 import { Simulator } from '@hearsay/simulator/simulator';
 import { toAddress } from '@hearsay/simulator/testing/test-cluster';
 import { type Script, ScriptedListener } from './scripted-nodes.js';
@@ -29,7 +27,7 @@ const settings: PeerSettings = {
  * missing, leave.
  */
 export class DiscoveryNode extends BaseNode {
-  readonly discovery: Discovery;
+  readonly discovery: SeedDiscovery;
   /** How often discovery reported a changed merged list, or candidates to retry. */
   updates = 0;
   /** Peers found only after a majority of the seeds answered again. */
@@ -51,7 +49,6 @@ export class DiscoveryNode extends BaseNode {
       settings,
       self,
       selfId,
-      messageFormat: numberedFormat,
       banList: new BanList(runtime, limits),
       knownKeys: new KnownKeys({
         log,
@@ -64,16 +61,21 @@ export class DiscoveryNode extends BaseNode {
       }),
       peerStore: undefined,
     };
-    this.discovery = seedDiscovery(seeds.map(toAddress), seedCount)(context, {
-      knownPeersChanged: () => {
-        this.updates += 1;
+    this.discovery = new SeedDiscovery(
+      context,
+      {
+        knownPeersChanged: () => {
+          this.updates += 1;
+        },
+        neighborIds: () => [],
+        verifyAddress: () => {},
+        foundAfterPartition: (peers) => this.foundAfterPartition.push(...peers),
+        namedByNeighbor: () => {},
+        majorityOffered: () => {},
       },
-      neighborIds: () => [],
-      verifyAddress: () => {},
-      foundAfterPartition: (peers) => this.foundAfterPartition.push(...peers),
-      namedByNeighbor: () => {},
-      majorityOffered: () => {},
-    });
+      seeds.map(toAddress),
+      seedCount,
+    );
   }
 
   protected onStart(): void {

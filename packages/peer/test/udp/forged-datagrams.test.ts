@@ -4,11 +4,11 @@ import { LIMITS } from '@hearsay/common/limits';
 import { encodeDatagram } from '@hearsay/common/protocol/datagram';
 import { formatLocalTime } from '@hearsay/common/protocol/local-time';
 import { GossipRateLimits } from '@hearsay/peer/gossip/gossip-rate-limits';
-import { BanList } from '@hearsay/peer/neighbors/ban-list';
 import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
 import { lastRecordOf, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { sixNodeGraph, UdpTestCluster } from '@hearsay/simulator/testing/udp-test-cluster';
 import { describe, expect, test } from 'vitest';
+import { BanList } from '../../src/trust/ban-list.js';
 
 /** A message with the current time, as a node of the same network would write it. */
 function datedText(graph: UdpTestCluster, text: string): string {

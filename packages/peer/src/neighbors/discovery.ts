@@ -1,7 +1,10 @@
-/** Discovery of other peers: through seeds, through members of the network, or as a full mesh. */
+/**
+ * What the neighbors need from a way of finding other peers. The folder `discovery` has three such
+ * ways: through seeds, through members of the network, and as a full mesh.
+ */
 import type { NodeId } from '@hearsay/common/address';
 import type { PeerContext } from '../context.js';
-import type { ProtocolExtension } from '../neighbors/neighbor.js';
+import type { ProtocolExtension } from './neighbor.js';
 
 export interface Discovery {
   start(): void;
@@ -22,15 +25,15 @@ export interface Discovery {
   /** Lines for `/seeds`. */
   describe(): string[];
   /** With too few neighbors, lists are requested more often. */
-  setNeedsPeers(needsPeers: boolean): void;
+  setNeedsPeers?(needsPeers: boolean): void;
   /** Requests a new list soon. @param peerId a peer that connected but is not in any list yet. */
   refreshSoon(peerId?: NodeId): void;
-  reportDead(deadPeer: NodeId): void;
+  reportDead?(deadPeer: NodeId): void;
   leave(): void;
   /** Called before the process ends. */
-  stop(): void;
+  stop?(): void;
   /** The process was paused, so answers may have been missed. */
-  resetAfterPause(nowMs: number): void;
+  resetAfterPause?(nowMs: number): void;
   /** Given if neighbors tell each other about peers. */
   readonly extension?: ProtocolExtension;
   /** A peer that connected can be reached at its address. */

@@ -4,7 +4,7 @@ import { LIMITS, type Limits } from '@hearsay/common/limits';
 import { RateLimitedLog } from '@hearsay/common/log/rate-limited-log';
 import type { KnownPeer, PeerStore } from '@hearsay/common/node/peer-store';
 import { Timers } from '@hearsay/common/node/timers';
-import { KnownKeys } from '@hearsay/peer/neighbors/known-keys';
+import { KnownKeys } from '@hearsay/peer/trust/known-keys';
 import { describe, expect, test } from 'vitest';
 import { FakeRuntime } from '../../../common/test/node/fake-runtime.js';
 

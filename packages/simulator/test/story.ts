@@ -1,0 +1,295 @@
+/**
+ * Plays a story: a text whose lines are commands such as `start 4 seeds` or `run 5s`. The result is
+ * the same text, with what happened indented below each command. The nodes are the real ones, set
+ * up from their real flags, in a simulated network where every packet takes one millisecond.
+ */
+import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
+import { LIMITS } from '@hearsay/common/limits';
+import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
+import type { Shell } from '@hearsay/common/node/shell';
+import { Random } from '@hearsay/common/random';
+import { peerProgram } from '@hearsay/peer/options';
+import type { Peer } from '@hearsay/peer/peer';
+import { setUpPeer } from '@hearsay/peer/setup';
+import { readCommandLine } from '@hearsay/runtime/cli/command-line';
+import { duration } from '@hearsay/runtime/cli/option-values';
+import { type Machine, realMachine } from '@hearsay/runtime/machine';
+import { seedProgram } from '@hearsay/seed/options';
+import { setUpSeed } from '@hearsay/seed/setup';
+import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
+import { Simulator } from '@hearsay/simulator/simulator';
+
+interface Command {
+  /** The command as the error for an unknown one lists it. */
+  readonly example: string;
+  readonly meaning: string;
+  /** Its groups are the arguments of `play`. */
+  readonly pattern: string;
+  play(story: Story, ...parts: string[]): unknown;
+}
+
+const node = '((?:seed|peer) \\d+)';
+const peer = '(peer \\d+)';
+
+const commands: readonly Command[] = [
+  {
+    example: 'start 4 seeds --decide majority',
+    meaning: 'starts further seeds or peers with these flags; config.txt has the seeds so far',
+    pattern: 'start (\\d+) (seed|peer)s?( .*|)',
+    play: (story, count, role, flags) => story.start(role as NodeRole, Number(count), flags),
+  },
+  {
+    example: 'run 5s',
+    meaning: 'lets time pass; nothing happens without it',
+    pattern: 'run (\\S+)',
+    play: (story, time) => story.run(time),
+  },
+  {
+    example: 'show strike, Dead Node',
+    meaning: 'from now on shows only lines with one of these texts; or `all`, or `nothing`',
+    pattern: 'show (.+)',
+    play: (story, texts) => story.show(texts),
+  },
+  {
+    example: 'kill peer 2',
+    meaning: 'ends a process at once, like SIGKILL',
+    pattern: `kill ${node}`,
+    play: (story, name) => story.node(name).process.kill('ended'),
+  },
+  {
+    example: 'restart peer 2',
+    meaning: 'starts a killed process again, with the same flags',
+    pattern: `restart ${node}`,
+    play: (story, name) => story.spawn(name, story.node(name).flags),
+  },
+  {
+    example: 'suspend peer 2',
+    meaning: 'freezes a process, like SIGSTOP',
+    pattern: `suspend ${node}`,
+    play: (story, name) => story.node(name).process.suspend(),
+  },
+  {
+    example: 'resume peer 2',
+    meaning: 'lets a frozen process go on',
+    pattern: `resume ${node}`,
+    play: (story, name) => story.node(name).process.resume(),
+  },
+  {
+    example: 'cut seed 1, peer 1 from peer 2',
+    meaning: 'lets no packet pass between two groups',
+    pattern: 'cut (.+) from (.+)',
+    play: (story, one, other) => story.simulator.cut(story.group(one), story.group(other)),
+  },
+  {
+    example: 'heal',
+    meaning: 'ends all cuts',
+    pattern: 'heal',
+    play: (story) => story.simulator.heal(),
+  },
+  {
+    example: 'disconnect peer 1 from peer 2',
+    meaning: 'breaks the connections between two nodes, and both notice it',
+    pattern: `disconnect ${node} from ${node}`,
+    play: (story, one, other) => {
+      story.node(one).process.disconnect(story.node(other).process, true);
+      story.node(other).process.disconnect(story.node(one).process, true);
+    },
+  },
+  {
+    example: 'type at peer 1: hello',
+    meaning: 'enters a line at the terminal of a peer',
+    pattern: `type at ${peer}: (.+)`,
+    play: (story, name, line) => story.node(name).process.type(line),
+  },
+  {
+    example: 'send to seed 1: Dead Node:…',
+    meaning: 'connects from outside the network, and sends a line',
+    pattern: `send to ${node}: (.+)`,
+    play: (story, name, line) =>
+      story.simulator.connect(story.node(name).process.address).send(`${line}\n`),
+  },
+  {
+    example: 'ask at peer 1: load role=web',
+    meaning: 'sends a query to all members with these tags, like `hearsay ask`',
+    pattern: `ask at ${peer}: (\\S+)(.*)`,
+    play: (story, name, text, tags) => story.ask(name, text, tags),
+  },
+];
+
+const indent = '    ';
+const firstPorts = { seed: 5_001, peer: 6_001 };
+const parseTime = duration({ min: 0, max: 3_600_000, example: 5_000 });
+/** These records only repeat the flags, the messages, or what other records say. */
+const hiddenEvents = /^((peer|seed)-(started|status)|liveness-(sent|received))$/;
+/** Of a hash, a key or a signature, the first characters are enough to recognize it. */
+const longWord = /([\w+/-]{8})[\w+/-]{32,}=*/g;
+
+/**
+ * Returns the text with new lines below its commands. Throws if a command is unknown or fails.
+ * @param file the name for errors.
+ */
+export async function playStory(text: string, file: string): Promise<string> {
+  const story = new Story();
+  for (const [index, line] of text.trimEnd().split(/\r?\n/).entries()) {
+    if (/^\s+\d+\.\d{3} /.test(line)) continue;
+    story.lines.push(line);
+    if (line.trim() === '' || line.startsWith('#')) continue;
+    try {
+      await playCommand(story, line.trim());
+    } catch (error) {
+      throw new Error(`${file}:${index + 1}: ${(error as Error).message}`, { cause: error });
+    }
+  }
+  return `${story.lines.join('\n')}\n`;
+}
+
+function playCommand(story: Story, line: string): unknown {
+  for (const { pattern, play } of commands) {
+    const match = new RegExp(`^${pattern}$`).exec(line);
+    if (match !== null) return play(story, ...match.slice(1));
+  }
+  const list = commands.map(({ example, meaning }) => `  ${example.padEnd(33)}${meaning}`);
+  throw new Error(`"${line}" is no command. These are the commands:\n${list.join('\n')}`);
+}
+
+class Story {
+  readonly lines: string[] = [];
+  readonly simulator = new Simulator({ latencyMs: 1 });
+  private readonly nodes = new Map<string, { process: SimulatedProcess; flags: string }>();
+  private readonly counts = { seed: 0, peer: 0 };
+  private readonly random = new Random(1);
+  /** Only lines with one of these texts are shown. Every line has the empty text. */
+  private shownTexts = [''];
+
+  constructor() {
+    this.simulator.tapStreams(({ owner, counterpart }, bytes) => {
+      const route = `${this.nameOf(owner.id)} → ${this.nameOf(counterpart?.owner.id)}`;
+      const text = Buffer.from(bytes).toString();
+      const whole = text.endsWith('\n') ? text.slice(0, -1) : `${text} (no line end)`;
+      for (const line of whole.split('\n')) this.write(route, line);
+    });
+  }
+
+  node(name: string) {
+    const found = this.nodes.get(name);
+    if (found !== undefined) return found;
+    throw new Error(`there is no ${name}; started so far: ${[...this.nodes.keys()].join(', ')}`);
+  }
+
+  group(names: string): SimulatedProcess[] {
+    return names.split(/, */).map((name) => this.node(name).process);
+  }
+
+  show(texts: string): void {
+    this.shownTexts = { all: [''], nothing: [] }[texts] ?? texts.split(/, */);
+  }
+
+  run(time: string): void {
+    const forMs = parseTime(time);
+    if (!forMs.ok) throw new Error(forMs.error);
+    this.simulator.run({ forMs: forMs.value });
+  }
+
+  async start(role: NodeRole, count: number, flags: string): Promise<void> {
+    const before = this.counts[role];
+    this.counts[role] += count;
+    for (let n = 1; n <= count; n += 1) await this.spawn(`${role} ${before + n}`, flags);
+  }
+
+  async spawn(name: string, flags: string): Promise<void> {
+    const [role, number] = name.split(' ') as [NodeRole, string];
+    const address = addressOf(role, Number(number));
+    const setup = await this.setUp(role, ['--port', String(address.port), ...wordsOf(flags)], name);
+    const process = this.simulator.spawn(
+      address,
+      (runtime) => setup.makeNode(runtime, address),
+      role,
+      (entry) => this.recorded(name, entry),
+      setup.credentials?.fingerprint,
+    );
+    this.nodes.set(name, { process, flags });
+  }
+
+  ask(name: string, text: string, tagWords: string): void {
+    const process = this.node(name).process as SimulatedProcess<Peer>;
+    const tags = Object.fromEntries(wordsOf(tagWords).map((word) => word.split('=')));
+    const tell = (line: string) => this.write(name, `result: ${line}`);
+    process.node.control.agent.ask(text, { tags }, (result) => {
+      if (!result.ok) return tell(result.error.message);
+      const { answers, silent, dead } = result.value;
+      for (const one of answers) tell(`${one.name} answers "${one.error ?? one.text}"`);
+      for (const one of silent) tell(`${one.name} is silent`);
+      for (const one of dead) tell(`${one.name} is dead, so the query did not wait for it`);
+    });
+  }
+
+  private setUp(role: NodeRole, words: readonly string[], name: string) {
+    const seeds = Array.from({ length: this.counts.seed }, (_, n) =>
+      formatAddress(addressOf('seed', n + 1)),
+    );
+    const machine: Machine = {
+      ...realMachine((line) => this.write(name, `warning: ${line}`)),
+      limitsFor: () => LIMITS,
+      randomSeed: () => this.random.below(2 ** 31),
+      secret: () => String(this.random.below(2 ** 31)).padStart(32, '0'),
+      utcOffsetMsAt: () => 0,
+      shell: echoShell(this.simulator),
+    };
+    return role === 'seed'
+      ? setUpSeed({ ...valuesOf(readCommandLine(seedProgram, words)), seeds }, machine)
+      : setUpPeer({ ...valuesOf(readCommandLine(peerProgram, words)), seeds }, machine);
+  }
+
+  private recorded(name: string, entry: LogEntry): void {
+    if (hiddenEvents.test(entry.record.event)) return;
+    const line = formatLogLine(entry);
+    this.write(name, line.slice(line.indexOf('] ') + 2));
+  }
+
+  private write(subject: string, text: string): void {
+    const line = `${subject.padEnd(15)}  ${text.replace(longWord, '$1…')}`;
+    if (!this.shownTexts.some((shown) => line.replace(/ +/g, ' ').includes(shown))) return;
+    this.lines.push(`${indent}${(this.simulator.nowMs / 1_000).toFixed(3).padStart(6)}  ${line}`);
+  }
+
+  private nameOf(id: NodeId | undefined): string {
+    const found = [...this.nodes].find(([, { process }]) => formatAddress(process.address) === id);
+    return found?.[0] ?? 'client';
+  }
+}
+
+function addressOf(role: NodeRole, number: number): Address {
+  return { ip: '127.0.0.1', port: firstPorts[role] + number - 1 };
+}
+
+/** Splits at spaces, except between single quotes. */
+function wordsOf(text: string): string[] {
+  return (text.match(/(?:'[^']*'|\S)+/g) ?? []).map((word) => word.replaceAll("'", ''));
+}
+
+function valuesOf<V>(read: { kind: 'run'; values: V } | { kind: 'exit'; stderr: string }): V {
+  if (read.kind === 'exit') throw new Error(read.stderr.trim());
+  return read.values;
+}
+
+/** The shell for `--on`. Its only command is `echo`, which takes a millisecond. */
+function echoShell(simulator: Simulator): Shell {
+  const after = (ms: number, callback: () => void) => {
+    let isCancelled = false;
+    simulator.at(simulator.nowMs + ms, () => isCancelled || callback());
+    return () => {
+      isCancelled = true;
+    };
+  };
+  return {
+    after,
+    start: ({ text }, listener) => {
+      if (!text.startsWith('echo ')) throw new Error(`a story can only run echo, not: ${text}`);
+      const cancel = after(1, () => {
+        listener.output('stdout', Buffer.from(`${text.slice('echo '.length)}\n`));
+        listener.ended(undefined);
+      });
+      return { end: () => {}, abandon: cancel };
+    },
+  };
+}

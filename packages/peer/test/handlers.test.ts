@@ -4,7 +4,7 @@ import type { ShellCommand, ShellListener } from '@hearsay/common/node/shell';
 import { Random } from '@hearsay/common/random';
 import { variableOf } from '@hearsay/runtime/cli/command-line';
 import { Simulator } from '@hearsay/simulator/simulator';
-import { addressAt } from '@hearsay/simulator/testing/peer-cluster';
+import { addressAt } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import type { Answer } from '../src/agent/agent.js';
 import { createPeer } from '../src/create-peer.js';

@@ -2,8 +2,7 @@
 import { createHash } from 'node:crypto';
 import { LIMITS } from '@hearsay/common/limits';
 import type { PublishProgress } from '@hearsay/peer/agent/agent';
-import { idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { AgentCluster, errorOf, patternBytes } from '../helpers/agent-cluster.js';
 import { type ScriptedDialer, sha256 } from '../helpers/scripted-nodes.js';

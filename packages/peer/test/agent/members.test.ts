@@ -1,9 +1,7 @@
 /** The member list: names, tags and status of all peers, at no cost until it is used. */
 import { LIMITS } from '@hearsay/common/limits';
 import type { Member } from '@hearsay/peer/agent/agent';
-import { testSigner } from '@hearsay/simulator/testing/mesh-test-cluster';
-import { idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
+import { idAt, recordsOf, TestCluster, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
 import { acceptingClassicPeer, peerWithCandidates } from '../helpers/scripted-nodes.js';

@@ -1,9 +1,7 @@
 /** Queries: who is asked, how answers come back, and who is named as silent. */
 import { LIMITS } from '@hearsay/common/limits';
 import type { Reply } from '@hearsay/peer/agent/agent';
-import { testSigner } from '@hearsay/simulator/testing/mesh-test-cluster';
-import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { addressAt, idAt, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
 import { sha256 } from '../helpers/scripted-nodes.js';

@@ -2,9 +2,7 @@
 import { LIMITS } from '@hearsay/common/limits';
 import type { Signer } from '@hearsay/common/signatures';
 import type { Verdict } from '@hearsay/peer/agent/agent';
-import { testSigner } from '@hearsay/simulator/testing/mesh-test-cluster';
-import { idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { lastRecordOf, recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { idAt, lastRecordOf, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
 

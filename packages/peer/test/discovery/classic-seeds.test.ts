@@ -1,12 +1,12 @@
 import { LIMITS } from '@hearsay/common/limits';
 import type { RawClient, RawServer } from '@hearsay/simulator/network/raw-client';
 import type { Simulator } from '@hearsay/simulator/simulator';
-import { testSigner } from '@hearsay/simulator/testing/mesh-test-cluster';
 import {
   lastRecordOf,
   recordsOf,
   TestCluster,
   type TestClusterOptions,
+  testSigner,
   toAddress,
 } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';

@@ -1,21 +1,25 @@
 /** Nodes that join through a member, and neighbors that confirm each other's liveness. */
 import { LIMITS, type Limits } from '@hearsay/common/limits';
-import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { lastRecordOf, recordsOf } from '@hearsay/simulator/testing/test-cluster';
-import { UdpTestCluster } from '@hearsay/simulator/testing/udp-test-cluster';
+import {
+  addressAt,
+  idAt,
+  lastRecordOf,
+  recordsOf,
+  TestCluster,
+} from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { ScriptedDialer } from '../helpers/scripted-nodes.js';
 
-const neighborsAt = (graph: UdpTestCluster, port: number) =>
+const neighborsAt = (graph: TestCluster, port: number) =>
   lastRecordOf(graph.peerAt(port), 'peer-status')?.neighbors ?? [];
 
 describe('--connect', () => {
   test('thirty nodes that know one node find each other, and receive every message', () => {
-    const graph = new UdpTestCluster({ latencyMs: [1, 20] });
-    graph.start(5000, []);
+    const graph = new TestCluster({ latencyMs: [1, 20] });
+    graph.startOnGraph(5000, []);
     const ports = Array.from({ length: 29 }, (_, n) => 5001 + n);
     for (const port of ports) {
-      graph.start(port, [], [5000]);
+      graph.startOnGraph(port, [], [5000]);
       graph.simulator.run({ forMs: 200 });
     }
     graph.simulator.run({ forMs: 20_000 });
@@ -29,18 +33,18 @@ describe('--connect', () => {
   });
 
   test('a node that does not run yet is retried until it does', () => {
-    const graph = new UdpTestCluster();
-    graph.start(5001, [], [5000]);
+    const graph = new TestCluster();
+    graph.startOnGraph(5001, [], [5000]);
     graph.simulator.run({ forMs: 600_000 });
     expect(recordsOf(graph.peerAt(5001), 'connect-failed')).toHaveLength(1);
-    graph.start(5000, []);
+    graph.startOnGraph(5000, []);
     graph.simulator.run({ forMs: 45_000 });
     expect(neighborsAt(graph, 5001)).toEqual([idAt(5000)]);
   });
 
   test('a node can join a fixed graph through any of its nodes, which keep their neighbors', () => {
-    const graph = new UdpTestCluster().startAll();
-    graph.start(5060, [], [5030]);
+    const graph = new TestCluster().startGraph();
+    graph.startOnGraph(5060, [], [5030]);
     graph.simulator.run({ forMs: 20_000 });
     expect(neighborsAt(graph, 5060).length).toBeGreaterThanOrEqual(4);
     graph.type(5060, 'new here');
@@ -51,8 +55,8 @@ describe('--connect', () => {
 });
 
 test('a fixed graph and nodes that use discovery work together, also if gossip uses TCP', () => {
-  const graph = new UdpTestCluster({ isTcp: true }).startAll();
-  graph.start(5060, [], [5030]);
+  const graph = new TestCluster({ transport: 'tcp' }).startGraph();
+  graph.startOnGraph(5060, [], [5030]);
   graph.simulator.run({ forMs: 10_000 });
   graph.type(5030, 'hello');
   graph.simulator.run({ forMs: 1_000 });
@@ -64,8 +68,8 @@ test('a fixed graph and nodes that use discovery work together, also if gossip u
 });
 
 test('a peer that does not use gossip over UDP is disconnected', () => {
-  const graph = new UdpTestCluster();
-  const peer = graph.start(5000, []);
+  const graph = new TestCluster();
+  const peer = graph.startOnGraph(5000, []);
   const dialer = new ScriptedDialer(graph.simulator, peer, '127.0.0.1:7001');
   graph.simulator.run({ forMs: 100 });
   dialer.sendLine('Extensions:repair');
@@ -82,9 +86,9 @@ test('a peer that does not use gossip over UDP is disconnected', () => {
 describe('a lost datagram', () => {
   /** Two nodes with total packet loss at first, and the times at which each datagram was sent. */
   function pair(limits: Partial<Limits> = {}) {
-    const graph = new UdpTestCluster({ latencyMs: 1, limits });
-    graph.start(5000, [5010]);
-    graph.start(5010, [5000]);
+    const graph = new TestCluster({ latencyMs: 1, limits });
+    graph.startOnGraph(5000, [5010]);
+    graph.startOnGraph(5010, [5000]);
     graph.simulator.run({ forMs: 3_000 });
     const cut = graph.simulator.cut([graph.peerAt(5000)], [graph.peerAt(5010)]);
     const sentMs: number[] = [];
@@ -108,9 +112,9 @@ describe('a lost datagram', () => {
   });
 
   test('is sent over TCP after five attempts, because a firewall may block datagrams', () => {
-    const graph = new UdpTestCluster({ latencyMs: 1, loss: 0 });
-    graph.start(5000, [5010]);
-    const peer = graph.start(5010, [5000]);
+    const graph = new TestCluster({ latencyMs: 1, loss: 0 });
+    graph.startOnGraph(5000, [5010]);
+    const peer = graph.startOnGraph(5010, [5000]);
     graph.simulator.run({ forMs: 3_000 });
     peer.node.datagramReceived = () => {};
     graph.type(5000, 'hello');
@@ -131,9 +135,9 @@ describe('a lost datagram', () => {
   });
 
   test('acknowledgeMs: datagrams received within that time are acknowledged together', () => {
-    const graph = new UdpTestCluster({ latencyMs: 1, limits: { acknowledgeMs: 80 } });
-    graph.start(5000, [5010]);
-    graph.start(5010, [5000]);
+    const graph = new TestCluster({ latencyMs: 1, limits: { acknowledgeMs: 80 } });
+    graph.startOnGraph(5000, [5010]);
+    graph.startOnGraph(5010, [5000]);
     graph.simulator.run({ forMs: 3_000 });
     const said: string[] = [];
     graph.simulator.tapStreams(({ owner }, bytes) => {
@@ -152,10 +156,10 @@ describe('a lost datagram', () => {
 describe('indirect probes', () => {
   /** Four nodes that all know each other. */
   function four(limits = {}) {
-    const graph = new UdpTestCluster({ limits });
+    const graph = new TestCluster({ limits });
     const ports = [5000, 5001, 5002, 5003];
     for (const port of ports) {
-      graph.start(
+      graph.startOnGraph(
         port,
         ports.filter((other) => other !== port),
       );
@@ -194,8 +198,8 @@ describe('indirect probes', () => {
     ['at', 3, 3],
     ['above', 6, 3],
   ])('inquiriesMax: %s the limit, of %d requests so many are handled', (_, count, probes) => {
-    const graph = new UdpTestCluster({ limits: { inquiriesMax: 3, inquiriesPerSecondMax: 1 } });
-    const peer = graph.start(5000, []);
+    const graph = new TestCluster({ limits: { inquiriesMax: 3, inquiriesPerSecondMax: 1 } });
+    const peer = graph.startOnGraph(5000, []);
     const dialer = new ScriptedDialer(graph.simulator, peer, '127.0.0.1:7001');
     graph.simulator.run({ forMs: 100 });
     dialer.sendLine('Extensions:datagrams/0123456789abcdef,witness');

@@ -3,9 +3,13 @@
  */
 
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
-import { MeshTestCluster, testSigner } from '@hearsay/simulator/testing/mesh-test-cluster';
-import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import {
+  addressAt,
+  idAt,
+  recordsOf,
+  TestCluster,
+  testSigner,
+} from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { acceptingPeer, ScriptedDialer } from '../helpers/scripted-nodes.js';
 
@@ -14,8 +18,8 @@ const keyOf = (name: string) => testSigner(name).fingerprint;
 
 /** Four members that know each other. */
 function meshOfFour(options = {}) {
-  const mesh = new MeshTestCluster({ hasKeys: true, latencyMs: [1, 10], ...options });
-  for (const port of ports) mesh.start(port, port === 8080 ? [] : [8080]);
+  const mesh = new TestCluster({ transport: 'tls', latencyMs: [1, 10], ...options });
+  for (const port of ports) mesh.startInMesh(port, port === 8080 ? [] : [8080]);
   mesh.simulator.run({ forMs: 5_000 });
   expect(mesh.isComplete(ports)).toBe(true);
   return mesh;
@@ -63,7 +67,7 @@ test('many keys without a reachable address take at most half of the places', ()
   }
   mesh.simulator.run({ forMs: 5_000 });
   expect(mesh.neighborsOf(8080)).toHaveLength(3 + 10);
-  mesh.start(9000, [8080]);
+  mesh.startInMesh(9000, [8080]);
   mesh.simulator.run({ forMs: 10_000 });
   expect(mesh.neighborsOf(9000)).toEqual(ports.map(idAt));
 });
@@ -87,7 +91,7 @@ test('a port that only leads to a member does not free its address for others', 
   mesh.simulator.run({ forMs: 10_000 });
   mesh.peerAt(8083).kill('ended');
   mesh.simulator.heal(cut);
-  mesh.start(8083, [8080], 'another key');
+  mesh.startInMesh(8083, [8080], 'another key');
   mesh.simulator.run({ forMs: 30_000 });
   expect(recordsOf(mesh.peerAt(8080), 'moved')).toEqual([]);
   expect(mesh.neighborsOf(8080)).not.toContain(idAt(8083));
@@ -100,7 +104,7 @@ test('a neighbor that forwards a forged message in the name of a new peer does n
   attacker.sendLine(`${(mesh.simulator.wallMs / 1_000).toFixed(3)}:${idAt(9000)}:GOSSIP1:x`);
   mesh.simulator.run({ forMs: 100 });
   expect(recordsOf(mesh.peerAt(8080), 'shut-out')).toHaveLength(1);
-  mesh.start(9000, [8080]);
+  mesh.startInMesh(9000, [8080]);
   mesh.simulator.run({ forMs: 10_000 });
   expect(mesh.isComplete([...ports, 9000])).toBe(true);
 });
@@ -139,7 +143,7 @@ test('a flood of invalid messages does not hide that a peer has another key', ()
   mesh.peerAt(8083).kill('ended');
   mesh.simulator.run({ forMs: 5_000 });
   const flood = mesh.simulator.connect(addressAt(8080), { fingerprint: keyOf('flood') });
-  mesh.start(8083, [8080], 'another key');
+  mesh.startInMesh(8083, [8080], 'another key');
   for (let n = 0; n < 300; n += 1) {
     for (let line = 0; line < 30; line += 1) flood.send('rubbish\n');
     mesh.simulator.run({ forMs: 100 });
@@ -151,7 +155,7 @@ test('the first member, restarted without its key, learns from all others why th
   const mesh = meshOfFour();
   mesh.peerAt(8080).kill('ended');
   mesh.simulator.run({ forMs: 5_000 });
-  const restarted = mesh.start(8080, [], 'a fresh key');
+  const restarted = mesh.startInMesh(8080, [], 'a fresh key');
   mesh.simulator.run({ forMs: 60_000 });
   const reason = 'another key is known there: use its --key, or another port';
   expect(recordsOf(restarted, 'neighbor-refused')[0]).toMatchObject({ reason });
@@ -168,7 +172,7 @@ test('a restarted peer accepts no old message, even after more messages than it 
   mesh.simulator.run({ forMs: 1_000 });
   mesh.peerAt(8083).kill('ended');
   mesh.simulator.run({ forMs: 1_000 });
-  mesh.start(8083);
+  mesh.startInMesh(8083);
   mesh.simulator.run({ forMs: 10_000 });
   const again = new ScriptedDialer(mesh.simulator, mesh.peerAt(8083), idAt(7_002), keyOf('2'));
   mesh.simulator.run({ forMs: 500 });
@@ -218,8 +222,8 @@ test('a peer that cannot be reached from outside is heard, also after a restart 
 });
 
 test('an attacker cannot close the connection to a peer that knows us by another address', () => {
-  const mesh = new MeshTestCluster({ hasKeys: true, latencyMs: [1, 10] });
-  mesh.start(8080);
+  const mesh = new TestCluster({ transport: 'tls', latencyMs: [1, 10] });
+  mesh.startInMesh(8080);
   // A port that forwards to the first member, and so looks like its second address.
   const ways = new Map<RawClient, RawClient>();
   mesh.simulator.listen(addressAt(9999), {
@@ -235,7 +239,7 @@ test('an attacker cannot close the connection to a peer that knows us by another
       way.send(text);
     },
   });
-  mesh.start(8081, [9999]);
+  mesh.startInMesh(8081, [9999]);
   mesh.simulator.run({ forMs: 20_000 });
   expect(mesh.neighborsOf(8080)).toEqual([idAt(8081)]);
   new ScriptedDialer(mesh.simulator, mesh.peerAt(8080), idAt(8081), keyOf('stranger'));
@@ -264,8 +268,8 @@ test('new peers find each other, however many peers were known before', () => {
       if (client.open) client.reset();
     }
   }
-  mesh.start(9000, [8080]);
-  mesh.start(9001, [8081]);
+  mesh.startInMesh(9000, [8080]);
+  mesh.startInMesh(9001, [8081]);
   mesh.simulator.run({ forMs: 120_000 });
   expect(mesh.isComplete([...ports, 9000, 9001])).toBe(true);
 });

@@ -1,8 +1,6 @@
 /** The full mesh: a peer finds all others through any member, and partitions heal. */
 import { LIMITS } from '@hearsay/common/limits';
-import { MeshTestCluster } from '@hearsay/simulator/testing/mesh-test-cluster';
-import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { addressAt, idAt, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { ScriptedDialer } from '../helpers/scripted-nodes.js';
 
@@ -11,11 +9,11 @@ const portsFrom = (first: number, count: number) =>
 
 /** A mesh of `count` members, each of which joined through the previous one. */
 function meshOf(count: number, options = {}) {
-  const mesh = new MeshTestCluster({ latencyMs: [1, 20], ...options });
+  const mesh = new TestCluster({ latencyMs: [1, 20], ...options });
   const ports = portsFrom(8080, count);
-  mesh.start(8080);
+  mesh.startInMesh(8080);
   for (const port of ports.slice(1)) {
-    mesh.start(port, [8080 + Math.floor((port - 8080) / 2)]);
+    mesh.startInMesh(port, [8080 + Math.floor((port - 8080) / 2)]);
     mesh.simulator.run({ forMs: 100 });
   }
   return { mesh, ports };
@@ -28,21 +26,21 @@ test('thirty peers that know one node each become one mesh', () => {
 });
 
 test('peers that start together become one mesh through a node that starts last', () => {
-  const mesh = new MeshTestCluster();
+  const mesh = new TestCluster();
   const ports = portsFrom(8080, 20);
-  for (const port of ports.slice(1)) mesh.start(port, [8080]);
+  for (const port of ports.slice(1)) mesh.startInMesh(port, [8080]);
   mesh.simulator.run({ forMs: 10_000 });
-  mesh.start(8080);
+  mesh.startInMesh(8080);
   mesh.simulator.run({ forMs: 40_000 });
   expect(mesh.isComplete(ports)).toBe(true);
 });
 
 test('a peer that starts just before the member that it joins finds it within 3 s', () => {
   for (let rng = 0; rng < 10; rng += 1) {
-    const mesh = new MeshTestCluster({ rng });
-    mesh.start(8081, [8080]);
+    const mesh = new TestCluster({ rng });
+    mesh.startInMesh(8081, [8080]);
     mesh.simulator.run({ forMs: 500 });
-    mesh.start(8080);
+    mesh.startInMesh(8080);
     mesh.simulator.run({ forMs: 3_000 });
     expect(mesh.isComplete([8080, 8081])).toBe(true);
   }
@@ -56,7 +54,7 @@ describe('a node that has stopped', () => {
     mesh.simulator.run({ forMs: 6_000 });
     expect(mesh.isComplete(ports.slice(0, 3))).toBe(true);
     mesh.simulator.run({ forMs: 2 * 3_600_000 });
-    mesh.start(8083, []);
+    mesh.startInMesh(8083, []);
     mesh.simulator.run({ forMs: 60_000 });
     expect(mesh.isComplete(ports)).toBe(true);
   });
@@ -94,8 +92,8 @@ test('after a partition in which both sides grew, all become one mesh within 10 
   const newThere = portsFrom(9100, 3);
   const cut = mesh.simulator.cut(instances(here), instances(there));
   mesh.simulator.run({ forMs: 20_000 });
-  for (const port of newHere) mesh.start(port, [8080]);
-  for (const port of newThere) mesh.start(port, [8089]);
+  for (const port of newHere) mesh.startInMesh(port, [8080]);
+  for (const port of newThere) mesh.startInMesh(port, [8089]);
   const more = [
     mesh.simulator.cut(instances(newHere), instances([...there, ...newThere])),
     mesh.simulator.cut(instances(newThere), instances([...here, ...newHere])),
@@ -120,8 +118,8 @@ test('pings show which peer answered, and the round-trip time', () => {
 });
 
 test('a neighbor that sends more addresses than a mesh can have gets few accepted, and fills no log', () => {
-  const mesh = new MeshTestCluster();
-  const peer = mesh.start(8080);
+  const mesh = new TestCluster();
+  const peer = mesh.startInMesh(8080);
   const attacker = new ScriptedDialer(mesh.simulator, peer, idAt(7_001));
   mesh.simulator.run({ forMs: 100 });
   attacker.sendLine('Extensions:members');
@@ -144,7 +142,7 @@ test('listedPeersPerLineMax: a neighbor splits a longer list into several lines'
     // The last address of a list is that of the requester.
     if (/^127.*,/.test(line)) sizes.add(line.split(',').length - 1);
   });
-  mesh.start(9000, [8080]);
+  mesh.startInMesh(9000, [8080]);
   mesh.simulator.run({ forMs: 10_000 });
   expect(mesh.isComplete([...ports, 9000])).toBe(true);
   expect(Math.max(...sizes)).toBe(3);

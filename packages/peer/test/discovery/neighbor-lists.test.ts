@@ -1,8 +1,7 @@
 /** Joining with --connect, through each kind of peer. */
 import { Random } from '@hearsay/common/random';
 import { createPeer, type PeerOptions } from '@hearsay/peer/create-peer';
-import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
+import { addressAt, idAt, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { acceptingPeer, ScriptedListener } from '../helpers/scripted-nodes.js';
 

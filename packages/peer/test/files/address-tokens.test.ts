@@ -8,19 +8,16 @@ import {
   type FileBlock,
 } from '@hearsay/common/protocol/file-message';
 import type { InMemoryFileStore } from '@hearsay/simulator/cluster/in-memory-file-store';
-import {
-  FileTestCluster,
-  RawFileClient,
-  testContent,
-} from '@hearsay/simulator/testing/file-test-cluster';
+import { TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
+import { RawFileClient, testContent } from '../helpers/raw-file-client.js';
 
 const largeFile = testContent(300_000);
 
 /** A node with a large file, and a client. */
-function clusterAndClient(ip = '10.0.0.66'): [FileTestCluster, RawFileClient] {
-  const cluster = new FileTestCluster();
-  cluster.start(5001).put('large.bin', largeFile);
+function clusterAndClient(ip = '10.0.0.66'): [TestCluster, RawFileClient] {
+  const cluster = new TestCluster();
+  cluster.startSharing(5001).put('large.bin', largeFile);
   cluster.simulator.run({ forMs: 1_000 });
   return [cluster, new RawFileClient(cluster, { ip, port: 9_000 })];
 }
@@ -82,7 +79,7 @@ describe('an address token', () => {
 
 describe('long answers to unverified addresses', () => {
   /** The times at which an IP received a long answer, in milliseconds. */
-  function longAnswersTo(cluster: FileTestCluster, ip: string): number[] {
+  function longAnswersTo(cluster: TestCluster, ip: string): number[] {
     const times: number[] = [];
     cluster.simulator.tapDatagrams((_, to, bytes) => {
       if (to.startsWith(ip) && bytes.length > LIMITS.unprovenReplyBytesMax) {

@@ -11,8 +11,9 @@ import {
 import { Download } from '@hearsay/peer/files/download';
 import { type FileContext, SecretTokens } from '@hearsay/peer/files/file-context';
 import { FileSearches } from '@hearsay/peer/files/file-searches';
-import { FileTestCluster, testContent } from '@hearsay/simulator/testing/file-test-cluster';
+import { TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { testContent } from '../helpers/raw-file-client.js';
 
 const other: Address = { ip: '10.0.0.1', port: 5001 };
 const provider: Address = { ip: '10.0.0.2', port: 5002 };
@@ -196,8 +197,8 @@ describe('a download', () => {
 });
 
 test('with fetchesMax downloads in progress a further one is refused with a message, and the others continue', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001);
   for (let n = 0; n <= LIMITS.fetchesMax; n += 1) cluster.peerAt(5001).type(`/get ${n}`);
   cluster.simulator.run({ forMs: 100 });
   expect(cluster.peerAt(5001).printed).toEqual([
@@ -206,11 +207,11 @@ test('with fetchesMax downloads in progress a further one is refused with a mess
 });
 
 test('searchPauseMs: during a download more providers are searched for, and take part at once', () => {
-  const cluster = new FileTestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}`, latencyMs: 50 });
+  const cluster = new TestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}`, latencyMs: 50 });
   const contents = testContent(3_000_000);
-  cluster.start(5001).put('a.bin', contents);
-  const late = cluster.start(5002);
-  cluster.start(5009, [5001, 5002]);
+  cluster.startSharing(5001).put('a.bin', contents);
+  const late = cluster.startSharing(5002);
+  cluster.startSharing(5009, [5001, 5002]);
   cluster.simulator.run({ forMs: 2_000 });
   cluster.peerAt(5009).type('/get a.bin');
   cluster.simulator.run({ forMs: 500 });

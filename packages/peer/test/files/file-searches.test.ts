@@ -1,15 +1,15 @@
 /** File searches: they reach all providers, visit each node once, and end. */
 import { LIMITS } from '@hearsay/common/limits';
 import { decodeFileMessage, type FileMessage } from '@hearsay/common/protocol/file-message';
-import { FileTestCluster, RawFileClient } from '@hearsay/simulator/testing/file-test-cluster';
-import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
+import { RawFileClient } from '../helpers/raw-file-client.js';
 
 const contents = Buffer.from('hello');
 const clientAddress = { ip: '127.0.0.1', port: 9_000 };
 
 /** Records all searches from now on, with their route. */
-function recordSearches(cluster: FileTestCluster): { route: string; hops: number | undefined }[] {
+function recordSearches(cluster: TestCluster): { route: string; hops: number | undefined }[] {
   const seen: { route: string; hops: number | undefined }[] = [];
   cluster.simulator.tapDatagrams((from, to, bytes) => {
     const message = decodeFileMessage(bytes);
@@ -21,17 +21,17 @@ function recordSearches(cluster: FileTestCluster): { route: string; hops: number
 }
 
 /** A ring of peers that all know each other. */
-function ringOfPeers(count: number): FileTestCluster {
-  const cluster = new FileTestCluster();
-  for (let n = 0; n < count; n += 1) cluster.start(5_001 + n, n === 0 ? [] : [5_000 + n]);
+function ringOfPeers(count: number): TestCluster {
+  const cluster = new TestCluster();
+  for (let n = 0; n < count; n += 1) cluster.startSharing(5_001 + n, n === 0 ? [] : [5_000 + n]);
   cluster.simulator.run({ forMs: 10_000 });
   return cluster;
 }
 
 test('a node without the file forwards a search, and the answer returns', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001);
-  cluster.start(5002, [5001]).put('far.txt', contents);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001);
+  cluster.startSharing(5002, [5001]).put('far.txt', contents);
   cluster.simulator.run({ forMs: 2_000 });
   const client = new RawFileClient(cluster, clientAddress);
   expect(client.request(5001, { msgtype: 'search', filename: 'far.txt' })).toMatchObject([
@@ -43,17 +43,17 @@ test('a node without the file forwards a search, and the answer returns', () => 
 });
 
 test('a search for all providers does not say that the file is missing at its sender', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001).put('near.txt', contents);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001).put('near.txt', contents);
   const client = new RawFileClient(cluster, clientAddress);
   client.request(5001, { msgtype: 'search', filename: 'near.txt', searchid: 'a', hops: 1 });
   expect(recordsOf(cluster.peerAt(5001), 'search-passed')).toEqual([]);
 });
 
 test('a node answers from its own memory of earlier answers for a minute', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001);
-  cluster.start(5002, [5001]).put('far.txt', contents);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001);
+  cluster.startSharing(5002, [5001]).put('far.txt', contents);
   cluster.simulator.run({ forMs: 2_000 });
   const client = new RawFileClient(cluster, clientAddress);
   client.request(5001, { msgtype: 'search', filename: 'far.txt' });
@@ -79,8 +79,8 @@ test('a search uses each connection once, however dense the network, and ends', 
 });
 
 test('a search is forwarded a limited number of times', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001);
   const received: FileMessage[] = [];
   const next = new RawFileClient(cluster, { ip: '127.0.0.1', port: 7_000 }, (message) => {
     received.push(message);
@@ -99,9 +99,9 @@ test('a search is forwarded a limited number of times', () => {
 });
 
 test('a search that may not be forwarded does not end the searches of others for the same name', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001);
-  cluster.start(5002, [5001]).put('far.txt', contents);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001);
+  cluster.startSharing(5002, [5001]).put('far.txt', contents);
   cluster.simulator.run({ forMs: 2_000 });
   const other = new RawFileClient(cluster, { ip: '127.0.0.1', port: 9_001 });
   const search = { msgtype: 'search', filename: 'far.txt' };
@@ -110,9 +110,9 @@ test('a search that may not be forwarded does not end the searches of others for
 });
 
 test('a classic program that forwards each search to all causes no broadcast storm', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001);
-  cluster.start(5002, [5001]);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001);
+  cluster.startSharing(5002, [5001]);
   cluster.simulator.run({ forMs: 2_000 });
   const others = [cluster.addressOf(5001), cluster.addressOf(5002)];
   let asked = 0;
@@ -141,8 +141,8 @@ test('a classic program that forwards each search to all causes no broadcast sto
 });
 
 test('endless searches of one sender are answered at first, and then a few times per second', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001).put('near.txt', contents);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001).put('near.txt', contents);
   const client = new RawFileClient(cluster, clientAddress);
   cluster.simulator.run({ forMs: 1_000 });
   const ask = (msgid: number): void =>
@@ -158,9 +158,9 @@ test('endless searches of one sender are answered at first, and then a few times
 });
 
 test('searches of many senders together are forwarded up to a common limit', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001);
-  cluster.start(5002, [5001]);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001);
+  cluster.startSharing(5002, [5001]);
   cluster.simulator.run({ forMs: 2_000 });
   const searches = recordSearches(cluster);
   for (let n = 0; n < 100; n += 1) {
@@ -176,9 +176,9 @@ test('searches of many senders together are forwarded up to a common limit', () 
 });
 
 test('a node still finds files itself when the searches of others use up the limit', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001);
-  cluster.start(5002, [5001]).put('far.txt', contents);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001);
+  cluster.startSharing(5002, [5001]).put('far.txt', contents);
   cluster.simulator.run({ forMs: 2_000 });
   const client = new RawFileClient(cluster, clientAddress);
   const { searchesPerClientMax } = LIMITS;
@@ -192,9 +192,9 @@ test('a node still finds files itself when the searches of others use up the lim
 });
 
 test('/search says so if no peer has the file', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001);
-  cluster.start(5002, [5001]);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001);
+  cluster.startSharing(5002, [5001]);
   cluster.simulator.run({ forMs: 2_000 });
   cluster.peerAt(5001).type('/search zork');
   cluster.simulator.run({ forMs: LIMITS.findMs + 100 });
@@ -202,8 +202,8 @@ test('/search says so if no peer has the file', () => {
 });
 
 test('of very many providers a limited number is returned, and each neighbor names some of them', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001);
   /** A neighbor that falsely names forty providers. */
   function liar(port: number): void {
     const self: RawFileClient = new RawFileClient(cluster, { ip: '127.0.0.1', port }, (message) => {

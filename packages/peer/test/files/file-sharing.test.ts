@@ -1,20 +1,16 @@
 /** Peers that share files, as other msgpack programs see them. */
 import { LIMITS } from '@hearsay/common/limits';
-import {
-  FileTestCluster,
-  RawFileClient,
-  testContent,
-} from '@hearsay/simulator/testing/file-test-cluster';
 import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
+import { RawFileClient, testContent } from '../helpers/raw-file-client.js';
 
 const bytesOfText = (contents: string): Uint8Array => Buffer.from(contents);
 
 describe('the classic requests', () => {
   test('ping, getpeerlist, search and getfile are answered as any msgpack client expects', () => {
-    const cluster = new FileTestCluster();
-    cluster.start(5001).put('notes.txt', bytesOfText('hello'));
-    cluster.start(5002, [5001]);
+    const cluster = new TestCluster();
+    cluster.startSharing(5001).put('notes.txt', bytesOfText('hello'));
+    cluster.startSharing(5002, [5001]);
     cluster.simulator.run({ forMs: 2_000 });
     const client = new RawFileClient(cluster, { ip: '127.0.0.1', port: 9_000 });
     expect(client.request(5001, { msgtype: 'ping' })).toEqual([
@@ -38,10 +34,10 @@ describe('a downloaded file', () => {
     ['of some', 700],
     ['of several blocks', 300_000],
   ])('%s arrives unchanged, and is then shared by both', (_, length) => {
-    const cluster = new FileTestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}` });
+    const cluster = new TestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}` });
     const contents = testContent(length);
-    cluster.start(5001).put('a.bin', contents);
-    const store = cluster.start(5002, [5001]);
+    cluster.startSharing(5001).put('a.bin', contents);
+    const store = cluster.startSharing(5002, [5001]);
     cluster.simulator.run({ forMs: 2_000 });
     cluster.peerAt(5002).type('/get a.bin');
     cluster.simulator.run({ forMs: 5_000 });
@@ -54,9 +50,9 @@ describe('a downloaded file', () => {
   });
 
   test('arrives once, although it is requested again during the download', () => {
-    const cluster = new FileTestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}` });
-    cluster.start(5001).put('a.bin', testContent(300_000));
-    cluster.start(5002, [5001]);
+    const cluster = new TestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}` });
+    cluster.startSharing(5001).put('a.bin', testContent(300_000));
+    cluster.startSharing(5002, [5001]);
     cluster.simulator.run({ forMs: 2_000 });
     cluster.peerAt(5002).type('/get a.bin');
     cluster.simulator.run({ forMs: 10 });
@@ -71,15 +67,15 @@ describe('a downloaded file', () => {
     ['as it was, if another still has that', true],
     ['as it is now, if no provider has the old one', false],
   ])('that changes during the download arrives %s', (_, isKept) => {
-    const cluster = new FileTestCluster({
+    const cluster = new TestCluster({
       ipOf: (port) => `10.0.0.${port - 5_000}`,
       latencyMs: 20,
     });
     const [old, fresh] = [testContent(2_000_000, 1), testContent(2_000_000, 2)];
-    const changing = cluster.start(5001);
+    const changing = cluster.startSharing(5001);
     changing.put('a.bin', old);
-    if (isKept) cluster.start(5003, [5001]).put('a.bin', old);
-    const store = cluster.start(5002, [5001, 5003]);
+    if (isKept) cluster.startSharing(5003, [5001]).put('a.bin', old);
+    const store = cluster.startSharing(5002, [5001, 5003]);
     cluster.simulator.run({ forMs: 2_000 });
     cluster.peerAt(5002).type('/get a.bin');
     cluster.simulator.run({ forMs: 300 });
@@ -95,13 +91,13 @@ describe('a downloaded file', () => {
   });
 
   test('arrives although a fifth of all datagrams are lost, duplicated or late', () => {
-    const cluster = new FileTestCluster({
+    const cluster = new TestCluster({
       ...{ ipOf: (port) => `10.0.0.${port - 5_000}`, latencyMs: [5, 30] },
       ...{ loss: 0.2, duplication: 0.1, reordering: 0.2, lateMs: 80 },
     });
     const contents = testContent(500_000);
-    cluster.start(5001).put('a.bin', contents);
-    const store = cluster.start(5002, [5001]);
+    cluster.startSharing(5001).put('a.bin', contents);
+    const store = cluster.startSharing(5002, [5001]);
     cluster.simulator.run({ forMs: 10_000 });
     cluster.peerAt(5002).type('/get a.bin');
     cluster.simulator.runUntil(() => store.contentsOf('a.bin') !== undefined, {
@@ -115,9 +111,9 @@ describe('a downloaded file', () => {
 });
 
 test('a repeated search is not forwarded, however late it arrives', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001);
-  cluster.start(5002, [5001]);
+  const cluster = new TestCluster();
+  cluster.startSharing(5001);
+  cluster.startSharing(5002, [5001]);
   cluster.simulator.run({ forMs: 2_000 });
   const client = new RawFileClient(cluster, { ip: '127.0.0.1', port: 9_000 });
   const search = { msgtype: 'search', filename: 'a.bin', searchid: 'one' } as const;
@@ -128,8 +124,8 @@ test('a repeated search is not forwarded, however late it arrives', () => {
 });
 
 test('answers over 1,200 bytes are sent once per second to an unverified address', () => {
-  const cluster = new FileTestCluster();
-  cluster.start(5001).put('large.txt', testContent(2_000));
+  const cluster = new TestCluster();
+  cluster.startSharing(5001).put('large.txt', testContent(2_000));
   const client = new RawFileClient(cluster, { ip: '127.0.0.1', port: 9_000 });
   cluster.simulator.run({ forMs: 1_000 });
   for (let n = 0; n < 10; n += 1) {
@@ -141,9 +137,9 @@ test('answers over 1,200 bytes are sent once per second to an unverified address
 });
 
 test('the console shows that a provider has a file and is still computing its SHA-256', () => {
-  const cluster = new FileTestCluster();
-  const store = cluster.start(5001);
-  cluster.start(5002, [5001]);
+  const cluster = new TestCluster();
+  const store = cluster.startSharing(5001);
+  cluster.startSharing(5002, [5001]);
   cluster.simulator.run({ forMs: 2_000 });
   const finding = vi.spyOn(store, 'find').mockReturnValue({ size: 2 ** 30, sha256: undefined });
   const user = cluster.peerAt(5002);
@@ -163,9 +159,9 @@ test('the console shows that a provider has a file and is still computing its SH
 
 describe('a provider that is computing the SHA-256 of a file', () => {
   function fetching() {
-    const cluster = new FileTestCluster();
-    const store = cluster.start(5001);
-    cluster.start(5002, [5001]);
+    const cluster = new TestCluster();
+    const store = cluster.startSharing(5001);
+    cluster.startSharing(5002, [5001]);
     cluster.simulator.run({ forMs: 2_000 });
     const finding = vi.spyOn(store, 'find').mockReturnValue({ size: 1_000, sha256: undefined });
     const user = cluster.peerAt(5002);
@@ -198,9 +194,9 @@ describe('a provider that is computing the SHA-256 of a file', () => {
 });
 
 test('the console shows the providers of a file, the progress, and which peer shares what', () => {
-  const cluster = new FileTestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}`, latencyMs: 20 });
-  cluster.start(5001).put('a b.bin', testContent(1_200_000));
-  cluster.start(5002, [5001]).put('notes.txt', bytesOfText('hello'));
+  const cluster = new TestCluster({ ipOf: (port) => `10.0.0.${port - 5_000}`, latencyMs: 20 });
+  cluster.startSharing(5001).put('a b.bin', testContent(1_200_000));
+  cluster.startSharing(5002, [5001]).put('notes.txt', bytesOfText('hello'));
   cluster.simulator.run({ forMs: 2_000 });
   const user = cluster.peerAt(5002);
   const typed = (line: string, forMs: number): string[] => {

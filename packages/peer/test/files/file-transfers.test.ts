@@ -9,38 +9,34 @@ import {
   type FileBlockRequest,
 } from '@hearsay/common/protocol/file-message';
 import type { InMemoryFileStore } from '@hearsay/simulator/cluster/in-memory-file-store';
-import {
-  FileTestCluster,
-  RawFileClient,
-  testContent,
-} from '@hearsay/simulator/testing/file-test-cluster';
-import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
+import { RawFileClient, testContent } from '../helpers/raw-file-client.js';
 
 const contents = testContent(400_000);
 const remote = { ipOf: (port: number) => `10.0.0.${port - 5_000}`, latencyMs: 10 } as const;
 
 /** Nodes that have the file, and one that knows all of them and downloads it. */
-function clusterWithProviders(providers: readonly number[], options = {}): FileTestCluster {
-  const cluster = new FileTestCluster({ ...remote, ...options });
-  for (const port of providers) cluster.start(port).put('a.bin', contents);
-  cluster.start(5009, providers);
+function clusterWithProviders(providers: readonly number[], options = {}): TestCluster {
+  const cluster = new TestCluster({ ...remote, ...options });
+  for (const port of providers) cluster.startSharing(port).put('a.bin', contents);
+  cluster.startSharing(5009, providers);
   cluster.simulator.run({ forMs: 3_000 });
   return cluster;
 }
 
 /** The last record of the download. */
-function outcomeOf(cluster: FileTestCluster): unknown {
+function outcomeOf(cluster: TestCluster): unknown {
   const instance = cluster.peerAt(5009);
   return [...recordsOf(instance, 'file-got'), ...recordsOf(instance, 'file-missed')];
 }
 
-function hasArrived(cluster: FileTestCluster): boolean {
+function hasArrived(cluster: TestCluster): boolean {
   return cluster.stores.get(5009)?.contentsOf('a.bin')?.equals(contents) === true;
 }
 
 /** How often each block was sent to a port. */
-function blocksTo(cluster: FileTestCluster, port: number): Map<string, number> {
+function blocksTo(cluster: TestCluster, port: number): Map<string, number> {
   const counts = new Map<string, number>();
   cluster.simulator.tapDatagrams((from, to, bytes) => {
     const message = decodeFileMessage(bytes);
@@ -103,7 +99,7 @@ describe('a provider that answers first with wrong data does not prevent the dow
   });
 
   /** A provider that claims to have each file. @param give its answer; undefined: none. */
-  function liarIn(cluster: FileTestCluster, give: (asked: Asked) => object | undefined): void {
+  function liarIn(cluster: TestCluster, give: (asked: Asked) => object | undefined): void {
     const attacker: RawFileClient = new RawFileClient(
       cluster,
       { ip: '10.0.0.66', port: 5_066 },
@@ -145,10 +141,10 @@ describe('a provider that answers first with wrong data does not prevent the dow
       ({ offset = 0 }) => ({ offset, size: 2 ** 50, sha256: '0'.repeat(64) }),
     ],
   ])('if it %s', (_, give) => {
-    const cluster = new FileTestCluster(remote);
-    cluster.start(5009);
+    const cluster = new TestCluster(remote);
+    cluster.startSharing(5009);
     liarIn(cluster, give);
-    cluster.start(5001, [5009]).put('a.bin', contents);
+    cluster.startSharing(5001, [5009]).put('a.bin', contents);
     cluster.simulator.run({ forMs: 3_000 });
     cluster.peerAt(5009).type('/get a.bin');
     cluster.simulator.run({ forMs: 3 * LIMITS.transferSilenceMs });
@@ -183,7 +179,7 @@ describe('an interrupted download', () => {
       },
     ]);
     blocks.clear();
-    cluster.start(5001);
+    cluster.startSharing(5001);
     cluster.simulator.run({ forMs: 5_000 });
     cluster.peerAt(5009).type('/get a.bin');
     cluster.simulator.run({ forMs: 10_000 });

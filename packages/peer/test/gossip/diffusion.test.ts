@@ -1,41 +1,42 @@
 import { formatLocalTime } from '@hearsay/common/protocol/local-time';
-import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import {
+  addressAt,
+  idAt,
+  recordsOf,
   sixNodeGraph,
-  UdpTestCluster,
-  type UdpTestClusterOptions,
-} from '@hearsay/simulator/testing/udp-test-cluster';
+  TestCluster,
+  type TestClusterOptions,
+} from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const meanMs = 500;
 
 /** One peer with diffusion, neighbors that connected to it, and neighbors that it connected to. */
-function starNetwork(options: UdpTestClusterOptions = {}) {
-  const graph = new UdpTestCluster({
+function starNetwork(options: TestClusterOptions = {}) {
+  const graph = new TestCluster({
     latencyMs: 0,
     ...options,
     peer: { diffusionMs: meanMs, livenessIntervalMs: 60_000, ...options.peer },
   });
-  graph.start(5001, []);
-  graph.start(5002, []);
+  graph.startOnGraph(5001, []);
+  graph.startOnGraph(5002, []);
   graph.simulator.run({ forMs: 100 });
-  graph.start(5000, [5001, 5002]);
+  graph.startOnGraph(5000, [5001, 5002]);
   graph.simulator.run({ forMs: 100 });
-  graph.start(5003, [5000]);
-  graph.start(5004, [5000]);
+  graph.startOnGraph(5003, [5000]);
+  graph.startOnGraph(5004, [5000]);
   graph.simulator.run({ forMs: 100 });
   return graph;
 }
 
 /** A client sends a text to 5000, which forwards it. */
-function sendToCenter(graph: UdpTestCluster, text: string): void {
+function sendToCenter(graph: TestCluster, text: string): void {
   const message = formatLocalTime(graph.simulator.wallMs, 3_600_000) + text;
   graph.peerAt(5000).node.datagramReceived(addressAt(9999), Buffer.from(message));
 }
 
 /** The delays with which messages that 5000 received arrived at a port, in milliseconds. */
-function delaysAt(graph: UdpTestCluster, port: number, count: number): number[] {
+function delaysAt(graph: TestCluster, port: number, count: number): number[] {
   return Array.from({ length: count }, (_, n) => {
     const text = `message ${n}`;
     const atMs = graph.simulator.nowMs;
@@ -87,7 +88,7 @@ describe('with diffusion', () => {
   });
 
   test('a neighbor that sends a copy in the meantime gets none', () => {
-    const graph = new UdpTestCluster({ peer: { diffusionMs: meanMs } }).startAll();
+    const graph = new TestCluster({ peer: { diffusionMs: meanMs } }).startGraph();
     const routes: string[] = [];
     graph.simulator.tapDatagrams((from, to) => routes.push([from, to].sort().join(' ')));
     for (let n = 0; n < 50; n += 1) graph.type(5000, `message ${n}`);
@@ -99,7 +100,7 @@ describe('with diffusion', () => {
   });
 
   test('every message still reaches every peer, also over a bad network', () => {
-    const graph = new UdpTestCluster({ peer: { diffusionMs: 200 }, rng: 3 }).startAll();
+    const graph = new TestCluster({ peer: { diffusionMs: 200 }, rng: 3 }).startGraph();
     graph.simulator.options.loss = 0.2;
     for (const port of Object.keys(sixNodeGraph).map(Number)) graph.type(port, `from ${port}`);
     graph.simulator.run({ forMs: 20_000 });
@@ -138,10 +139,10 @@ describe('with diffusion', () => {
 describe('the stem relay', () => {
   /** Five nodes that all know each other, and the receivers of each message of 5000, in order. */
   function circle() {
-    const graph = new UdpTestCluster({ latencyMs: 1, peer: { diffusionMs: meanMs }, rng: 4 });
+    const graph = new TestCluster({ latencyMs: 1, peer: { diffusionMs: meanMs }, rng: 4 });
     const ports = [5000, 5001, 5002, 5003, 5004];
     for (const port of ports) {
-      graph.start(
+      graph.startOnGraph(
         port,
         ports.filter((other) => other !== port),
       );
@@ -204,7 +205,7 @@ describe('the stem relay', () => {
 });
 
 test('without diffusion a message is sent at once, with its author', () => {
-  const graph = new UdpTestCluster({ latencyMs: 1 }).startAll();
+  const graph = new TestCluster({ latencyMs: 1 }).startGraph();
   const seals = new Set<string>();
   graph.simulator.tapDatagrams((_from, _to, bytes) => {
     seals.add(

@@ -12,19 +12,13 @@ import type {
   QueryResult,
 } from '@hearsay/peer/agent/agent';
 import type { PeerOptions } from '@hearsay/peer/create-peer';
-import { testSigner } from '@hearsay/simulator/testing/mesh-test-cluster';
-import type { PeerClusterOptions } from '@hearsay/simulator/testing/peer-cluster';
-import { addressAt, idAt, PeerCluster } from '@hearsay/simulator/testing/peer-cluster';
+import { addressAt, idAt, TestCluster, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { ScriptedDialer } from './scripted-nodes.js';
 
 export type Description = Omit<Profile, 'version'>;
 
-interface AgentClusterOptions extends PeerClusterOptions {
-  readonly transport?: 'tcp' | 'tls' | 'udp';
-}
-
 /** Peers on a given graph, named by their ports. They look for no other neighbors. */
-export class AgentCluster extends PeerCluster<AgentClusterOptions> {
+export class AgentCluster extends TestCluster {
   readonly signers = new Map<number, PeerOptions['signer']>();
   private readonly events = new Map<number, AgentEvent[]>();
 
@@ -39,7 +33,7 @@ export class AgentCluster extends PeerCluster<AgentClusterOptions> {
       settings: { neighborsMin: Math.max(1, neighbors.length) },
     };
     this.signers.set(port, options.signer);
-    this.spawn(addressAt(port), options);
+    this.startWithoutSeeds(port, options);
     const events: AgentEvent[] = [];
     this.events.set(port, events);
     this.agent(port).listen((event) => events.push(event));

@@ -5,10 +5,13 @@ import type { PeerSettings } from '@hearsay/peer/context';
 import { createPeer } from '@hearsay/peer/create-peer';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator } from '@hearsay/simulator/simulator';
-import { MeshTestCluster, testSigner } from '@hearsay/simulator/testing/mesh-test-cluster';
-import { idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { recordsOf, TestCluster, toAddress } from '@hearsay/simulator/testing/test-cluster';
-import { UdpTestCluster } from '@hearsay/simulator/testing/udp-test-cluster';
+import {
+  idAt,
+  recordsOf,
+  TestCluster,
+  testSigner,
+  toAddress,
+} from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import {
   acceptingClassicPeer,
@@ -231,9 +234,9 @@ describe('a witness', () => {
     ['the key in the inquiry', 'suspect', alive(id)],
     ['another key', 'impostor', silent(id)],
   ])('A16: with TLS, tells whether %s answers at an address that is new to it', (_, key, said) => {
-    const mesh = new MeshTestCluster({ hasKeys: true, peer: on });
+    const mesh = new TestCluster({ transport: 'tls', peer: on });
     const { simulator } = mesh;
-    const witness = mesh.start(6001);
+    const witness = mesh.startInMesh(6001);
     simulator.listen(toAddress(id), {
       fingerprint: testSigner(key).fingerprint,
       onData: (client) => client.send(`Liveness Reply:1.0:${idAt(6001)}:${id}\n`),
@@ -313,10 +316,10 @@ describe('among real peers', () => {
   });
 
   test('A16: with TLS, the inquiry names the key of the suspect', () => {
-    const mesh = new MeshTestCluster({ hasKeys: true, peer: on });
+    const mesh = new TestCluster({ transport: 'tls', peer: on });
     const sent = new Set<string>();
     mesh.simulator.tapStreams((_, bytes) => sent.add(Buffer.from(bytes).toString()));
-    for (const port of [6001, 6002, 6003]) mesh.start(port, port === 6001 ? [] : [6001]);
+    for (const port of [6001, 6002, 6003]) mesh.startInMesh(port, port === 6001 ? [] : [6001]);
     mesh.simulator.run({ forMs: 5_000 });
     mesh.peerAt(6003).kill();
     mesh.simulator.run({ forMs: 5_000 });
@@ -378,8 +381,8 @@ describe('turning indirect probes on and off', () => {
     ['on', 0],
     ['off', 1],
   ] as const)('A16: by datagram, with %s a broken path costs %d neighbors', (mode, lost) => {
-    const graph = new UdpTestCluster({ peer: { indirectProbes: mode } });
-    graph.startAll({ 5000: [5001, 5002], 5001: [5000, 5002], 5002: [5000, 5001] });
+    const graph = new TestCluster({ peer: { indirectProbes: mode } });
+    graph.startGraph({ 5000: [5001, 5002], 5001: [5000, 5002], 5002: [5000, 5001] });
     graph.simulator.cut([graph.peerAt(5000)], [graph.peerAt(5001)]);
     graph.simulator.run({ forMs: 20_000 });
     expect(recordsOf(graph.peerAt(5000), 'neighbor-lost')).toHaveLength(lost);

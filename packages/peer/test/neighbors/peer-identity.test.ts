@@ -1,8 +1,12 @@
 /** Peers that are identified by their keys, and signed messages. */
 import { LIMITS } from '@hearsay/common/limits';
-import { MeshTestCluster, testSigner } from '@hearsay/simulator/testing/mesh-test-cluster';
-import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import {
+  addressAt,
+  idAt,
+  recordsOf,
+  TestCluster,
+  testSigner,
+} from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { ScriptedDialer } from '../helpers/scripted-nodes.js';
 
@@ -10,14 +14,14 @@ const ports = [8080, 8081, 8082, 8083];
 
 /** Four members that know each other. */
 function meshOfFour() {
-  const mesh = new MeshTestCluster({ hasKeys: true, latencyMs: [1, 10] });
-  for (const port of ports) mesh.start(port, port === 8080 ? [] : [8080]);
+  const mesh = new TestCluster({ transport: 'tls', latencyMs: [1, 10] });
+  for (const port of ports) mesh.startInMesh(port, port === 8080 ? [] : [8080]);
   mesh.simulator.run({ forMs: 5_000 });
   expect(mesh.isComplete(ports)).toBe(true);
   return mesh;
 }
 
-const receivedAt = (mesh: MeshTestCluster, port: number) =>
+const receivedAt = (mesh: TestCluster, port: number) =>
   recordsOf(mesh.peerAt(port), 'gossip-received');
 
 test('a typed message reaches all peers, with its text and the key of its author', () => {
@@ -35,7 +39,7 @@ describe('a known address with another key', () => {
     const mesh = meshOfFour();
     mesh.peerAt(8083).kill('ended');
     mesh.simulator.run({ forMs: 10_000 });
-    const attacker = mesh.start(8083, [8080], 'another key');
+    const attacker = mesh.startInMesh(8083, [8080], 'another key');
     mesh.simulator.run({ forMs: 120_000 });
     const [known, fingerprint] = ['key of 8083', 'another key'].map(
       (key) => testSigner(key).fingerprint,
@@ -60,7 +64,7 @@ describe('a known address with another key', () => {
     const mesh = meshOfFour();
     mesh.peerAt(8083).kill('ended');
     mesh.simulator.run({ forMs: 10_000 });
-    mesh.start(8083, [8080], 'a new key');
+    mesh.startInMesh(8083, [8080], 'a new key');
     mesh.simulator.run({ forMs: 10_000 });
     for (const port of [8080, 8081, 8082]) mesh.peerAt(port).type(`/forget ${idAt(8083)}`);
     mesh.simulator.run({ forMs: 60_000 });
@@ -72,7 +76,7 @@ test('a known key at a new address is the same peer, and its old address is no l
   const mesh = meshOfFour();
   mesh.peerAt(8083).kill('ended');
   mesh.simulator.run({ forMs: 1_500 });
-  mesh.start(9000, [8080], 'key of 8083');
+  mesh.startInMesh(9000, [8080], 'key of 8083');
   mesh.simulator.run({ forMs: 10_000 });
   expect(mesh.isComplete([8080, 8081, 8082, 9000])).toBe(true);
   for (const port of [8080, 8081, 8082]) {
@@ -90,7 +94,7 @@ test('a known key at a new address is the same peer, and its old address is no l
 
 test('two peers with the same key: the second is refused while the first is there', () => {
   const mesh = meshOfFour();
-  mesh.start(9000, [8080], 'key of 8083');
+  mesh.startInMesh(9000, [8080], 'key of 8083');
   mesh.simulator.run({ forMs: 60_000 });
   expect(mesh.isComplete(ports)).toBe(true);
   expect(mesh.neighborsOf(9000)).toEqual([]);
@@ -105,7 +109,7 @@ test('an unproven address is not passed on to other peers', () => {
   new ScriptedDialer(mesh.simulator, mesh.peerAt(8080), idAt(7_001), fingerprint);
   mesh.simulator.run({ forMs: 10_000 });
   expect(mesh.neighborsOf(8080)).toContain(idAt(7_001));
-  mesh.start(9000, [8080]);
+  mesh.startInMesh(9000, [8080]);
   mesh.simulator.run({ forMs: 10_000 });
   expect(mesh.neighborsOf(9000)).toEqual(ports.map(idAt));
 });
@@ -154,7 +158,7 @@ describe('a relay', () => {
     const { mesh, message } = withRelay();
     mesh.peerAt(8083).kill('ended');
     mesh.simulator.run({ forMs: 1_000 });
-    mesh.start(8083);
+    mesh.startInMesh(8083);
     mesh.simulator.run({ forMs: 10_000 });
     const relay = new ScriptedDialer(
       mesh.simulator,

@@ -1,9 +1,14 @@
 /** Classic programs among Hearsay peers, with gossip over UDP. */
 import { formatAddress } from '@hearsay/common/address';
 import type { RawServer } from '@hearsay/simulator/network/raw-client';
-import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { lastRecordOf, recordsOf } from '@hearsay/simulator/testing/test-cluster';
-import { sixNodeGraph, UdpTestCluster } from '@hearsay/simulator/testing/udp-test-cluster';
+import {
+  addressAt,
+  idAt,
+  lastRecordOf,
+  recordsOf,
+  sixNodeGraph,
+  TestCluster,
+} from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 /**
@@ -18,7 +23,7 @@ class ClassicNode {
   private lastText = '';
 
   constructor(
-    private readonly graph: UdpTestCluster,
+    private readonly graph: TestCluster,
     readonly port: number,
   ) {
     this.socket = graph.simulator.listen(addressAt(port), {
@@ -55,9 +60,9 @@ class ClassicNode {
 
 /** The six nodes, some of which are classic. */
 function mixedNetwork(classicPorts: readonly number[]) {
-  const graph = new UdpTestCluster({ peer: { livenessIntervalMs: 5_000 } });
+  const graph = new TestCluster({ peer: { livenessIntervalMs: 5_000 } });
   const classics = classicPorts.map((port) => new ClassicNode(graph, port));
-  graph.startAll(sixNodeGraph, classicPorts);
+  graph.startGraph(sixNodeGraph, classicPorts);
   return { graph, classics, first: classics[0] as ClassicNode };
 }
 
@@ -70,7 +75,7 @@ describe.each(Object.keys(sixNodeGraph).map(Number))('a classic node at %d', (po
     graph.type(sender, 'hello there');
     graph.simulator.run({ forMs: 10_000 });
     expect(first.received).toEqual([`${sentAt}hello there`]);
-    const others = [...graph.peers.keys()].filter((other) => other !== sender);
+    const others = graph.ports.filter((other) => other !== sender);
     expect(graph.portsReached('hello there')).toEqual(others);
   });
 
@@ -106,10 +111,10 @@ test('messages that classic nodes keep sending in a circle are accepted once, an
   classics[1]?.type(`${sentAt}two`);
   let fromPeers = 0;
   graph.simulator.tapDatagrams((from) => {
-    if ([...graph.peers.keys()].some((port) => idAt(port) === from)) fromPeers += 1;
+    if (graph.ports.some((port) => idAt(port) === from)) fromPeers += 1;
   });
   graph.simulator.run({ forMs: 120_000 });
-  for (const port of graph.peers.keys()) {
+  for (const port of graph.ports) {
     expect([...graph.receivedAt(port)].sort()).toEqual(['one', 'two']);
   }
   // 5010 sends to two leaves and perhaps 5000, 5050 to two classic nodes, and the leaves perhaps to
@@ -151,9 +156,9 @@ test('a classic neighbor is active once it sends, and gone after three unanswere
 });
 
 test('a neighbor that has nothing to answer does not count as gone because it is silent', () => {
-  const graph = new UdpTestCluster();
+  const graph = new TestCluster();
   const other = graph.simulator.listen(addressAt(5010));
-  const peer = graph.start(5030, [5010]);
+  const peer = graph.startOnGraph(5030, [5010]);
   graph.simulator.run({ forMs: 1_000 });
   other.sendDatagram(addressAt(5030), `${sentAt}hello`);
   for (let n = 0; n < 10; n += 1) graph.type(5030, `message ${n}`);
@@ -167,7 +172,7 @@ test('a Hearsay peer that replaces a classic one is detected, and the reverse', 
   graph.type(5030, 'one');
   graph.simulator.run({ forMs: 5_000 });
   first.end();
-  graph.start(5010, sixNodeGraph[5010] ?? []);
+  graph.startOnGraph(5010, sixNodeGraph[5010] ?? []);
   graph.simulator.run({ forMs: 60_000 });
   expect(recordsOf(graph.peerAt(5030), 'neighbor').at(-1)).toMatchObject({ kind: 'hearsay' });
   graph.peerAt(5010).kill('ended');

@@ -4,21 +4,26 @@ import { LIMITS } from '@hearsay/common/limits';
 import { encodeDatagram } from '@hearsay/common/protocol/datagram';
 import { formatLocalTime } from '@hearsay/common/protocol/local-time';
 import { GossipRateLimits } from '@hearsay/peer/gossip/gossip-rate-limits';
-import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { lastRecordOf, recordsOf } from '@hearsay/simulator/testing/test-cluster';
-import { sixNodeGraph, UdpTestCluster } from '@hearsay/simulator/testing/udp-test-cluster';
+import {
+  addressAt,
+  idAt,
+  lastRecordOf,
+  recordsOf,
+  sixNodeGraph,
+  TestCluster,
+} from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { BanList } from '../../src/trust/ban-list.js';
 
 /** A message with the current time, as a node of the same network would write it. */
-function datedText(graph: UdpTestCluster, text: string): string {
+function datedText(graph: TestCluster, text: string): string {
   return formatLocalTime(graph.simulator.wallMs, 3_600_000) + text;
 }
 
 describe('a forged datagram', () => {
   /** The six nodes, and the keys that 5000 gives to its neighbors, which only these see. */
   function formed() {
-    const graph = new UdpTestCluster();
+    const graph = new TestCluster();
     const keys = new Map<string, string>();
     graph.simulator.tapStreams(({ owner, counterpart }, bytes) => {
       const [, key] = /datagrams\/([0-9a-f]{16})/.exec(Buffer.from(bytes).toString()) ?? [];
@@ -26,7 +31,7 @@ describe('a forged datagram', () => {
         keys.set(counterpart?.owner.id ?? '', key);
       }
     });
-    graph.startAll();
+    graph.startGraph();
     const send = (from: number, bytes: Uint8Array) => {
       graph.peerAt(5000).node.datagramReceived(addressAt(from), bytes);
       graph.simulator.run({ forMs: 1_000 });
@@ -95,10 +100,10 @@ test.each([
   ['no time', Buffer.from('hello')],
   ['another message', Buffer.from('127.0.0.1:6001')],
 ])('garbage (%s) is dropped, and a sender that continues is banned', (_, bytes) => {
-  const graph = new UdpTestCluster({ limits: { offencesMax: 3 } });
+  const graph = new TestCluster({ limits: { offencesMax: 3 } });
   const neighbor = graph.simulator.listen(addressAt(5010));
-  const peer = graph.start(5000, [5010, 5020]);
-  graph.start(5020, [5000]);
+  const peer = graph.startOnGraph(5000, [5010, 5020]);
+  graph.startOnGraph(5020, [5000]);
   graph.simulator.run({ forMs: 1_000 });
   for (let n = 0; n < 4; n += 1) neighbor.sendDatagram(addressAt(5000), bytes);
   graph.simulator.run({ forMs: 10 });
@@ -117,7 +122,7 @@ test.each([
 describe('a spammer', () => {
   /** 5020 types a hundred lines per second, and all others one now and then. */
   function spamCount() {
-    const graph = new UdpTestCluster().startAll();
+    const graph = new TestCluster().startGraph();
     const honest: string[] = [];
     const begunMs = graph.simulator.nowMs;
     for (let tenth = 0; tenth < 300; tenth += 1) {
@@ -155,7 +160,7 @@ describe('a spammer', () => {
   test('cannot return before its ban ends, and can send afterwards', () => {
     const { graph } = spamCount();
     graph.peerAt(5020).kill('ended');
-    graph.start(5020, sixNodeGraph[5020] ?? []);
+    graph.startOnGraph(5020, sixNodeGraph[5020] ?? []);
     graph.simulator.run({ forMs: 10_000 });
     graph.type(5020, 'me again');
     graph.simulator.run({ forMs: 1_000 });

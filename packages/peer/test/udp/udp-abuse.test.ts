@@ -4,9 +4,14 @@ import { LIMITS } from '@hearsay/common/limits';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { GossipRateLimits } from '@hearsay/peer/gossip/gossip-rate-limits';
 import type { RawClient } from '@hearsay/simulator/network/raw-client';
-import { addressAt, idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { lastRecordOf, recordsOf } from '@hearsay/simulator/testing/test-cluster';
-import { sixNodeGraph, UdpTestCluster } from '@hearsay/simulator/testing/udp-test-cluster';
+import {
+  addressAt,
+  idAt,
+  lastRecordOf,
+  recordsOf,
+  sixNodeGraph,
+  TestCluster,
+} from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { acceptingPeer } from '../helpers/scripted-nodes.js';
 
@@ -16,7 +21,7 @@ const key = '0123456789abcdef';
  * A living neighbor that connects from an IP under a given name, and offers all extensions of a
  * peer.
  */
-function connectAs(graph: UdpTestCluster, port: number, id: string, fromIp: string) {
+function connectAs(graph: TestCluster, port: number, id: string, fromIp: string) {
   const received: string[] = [];
   const answer = acceptingPeer(id);
   const client: RawClient = graph.simulator.connect(addressAt(port), {
@@ -38,8 +43,8 @@ function connectAs(graph: UdpTestCluster, port: number, id: string, fromIp: stri
 
 describe('a name that belongs to another peer', () => {
   test('does not turn the datagrams of a peer against the other', () => {
-    const graph = new UdpTestCluster();
-    graph.start(5000, []);
+    const graph = new TestCluster();
+    graph.startOnGraph(5000, []);
     let hits = 0;
     graph.simulator.listen({ ip: '127.0.0.9', port: 53 }, { onDatagram: () => (hits += 1) });
     const { received } = connectAs(graph, 5000, '127.0.0.9:53', '127.0.0.8');
@@ -53,8 +58,8 @@ describe('a name that belongs to another peer', () => {
   });
 
   test('is not harmed by messages that others send in it', () => {
-    const graph = new UdpTestCluster({ limits: { offencesMax: 1 } });
-    const peer = graph.start(5000, []);
+    const graph = new TestCluster({ limits: { offencesMax: 1 } });
+    const peer = graph.startOnGraph(5000, []);
     const { client } = connectAs(graph, 5000, idAt(5010), '127.0.0.8');
     const [, given = ''] = /datagrams\/(\w+)/.exec(client.received) ?? [];
     for (let n = 0; n < 3; n += 1) {
@@ -62,7 +67,7 @@ describe('a name that belongs to another peer', () => {
     }
     graph.simulator.run({ forMs: 100 });
     expect(recordsOf(peer, 'shut-out')).toHaveLength(1);
-    graph.start(5010, [5000]);
+    graph.startOnGraph(5010, [5000]);
     graph.simulator.run({ forMs: 10_000 });
     expect(lastRecordOf(peer, 'peer-status')?.neighbors).toEqual([idAt(5010)]);
   });
@@ -87,8 +92,8 @@ describe('typedMessagesMax: whatever authors a neighbor names, so many messages 
 
 describe('diffusion', () => {
   test('is not undone by repair: a neighbor does not find messages that are still delayed for it', () => {
-    const graph = new UdpTestCluster({ peer: { diffusionMs: 60_000 } });
-    const peer = graph.start(5000, []);
+    const graph = new TestCluster({ peer: { diffusionMs: 60_000 } });
+    const peer = graph.startOnGraph(5000, []);
     const { client, received } = connectAs(graph, 5000, '127.0.0.8:5001', '127.0.0.8');
     graph.type(5000, 'secret');
     graph.simulator.run({ forMs: 10 });
@@ -110,7 +115,7 @@ describe('diffusion', () => {
 
   test('does not name the author of forwarded messages either, or its own would be recognized', () => {
     const seals: string[] = [];
-    const hiding = new UdpTestCluster({ peer: { diffusionMs: 10 } }).startAll();
+    const hiding = new TestCluster({ peer: { diffusionMs: 10 } }).startGraph();
     hiding.simulator.tapDatagrams((_from, _to, bytes) => {
       seals.push(/\n[0-9a-f]{16}:(.*)$/.exec(Buffer.from(bytes).toString())?.[1] ?? '-');
     });
@@ -121,7 +126,7 @@ describe('diffusion', () => {
   });
 
   test('keeps nothing for a former neighbor', () => {
-    const graph = new UdpTestCluster({ peer: { diffusionMs: 20_000 } }).startAll();
+    const graph = new TestCluster({ peer: { diffusionMs: 20_000 } }).startGraph();
     graph.type(5000, 'hello');
     graph.peerAt(5020).kill('ended');
     graph.simulator.run({ forMs: 8_000 });
@@ -135,9 +140,9 @@ describe('diffusion', () => {
 });
 
 test('a message that a neighbor refuses is not sent to it again and again', () => {
-  const graph = new UdpTestCluster({ latencyMs: 1 });
-  graph.start(5000, [5010]);
-  const peer = graph.start(5010, [5000]);
+  const graph = new TestCluster({ latencyMs: 1 });
+  graph.startOnGraph(5000, [5010]);
+  const peer = graph.startOnGraph(5010, [5000]);
   graph.simulator.run({ forMs: 3_000 });
   // With a line end, so that it can only be sent by datagram; and with a clock an hour ahead.
   peer.clock.jump(3_600_000);
@@ -154,7 +159,7 @@ test('a message that a neighbor refuses is not sent to it again and again', () =
 });
 
 test('the sender of the same text several times within a second is told when it is too often', () => {
-  const graph = new UdpTestCluster().startAll();
+  const graph = new TestCluster().startGraph();
   for (let n = 0; n < 70; n += 1) graph.type(5000, 'again');
   graph.simulator.run({ forMs: 1_000 });
   expect(graph.peerAt(5000).printed).toEqual(
@@ -164,7 +169,7 @@ test('the sender of the same text several times within a second is told when it 
 });
 
 test('a node that sends a thousand unavailable addresses does not keep others from being found', () => {
-  const graph = new UdpTestCluster({ limits: { namedPeersMax: 20 } });
+  const graph = new TestCluster({ limits: { namedPeersMax: 20 } });
   const attacker = Array.from({ length: 20 }, (_, n) => `127.0.0.7:${7_000 + n}`).join(',');
   let calls = 0;
   graph.simulator.listen(addressAt(5001), {
@@ -174,8 +179,8 @@ test('a node that sends a thousand unavailable addresses does not keep others fr
         client.send(`${attacker.replaceAll(':7', `:${calls}7`)},127.0.0.1:5060\n`);
     },
   });
-  graph.startAll(sixNodeGraph);
-  graph.start(5060, [], [5001, 5000]);
+  graph.startGraph(sixNodeGraph);
+  graph.startOnGraph(5060, [], [5001, 5000]);
   graph.simulator.run({ forMs: 300_000 });
   expect(lastRecordOf(graph.peerAt(5060), 'peer-status')?.neighbors.length).toBeGreaterThanOrEqual(
     4,

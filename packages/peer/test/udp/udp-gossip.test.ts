@@ -1,7 +1,11 @@
 import { LIMITS } from '@hearsay/common/limits';
-import { idAt } from '@hearsay/simulator/testing/peer-cluster';
-import { lastRecordOf, recordsOf } from '@hearsay/simulator/testing/test-cluster';
-import { sixNodeGraph, UdpTestCluster } from '@hearsay/simulator/testing/udp-test-cluster';
+import {
+  idAt,
+  lastRecordOf,
+  recordsOf,
+  sixNodeGraph,
+  TestCluster,
+} from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 
 const ports = Object.keys(sixNodeGraph).map(Number);
@@ -9,7 +13,7 @@ const portsExcept = (...some: number[]) => ports.filter((port) => !some.includes
 
 describe('the six nodes', () => {
   test.each(ports)('a line typed at %d reaches all others once, complete', (port) => {
-    const graph = new UdpTestCluster().startAll();
+    const graph = new TestCluster().startGraph();
     graph.type(port, 'hello there');
     graph.simulator.run({ forMs: 1_000 });
     expect(graph.portsReached('hello there')).toEqual(portsExcept(port));
@@ -26,7 +30,7 @@ describe('the six nodes', () => {
   test.each([5000, 5020, 5030, 5040, 5050])(
     'without %d, which is not critical, all others are still reached',
     (missing) => {
-      const graph = new UdpTestCluster().startAll(sixNodeGraph, [missing]);
+      const graph = new TestCluster().startGraph(sixNodeGraph, [missing]);
       const [first = 0, ...others] = portsExcept(missing);
       graph.type(first, 'hello');
       graph.simulator.run({ forMs: 1_000 });
@@ -37,7 +41,7 @@ describe('the six nodes', () => {
   );
 
   test('without 5010, nodes 5030 and 5040 are cut off, and their logs say so', () => {
-    const graph = new UdpTestCluster().startAll();
+    const graph = new TestCluster().startGraph();
     graph.peerAt(5010).kill('ended');
     graph.simulator.run({ forMs: 6_000 });
     graph.type(5000, 'hello');
@@ -60,10 +64,10 @@ describe('the six nodes', () => {
   });
 
   test('a node that returns is found again, also after a long time', () => {
-    const graph = new UdpTestCluster().startAll();
+    const graph = new TestCluster().startGraph();
     graph.peerAt(5010).kill('ended');
     graph.simulator.run({ forMs: 2 * 3_600_000 });
-    graph.start(5010, sixNodeGraph[5010] ?? []);
+    graph.startOnGraph(5010, sixNodeGraph[5010] ?? []);
     graph.simulator.run({ forMs: 40_000 });
     graph.type(5030, 'there you are');
     graph.simulator.run({ forMs: 1_000 });
@@ -72,7 +76,7 @@ describe('the six nodes', () => {
 });
 
 test('a node that leaves does not count as cut off', () => {
-  const graph = new UdpTestCluster().startAll();
+  const graph = new TestCluster().startGraph();
   graph.type(5030, '/leave');
   graph.simulator.run({ forMs: 1_000 });
   expect(recordsOf(graph.peerAt(5030), 'left')).toHaveLength(1);
@@ -80,7 +84,7 @@ test('a node that leaves does not count as cut off', () => {
 });
 
 test('all nodes keep their configured neighbors', () => {
-  const graph = new UdpTestCluster().startAll();
+  const graph = new TestCluster().startGraph();
   graph.simulator.run({ forMs: 60_000 });
   for (const port of ports) {
     const { neighbors = [] } = lastRecordOf(graph.peerAt(port), 'peer-status') ?? {};
@@ -89,7 +93,7 @@ test('all nodes keep their configured neighbors', () => {
 });
 
 test('a node with another time zone is told why its messages are refused', () => {
-  const graph = new UdpTestCluster().startAll();
+  const graph = new TestCluster().startGraph();
   // Like a node in another time zone: its times differ by whole hours.
   graph.peerAt(5030).clock.jump(-7_200_000);
   graph.type(5030, 'konnichiwa');
@@ -100,7 +104,7 @@ test('a node with another time zone is told why its messages are refused', () =>
 });
 
 test('the same text typed twice within a second makes two messages', () => {
-  const graph = new UdpTestCluster().startAll();
+  const graph = new TestCluster().startGraph();
   graph.type(5000, 'knock');
   graph.type(5000, 'knock');
   graph.simulator.run({ forMs: 1_000 });
@@ -108,10 +112,10 @@ test('the same text typed twice within a second makes two messages', () => {
 });
 
 test('the first message of a new peer is not lost, although its date is up to a second before it joined', () => {
-  const graph = new UdpTestCluster().startAll();
+  const graph = new TestCluster().startGraph();
   // Late enough not to have joined together with the others, and in the middle of a second.
   graph.simulator.run({ forMs: LIMITS.repairSettleMs + 500 });
-  const newcomer = graph.start(5060, [5000]);
+  const newcomer = graph.startOnGraph(5060, [5000]);
   graph.simulator.cut([newcomer], [graph.peerAt(5000)]);
   graph.type(5060, 'hello');
   graph.simulator.run({ forMs: 100 });
@@ -122,7 +126,7 @@ test('the first message of a new peer is not lost, although its date is up to a 
 });
 
 test('equal texts from two nodes within a second are two messages', () => {
-  const graph = new UdpTestCluster({ peer: { forwardsOnly: false, gossipCount: 1 } }).startAll();
+  const graph = new TestCluster({ peer: { forwardsOnly: false, gossipCount: 1 } }).startGraph();
   for (const port of ports) {
     const others = portsExcept(port).map((other) => `GOSSIP1 from ${idAt(other)}`);
     expect(graph.receivedAt(port).sort()).toEqual(others);
@@ -130,7 +134,7 @@ test('equal texts from two nodes within a second are two messages', () => {
 });
 
 test('a message that one node has never received uses each connection at most once in each direction', () => {
-  const graph = new UdpTestCluster().startAll();
+  const graph = new TestCluster().startGraph();
   const routes: string[] = [];
   graph.simulator.tapDatagrams((from, to, bytes) => {
     if (bytes.includes(0x20)) routes.push(`${from} ${to}`); // Without acknowledgements.
@@ -142,7 +146,7 @@ test('a message that one node has never received uses each connection at most on
 });
 
 test('without packet loss no message is sent twice or requested, however fast they follow each other', () => {
-  const graph = new UdpTestCluster({ latencyMs: [40, 60] }).startAll();
+  const graph = new TestCluster({ latencyMs: [40, 60] }).startGraph();
   let said = '';
   graph.simulator.tapStreams((_, bytes) => {
     said += Buffer.from(bytes).toString();
@@ -163,13 +167,13 @@ test('without packet loss no message is sent twice or requested, however fast th
 describe('over a bad network', () => {
   test('with a fifth of all packets lost, ten nodes in a row receive every message within 10 s', () => {
     const row = Array.from({ length: 10 }, (_, n) => 5_000 + n);
-    const graph = new UdpTestCluster({
+    const graph = new TestCluster({
       rng: 2,
       latencyMs: [1, 30],
       peer: { livenessIntervalMs: 13_000 },
     });
     for (const port of row) {
-      graph.start(
+      graph.startOnGraph(
         port,
         row.filter((other) => Math.abs(other - port) === 1),
       );
@@ -191,12 +195,12 @@ describe('over a bad network', () => {
     ],
     ['all of that happens', { loss: 0.2, duplication: 0.2, reordering: 0.3, lateMs: 90 }],
   ])('if %s, every message reaches every node once, within 10 s', (_, conditions) => {
-    const graph = new UdpTestCluster({
+    const graph = new TestCluster({
       rng: 5,
       latencyMs: [1, 30],
       peer: { livenessIntervalMs: 13_000 },
     });
-    graph.startAll();
+    graph.startGraph();
     Object.assign(graph.simulator.options, conditions);
     const texts = Array.from({ length: 200 }, (_text, n) => `message ${n}`);
     texts.forEach((text, n) => {

@@ -1,32 +1,34 @@
-/** Seeds and peers in one simulated network, for tests. */
+/** Real seeds and peers in one simulated network, for tests. Peers are named by their ports. */
 import { type Address, formatAddress, type NodeId, parseAddress } from '@hearsay/common/address';
-import type { Limits } from '@hearsay/common/limits';
-import { LIMITS } from '@hearsay/common/limits';
+import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
+import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
+import type { Signer } from '@hearsay/common/signatures';
 import type { PeerSettings } from '@hearsay/peer/context';
-import { createPeer } from '@hearsay/peer/create-peer';
+import { createPeer, type PeerOptions } from '@hearsay/peer/create-peer';
 import type { Peer } from '@hearsay/peer/peer';
 import { Seed, type SeedSettings } from '@hearsay/seed/seed';
-import type { Recorder, SimulatedProcess } from '../network/simulated-process.js';
+import { deterministicSigner } from '../cluster/deterministic-keys.js';
+import { InMemoryFileStore } from '../cluster/in-memory-file-store.js';
+import type { SimulatedProcess } from '../network/simulated-process.js';
 import { Simulator, type SimulatorOptions } from '../simulator.js';
+import { firstPort, sixNodeGraphFrom } from './six-node-graph.js';
 
-const fastPeerSettings: PeerSettings = {
-  gossipIntervalMs: 1_000,
-  gossipCount: 10,
-  livenessIntervalMs: 1_000,
-  strikesMax: 3,
-  neighborsMin: 4,
-  neighborsMax: 64,
-  statusIntervalMs: 1_000,
-};
+/** Short intervals, so that little virtual time has to pass. */
+const fastPeer = { gossipIntervalMs: 1_000, livenessIntervalMs: 1_000, statusIntervalMs: 1_000 };
+const fastSeed = { trustReports: false, probeIntervalMs: 60_000, statusIntervalMs: 1_000 };
+/** A peer without seeds sends only what a test types, and needs no more than one neighbor. */
+const seedlessPeer = { gossipCount: 0, forwardsOnly: true, neighborsMin: 1 };
 
-const fastSeedSettings: SeedSettings = {
-  trustReports: false,
-  probeIntervalMs: 60_000,
-  statusIntervalMs: 1_000,
-};
+/** The graph of the classic UDP program, as neighbors by port. */
+export const sixNodeGraph: Readonly<Record<number, readonly number[]>> = Object.fromEntries(
+  sixNodeGraphFrom(firstPort),
+);
+
+export const addressAt = (port: number): Address => ({ ip: '127.0.0.1', port });
+export const idAt = (port: number): NodeId => formatAddress(addressAt(port));
 
 /** Parses an address; tests write addresses as text. */
 export function toAddress(text: string): Address {
@@ -35,76 +37,150 @@ export function toAddress(text: string): Address {
   return address.value;
 }
 
+/** The same name always gives the same key. */
+export function testSigner(name: string): Signer {
+  return deterministicSigner(1, name);
+}
+
 export interface TestClusterOptions extends SimulatorOptions {
   readonly seeds?: number;
   readonly peer?: Partial<PeerSettings>;
   readonly seed?: Partial<SeedSettings>;
   readonly limits?: Partial<Limits>;
-  /** Receives all records, which the processes then do not keep. */
-  readonly recorder?: Recorder;
+  /** For peers without seeds. The default is `udp` on a graph, and `tcp` otherwise. */
+  readonly transport?: 'tcp' | 'tls' | 'udp';
+  /** The IP of the peer with this port; 127.0.0.1 by default. */
+  readonly ipOf?: (port: number) => string;
 }
+
+type PeerParts = Omit<PeerOptions, 'runtime' | 'random' | 'self' | 'isQuiet' | 'limits'>;
 
 export class TestCluster {
   readonly simulator: Simulator;
   readonly seedAddresses: readonly Address[];
   readonly seeds = new Map<NodeId, SimulatedProcess<Seed>>();
   readonly peers = new Map<NodeId, SimulatedProcess<Peer>>();
+  /** The shared folder of each port. It outlives the process. */
+  readonly stores = new Map<number, InMemoryFileStore>();
+  /** What the last peer with each key has stored. */
+  private readonly peerStores = new Map<string, InMemoryPeerStore>();
+  private readonly limits: Limits;
   private nextPort = 6_001;
-  private readonly rng: number;
+  private filePeerCount = 0;
 
-  constructor(private readonly options: TestClusterOptions = {}) {
-    this.rng = options.rng ?? 1;
+  constructor(protected readonly options: TestClusterOptions = {}) {
     this.simulator = new Simulator(options);
-    const count = options.seeds ?? 3;
-    this.seedAddresses = Array.from({ length: count }, (_, n) =>
-      toAddress(`127.0.0.1:${5_001 + n}`),
-    );
+    this.limits = { ...LIMITS, ...options.limits };
+    this.seedAddresses = Array.from({ length: options.seeds ?? 3 }, (_, n) => addressAt(5_001 + n));
   }
+
+  // Networks with seeds
 
   startSeeds(): this {
     for (const address of this.seedAddresses) this.startSeed(address);
     return this;
   }
 
-  startSeed(self: Address, settings: Partial<SeedSettings> = {}): SimulatedProcess<Seed> {
-    const instance = this.simulator.spawn(
-      self,
-      (runtime) =>
-        new Seed({
-          runtime,
-          random: new Random(this.rng + self.port),
-          self,
-          seeds: this.seedAddresses,
-          settings: { ...fastSeedSettings, ...this.options.seed, ...settings },
-          limits: { ...LIMITS, ...this.options.limits },
-        }),
-      'seed',
-      this.options.recorder,
-    );
+  startSeed(self: Address, own: Partial<SeedSettings> = {}): SimulatedProcess<Seed> {
+    const { seedAddresses: seeds, limits } = this;
+    const settings = { ...fastSeed, ...this.options.seed, ...own };
+    const make = (runtime: Runtime) =>
+      new Seed({ runtime, random: this.randomOf(self), self, seeds, settings, limits });
+    const instance = this.simulator.spawn(self, make, 'seed');
     this.seeds.set(formatAddress(self), instance);
     return instance;
   }
 
-  startPeer(settings: Partial<PeerSettings> = {}, text?: string): SimulatedProcess<Peer> {
-    const self = toAddress(text ?? `127.0.0.1:${this.nextPort}`);
-    if (text === undefined) this.nextPort += 1;
-    const make = (runtime: Runtime) =>
-      createPeer({
-        runtime,
-        random: new Random(this.rng + self.port),
-        self,
-        seeds: this.seedAddresses,
-        isQuiet: true,
-        settings: { ...fastPeerSettings, ...this.options.peer, ...settings },
-        limits: { ...LIMITS, ...this.options.limits },
-      });
-    const instance = this.simulator.spawn(self, make, 'peer', this.options.recorder);
-    this.peers.set(formatAddress(self), instance);
-    return instance;
+  /** Starts a peer that registers with the seeds, at this address or at the next port. */
+  startPeer(own: Partial<PeerSettings> = {}, text?: string): SimulatedProcess<Peer> {
+    const self = text === undefined ? this.addressOf(this.nextPort++) : toAddress(text);
+    const settings = { ...this.options.peer, ...own };
+    return this.spawn(self, { seeds: this.seedAddresses, settings });
   }
 
   startPeers(count: number, settings: Partial<PeerSettings> = {}): SimulatedProcess<Peer>[] {
     return Array.from({ length: count }, () => this.startPeer(settings));
+  }
+
+  // Networks without seeds
+
+  startWithoutSeeds(port: number, parts: PeerParts): SimulatedProcess<Peer> {
+    const settings = { ...seedlessPeer, ...parts.settings, ...this.options.peer };
+    return this.spawn(this.addressOf(port), { ...parts, settings });
+  }
+
+  /** Starts a peer that knows these members, with the peer store of the last peer with its key. */
+  startInMesh(port: number, members: readonly number[] = [], key = `key of ${port}`) {
+    const previousStore = this.peerStores.get(key) ?? new InMemoryPeerStore(this.limits);
+    const peerStore = previousStore.forNextRun(this.simulator.wallMs);
+    this.peerStores.set(key, peerStore);
+    return this.startWithoutSeeds(port, {
+      overlay: 'mesh',
+      connect: members.map(addressAt),
+      alpha: 0,
+      signer: this.options.transport === 'tls' ? testSigner(key) : undefined,
+      peerStore,
+      settings: { logsPings: true, refusesClassic: true },
+    });
+  }
+
+  /** Starts a peer with these neighbors, or with members through which it finds some. */
+  startOnGraph(port: number, neighbors: readonly number[], members: readonly number[] = []) {
+    const neighborsMin = members.length > 0 ? 4 : Math.max(1, neighbors.length);
+    return this.startWithoutSeeds(port, {
+      neighbors: neighbors.map(addressAt),
+      connect: members.map(addressAt),
+      transport: this.options.transport ?? 'udp',
+      udp: { secret: `secret of ${port}`, name: idAt(port), utcOffsetMsAt: () => 3_600_000 },
+      settings: { neighborsMin, limitsAuthors: true, refusesClassic: true },
+    });
+  }
+
+  /** Starts all nodes of a graph except `without`, and lets them connect. */
+  startGraph(graph = sixNodeGraph, without: readonly number[] = []): this {
+    for (const [port, neighbors] of Object.entries(graph)) {
+      if (!without.includes(Number(port))) this.startOnGraph(Number(port), neighbors);
+    }
+    this.simulator.run({ forMs: 3_000 });
+    return this;
+  }
+
+  /** Starts a peer that shares files and knows only these peers. Returns its folder. */
+  startSharing(port: number, known: readonly number[] = []): InMemoryFileStore {
+    const store = this.stores.get(port) ?? new InMemoryFileStore();
+    this.stores.set(port, store);
+    const namedPeers = known.map((one) => this.addressOf(one));
+    this.filePeerCount += 1;
+    const secret = `secret ${this.filePeerCount}`;
+    const files = { store, downloadTarget: store, port, namedPeers, secret };
+    this.startWithoutSeeds(port, { files });
+    return store;
+  }
+
+  // Driving and reading the network
+
+  addressOf(port: number): Address {
+    return { ip: this.options.ipOf?.(port) ?? '127.0.0.1', port };
+  }
+
+  idOf(port: number): NodeId {
+    return formatAddress(this.addressOf(port));
+  }
+
+  /** The ports of all peers that were started. */
+  get ports(): number[] {
+    return [...this.peers.values()].map(({ address }) => address.port);
+  }
+
+  peerAt(port: number): SimulatedProcess<Peer> {
+    const peer = this.peers.get(this.idOf(port));
+    if (peer === undefined) throw new Error(`no peer was started at ${port}`);
+    return peer;
+  }
+
+  /** Enters a line at a peer's terminal. */
+  type(port: number, text: string): void {
+    this.peerAt(port).type(text);
   }
 
   /** Advances the time until the condition holds; throws if it does not within the limit. */
@@ -112,6 +188,43 @@ export class TestCluster {
     if (!this.simulator.runUntil(condition, { withinMs })) {
       throw new Error(`not within ${withinMs} ms: ${description}`);
     }
+  }
+
+  /** The texts of the received gossip, in order. */
+  receivedAt(port: number): string[] {
+    return recordsOf(this.peerAt(port), 'gossip-received').map(({ text = '' }) => text);
+  }
+
+  /** The ports of all peers that have received a text. */
+  portsReached(text: string): number[] {
+    return this.ports.filter((port) => this.receivedAt(port).includes(text));
+  }
+
+  /** The neighbors in the last status of a peer, sorted. */
+  neighborsOf(port: number): NodeId[] {
+    return [...(lastRecordOf(this.peerAt(port), 'peer-status')?.neighbors ?? [])].sort();
+  }
+
+  /** Whether each of these peers has all others as neighbors, and no more. */
+  isComplete(ports: readonly number[]): boolean {
+    return ports.every((port) => {
+      const others = ports.filter((other) => other !== port).map(idAt);
+      return this.neighborsOf(port).join() === others.sort().join();
+    });
+  }
+
+  private spawn(self: Address, parts: PeerParts): SimulatedProcess<Peer> {
+    const { limits } = this;
+    const [random, settings] = [this.randomOf(self), { ...fastPeer, ...parts.settings }];
+    const make = (runtime: Runtime) =>
+      createPeer({ ...parts, runtime, random, self, isQuiet: true, settings, limits });
+    const instance = this.simulator.spawn(self, make, 'peer', undefined, parts.signer?.fingerprint);
+    this.peers.set(formatAddress(self), instance);
+    return instance;
+  }
+
+  private randomOf({ port }: Address): Random {
+    return new Random((this.options.rng ?? 1) + port);
   }
 }
 

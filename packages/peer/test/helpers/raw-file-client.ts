@@ -1,5 +1,5 @@
-/** Peers that share files in one simulated network, for tests. */
-import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
+/** File contents, and a scripted program that asks peers for files. */
+import { type Address, formatAddress } from '@hearsay/common/address';
 import {
   decodeFileMessage,
   encodeFileMessage,
@@ -7,9 +7,8 @@ import {
   type FileReply,
 } from '@hearsay/common/protocol/file-message';
 import { Random } from '@hearsay/common/random';
-import { InMemoryFileStore } from '../cluster/in-memory-file-store.js';
-import type { RawServer } from '../network/raw-client.js';
-import { PeerCluster, type PeerClusterOptions } from './peer-cluster.js';
+import type { RawServer } from '@hearsay/simulator/network/raw-client';
+import type { TestCluster } from '@hearsay/simulator/testing/test-cluster';
 
 /** Random bytes that depend on the random seed only. */
 export function testContent(length: number, rng = 1): Uint8Array {
@@ -25,7 +24,7 @@ export class RawFileClient {
 
   /** @param answer the reply to each received message; none by default. */
   constructor(
-    private readonly cluster: FileTestCluster,
+    private readonly cluster: TestCluster,
     readonly address: Address,
     answer: (message: FileMessage, from: Address) => FileMessage | undefined = () => undefined,
   ) {
@@ -53,39 +52,5 @@ export class RawFileClient {
     return this.received.filter(
       (message): message is FileReply => 'replyto' in message && message.replyto === msgid,
     );
-  }
-}
-
-export interface FileTestClusterOptions extends PeerClusterOptions {
-  /** The IP of a port's node; 127.0.0.1 by default. */
-  readonly ipOf?: (port: number) => string;
-}
-
-export class FileTestCluster extends PeerCluster<FileTestClusterOptions> {
-  readonly stores = new Map<number, InMemoryFileStore>();
-  private started = 0;
-
-  addressOf(port: number): Address {
-    return { ip: this.options.ipOf?.(port) ?? '127.0.0.1', port };
-  }
-
-  idOf(port: number): NodeId {
-    return formatAddress(this.addressOf(port));
-  }
-
-  /** Starts a peer that knows only the peers at the given ports, by datagram. */
-  start(port: number, namedPeers: readonly number[] = []): InMemoryFileStore {
-    const store = this.stores.get(port) ?? new InMemoryFileStore();
-    this.stores.set(port, store);
-    this.started += 1;
-    const files = {
-      store,
-      downloadTarget: store,
-      port,
-      namedPeers: namedPeers.map((one) => this.addressOf(one)),
-      secret: `secret ${this.started}`,
-    };
-    this.spawn(this.addressOf(port), { files });
-    return store;
   }
 }

@@ -79,7 +79,7 @@ export default defineConfig({
         test: {
           name: 'tidy',
           testTimeout: 30_000,
-          include: ['test/{tidy,documents,documents-*}.test.ts'],
+          include: ['test/{tidy,pure-core,documents,documents-*}.test.ts'],
         },
       },
       {

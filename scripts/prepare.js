@@ -54,7 +54,8 @@ if (!isInstalled(root)) {
 }
 if (!isBuilt(root)) {
   process.stderr.write('prepare: building (npm run build)\n');
-  const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
+  // TypeScript 7 compiles six times as fast. Version 6 is installed for tools that need its API.
+  const compiler = join(root, 'node_modules', 'typescript-native', 'bin', 'tsc');
   await run(process.execPath, [compiler, '-b'], 'the errors above must be mended first');
 }
 if (!isBundled(root)) {

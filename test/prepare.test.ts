@@ -64,8 +64,8 @@ beforeEach(() => {
   write('package-lock.json', lock('1.0.0'));
   write('packages/a/tsconfig.json', '{}');
   write('packages/a/src/a.ts', '');
-  write('node_modules/typescript/bin/tsc', compiler);
-  write('node_modules/typescript/package.json', '{"type":"module"}');
+  write('node_modules/typescript-native/bin/tsc', compiler);
+  write('node_modules/typescript-native/package.json', '{"type":"module"}');
   write('packages/a/dist/.tsbuildinfo', '');
   installed('1.0.0');
   write('scripts/bundle.js', bundler);
@@ -157,7 +157,7 @@ test('cmd on Windows understands every command of package.json, with exec.cmd fo
 
 test('reports a failed build in one line, with exit code 2', () => {
   rmSync(join(project, 'packages/a/dist'), { recursive: true });
-  write('node_modules/typescript/bin/tsc', 'console.log("error TS1"); process.exit(1);');
+  write('node_modules/typescript-native/bin/tsc', 'console.log("error TS1"); process.exit(1);');
   const { status, stderr } = prepare();
   expect(status).toBe(2);
   expect(stderr).toMatch(/error TS1\nprepare: .* failed: .*\n$/);

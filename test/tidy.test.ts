@@ -37,15 +37,6 @@ const files: SourceFile[] = filesBelow(root)
 const code = files.filter(({ path }) => /\.(ts|js|mjs|cjs)$/.test(path));
 const sources = code.filter(({ path }) => /^packages\/[^/]+\/src\//.test(path));
 
-/** The pure core: it reaches clocks, random numbers and sockets only through its Runtime. */
-const core = sources.filter(
-  ({ path }) =>
-    /^packages\/(common|seed|peer|simulator)\/src\//.test(path) &&
-    !/\/(seed|peer)\/src\/((main|options|setup)\.ts|commands\/|cli\/)|simulator\/src\/(threads|fuzz)\//.test(
-      path,
-    ),
-);
-
 /** The lines that match, as `path:line: text`; comments are left out. */
 function findings(among: readonly SourceFile[], pattern: RegExp): string[] {
   return among.flatMap(({ path, text }) =>
@@ -64,27 +55,9 @@ function withoutComments(text: string): string {
     .replace(/(^|[\s;,{(])\/\/.*$/gm, '$1');
 }
 
-test('there are sources to look at', () => {
-  expect(core.length).toBeGreaterThan(20);
-});
-
-test.each([
-  ['a clock', /\b(Date\.now|performance\.now|new Date\(\)|process\.hrtime)/],
-  ['chance', /\bMath\.random|\brandom(UUID|Bytes|Int)\b|\bgetRandomValues\b/],
-  ['a timer', /\b(setTimeout|setInterval|setImmediate|queueMicrotask|nextTick)\b/],
-  ['the process', /(?<![.-])\bprocess\.\w/],
-  ['a part of Node that acts on the world', /['"]node:(?!(crypto|buffer)['"])/],
-  ['the package that does', /['"]@hearsay\/runtime\//],
-])('the pure core does not use %s: it is given what it needs (Runtime, Random)', (_, pattern) => {
-  expect(findings(core, pattern)).toEqual([]);
-});
-
-test('only the lab imports the page, and the page makes no markup from text', () => {
-  const others = sources.filter(
-    ({ path }) => !/^packages\/(lab|grader|cluster|bench)\//.test(path),
-  );
-  expect(findings(others, /['"]@hearsay\/web\//)).toEqual([]);
+test('the page makes no markup from text', () => {
   const page = sources.filter(({ path }) => path.startsWith('packages/web/'));
+  expect(page.length).toBeGreaterThan(10);
   expect(findings(page, /\b(innerHTML|outerHTML|insertAdjacentHTML)\b/)).toEqual([]);
 });
 

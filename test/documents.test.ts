@@ -62,7 +62,11 @@ test('npm run check does the steps of .ci/run, but for those of a fresh clone', 
 
 test("PROTOCOL.md's table of events is RECORDS: each event, its fields in order, its meaning", () => {
   const [table] = protocol.tablesBelow('The log');
-  const events = Object.entries(RECORDS).map(([event, { meaning }]) => {
+  const source = readFileSync(join(root, 'packages/common/src/log/records.ts'), 'utf8');
+  const events = Object.keys(RECORDS).map((event) => {
+    const before = source.slice(0, source.search(new RegExp(`^  '?${event}'?: `, 'm')));
+    const comment = before.slice(before.lastIndexOf('/**'));
+    const meaning = comment.replaceAll(/\s*(\/\*\*|\*\/|\*)\s*/g, ' ').trim();
     if (!isEventName(event)) throw new Error(event);
     const fields = fieldsOf(event).map(([n, kind]) => `\`${n}${kind.endsWith('?') ? '?' : ''}\``);
     return [`\`${event}\``, fields.join(' '), meaning];

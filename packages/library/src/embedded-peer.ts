@@ -1,6 +1,8 @@
 /** The {@link Peer} that `createPeer` returns. */
+
 import { LIMITS } from '@hearsay/common/limits';
-import type { LogRecord } from '@hearsay/common/log/records';
+import type { LogRecord, RecordOf } from '@hearsay/common/log/records';
+import type { NeighborLoss } from '@hearsay/common/reasons';
 import { success } from '@hearsay/common/result';
 import type { Agent, AgentEvent } from '@hearsay/peer/agent/agent';
 import { isLive } from '@hearsay/peer/agent/member-list';
@@ -223,7 +225,7 @@ export class EmbeddedPeer extends ListenedEmitter<PeerEvents> implements Peer {
       case 'neighbor':
         return this.#neighborAdded(record.neighbor);
       case 'gossip-refused':
-        return this.#messageRefused(record.from, record.reason);
+        return this.#messageRefused(record);
       case 'content-missed':
         return lifecycle.warnRarely(
           'missed',
@@ -233,7 +235,7 @@ export class EmbeddedPeer extends ListenedEmitter<PeerEvents> implements Peer {
       case 'neighbor-lost':
         return this.#neighborLost(
           record.neighbor,
-          record.reason.replace('refused: leaving', 'left'),
+          record.reason === 'refused: leaving' ? 'left' : record.reason,
         );
       case 'majority-lacking':
         return lifecycle.warn(
@@ -253,8 +255,8 @@ export class EmbeddedPeer extends ListenedEmitter<PeerEvents> implements Peer {
     }
   }
 
-  #messageRefused(from: string, reason: string): void {
-    const fix = reason.startsWith('too many') ? ': publish less, or lower `publishRate`' : '';
+  #messageRefused({ from, reason }: RecordOf<'gossip-refused'>): void {
+    const fix = reason === 'too many new messages' ? ': publish less, or lower `publishRate`' : '';
     const line = `messages from ${from} are refused and may be lost (${reason})${fix}`;
     this.#lifecycle.warnRarely('refused', line);
   }
@@ -266,7 +268,7 @@ export class EmbeddedPeer extends ListenedEmitter<PeerEvents> implements Peer {
     });
   }
 
-  #neighborLost(address: string, reason: string): void {
+  #neighborLost(address: string, reason: NeighborLoss | 'left'): void {
     this.#lifecycle.notify(() => this.emit('neighbor-lost', { address, reason }));
     if (reason === 'dead') this.#lifecycle.notify(() => this.emit('peer-dead', { address }));
   }

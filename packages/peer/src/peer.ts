@@ -21,6 +21,7 @@ import { decode } from '@hearsay/common/protocol/codec';
 import { isFileMessage } from '@hearsay/common/protocol/file-message';
 import type { Message } from '@hearsay/common/protocol/message';
 import type { Random } from '@hearsay/common/random';
+import type { KeyRefusal } from '@hearsay/common/reasons';
 import { AgentExtension, type AgentOptions } from './agent/agent-extension.js';
 import { type ConsoleOptions, PeerConsole } from './console/peer-console.js';
 import type { PeerContext, PeerSettings } from './context.js';
@@ -199,7 +200,7 @@ export class Peer extends BaseNode {
     this.runtime.exit();
   }
 
-  protected override identityMismatch({ from, fingerprint }: Connection): string | undefined {
+  protected override identityMismatch({ from, fingerprint }: Connection): KeyRefusal | undefined {
     return this.context.knownKeys.acceptDialed(from, fingerprint);
   }
 

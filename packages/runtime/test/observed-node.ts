@@ -5,14 +5,8 @@
 import { connect, type Server, type Socket } from 'node:net';
 import type { Address } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
-import type {
-  ConnectionId,
-  ConnectionInfo,
-  DialFailure,
-  HandshakeFailure,
-  Node,
-  Runtime,
-} from '@hearsay/common/node/runtime';
+import type { ConnectionId, ConnectionInfo, Node, Runtime } from '@hearsay/common/node/runtime';
+import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
 import { expect, onTestFinished, vi } from 'vitest';
 import type { DatagramPort } from '../src/sockets/listen.js';
 import {

@@ -8,10 +8,12 @@
  * With TLS, a peer is identified by the key that answers at its address. A registration with
  * another key is rejected, and the address is probed at once, because the peer may have a new key.
  */
+
 import { type Address, formatAddress, formatIp } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
+import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import { type Accusation, matchesKey, PeerList, type RegisteredPeer } from './peer-list.js';
 import { BulkProbes, type ProbeOutcome, Prober } from './prober.js';
@@ -108,7 +110,7 @@ export class Membership {
     this.events.reportAccepted(firsthand.report);
   }
 
-  rejectReport(peer: string, reason: string, { reporter, from }: Accusation): void {
+  rejectReport(peer: string, reason: ReportRefusal, { reporter, from }: Accusation): void {
     this.refusals += 1;
     this.context.log.writeRequired({ event: 'report-refused', peer, reason, reporter, from });
   }
@@ -260,7 +262,7 @@ export class Membership {
     this.events.listed(peer);
   }
 
-  protected remove(peer: RegisteredPeer, reason: string, reporter?: string): void {
+  protected remove(peer: RegisteredPeer, reason: RemovalReason, reporter?: string): void {
     peer.probeTimer.clear();
     this.prober.cancel(peer);
     this.list.delete(peer);

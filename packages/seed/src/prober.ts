@@ -10,6 +10,7 @@ import { OneShotRequest, type OneShotRequestOutcome } from '@hearsay/common/node
 import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
+import type { ReportRefusal } from '@hearsay/common/reasons';
 import type { Accusation, RegisteredPeer } from './peer-list.js';
 
 /** `unknown`: the seed had no resources for the probe. */
@@ -189,7 +190,11 @@ export class BulkProbes {
 
   constructor(
     private readonly context: NodeContext,
-    private readonly rejectReport: (ip: string, reason: string, accusation: Accusation) => void,
+    private readonly rejectReport: (
+      ip: string,
+      reason: ReportRefusal,
+      accusation: Accusation,
+    ) => void,
   ) {}
 
   /** False if the peers at that IP were probed just now. */

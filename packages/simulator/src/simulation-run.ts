@@ -6,10 +6,12 @@
  * network must recover. Then neighbors repair missed messages and fetches finish. At last some
  * peers send a message that must reach every peer.
  */
+
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { isFileMessage } from '@hearsay/common/protocol/file-message';
 import { Random } from '@hearsay/common/random';
+import { isFoundDead } from '@hearsay/common/reasons';
 import { isRunning, type Member } from './cluster/cluster-member.js';
 import { SimulatedCluster } from './cluster/simulated-cluster.js';
 import { sample } from './distribution.js';
@@ -353,7 +355,7 @@ export class SimulationRun {
     // A peer that leaves reports itself.
     if (member === undefined || reporter === peer) return;
     if (!isRunning(member)) this.detectionTimesMs.add(this.nowMs - member.changedAtMs);
-    else if (reason === 'reported' || reason === 'silent') this.falseRemovals += 1;
+    else if (isFoundDead(reason)) this.falseRemovals += 1;
   }
 
   private announce(text: string): void {

@@ -1,4 +1,5 @@
 /** What the page concludes from logs, compared with what the simulator did. */
+import type { SeedLoss } from '@hearsay/common/reasons';
 import { expect, test } from 'vitest';
 import { accusationsIn, judge } from '../src/model/accusation.js';
 import { Network } from '../src/model/network.js';
@@ -153,7 +154,9 @@ test.each([
       logLine(port, 6, { event: 'seed-lost', seed: address(5002), reason: 'refused', retryMs: 1 }),
       ...reasons
         .slice(index, index + 1)
-        .map((reason) => logLine(port, 900, { event: 'seed-lost', seed, reason, retryMs: 1 })),
+        .map((reason) =>
+          logLine(port, 900, { event: 'seed-lost', seed, reason: reason as SeedLoss, retryMs: 1 }),
+        ),
     ];
     return [`peerlog_${port}.txt`, lines.join('')];
   });

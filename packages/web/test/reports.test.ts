@@ -1,4 +1,5 @@
 /** How the page judges dead reports by the lines of the seeds. */
+import type { ReportRefusal } from '@hearsay/common/reasons';
 import { expect, test } from 'vitest';
 import { accusationsIn, decisionsOf, judge, originOf } from '../src/model/accusation.js';
 import { address, folderWith, logLine, made, networkOf, open, started } from './sample-logs.js';
@@ -12,15 +13,15 @@ function reportAt(
   { accused = peer, reporter = stranger, tag = '', about = '' } = {},
 ) {
   const message = `Dead Node:${accused}:1770000000.5:${reporter}${tag}`;
-  const decision = { peer: about || accused, reason, reporter };
+  const decision = { peer: about || accused, reporter };
   return (
     logLine(seed, 5_000, { event: 'dead-reported', peer: accused, message, from }) +
     logLine(
       seed,
       5_002,
       reason === 'reported'
-        ? { event: 'removed', ...decision, listed: 0 }
-        : { event: 'report-refused', ...decision, from },
+        ? { event: 'removed', ...decision, reason, listed: 0 }
+        : { event: 'report-refused', ...decision, reason: reason as ReportRefusal, from },
     )
   );
 }

@@ -1,3 +1,4 @@
+import type { NeighborLoss } from '@hearsay/common/reasons';
 import { clip, widthOf } from '@hearsay/runtime/cli/printable';
 import { formatTable } from '@hearsay/runtime/cli/text-table';
 import fc from 'fast-check';
@@ -118,7 +119,7 @@ test('if there are more peers than rows, the table says how many are hidden', ()
 
 test('text received from peers cannot move the cursor or start a new line', () => {
   const logged = formedNetwork();
-  const reason = '\x1b[2J\r\nfake line \u202e\u{1f600}\x07';
+  const reason = '\x1b[2J\r\nfake line \u202e\u{1f600}\x07' as NeighborLoss;
   logged.write(2_000, 6001, { event: 'neighbor-lost', neighbor: addressAt(6002), reason });
   const lines = render(logged, 200);
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the test checks that there are none.
@@ -234,7 +235,7 @@ test('without a terminal, each event is a line, followed by regular summaries', 
   logged.write(1_000, 6001, {
     event: 'neighbor-lost',
     neighbor: addressAt(6002),
-    reason: 'dead\x1b',
+    reason: 'dead\x1b' as NeighborLoss,
   });
   view.addNotice(logged.notices.at(-1) as NonNullable<(typeof logged.notices)[0]>);
   for (let ms = 0; ms <= 12_000; ms += 250) view.refresh(snapshotOf(logged, ms));

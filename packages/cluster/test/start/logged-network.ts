@@ -2,8 +2,10 @@
  * Builds a network from a few log entries, for tests of code that reads logs. Nodes are named by
  * their ports; times are milliseconds since the start.
  */
+
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { LogRecord, RecordOf } from '@hearsay/common/log/records';
+import type { NeighborLoss } from '@hearsay/common/reasons';
 import { NetworkState } from '../../src/start/network-state.js';
 import { type Notice, noticeFor } from '../../src/start/notice.js';
 
@@ -81,11 +83,11 @@ export class LoggedNetwork {
       kind: 'hearsay',
       dialedBy: 'us',
       from: addressAt(other),
-    };
+    } as const;
     this.write(ms, port, { event: 'neighbor', ...neighbor });
   }
 
-  loseNeighbor(ms: number, port: number, other: number, reason = 'dead'): void {
+  loseNeighbor(ms: number, port: number, other: number, reason: NeighborLoss = 'dead'): void {
     this.write(ms, port, { event: 'neighbor-lost', neighbor: addressAt(other), reason });
   }
 

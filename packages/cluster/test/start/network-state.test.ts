@@ -87,7 +87,12 @@ test('a dead seed does not have to remove peers', () => {
   const logged = formedNetwork();
   logged.network.recordExit(addressAt(6003), 'killed', startMs + 2_000);
   logged.network.recordExit(addressAt(5002), 'killed', startMs + 2_500);
-  logged.write(5_100, 5001, { event: 'removed', peer: addressAt(6003), reason: 'x', listed: 2 });
+  logged.write(5_100, 5001, {
+    event: 'removed',
+    peer: addressAt(6003),
+    reason: 'reported',
+    listed: 2,
+  });
   expect(stateOf(logged, 6003)).toBe('removed');
 });
 
@@ -105,7 +110,12 @@ test('a suspended peer is silent, and running again when it answers', () => {
 test('a peer removed while suspended is back after its next log line', () => {
   const logged = formedNetwork();
   for (const seed of seeds) {
-    logged.write(5_000, seed, { event: 'removed', peer: addressAt(6003), reason: 'x', listed: 2 });
+    logged.write(5_000, seed, {
+      event: 'removed',
+      peer: addressAt(6003),
+      reason: 'reported',
+      listed: 2,
+    });
   }
   expect(stateOf(logged, 6003)).toBe('removed');
   logged.write(9_000, 6003, { event: 'woke-late', lateMs: 7_000 });

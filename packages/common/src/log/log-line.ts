@@ -8,7 +8,7 @@
  * quoted and their control characters escaped.
  */
 import type { NodeRole } from '../address.js';
-import { controlCharacterPattern, escapeCharacter } from '../control-characters.js';
+import { controlCharacterPattern, quote, unquote, unquotedPattern } from '../control-characters.js';
 import { failure, type Result, success } from '../result.js';
 import {
   type EventName,
@@ -34,35 +34,12 @@ export interface LogLineError {
   readonly column: number;
 }
 
-const unquotedPattern = /^[!#-[\]-~]+$/; // Printable ASCII without space, quote and backslash.
-const escapedPattern = new RegExp(`["\\\\]|${controlCharacterPattern.source}`, 'gu');
 const timePattern = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z/;
 /** An address contains at most one closing bracket, as in `[::1]:6001`. */
 const addressPattern = /[^\s\]]*(?:\][^\s\]]*)?/;
 const headerPattern = new RegExp(
   `^(${timePattern.source}) \\[(seed|peer) (${addressPattern.source})\\] ([a-z-]+)(?= |$)`,
 );
-const escapePattern = /\\(?:(["\\])|u\{([0-9a-f]{1,5}|10[0-9a-f]{4})\})?/g;
-
-/** Quotes and escapes a value if it is not plain. */
-export function quote(text: string): string {
-  if (unquotedPattern.test(text)) return text;
-  const escaped = text.replace(escapedPattern, (character) =>
-    character === '"' || character === '\\' ? `\\${character}` : escapeCharacter(character),
-  );
-  return `"${escaped}"`;
-}
-
-/** Undefined if the text was not escaped by {@link quote}. */
-function unquote(escaped: string): string | undefined {
-  let isValid = true;
-  const text = escaped.replace(escapePattern, (_, plain?: string, code?: string) => {
-    if (code !== undefined) return String.fromCodePoint(Number.parseInt(code, 16));
-    isValid &&= plain !== undefined;
-    return plain ?? '';
-  });
-  return isValid ? text : undefined;
-}
 
 let lastWallMs = Number.NaN;
 let lastTime = '';

@@ -1,44 +1,12 @@
 /**
- * Which records stand out on the screen and reach a program's logger as warnings, and which only
- * sound like a problem.
+ * Tells real problems from records that only sound like one. A harmless record gets a note, and is
+ * not shown as a warning.
  */
 import { decode } from '../protocol/codec.js';
-import type { EventName, LogRecord } from './records.js';
+import { type LogRecord, RECORDS, type Severity } from './records.js';
 
-const deathEvents = new Set<EventName>(['dead-reported', 'removed']);
-const warningEvents = new Set<EventName>([
-  'dropped',
-  'dropped-more',
-  'left-out',
-  'evicted',
-  'woke-late',
-  'register-refused',
-  'report-refused',
-  'voter-absent',
-  'own-key-refused',
-  'key-refused',
-  'votes-missing',
-  'abstained',
-  'majority-lacking',
-  'seed-lost',
-  'neighbor-refused',
-  'neighbor-lost',
-  'gossip-refused',
-  'strike',
-  'message-refused',
-  'slowed',
-  'content-failed',
-  'content-missed',
-  'answer-failed',
-  'handler-failed',
-  'control-closed',
-  'control-lost',
-]);
-
-export function severityOf(record: LogRecord): 'death' | 'warning' | 'normal' {
-  if (noteFor(record) !== undefined) return 'normal';
-  if (deathEvents.has(record.event)) return 'death';
-  return warningEvents.has(record.event) ? 'warning' : 'normal';
+export function severityOf(record: LogRecord): Severity {
+  return noteFor(record) === undefined ? RECORDS[record.event].severity : 'normal';
 }
 
 /**

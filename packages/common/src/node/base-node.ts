@@ -2,21 +2,16 @@
  * The common part of seeds and peers: passes the runtime's events to the connections and timers,
  * and requests one wake for the next timer after each event.
  */
+
 import { type Address, formatAddress } from '../address.js';
 import type { Limits } from '../limits.js';
-import { RateLimitedLog } from '../log/rate-limited-log.js';
 import type { LogRecord } from '../log/records.js';
 import { encodeLivenessReply } from '../protocol/codec.js';
 import type { LivenessRequest } from '../protocol/message.js';
+import type { DialFailure, HandshakeFailure, KeyRefusal } from '../reasons.js';
 import { type Connection, type ConnectionHandler, Connections } from './connections.js';
-import type {
-  ConnectionId,
-  ConnectionInfo,
-  DialFailure,
-  HandshakeFailure,
-  Node,
-  Runtime,
-} from './runtime.js';
+import { RateLimitedLog } from './rate-limited-log.js';
+import type { ConnectionId, ConnectionInfo, Node, Runtime } from './runtime.js';
 import { Timers } from './timers.js';
 
 export abstract class BaseNode implements Node {
@@ -78,7 +73,7 @@ export abstract class BaseNode implements Node {
   }
 
   /** Why a dialed node is not the expected one; for nodes that remember keys. */
-  protected identityMismatch(_connection: Connection): string | undefined {
+  protected identityMismatch(_connection: Connection): KeyRefusal | undefined {
     return undefined;
   }
 

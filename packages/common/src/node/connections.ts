@@ -7,14 +7,16 @@
  * incoming connections never exceed `connectionsMax`; silent connections are closed; send queues
  * are bounded.
  */
+
 import { type Address, formatAddress, type NodeId } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { Limits } from '../limits.js';
-import type { RateLimitedLog } from '../log/rate-limited-log.js';
 import { decode, encode } from '../protocol/codec.js';
 import { encodeFrame, FrameDecoder, type FrameEvent, isTls } from '../protocol/framing.js';
+import type { CloseReason, DialFailure, KeyRefusal } from '../reasons.js';
 import { type EvictionClass, EvictionPolicy } from './eviction-policy.js';
-import type { ConnectionId, ConnectionInfo, DialFailure, Runtime } from './runtime.js';
+import type { RateLimitedLog } from './rate-limited-log.js';
+import type { ConnectionId, ConnectionInfo, Runtime } from './runtime.js';
 import { SendQueue } from './send-queue.js';
 import type { Timer, Timers } from './timers.js';
 
@@ -38,14 +40,6 @@ export interface TrafficObserver {
   sent(connection: Connection, text: string): void;
   received(connection: Connection, text: string): void;
 }
-
-export type CloseReason =
-  | DialFailure
-  | 'closed'
-  | 'evicted'
-  | 'silent'
-  | 'another key'
-  | 'uses TLS';
 
 /** One connection. Its handler may change `handler` and `isLineFramed`. */
 export class Connection {
@@ -110,7 +104,7 @@ export class Connections {
     private readonly log: RateLimitedLog,
     private readonly initialHandler: ConnectionHandler,
     private readonly unidentifiedMax = connectionsMax,
-    private readonly identityMismatch: (connection: Connection) => string | undefined = () =>
+    private readonly identityMismatch: (connection: Connection) => KeyRefusal | undefined = () =>
       undefined,
   ) {
     this.evictionPolicy = new EvictionPolicy(limits);

@@ -1,9 +1,9 @@
 /** What the parts of one node share. */
 import type { Address } from '../address.js';
 import type { Limits } from '../limits.js';
-import type { RateLimitedLog } from '../log/rate-limited-log.js';
 import type { Random } from '../random.js';
 import type { Connections } from './connections.js';
+import type { RateLimitedLog } from './rate-limited-log.js';
 import type { Runtime } from './runtime.js';
 import type { Timers } from './timers.js';
 

@@ -2,9 +2,11 @@
  * Sends one message over a connection of its own and optionally waits for an answer. Classic
  * programs communicate this way, and seeds and peers use it for probes.
  */
+
 import type { Address } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
-import type { CloseReason, Connection, ConnectionHandler, Connections } from './connections.js';
+import type { CloseReason, RequestFailure } from '../reasons.js';
+import type { Connection, ConnectionHandler, Connections } from './connections.js';
 import type { Timer, Timers } from './timers.js';
 
 /** Exactly one outcome is reported. Without `isAnswer`, `sent` is all that can be known. */
@@ -12,12 +14,13 @@ export type OneShotRequestOutcome =
   | { readonly kind: 'sent' }
   /** Undefined in plain text. */
   | { readonly kind: 'answered'; readonly fingerprint: Fingerprint | undefined }
-  | { readonly kind: 'failed'; readonly reason: CloseReason | 'unanswered' };
+  | { readonly kind: 'failed'; readonly reason: RequestFailure };
 
 /** Unlike a refusal, a timeout may be a lost packet. */
 export function isTimeout(outcome: OneShotRequestOutcome): boolean {
   if (outcome.kind !== 'failed') return false;
-  return outcome.reason === 'unanswered' || outcome.reason.endsWith('timed-out');
+  const { reason } = outcome;
+  return reason === 'unanswered' || reason === 'timed-out' || reason === 'handshake-timed-out';
 }
 
 export interface OneShotRequestOptions {

@@ -12,9 +12,11 @@
  * - Datagrams can be lost, duplicated and reordered.
  * - An encrypted connection opens only after both sides have proved that they own their keys.
  */
+
 import type { Address } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { LogRecord } from '../log/records.js';
+import type { DialFailure, HandshakeFailure } from '../reasons.js';
 
 /** Identifies a connection of one node; never reused within a run. */
 export type ConnectionId = number;
@@ -26,30 +28,6 @@ export interface ConnectionInfo {
   /** Fingerprint of the other side's key; only for encrypted connections. */
   readonly fingerprint?: Fingerprint;
 }
-
-export type DialFailure =
-  | 'refused'
-  | 'timed-out'
-  | 'unreachable'
-  | 'no-resources'
-  | HandshakeFailure;
-
-/** Why an encrypted connection could not be established. */
-export type HandshakeFailure =
-  /** The other side does not use TLS. */
-  | 'no-tls'
-  /** It does not support TLS 1.3. */
-  | 'old-tls'
-  /** It closed the connection before it was identified. */
-  | 'hung-up'
-  | 'handshake-timed-out'
-  | 'no-certificate'
-  /** The certificate is not signed by its own key, or the other side does not have that key. */
-  | 'certificate-forged'
-  /** Expired or not valid yet, by the local clock. */
-  | 'certificate-expired'
-  /** Not an Ed25519 key. */
-  | 'certificate-unfit';
 
 /** What a node can request. */
 export interface Runtime {

@@ -5,6 +5,7 @@
  * A list with one address looks like a registration: code that expects a list calls {@link
  * decodePeerList}.
  */
+
 import {
   type Address,
   formatAddress,
@@ -13,9 +14,10 @@ import {
   parseIp,
   parsePort,
 } from '../address.js';
+import { quote } from '../control-characters.js';
 import { isFingerprint } from '../fingerprint.js';
 import { LIMITS } from '../limits.js';
-import { quote } from '../log/log-line.js';
+import type { ConnectRefusal } from '../reasons.js';
 import { failure, type Result, success } from '../result.js';
 import { isLocalTime, localTimeLength } from './local-time.js';
 import {
@@ -152,7 +154,7 @@ function decodeConnectRequest(text: string, colon: number): Result<Message, Deco
 
 function decodeRefusal(reason: string): Result<Message, DecodeError> {
   if (!refusalPattern.test(reason)) return malformed('refusal');
-  return success({ kind: 'connect-refused', reason });
+  return success({ kind: 'connect-refused', reason: reason as ConnectRefusal });
 }
 
 /** Decodes `a:1,b:2,…`, even with only one address. Empty items are skipped. */

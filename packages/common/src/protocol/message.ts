@@ -4,8 +4,10 @@
  *
  * Timestamps are kept as text, because a reply must repeat them exactly.
  */
+
 import type { Address } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
+import type { ConnectRefusal } from '../reasons.js';
 
 /** `1700000000.123`: seconds since the epoch, as received. */
 export type Timestamp = string;
@@ -20,7 +22,7 @@ export type Message =
   /** `New Connect Accepted` */
   | { readonly kind: 'connect-accepted' }
   /** `New Connect Refused:reason`, only to Hearsay peers; for others the connection is closed. */
-  | { readonly kind: 'connect-refused'; readonly reason: string }
+  | { readonly kind: 'connect-refused'; readonly reason: ConnectRefusal }
   /** `Liveness Request:ts:ip:port`; classic programs may omit the port. */
   | LivenessRequest
   /** `Liveness Reply:ts:ip:port:myip:myport`: repeats the request's fields; ports may be absent. */

@@ -129,7 +129,7 @@ describe('a log line', () => {
     'Liveness Request:1700000000.123:10.0.0.7',
     '1700000000.123:[::1]:6001:GOSSIP1:hello there',
   ])('keeps %s as received', (message) => {
-    const record: LogRecord = { event: 'gossip-refused', message, reason: 'r', from: 'f' };
+    const record: LogRecord = { event: 'gossip-refused', message, reason: 'too old', from: 'f' };
     expect(formatLogLine(toEntry(record))).toContain(message);
     expect(formatJsonLine(toEntry(record))).toContain(message);
   });
@@ -306,4 +306,14 @@ describe('JSON with wrong types', () => {
       expect(parseLogLine(JSON.stringify(right))).toMatchObject({ ok: true });
     }
   });
+});
+
+test('a reason that only another version writes is read as it stands', () => {
+  const record = { event: 'removed', peer: '10.0.0.1:6001', reason: 'moved away', listed: 0 };
+  const time = '2026-02-01T09:30:00.123Z';
+  const lines = [
+    `${time} [seed 10.0.0.1:5001] removed peer=10.0.0.1:6001 reason="moved away" listed=0`,
+    JSON.stringify({ time, role: 'seed', address: '10.0.0.1:5001', ...record }),
+  ];
+  for (const line of lines) expect(parseLogLine(line)).toMatchObject({ value: { record } });
 });

@@ -1,11 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { fieldsOf, isEventName, RECORDS } from '../../src/log/records.js';
+import { fieldsOf, isEventName } from '../../src/log/records.js';
 import { eventNames } from './arbitrary-log-entries.js';
 
 describe.each(eventNames)('a record of `%s`', (event) => {
-  test('has a name that fits a log line, and a meaning', () => {
+  test('has a name that fits a log line', () => {
     expect(event).toMatch(/^[a-z]+(-[a-z]+)*$/);
-    expect(RECORDS[event].meaning).not.toBe('');
     expect(isEventName(event)).toBe(true);
   });
 

@@ -1,15 +1,15 @@
 /** Connections on a fake runtime, with handlers that record events. */
 
 import { LIMITS, type Limits } from '../../src/limits.js';
-import { RateLimitedLog } from '../../src/log/rate-limited-log.js';
 import {
-  type CloseReason,
   type Connection,
   type ConnectionHandler,
   Connections,
 } from '../../src/node/connections.js';
+import { RateLimitedLog } from '../../src/node/rate-limited-log.js';
 import type { ConnectionId } from '../../src/node/runtime.js';
 import { Timers } from '../../src/node/timers.js';
+import type { CloseReason } from '../../src/reasons.js';
 import { toAddress } from '../addresses.js';
 import { FakeRuntime, incomingInfo, outgoingInfo } from './fake-runtime.js';
 

@@ -1,6 +1,8 @@
 /** Every message format of the protocol, with its decoded message. */
+
 import { describe, expect, test } from 'vitest';
 import { decodePeerList, decodeStandard, encode } from '../../src/protocol/codec.js';
+import type { ConnectRefusal } from '../../src/reasons.js';
 import { toAddress } from '../addresses.js';
 import { expectDecoded, expectMalformed, sampleTimestamp } from './codec-assertions.js';
 
@@ -108,17 +110,20 @@ describe('connect requests', () => {
     });
     expectDecoded('New Connect Refused:full: 64 of 64', {
       kind: 'connect-refused',
-      reason: 'full: 64 of 64',
+      reason: 'full: 64 of 64' as ConnectRefusal,
     });
     expectDecoded(`New Connect Refused:${'x'.repeat(64)}`, {
       kind: 'connect-refused',
-      reason: 'x'.repeat(64),
+      reason: 'x'.repeat(64) as ConnectRefusal,
     });
     for (const reason of ['x'.repeat(65), 'é', '\x7f', 'a\tb']) {
       expectMalformed(`New Connect Refused:${reason}`, 'refusal');
     }
-    expectDecoded('New Connect Refused', { kind: 'connect-refused', reason: '' });
-    expectDecoded('New Connect Refused:', { kind: 'connect-refused', reason: '' });
+    expectDecoded('New Connect Refused', { kind: 'connect-refused', reason: '' as ConnectRefusal });
+    expectDecoded('New Connect Refused:', {
+      kind: 'connect-refused',
+      reason: '' as ConnectRefusal,
+    });
   });
 });
 

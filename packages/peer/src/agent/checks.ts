@@ -1,6 +1,7 @@
 /** Checks what users give to the agent. Each function returns the cause and remedy of a problem. */
+
+import { quote } from '@hearsay/common/control-characters';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
-import { quote } from '@hearsay/common/log/log-line';
 import {
   isIntegerUpTo,
   isKey,

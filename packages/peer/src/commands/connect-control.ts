@@ -1,6 +1,6 @@
 /** Finds a running peer of this user by its port, address or name, and connects to it. */
 import { formatAddress } from '@hearsay/common/address';
-import { quote } from '@hearsay/common/log/log-line';
+import { quote } from '@hearsay/common/control-characters';
 import {
   folderProblem,
   folderVariable,

@@ -1,7 +1,7 @@
 /** The `peer get` command: fetches one file. */
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { quote } from '@hearsay/common/log/log-line';
+import { quote } from '@hearsay/common/control-characters';
 import { failure, success } from '@hearsay/common/result';
 import { commandLineWithArgsOrExit } from '@hearsay/runtime/cli/command-line';
 import { path } from '@hearsay/runtime/cli/option-values';

@@ -1,5 +1,5 @@
 /** The `peer search` command: lists the providers of a file. */
-import { quote } from '@hearsay/common/log/log-line';
+import { quote } from '@hearsay/common/control-characters';
 import { commandLineWithArgsOrExit } from '@hearsay/runtime/cli/command-line';
 import { duration } from '@hearsay/runtime/cli/option-values';
 import { version } from '@hearsay/runtime/version';

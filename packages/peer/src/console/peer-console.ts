@@ -1,7 +1,7 @@
 /** Carries out the commands typed in the terminal. */
 
 import { formatAddress, parseAddress } from '@hearsay/common/address';
-import { quote } from '@hearsay/common/log/log-line';
+import { quote } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { PeerContext } from '../context.js';
 import type { FileSharing } from '../files/file-sharing.js';

@@ -1,5 +1,5 @@
 /** Checks the form of a request to the control socket. The agent checks the values. */
-import { quote } from '@hearsay/common/log/log-line';
+import { quote } from '@hearsay/common/control-characters';
 import { isObject } from '@hearsay/common/protocol/agent-message';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { Method, Methods } from './protocol.js';

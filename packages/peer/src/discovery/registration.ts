@@ -6,11 +6,13 @@
  *
  * Lists are accepted only as answers to a request.
  */
+
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
-import type { CloseReason, Connection, ConnectionHandler } from '@hearsay/common/node/connections';
+import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import { majorityExtension, noSeedExtension } from '@hearsay/common/protocol/message';
+import type { CloseReason, SeedLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import { checkHangUp } from '../neighbors/probe.js';
 import { looksLikeList, ReceivedPeerList } from './peer-lists.js';
@@ -18,15 +20,13 @@ import { looksLikeList, ReceivedPeerList } from './peer-lists.js';
 /** `retrying`: the connection was lost, and is dialed again after a pause. */
 export type RegistrationState = 'unused' | 'connecting' | 'registering' | 'registered' | 'retrying';
 
-type LossReason = CloseReason | 'unanswered' | 'it is a peer, not a seed';
-
 export interface RegistrationEvents {
   /** @param isFirst whether the peer was not registered before. */
   listReceived(isFirst: boolean): void;
   /** The seed runs with `--decide majority`. */
   majorityOffered(): void;
   /** The seed did not answer, or the connection closed. */
-  registrationLost(registration: Registration, reason: LossReason, retryMs: number): void;
+  registrationLost(registration: Registration, reason: SeedLoss, retryMs: number): void;
 }
 
 export class Registration implements ConnectionHandler {
@@ -203,7 +203,7 @@ export class Registration implements ConnectionHandler {
     this.connection = this.context.connections.dial(this.address, this);
   }
 
-  private handleLoss(reason: LossReason): void {
+  private handleLoss(reason: SeedLoss): void {
     const { runtime, random, limits, connections } = this.context;
     const nowMs = runtime.monotonicMs();
     if (this.state === 'registering' && reason === 'closed') {

@@ -8,6 +8,7 @@ import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
+import type { SeedLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import type { Discovery, DiscoveryEvents } from '../neighbors/discovery.js';
 import { confirmedIds } from '../neighbors/neighbor-selector.js';
@@ -146,7 +147,7 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
     this.events.majorityOffered();
   }
 
-  registrationLost({ seed }: Registration, reason: string, retryMs: number): void {
+  registrationLost({ seed }: Registration, reason: SeedLoss, retryMs: number): void {
     // The seeds close the connection of a leaving peer.
     if (this.hasLeft) return;
     this.context.runtime.record({ event: 'seed-lost', seed, reason, retryMs });

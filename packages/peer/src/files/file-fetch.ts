@@ -4,7 +4,7 @@
  * others. So a provider with a wrong file causes a delay, but no failure.
  */
 import { isLoopbackIp, type NodeId } from '@hearsay/common/address';
-import { quote } from '@hearsay/common/log/log-line';
+import { quote } from '@hearsay/common/control-characters';
 import type { DownloadTarget, RemoteFile } from '@hearsay/common/node/file-store';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { FileBlock } from '@hearsay/common/protocol/file-message';

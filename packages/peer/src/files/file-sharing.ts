@@ -9,7 +9,7 @@ import {
   parsePort,
   sameAddress,
 } from '@hearsay/common/address';
-import { quote } from '@hearsay/common/log/log-line';
+import { quote } from '@hearsay/common/control-characters';
 import type { DownloadTarget, FileStore } from '@hearsay/common/node/file-store';
 import {
   decodeFileMessage,

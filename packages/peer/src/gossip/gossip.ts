@@ -8,6 +8,7 @@ import type { NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { pluralize } from '@hearsay/common/pluralize';
 import { type Message, messageIdOf } from '@hearsay/common/protocol/message';
+import type { GossipRefusal } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import type { Discovery } from '../neighbors/discovery.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
@@ -20,7 +21,7 @@ import type {
   OutgoingMessage,
 } from './gossip-target.js';
 import { type MessageFormat, type MessageInfo, typedTextOf } from './message-format.js';
-import type { MessageCheck, MessageList, MessageStatus } from './message-list.js';
+import type { MessageCheck, MessageList } from './message-list.js';
 import { MessageListLog } from './message-list-log.js';
 import type { Repair, WithheldFilter } from './repair.js';
 
@@ -197,7 +198,7 @@ export class Gossip {
         historyRow,
         alreadyHave,
       });
-    } else {
+    } else if (status !== 'new') {
       this.refused += 1;
       if (status === 'signature missing or wrong')
         this.parts.neighbors.recordOffence(neighbor, 'forged messages', true);
@@ -212,7 +213,7 @@ export class Gossip {
         logFields !== undefined && looksLikeTimeZoneError(stampMs - wallMs)
           ? '; another time zone (TZ)?'
           : '';
-      const reason = status + clockDifferenceText(status, stampMs - wallMs, hint);
+      const reason = withClockDifference(status, stampMs - wallMs, hint);
       log.write({ event: 'gossip-refused', message: text, reason, from });
     }
     return true;
@@ -327,10 +328,11 @@ const noTargets: readonly GossipTarget[] = [];
 const digitNine = 0x39;
 
 /** Tells the user which clock may be wrong. */
-function clockDifferenceText(status: MessageStatus, aheadMs: number, hint: string): string {
-  if (status !== 'from the future' && status !== 'too old') return '';
+function withClockDifference(status: GossipRefusal, aheadMs: number, hint: string) {
+  if (status !== 'from the future' && status !== 'too old') return status;
   const seconds = Math.round(Math.abs(aheadMs) / 1_000);
-  return ` (${seconds} s ${aheadMs > 0 ? 'ahead of' : 'behind'} our clock${hint})`;
+  const direction = aheadMs > 0 ? 'ahead of' : 'behind';
+  return `${status} (${seconds} s ${direction} our clock${hint})` as const;
 }
 
 /** Time zones differ by whole quarters of an hour, and a message travels for a few seconds. */

@@ -6,10 +6,12 @@
  * refused. So a message whose digest was evicted is too old to be accepted again. If the list is
  * full, digests are evicted early; then all messages up to their timestamps are refused.
  */
+
 import type { NodeId } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { StoredMessage } from '@hearsay/common/node/peer-store';
 import { checksumDigits, type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
+import type { GossipRefusal } from '@hearsay/common/reasons';
 import {
   type DigestHalves,
   DigestSet,
@@ -19,15 +21,7 @@ import {
   SlidingBitSet,
 } from './seen-messages.js';
 
-export type MessageStatus =
-  | 'new'
-  | 'known'
-  | 'too old'
-  | 'from the future'
-  | "in this peer's name"
-  | 'signed by another peer'
-  | 'signature missing or wrong'
-  | 'too many new messages';
+export type MessageStatus = 'new' | 'known' | GossipRefusal;
 
 /** `hashed` is undefined if the message is known, too old or from the future. */
 export interface MessageCheck<Refusal = MessageStatus> {

@@ -4,7 +4,9 @@
  * and lose them to listed peers and to those that this peer picks. A peer that was listed once
  * counts as listed from then on, because a restarted seed has a short list at first.
  */
+
 import type { NodeId } from '@hearsay/common/address';
+import type { ConnectRefusal } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import type { Discovery } from './discovery.js';
 import type { Neighbor } from './neighbor.js';
@@ -42,7 +44,7 @@ export class AdmissionPolicy {
   }
 
   /** Undefined if the request is accepted. */
-  refusalReason(id: NodeId, kind: Neighbor['kind']): string | undefined {
+  refusalReason(id: NodeId, kind: Neighbor['kind']): ConnectRefusal | undefined {
     const { selfId, settings } = this.context;
     if (id === selfId) return 'self';
     if (kind === 'classic' && settings.refusesClassic === true) return 'classic';

@@ -4,9 +4,11 @@
  * - attempts have a rate limit, so that a list of dead addresses costs little;
  * - dead neighbors are tried again in turn, regardless of backoff: a partition may separate them.
  */
+
 import { addressOf, type NodeId } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { ConnectRefusal, RequestFailure } from '@hearsay/common/reasons';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import type { Neighbor } from './neighbor.js';
@@ -76,7 +78,7 @@ export class CandidatePool {
     this.setBackoff(id, this.context.limits.candidateRestMs, this.failuresOf(id));
   }
 
-  recordRefusal(id: NodeId, reason: string): void {
+  recordRefusal(id: NodeId, reason: ConnectRefusal): void {
     this.context.log.write({ event: 'neighbor-refused', neighbor: id, reason, by: id });
     if (reason === 'duplicate') return this.pause(id);
     const { refreshFewMs, candidateRestMs, candidateRestMsMax } = this.context.limits;
@@ -86,7 +88,7 @@ export class CandidatePool {
   }
 
   /** @param isAlone whether this peer has no neighbors: then others may have started with it. */
-  recordFailure(id: NodeId, reason: string, isAlone = false): void {
+  recordFailure(id: NodeId, reason: RequestFailure | 'classic', isAlone = false): void {
     if (this.reconnectQueue.has(id)) return this.pause(id);
     // Where classic peers are refused, one is dialed again and again: log only the first time.
     const isNews = this.failuresOf(id) === 0 || this.context.settings.refusesClassic !== true;

@@ -4,10 +4,12 @@
  * classic peer answers without a line end, and expects the next message over another connection. A
  * full classic peer does not answer at all.
  */
+
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
-import type { CloseReason, Connection, ConnectionHandler } from '@hearsay/common/node/connections';
+import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
+import type { CloseReason, ConnectRefusal } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 
 export type ConnectOutcome =
@@ -15,7 +17,7 @@ export type ConnectOutcome =
   /** It accepted, and takes each message over a connection of its own. */
   | { readonly kind: 'classic' }
   /** It is alive but refused. `duplicate`: there is already a connection. */
-  | { readonly kind: 'refused'; readonly reason: string }
+  | { readonly kind: 'refused'; readonly reason: ConnectRefusal }
   /** It could not be reached, or did not answer in time. */
   | { readonly kind: 'failed'; readonly reason: CloseReason | 'unanswered' };
 

@@ -10,6 +10,7 @@
  * - a neighbor whose connection closes before it answers a liveness request, or several times soon
  *   after it opened, is removed.
  */
+
 import {
   type Address,
   addressOf,
@@ -22,6 +23,7 @@ import type { LogRecord } from '@hearsay/common/log/records';
 import type { Connection } from '@hearsay/common/node/connections';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { Message } from '@hearsay/common/protocol/message';
+import type { ConnectRefusal, NeighborLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import { banKeyOf } from '../trust/ban-list.js';
 import { AdmissionPolicy } from './admission-policy.js';
@@ -166,7 +168,7 @@ export class Neighbors {
   }
 
   /** Removes a neighbor, and replaces it if this end dialed it. */
-  remove(neighbor: Neighbor, reason: string): void {
+  remove(neighbor: Neighbor, reason: NeighborLoss): void {
     if (this.all.get(neighbor.id) !== neighbor) return;
     if (neighbor.isDialedByUs) this.degreePolicy.connectionLost();
     // Unlisted peers are never picked, so there is nothing to remember.
@@ -192,7 +194,7 @@ export class Neighbors {
     if (neighbor !== undefined) this.remove(neighbor, 'shut out');
   }
 
-  private close(neighbor: Neighbor, reason: string): void {
+  private close(neighbor: Neighbor, reason: NeighborLoss): void {
     const { id } = neighbor;
     this.all.delete(id);
     this.attempts.get(id)?.cancel();
@@ -288,7 +290,7 @@ export class Neighbors {
     connection: Connection,
     id: NodeId,
     kind: Neighbor['kind'],
-    reason: string,
+    reason: ConnectRefusal,
   ): void {
     const { connections, log, knownKeys } = this.context;
     if (kind === 'hearsay')

@@ -7,11 +7,13 @@
  * Each key has one address, and each address one key. If there are too many, the newest are
  * evicted, so that a flood of new names does not remove older ones.
  */
+
 import type { NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { Limits } from '@hearsay/common/limits';
-import type { RateLimitedLog } from '@hearsay/common/log/rate-limited-log';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
+import type { RateLimitedLog } from '@hearsay/common/node/rate-limited-log';
+import type { KeyRefusal } from '@hearsay/common/reasons';
 import { getOrCreate } from '../bounded-map.js';
 
 export interface KnownKeysOptions {
@@ -70,7 +72,7 @@ export class KnownKeys {
   /**
    * Records the key that answers at a dialed address. @returns a reason to close the connection.
    */
-  acceptDialed(id: NodeId, fingerprint: Fingerprint | undefined): string | undefined {
+  acceptDialed(id: NodeId, fingerprint: Fingerprint | undefined): KeyRefusal | undefined {
     const refusal = this.refusalReason(id, fingerprint);
     if (refusal !== undefined || fingerprint === undefined) return refusal;
     const previousId = this.addresses.get(fingerprint);
@@ -87,7 +89,7 @@ export class KnownKeys {
   }
 
   /** Undefined if the key may belong to the node at that address. */
-  refusalReason(id: NodeId, fingerprint: Fingerprint | undefined): string | undefined {
+  refusalReason(id: NodeId, fingerprint: Fingerprint | undefined): KeyRefusal | undefined {
     const { ownFingerprint, neighborWithKey } = this.options;
     if (fingerprint === undefined) return undefined;
     if (fingerprint === ownFingerprint) {
@@ -158,10 +160,10 @@ export class KnownKeys {
   private logRefusal(
     peer: NodeId,
     fingerprint: Fingerprint,
-    reason: string,
+    reason: KeyRefusal,
     remedy: string,
     known?: Fingerprint,
-  ): string {
+  ): KeyRefusal {
     if (this.loggedRefusals.get(peer) === fingerprint) return reason;
     this.loggedRefusals.delete(peer);
     getOrCreate(

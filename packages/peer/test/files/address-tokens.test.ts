@@ -118,6 +118,17 @@ describe('long answers to unverified addresses', () => {
     expect(answeredClientsMax).toBeGreaterThan(60 * unprovenRepliesPerSecondMax);
   });
 
+  test('that had to wait are sent at the first check after their pause', () => {
+    const [cluster] = clusterAndClient();
+    const times = longAnswersTo(cluster, '10.0.0.7');
+    const client = new RawFileClient(cluster, { ip: '10.0.0.7', port: 9_000 });
+    for (const msgid of [1, 2])
+      client.send(cluster.addressOf(5001), { msgtype: 'getfile', msgid, filename: 'large.bin' });
+    cluster.simulator.run({ forMs: 5_000 });
+    const [firstMs = 0, secondMs = Number.POSITIVE_INFINITY] = times;
+    expect(secondMs - firstMs).toBeLessThanOrEqual(LIMITS.unprovenPauseMs + LIMITS.fileCheckMs);
+  });
+
   test('are sent at once to a new IP, even if another has many requests waiting', () => {
     const [cluster, client] = clusterAndClient();
     const busyClient = new RawFileClient(cluster, { ip: '10.0.0.7', port: 9_000 });

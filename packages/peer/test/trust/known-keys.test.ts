@@ -1,8 +1,8 @@
 /** Trust on first use: which key belongs to which address. */
 
 import { LIMITS, type Limits } from '@hearsay/common/limits';
-import { RateLimitedLog } from '@hearsay/common/log/rate-limited-log';
 import type { KnownPeer, PeerStore } from '@hearsay/common/node/peer-store';
+import { RateLimitedLog } from '@hearsay/common/node/rate-limited-log';
 import { Timers } from '@hearsay/common/node/timers';
 import { KnownKeys } from '@hearsay/peer/trust/known-keys';
 import { describe, expect, test } from 'vitest';

@@ -6,7 +6,7 @@
 import { KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import { type Fingerprint, fingerprintOf } from '@hearsay/common/fingerprint';
 import { LIMITS } from '@hearsay/common/limits';
-import type { HandshakeFailure } from '@hearsay/common/node/runtime';
+import type { HandshakeFailure } from '@hearsay/common/reasons';
 import { failure, type Result, success } from '@hearsay/common/result';
 
 export interface Credentials {

@@ -3,8 +3,7 @@
  * the file. A person at a terminal gets typed messages first, short hashes, and plain words for
  * normal events.
  */
-import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { quote } from '@hearsay/common/log/log-line';
+import { escapeControlCharacters, quote } from '@hearsay/common/control-characters';
 import type { EventName, LogRecord } from '@hearsay/common/log/records';
 import { noteFor, severityOf } from '@hearsay/common/log/severity';
 import type { Colors } from '../cli/colors.js';

@@ -1,6 +1,6 @@
 /** Converts socket addresses and error codes of the operating system. */
 import { type Address, isWildcardIp, parseIp } from '@hearsay/common/address';
-import type { DialFailure } from '@hearsay/common/node/runtime';
+import type { DialFailure } from '@hearsay/common/reasons';
 
 /**
  * The canonical IP. A socket on `::` reports IPv4 clients as `::ffff:1.2.3.4`; nodes use the IPv4

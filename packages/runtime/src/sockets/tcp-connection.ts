@@ -5,7 +5,8 @@
 
 import type { Socket } from 'node:net';
 import { LIMITS } from '@hearsay/common/limits';
-import type { ConnectionId, ConnectionInfo, DialFailure, Node } from '@hearsay/common/node/runtime';
+import type { ConnectionId, ConnectionInfo, Node } from '@hearsay/common/node/runtime';
+import type { DialFailure } from '@hearsay/common/reasons';
 import { dialFailureOf } from './socket-address.js';
 
 /**

@@ -9,7 +9,7 @@ import { connect, type Socket, type TcpNetConnectOpts } from 'node:net';
 import { connect as connectTls, createSecureContext, createServer, type TLSSocket } from 'node:tls';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { Limits } from '@hearsay/common/limits';
-import type { HandshakeFailure } from '@hearsay/common/node/runtime';
+import type { HandshakeFailure } from '@hearsay/common/reasons';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { Credentials } from '../keys/credentials.js';
 import { verifyCertificate } from '../keys/credentials.js';

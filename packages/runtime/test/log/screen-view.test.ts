@@ -1,6 +1,8 @@
 /** What a person at a terminal sees of a log, and what a pipe and the file get. */
+
 import { PassThrough } from 'node:stream';
 import type { LogRecord } from '@hearsay/common/log/records';
+import type { ReportRefusal } from '@hearsay/common/reasons';
 import { describe, expect, test } from 'vitest';
 import { colorsFor } from '../../src/cli/colors.js';
 import { Screen } from '../../src/cli/terminal.js';
@@ -92,7 +94,7 @@ test('liveness messages and new rows of the message list are only in the file', 
 });
 
 describe('deaths and leaves', () => {
-  const refusal = (reason: string): LogRecord => ({
+  const refusal = (reason: ReportRefusal): LogRecord => ({
     event: 'report-refused',
     peer,
     reason,

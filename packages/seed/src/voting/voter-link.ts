@@ -5,9 +5,10 @@
  */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import type { CloseReason, Connection, ConnectionHandler } from '@hearsay/common/node/connections';
+import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { CloseReason } from '@hearsay/common/reasons';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import { keyRefusal } from '../key-refusal.js';
 import type { Certificates } from './certificates.js';

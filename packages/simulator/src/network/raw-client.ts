@@ -4,7 +4,8 @@
  */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import type { ConnectionId, DialFailure } from '@hearsay/common/node/runtime';
+import type { ConnectionId } from '@hearsay/common/node/runtime';
+import type { DialFailure } from '@hearsay/common/reasons';
 import { ProcessInbox } from './process-inbox.js';
 import { ReceivedBytes } from './received-bytes.js';
 import type { SimulatedNetwork } from './simulated-network.js';

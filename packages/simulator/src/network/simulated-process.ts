@@ -8,7 +8,8 @@
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { LogEntry } from '@hearsay/common/log/log-line';
-import type { ConnectionId, DialFailure, Node, Runtime } from '@hearsay/common/node/runtime';
+import type { ConnectionId, Node, Runtime } from '@hearsay/common/node/runtime';
+import type { DialFailure } from '@hearsay/common/reasons';
 import { ProcessClock } from './process-clock.js';
 import { ProcessInbox } from './process-inbox.js';
 import type { Addressable, SimulatedNetwork } from './simulated-network.js';

@@ -9,7 +9,8 @@
 import type { Address, NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import { LIMITS } from '@hearsay/common/limits';
-import type { ConnectionId, DialFailure } from '@hearsay/common/node/runtime';
+import type { ConnectionId } from '@hearsay/common/node/runtime';
+import type { DialFailure } from '@hearsay/common/reasons';
 import type { Cuts } from './cuts.js';
 import type { DeliveryQueue, Segment, Signal } from './delivery-queue.js';
 import type { LinkModel, NetworkOptions, SendDirection } from './link-model.js';

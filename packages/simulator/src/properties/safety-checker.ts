@@ -2,10 +2,12 @@
  * Checks the properties that hold at all times, by comparing the records of the nodes with what the
  * simulator knows.
  */
+
 import type { NodeId } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { RecordOf } from '@hearsay/common/log/records';
+import { isFoundDead } from '@hearsay/common/reasons';
 import { isRunning, type Member } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { limitsOf, type Plan } from '../plans/plan.js';
@@ -99,7 +101,7 @@ export class SafetyChecker {
 
   private checkRemoval(seed: Member, { peer, reason, reporter }: RecordOf<'removed'>): void {
     const member = this.cluster.memberAt(peer);
-    const wasFoundDead = reason === 'reported' || reason === 'silent';
+    const wasFoundDead = isFoundDead(reason);
     if (member === undefined || !wasFoundDead || !isRunning(member)) return;
     // A certificate may arrive long after the probes, so the votes are checked instead.
     if (this.votes !== undefined || this.mayMissEachOther(seed, member)) return;

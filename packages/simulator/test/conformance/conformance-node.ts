@@ -3,14 +3,8 @@
  * rule of {@link Runtime}: a runtime never calls a node during another call, inward or outward.
  */
 import type { Address } from '@hearsay/common/address';
-import type {
-  ConnectionId,
-  ConnectionInfo,
-  DialFailure,
-  HandshakeFailure,
-  Node,
-  Runtime,
-} from '@hearsay/common/node/runtime';
+import type { ConnectionId, ConnectionInfo, Node, Runtime } from '@hearsay/common/node/runtime';
+import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
 
 /** One call to the node. */
 export type NodeCall =

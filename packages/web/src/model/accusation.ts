@@ -1,4 +1,5 @@
 /** Follows the suspicion against a peer from its last answer to its removal, and judges it. */
+import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';
 import { isUp, lifeText, type Network } from './network.js';
 import { type EventKind, forwarded, isRefutation, onPurpose } from './network-event.js';
 import { entryOf, type ListEntry, seedsOf } from './seed-lists.js';
@@ -172,8 +173,10 @@ const entryTexts: Readonly<Record<ListEntry, string>> = {
   down: 'was down',
 };
 
+const reported: RemovalReason = 'reported';
+
 /** The reasons of refusals that say nothing against the report. */
-const needlessReports = new Map([
+const needlessReports: ReadonlyMap<string, string> = new Map<ReportRefusal, string>([
   ['not on the list', entryTexts.absent],
   ['not listed yet', 'did not list it yet'],
   ['already removed', 'had already removed it'],
@@ -190,11 +193,11 @@ export function decisionsOf(network: Network, accusation: Accusation) {
     const mark = removal ?? own.find(isRefutation) ?? own.find(({ kind }) => kind === 'refusal');
     const result = (text: string) => ({ seed: seed.name, mark, text });
     if (mark === undefined) return result(entryTexts[entryOf(seed, peer)]);
-    const { reason = 'reported' } = mark;
+    const { reason = reported } = mark;
     if (removal === undefined) return result(needlessReports.get(reason) ?? `refused: ${reason}`);
     // A seed that votes may remove a leaving peer before the report reaches it.
     return result(
-      reason === 'reported' || verdict === 'left' ? 'removed it' : `removed it: ${reason}`,
+      reason === reported || verdict === 'left' ? 'removed it' : `removed it: ${reason}`,
     );
   });
 }

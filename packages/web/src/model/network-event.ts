@@ -2,7 +2,9 @@
  * What one line says about a network. Log lines and the events of the lab both become these.
  * docs/SEEING.md has the kinds that the lab writes; `read/log-line-event.ts` has those of logs.
  */
+
 import type { NodeRole } from '@hearsay/common/address';
+import type { ReportRefusal } from '@hearsay/common/reasons';
 
 /** Rare enough to list and to step through. */
 const notableKinds = [
@@ -59,7 +61,12 @@ export function isRefutation({
   kind,
   reason = '',
 }: Pick<NetworkEvent, 'kind' | 'reason'>): boolean {
-  return kind === 'refusal' && /^it answers|^(\d+) of \1 peers/.test(reason);
+  const count = Number.parseInt(reason, 10);
+  const refutations: ReportRefusal[] = [
+    'it answers',
+    `${count} of ${count} peers at this IP answered`,
+  ];
+  return kind === 'refusal' && refutations.some((one) => one === reason);
 }
 
 export interface NetworkEvent {

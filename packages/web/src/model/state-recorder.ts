@@ -2,7 +2,9 @@
  * Turns events into spans and marks. Each belongs to the node that logged it, so logs can be read
  * in any order. They hold rows instead of times, so that clocks can be aligned afterwards.
  */
+
 import type { NodeRole } from '@hearsay/common/address';
+import { isFoundDead, type SeedLoss } from '@hearsay/common/reasons';
 import type { LineIndex } from './line-index.js';
 import { type EventKind, isRefutation, type NetworkEvent, noNode } from './network-event.js';
 import { type Sign, Silences } from './silences.js';
@@ -48,7 +50,7 @@ const unmarkedKinds: ReadonlySet<EventKind> = new Set([
 ]);
 
 /** What it means that a peer has lost a seed. A seed lives until its connections close. */
-const seedSigns = new Map<string | undefined, Sign>([
+const seedSigns: ReadonlyMap<string | undefined, Sign> = new Map<SeedLoss, Sign>([
   ['closed', 'alive'],
   ['refused', 'silent'],
 ]);
@@ -153,7 +155,7 @@ export class StateRecorder {
     const { kind, count, reason } = event;
     const { silences, row } = this;
     // A live peer that a seed removes without a probe logs at once that it has lost this seed.
-    const isFoundSilent = kind === 'remove' && (reason === 'silent' || reason === 'reported');
+    const isFoundSilent = kind === 'remove' && isFoundDead(reason);
     if (kind === 'link' || kind === 'register' || isRefutation(event))
       silences.observe(other, row, 'alive');
     else if (kind === 'strike' && count === 1)

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { LIMITS } from '../../src/limits.js';
-import { RateLimitedLog } from '../../src/log/rate-limited-log.js';
+import { RateLimitedLog } from '../../src/node/rate-limited-log.js';
 import { Timers } from '../../src/node/timers.js';
-import { FakeRuntime } from '../node/fake-runtime.js';
+import { FakeRuntime } from './fake-runtime.js';
 
 function createLog(): {
   runtime: FakeRuntime;

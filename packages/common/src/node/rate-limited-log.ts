@@ -5,10 +5,10 @@
  */
 
 import type { Limits } from '../limits.js';
-import type { Runtime } from '../node/runtime.js';
-import type { Timer, Timers } from '../node/timers.js';
+import type { EventName, LogRecord } from '../log/records.js';
 import { TokenBucket } from '../token-bucket.js';
-import type { EventName, LogRecord } from './records.js';
+import type { Runtime } from './runtime.js';
+import type { Timer, Timers } from './timers.js';
 
 export class RateLimitedLog {
   /** Dropped messages so far, logged or not. */

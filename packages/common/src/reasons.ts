@@ -1,0 +1,124 @@
+/**
+ * The reasons that one part of the code gives and another part compares. Each is a union of texts,
+ * so a changed word fails to compile. The texts appear in logs and on the wire, where scripts and
+ * other versions read them.
+ *
+ * A union lists what this version writes. Log lines and refusals of other versions may hold any
+ * other text and are read all the same, so a reader must always handle a reason that is not listed.
+ */
+
+/** Why an encrypted connection could not be established. */
+export type HandshakeFailure =
+  /** The other side does not use TLS. */
+  | 'no-tls'
+  /** The other side does not support TLS 1.3. */
+  | 'old-tls'
+  /** The other side closed the connection before it had proved its identity. */
+  | 'hung-up'
+  | 'handshake-timed-out'
+  | 'no-certificate'
+  /** The certificate is not signed by its own key, or the other side does not have that key. */
+  | 'certificate-forged'
+  /** By the local clock, the certificate has expired or is not valid yet. */
+  | 'certificate-expired'
+  /** The certificate's key is not an Ed25519 key. */
+  | 'certificate-unfit';
+
+/** Why a dialed connection did not open. With `no-resources`, the fault is the dialing node's. */
+export type DialFailure =
+  | 'refused'
+  | 'timed-out'
+  | 'unreachable'
+  | 'no-resources'
+  | HandshakeFailure;
+
+/** Why a connection has ended, unless its handler closed it. */
+export type CloseReason =
+  | DialFailure
+  | 'closed'
+  | 'evicted'
+  | 'silent'
+  | 'another key'
+  | 'uses TLS';
+
+/** Why a request got no answer: its connection ended, or the time for the answer has passed. */
+export type RequestFailure = CloseReason | 'unanswered';
+
+/** Why a peer is no longer registered with a seed. */
+export type SeedLoss = RequestFailure | 'it is a peer, not a seed';
+
+/** Why a peer does not accept the key of another node. */
+export type KeyRefusal =
+  | "it uses this peer's own key"
+  | 'another key is known there: use its --key, or another port'
+  | `${string} has the same key`;
+
+/** Why a node refuses a connect request or ends a connection; sent with `New Connect Refused`. */
+export type ConnectRefusal =
+  | 'full'
+  /** The two peers have a connection already. */
+  | 'duplicate'
+  /** The request has reached the peer that sent it. */
+  | 'self'
+  /** The requester is a classic program, and this network admits none. */
+  | 'classic'
+  /** The requester is banned. */
+  | 'shut out'
+  | 'leaving'
+  /** The peer has enough neighbors without this one. */
+  | 'surplus'
+  | 'plain text'
+  | 'needs --transport udp'
+  | KeyRefusal;
+
+/** Why a peer has removed a neighbor. Only `dead` leads to a dead report. */
+export type NeighborLoss =
+  | 'dead'
+  | 'surplus'
+  /** The neighbor's key now answers at another address. */
+  | 'moved'
+  | 'shut out'
+  /** A classic neighbor has stopped sending datagrams. */
+  | 'silent'
+  | 'closed before it answered'
+  | 'connection breaks again and again'
+  | 'connection lost, but the peer answers'
+  | 'it was not started with --transport udp'
+  | `refused: ${ConnectRefusal}`;
+
+/** Why a peer refuses a gossip message that it has not seen before. */
+export type GossipRefusal =
+  | 'too old'
+  | 'from the future'
+  | "in this peer's name"
+  | 'signed by another peer'
+  | 'signature missing or wrong'
+  | 'too many new messages';
+
+/** Why a seed has removed a peer. */
+export type RemovalReason =
+  /** A dead report named the peer, which then did not answer the seed. */
+  | 'reported'
+  /** The peer has missed several of the seed's periodic probes in a row. */
+  | 'silent'
+  | 'never answered'
+  | 'evicted'
+  | 'a different key answers there';
+
+/** Why a dead report has removed no peer. */
+export type ReportRefusal =
+  | 'it answers'
+  | 'already removed'
+  | 'not on the list'
+  | 'not listed yet'
+  | 'too many reports at once'
+  // The following reasons concern reports that name an IP without a port.
+  | 'several peers at this IP'
+  | 'the peers at this IP were just probed'
+  | `${number} of ${number} peers at this IP answered`;
+
+/** Whether a seed has removed a peer because it found the peer dead. */
+export function isFoundDead(reason: string | undefined): boolean {
+  const deaths: readonly RemovalReason[] = ['reported', 'silent'];
+  return deaths.some((death) => death === reason);
+}

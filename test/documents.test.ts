@@ -250,7 +250,7 @@ test('every file and folder in the tree of ARCHITECTURE.md is there', () => {
 });
 
 test('every class and method that ARCHITECTURE.md names is in the sources', () => {
-  const sources = filesBelow('packages').filter((path) => /\/src\/.*\.ts$/.test(path));
+  const sources = filesBelow('packages').filter((path) => /\/src\/.*\.tsx?$/.test(path));
   const texts = sources.map((path) => readFileSync(join(root, path), 'utf8'));
   const names = codeIn(architecture.prose).filter((text) =>
     /^[A-Za-z]+(\.(?!ts$)[a-z][A-Za-z]+)?$/.test(text),

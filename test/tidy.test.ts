@@ -28,13 +28,13 @@ interface SourceFile {
 const files: SourceFile[] = filesBelow(root)
   .map((path) => relative(root, path).split(sep).join('/'))
   .filter(
-    (path) => /\.(ts|js|mjs|cjs|json|md|txt)$|^\.ci\//.test(path) && path !== 'package-lock.json',
+    (path) => /\.(tsx?|js|mjs|cjs|json|md|txt)$|^\.ci\//.test(path) && path !== 'package-lock.json',
   )
   .map((path) => {
     const text = readFileSync(join(root, path), 'utf8');
     return { path, text, lines: text.split('\n') };
   });
-const code = files.filter(({ path }) => /\.(ts|js|mjs|cjs)$/.test(path));
+const code = files.filter(({ path }) => /\.(tsx?|js|mjs|cjs)$/.test(path));
 const sources = code.filter(({ path }) => /^packages\/[^/]+\/src\//.test(path));
 
 /** The lines that match, as `path:line: text`; comments are left out. */

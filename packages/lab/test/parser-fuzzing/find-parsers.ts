@@ -47,7 +47,7 @@ export function findParsers(): (FoundParser & { readonly path: string })[] {
       ),
     );
   return paths
-    .filter((path) => path.endsWith('.ts') && !path.includes('/parser-fuzzing/'))
+    .filter((path) => /\.tsx?$/.test(path) && !path.includes('/parser-fuzzing/'))
     .flatMap((path) =>
       parsersIn(readFileSync(join(packages, path), 'utf8')).map((found) => ({ ...found, path })),
     );

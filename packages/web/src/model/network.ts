@@ -64,6 +64,10 @@ export class Network {
     this.roles = new Map(this.nodes.map(({ name, role }) => [name, role]));
   }
 
+  get hasSeeds(): boolean {
+    return this.nodes.some(({ role }) => role === 'seed');
+  }
+
   /** The shortest text that tells a node from the others: `6003`. */
   labelOf(name: string): string {
     return this.labels.get(name) ?? name;

@@ -1,15 +1,24 @@
-/** Builds elements. Every string becomes a text node, so nothing from a log can become markup. */
+/**
+ * Builds elements; the compiler turns JSX into calls of `h`. Every string becomes a text node, so
+ * nothing from a log can become markup.
+ */
 
-/** `false` and `undefined` leave nothing. */
+/** `false` and `undefined` add nothing to their parent. */
 export type Child = Node | string | false | undefined | readonly Child[];
 type Attributes = Readonly<Record<string, string | number | boolean | undefined>>;
 
-/** @param attributes `left` and `width` are percentages of the parent's width. */
+export declare namespace h.JSX {
+  type Element = HTMLElement;
+  type IntrinsicElements = Record<keyof HTMLElementTagNameMap, Record<string, unknown>>;
+}
+
+/** @param given the attributes. `left` and `width` are percentages of the parent's width. */
 export function h<K extends keyof HTMLElementTagNameMap>(
   tag: K,
-  { left, width, ...attributes }: Attributes = {},
+  given?: Attributes | null,
   ...children: Child[]
 ): HTMLElementTagNameMap[K] {
+  const { left, width, ...attributes } = given ?? {};
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
     if (value === undefined || (value === false && !name.startsWith('aria-'))) continue;

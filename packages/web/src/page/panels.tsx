@@ -13,7 +13,7 @@ import {
 import { agreementOf, compareSeeds, type ListEntry, seedsOf } from '../model/seed-lists.js';
 import { type Line, verdictsByWeight } from '../model/source.js';
 import { type Child, h } from './dom.js';
-import { lineItem, nodeButton, verdictBadge } from './parts.js';
+import { lineItem, nodeButton, remark, verdictBadge } from './parts.js';
 import type { Session } from './session.js';
 import type { Tab } from './view.js';
 
@@ -28,7 +28,7 @@ export const panels: Readonly<Record<Tab, Panel>> = {
 };
 
 const rowsMax = 100;
-/** Neighbors that are named in a row of the table. */
+/** A row of the table names at most this many neighbors. */
 const neighborsMax = 8;
 
 function verdictList({ catalog, run: shown, view }: Session): Child {
@@ -36,35 +36,23 @@ function verdictList({ catalog, run: shown, view }: Session): Child {
   const all = verdictsByWeight(catalog).filter(({ run, verdict: { name, saw, points = '' } }) =>
     matches(`${run.id} ${name} ${saw} ${points}`),
   );
-  if (all.length === 0) return nothing('No verdict matches the filter.');
-  return h(
-    'ol',
-    { class: 'verdicts' },
-    all.map(({ run, verdict }) =>
-      h(
-        'li',
-        {},
-        h(
-          'button',
-          {
-            'data-run': run.id,
-            'data-verdict': verdict.name,
-            'aria-current': run === shown && verdict.name === view.verdict,
-          },
-          verdictBadge(verdict),
-          h(
-            'span',
-            {},
-            h('b', {}, `${run.id}: ${verdict.name}`),
-            ` ${verdict.saw}`,
-            verdict.verdict !== 'pass' &&
-              verdict.points !== undefined &&
-              h('i', { class: 'points' }, verdict.points),
-          ),
-        ),
-      ),
-    ),
-  );
+  if (all.length === 0) return remark('No verdict matches the filter.');
+  const items = all.map(({ run, verdict }) => {
+    const { name, saw, points } = verdict;
+    const isSelected = run === shown && name === view.verdict;
+    return (
+      <li>
+        <button data-run={run.id} data-verdict={name} aria-current={isSelected}>
+          {verdictBadge(verdict)}
+          <span>
+            <b>{`${run.id}: ${name}`}</b> {saw}
+            {verdict.verdict !== 'pass' && points !== undefined && <i class="points">{points}</i>}
+          </span>
+        </button>
+      </li>
+    );
+  });
+  return <ol class="verdicts">{items}</ol>;
 }
 
 function nodeTable({ view }: Session, network: Network, state: NetworkState): Child {
@@ -97,9 +85,9 @@ function nodeTable({ view }: Session, network: Network, state: NetworkState): Ch
     }))
     .filter(({ node, text }) => matches(`${node.role} ${node.name} ${text}`));
   return table(['node', 'state', 'neighbors or list'], rows, ({ node, text }) => [
-    h('th', { scope: 'row' }, nodeButton(network, node.name)),
-    h('td', {}, text.replace(/(?<=\d) s/, '\u00a0s')),
-    h('td', {}, linksText(node)),
+    <th scope="row">{nodeButton(network, node.name)}</th>,
+    <td>{text.replace(/(?<=\d) s/, '\u00a0s')}</td>,
+    <td>{linksText(node)}</td>,
   ]);
 }
 
@@ -119,79 +107,55 @@ function seedGrid({ view }: Session, network: Network, state: NetworkState): Chi
   const seeds = seedsOf(state).map(({ name }) => network.labelOf(name));
   const key = Object.values(entrySymbols).map((entry) => entry.join('\u00a0'));
   return [
-    h('p', { class: 'agreement' }, agreementOf(network, state)),
+    <p class="agreement">{agreementOf(network, state)}</p>,
     table(['peer', ...seeds, 'difference'], rows, ({ peer, entries, problem }) => [
-      h('th', { scope: 'row' }, nodeButton(network, peer, network.labelOf(peer))),
+      <th scope="row">{nodeButton(network, peer, network.labelOf(peer))}</th>,
       entries.map((entry) => {
         const [symbol, meaning] = entrySymbols[entry];
-        return h('td', { class: entry }, h('span', { role: 'img', 'aria-label': meaning }, symbol));
+        return <td class={entry}>{h('span', { role: 'img', 'aria-label': meaning }, symbol)}</td>;
       }),
-      h('td', {}, problem),
+      <td>{problem}</td>,
     ]),
-    nothing(key.join(', ')),
+    remark(key.join(', ')),
   ];
 }
 
-/** In a long table, odd rows come first. */
+/** In a long table, the rows that show a problem (`isOdd`) come first. */
 function table<Row extends { readonly isOdd: boolean }>(
   headings: readonly string[],
   rows: readonly Row[],
   cellsOf: (row: Row) => Child,
 ): Child {
-  if (rows.length === 0) return nothing('There are no such nodes.');
+  if (rows.length === 0) return remark('There are no such nodes.');
   const sorted =
     rows.length > 12 ? rows.toSorted((a, b) => Number(b.isOdd) - Number(a.isOdd)) : rows;
+  const head = headings.map((text) => <th scope="col">{text}</th>);
+  const body = sorted
+    .slice(0, rowsMax)
+    .map((row) => <tr class={row.isOdd && 'odd'}>{cellsOf(row)}</tr>);
   return [
-    h(
-      'table',
-      {},
-      h(
-        'thead',
-        {},
-        h(
-          'tr',
-          {},
-          headings.map((text) => h('th', { scope: 'col' }, text)),
-        ),
-      ),
-      h(
-        'tbody',
-        {},
-        sorted.slice(0, rowsMax).map((row) => h('tr', { class: row.isOdd && 'odd' }, cellsOf(row))),
-      ),
-    ),
-    rows.length > rowsMax && nothing(`${rows.length - rowsMax} more: type a port into the filter.`),
+    <table>
+      <thead>
+        <tr>{head}</tr>
+      </thead>
+      <tbody>{body}</tbody>
+    </table>,
+    rows.length > rowsMax && remark(`${rows.length - rowsMax} more: type a port into the filter.`),
   ];
 }
 
 function lineList({ lines, view, tab }: Session, network: Network): Child {
   const reach = ({ receipts, atMs, node: author }: Line): Child => {
     if (receipts === undefined) return undefined;
-    const peers = Math.max(
-      receipts,
-      network.runningPeersAt(atMs).filter((name) => name !== author).length,
-    );
-    return [
-      h(
-        'span',
-        { class: `badge ${receipts < peers ? 'fail' : 'pass'}` },
-        `${receipts} of ${peers}`,
-      ),
-      ' ',
-    ];
+    const others = network.runningPeersAt(atMs).filter((name) => name !== author);
+    const peers = Math.max(receipts, others.length);
+    const tone = receipts < peers ? 'fail' : 'pass';
+    return [<span class={`badge ${tone}`}>{`${receipts} of ${peers}`}</span>, ' '];
   };
+  const items = lines.map((line) => lineItem(network, line, line.id === view.line, reach(line)));
+  const none = tab === 'messages' ? 'There are no such messages.' : 'There are no such lines.';
   return [
-    view.node !== '' && nothing(`Only lines of ${network.titleOf(view.node)}, or about it.`),
-    lines.length === 0
-      ? nothing(tab === 'messages' ? 'There are no such messages.' : 'There are no such lines.')
-      : h(
-          'ol',
-          { class: 'lines' },
-          lines.map((line) => lineItem(network, line, line.id === view.line, reach(line))),
-        ),
+    view.node !== '' && remark(`Only lines of ${network.titleOf(view.node)}, or about it.`),
+    items.length === 0 ? remark(none) : <ol class="lines">{items}</ol>,
   ];
-}
-
-function nothing(text: string): Child {
-  return h('p', { class: 'soft' }, text);
 }

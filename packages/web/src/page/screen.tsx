@@ -14,7 +14,7 @@ import type { Session } from './session.js';
 import { type Picture, paint, type Size } from './shapes.js';
 import type { MapPicture } from './symbols.js';
 import { type TimelinePicture, timelinePicture } from './timeline-picture.js';
-import { tabs } from './view.js';
+import { type Tab, tabs } from './view.js';
 
 export const darkMode = matchMedia('(prefers-color-scheme: dark)');
 
@@ -25,7 +25,7 @@ export function currentColors(): Colors {
 export class Screen {
   map: MapPicture | undefined;
   timeline: TimelinePicture | undefined;
-  /** By run. */
+  /** Each run has its own layout. */
   private readonly layouts = new Map<string, Layout>();
   private listKey = '';
 
@@ -35,7 +35,7 @@ export class Screen {
     private readonly player: Player,
   ) {}
 
-  /** What the map shows. */
+  /** Draws the selected message, or else the network. */
   pictureOf(network: Network, size: Size, state = network.stateAt(this.session.atMs)): MapPicture {
     const { spread, selected: line, view, atMs, loadedRun } = this.session;
     const selected = line === undefined ? [view.node] : [line.node, line.other];
@@ -77,14 +77,11 @@ export class Screen {
     const shown = tabs.filter(
       (tab) =>
         (tab !== 'verdicts' || session.catalog.runs.some(({ verdicts }) => verdicts.length > 0)) &&
-        (tab !== 'seeds' || network.nodes.some(({ role }) => role === 'seed')),
+        (tab !== 'seeds' || network.hasSeeds),
     );
-    update(
-      frame.tabs,
-      shown.map((tab) =>
-        h('button', { 'data-tab': tab, 'aria-pressed': tab === session.tab }, tab),
-      ),
-    );
+    const tabButton = (tab: Tab) =>
+      h('button', { 'data-tab': tab, 'aria-pressed': tab === session.tab }, tab);
+    update(frame.tabs, shown.map(tabButton));
     update(frame.play, this.player.isPlaying ? 'Pause' : 'Play');
     update(frame.live, isLive && session.problem === undefined ? 'Live' : 'End');
     frame.live.ariaPressed = String(isFollowing);
@@ -95,9 +92,9 @@ export class Screen {
     if (document.activeElement !== frame.filter) frame.filter.value = view.filter;
     Object.assign(frame.slider, { max: endMs - startMs, value: atMs - startMs });
     frame.slider.ariaValueText = network.timeOf(atMs, 3);
-    // The lab counts from the start of a scenario.
+    // A run of the lab counts its time from 0, so it has no date.
     const date = startMs > 0 && new Date(atMs).toISOString().replace('T', ' ').replace('Z', ' UTC');
-    update(frame.clock, h('b', {}, network.timeOf(atMs, 3)), date && ` ${date}`);
+    update(frame.clock, <b>{network.timeOf(atMs, 3)}</b>, date && ` ${date}`);
   }
 
   private notices(): Child {
@@ -106,20 +103,16 @@ export class Screen {
     const worst = clocks.toSorted((a, b) => Math.abs(b.aheadMs) - Math.abs(a.aheadMs)).slice(0, 3);
     const offsets = worst.map((clock) => `${network?.titleOf(clock.node)} is ${clockText(clock)}`);
     const more = clocks.length > worst.length ? `, and ${clocks.length - worst.length} more` : '';
+    const times = view.isAligned ? 'aligned' : 'raw';
     return [
       problem !== undefined && h('p', { class: 'fail', role: 'alert' }, problem),
-      clocks.length > 0 &&
-        h(
-          'p',
-          {},
-          `Clocks differ: ${offsets.join(', ')}${more}. Times are ${view.isAligned ? 'aligned' : 'raw'}. `,
-          h(
-            'button',
-            { 'data-action': 'align' },
-            view.isAligned ? 'Show raw times' : 'Align clocks',
-          ),
-        ),
-      notes.length > 0 && h('div', { class: 'soft' }, notes.join(' ')),
+      clocks.length > 0 && (
+        <p>
+          {`Clocks differ: ${offsets.join(', ')}${more}. Times are ${times}. `}
+          <button data-action="align">{view.isAligned ? 'Show raw times' : 'Align clocks'}</button>
+        </p>
+      ),
+      notes.length > 0 && <div class="soft">{notes.join(' ')}</div>,
     ];
   }
 

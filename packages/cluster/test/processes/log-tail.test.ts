@@ -71,6 +71,13 @@ test('a renamed file is read to its end before the new one', () => {
   tail.close();
 });
 
+test('a line that repeats the one before is an entry of its own', () => {
+  const tail = new LogTail(path);
+  writeFileSync(path, line('a').repeat(3));
+  expect(tail.poll()).toEqual(Array(3).fill(entry('a')));
+  tail.close();
+});
+
 test('a truncated file is read from its beginning', () => {
   const tail = new LogTail(path);
   writeFileSync(path, line('a long reason, longer than what follows'));
@@ -80,11 +87,10 @@ test('a truncated file is read from its beginning', () => {
   tail.close();
 });
 
-test('invalid lines of any length are counted and skipped', () => {
+test('invalid lines of any length are skipped', () => {
   const tail = new LogTail(path);
   writeFileSync(path, `rubbish\n\n${line('a')}${'x'.repeat(5_000_000)}\n${line('b')}`);
   const entries = [...tail.poll(), ...tail.poll(), ...tail.poll()];
   expect(entries).toEqual([entry('a'), entry('b')]);
-  expect(tail.unreadableLines).toBe(2);
   tail.close();
 });

@@ -1,6 +1,7 @@
 /** The parsers of what students hand in, and of what their programs send and print. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { LineSplitter } from '@hearsay/common/line-splitter';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';
 import { adapterSchema } from '@hearsay/grader/program/adapters/adapter';
@@ -10,7 +11,6 @@ import { MessageCodec } from '@hearsay/grader/program/adapters/message-codec';
 import { MessageSplitter } from '@hearsay/grader/program/adapters/message-splitter';
 import { unpickle } from '@hearsay/grader/program/adapters/pickle';
 import { findMentions, translateAddresses } from '@hearsay/grader/run/proxy/address-translation';
-import { LineSplitter } from '@hearsay/runtime/log/line-splitter';
 import { Header } from 'tar';
 import {
   bytesOf,

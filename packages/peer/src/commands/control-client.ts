@@ -1,6 +1,8 @@
 /** A connection to the control socket of a running peer: for the commands and the library. */
+
 import { connect, type Socket } from 'node:net';
 import { LIMITS } from '@hearsay/common/limits';
+import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import { isObject, type Tags } from '@hearsay/common/protocol/agent-message';
 import { formatDuration } from '@hearsay/runtime/cli/option-values';
 import type {
@@ -18,7 +20,6 @@ import {
   encodeLine,
   eventFromJson,
   type Greeting,
-  LineSplitter,
   type Method,
   type Methods,
   protocolVersion,
@@ -82,10 +83,10 @@ export class ControlClient {
     this.greeting = new Promise((resolve, reject) => {
       this.pending.set(greetingId, { resolve, reject });
     });
-    const splitter = new LineSplitter();
+    const splitter = splitterOfSingleLines((line) => this.receive(line.toString()));
     this.socket = connect(path).on('data', (chunk) => {
       this.silentChecks = 0;
-      for (const line of splitter.push(chunk)) this.receive(line.toString());
+      splitter.push(chunk);
     });
     this.socket.on('error', ({ code, syscall }: NodeJS.ErrnoException) => {
       if (syscall !== 'connect') return;

@@ -2,11 +2,13 @@
  * One client of the control socket: reads its requests and queues its replies, within limits. The
  * peer never waits for a client; one that exceeds a limit is disconnected.
  */
+
 import { isUtf8 } from 'node:buffer';
+import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
 import { isObject } from '@hearsay/common/protocol/agent-message';
 import type { Result } from '@hearsay/common/result';
-import { type ControlFailure, type ControlLimits, encodeLine, LineSplitter } from './protocol.js';
+import { type ControlFailure, type ControlLimits, encodeLine } from './protocol.js';
 import { type Request, readRequest } from './requests.js';
 
 export interface Replier {
@@ -28,7 +30,9 @@ export interface SessionOwner {
 const idCharactersMax = 64;
 
 export class ControlSession implements ControlListener {
-  private readonly splitter = new LineSplitter();
+  private readonly splitter = splitterOfSingleLines((line) => {
+    if (!this.isClosed) this.readLine(line);
+  });
   private unread: Uint8Array[] = [];
   private unreadBytes = 0;
   private requestsInFlight = 0;
@@ -42,17 +46,15 @@ export class ControlSession implements ControlListener {
   ) {}
 
   get unfinishedBytes(): number {
-    return this.splitter.bytes;
+    return this.splitter.pendingBytes;
   }
 
   received(chunk: Uint8Array): void {
     if (this.isClosed) return;
-    for (const line of this.splitter.push(chunk)) {
-      this.readLine(line);
-      if (this.isClosed) return;
-    }
+    this.splitter.push(chunk);
+    if (this.isClosed) return;
     const { unfinishedBytesMax } = this.owner.limits;
-    if (this.isRefusedAsTooLong(this.splitter.bytes)) return;
+    if (this.isRefusedAsTooLong(this.splitter.pendingBytes)) return;
     if (this.owner.unfinishedBytes <= unfinishedBytesMax) return;
     const reason = `unfinished requests have over ${unfinishedBytesMax} bytes together`;
     this.disconnect('TOO_MANY_REQUESTS', reason, 'publish large messages one at a time');
@@ -74,7 +76,7 @@ export class ControlSession implements ControlListener {
   /** The last line needs no line break; a request that was cut off is not valid JSON. */
   ended(): void {
     if (this.isClosed) return;
-    this.readLine(this.splitter.take());
+    this.splitter.finish();
     this.hasEnded = true;
     this.endIfDone();
   }
@@ -83,7 +85,7 @@ export class ControlSession implements ControlListener {
     if (this.isClosed) return;
     this.isClosed = true;
     this.unread = [];
-    this.splitter.clear();
+    this.splitter.reset();
     this.owner.remove(this, reason);
   }
 

@@ -125,34 +125,3 @@ function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
 export function encodeLine(line: object): Uint8Array {
   return Buffer.from(`${JSON.stringify(line)}\n`);
 }
-
-/** Splits a stream into lines. It keeps the chunks of an unfinished line. */
-export class LineSplitter {
-  /** Bytes of the unfinished line. */
-  bytes = 0;
-  private chunks: Uint8Array[] = [];
-
-  *push(chunk: Uint8Array): Generator<Buffer> {
-    let start = 0;
-    for (let end = chunk.indexOf(10); end >= 0; end = chunk.indexOf(10, start)) {
-      this.chunks.push(chunk.subarray(start, end));
-      start = end + 1;
-      yield this.take();
-    }
-    if (start === chunk.length) return;
-    this.chunks.push(chunk.subarray(start));
-    this.bytes += chunk.length - start;
-  }
-
-  /** Removes the unfinished line and returns it. */
-  take(): Buffer {
-    const line = Buffer.concat(this.chunks);
-    this.clear();
-    return line;
-  }
-
-  clear(): void {
-    this.chunks = [];
-    this.bytes = 0;
-  }
-}

@@ -36,7 +36,7 @@ interface FoundFile {
 }
 
 /** Never blocks on a FIFO or follows a link. These flags do not exist on Windows. */
-export const readOnlyFlags =
+const readOnlyFlags =
   constants.O_RDONLY | (constants.O_NONBLOCK ?? 0) | (constants.O_NOFOLLOW ?? 0);
 
 /**

@@ -3,19 +3,11 @@
  * running node: two nodes on different IPs with the same port use the same file name.
  */
 
-import {
-  closeSync,
-  existsSync,
-  fstatSync,
-  lstatSync,
-  openSync,
-  readdirSync,
-  readSync,
-  renameSync,
-} from 'node:fs';
+import { existsSync, lstatSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { type LogEntry, parseLogLine } from '@hearsay/common/log/log-line';
 import { hasFileOpen } from '../other-process.js';
+import { LogBlocks } from './log-reader.js';
 
 const logPattern = /^((?:seed|peer)log_\d+\.txt)(?:\.\d)?$/;
 /** Old files per log. */
@@ -61,11 +53,6 @@ export interface LogOwner {
   readonly process: number;
 }
 
-/** The first record can name a thousand IPv6 seeds. */
-const firstBytesMax = 65_536;
-/** A `stopped` record is short. */
-const lastBytesMax = 4_096;
-
 /**
  * Finds the running node that writes this file, by the process ID in its first record. This is no
  * lock: a node that has not written its first line yet is not found.
@@ -73,37 +60,15 @@ const lastBytesMax = 4_096;
  * @param ownAddress this node's address; an earlier node with the same address must have ended.
  */
 export function findLogOwner(path: string, ownAddress?: string): LogOwner | undefined {
-  const { started, last } = firstAndLastEntries(path);
+  const file = new LogBlocks(path);
+  // If the file was truncated, this record need not be in the first line.
+  const started = parseEntry(file.peek('first').find((line) => /(seed|peer)-started/.test(line)));
+  const last = parseEntry(file.peek('last').at(-1));
   const record = started?.record;
   if (started === undefined || started.address === ownAddress) return undefined;
   if (record?.event !== 'seed-started' && record?.event !== 'peer-started') return undefined;
   if (last?.record.event === 'stopped' || !hasFileOpen(record.process, path)) return undefined;
   return { address: started.address, process: record.process };
-}
-
-function firstAndLastEntries(path: string): {
-  started: LogEntry | undefined;
-  last: LogEntry | undefined;
-} {
-  const file = openSync(path, 'r');
-  try {
-    const { size } = fstatSync(file);
-    // Not necessarily the first line, if the file was truncated.
-    const started = read(file, 0, firstBytesMax)
-      .split('\n')
-      .find((line) => /(seed|peer)-started/.test(line));
-    const last = read(file, Math.max(0, size - lastBytesMax), lastBytesMax)
-      .split('\n')
-      .at(-2);
-    return { started: parseEntry(started), last: parseEntry(last) };
-  } finally {
-    closeSync(file);
-  }
-}
-
-function read(file: number, position: number, bytesMax: number): string {
-  const bytes = Buffer.alloc(bytesMax);
-  return bytes.toString('utf8', 0, readSync(file, bytes, 0, bytesMax, position));
 }
 
 function parseEntry(line: string | undefined): LogEntry | undefined {

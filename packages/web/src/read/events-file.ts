@@ -4,12 +4,12 @@
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { LogBlocks } from '@hearsay/runtime/log/log-reader';
 import { z } from 'zod';
 import { MemoryTexts } from '../model/line-texts.js';
 import { eventKinds } from '../model/network-event.js';
 import { Recording } from '../model/recording.js';
 import type { RunInfo } from '../model/source.js';
-import { TextFileBlocks } from './text-file-blocks.js';
 
 export const eventsFileName = 'events.ndjson';
 export const eventsFormat = { format: 'hearsay-events', version: 1 } as const;
@@ -101,7 +101,7 @@ export class LabRun implements Run {
 /** The error is a sentence with the remedy. */
 export function readEventsFile(path: string): Result<LabRun[], string> {
   const runs: LabRun[] = [];
-  const file = new TextFileBlocks(path);
+  const file = new LogBlocks(path);
   let count = 0;
   try {
     for (let next = file.next(true); next !== undefined; next = file.next(true)) {

@@ -2,13 +2,13 @@
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import { noteFor } from '@hearsay/common/log/severity';
+import type { Block, LogBlocks } from '@hearsay/runtime/log/log-reader';
 import { rangeAt } from '../model/line-index.js';
 import { type LineTexts, matcherFor } from '../model/line-texts.js';
 import type { LineText } from '../model/source.js';
-import type { Block, TextFileBlocks } from './text-file-blocks.js';
 
 export interface IndexedBlock extends Block {
-  readonly file: TextFileBlocks;
+  readonly file: LogBlocks;
   /** Unique in the folder. */
   readonly name: string;
   /** From 1. */

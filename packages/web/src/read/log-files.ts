@@ -1,8 +1,8 @@
 /** Finds the log files of a network in a folder. Links are never followed. */
 import { type Dirent, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { LogBlocks } from '@hearsay/runtime/log/log-reader';
 import { eventOfLogLine } from './log-line-event.js';
-import { TextFileBlocks } from './text-file-blocks.js';
 
 export interface FoundFile {
   /** From the folder on. */
@@ -57,9 +57,9 @@ export function listFiles(folder: string, depth: number, subfolder = ''): FoundF
 export function earlierLives(folder: string, files: readonly FoundFile[]): FoundFile[] {
   const rotated = files.filter(isRotatedLog);
   if (rotated.length === 0) return [];
-  const timeAt = (end: 'first' | 'last', { name, size }: FoundFile): number | undefined => {
+  const timeAt = (end: 'first' | 'last', { name }: FoundFile): number | undefined => {
     try {
-      const lines = new TextFileBlocks(join(folder, name)).peek(end, size);
+      const lines = new LogBlocks(join(folder, name)).peek(end);
       const times = lines.flatMap((line) => eventOfLogLine(line)?.atMs ?? []);
       return times.at(end === 'first' ? 0 : -1);
     } catch {

@@ -4,12 +4,12 @@
  */
 import { join } from 'node:path';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { LogBlocks } from '@hearsay/runtime/log/log-reader';
 import { type NetworkEvent, noNode } from '../model/network-event.js';
 import { Recording } from '../model/recording.js';
 import { FileTexts } from './file-texts.js';
 import { earlierLives, type FoundFile, isLog, listFiles } from './log-files.js';
 import { eventOfCutLine, eventOfLogLine, eventOfStoryLine } from './log-line-event.js';
-import { TextFileBlocks } from './text-file-blocks.js';
 
 /** A file that has not changed for this long is complete, also without a last line end. */
 const settledMs = 2_000;
@@ -21,7 +21,7 @@ const rowsMax = 50_000_000;
 const notesMax = 10;
 
 interface LogFile {
-  readonly blocks: TextFileBlocks;
+  readonly blocks: LogBlocks;
   readonly name: string;
   lines: number;
   /** Its last readable line. */
@@ -101,7 +101,7 @@ export class LogFolder {
     const uses = (this.nameUses.get(name) ?? 0) + 1;
     this.nameUses.set(name, uses);
     const file = {
-      blocks: new TextFileBlocks(path),
+      blocks: new LogBlocks(path),
       name: escapeControlCharacters(uses === 1 ? name : `${name} (${uses})`),
       lines: 0,
       last: undefined,

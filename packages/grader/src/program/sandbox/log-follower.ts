@@ -6,14 +6,10 @@
  */
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { FileTail } from '@hearsay/runtime/log/file-tail';
-import {
-  LineSplitter,
-  lineBytesMax,
-  lineText,
-  type OutputLine,
-} from '@hearsay/runtime/log/line-splitter';
+import { LineSplitter } from '@hearsay/common/line-splitter';
+import { LogReader } from '@hearsay/runtime/log/log-reader';
 import { OutputLimiter, repeatsReportedMax } from './output-limiter.js';
+import { lineBytesMax, lineText, type OutputLine } from './output-line.js';
 
 export interface LogFileLine extends OutputLine {
   /** Relative to the program's folder. */
@@ -44,7 +40,7 @@ export function matchingFiles(name: string, folder: string): string[] {
 }
 
 class FollowedFile {
-  private readonly tail: FileTail;
+  private readonly reader: LogReader;
   private readonly splitter = new LineSplitter(
     lineBytesMax,
     (line, times) => this.handleLine(line, times),
@@ -58,21 +54,18 @@ class FollowedFile {
     private readonly limiter: OutputLimiter,
     private readonly onLine: (line: LogFileLine) => void,
   ) {
-    this.tail = new FileTail(join(folder, name), {
-      onBytes: (bytes) => this.handleBytes(bytes),
-      onRestart: () => this.handleRestart(),
-    });
+    this.reader = new LogReader(join(folder, name));
   }
 
-  poll(): void {
-    this.tail.poll(pollBytesMax);
+  poll(bytesMax = pollBytesMax): void {
+    this.reader.follow(bytesMax, this.handleBytes.bind(this), this.handleRestart.bind(this));
   }
 
   finish(): void {
-    this.tail.poll(lastPollBytesMax);
-    this.limiter.countSkipped(this.tail.unreadBytes);
+    this.poll(lastPollBytesMax);
+    this.limiter.countSkipped(this.reader.unreadBytes);
     this.endLine();
-    this.tail.close();
+    this.reader.close();
   }
 
   private handleBytes(bytes: Buffer): void {

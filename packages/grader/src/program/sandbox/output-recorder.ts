@@ -6,13 +6,9 @@
  * brackets.
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
-import {
-  LineSplitter,
-  lineBytesMax,
-  lineText,
-  type OutputLine,
-} from '@hearsay/runtime/log/line-splitter';
+import { LineSplitter } from '@hearsay/common/line-splitter';
 import { OutputLimiter, repeatsReportedMax } from './output-limiter.js';
+import { lineBytesMax, lineText, type OutputLine } from './output-line.js';
 
 /** Bytes kept from the end of the output. */
 const tailBytesMax = 16_384;

@@ -7,11 +7,11 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
-import type { OutputLine } from '@hearsay/runtime/log/line-splitter';
 import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/running-process';
 import type { CpuLoad } from '../../history/run-event.js';
 import type { PromptAnswer } from '../adapters/invocation.js';
 import { type Limits, limitExceededBySignal, withLimits } from './limits.js';
+import type { OutputLine } from './output-line.js';
 import { OutputPipe } from './output-pipe.js';
 import { OutputRecorder } from './output-recorder.js';
 import type { ProcessSupervisor } from './process-supervisor.js';

@@ -1,7 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { lineBytesMax, type OutputLine } from '@hearsay/runtime/log/line-splitter';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import {
@@ -9,6 +8,7 @@ import {
   linesBurstMax,
   repeatsReportedMax,
 } from '../../../src/program/sandbox/output-limiter.js';
+import { lineBytesMax, type OutputLine } from '../../../src/program/sandbox/output-line.js';
 import { OutputRecorder } from '../../../src/program/sandbox/output-recorder.js';
 
 let folder: string;

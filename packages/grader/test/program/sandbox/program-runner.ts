@@ -5,11 +5,11 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { OutputLine } from '@hearsay/runtime/log/line-splitter';
 import { expect } from 'vitest';
 import type { CpuLoad } from '../../../src/history/run-event.js';
 import { programEnvironment } from '../../../src/program/sandbox/environment.js';
 import type { Limits } from '../../../src/program/sandbox/limits.js';
+import type { OutputLine } from '../../../src/program/sandbox/output-line.js';
 import { ProcessSupervisor } from '../../../src/program/sandbox/process-supervisor.js';
 import {
   SandboxedProgram,

@@ -1,4 +1,4 @@
-import { LineSplitter } from '@hearsay/runtime/log/line-splitter';
+import { LineSplitter } from '@hearsay/common/line-splitter';
 import { expect, test } from 'vitest';
 import { PromptAnswerer } from '../../../src/program/sandbox/prompt-answerer.js';
 

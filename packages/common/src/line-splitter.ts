@@ -5,7 +5,6 @@
  * Some programs print a line end before each line instead of after it, so the unfinished line can
  * be requested with `finish`.
  */
-import { stripVTControlCharacters } from 'node:util';
 
 const lineEnd = 0x0a;
 
@@ -47,7 +46,8 @@ export class LineSplitter {
   }
 
   /** The chunk may be reused after the call. */
-  push(chunk: Buffer): void {
+  push({ buffer, byteOffset, length }: Uint8Array): void {
+    const chunk = Buffer.from(buffer, byteOffset, length);
     let from = 0;
     for (let end = chunk.indexOf(lineEnd); end >= 0; end = chunk.indexOf(lineEnd, from)) {
       if (this.pendingLength > 0 || this.isSkipping) {
@@ -63,7 +63,7 @@ export class LineSplitter {
         from += times * (end + 1 - from);
       }
     }
-    // Copied, since the chunk is reused.
+    // The rest is copied, since the caller may reuse the chunk.
     if (from < chunk.length) this.buffer(Buffer.from(chunk.subarray(from)));
   }
 
@@ -101,19 +101,13 @@ export class LineSplitter {
   }
 }
 
-/** Enough for a list of some hundred addresses. */
-export const lineBytesMax = 65_536;
-
-export interface OutputLine {
-  /** Line number in the file, from 1. */
-  readonly number: number;
-  readonly text: string;
-  /** False if the line end is missing: a prompt, or a truncated line. */
-  readonly isComplete: boolean;
-}
-
-/** Replaces invalid UTF-8 and removes terminal colors, which would break pattern matching. */
-export function lineText(line: Buffer): string {
-  const text = line.toString('utf8').replace(/\r+$/, '');
-  return text.includes('\u001b') ? stripVTControlCharacters(text) : text;
+/** Makes a splitter that reports every line on its own, also if it repeats the one before. */
+export function splitterOfSingleLines(
+  onLine: (line: Buffer) => void,
+  lineBytesMax = Number.POSITIVE_INFINITY,
+): LineSplitter {
+  const onLines: LineHandler = (line, times) => {
+    for (let time = 0; time < times; time += 1) onLine(line);
+  };
+  return new LineSplitter(lineBytesMax, onLines, () => {});
 }

@@ -44,7 +44,11 @@ const bundles = [
   },
 ];
 
-const publicTypes = ['index', 'types', 'errors', 'testing/index', 'testing/types'];
+/** The sources of the shipped declarations. They may import only each other and Node's modules. */
+const publicTypes = [
+  'common/api',
+  ...['index', 'types', 'errors', 'testing/index', 'testing/types'].map((one) => `library/${one}`),
+];
 
 /** Modules that look at their own place in packages/, and what the bundles have instead. */
 const replacements = {
@@ -183,9 +187,14 @@ function entryFilesOf(source) {
 function declarationOf(name) {
   // `import` would take seconds to look for its exports.
   const { transpileDeclaration } = createRequire(import.meta.url)('typescript');
-  const source = readFileSync(sourceOf(`library/${name}`), 'utf8');
-  const contents = transpileDeclaration(source, {}).outputText;
-  return { path: join(dist, 'library', `${name}.d.ts`), contents };
+  const source = readFileSync(sourceOf(name), 'utf8');
+  const file = `${name.slice(name.indexOf('/') + 1)}.d.ts`;
+  const api = file.includes('/') ? '../api.js' : './api.js';
+  const { outputText } = transpileDeclaration(source, {});
+  return {
+    path: join(dist, 'library', file),
+    contents: outputText.replaceAll('@hearsay/common/api', api),
+  };
 }
 
 function licenses() {

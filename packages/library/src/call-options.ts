@@ -1,15 +1,13 @@
 /** The options and errors of `publish` and `ask`, the same for embedded and connected peers. */
 import { LIMITS } from '@hearsay/common/limits';
-import type * as agent from '@hearsay/peer/agent/agent';
-import { contentProblem, tagsProblem, topicProblem } from '@hearsay/peer/agent/checks';
+import type { Result } from '@hearsay/common/result';
+import type * as agent from '@hearsay/peer/agent/types';
 import type { ControlError } from '@hearsay/peer/commands/control-client';
 import { duration } from '@hearsay/runtime/cli/option-values';
+import type { Environment } from './environment.js';
 import { ConfigError, ConnectError, PublishError } from './errors.js';
-import { refuseOption } from './node-options.js';
 import { checkNames, invalidOption, readValue } from './option-reader.js';
 import type { AskOptions, Duration, PublishOptions } from './types.js';
-
-type Defer = (callback: () => void) => void;
 
 const timeouts = duration({ min: 1, max: LIMITS.queryMsMax, example: 3_000 });
 
@@ -31,36 +29,32 @@ export function errorOf(error: agent.AgentError | ControlError): Error {
   }
 }
 
-/** Also checks the content. */
-export function readPublishOptions(
-  content: string | Uint8Array,
-  given: PublishOptions | undefined,
-  defer: Defer,
-): agent.PublishOptions {
-  const problem = contentProblem(content, LIMITS);
-  if (problem !== undefined) throw errorOf(problem);
-  // `texts.map(peer.publish, peer)` passes an index.
-  if (given === undefined || typeof given === 'number') return {};
-  checkNames(given, ['topic', 'timeout', 'onProgress']);
-  const { topic, timeout, onProgress } = given;
-  if (topic !== undefined) refuseOption(topicProblem(topic));
-  return { topic, timeoutMs: msOf(timeout), onProgress: deferred('onProgress', onProgress, defer) };
+/** Returns the value of a call to the agent, or throws its error. */
+export function unwrap<T>(result: Result<T, agent.AgentError>): T {
+  if (result.ok) return result.value;
+  throw errorOf(result.error);
 }
 
-export function readAskOptions(given: AskOptions, defer: Defer): agent.QueryOptions {
+export function readPublishOptions(given: PublishOptions, on: Environment): agent.PublishOptions {
+  // `texts.map(peer.publish, peer)` passes an index.
+  if (typeof given === 'number') return {};
+  checkNames(given, ['topic', 'timeout', 'onProgress']);
+  const { topic, timeout, onProgress } = given;
+  return { topic, timeoutMs: msOf(timeout), onProgress: deferred('onProgress', onProgress, on) };
+}
+
+export function readAskOptions(given: AskOptions, on: Environment): agent.QueryOptions {
   checkNames(given, ['tags', 'timeout', 'onAnswer']);
-  const { tags = {}, timeout, onAnswer } = given;
-  refuseOption(tagsProblem(tags));
-  const answered = deferred('onAnswer', onAnswer, defer);
-  return { tags: { ...tags }, timeoutMs: msOf(timeout), onAnswer: answered };
+  const { tags, timeout, onAnswer } = given;
+  return { tags, timeoutMs: msOf(timeout), onAnswer: deferred('onAnswer', onAnswer, on) };
 }
 
 function msOf(timeout: Duration | undefined): number | undefined {
   return timeout === undefined ? undefined : readValue('timeout', timeout, timeouts, 'ms');
 }
 
-function deferred<T>(name: string, callback: ((value: T) => void) | undefined, defer: Defer) {
+function deferred<T>(name: string, callback: ((value: T) => void) | undefined, on: Environment) {
   if (callback === undefined) return undefined;
   if (typeof callback !== 'function') throw invalidOption(name, callback, 'Use a function.');
-  return (value: T) => defer(() => callback(value));
+  return (value: T) => on.defer(() => callback(value));
 }

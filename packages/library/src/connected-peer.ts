@@ -1,7 +1,7 @@
-/** The {@link ConnectedPeer} that `connectPeer` returns: a client of a peer's control socket. */
+/** The {@link api.ConnectedPeer} that `connectPeer` returns: a client of a peer's control socket. */
 import { isObject } from '@hearsay/common/protocol/agent-message';
-import type { AgentEvent } from '@hearsay/peer/agent/agent';
-import { tagsProblem } from '@hearsay/peer/agent/checks';
+import { publishRefusal, tagsProblem, withoutRemoved } from '@hearsay/peer/agent/checks';
+import type { AgentEvent } from '@hearsay/peer/agent/types';
 import { connectControl } from '@hearsay/peer/commands/connect-control';
 import { type ControlClient, ControlError } from '@hearsay/peer/commands/control-client';
 import { errorOf, readAskOptions, readPublishOptions } from './call-options.js';
@@ -9,29 +9,21 @@ import { ListenedEmitter } from './listened-emitter.js';
 import { refuseOption } from './node-options.js';
 import { checkNames, invalidOption } from './option-reader.js';
 import { realEnvironment } from './real-environment.js';
-import type {
-  AskOptions,
-  AskResult,
-  ConnectedPeer,
-  ConnectedPeerEvents,
-  ConnectOptions,
-  MemberInfo,
-  PublishOptions,
-  PublishResult,
-  TagChanges,
-  Tags,
-} from './types.js';
+import type * as api from './types.js';
 
 const { defer } = realEnvironment;
 
-export class PeerClient extends ListenedEmitter<ConnectedPeerEvents> implements ConnectedPeer {
+export class PeerClient
+  extends ListenedEmitter<api.ConnectedPeerEvents>
+  implements api.ConnectedPeer
+{
   closed = false;
   readonly address: string;
   readonly #client: ControlClient;
   readonly #ended: Promise<void>;
   #isMonitoring = false;
 
-  static async connect(options: ConnectOptions): Promise<ConnectedPeer> {
+  static async connect(options: api.ConnectOptions): Promise<api.ConnectedPeer> {
     checkNames(options, ['peer']);
     const { peer } = options;
     if (!['string', 'number', 'undefined'].includes(typeof peer)) {
@@ -50,23 +42,28 @@ export class PeerClient extends ListenedEmitter<ConnectedPeerEvents> implements 
     });
   }
 
-  async publish(content: string | Uint8Array, options?: PublishOptions): Promise<PublishResult> {
-    return settled(this.#client.publish(content, readPublishOptions(content, options, defer)));
+  // The peer checks all calls. These methods check only what JSON could change or drop in silence.
+
+  async publish(content: string | Uint8Array, given: api.PublishOptions = {}) {
+    const options = readPublishOptions(given, realEnvironment);
+    const refusal = publishRefusal(content, options);
+    if (refusal !== undefined) throw errorOf(refusal.error);
+    return settled(this.#client.publish(content, options));
   }
 
-  async ask(text: string, options: AskOptions = {}): Promise<AskResult> {
-    return settled(this.#client.ask(text, readAskOptions(options, defer)));
+  async ask(text: string, given: api.AskOptions = {}): Promise<api.AskResult> {
+    const options = readAskOptions(given, realEnvironment);
+    if (options.tags !== undefined) refuseOption(tagsProblem(options.tags));
+    return settled(this.#client.ask(text, options));
   }
 
-  async setTags(changes: TagChanges): Promise<Tags> {
-    // JSON would drop an undefined value in silence.
-    const set = isObject(changes) && Object.entries(changes).filter(([, value]) => value !== null);
-    refuseOption(tagsProblem(set && Object.fromEntries(set)));
+  async setTags(changes: api.TagChanges): Promise<api.Tags> {
+    refuseOption(tagsProblem(isObject(changes) && withoutRemoved(changes)));
     return settled(this.#client.setTags(changes));
   }
 
-  async fetchMembers(): Promise<MemberInfo[]> {
-    return [...(await settled(this.#client.members()))];
+  fetchMembers(): Promise<api.MemberInfo[]> {
+    return settled(this.#client.members());
   }
 
   async leave(): Promise<void> {
@@ -80,11 +77,7 @@ export class PeerClient extends ListenedEmitter<ConnectedPeerEvents> implements 
     return this.#ended;
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
-  }
-
-  protected listenerAdded(event: string): void {
+  protected override listenerAdded(event: string): void {
     if (this.#isMonitoring || !/^(message$|member-)/.test(event)) return;
     this.#isMonitoring = true;
     // Without its events the connection must not seem to work.

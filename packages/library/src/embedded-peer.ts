@@ -1,40 +1,24 @@
-/** The {@link Peer} that `createPeer` returns. */
-
+/**
+ * The {@link api.Peer} that `createPeer` returns. It turns the callbacks of the agent into promises
+ * and events, and runs the code of the program outside of the peer's own calls.
+ */
+import { inspect } from 'node:util';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { LIMITS } from '@hearsay/common/limits';
-import type { LogRecord, RecordOf } from '@hearsay/common/log/records';
-import type { NeighborLoss } from '@hearsay/common/reasons';
-import { success } from '@hearsay/common/result';
-import type { Agent, AgentEvent } from '@hearsay/peer/agent/agent';
+import type { LogRecord } from '@hearsay/common/log/records';
+import { failure, success } from '@hearsay/common/result';
 import { isLive } from '@hearsay/peer/agent/member-list';
+import type { AgentEvent, Done, Reply } from '@hearsay/peer/agent/types';
 import { peerProgram } from '@hearsay/peer/options';
-import type { Peer as PeerNode } from '@hearsay/peer/peer';
+import type { Peer } from '@hearsay/peer/peer';
 import { setUpPeer } from '@hearsay/peer/setup';
-import { AgentCalls } from './agent-calls.js';
-import { readAskOptions } from './call-options.js';
+import { errorOf, readAskOptions, readPublishOptions, unwrap } from './call-options.js';
+import { EmbeddedNode } from './embedded-node.js';
 import type { Environment, RunningNode } from './environment.js';
-import { ListenedEmitter } from './listened-emitter.js';
 import { MessageQueue } from './message-queue.js';
-import { NodeLifecycle } from './node-lifecycle.js';
 import { type EmbeddedPeerValues, readPeerOptions, readTopicLimits } from './node-options.js';
-import { Publisher } from './publisher.js';
-import type {
-  AskOptions,
-  AskResult,
-  MemberInfo,
-  Message,
-  Neighbor,
-  Peer,
-  PeerEvents,
-  PeerOptions,
-  PublishOptions,
-  PublishResult,
-  Responder,
-  TagChanges,
-  Tags,
-  TopicMessage,
-  TopicOptions,
-  Validator,
-} from './types.js';
+import { invalidOption } from './option-reader.js';
+import type * as api from './types.js';
 
 /** The longest wait for silent seeds and peers. The peer goes on trying them afterwards. */
 const joinMs = 3_000;
@@ -43,52 +27,158 @@ const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;
 
-export class EmbeddedPeer extends ListenedEmitter<PeerEvents> implements Peer {
-  address = '';
-  fingerprint: string | undefined;
-  readonly #environment: Environment;
+const checkOthers = 'check that they run, with the same --transport; this peer keeps trying';
+const verdicts: readonly unknown[] = ['accept', 'ignore', 'reject'];
+
+export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements api.Peer {
   readonly #values: EmbeddedPeerValues;
-  readonly #lifecycle: NodeLifecycle<PeerNode>;
-  readonly #queue: MessageQueue<Message>;
-  #publisher!: Publisher;
-  #calls!: AgentCalls;
+  readonly #queue: MessageQueue;
+  readonly #pendingCalls = new Set<Done<never>>();
+  readonly #validators = new Map<string, api.Validator>();
+  #removeResponder: (() => void) | undefined;
   #controlSocket: { close(): void } | undefined;
 
-  static async start(environment: Environment, options: PeerOptions): Promise<Peer> {
+  static async start(environment: Environment, options: api.PeerOptions): Promise<api.Peer> {
     const peer = new EmbeddedPeer(environment, options);
-    return Object.assign(peer, await peer.#lifecycle.start());
+    const givenIp = options.host === undefined ? {} : { ipToward: undefined };
+    return peer.start((machine) =>
+      setUpPeer(peer.#values, { ...machine, ...givenIp }, { skipsSelf: true }),
+    );
   }
 
-  private constructor(environment: Environment, options: PeerOptions) {
-    super();
-    this.#environment = environment;
+  private constructor(environment: Environment, options: api.PeerOptions) {
+    super(environment, options, peerProgram);
     this.#values = readPeerOptions(options, environment);
     this.#queue = new MessageQueue(this.#values.queueSize);
-    const givenIp = options.host === undefined ? {} : { ipToward: undefined };
-    this.#lifecycle = new NodeLifecycle(environment, options, {
-      program: peerProgram,
-      emitter: this,
-      setUp: (machine) => setUpPeer(this.#values, { ...machine, ...givenIp }, { skipsSelf: true }),
-      onRecord: (record) => this.#handleRecord(record),
-      join: (running) => this.#join(running),
-      leave: (running) => this.#leave(running).finally(() => this.#controlSocket?.close()),
-      onClosed: () => {
-        this.#queue.end();
-        // Undefined if the start has failed.
-        this.#calls?.end();
-      },
-    });
   }
 
-  publish(content: string | Uint8Array, options?: PublishOptions): Promise<PublishResult> {
-    return this.#publisher.publish(content, options);
+  // Calls
+
+  async publish(content: string | Uint8Array, given: api.PublishOptions = {}) {
+    const options = { ...readPublishOptions(given, this.environment), waitsForTurn: true };
+    if (this.closed) throw errorOf(closedError('publish()'));
+    return this.#call<api.PublishResult>(
+      (done) => this.node.agent.publish(content, options, done),
+      options.topic === undefined && options.onProgress === undefined,
+    );
+  }
+
+  async ask(text: string, given: api.AskOptions = {}): Promise<api.AskResult> {
+    const options = readAskOptions(given, this.environment);
+    return this.#call((done) => this.#openAgent.ask(text, options, done));
+  }
+
+  fetchMembers(): Promise<api.MemberInfo[]> {
+    return this.#call((done) => this.#openAgent.refreshMembers((all) => done(success(all))));
+  }
+
+  async setTags(changes: api.TagChanges): Promise<api.Tags> {
+    return unwrap(this.#openAgent.setTags(changes));
+  }
+
+  subscribe(topic: string, limits: api.TopicOptions = {}): void {
+    unwrap(this.#openAgent.subscribe(topic, readTopicLimits(topic, limits)));
+  }
+
+  unsubscribe(topic: string): void {
+    if (!this.closed) this.node.agent.unsubscribe(topic);
+  }
+
+  members(): api.MemberInfo[] {
+    return this.closed ? [] : this.node.agent.members().filter(({ status }) => isLive(status));
+  }
+
+  neighbors(): api.Neighbor[] {
+    return this.closed ? [] : this.node.agent.neighbors();
   }
 
   get textBytesMax(): number {
-    return this.#publisher.textBytesMax;
+    return this.node.agent.textBytesMax;
   }
 
-  [Symbol.asyncIterator](): AsyncIterator<Message> {
+  get #openAgent() {
+    if (this.closed) throw errorOf(closedError());
+    return this.node.agent;
+  }
+
+  /**
+   * The promise settles after the callbacks that the call has deferred.
+   * @param isQuick whether a result that is known at once may skip that turn of the event loop.
+   */
+  #call<T>(start: (done: Done<T>) => void, isQuick = false): Promise<T> {
+    const pending = this.#pendingCalls;
+    return new Promise((resolve, reject) => {
+      let state: 'starting' | 'pending' | 'done' = 'starting';
+      const done: Done<T> = (result) => {
+        const settle = () => (result.ok ? resolve(result.value) : reject(errorOf(result.error)));
+        if (state === 'starting' && isQuick) settle();
+        else this.environment.defer(settle);
+        state = 'done';
+        pending.delete(done);
+      };
+      start(done);
+      if (state !== 'starting') return;
+      state = 'pending';
+      if (pending.add(done).size === 1) this.environment.passTimeUntil?.(() => pending.size === 0);
+    });
+  }
+
+  // Responders and validators
+
+  respond(responder: api.Responder | undefined): void {
+    checkFunction('responder', responder);
+    this.#removeResponder?.();
+    if (responder === undefined) return;
+    this.#removeResponder = this.node.agent.respond((query, reply) => {
+      this.notify(async () => {
+        const answer = await this.#answerOf(responder, query);
+        if (!this.closed) reply(answer);
+      });
+      return true;
+    });
+  }
+
+  async #answerOf(responder: api.Responder, query: api.Query): Promise<Reply> {
+    try {
+      const text: unknown = await responder(query);
+      if (text === undefined) return { text: '', error: 'no handler' };
+      if (typeof text === 'string') return { text };
+      throw new Error(`the answer is ${shown(text)}, not a string: convert it with JSON.stringify`);
+    } catch (error) {
+      if (this.mayWarn('responder')) this.warn(`the responder has failed: ${shown(error)}`);
+      return { text: '', error: shown(error) };
+    }
+  }
+
+  validate(topic: string, validator: api.Validator | undefined): void {
+    checkFunction('validator', validator);
+    const check = (message: api.TopicMessage, decide: (verdict: api.Verdict) => void) =>
+      this.notify(() => this.#check(validator as api.Validator, message, decide));
+    unwrap(this.#openAgent.validate(topic, validator && check));
+    if (validator === undefined) this.#validators.delete(topic);
+    else this.#validators.set(topic, validator);
+  }
+
+  async #check(
+    validator: api.Validator,
+    message: api.TopicMessage,
+    decide: (verdict: api.Verdict) => void,
+  ): Promise<void> {
+    let verdict: api.Verdict = 'ignore';
+    try {
+      const value = await validator(message);
+      if (verdicts.includes(value)) verdict = value;
+      else throw new Error(`it returned ${shown(value)}, not 'accept', 'ignore' or 'reject'`);
+    } catch (error) {
+      const line = `the validator of ${message.topic} has failed, so the message is ignored`;
+      if (this.mayWarn(`validator ${message.topic}`)) this.warn(`${line}: ${shown(error)}`);
+    }
+    if (!this.closed) decide(verdict);
+  }
+
+  // Events
+
+  [Symbol.asyncIterator](): AsyncIterator<api.Message> {
     return this.#queue.read();
   }
 
@@ -96,182 +186,132 @@ export class EmbeddedPeer extends ListenedEmitter<PeerEvents> implements Peer {
     return this.#queue.dropped;
   }
 
-  subscribe(topic: string, limits: TopicOptions = {}): void {
-    this.#calls.now(() => this.#agent.subscribe(topic, readTopicLimits(topic, limits)));
-  }
-
-  unsubscribe(topic: string): void {
-    if (!this.closed) this.#agent.unsubscribe(topic);
-  }
-
-  validate(topic: string, validator: Validator | undefined): void {
-    this.#calls.validate(topic, validator);
-  }
-
-  async ask(text: string, options: AskOptions = {}): Promise<AskResult> {
-    const read = readAskOptions(options, (callback) => this.#environment.defer(callback));
-    return this.#calls.call((done) => this.#agent.ask(text, read, done));
-  }
-
-  respond(responder: Responder | undefined): void {
-    this.#calls.respond(responder);
-  }
-
-  async setTags(changes: TagChanges): Promise<Tags> {
-    return this.#calls.now(() => this.#agent.setTags(changes));
-  }
-
-  members(): MemberInfo[] {
-    if (this.closed) return [];
-    return this.#agent.members().filter(({ status }) => isLive(status));
-  }
-
-  fetchMembers(): Promise<MemberInfo[]> {
-    return this.#calls.call((done) => this.#agent.refreshMembers((all) => done(success(all))));
-  }
-
-  neighbors(): Neighbor[] {
-    return this.closed ? [] : this.#lifecycle.node.control.neighbors;
-  }
-
-  get closed(): boolean {
-    return this.#lifecycle.isClosed;
-  }
-
-  close(): Promise<void> {
-    return this.#lifecycle.close();
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
-  }
-
-  protected listenerAdded(event: string): void {
-    if (event.startsWith('member-') && !this.closed) this.#agent.watchMembers();
-  }
-
-  get #agent(): Agent {
-    return this.#lifecycle.node.control.agent;
-  }
-
-  async #join(running: RunningNode<PeerNode>): Promise<void> {
-    const { control } = running.node;
-    const isClosed = () => this.closed;
-    control.subscribe((message) => this.#lifecycle.notify(() => this.#deliver(message)));
-    control.agent.listen((event) => this.#handleEvent(event));
-    this.#calls = new AgentCalls(control.agent, this.#environment, this.#lifecycle);
-    this.#publisher = new Publisher(
-      control,
-      this.#calls,
-      this.#environment,
-      this.#values,
-      isClosed,
-    );
-    if (this.#values.control === 'on') await this.#serveControl(running);
-    await this.#environment.waitUntil(() => this.closed || control.hasJoined, joinMs);
-    await this.#environment.waitUntil(() => this.closed || control.isListed, dialBackMs);
-    const { connect, neighbors } = this.#values;
-    if (connect.length + neighbors.length > 0 && control.neighbors.length === 0) {
-      const flag = connect.length > 0 ? '--connect' : '--neighbors';
-      this.#lifecycle.warn(`no peer of ${flag} has accepted this one yet: ${checkOthers}`);
-    }
-  }
-
-  async #serveControl(running: RunningNode<PeerNode>): Promise<void> {
-    const socket = await running.serveControl?.({
-      agent: this.#agent,
-      leave: () => void this.close(),
-      record: (record) => this.#lifecycle.record(record),
-    });
-    if (socket?.ok === false) return this.#lifecycle.warn(socket.error);
-    this.#controlSocket = socket?.value;
-    if (this.closed) this.#controlSocket?.close();
-  }
-
-  async #leave(running: RunningNode<PeerNode>): Promise<void> {
-    const { control } = running.node;
-    control.flush();
-    // After the goodbye, a neighbor refuses the datagrams that are still on their way.
-    await this.#environment.waitUntil(() => control.isAcknowledged, acknowledgeMs);
-    if (running.hasExited) return;
-    control.leave();
-    await this.#environment.waitUntil(() => !control.hasConnections, LIMITS.leaveMs);
+  protected override listenerAdded(event: string): void {
+    if (event.startsWith('member-') && !this.closed) this.node.agent.watchMembers();
   }
 
   #handleEvent(event: AgentEvent): void {
-    if (event.event === 'query') return;
-    if (event.event !== 'message') {
-      return this.#lifecycle.notify(() => this.emit(`member-${event.event}`, event.member));
-    }
+    if ('member' in event) this.notify(() => this.emit(`member-${event.event}`, event.member));
+    // Repair can also bring what this address has published before a restart.
+    if (event.event !== 'message' || event.message.author === this.address) return;
     const { message } = event;
-    if (message.author === this.address) return;
-    const deliver = () => this.#deliver(message);
-    if (message.topic !== undefined) this.#calls.deliver(message as TopicMessage, deliver);
-    // The others come from `control.subscribe`, which also gives those without a text.
-    else if ('data' in message) this.#lifecycle.notify(deliver);
+    const { topic = '' } = message;
+    const wasValidated = this.#validators.has(topic);
+    this.notify(() => {
+      const validator = this.#validators.get(topic);
+      if (wasValidated || validator === undefined) return this.#deliver(message);
+      // The message has arrived during the start, before the program could call `validate`.
+      void this.#check(validator, message as api.TopicMessage, (verdict) => {
+        if (verdict === 'accept') this.notify(() => this.#deliver(message));
+      });
+    });
   }
 
-  #deliver(message: Message): void {
-    // After a restart, repair can bring what this address has published before.
-    if (message.author === this.address) return;
+  #deliver(message: api.Message): void {
     // A program that only listens for events needs no queue.
     if (this.#queue.hasReaders || this.listenerCount('message') === 0) this.#queue.push(message);
     this.emit('message', message);
   }
 
-  #handleRecord(record: LogRecord): void {
-    const lifecycle = this.#lifecycle;
-    switch (record.event) {
-      case 'neighbor':
-        return this.#neighborAdded(record.neighbor);
-      case 'gossip-refused':
-        return this.#messageRefused(record);
-      case 'content-missed':
-        return lifecycle.warnRarely(
-          'missed',
-          `a message of ${record.bytes} bytes from ${record.author} is lost (${record.reason}): ` +
-            'publish it again',
-        );
-      case 'neighbor-lost':
-        return this.#neighborLost(
-          record.neighbor,
-          record.reason === 'refused: leaving' ? 'left' : record.reason,
-        );
-      case 'majority-lacking':
-        return lifecycle.warn(
-          `too few seeds answer (${record.registered}, needed: ${record.needed}): ${checkOthers}`,
-        );
-      case 'unreachable':
-        return lifecycle.warn(`no seed can reach ${record.advertised}: ${record.remedy}`);
-      case 'clock-differs':
-        return lifecycle.warn(`this clock differs by ${record.aheadMs} ms: ${record.remedy}`);
-      case 'control-lost':
-        return lifecycle.warn(`the control socket ${record.path} is lost: ${record.reason}`);
-      case 'key-refused':
-        return lifecycle.warn(
-          `${record.peer} was refused (${record.reason}): ` +
-            'give each node that restarts its own --key and --cert',
-        );
+  protected handleRecord(record: LogRecord): string | undefined {
+    if (record.event === 'neighbor') {
+      this.notify(() => {
+        if (!this.closed) this.node.agent.lookUp(record.neighbor);
+        this.emit('neighbor', { address: record.neighbor });
+      });
+    } else if (record.event === 'neighbor-lost') {
+      const address = record.neighbor;
+      const reason = record.reason === 'refused: leaving' ? 'left' : record.reason;
+      this.notify(() => this.emit('neighbor-lost', { address, reason }));
+      if (reason === 'dead') this.notify(() => this.emit('peer-dead', { address }));
+    }
+    const isFrequent = record.event === 'gossip-refused' || record.event === 'content-missed';
+    return isFrequent && !this.mayWarn(record.event) ? undefined : warningOf(record);
+  }
+
+  // Joining and leaving
+
+  protected override async onStarted(running: RunningNode<Peer>): Promise<void> {
+    const { agent } = running.node;
+    agent.listen((event) => this.#handleEvent(event), true);
+    const { control, connect, neighbors } = this.#values;
+    if (control === 'on' && running.serveControl !== undefined) {
+      const leave = () => void this.close();
+      const socket = await running.serveControl({ agent, leave, record: this.record.bind(this) });
+      if (socket.ok) this.#controlSocket = socket.value;
+      else this.warn(socket.error);
+      if (this.closed) this.#controlSocket?.close();
+    }
+    await this.environment.waitUntil(() => this.closed || agent.hasJoined, joinMs);
+    await this.environment.waitUntil(() => this.closed || agent.isListed, dialBackMs);
+    if (connect.length + neighbors.length > 0 && agent.neighbors().length === 0) {
+      const flag = connect.length > 0 ? '--connect' : '--neighbors';
+      this.warn(`no peer of ${flag} has accepted this one yet: ${checkOthers}`);
     }
   }
 
-  #messageRefused({ from, reason }: RecordOf<'gossip-refused'>): void {
-    const fix = reason === 'too many new messages' ? ': publish less, or lower `publishRate`' : '';
-    const line = `messages from ${from} are refused and may be lost (${reason})${fix}`;
-    this.#lifecycle.warnRarely('refused', line);
+  protected override async onClosing(running: RunningNode<Peer>): Promise<void> {
+    const { agent } = running.node;
+    agent.refuseWaiting(closedError('publish()'));
+    if (!running.hasExited) {
+      agent.flush();
+      // After the goodbye, a neighbor refuses the datagrams that are still on their way.
+      await this.environment.waitUntil(() => agent.isAcknowledged, acknowledgeMs);
+    }
+    if (!running.hasExited) {
+      agent.leave();
+      await this.environment.waitUntil(() => !agent.hasConnections, LIMITS.leaveMs);
+    }
+    this.#controlSocket?.close();
   }
 
-  #neighborAdded(address: string): void {
-    this.#lifecycle.notify(() => {
-      if (!this.closed) this.#lifecycle.node.control.lookUp(address);
-      this.emit('neighbor', { address });
-    });
-  }
-
-  #neighborLost(address: string, reason: NeighborLoss | 'left'): void {
-    this.#lifecycle.notify(() => this.emit('neighbor-lost', { address, reason }));
-    if (reason === 'dead') this.#lifecycle.notify(() => this.emit('peer-dead', { address }));
+  protected override onClosed(): void {
+    this.#queue.end();
+    // A peer that a test has crashed calls nothing back.
+    for (const done of this.#pendingCalls) done(failure({ ...closedError(), unconfirmed: true }));
   }
 }
 
-const checkOthers = 'check that they run, with the same --transport; this peer keeps trying';
+function warningOf(record: LogRecord): string | undefined {
+  switch (record.event) {
+    case 'gossip-refused': {
+      const { from, reason } = record;
+      const fix =
+        reason === 'too many new messages' ? ': publish less, or lower `publishRate`' : '';
+      return `messages from ${from} are refused and may be lost (${reason})${fix}`;
+    }
+    case 'content-missed': {
+      const { bytes, author, reason } = record;
+      return `a message of ${bytes} bytes from ${author} is lost (${reason}): publish it again`;
+    }
+    case 'majority-lacking':
+      return `too few seeds answer (${record.registered}, needed: ${record.needed}): ${checkOthers}`;
+    case 'unreachable':
+      return `no seed can reach ${record.advertised}: ${record.remedy}`;
+    case 'clock-differs':
+      return `this clock differs by ${record.aheadMs} ms: ${record.remedy}`;
+    case 'control-lost':
+      return `the control socket ${record.path} is lost: ${record.reason}`;
+    case 'key-refused': {
+      const fix = 'give each node that restarts its own --key and --cert';
+      return `${record.peer} was refused (${record.reason}): ${fix}`;
+    }
+    default:
+      return undefined;
+  }
+}
+
+function closedError(call = 'the call') {
+  return { code: 'CLOSED', message: `the peer is closed: await ${call} before close()` } as const;
+}
+
+function checkFunction(name: string, value: unknown): void {
+  if (value === undefined || typeof value === 'function') return;
+  throw invalidOption(name, value, 'Use a function, or undefined to remove it.');
+}
+
+/** Makes one short line of a value, since an error's message may quote text from another peer. */
+function shown(value: unknown): string {
+  const text = value instanceof Error ? value.message || value.name : inspect(value, { depth: 0 });
+  return escapeControlCharacters(`${text}`.slice(0, 200));
+}

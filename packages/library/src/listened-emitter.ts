@@ -1,4 +1,4 @@
-/** An event emitter that hears of each new listener, for events that cost network traffic. */
+/** The base class of all nodes and connections that the library returns. */
 import { EventEmitter } from 'node:events';
 
 export abstract class ListenedEmitter<
@@ -9,7 +9,14 @@ export abstract class ListenedEmitter<
     this.#watchListeners();
   }
 
-  protected abstract listenerAdded(event: string): void;
+  /** Some events cost network traffic, so they begin only when a listener is added. */
+  protected listenerAdded?(event: string): void;
+
+  abstract close(): Promise<void>;
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
 
   override removeAllListeners(...event: [event?: unknown]): this {
     (super.removeAllListeners as (event?: unknown) => this)(...event);
@@ -18,6 +25,6 @@ export abstract class ListenedEmitter<
   }
 
   #watchListeners(): void {
-    (this as EventEmitter).on('newListener', (event) => this.listenerAdded(String(event)));
+    (this as EventEmitter).on('newListener', (event) => this.listenerAdded?.(String(event)));
   }
 }

@@ -1,12 +1,13 @@
 /** The messages that wait for `for await`. If the queue is full, the oldest is dropped. */
+import type { Message } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 
-export class MessageQueue<T extends { readonly data?: Uint8Array }> {
+export class MessageQueue {
   dropped = 0;
-  /** Of the large messages. */
+  /** Only large messages count here. */
   private bytes = 0;
-  /** By their numbers: `shift` would copy a long array. */
-  private readonly items = new Map<number, T>();
+  /** The messages are kept by their numbers, since `shift` would copy a long array. */
+  private readonly items = new Map<number, Message>();
   private oldestNumber = 0;
   private readonly waitingReaders: (() => void)[] = [];
   private readonly readers = new Set<object>();
@@ -18,7 +19,7 @@ export class MessageQueue<T extends { readonly data?: Uint8Array }> {
     return this.readers.size > 0;
   }
 
-  push(item: T): void {
+  push(item: Message): void {
     this.bytes += item.data?.length ?? 0;
     while (this.items.size === this.sizeMax || this.bytes > LIMITS.heldContentBytesMax) {
       this.takeOldest();
@@ -35,9 +36,9 @@ export class MessageQueue<T extends { readonly data?: Uint8Array }> {
   }
 
   /** Several readers share the items: each goes to one of them. */
-  read(): AsyncIterator<T, undefined> {
-    // Not a generator, whose `return` would wait for a pending `next` and lose its item.
-    const reader: AsyncIterator<T, undefined> = {
+  read(): AsyncIterator<Message, undefined> {
+    // This is no generator, whose `return` would wait for a pending `next` and lose its item.
+    const reader: AsyncIterator<Message, undefined> = {
       next: async () => {
         while (this.readers.has(reader)) {
           if (this.items.size > 0) return { done: false, value: this.takeOldest() };
@@ -60,8 +61,8 @@ export class MessageQueue<T extends { readonly data?: Uint8Array }> {
     for (const wake of this.waitingReaders.splice(0)) wake();
   }
 
-  private takeOldest(): T {
-    const item = this.items.get(this.oldestNumber) as T;
+  private takeOldest(): Message {
+    const item = this.items.get(this.oldestNumber) as Message;
     this.items.delete(this.oldestNumber);
     this.oldestNumber += 1;
     this.bytes -= item.data?.length ?? 0;

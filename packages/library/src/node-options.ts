@@ -1,8 +1,8 @@
 /** The options of `createPeer` and `createSeed`: those of the commands, and where they differ. */
 import { isObject, type TopicLimits } from '@hearsay/common/protocol/agent-message';
+import { publishRates } from '@hearsay/peer/agent/agent';
 import { tagsProblem, topicProblem } from '@hearsay/peer/agent/checks';
 import { type PeerValues, peerProgram, usesSeeds } from '@hearsay/peer/options';
-import { publishRates } from '@hearsay/peer/publish-allowance';
 import { bytesOf } from '@hearsay/peer/sizes';
 import { integer } from '@hearsay/runtime/cli/option-values';
 import type { Settings } from '@hearsay/runtime/cli/settings';

@@ -22,6 +22,7 @@ import { isFileMessage } from '@hearsay/common/protocol/file-message';
 import type { Message } from '@hearsay/common/protocol/message';
 import type { Random } from '@hearsay/common/random';
 import type { KeyRefusal } from '@hearsay/common/reasons';
+import { Agent } from './agent/agent.js';
 import { AgentExtension, type AgentOptions } from './agent/agent-extension.js';
 import { type ConsoleOptions, PeerConsole } from './console/peer-console.js';
 import type { PeerContext, PeerSettings } from './context.js';
@@ -40,7 +41,6 @@ import type { Neighbor, NeighborSource, ProtocolExtension } from './neighbors/ne
 import { ConfirmedFirstSelector, type NeighborSelector } from './neighbors/neighbor-selector.js';
 import { Neighbors } from './neighbors/neighbors.js';
 import { AddressVerifier } from './neighbors/probe.js';
-import { PeerControl } from './peer-control.js';
 import { BanList } from './trust/ban-list.js';
 import { KnownKeys } from './trust/known-keys.js';
 import { type ReceivedDatagram, UdpGossip, type UdpGossipOptions } from './udp/udp-gossip.js';
@@ -72,7 +72,7 @@ type Source =
   | ReceivedDatagram;
 
 export class Peer extends BaseNode {
-  readonly control: PeerControl;
+  readonly agent: Agent;
   /** Called when the peer ends, before its last records. */
   onStopping: (() => void) | undefined;
   private readonly context: PeerContext;
@@ -85,7 +85,7 @@ export class Peer extends BaseNode {
   private readonly selfCheck: SelfCheck;
   private readonly udpGossip: UdpGossip | undefined;
   private readonly files: FileSharing | undefined;
-  private readonly agent: AgentExtension;
+  private readonly agentExtension: AgentExtension;
   private readonly neighborLists: NeighborLists;
   private readonly console: PeerConsole;
   private readonly extensions: readonly ProtocolExtension[];
@@ -152,7 +152,7 @@ export class Peer extends BaseNode {
     const targets = udpGossip ?? neighbors;
     this.gossip = new Gossip(context, agentParts, messageFormat, targets, lastNumber);
     this.liveness = new Liveness(context, neighbors, addressVerifier, udpGossip !== undefined, {
-      struck: ({ id }) => this.agent.members.list.accuse(id, 'suspect'),
+      struck: ({ id }) => this.agentExtension.members.list.accuse(id, 'suspect'),
       dead: (neighbor) => this.removeDead(neighbor),
     });
     this.selfCheck = new SelfCheck(context, discovery, neighbors);
@@ -160,13 +160,13 @@ export class Peer extends BaseNode {
     const recordOffence = neighbors.recordOffence.bind(neighbors);
     const agent = new AgentExtension(context, agentParts, parts, recordOffence);
     const offered = [udpGossip, liveness.indirectProbes, repair, discovery.extension, files, agent];
-    this.agent = agent;
+    this.agentExtension = agent;
     this.extensions = offered.filter((one) => one !== undefined);
     const sending = { messages, gossip, repair, udpGossip };
-    const all = { context, discovery, neighbors, files, liveness, agent, ...sending };
+    const all = { context, discovery, neighbors, files, liveness, ...sending };
     const leave = () => this.leave();
     this.console = new PeerConsole(all, parts, { leave, quit: () => this.stopping('quit') });
-    this.control = new PeerControl(all, leave, () => this.scheduleWake());
+    this.agent = new Agent(all, agent, leave, () => this.scheduleWake());
     this.statusTimer = timers.create((nowMs) => this.writeStatus(nowMs));
     this.intervalTimer = timers.create((nowMs) => this.runIntervalTasks(nowMs));
     this.leaveTimer = timers.create(() => this.finishLeaving());
@@ -177,7 +177,7 @@ export class Peer extends BaseNode {
     this.discovery.start();
     this.udpGossip?.start();
     this.files?.start();
-    this.agent.start();
+    this.agentExtension.start();
     this.intervalTimer.set(nowMs + this.context.settings.livenessIntervalMs);
     this.writeStatus(nowMs);
   }
@@ -185,7 +185,7 @@ export class Peer extends BaseNode {
   protected resetAfterPause(nowMs: number): void {
     this.liveness.resetAfterPause();
     this.selfCheck.resetAfterPause();
-    this.agent.members.list.resetAfterPause();
+    this.agentExtension.members.list.resetAfterPause();
     this.discovery.resetAfterPause?.(nowMs);
   }
 
@@ -193,7 +193,7 @@ export class Peer extends BaseNode {
     this.onStopping?.();
     this.discovery.stop?.();
     this.files?.stop();
-    this.agent.stop();
+    this.agentExtension.stop();
     this.gossip.flush();
     this.gossip.listLog.writeNewest();
     this.runtime.record({ event: 'stopped', reason });
@@ -208,14 +208,14 @@ export class Peer extends BaseNode {
     const { made } = this.gossip;
     this.console.handleLine(line);
     // A typed message never waits, but the library and the control socket yield to it.
-    if (this.gossip.made > made) this.control.allowance.take();
+    if (this.gossip.made > made) this.agent.takeTurn();
   }
 
   // Messages
 
   protected override onBatchEnd(): void {
     this.gossip.forwardPending();
-    this.agent.broadcasts.forwardPending();
+    this.agentExtension.broadcasts.forwardPending();
   }
 
   protected onMessage(connection: Connection, text: string): void {
@@ -236,7 +236,7 @@ export class Peer extends BaseNode {
    */
   private receive(text: string, source: Source): void {
     if (this.gossip.receiveCopy(text, source.neighbor)) return;
-    if (source.connection !== undefined && this.agent.receive(text, source)) return;
+    if (source.connection !== undefined && this.agentExtension.receive(text, source)) return;
     const decoded = decode(text);
     if (!decoded.ok) {
       this.drop(decoded.error.reason, text, source.from);
@@ -257,7 +257,7 @@ export class Peer extends BaseNode {
       return this.drop(`${message.kind} at a peer`, text, source.from);
     }
     this.selfCheck.livenessRequested(formatEndpoint(message.ip, message.port), message);
-    if (source.neighbor === undefined) this.control.probesAnswered += 1;
+    if (source.neighbor === undefined) this.agent.probesAnswered += 1;
     this.replyToLivenessRequest(source.connection, message, this.context.self);
   }
 
@@ -284,7 +284,8 @@ export class Peer extends BaseNode {
       this.context.knownKeys.recordClaim(own, neighbor.fingerprint);
       this.liveness.answered(neighbor);
     } else if (message.kind === 'connect-refused') {
-      if (message.reason === 'leaving') this.agent.members.neighborGone(neighbor.id, 'left');
+      if (message.reason === 'leaving')
+        this.agentExtension.members.neighborGone(neighbor.id, 'left');
       this.neighbors.remove(neighbor, `refused: ${message.reason}`);
     } else if (message.kind === 'extensions') {
       for (const one of this.extensions) {
@@ -311,7 +312,10 @@ export class Peer extends BaseNode {
   }
 
   private withheldFrom(neighbor: Neighbor): WithheldFilter {
-    const [first, second] = [this.gossip.withheldFrom(neighbor), this.agent.withheldFrom(neighbor)];
+    const [first, second] = [
+      this.gossip.withheldFrom(neighbor),
+      this.agentExtension.withheldFrom(neighbor),
+    ];
     return first && second ? (text) => first(text) || second(text) : (first ?? second);
   }
 
@@ -349,7 +353,7 @@ export class Peer extends BaseNode {
 
   private removeDead(neighbor: Neighbor): void {
     this.reports += 1;
-    this.agent.members.neighborGone(neighbor.id, 'dead');
+    this.agentExtension.members.neighborGone(neighbor.id, 'dead');
     this.neighbors.removeDead(neighbor);
     this.discovery.reportDead?.(neighbor.id);
   }
@@ -369,7 +373,7 @@ export class Peer extends BaseNode {
     this.runtime.stopListening();
     this.runtime.record({ event: 'left', seeds: this.discovery.registeredSeeds });
     this.discovery.leave();
-    this.agent.leave();
+    this.agentExtension.leave();
     this.neighbors.leave();
     this.leaveTimer.set(this.runtime.monotonicMs() + this.limits.leaveMs);
   }

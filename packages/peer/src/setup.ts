@@ -101,7 +101,7 @@ export async function setUpPeer(
         logFile,
         profile,
       });
-      peer.control.allowance.limitTo(values);
+      peer.agent.limitRate(values);
       if (values.on.length > 0 && machine.shell !== undefined) {
         const { on: handlers, handlerTimeout: timeoutMs, handlersMax: concurrency } = values;
         attachHandlers(peer, { runtime, shell: machine.shell, handlers, timeoutMs, concurrency });

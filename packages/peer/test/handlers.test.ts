@@ -1,4 +1,6 @@
 /** The queue and the limits of handlers, in the simulator, with commands that the test plays. */
+
+import type { Answer } from '@hearsay/common/api';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ShellCommand, ShellListener } from '@hearsay/common/node/shell';
 import { Random } from '@hearsay/common/random';
@@ -6,7 +8,6 @@ import { variableOf } from '@hearsay/runtime/cli/command-line';
 import { Simulator } from '@hearsay/simulator/simulator';
 import { addressAt } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
-import type { Answer } from '../src/agent/agent.js';
 import { createPeer } from '../src/create-peer.js';
 import { HANDLER_LIMITS, parseHandler } from '../src/handlers/handler.js';
 import { attachHandlers } from '../src/handlers/handlers.js';
@@ -64,7 +65,7 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4, hasProfile
   const [server, client] = [spawn(6001, 'server'), spawn(6002, 'client')];
   const run = (forMs: number) => simulator.run({ forMs });
   run(3_000);
-  const { agent } = client.node.control;
+  const { agent } = client.node;
   const publish = (content: string | Uint8Array, topic?: string, forMs = 10) => {
     agent.publish(content, { topic }, (result) => expect(result.ok).toBe(true));
     run(forMs);
@@ -128,7 +129,7 @@ test('4,096 events wait for a handler; of more, the oldest are dropped and count
 test('32 MB of messages wait for a handler; of more, the oldest is dropped', () => {
   const { server, started, reasons } = network(['message=deploy']);
   for (const byte of [1, 2, 3, 4]) {
-    server.node.control.agent.publish(Buffer.alloc(11 * 2 ** 20, 64 + byte), {}, () => {});
+    server.node.agent.publish(Buffer.alloc(11 * 2 ** 20, 64 + byte), {}, () => {});
   }
   for (const one of started) one.ended(undefined);
   expect(started.map(({ file }) => file?.content[0])).toEqual([65, 67, 68]);
@@ -219,7 +220,7 @@ test.each([
   ['message', undefined],
 ])('only a handler for members starts their exchange: %s', (event, version) => {
   const { client } = network([`${event}=command`], { hasProfiles: false });
-  expect(client.node.control.agent.members()[1]?.version).toBe(version);
+  expect(client.node.agent.members()[1]?.version).toBe(version);
 });
 
 test('no variable of an event is an option of a peer, is too long, or has a NUL byte', () => {

@@ -214,7 +214,7 @@ class Story {
     const process = this.node(name).process as SimulatedProcess<Peer>;
     const tags = Object.fromEntries(wordsOf(tagWords).map((word) => word.split('=')));
     const tell = (line: string) => this.write(name, `result: ${line}`);
-    process.node.control.agent.ask(text, { tags }, (result) => {
+    process.node.agent.ask(text, { tags }, (result) => {
       if (!result.ok) return tell(result.error.message);
       const { answers, silent, dead } = result.value;
       for (const one of answers) tell(`${one.name} answers "${one.error ?? one.text}"`);

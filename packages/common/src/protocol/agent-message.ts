@@ -3,11 +3,10 @@
  * with JSON, in which unknown fields are ignored. Decoding never throws.
  */
 import { formatAddress, type NodeId, parseAddress } from '../address.js';
+import type { Tags } from '../api.js';
 import { LIMITS } from '../limits.js';
 
 export const agentExtension = 'agent';
-
-export type Tags = Readonly<Record<string, string>>;
 
 export interface TopicLimits {
   /** Messages per second and author. */

@@ -8,12 +8,7 @@ import {
   peerStoreHeader,
 } from '@hearsay/common/node/peer-store';
 import { success } from '@hearsay/common/result';
-import {
-  contentProblem,
-  tagsProblem,
-  timeoutProblem,
-  topicProblem,
-} from '@hearsay/peer/agent/checks';
+import { publishRefusal, queryRefusal, tagsProblem } from '@hearsay/peer/agent/checks';
 import { parseCommand } from '@hearsay/peer/console/command-parser';
 import { ControlSession } from '@hearsay/peer/control/control-session';
 import { CONTROL_LIMITS } from '@hearsay/peer/control/protocol';
@@ -170,7 +165,7 @@ function acceptsRequests(text: string): boolean {
       unfinishedBytes: 0,
       remove: () => {},
       handle: (request, reply) => {
-        isAccepted ||= problemsOf(request).every((problem) => problem === undefined);
+        isAccepted ||= isValid(request);
         reply.done(success({}));
       },
     },
@@ -180,11 +175,9 @@ function acceptsRequests(text: string): boolean {
   return isAccepted;
 }
 
-function problemsOf({ params }: Request): unknown[] {
-  return [
-    'text' in params ? contentProblem(params.text, LIMITS) : undefined,
-    'tags' in params ? tagsProblem(params.tags) : undefined,
-    'topic' in params ? topicProblem(params.topic) : undefined,
-    'timeoutMs' in params ? timeoutProblem(params.timeoutMs) : undefined,
-  ];
+function isValid({ method, params }: Request): boolean {
+  if (method === 'publish')
+    return publishRefusal(params.text ?? params.base64, params) === undefined;
+  if (method === 'ask') return queryRefusal(params.text, params) === undefined;
+  return method !== 'setTags' || tagsProblem(params.tags) === undefined;
 }

@@ -117,7 +117,7 @@ export class SimulatedEnvironment implements Environment {
   }
 
   passTimeUntil(condition: () => boolean): void {
-    if (!condition()) void this.scheduler.waitUntil(condition, 2 * LIMITS.queryMsMax);
+    void this.scheduler.waitUntil(condition, Number.POSITIVE_INFINITY);
   }
 
   waitForDisk<T>(work: Promise<T>): Promise<T> {

@@ -3,7 +3,7 @@ import type { NodeId } from '@hearsay/common/address';
 import type { SignedText, Signer } from '@hearsay/common/signatures';
 import type { PeerContext } from '../context.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
-import type { AgentEvent } from './agent.js';
+import type { AgentEvent } from './types.js';
 
 export interface AgentContext {
   readonly peer: PeerContext;

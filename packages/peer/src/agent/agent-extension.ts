@@ -15,13 +15,13 @@ import { readSigned, type Signer } from '@hearsay/common/signatures';
 import type { PeerContext } from '../context.js';
 import type { WithheldFilter } from '../gossip/repair.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
-import type { AgentEvent } from './agent.js';
 import type { AgentContext } from './agent-context.js';
 import { Answers } from './answers.js';
 import { type BroadcastParts, Broadcasts } from './broadcasts.js';
 import { Members, type Overlay } from './members.js';
 import { Queries } from './queries.js';
 import { Topics } from './topics.js';
+import type { AgentEvent } from './types.js';
 
 export interface AgentOptions {
   /** What the peer says about itself on the member list. */
@@ -46,6 +46,7 @@ export class AgentExtension implements ProtocolExtension {
   readonly queries: Queries;
   readonly broadcasts: Broadcasts;
   isStopped = false;
+  onStop: (() => void) | undefined;
   private readonly context: AgentContext;
   private readonly partners = new Set<Neighbor>();
   private readonly answers: Answers;
@@ -84,6 +85,7 @@ export class AgentExtension implements ProtocolExtension {
   /** Ends all calls that wait. */
   stop(): void {
     this.isStopped = true;
+    this.onStop?.();
     this.broadcasts.forwardPending();
     this.members.stop();
     this.answers.endAll();

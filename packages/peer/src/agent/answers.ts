@@ -3,14 +3,15 @@
  * connection if it is a neighbor, otherwise over one of their own.
  */
 import { addressOf, type NodeId } from '@hearsay/common/address';
+import type { Answer, NamedMember } from '@hearsay/common/api';
 import { isTimeout, OneShotRequest } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import { type AnswerPart, encodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
-import type { Answer, NamedPeer, Reply } from './agent.js';
 import type { AgentContext } from './agent-context.js';
 import type { Envelope } from './broadcasts.js';
 import type { MemberList } from './member-list.js';
+import type { Reply } from './types.js';
 
 /** A dial that times out may have lost a packet. */
 const attemptsMax = 3;
@@ -18,12 +19,12 @@ const errorCharactersMax = 100;
 
 export interface Collected {
   readonly answers: readonly Answer[];
-  readonly silent: readonly NamedPeer[];
+  readonly silent: readonly NamedMember[];
   readonly ms: number;
 }
 
 export interface CollectOptions {
-  readonly expected: readonly NamedPeer[];
+  readonly expected: readonly NamedMember[];
   readonly timeoutMs: number;
   onAnswer(answer: Answer): void;
   onEnd(collected: Collected): void;

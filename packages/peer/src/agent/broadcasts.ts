@@ -4,6 +4,7 @@
  * counters and rate limits are their own.
  */
 import type { NodeId } from '@hearsay/common/address';
+import type { Message } from '@hearsay/common/api';
 import {
   type Broadcast,
   type BroadcastBody,
@@ -12,7 +13,6 @@ import {
 } from '@hearsay/common/protocol/agent-message';
 import { formatTimestamp, messageIdOf, timestampMs } from '@hearsay/common/protocol/message';
 import { setNewest } from '../bounded-map.js';
-import type { DeliveredMessage } from '../gossip/gossip.js';
 import { GossipRateLimits } from '../gossip/gossip-rate-limits.js';
 import type { MessageList } from '../gossip/message-list.js';
 import type { Repair } from '../gossip/repair.js';
@@ -21,7 +21,7 @@ import type { Neighbor } from '../neighbors/neighbor.js';
 import { type AgentContext, forgeryReason, sendToPartners, signed } from './agent-context.js';
 
 /** A broadcast without its body. */
-export interface Envelope extends Omit<DeliveredMessage, 'text'> {
+export interface Envelope extends Omit<Message, 'text' | 'topic' | 'data'> {
   readonly author: NodeId;
 }
 

@@ -1,6 +1,10 @@
-/** Checks what users give to the agent. Each function returns the cause and remedy of a problem. */
-
 import { quote } from '@hearsay/common/control-characters';
+/**
+ * Checks what users give to the agent. A problem is a text with the cause and the remedy, and a
+ * refusal is the failed result of a call. Each function returns undefined for valid input.
+ */
+
+import type { TagChanges, Tags } from '@hearsay/common/api';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import {
   isIntegerUpTo,
@@ -12,12 +16,21 @@ import {
   type Profile,
   type TopicLimits,
 } from '@hearsay/common/protocol/agent-message';
+import { type Failure, failure } from '@hearsay/common/result';
 import { exactBytesText } from '../sizes.js';
-import type { AgentError } from './agent.js';
+import type { AgentError, PublishOptions, QueryOptions } from './types.js';
 
 const nameCharactersMax = 64;
 
 const keyRule = 'use up to 64 letters, digits and . _ / -, beginning with a letter or digit';
+
+export function refusal(code: AgentError['code'], message: string): Failure<AgentError> {
+  return failure({ code, message });
+}
+
+export function invalidOption(message: string): Failure<AgentError> {
+  return refusal('INVALID_OPTION', message);
+}
 
 function shown(value: unknown): string {
   return typeof value === 'string' ? quote(value.slice(0, 40)) : `a value of type ${typeof value}`;
@@ -39,6 +52,10 @@ export function tagsProblem(tags: unknown): string | undefined {
   return undefined;
 }
 
+export function withoutRemoved(changes: TagChanges): Tags {
+  return Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== null)) as Tags;
+}
+
 export function topicProblem(topic: unknown, limits: TopicLimits = {}): string | undefined {
   if (!isKey(topic)) return `${shown(topic)} cannot be the name of a topic: ${keyRule}`;
   if (limits.rate !== undefined && !isRate(limits.rate)) {
@@ -50,8 +67,8 @@ export function topicProblem(topic: unknown, limits: TopicLimits = {}): string |
   return `the topic ${topic} has an invalid size: use 1 byte to ${sizeMax}`;
 }
 
-export function timeoutProblem(timeoutMs: unknown): string | undefined {
-  if (isIntegerUpTo(timeoutMs, LIMITS.queryMsMax)) return undefined;
+function timeoutProblem(timeoutMs: unknown): string | undefined {
+  if (timeoutMs === undefined || isIntegerUpTo(timeoutMs, LIMITS.queryMsMax)) return undefined;
   return `the time to wait is invalid: use 1 to ${LIMITS.queryMsMax} whole milliseconds`;
 }
 
@@ -76,9 +93,16 @@ function tooLarge(cause: string): string {
   );
 }
 
-/** What no message can be. */
-export function contentProblem(content: unknown, limits: Limits): AgentError | undefined {
-  const invalid = (message: string) => ({ code: 'INVALID_TEXT', message }) as const;
+export function queryRefusal(text: unknown, { tags = {}, timeoutMs }: QueryOptions) {
+  if (typeof text !== 'string' || text === '') {
+    return refusal('INVALID_TEXT', 'the query is empty or no text: give at least one character');
+  }
+  const problem = tagsProblem(tags) ?? timeoutProblem(timeoutMs);
+  return problem === undefined ? undefined : invalidOption(problem);
+}
+
+export function publishRefusal(content: unknown, options: PublishOptions, limits: Limits = LIMITS) {
+  const invalid = (message: string) => refusal('INVALID_TEXT', message);
   if (typeof content !== 'string' && !(content instanceof Uint8Array)) {
     const cause = `publish() takes a string or bytes, not ${typeof content}`;
     return invalid(`${cause}: convert it with JSON.stringify`);
@@ -87,32 +111,33 @@ export function contentProblem(content: unknown, limits: Limits): AgentError | u
   const bytes = Buffer.byteLength(content);
   if (bytes > limits.contentBytesMax) {
     const limit = exactBytesText(limits.contentBytesMax);
-    const message =
-      `the message has ${bytes} bytes, but the limit is ${limit}: ` +
-      'compress or split it, or offer it as a file with --share';
-    return { code: 'TEXT_TOO_LONG', message };
+    const remedy = 'compress or split it, or offer it as a file with --share';
+    const message = `the message has ${bytes} bytes, but the limit is ${limit}: ${remedy}`;
+    return refusal('TEXT_TOO_LONG', message);
   }
   const index = typeof content === 'string' ? content.search(/\p{Surrogate}/u) : -1;
-  if (index < 0) return undefined;
-  const cause = `half a surrogate pair, ${characterAt(content as string, index)}, has no UTF-8`;
-  return invalid(`${cause}: encode the text with JSON.stringify`);
+  if (index >= 0) {
+    const cause = `half a surrogate pair, ${characterAt(content as string, index)}, has no UTF-8`;
+    return invalid(`${cause}: encode the text with JSON.stringify`);
+  }
+  const { topic, timeoutMs } = options;
+  const problem = topic === undefined ? undefined : topicProblem(topic);
+  const message = problem ?? timeoutProblem(timeoutMs);
+  return message === undefined ? undefined : invalidOption(message);
 }
 
-/** What a message of the assignment cannot be: a line break would end it. */
-export function lineProblem(
-  text: string,
-  isDecodable: (text: string) => boolean,
-): string | undefined {
+/** Checks a plain message, which a line break would end. */
+export function lineRefusal(text: string, isDecodable: () => boolean) {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
   const index = text.search(/[\0-\x1f\x7f]/);
   const remedy = 'publish it on a topic, or as bytes (a file)';
   if (index >= 0) {
-    const character = characterAt(text, index);
-    return `a plain message is one line of text, and cannot have ${character}: ${remedy}`;
+    const cause = `a plain message is one line of text, and cannot have ${characterAt(text, index)}`;
+    return refusal('INVALID_TEXT', `${cause}: ${remedy}`);
   }
   // Printable ASCII is always accepted, and the check would cost a second signature.
-  const isValid = Buffer.byteLength(text) === text.length || isDecodable(text);
-  return isValid ? undefined : `the text has too many invisible characters: ${remedy}`;
+  if (Buffer.byteLength(text) === text.length || isDecodable()) return undefined;
+  return refusal('INVALID_TEXT', `the text has too many invisible characters: ${remedy}`);
 }
 
 function characterAt(text: string, index: number): string {

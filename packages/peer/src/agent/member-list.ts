@@ -8,6 +8,7 @@
  */
 import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
+import type { MemberInfo } from '@hearsay/common/api';
 import type { Timer } from '@hearsay/common/node/timers';
 import {
   encodeAgentMessage,
@@ -19,8 +20,8 @@ import {
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import { getOrCreate } from '../bounded-map.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
-import type { Member, MemberEventName } from './agent.js';
 import { type AgentContext, forgeryReason, sendToPartners, signed } from './agent-context.js';
+import type { MemberEventName } from './types.js';
 
 export interface MemberEntry {
   claim: MemberClaim;
@@ -40,7 +41,7 @@ export function isLive(status: MemberStatus): boolean {
   return status === 'alive' || status === 'suspect';
 }
 
-export function memberOf({ claim, status, rttMs }: MemberEntry): Member {
+export function memberOf({ claim, status, rttMs }: MemberEntry): MemberInfo {
   const { address, profile } = claim;
   const { name = address, tags, version } = profile;
   return { address, name, tags: { ...tags }, status, rttMs, version };

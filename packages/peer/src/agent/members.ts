@@ -3,6 +3,7 @@
  * programs. Also tells when the first list is complete.
  */
 import type { NodeId } from '@hearsay/common/address';
+import type { MemberInfo, NamedMember } from '@hearsay/common/api';
 import type { Timer } from '@hearsay/common/node/timers';
 import {
   agentExtension,
@@ -13,7 +14,6 @@ import { setNewest } from '../bounded-map.js';
 import type { Discovery } from '../neighbors/discovery.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
 import type { UdpGossip } from '../udp/udp-gossip.js';
-import type { Member, NamedPeer } from './agent.js';
 import type { AgentContext } from './agent-context.js';
 import { isLive, type MemberEntry, MemberList, memberOf } from './member-list.js';
 import { MemberProbes } from './member-probes.js';
@@ -63,7 +63,7 @@ export class Members {
     });
   }
 
-  all(): Member[] {
+  all(): MemberInfo[] {
     const nowMs = this.context.peer.runtime.monotonicMs();
     const others = this.knownAddresses().filter((address) => !this.list.entries.has(address));
     return [
@@ -78,7 +78,7 @@ export class Members {
   }
 
   /** The members for whose profile a condition holds, with this peer. */
-  select(status: 'live' | 'dead', isWanted: (profile: Profile) => boolean): NamedPeer[] {
+  select(status: 'live' | 'dead', isWanted: (profile: Profile) => boolean): NamedMember[] {
     const hasStatus = (entry: MemberEntry) =>
       status === 'live' ? isLive(entry.status) : entry.status === 'dead';
     return [...this.list.entries.values()]
@@ -87,7 +87,7 @@ export class Members {
   }
 
   /** Live peers that are known only by their address. */
-  withoutAgent(): NamedPeer[] {
+  withoutAgent(): NamedMember[] {
     return this.all()
       .filter(({ status, version }) => status === 'alive' && version === undefined)
       .map(({ address, name }) => ({ address, name }));
@@ -97,6 +97,10 @@ export class Members {
     // Only the seeds know whether peers without a record are still there.
     if (this.withoutAgent().length > 0) this.overlay.discovery.refreshSoon();
     this.whenSettled(() => this.probes.measureAll(done));
+  }
+
+  get isSettled(): boolean {
+    return this.waiting === undefined;
   }
 
   /** Activates the list, and calls back once it is complete: at once, except at the beginning. */

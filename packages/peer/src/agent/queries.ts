@@ -1,15 +1,16 @@
 /** Queries: a question is flooded, and each member with the tags answers straight back. */
 import type { NodeId } from '@hearsay/common/address';
-import type { BroadcastBody, Profile, Tags } from '@hearsay/common/protocol/agent-message';
+import type { AskResult, Tags } from '@hearsay/common/api';
+import type { BroadcastBody, Profile } from '@hearsay/common/protocol/agent-message';
 import { messageIdOf } from '@hearsay/common/protocol/message';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { failure, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import { getOrCreate } from '../bounded-map.js';
-import type { AgentError, QueryOptions, QueryResult, Reply, Responder } from './agent.js';
 import type { AgentContext } from './agent-context.js';
 import type { Answers } from './answers.js';
 import type { Broadcasts, Envelope } from './broadcasts.js';
 import type { Members } from './members.js';
+import type { Done, QueryOptions, Reply, Responder } from './types.js';
 
 type QueryBody = BroadcastBody & { readonly type: 'Query' };
 
@@ -34,7 +35,7 @@ export class Queries {
   ask(
     text: string,
     { tags = {}, timeoutMs = this.context.peer.limits.queryMs, onAnswer = () => {} }: QueryOptions,
-    done: (result: Result<QueryResult, AgentError>) => void,
+    done: Done<AskResult>,
   ): void {
     const { limits, selfId, runtime } = this.context.peer;
     const body = { type: 'Query', text, tags, ms: timeoutMs } as const;

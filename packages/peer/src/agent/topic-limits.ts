@@ -8,8 +8,8 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import { getOrCreate } from '../bounded-map.js';
 import type { PeerContext } from '../context.js';
 import { exactBytesText } from '../sizes.js';
-import type { AgentError } from './agent.js';
 import { isLive, type MemberList } from './member-list.js';
+import type { AgentError } from './types.js';
 
 interface Limit {
   readonly value: number;

@@ -3,22 +3,22 @@
  * A text that fits travels in its broadcast; of any other, the broadcast has only hash and size.
  */
 import { hash } from 'node:crypto';
+import type { Message, PublishResult } from '@hearsay/common/api';
 import type { Broadcast, BroadcastBody, Profile } from '@hearsay/common/protocol/agent-message';
 import { messageIdOf } from '@hearsay/common/protocol/message';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { failure, success } from '@hearsay/common/result';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import { bytesText } from '../sizes.js';
-import type { AgentError, AgentMessage, PublishOptions, PublishResult } from './agent.js';
 import type { AgentContext } from './agent-context.js';
 import type { Answers } from './answers.js';
 import type { Arrival, Broadcasts, Envelope } from './broadcasts.js';
 import { Contents } from './contents.js';
 import type { Members } from './members.js';
 import { subscribes, TopicLimiter } from './topic-limits.js';
+import type { Done, PublishOptions } from './types.js';
 import { Validation } from './validation.js';
 
 type TopicBody = Exclude<BroadcastBody, { type: 'Query' }>;
-type Done = (result: Result<PublishResult, AgentError>) => void;
 
 export class Topics {
   readonly contents: Contents;
@@ -37,7 +37,7 @@ export class Topics {
   }
 
   /** @param content a buffer is kept. */
-  publish(content: string | Buffer, options: PublishOptions, done: Done): void {
+  publish(content: string | Buffer, options: PublishOptions, done: Done<PublishResult>): void {
     const { limits } = this.context.peer;
     const { topic } = options;
     const bytes = Buffer.byteLength(content);
@@ -62,7 +62,7 @@ export class Topics {
     done(success({ sentTo, recipients: this.recipientsOf(topic).length }));
   }
 
-  private publishLarge(data: Buffer, options: PublishOptions, done: Done): void {
+  private publishLarge(data: Buffer, options: PublishOptions, done: Done<PublishResult>): void {
     const { topic, onProgress, timeoutMs = this.context.peer.limits.deliveryMs } = options;
     const info = { sha256: hash('sha256', data, 'hex'), size: data.length };
     const line = this.broadcasts.write({ type: 'Large', topic, ...info }) as string;
@@ -192,7 +192,7 @@ function logFieldsOf({ id }: Envelope, topic: string | undefined, content: strin
  */
 function messageOf(envelope: Envelope, topic: string | undefined, content: string | Buffer) {
   const head = { ...envelope, ...(topic !== undefined && { topic }) };
-  if (typeof content === 'string') return { text: content, ...head } satisfies AgentMessage;
+  if (typeof content === 'string') return { text: content, ...head } satisfies Message;
   let text: string | undefined;
   let data: Buffer | undefined;
   return {
@@ -205,5 +205,5 @@ function messageOf(envelope: Envelope, topic: string | undefined, content: strin
       data ??= Buffer.from(content);
       return data;
     },
-  } satisfies AgentMessage;
+  } satisfies Message;
 }

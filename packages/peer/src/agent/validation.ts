@@ -5,13 +5,14 @@
  * it may have no validator.
  */
 import type { NodeId } from '@hearsay/common/address';
+import type { Message, TopicMessage, Verdict } from '@hearsay/common/api';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import { setNewest } from '../bounded-map.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
-import type { AgentMessage, Validator, Verdict } from './agent.js';
 import type { AgentContext } from './agent-context.js';
 import type { Arrival } from './broadcasts.js';
+import type { Validator } from './types.js';
 
 interface Rejections {
   count: number;
@@ -40,7 +41,7 @@ export class Validation {
   check(
     { envelope, neighbor }: Arrival,
     topic: string | undefined,
-    message: () => AgentMessage,
+    message: () => Message,
     done: (refusal: string | undefined) => void,
   ): void {
     const { runtime, limits, timers, log } = this.context.peer;
@@ -62,7 +63,7 @@ export class Validation {
     };
     this.waitingCount += 1;
     timeout.set(runtime.monotonicMs() + limits.validationMs);
-    validator(message(), decide);
+    validator(message() as TopicMessage, decide);
   }
 
   private rejectionsOf(key: string): Rejections | undefined {

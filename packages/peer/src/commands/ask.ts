@@ -1,10 +1,10 @@
 /** The `hearsay ask` command: prints the answers to a query as they come, then a summary. */
+
+import type { Answer, AskResult, NamedMember, Tags } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
-import type { Tags } from '@hearsay/common/protocol/agent-message';
 import { duration, formatDuration } from '@hearsay/runtime/cli/option-values';
 import { printable } from '@hearsay/runtime/cli/printable';
 import { setting } from '@hearsay/runtime/cli/settings';
-import type { Answer, NamedPeer, QueryResult } from '../agent/agent.js';
 import type { Entries } from '../profile-values.js';
 import { asUnconfirmed, ControlError } from './control-client.js';
 import {
@@ -104,7 +104,7 @@ function combinationsOf(filter: Entries<string>): Tags[] {
   return combinations;
 }
 
-async function merged(queries: readonly Promise<QueryResult>[]): Promise<QueryResult> {
+async function merged(queries: readonly Promise<AskResult>[]): Promise<AskResult> {
   const outcomes = await Promise.allSettled(queries);
   const results = outcomes.flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
   const errors = outcomes.flatMap((one): ControlError[] =>
@@ -129,11 +129,11 @@ function printAnswer({ name, text, error }: Answer): void {
   }
 }
 
-function withError({ name, address, error }: Answer): NamedPeer {
+function withError({ name, address, error }: Answer): NamedMember {
   return { name: `${name} (${error})`, address };
 }
 
-function listLine(title: string, peers: readonly NamedPeer[]): string[] {
+function listLine(title: string, peers: readonly NamedMember[]): string[] {
   if (peers.length === 0) return [];
   const names = peers.map(({ name }) => name);
   return [

@@ -1,18 +1,12 @@
 /** A connection to the control socket of a running peer: for the commands and the library. */
 
 import { connect, type Socket } from 'node:net';
+import type { AskResult, MemberInfo, PublishResult, Tags } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
-import { isObject, type Tags } from '@hearsay/common/protocol/agent-message';
+import { isObject } from '@hearsay/common/protocol/agent-message';
 import { formatDuration } from '@hearsay/runtime/cli/option-values';
-import type {
-  AgentEvent,
-  Member,
-  PublishOptions,
-  PublishResult,
-  QueryOptions,
-  QueryResult,
-} from '../agent/agent.js';
+import type { AgentEvent, PublishOptions, QueryOptions } from '../agent/types.js';
 import {
   base64Of,
   type ControlFailure,
@@ -104,7 +98,7 @@ export class ControlClient {
   }
 
   /** The peer itself comes first. */
-  members(): Promise<readonly Member[]> {
+  members(): Promise<MemberInfo[]> {
     return this.request('members', {});
   }
 
@@ -122,7 +116,7 @@ export class ControlClient {
     return this.request('publish', { ...body, topic, timeoutMs }, onProgress);
   }
 
-  ask(text: string, { tags, timeoutMs, onAnswer }: QueryOptions = {}): Promise<QueryResult> {
+  ask(text: string, { tags, timeoutMs, onAnswer }: QueryOptions = {}): Promise<AskResult> {
     return this.request('ask', { text, tags, timeoutMs }, onAnswer);
   }
 

@@ -1,7 +1,8 @@
 /** What the commands that talk to a running peer have in common: options, output, exit codes. */
+
+import type { Tags } from '@hearsay/common/api';
 import { controlCharacterPattern } from '@hearsay/common/control-characters';
 import { escapeForJson } from '@hearsay/common/log/log-line';
-import type { Tags } from '@hearsay/common/protocol/agent-message';
 import { failure, success } from '@hearsay/common/result';
 import { commandLineWithArgsOrExit } from '@hearsay/runtime/cli/command-line';
 import { duration, formatDuration } from '@hearsay/runtime/cli/option-values';

@@ -1,11 +1,12 @@
 /** The `hearsay members` command: the member list as a table or as JSON. */
+
+import type { MemberInfo } from '@hearsay/common/api';
 import { type MemberStatus, memberStatuses } from '@hearsay/common/protocol/agent-message';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
 import { asList, oneOf } from '@hearsay/runtime/cli/option-values';
 import { clip } from '@hearsay/runtime/cli/printable';
 import { repeatable } from '@hearsay/runtime/cli/settings';
 import { type Column, formatTable } from '@hearsay/runtime/cli/text-table';
-import type { Member } from '../agent/agent.js';
 import { hasTags } from '../agent/queries.js';
 import {
   defineControlCommand,
@@ -42,7 +43,7 @@ export const members = defineControlCommand(
   async ({ values: { tags, statuses, json }, connect, tell }) => {
     const all = await (await connect()).members();
     const filter = [...valuesByKey(tags)];
-    const matches = (member: Member) =>
+    const matches = (member: MemberInfo) =>
       filter.every(([key, values]) => values.some((one) => hasTags(member.tags, { [key]: one })));
     const shown = all
       .filter(matches)
@@ -59,17 +60,17 @@ export const members = defineControlCommand(
 );
 
 /** Puts web-2 before web-10. */
-function sortKey({ name, address }: Member): string {
+function sortKey({ name, address }: MemberInfo): string {
   return `${name} ${address}`.replace(/\d+/g, (digits) => digits.padStart(10, '0'));
 }
 
-function table(members: readonly Member[]): string[] {
+function table(members: readonly MemberInfo[]): string[] {
   const { isTTY, columns: width } = process.stdout;
-  const variant = (title: string, cell: (member: Member) => string) => ({
+  const variant = (title: string, cell: (member: MemberInfo) => string) => ({
     title,
     cells: members.map((member) => cell(member) || '-'),
   });
-  const rtt = ({ rttMs }: Member) => (rttMs === undefined ? '' : `${rttMs.toFixed(1)}ms`);
+  const rtt = ({ rttMs }: MemberInfo) => (rttMs === undefined ? '' : `${rttMs.toFixed(1)}ms`);
   const columns: Column[] = [
     {
       name: 'name',

@@ -1,11 +1,11 @@
 /** The `hearsay publish` command: sends a text or the bytes of a file through a running peer. */
 import { createReadStream } from 'node:fs';
+import type { PublishProgress, PublishResult } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import { pluralize } from '@hearsay/common/pluralize';
 import { duration, formatDuration, path } from '@hearsay/runtime/cli/option-values';
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import { setting } from '@hearsay/runtime/cli/settings';
-import type { PublishProgress, PublishResult } from '../agent/agent.js';
 import { secondsText } from '../files/transfer-progress.js';
 import { parseTopicName } from '../profile-values.js';
 import { bytesText } from '../sizes.js';

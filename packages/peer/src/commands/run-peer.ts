@@ -17,10 +17,10 @@ export function runPeer(values: PeerValues, machine: Machine): void {
       quiet: values.quiet,
       readsInput: values.stdin,
       ...(values.control === 'on' && {
-        openControl: ({ control }, runtime) =>
+        openControl: ({ agent }, runtime) =>
           serveControl(runtime.listenAddress, {
-            agent: control.agent,
-            leave: () => control.leave(),
+            agent,
+            leave: () => agent.leave(),
             record: (record) => runtime.record(record),
           }),
       }),

@@ -3,7 +3,6 @@ import type { Address } from '@hearsay/common/address';
 import { type Result, success } from '@hearsay/common/result';
 import { type ControlSocket, listenForControl } from '@hearsay/runtime/control/listen-for-control';
 import { isSocketOf, portOrAddress } from '@hearsay/runtime/control/socket-files';
-import type { Member } from '../agent/agent.js';
 import { type ControlledPeer, ControlServer } from '../control/control-server.js';
 
 /**
@@ -20,7 +19,7 @@ export async function serveControl(
   const main = await listenForControl({ listen }, owner);
   if (!main.ok) return main;
   const sockets = [main.value];
-  const { address, name } = peer.agent.members()[0] as Member;
+  const { address, name } = peer.agent.self;
   for (const alias of new Set([address, name].map(portOrAddress))) {
     if (alias === undefined || isSocketOf({ listen }, alias)) continue;
     const opened = await listenForControl({ listen, alias }, owner);

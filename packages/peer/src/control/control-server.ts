@@ -3,7 +3,7 @@ import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
 import { failure, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import type { Agent, Member } from '../agent/agent.js';
+import type { Agent } from '../agent/agent.js';
 import { ControlSession, type Replier, type SessionOwner } from './control-session.js';
 import {
   CONTROL_LIMITS,
@@ -37,8 +37,7 @@ export class ControlServer implements SessionOwner {
 
   accept(channel: ControlChannel): ControlListener {
     const session = new ControlSession(channel, this);
-    const { address, name } = this.peer.agent.members()[0] as Member;
-    const greeting: Greeting = { protocol: protocolVersion, address, name };
+    const greeting: Greeting = { protocol: protocolVersion, ...this.peer.agent.self };
     const { clientsMax } = this.limits;
     if (this.sessions.size < clientsMax) {
       this.sessions.add(session);

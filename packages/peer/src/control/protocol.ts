@@ -3,17 +3,16 @@
  * of the agent. docs/DAILY-USE.md describes it.
  */
 import { isUtf8 } from 'node:buffer';
-import type { Tags } from '@hearsay/common/protocol/agent-message';
 import type {
-  AgentError,
-  AgentEvent,
-  AgentMessage,
   Answer,
-  Member,
+  AskResult,
+  MemberInfo,
+  Message,
   PublishProgress,
   PublishResult,
-  QueryResult,
-} from '../agent/agent.js';
+  Tags,
+} from '@hearsay/common/api';
+import type { AgentError, AgentEvent } from '../agent/types.js';
 
 /** Changes only if a client of the previous version would fail. */
 export const protocolVersion = 1;
@@ -50,7 +49,7 @@ export interface Greeting {
 
 export interface Methods {
   ping: { params: object; result: object };
-  members: { params: object; result: readonly Member[] };
+  members: { params: object; result: MemberInfo[] };
   publish: {
     params: {
       text?: string;
@@ -64,7 +63,7 @@ export interface Methods {
   ask: {
     params: { text: string; tags?: Tags | undefined; timeoutMs?: number | undefined };
     update: Answer;
-    result: QueryResult;
+    result: AskResult;
   };
   setTags: { params: { tags: Readonly<Record<string, string | null>> }; result: Tags };
   /** Events follow the result, which names the peer's subscriptions. */
@@ -82,7 +81,7 @@ export type ControlLine =
   | JsonEvent;
 
 /** A large message has `bytes`, and either `text` or `base64`. */
-interface JsonMessage extends Omit<AgentMessage, 'text' | 'data'> {
+interface JsonMessage extends Omit<Message, 'text' | 'data'> {
   readonly text?: string;
   readonly base64?: string;
   readonly bytes?: number;

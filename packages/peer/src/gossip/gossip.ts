@@ -5,6 +5,7 @@
  */
 
 import type { NodeId } from '@hearsay/common/address';
+import type { Message as DeliveredMessage } from '@hearsay/common/api';
 import type { Timer } from '@hearsay/common/node/timers';
 import { pluralize } from '@hearsay/common/pluralize';
 import { type Message, messageIdOf } from '@hearsay/common/protocol/message';
@@ -30,17 +31,6 @@ interface ForwardedMessage extends OutgoingMessage {
   readonly alreadyHave: (GossipTarget | undefined)[];
 }
 
-/** A message at its first receipt. */
-export interface DeliveredMessage {
-  /** Empty in a numbered message without a text. */
-  readonly text: string;
-  readonly author: NodeId | undefined;
-  readonly receivedFrom: string;
-  readonly sentAt: number;
-  readonly id: string;
-  readonly signer: string | undefined;
-}
-
 export interface GossipParts {
   readonly messages: MessageList;
   readonly repair: Repair;
@@ -56,7 +46,7 @@ export class Gossip {
   /** Copies sent, of own and forwarded messages. With diffusion, some are still waiting. */
   sent = 0;
   /** They must not call the peer. */
-  readonly listeners: ((message: DeliveredMessage) => void)[] = [];
+  listeners: ((message: DeliveredMessage) => void)[] = [];
   readonly listLog: MessageListLog;
   private automaticCount = 0;
   private nextSendMs = 0;

@@ -2,13 +2,14 @@
  * What a handler gets: the event as `hearsay monitor` prints it in JSON, and each of its fields in
  * a variable. The topic of a message is HEARSAY_MESSAGE_TOPIC, since HEARSAY_TOPIC is an option.
  */
+
+import type { NamedMember, Tags } from '@hearsay/common/api';
 import type { ShellCommand } from '@hearsay/common/node/shell';
-import type { Tags } from '@hearsay/common/protocol/agent-message';
-import type { AgentEvent, NamedPeer } from '../agent/agent.js';
+import type { AgentEvent } from '../agent/types.js';
 import { eventToJson } from '../control/protocol.js';
 import { HANDLER_LIMITS } from './handler.js';
 
-export function commandFor(text: string, event: AgentEvent, self: NamedPeer): ShellCommand {
+export function commandFor(text: string, event: AgentEvent, self: NamedMember): ShellCommand {
   const json = eventToJson(event);
   const { event: name, ...subjects } = json;
   // `hearsay publish` and the like take HEARSAY_PEER for `--peer`.

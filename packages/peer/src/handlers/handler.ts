@@ -1,8 +1,8 @@
 /** A handler, as `--on EVENT=COMMAND` declares it, and the limits of handlers. */
 import { failure, type Result } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
-import type { AgentEvent } from '../agent/agent.js';
 import { topicProblem } from '../agent/checks.js';
+import type { AgentEvent } from '../agent/types.js';
 import { unless } from '../profile-values.js';
 
 export const HANDLER_LIMITS = {

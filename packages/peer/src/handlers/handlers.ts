@@ -2,12 +2,15 @@
  * Runs the commands of `--on`. A handler gets its events one at a time and in order. Only queries
  * run side by side, and within a limit of their own, so that a slow deployment delays no answer.
  */
+
+import type { NamedMember, Query } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { OutputStream, Shell, ShellProcess } from '@hearsay/common/node/shell';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import type { Agent, AgentEvent, NamedPeer, Query, Reply } from '../agent/agent.js';
+import type { Agent } from '../agent/agent.js';
+import type { AgentEvent, Reply } from '../agent/types.js';
 import type { Peer } from '../peer.js';
 import { HANDLER_LIMITS, type Handler } from './handler.js';
 import { commandFor } from './handler-input.js';
@@ -51,12 +54,12 @@ interface Run {
 
 /** Runs handlers for a peer's events, and ends them before its last record. */
 export function attachHandlers(peer: Peer, parts: HandlerParts): void {
-  const handlers = new Handlers(peer.control.agent, parts);
+  const handlers = new Handlers(peer.agent, parts);
   peer.onStopping = () => handlers.stop();
 }
 
 class Handlers {
-  private readonly self: NamedPeer;
+  private readonly self: NamedMember;
   private readonly queues: readonly Queue[];
   private readonly runs = new Set<Run>();
   private readonly dropRecords = new TokenBucket(20, 1);
@@ -68,7 +71,7 @@ class Handlers {
     private readonly parts: HandlerParts,
   ) {
     const { handlers } = parts;
-    this.self = agent.members()[0] as NamedPeer;
+    this.self = agent.self;
     this.queues = handlers.map((handler) => ({ handler, jobs: [], bytes: 0, unlogged: 0 }));
     agent.listen((event) => this.handle(event));
     agent.respond((query, reply) => this.answer(query, reply));

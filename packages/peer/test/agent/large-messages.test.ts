@@ -1,7 +1,7 @@
 /** Large messages: a hash is flooded, and the content is fetched from neighbors that have it. */
 import { createHash } from 'node:crypto';
+import type { PublishProgress } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
-import type { PublishProgress } from '@hearsay/peer/agent/agent';
 import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { AgentCluster, errorOf, patternBytes } from '../helpers/agent-cluster.js';
@@ -56,7 +56,7 @@ describe.each(['tcp', 'tls', 'udp'] as const)('over %s', (transport) => {
 describe('the size of a message', () => {
   test('decides how a text travels, and every length around the limit arrives', () => {
     const cluster = new AgentCluster().line({}, subscriber);
-    const { textBytesMax } = cluster.peerAt(1).node.control;
+    const { textBytesMax } = cluster.peerAt(1).node.agent;
     const texts = Array.from({ length: 120 }, (_, n) => 'x'.repeat(920 + n));
     for (const text of texts) {
       cluster.publish(1, text);

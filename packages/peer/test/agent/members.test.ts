@@ -1,6 +1,7 @@
 /** The member list: names, tags and status of all peers, at no cost until it is used. */
+
+import type { MemberInfo } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
-import type { Member } from '@hearsay/peer/agent/agent';
 import { idAt, recordsOf, TestCluster, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';
@@ -30,7 +31,7 @@ describe('a network that does not use the agent', () => {
   test('memberSettleMs: lists all members when the first user asks, with their round-trip times', () => {
     const cluster = new AgentCluster({ latencyMs: 7 }).line({}, {}, {}, {});
     const startMs = cluster.simulator.nowMs;
-    const members = cluster.finish<Member[]>((done) => cluster.agent(1).refreshMembers(done));
+    const members = cluster.finish<MemberInfo[]>((done) => cluster.agent(1).refreshMembers(done));
     expect(members.map(({ address, rttMs, version }) => [address, rttMs, version])).toEqual([
       [idAt(1), 0, '1.2.3'],
       ...[2, 3, 4].map((port) => [idAt(port), 14, '1.2.3']),
@@ -221,7 +222,7 @@ describe('peers without the agent', () => {
     simulator.run({ forMs: 1_000 });
     others[0]?.kill();
     simulator.run({ forMs: 6_000 });
-    expect(peer.node.control.agent.members()[1]?.status).toBe('dead');
+    expect(peer.node.agent.members()[1]?.status).toBe('dead');
   });
 
   test('the peers that a seed has listed stay members while no seed answers', () => {
@@ -230,7 +231,7 @@ describe('peers without the agent', () => {
     cluster.simulator.run({ forMs: 10_000 });
     for (const seed of cluster.seeds.values()) seed.kill();
     cluster.simulator.run({ forMs: 1_000 });
-    for (const { node } of peers) expect(node.control.agent.members()).toHaveLength(6);
+    for (const { node } of peers) expect(node.agent.members()).toHaveLength(6);
   });
 
   test('a neighbor that returns as an older version gets no more of the agent', () => {
@@ -248,8 +249,8 @@ describe('peers without the agent', () => {
     const id = '127.0.0.1:7001';
     const { simulator, peer, others } = peerWithCandidates([id], acceptingClassicPeer);
     simulator.run({ forMs: 1_000 });
-    let members: Member[] = [];
-    const { agent } = peer.node.control;
+    let members: MemberInfo[] = [];
+    const { agent } = peer.node;
     agent.refreshMembers((all) => (members = all));
     agent.publish('news', { topic: 'builds' }, () => {});
     simulator.run({ forMs: LIMITS.memberSettleMsMax + 100 });
@@ -272,7 +273,7 @@ describe('peers without the agent', () => {
     cluster.publish(2, 'news', { topic: 'builds' });
     cluster.wait(60_000);
     expect(old.texts('Extensions').at(-1)).toBe('Extensions:repair,agent');
-    expect(old.texts().filter((text) => /^(Member|Topic)/.test(text))).toEqual([]);
+    expect(old.texts().filter((text) => /^(MemberInfo|Topic)/.test(text))).toEqual([]);
     // Its checksums would never agree with those of a list that has the broadcast.
     expect(old.texts('Compare').at(-1)).toMatch(/:00000000(,00000000){15}$/);
     old.sendLine(claimOf(8, 1, {}));

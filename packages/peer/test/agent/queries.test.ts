@@ -1,6 +1,6 @@
 /** Queries: who is asked, how answers come back, and who is named as silent. */
 import { LIMITS } from '@hearsay/common/limits';
-import type { Reply } from '@hearsay/peer/agent/agent';
+import type { Reply } from '@hearsay/peer/agent/types';
 import { addressAt, idAt, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';

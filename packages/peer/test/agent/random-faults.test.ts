@@ -1,6 +1,8 @@
 /** Random networks that use the agent while packets are lost and peers crash, stop and split. */
+
+import type { AskResult } from '@hearsay/common/api';
 import { Random } from '@hearsay/common/random';
-import type { AgentEvent, QueryResult } from '@hearsay/peer/agent/agent';
+import type { AgentEvent } from '@hearsay/peer/agent/types';
 import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { patternBytes } from '../helpers/agent-cluster.js';
@@ -16,7 +18,7 @@ test.each(Array.from({ length: runCount }, (_, n) => n + 1))(
     const { simulator } = cluster;
     const peers = cluster.startPeers(6 + random.below(8)).map((process, at) => {
       const events: AgentEvent[] = [];
-      return { process, agent: process.node.control.agent, events, isSubscriber: at % 2 === 0 };
+      return { process, agent: process.node.agent, events, isSubscriber: at % 2 === 0 };
     });
     simulator.run({ forMs: 5_000 });
     for (const { agent, events, isSubscriber } of peers) {
@@ -70,7 +72,7 @@ test.each(Array.from({ length: runCount }, (_, n) => n + 1))(
       expect(received.sort()).toEqual(one.isSubscriber ? sizes.sort() : []);
       expect(recordsOf(one.process, 'shut-out')).toEqual([]);
     }
-    let result: QueryResult | undefined;
+    let result: AskResult | undefined;
     sleeper?.agent.ask('ping', {}, (ended) => (result = ended.ok ? ended.value : undefined));
     simulator.run({ forMs: 1_000 });
     expect(result).toMatchObject({ answers: { length: alive.length }, dead: { length: 1 } });

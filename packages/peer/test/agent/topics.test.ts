@@ -1,7 +1,8 @@
 /** Topics: who sees a message, the limits of each topic, and validators. */
+
+import type { Verdict } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Signer } from '@hearsay/common/signatures';
-import type { Verdict } from '@hearsay/peer/agent/agent';
 import { idAt, lastRecordOf, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test, vi } from 'vitest';
 import { AgentCluster, errorOf } from '../helpers/agent-cluster.js';

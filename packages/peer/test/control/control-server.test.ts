@@ -1,16 +1,16 @@
+import type { Message } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlListener } from '@hearsay/common/node/control-channel';
-import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
-import { describe, expect, test } from 'vitest';
-import type { AgentMessage } from '../../src/agent/agent.js';
-import { ControlServer } from '../../src/control/control-server.js';
+import { ControlServer } from '@hearsay/peer/control/control-server';
 import {
   CONTROL_LIMITS,
   type ControlLimits,
   eventFromJson,
   type JsonEvent,
-} from '../../src/control/protocol.js';
+} from '@hearsay/peer/control/protocol';
+import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
+import { describe, expect, test } from 'vitest';
 
 /** The other end of a session. Its buffer is full after each line while it does not read. */
 class Client {
@@ -36,7 +36,7 @@ class Client {
     return this.lines.at(-1);
   }
 
-  get messages(): AgentMessage[] {
+  get messages(): Message[] {
     const events = this.lines.filter((line) => 'event' in line) as unknown as JsonEvent[];
     return events.map(eventFromJson).flatMap((one) => (one.event === 'message' ? one.message : []));
   }
@@ -57,20 +57,19 @@ function setUp(limits: Partial<ControlLimits> = {}, transport = 'tcp') {
   const [own, other] = [cluster.startPeer(), cluster.startPeer()];
   const run = (forMs: number) => cluster.simulator.run({ forMs });
   run(5_000);
-  const { control } = own.node;
-  control.allowance.limitTo({ transport, overlay: 'ranked' });
+  own.node.agent.limitRate({ transport, overlay: 'ranked' });
   const records: LogRecord[] = [];
   const server = new ControlServer(
     {
-      agent: control.agent,
-      leave: () => control.leave(),
+      agent: own.node.agent,
+      leave: () => own.node.agent.leave(),
       record: (record) => records.push(record),
       monotonicMs: () => cluster.simulator.nowMs,
     },
     { ...CONTROL_LIMITS, ...limits },
   );
-  const { agent } = other.node.control;
-  const received: AgentMessage[] = [];
+  const { agent } = other.node;
+  const received: Message[] = [];
   agent.listen((event) => event.event === 'message' && received.push(event.message));
   const publish = (content: string | Uint8Array) => agent.publish(content, {}, () => {});
   const connect = () => new Client(server);
@@ -104,7 +103,7 @@ describe('the methods', () => {
 
   test('ask sends each answer as it comes, and the result when the time is over', () => {
     const { connect, run, own, agent } = setUp();
-    own.node.control.agent.respond((_, reply) => reply({ text: 'here' }) ?? true);
+    own.node.agent.respond((_, reply) => reply({ text: 'here' }) ?? true);
     agent.respond(() => true);
     const client = connect().request('ask', { text: 'load', timeoutMs: 10_000 });
     run(5_000);

@@ -1,16 +1,15 @@
 /** Peers that use the agent in a simulated network, and scripted neighbors that offer it. */
+
+import type { AskResult, Message, PublishResult } from '@hearsay/common/api';
 import type { Profile } from '@hearsay/common/protocol/agent-message';
 import type { Result } from '@hearsay/common/result';
+import type { Agent } from '@hearsay/peer/agent/agent';
 import type {
-  Agent,
   AgentError,
   AgentEvent,
-  AgentMessage,
   PublishOptions,
-  PublishResult,
   QueryOptions,
-  QueryResult,
-} from '@hearsay/peer/agent/agent';
+} from '@hearsay/peer/agent/types';
 import type { PeerOptions } from '@hearsay/peer/create-peer';
 import { addressAt, idAt, TestCluster, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { ScriptedDialer } from './scripted-nodes.js';
@@ -47,7 +46,7 @@ export class AgentCluster extends TestCluster {
   }
 
   agent(port: number): Agent {
-    return this.peerAt(port).node.control.agent;
+    return this.peerAt(port).node.agent;
   }
 
   wait(forMs: number): this {
@@ -78,12 +77,12 @@ export class AgentCluster extends TestCluster {
   }
 
   tryAsk(port: number, text: string, options: QueryOptions = {}) {
-    return this.finish<Result<QueryResult, AgentError>>((done) =>
+    return this.finish<Result<AskResult, AgentError>>((done) =>
       this.agent(port).ask(text, options, done),
     );
   }
 
-  ask(port: number, text: string, options: QueryOptions = {}): QueryResult {
+  ask(port: number, text: string, options: QueryOptions = {}): AskResult {
     return resultOf(this.tryAsk(port, text, options));
   }
 
@@ -93,7 +92,7 @@ export class AgentCluster extends TestCluster {
     return this;
   }
 
-  messagesAt(port: number): AgentMessage[] {
+  messagesAt(port: number): Message[] {
     return (this.events.get(port) ?? []).flatMap((one) => ('message' in one ? one.message : []));
   }
 

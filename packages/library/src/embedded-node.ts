@@ -1,0 +1,221 @@
+/**
+ * What a seed and a peer inside another program share: their start and end, their log and their
+ * warnings. They leave the process alone: they handle no signal, never exit, and print nothing.
+ */
+import type { EventEmitter } from 'node:events';
+import { resolve } from 'node:path';
+import { type Address, formatAddress, type NodeRole } from '@hearsay/common/address';
+import { formatLogLine } from '@hearsay/common/log/log-line';
+import { isForScreen, type LogRecord } from '@hearsay/common/log/records';
+import { severityOf, withNote } from '@hearsay/common/log/severity';
+import type { Node } from '@hearsay/common/node/runtime';
+import { colorsFor } from '@hearsay/runtime/cli/colors';
+import type { Settings } from '@hearsay/runtime/cli/settings';
+import { unwritableReason } from '@hearsay/runtime/files/make-folder';
+import type { NodeLog } from '@hearsay/runtime/log/node-log';
+import type { Machine } from '@hearsay/runtime/machine';
+import type { NodeSetup } from '@hearsay/runtime/node-setup';
+import { StartError } from '@hearsay/runtime/start-error';
+import type { Environment, RunningNode } from './environment.js';
+import { AbortError, ConfigError, ListenError } from './errors.js';
+import { ListenedEmitter } from './listened-emitter.js';
+import { withOptionNames } from './option-reader.js';
+import type { NodeEvents, PeerOptions } from './types.js';
+
+interface Program {
+  readonly name: NodeRole;
+  readonly settings: Settings;
+}
+
+type Options = Pick<PeerOptions, 'logDir' | 'logFormat' | 'logger' | 'signal' | 'knownPeers'>;
+
+/** The lock of a file names only a process, so it cannot tell the nodes of one process apart. */
+const filesInUse = new Set<string>();
+
+export abstract class EmbeddedNode<
+  N extends Node,
+  Events extends NodeEvents & Record<keyof Events, unknown[]>,
+> extends ListenedEmitter<Events> {
+  address = '';
+  fingerprint: string | undefined;
+  readonly #environment: Environment;
+  readonly #options: Options;
+  readonly #program: Program;
+  #setup: NodeSetup<N> | undefined;
+  #running: RunningNode<N> | undefined;
+  #log: NodeLog | undefined;
+  readonly #files: string[] = [];
+  /** The events of the start wait here until the caller has the node and can listen. */
+  #heldEvents: (() => void)[] | undefined = [];
+  #closing: Promise<void> | undefined;
+  readonly #quietUntilMs = new Map<string, number>();
+  readonly #onAbort = () => void this.close();
+
+  protected constructor(environment: Environment, options: Options, program: Program) {
+    super();
+    this.#environment = environment;
+    this.#options = options;
+    this.#program = program;
+  }
+
+  /** This runs inside the node. @returns the text of a `warning` event, if one is due. */
+  protected abstract handleRecord(record: LogRecord): string | undefined;
+  /** This is the last step of the start. */
+  protected onStarted?(running: RunningNode<N>): Promise<void>;
+  /** This is the first step of closing, also after a crash. */
+  protected onClosing?(running: RunningNode<N>): Promise<void>;
+  protected onClosed?(): void;
+
+  protected get environment(): Environment {
+    return this.#environment;
+  }
+
+  /** The node exists only after the start. */
+  protected get node(): N {
+    return (this.#running as RunningNode<N>).node;
+  }
+
+  get closed(): boolean {
+    return this.#closing !== undefined;
+  }
+
+  /** If the start fails, nothing is left open. */
+  protected async start(setUp: (machine: Machine) => Promise<NodeSetup<N>>): Promise<this> {
+    const { environment } = this;
+    const { signal, logDir, knownPeers } = this.#options;
+    try {
+      signal?.throwIfAborted();
+      if (knownPeers !== undefined) this.#claimFile(knownPeers, '--known-peers');
+      const Log = logDir === undefined ? undefined : await environment.waitForDisk(loadNodeLog());
+      this.#setup = await setUp(environment.machine((line) => this.warn(line), signal));
+      this.fingerprint = this.#setup.credentials?.fingerprint;
+      signal?.throwIfAborted();
+      this.#running = await environment.start(this.#setup, {
+        listening: (ownAddress, port) => this.#listening(ownAddress, port, Log),
+        record: (record) => this.record(record),
+        crashed: this.#onAbort,
+      });
+      signal?.throwIfAborted();
+      signal?.addEventListener('abort', this.#onAbort);
+      await this.onStarted?.(this.#running);
+      signal?.throwIfAborted();
+    } catch (error) {
+      await this.close();
+      throw this.#publicError(error);
+    }
+    for (const event of this.#heldEvents ?? []) environment.defer(event);
+    this.#heldEvents = undefined;
+    return this;
+  }
+
+  /** Schedules code of the program, unless the node is closing. */
+  protected notify(event: () => void): void {
+    if (this.closed) return;
+    if (this.#heldEvents === undefined) this.environment.defer(event);
+    else this.#heldEvents.push(event);
+  }
+
+  /** Allows one warning a minute for each subject. */
+  protected mayWarn(subject: string): boolean {
+    const nowMs = this.environment.monotonicMs();
+    if (nowMs < (this.#quietUntilMs.get(subject) ?? nowMs)) return false;
+    this.#quietUntilMs.set(subject, nowMs + 60_000);
+    return true;
+  }
+
+  /** @param isLogged whether the logger has already got the record behind this warning. */
+  protected warn(line: string, isLogged = false): void {
+    const { logger } = this.#options;
+    const text = withOptionNames(line, this.#program.settings);
+    if (logger !== undefined && !isLogged) this.environment.defer(() => logger.warn(text, {}));
+    this.notify(() => (this as EventEmitter).emit('warning', text));
+  }
+
+  close(): Promise<void> {
+    // The work begins after this call, so that `closed` is true in each of its steps.
+    this.#closing ??= Promise.resolve().then(() => this.#end());
+    return this.#closing;
+  }
+
+  async #end(): Promise<void> {
+    const running = this.#running;
+    this.#options.signal?.removeEventListener('abort', this.#onAbort);
+    if (running !== undefined) await this.onClosing?.(running);
+    if (running?.hasExited === false) running.node.stopping(this.onClosing ? 'left' : 'closed');
+    await running?.release();
+    this.#setup?.close?.();
+    if (this.#log !== undefined) await this.environment.waitForDisk(this.#log.close());
+    for (const file of this.#files) filesInUse.delete(file);
+    await new Promise<void>((done) => {
+      this.environment.defer(() => {
+        done();
+        this.onClosed?.();
+        (this as EventEmitter).emit('close');
+      });
+    });
+  }
+
+  #listening(ownAddress: Address, port: number, Log: typeof NodeLog | undefined): void {
+    this.address = formatAddress(ownAddress);
+    const { logDir, logFormat = 'text' } = this.#options;
+    if (Log === undefined || logDir === undefined) return;
+    const problem = unwritableReason(logDir);
+    if (problem !== undefined) throw new StartError('INVALID_FILE', problem);
+    this.#log = new Log({
+      role: this.#program.name,
+      address: this.address,
+      port,
+      dir: resolve(logDir),
+      format: logFormat,
+      screen: undefined,
+      colors: colorsFor({}, {}),
+      wallMs: () => this.environment.wallMs(),
+      warn: (line) => this.warn(line),
+    });
+    this.#claimFile(this.#log.path, '--log-dir');
+  }
+
+  #claimFile(path: string, flag: string): void {
+    const file = resolve(path);
+    if (filesInUse.has(file)) {
+      const line = `${path}: another node of this process writes it: name another with ${flag}`;
+      throw new StartError('INVALID_FILE', line);
+    }
+    filesInUse.add(file);
+    this.#files.push(file);
+  }
+
+  protected record(record: LogRecord): void {
+    this.#log?.record(record);
+    const warning = this.handleRecord(record);
+    if (warning !== undefined) this.warn(warning, true);
+    const { logger } = this.#options;
+    if (logger === undefined) return;
+    const entry = { wallMs: 0, role: this.#program.name, address: this.address };
+    // Loggers add the time themselves.
+    const line = formatLogLine({ ...entry, record: withNote(record) }).replace(/^\S+ /, '');
+    const isWarning = warning !== undefined || severityOf(record) !== 'normal';
+    // The message list is printed for the user of a terminal, but would flood a program's log.
+    const level = isForScreen(record) && !record.event.startsWith('ml-') ? 'info' : 'debug';
+    this.environment.defer(() => logger[isWarning ? 'warn' : level]?.(line, { record }));
+  }
+
+  #publicError(error: unknown): unknown {
+    const { signal } = this.#options;
+    const { name, settings } = this.#program;
+    if (signal?.aborted) {
+      const cause = signal.reason;
+      return new AbortError('ABORT_ERR', `the start of the ${name} was aborted`, { cause });
+    }
+    if (!(error instanceof StartError)) return error;
+    const message = withOptionNames(error.message, settings);
+    return error.code === 'ADDRESS_IN_USE' || error.code === 'CANNOT_LISTEN'
+      ? new ListenError(error.code, message)
+      : new ConfigError(error.code, message);
+  }
+}
+
+/** The log is loaded on demand, since it brings winston with it. */
+async function loadNodeLog(): Promise<typeof NodeLog> {
+  return (await import('@hearsay/runtime/log/node-log')).NodeLog;
+}

@@ -1,0 +1,48 @@
+/** The types of the agent's calls that are not public. The public ones are in common's api.ts. */
+import type * as api from '@hearsay/common/api';
+import type { Result } from '@hearsay/common/result';
+
+export interface AgentError {
+  readonly code:
+    | 'TEXT_TOO_LONG'
+    | 'INVALID_TEXT'
+    | 'TOO_MANY_MESSAGES'
+    | 'INVALID_OPTION'
+    | 'CLOSED';
+  /** The message names the cause and the remedy. */
+  readonly message: string;
+  /** The message or query had been sent before the error occurred. */
+  readonly unconfirmed?: true;
+}
+
+/** Receives the result of a call, exactly once. */
+export type Done<T> = (result: Result<T, AgentError>) => void;
+
+/** The public options, with their timeout as a number of milliseconds. */
+type InMs<Options> = Omit<Options, 'timeout'> & { readonly timeoutMs?: number | undefined };
+
+export type QueryOptions = InMs<api.AskOptions>;
+
+export interface PublishOptions extends InMs<api.PublishOptions> {
+  /** If true, a message that comes too early waits in a queue. Otherwise it is refused. */
+  readonly waitsForTurn?: boolean;
+}
+
+export type MemberEventName = 'join' | 'update' | 'suspect' | 'dead' | 'left';
+
+export type AgentEvent =
+  /** This includes the messages that this peer has published through `publish`. */
+  | { readonly event: 'message'; readonly message: api.Message }
+  /** The member is always another peer. */
+  | { readonly event: MemberEventName; readonly member: api.MemberInfo }
+  /** Only queries that ask for the tags of this peer are reported. */
+  | { readonly event: 'query'; readonly query: api.Query };
+
+/** A text that is longer than `answerBytesMax` is cut off, and `error` then says so. */
+export type Reply = Pick<api.Answer, 'text' | 'error'>;
+
+/** Returns false if it does not handle the query. Otherwise it may call `reply` once. */
+export type Responder = (query: api.Query, reply: (reply: Reply) => void) => boolean;
+
+/** A message is ignored if it has no verdict within `validationMs`. */
+export type Validator = (message: api.TopicMessage, decide: (verdict: api.Verdict) => void) => void;

@@ -7,6 +7,7 @@ import type { Profile } from '@hearsay/common/protocol/agent-message';
 import { Random } from '@hearsay/common/random';
 import { signerOf } from '@hearsay/common/signatures';
 import { folderTarget } from '@hearsay/runtime/files/download-target';
+import { openPeerStoreFile } from '@hearsay/runtime/files/peer-store-file';
 import { openSharedFolder } from '@hearsay/runtime/files/shared-folder';
 import type { Machine } from '@hearsay/runtime/machine';
 import {
@@ -16,7 +17,6 @@ import {
   type SeedSource,
 } from '@hearsay/runtime/node-config';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
-import { openPeerStoreFile } from '@hearsay/runtime/peer-store-file';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
 import { version } from '@hearsay/runtime/version';
 import { profileProblem } from './agent/checks.js';

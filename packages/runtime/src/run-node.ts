@@ -19,7 +19,7 @@ import { discardInput, isInteractive, makeNonBlocking, Prompt, Screen } from './
 import type { ControlSocket } from './control/listen-for-control.js';
 import { type LogFormat, NodeLog } from './log/node-log.js';
 import { bindPorts, type NodeSetup } from './node-setup.js';
-import { endBySignal, hasTerminal, isStartedByNpm, onParentExit } from './other-process.js';
+import { endBySignal, hasTerminal, isStartedByNpm, onParentExit } from './process/other-process.js';
 import { SocketRuntime } from './sockets/socket-runtime.js';
 import { orExit } from './start-error.js';
 

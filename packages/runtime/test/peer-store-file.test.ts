@@ -17,7 +17,7 @@ import { fingerprintOf } from '@hearsay/common/fingerprint';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { openPeerStoreFile } from '../src/peer-store-file.js';
+import { openPeerStoreFile } from '../src/files/peer-store-file.js';
 import { scratchFolder } from './scratch.js';
 
 const fingerprint = fingerprintOf(Buffer.from('one'));

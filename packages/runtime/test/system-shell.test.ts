@@ -3,7 +3,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ShellCommand } from '@hearsay/common/node/shell';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { isAlive, processStatus } from '../src/other-process.js';
+import { isAlive } from '../src/process/other-process.js';
+import { readProcess } from '../src/process/process-entry.js';
 import { systemShell } from '../src/system-shell.js';
 import { scratchFolder } from './scratch.js';
 
@@ -32,7 +33,8 @@ function start(text: string, more: Partial<ShellCommand> = {}, wantsMore = true)
 }
 
 /** In a container, an orphan may stay a zombie. */
-const runs = (pid: number) => isAlive(pid) && processStatus(pid)?.[0] !== 'Z';
+const runs = (pid: number) =>
+  isAlive(pid) && (process.platform !== 'linux' || readProcess(pid) !== undefined);
 
 afterEach(() => void vi.unstubAllEnvs());
 

@@ -5,7 +5,8 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { readProcess } from '../program/sandbox/process-table.js';
+import { isAlive } from '@hearsay/runtime/process/other-process';
+import { readProcess } from '@hearsay/runtime/process/process-entry';
 
 const fileName = 'grading.pid';
 
@@ -28,18 +29,11 @@ function lockOwnerOf(file: string): number | undefined {
   if (!existsSync(file)) return undefined;
   const signature = readFileSync(file, 'utf8');
   const pid = Number.parseInt(signature, 10);
-  return pid > 0 && isProcessAlive(pid) && signature === processSignature(pid) ? pid : undefined;
+  const isRunning = pid === process.pid || isAlive(pid);
+  return isRunning && signature === processSignature(pid) ? pid : undefined;
 }
 
 /** The system reuses process ids, so the signature includes the start time. */
 function processSignature(pid: number): string {
   return `${pid} ${readProcess(pid)?.startTicks ?? ''}\n`;
-}
-
-function isProcessAlive(pid: number): boolean {
-  try {
-    return process.kill(pid, 0); // Signal 0 only checks that the process exists.
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
 }

@@ -4,7 +4,7 @@
  * is discarded, so that it does not delay Ctrl-C.
  */
 
-import { endBySignal, hasTerminal, onParentExit } from '../other-process.js';
+import { endBySignal, hasTerminal, onParentExit } from '../process/other-process.js';
 import { discardInput } from './terminal.js';
 
 /**

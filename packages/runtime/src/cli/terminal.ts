@@ -14,7 +14,7 @@ import {
 import type { Writable } from 'node:stream';
 import { isatty, type ReadStream } from 'node:tty';
 import { LIMITS } from '@hearsay/common/limits';
-import { processStatus } from '../other-process.js';
+import { readProcess } from '../process/process-entry.js';
 
 /** Milliseconds between reads of unused input. */
 const pollMs = 1_000;
@@ -28,8 +28,8 @@ const lineBytesMax = 4_096;
  * reads the terminal, and its neighbors would consider it dead. Undefined except on Linux.
  */
 function isInForeground(): boolean | undefined {
-  const status = processStatus(process.pid);
-  return status === undefined ? undefined : status[2] === status[5];
+  const status = readProcess(process.pid);
+  return status === undefined ? undefined : status.group === status.foregroundGroup;
 }
 
 /**

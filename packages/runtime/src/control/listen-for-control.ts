@@ -45,7 +45,7 @@ const lingerMs = 5_000;
 /** Time between two looks at the file. */
 const checkMs = 1_000;
 /** Stale files are removed after the start, not during it. */
-const sweepDelayMs = 1_000;
+const cleanUpDelayMs = 1_000;
 /** Sockets that one peer checks: fifty peers that start together must not all dial each other. */
 const sweptMax = 16;
 
@@ -75,7 +75,7 @@ class WatchedSocket implements ControlSocket {
   private binding: Binding | undefined;
   private lastProblem: string | undefined;
   private readonly checkTimer = setTimeout(() => void this.check(), checkMs).unref();
-  private readonly sweepTimer: NodeJS.Timeout | undefined;
+  private readonly cleanUpTimer: NodeJS.Timeout | undefined;
 
   constructor(
     first: Binding,
@@ -87,7 +87,10 @@ class WatchedSocket implements ControlSocket {
     this.path = first.path;
     // In a folder that the user has chosen, a peer leaves all other sockets alone.
     if (!usesPipes && !process.env[folderVariable]) {
-      this.sweepTimer = setTimeout(() => sweep(this.path).catch(() => {}), sweepDelayMs).unref();
+      this.cleanUpTimer = setTimeout(
+        () => removeStaleSockets(this.path).catch(() => {}),
+        cleanUpDelayMs,
+      ).unref();
     }
     if (openSockets.size === 0) process.on('exit', closeAll);
     openSockets.add(this);
@@ -97,7 +100,7 @@ class WatchedSocket implements ControlSocket {
     if (!openSockets.delete(this)) return;
     if (openSockets.size === 0) process.off('exit', closeAll);
     clearTimeout(this.checkTimer);
-    clearTimeout(this.sweepTimer);
+    clearTimeout(this.cleanUpTimer);
     if (this.binding !== undefined) unbind(this.binding);
     for (const client of this.clients) client.destroy();
   }
@@ -201,7 +204,7 @@ function closeAll(): void {
 }
 
 /** Removes files of killed peers. Each peer leaves few, and removes many. */
-async function sweep(ownPath: string): Promise<void> {
+async function removeStaleSockets(ownPath: string): Promise<void> {
   const others = socketsIn(dirname(ownPath)).filter(({ path }) => path !== ownPath);
   for (let count = 0; count < sweptMax && others.length > 0; count += 1) {
     const [file] = others.splice(Math.floor(Math.random() * others.length), 1);

@@ -21,7 +21,7 @@ import {
 import { dirname } from 'node:path';
 import type { Journal, LineProblem } from '@hearsay/common/node/journal';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { hasFileOpen } from '../other-process.js';
+import { hasFileOpen } from '../process/other-process.js';
 import { isSameFile } from './folder-file.js';
 import { makeFolder } from './make-folder.js';
 import { toUtf8 } from './text-file.js';

@@ -6,7 +6,7 @@
 import { existsSync, lstatSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { type LogEntry, parseLogLine } from '@hearsay/common/log/log-line';
-import { hasFileOpen } from '../other-process.js';
+import { hasFileOpen } from '../process/other-process.js';
 import { LogBlocks } from './log-reader.js';
 
 const logPattern = /^((?:seed|peer)log_\d+\.txt)(?:\.\d)?$/;

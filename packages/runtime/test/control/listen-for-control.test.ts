@@ -165,7 +165,7 @@ test('XDG_RUNTIME_DIR comes first, then the temporary folder; commands search bo
 test('in a chosen folder, a new peer replaces its stale socket and touches no other', async () => {
   leaveStale([6001, 6002]);
   const { path } = await open('new');
-  // This is noticed after the time of the sweep.
+  // This is noticed after the removal of stale sockets.
   rmSync(path);
   await untilRecorded(2);
   expect(await greetingAt(path)).toBe('new');

@@ -1,46 +1,11 @@
 /** Reads the process table of Linux from /proc. Other systems have none. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
-import { withSpareFile } from './open-files.js';
+import * as entries from '@hearsay/runtime/process/process-entry';
 
-export interface ProcessEntry {
-  readonly pid: number;
-  readonly parent: number;
-  readonly group: number;
-  readonly session: number;
-  /** In clock ticks since boot. PID and start time together identify a process. */
-  readonly startTicks: number;
-  /** Own processor time. */
-  readonly cpuSeconds: number;
-  /** Including exited children that it has waited for. */
-  readonly cpuWithChildrenSeconds: number;
-  /** Resident memory (RSS). Shared pages count for each process. */
-  readonly memoryBytes: number;
-}
+export type ProcessEntry = entries.ProcessEntry;
 
 export const hasProcessTable = process.platform === 'linux';
-
-/** Keys of the auxiliary vector (getauxval(3)). */
-const pageBytesKey = 6n;
-const ticksPerSecondKey = 17n;
-
-function systemNumbers(): { readonly pageBytes: number; readonly ticksPerSecond: number } {
-  const numbers = new Map<bigint, number>();
-  try {
-    const pairs = readFileSync('/proc/self/auxv');
-    for (let at = 0; at + 16 <= pairs.length; at += 16) {
-      numbers.set(pairs.readBigUInt64LE(at), Number(pairs.readBigUInt64LE(at + 8)));
-    }
-  } catch {
-    // Not Linux; the values are not used.
-  }
-  return {
-    pageBytes: numbers.get(pageBytesKey) ?? 4_096,
-    ticksPerSecond: numbers.get(ticksPerSecondKey) ?? 100,
-  };
-}
-
-const { pageBytes, ticksPerSecond } = systemNumbers();
 
 /** In ascending order. */
 export function processIds(): number[] {
@@ -48,32 +13,9 @@ export function processIds(): number[] {
   return names.map(Number).sort((a, b) => a - b);
 }
 
-/**
- * Undefined if the process has exited, even if it is still a zombie. A process whose main thread
- * has exited looks like a zombie, but has more than one thread.
- */
+/** Undefined if the process has exited. It works even if no more files can be opened. */
 export function readProcess(pid: number): ProcessEntry | undefined {
-  let line: string;
-  try {
-    line = withSpareFile(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
-  } catch {
-    return undefined;
-  }
-  // The name in parentheses may contain anything; the third field follows it.
-  const fields = line.slice(line.lastIndexOf(')') + 2).split(' ');
-  const field = (number: number): number => Number(fields[number - 3]);
-  if (/^[ZXx]$/.test(fields[0] ?? 'X') && field(20) < 2) return undefined;
-  const ownTicks = field(14) + field(15);
-  return {
-    pid,
-    parent: field(4),
-    group: field(5),
-    session: field(6),
-    startTicks: field(22),
-    cpuSeconds: ownTicks / ticksPerSecond,
-    cpuWithChildrenSeconds: (ownTicks + field(16) + field(17)) / ticksPerSecond,
-    memoryBytes: field(24) * pageBytes,
-  };
+  return entries.readProcess(pid, withSpareFile);
 }
 
 /** In milliseconds, since the thread started. */
@@ -127,5 +69,31 @@ export function lowerPriority(pid: number): void {
     } catch {
       // The thread has exited.
     }
+  }
+}
+
+/** Kept open, to be given up for a moment when there is no other. */
+let spareFile = openSpare();
+
+/** Reads files even if no more can be opened, as when a program floods its network. */
+export function withSpareFile<T>(read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EMFILE' || spareFile === undefined) throw error;
+    closeSync(spareFile);
+    try {
+      return read();
+    } finally {
+      spareFile = openSpare();
+    }
+  }
+}
+
+function openSpare(): number | undefined {
+  try {
+    return openSync('/dev/null', 'r');
+  } catch {
+    return undefined;
   }
 }

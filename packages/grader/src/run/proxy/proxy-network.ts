@@ -17,11 +17,11 @@ import { labIp } from '@hearsay/cluster/ports/port-plan';
 import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
+import { openFilesMax } from '@hearsay/runtime/sockets/connection-limits';
 import type { NodeName, WireEvent } from '../../history/run-event.js';
 import type { MessageCodec } from '../../program/adapters/message-codec.js';
 import { MessageSplitter } from '../../program/adapters/message-splitter.js';
 import type { PartialAddress } from '../../program/adapters/partial-address.js';
-import { openFilesMax } from '../../program/sandbox/open-files.js';
 import { DatagramProxy } from './datagram-proxy.js';
 import { LinkConditions } from './link-conditions.js';
 import { NodeDirectory } from './node-directory.js';
@@ -44,7 +44,7 @@ function endpointKey(client: NodeName | undefined, target: NodeName): string {
   return `${client ?? ''} → ${target}`;
 }
 
-const filesMax = openFilesMax();
+const filesMax = openFilesMax() ?? Number.POSITIVE_INFINITY;
 /** Files for each connection: one to the node that dials, and one to its target. */
 const filesPerConnection = 2;
 /** The share of the allowed files that connections may take; without more, the system drops some. */

@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { ProxyHarness, type TestConnection, waitUntil } from './proxy-harness.js';
 
 // A quarter of them is for four half-closed connections, with two files each.
-vi.mock('../../../src/program/sandbox/open-files.js', () => ({ openFilesMax: () => 32 }));
+vi.mock('@hearsay/runtime/sockets/connection-limits', () => ({ openFilesMax: () => 32 }));
 
 test('all networks together keep few half-closed connections, and close the oldest first', async () => {
   const harnesses: ProxyHarness[] = [];

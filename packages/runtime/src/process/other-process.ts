@@ -7,8 +7,9 @@
  * npx seed &`: closing the terminal ends npx, but the node must continue. It is recognized by the
  * missing terminal.
  */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
+import { readProcess } from './process-entry.js';
 
 /** False for our own ID, which another process may have had in an earlier container. */
 export function isAlive(pid: number): boolean {
@@ -38,26 +39,6 @@ export function hasFileOpen(pid: number, path: string): boolean {
   }
 }
 
-/** The process's session, usually one per terminal. */
-function sessionOf(pid: number): string | undefined {
-  return processStatus(pid)?.[3];
-}
-
-/**
- * State, parent, process group, session, terminal, and the terminal's foreground process group.
- * Undefined except on Linux.
- */
-export function processStatus(pid: number): string[] | undefined {
-  try {
-    // The fields follow the program name in parentheses, which can contain any character.
-    return readFileSync(`/proc/${pid}/stat`, 'utf8')
-      .replace(/^.*\) /s, '')
-      .split(' ');
-  } catch {
-    return undefined;
-  }
-}
-
 /**
  * Whether any standard stream is a terminal. Checked at the start, since a closed terminal is not
  * recognized later.
@@ -80,8 +61,8 @@ export function isStartedByNpm(program: string): boolean {
  * another session. A session leader (setsid) always differs from its parent, which proves nothing.
  */
 function isOrphaned(): boolean {
-  const session = sessionOf(process.pid);
-  return session !== `${process.pid}` && session !== sessionOf(process.ppid);
+  const session = readProcess(process.pid)?.session;
+  return session !== process.pid && session !== readProcess(process.ppid)?.session;
 }
 
 /** Calls back once when the parent process has ended. Returns a function that stops this. */

@@ -22,7 +22,7 @@ import {
   describeProblem,
   readJournal,
   replaceJournal,
-} from './files/journal-file.js';
+} from './journal-file.js';
 
 /**
  * Opens or creates the file. The error is one line. Never throws.

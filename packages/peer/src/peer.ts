@@ -308,7 +308,7 @@ export class Peer extends BaseNode {
   }
 
   private drop(reason: string, text: string, from: string, bytes = Buffer.byteLength(text)): void {
-    this.log.recordDropped(reason, bytes, text, from);
+    this.log.recordDropped(reason, text, from, bytes);
   }
 
   private withheldFrom(neighbor: Neighbor): WithheldFilter {

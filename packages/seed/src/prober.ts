@@ -115,15 +115,13 @@ export class Prober<T extends ProbeTarget> {
   }
 
   private start(peer: T): void {
-    const { runtime, timers, connections, limits, self } = this.context;
+    const { runtime, limits, self } = this.context;
     const timestamp = formatTimestamp(runtime.wallMs());
     const isUrgent = !peer.isListed || this.isAccused(peer);
     const urgentMs =
       peer.isListed && peer.kind === 'classic' ? limits.slowAnswerMs : limits.probeMs;
     const request = new OneShotRequest(
-      connections,
-      timers,
-      runtime.monotonicMs(),
+      this.context,
       {
         to: peer.address,
         text: encode({ kind: 'liveness-request', timestamp, ...self }),

@@ -151,7 +151,7 @@ export class Seed extends BaseNode {
   protected onMessage(connection: Connection, text: string): void {
     const decoded = decode(text);
     if (!decoded.ok) {
-      this.log.recordDropped(decoded.error.reason, Buffer.byteLength(text), text, connection.from);
+      this.log.recordDropped(decoded.error.reason, text, connection.from);
       // A classic program would wait minutes for an answer.
       if (!connection.isLineFramed && !this.registeredConnections.has(connection))
         this.connections.close(connection);
@@ -176,7 +176,7 @@ export class Seed extends BaseNode {
     if (message.kind === 'connect-refused' && connection.fingerprint !== undefined)
       return this.recordKeyRefusal(connection.from);
     const reason = `${message.kind} at a seed`;
-    this.log.recordDropped(reason, Buffer.byteLength(text), text, connection.from);
+    this.log.recordDropped(reason, text, connection.from);
   }
 
   private recordKeyRefusal(by: string): void {
@@ -203,12 +203,7 @@ export class Seed extends BaseNode {
     const existing = this.registeredConnections.get(connection);
     if (existing?.listRate.take(this.runtime.monotonicMs()) === false) {
       // A short request has a long answer.
-      return this.log.recordDropped(
-        'too many requests',
-        Buffer.byteLength(text),
-        text,
-        connection.from,
-      );
+      return this.log.recordDropped('too many requests', text, connection.from);
     }
     // A Hearsay peer, or a user with `nc`, announces its own address.
     const address = connection.isLineFramed

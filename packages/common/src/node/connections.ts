@@ -297,7 +297,7 @@ export class Connections {
     const reason = 'the other node uses TLS: start this node with --transport tls';
     // The first five bytes are the TLS record header; the rest is binary.
     const beginning = Buffer.from(chunk.subarray(0, 5)).toString('latin1');
-    this.log.recordDropped(reason, chunk.length, beginning, connection.from);
+    this.log.recordDropped(reason, beginning, connection.from, chunk.length);
     // Any plain text shows the other side that this is not TLS.
     this.send(connection, encode({ kind: 'connect-refused', reason: 'plain text' }));
     this.closeAndNotify(connection, 'uses TLS');
@@ -311,7 +311,7 @@ export class Connections {
       return;
     }
     const { code, bytes, beginning } = event;
-    this.log.recordDropped(code, bytes, beginning, connection.from);
+    this.log.recordDropped(code, beginning, connection.from, bytes);
   }
 
   /**

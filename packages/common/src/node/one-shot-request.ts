@@ -6,17 +6,22 @@
 import type { Address } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { CloseReason, RequestFailure } from '../reasons.js';
-import type { Connection, ConnectionHandler, Connections } from './connections.js';
-import type { Timer, Timers } from './timers.js';
+import type { Connection, ConnectionHandler } from './connections.js';
+import type { NodeContext } from './node-context.js';
+import type { Timer } from './timers.js';
 
 /** Exactly one outcome is reported. Without `isAnswer`, `sent` is all that can be known. */
 export type OneShotRequestOutcome =
   | { readonly kind: 'sent' }
-  /** Undefined in plain text. */
-  | { readonly kind: 'answered'; readonly fingerprint: Fingerprint | undefined }
+  /** The fingerprint is undefined if the connection is not encrypted. */
+  | {
+      readonly kind: 'answered';
+      readonly text: string;
+      readonly fingerprint: Fingerprint | undefined;
+    }
   | { readonly kind: 'failed'; readonly reason: RequestFailure };
 
-/** Unlike a refusal, a timeout may be a lost packet. */
+/** Unlike a refusal, a timeout may only mean that a packet was lost. */
 export function isTimeout(outcome: OneShotRequestOutcome): boolean {
   if (outcome.kind !== 'failed') return false;
   const { reason } = outcome;
@@ -25,7 +30,7 @@ export function isTimeout(outcome: OneShotRequestOutcome): boolean {
 
 export interface OneShotRequestOptions {
   readonly to: Address;
-  /** Nothing is sent if it is empty. */
+  /** If the text is empty, the request only opens the connection. */
   readonly text: string;
   /** Whether messages end with a line feed. */
   readonly isLineFramed: boolean;
@@ -39,28 +44,26 @@ export interface OneShotRequestOptions {
 
 /** Calls `onDone` once, never before the constructor returns. */
 export class OneShotRequest implements ConnectionHandler {
-  /** From the opening of the connection to the answer. */
+  /** Milliseconds from the opening of the connection to the answer. */
   elapsedMs = 0;
   private openedAtMs = 0;
   private readonly connection: Connection;
   private readonly timeout: Timer;
 
   constructor(
-    private readonly connections: Connections,
-    timers: Timers,
-    nowMs: number,
+    private readonly context: Pick<NodeContext, 'connections' | 'timers'>,
     private readonly options: OneShotRequestOptions,
     private readonly onDone: (outcome: OneShotRequestOutcome) => void,
   ) {
-    this.connection = connections.dial(options.to, this);
-    this.timeout = timers.create(() => this.end({ kind: 'failed', reason: 'unanswered' }));
-    this.timeout.set(nowMs + (options.connectTimeoutMs ?? options.answerTimeoutMs));
+    this.connection = context.connections.dial(options.to, this);
+    this.timeout = context.timers.create(() => this.end({ kind: 'failed', reason: 'unanswered' }));
+    this.timeout.after(options.connectTimeoutMs ?? options.answerTimeoutMs);
   }
 
   opened(connection: Connection): void {
     this.openedAtMs = connection.lastActiveMs;
     connection.isLineFramed = this.options.isLineFramed;
-    if (this.options.text !== '') this.connections.send(connection, this.options.text);
+    if (this.options.text !== '') this.context.connections.send(connection, this.options.text);
     if (this.options.isAnswer === undefined) return this.end({ kind: 'sent' });
     // Counted from now: if this process was paused, the other side must still get its full time.
     this.timeout.set(connection.lastActiveMs + this.options.answerTimeoutMs);
@@ -73,7 +76,7 @@ export class OneShotRequest implements ConnectionHandler {
 
   messageReceived({ fingerprint, lastActiveMs }: Connection, text: string): void {
     this.elapsedMs = lastActiveMs - this.openedAtMs;
-    if (this.options.isAnswer?.(text) === true) this.end({ kind: 'answered', fingerprint });
+    if (this.options.isAnswer?.(text) === true) this.end({ kind: 'answered', text, fingerprint });
   }
 
   closed(_connection: Connection, reason: CloseReason): void {
@@ -83,7 +86,7 @@ export class OneShotRequest implements ConnectionHandler {
   /** Closes the connection without calling `onDone`. */
   cancel(): void {
     this.timeout.clear();
-    this.connections.close(this.connection);
+    this.context.connections.close(this.connection);
   }
 
   private end(outcome: OneShotRequestOutcome): void {

@@ -6,7 +6,7 @@
 
 import type { Limits } from '../limits.js';
 import type { EventName, LogRecord } from '../log/records.js';
-import { TokenBucket } from '../token-bucket.js';
+import { RateLimiter, type TokenBucket } from '../token-bucket.js';
 import type { Runtime } from './runtime.js';
 import type { Timer, Timers } from './timers.js';
 
@@ -15,7 +15,7 @@ export class RateLimitedLog {
   dropped = 0;
   private writtenThisSecond = 0;
   private suppressed = 0;
-  private readonly requiredLimits = new Map<EventName, TokenBucket>();
+  private readonly requiredRates: RateLimiter<EventName>;
   private readonly secondTimer: Timer;
 
   constructor(
@@ -23,6 +23,8 @@ export class RateLimitedLog {
     private readonly limits: Limits,
     timers: Timers,
   ) {
+    const { wantedRecordsMax, wantedRecordsPerSecondMax } = limits;
+    this.requiredRates = new RateLimiter(wantedRecordsMax, wantedRecordsPerSecondMax, Infinity);
     this.secondTimer = timers.create(() => {
       this.writtenThisSecond = 0;
       this.flushSuppressed();
@@ -30,7 +32,7 @@ export class RateLimitedLog {
   }
 
   /** Logs a message that was dropped: why, its length, and its beginning. */
-  recordDropped(reason: string, bytes: number, text: string, from: string): void {
+  recordDropped(reason: string, text: string, from: string, bytes = Buffer.byteLength(text)): void {
     this.dropped += 1;
     const quoted = text.slice(0, this.limits.quotedCharactersMax);
     this.write({ event: 'dropped', reason, bytes, text: quoted, from });
@@ -51,12 +53,9 @@ export class RateLimitedLog {
    */
   writeRequired(record: LogRecord, extraLimit?: TokenBucket): void {
     const nowMs = this.runtime.monotonicMs();
-    const { wantedRecordsMax, wantedRecordsPerSecondMax } = this.limits;
-    const bucket =
-      this.requiredLimits.get(record.event) ??
-      new TokenBucket(wantedRecordsMax, wantedRecordsPerSecondMax);
-    this.requiredLimits.set(record.event, bucket);
-    this.writeOrCount(extraLimit?.take(nowMs) !== false && bucket.take(nowMs), record);
+    const hasRoom =
+      extraLimit?.take(nowMs) !== false && this.requiredRates.take(record.event, nowMs);
+    this.writeOrCount(hasRoom, record);
   }
 
   /** Logs a record within a limit of the caller's own. */
@@ -74,8 +73,6 @@ export class RateLimitedLog {
   private writeOrCount(hasRoom: boolean, record: LogRecord): void {
     if (hasRoom) this.runtime.record(record);
     else this.suppressed += 1;
-    if (this.secondTimer.atMs === undefined) {
-      this.secondTimer.set(this.runtime.monotonicMs() + 1_000);
-    }
+    if (!this.secondTimer.isSet) this.secondTimer.after(1_000);
   }
 }

@@ -21,6 +21,10 @@ export class Timer {
     return this.timers.dueTimeOf(this);
   }
 
+  get isSet(): boolean {
+    return this.index >= 0;
+  }
+
   /** Sets or moves the timer. */
   set(atMs: number): void {
     this.timers.schedule(this, atMs);

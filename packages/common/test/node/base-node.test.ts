@@ -49,7 +49,7 @@ class IdleNode extends BaseNode {
   }
 
   drop(): void {
-    this.log.recordDropped('r', 1, 't', 'f');
+    this.log.recordDropped('r', 't', 'f', 1);
   }
 }
 

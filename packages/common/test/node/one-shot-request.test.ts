@@ -20,9 +20,7 @@ class RequestHarness extends ConnectionsHarness {
   constructor(options: Partial<OneShotRequestOptions> = {}) {
     super();
     this.request = new OneShotRequest(
-      this.connections,
-      this.timers,
-      this.runtime.nowMs,
+      this,
       {
         to: toAddress('127.0.0.1:6001'),
         text: 'ask',
@@ -89,7 +87,7 @@ describe('a request that waits for an answer', () => {
     harness.receive(harness.id, 'yes\nyes\n');
     expect(harness.runtime.isClosed(harness.id)).toBe(true);
     harness.expectNothingMore();
-    expect(harness.outcomes).toEqual([{ kind: 'answered' }]);
+    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes' }]);
   });
 
   test('accepts it unterminated, without waiting for a pause', () => {
@@ -98,7 +96,7 @@ describe('a request that waits for an answer', () => {
     expect(harness.outcomes).toEqual([]);
     harness.receive(harness.id, 's');
     harness.expectNothingMore();
-    expect(harness.outcomes).toEqual([{ kind: 'answered' }]);
+    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes' }]);
   });
 
   test('ignores other messages', () => {
@@ -106,7 +104,7 @@ describe('a request that waits for an answer', () => {
     harness.receive(harness.id, 'no\nperhaps\n');
     expect(harness.outcomes).toEqual([]);
     harness.receive(harness.id, 'yes\n');
-    expect(harness.outcomes).toEqual([{ kind: 'answered' }]);
+    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes' }]);
   });
 
   test.each(['ended', 'closed'] as const)('fails if the connection is %s first', (end) => {
@@ -158,7 +156,7 @@ describe('answerTimeoutMs', () => {
     harness.advance(answerTimeoutMs - 1);
     harness.receive(harness.id, 'yes\n');
     harness.expectNothingMore();
-    expect(harness.outcomes).toEqual([{ kind: 'answered' }]);
+    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes' }]);
   });
 });
 
@@ -175,9 +173,7 @@ test('the connection is closed before the outcome is reported, so that its slot 
   const counts: number[] = [];
   const harness = new ConnectionsHarness();
   new OneShotRequest(
-    harness.connections,
-    harness.timers,
-    0,
+    harness,
     { to: toAddress('127.0.0.1:6001'), text: 'a', isLineFramed: false, answerTimeoutMs },
     () => counts.push(harness.connections.count),
   );

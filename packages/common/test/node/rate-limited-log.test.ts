@@ -18,7 +18,7 @@ function createLog(): {
     log,
     dropMany: (count) => {
       for (let n = 0; n < count; n += 1)
-        log.recordDropped('unknown message', 3, `${n}`, '127.0.0.1:40001');
+        log.recordDropped('unknown message', `${n}`, '127.0.0.1:40001', 3);
     },
     advance: (ms) => runtime.advance(timers, ms),
   };
@@ -29,7 +29,7 @@ const perSecond = LIMITS.droppedRecordsPerSecondMax;
 describe('a dropped message', () => {
   test('is logged with reason, length, beginning and sender', () => {
     const { runtime, log } = createLog();
-    log.recordDropped('unknown message', 7, 'garbage', '127.0.0.1:40001');
+    log.recordDropped('unknown message', 'garbage', '127.0.0.1:40001', 7);
     expect(runtime.records).toEqual([
       {
         event: 'dropped',
@@ -45,7 +45,7 @@ describe('a dropped message', () => {
     const { runtime, log } = createLog();
     const { quotedCharactersMax } = LIMITS;
     for (const length of [quotedCharactersMax - 1, quotedCharactersMax, quotedCharactersMax + 1]) {
-      log.recordDropped('unknown message', length, 'x'.repeat(length), '-');
+      log.recordDropped('unknown message', 'x'.repeat(length), '-', length);
     }
     const [below, at, above] = runtime.recordsOf('dropped');
     expect([below?.text.length, at?.text.length, above?.text.length]).toEqual([

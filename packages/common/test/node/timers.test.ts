@@ -105,8 +105,9 @@ describe('a timer', () => {
   test('counts a delay from the time on the clock', () => {
     let nowMs = 70;
     const timer = new Timers({ monotonicMs: () => nowMs }).create(() => {});
+    expect(timer.isSet).toBe(false);
     timer.after(30);
-    expect(timer.atMs).toBe(100);
+    expect([timer.isSet, timer.atMs]).toEqual([true, 100]);
     nowMs = 90;
     timer.after(5);
     expect(timer.atMs).toBe(95);

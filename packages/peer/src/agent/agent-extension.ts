@@ -135,7 +135,7 @@ export class AgentExtension implements ProtocolExtension {
     if (!isLong && !hasAgentTitle(text)) return false;
     const problem = isLong ? 'too long' : this.handle(text, source);
     if (problem === undefined) return true;
-    log.recordDropped(problem, Buffer.byteLength(text), text, source.from);
+    log.recordDropped(problem, text, source.from);
     return true;
   }
 

@@ -140,7 +140,7 @@ export class Answers {
   }
 
   private dial(id: MessageId, peer: NodeId, text: string, attempt: number): void {
-    const { connections, timers, runtime, limits, log } = this.context.peer;
+    const { connections, timers, limits, log } = this.context.peer;
     const fail = (reason: string) => log.write({ event: 'answer-failed', id, reason, peer });
     if (this.sendingCount >= limits.answerLinksMax) return fail('too many answers at once');
     this.sendingCount += 1;
@@ -150,7 +150,7 @@ export class Answers {
       isLineFramed: true,
       answerTimeoutMs: limits.dialMs,
     };
-    new OneShotRequest(connections, timers, runtime.monotonicMs(), request, (outcome) => {
+    new OneShotRequest({ connections, timers }, request, (outcome) => {
       this.sendingCount -= 1;
       if (outcome.kind !== 'failed') return;
       if (!isTimeout(outcome)) fail(outcome.reason);

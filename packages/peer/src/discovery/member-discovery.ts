@@ -95,7 +95,7 @@ export class MemberDiscovery implements Discovery {
 
   private requestPeers(): void {
     if (this.members.length === 0 || this.request !== undefined) return;
-    const { random, self, connections, timers, runtime, limits } = this.context;
+    const { random, self, runtime, limits } = this.context;
     this.askedAtMs = runtime.monotonicMs();
     const isFirst = this.members.every((id) => !this.known.has(id));
     const [chosen] = random.shuffle(isFirst ? this.members : [...this.members, ...this.known]);
@@ -112,16 +112,10 @@ export class MemberDiscovery implements Discovery {
       isLineFramed: false,
       answerTimeoutMs: limits.registerAnswerMs,
     };
-    this.request = new OneShotRequest(
-      connections,
-      timers,
-      runtime.monotonicMs(),
-      { ...options, isAnswer },
-      (outcome) => {
-        this.request = undefined;
-        this.handleAnswer(id, outcome, answer);
-      },
-    );
+    this.request = new OneShotRequest(this.context, { ...options, isAnswer }, (outcome) => {
+      this.request = undefined;
+      this.handleAnswer(id, outcome, answer);
+    });
   }
 
   private handleAnswer(from: NodeId, outcome: OneShotRequestOutcome, text: string): void {

@@ -85,7 +85,7 @@ export class ReceivedPeerList {
     const rest = text.slice(beginning.length);
     if (/[^,]/.test(rest)) {
       const bytes = Buffer.byteLength(rest);
-      this.context.log.recordDropped('peer list too long', bytes, rest, this.seed);
+      this.context.log.recordDropped('peer list too long', rest, this.seed, bytes);
     }
     return ids;
   }

@@ -195,7 +195,7 @@ export class Registration implements ConnectionHandler {
   }
 
   private drop(reason: string, text: string, connection: Connection): void {
-    this.context.log.recordDropped(reason, Buffer.byteLength(text), text, connection.from);
+    this.context.log.recordDropped(reason, text, connection.from);
   }
 
   private dial(): void {

@@ -125,7 +125,7 @@ export class FileSharing implements ProtocolExtension {
     const message = decodeFileMessage(bytes);
     if (message.ok) return this.handleFileMessage(from, message.value);
     const text = Buffer.from(bytes).toString('latin1');
-    this.context.log.recordDropped(message.error, bytes.length, text, formatAddress(from));
+    this.context.log.recordDropped(message.error, text, formatAddress(from), bytes.length);
   }
 
   private handleFileMessage(from: Address, message: FileMessage): void {

@@ -77,11 +77,8 @@ export class ClassicSender {
     options: { readonly answerTimeoutMs: number; readonly isAnswer?: (text: string) => boolean },
     done: (outcome: OneShotRequestOutcome) => void,
   ): void {
-    const { connections, timers, runtime } = this.context;
     const request = new OneShotRequest(
-      connections,
-      timers,
-      runtime.monotonicMs(),
+      this.context,
       { to: this.to, text, isLineFramed: false, ...options },
       (outcome) => {
         this.requests.delete(request);

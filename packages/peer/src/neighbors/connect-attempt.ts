@@ -65,12 +65,7 @@ export class ConnectAttempt implements ConnectionHandler {
       this.cancel();
       return this.done({ kind: 'refused', reason: message.value.reason });
     }
-    this.context.log.recordDropped(
-      'unexpected answer to a connect request',
-      Buffer.byteLength(text),
-      text,
-      this.id,
-    );
+    this.context.log.recordDropped('unexpected answer to a connect request', text, this.id);
   }
 
   closed(_connection: Connection, reason: CloseReason): void {

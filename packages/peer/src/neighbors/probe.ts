@@ -31,10 +31,9 @@ export function probeAddress(
     isLineFramed = true,
   }: Partial<Pick<OneShotRequestOptions, 'answerTimeoutMs' | 'isLineFramed'>> = {},
 ): OneShotRequest {
-  const { connections, timers, runtime } = context;
   const text = livenessRequest(context);
   const options = { to, text, isLineFramed, answerTimeoutMs, isAnswer: isLivenessReply };
-  return new OneShotRequest(connections, timers, runtime.monotonicMs(), options, done);
+  return new OneShotRequest(context, options, done);
 }
 
 /**
@@ -45,10 +44,10 @@ export function probeAddress(
  * @param textRejected called if the node is running.
  */
 export function checkHangUp(context: PeerContext, to: Address, textRejected: () => void): void {
-  const { connections, timers, runtime, limits } = context;
+  const { limits } = context;
   const answerTimeoutMs = limits.connectAnswerMs;
   const request = { to, text: '', isLineFramed: false, answerTimeoutMs, isAnswer: () => false };
-  new OneShotRequest(connections, timers, runtime.monotonicMs(), request, (outcome) => {
+  new OneShotRequest(context, request, (outcome) => {
     if (outcome.kind === 'failed' && outcome.reason === 'unanswered') textRejected();
   });
 }

@@ -189,7 +189,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     // A datagram without a key in the name of a connected neighbor is not from that neighbor.
     const classic = this.connected.get(id) === undefined ? this.givenPeers.get(id) : undefined;
     const drop = (reason: string) => {
-      log.recordDropped(reason, bytes.length, Buffer.from(bytes).toString('latin1'), id);
+      log.recordDropped(reason, Buffer.from(bytes).toString('latin1'), id, bytes.length);
       return undefined;
     };
     const datagram = decodeDatagram(bytes);

@@ -112,7 +112,7 @@ export class VoterLink implements ConnectionHandler {
     else if (answer?.kind === 'key-refusal') this.handleRefusal();
     else if (answer !== undefined && this.isVoting) this.handleAnswer(answer);
     else if (text === 'Extensions:' && !this.isVoting) this.markAbsent(absences.alone);
-    else this.context.log.recordDropped('unknown message', Buffer.byteLength(text), text, this.id);
+    else this.context.log.recordDropped('unknown message', text, this.id);
   }
 
   closed(_connection: Connection, reason: CloseReason): void {

@@ -128,7 +128,7 @@ export class Voting {
     messageReceived: (connection, text) => {
       const problem = this.handleRequest(connection, text);
       if (problem === undefined) return;
-      this.context.log.recordDropped(problem, Buffer.byteLength(text), text, connection.from);
+      this.context.log.recordDropped(problem, text, connection.from);
     },
     closed: () => {},
   };

@@ -1,16 +1,41 @@
 // `npm test` runs `core` (the protocol, in virtual time), `tidy` (rules for sources and documents)
 // and `quick` (a network of real processes, the library, the commands of README.md and START.md).
 // `test:all` adds `tools` (pure parts of the lab, the page and the benchmarks), `unit` (sockets,
-// files, processes), `lab` (other people's programs), `released` (what earlier releases promised),
-// `e2e` (networks, and all documents) and `crowd` (networks and installs that need the whole
-// machine).
+// files, processes), `mocked` (tests that replace a module), `lab` (other people's programs),
+// `released` (what earlier releases promised), `e2e` (networks, and all documents) and `crowd`
+// (networks and installs that need the whole machine).
+import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { fileURLToPath } from 'node:url';
-import { defineConfig } from 'vitest/config';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { defineConfig, type Plugin, type TestUserConfig } from 'vitest/config';
 
-// Packages import one another by subpath. Tests run the sources, without a build.
 const packages = fileURLToPath(new URL('./packages/', import.meta.url));
-const alias = [{ find: /^@hearsay\/([a-z]+)\/(.+)$/, replacement: `${packages}$1/src/$2.ts` }];
+
+/**
+ * Tests import the sources, but get the compiler's output, which test/compile.ts brings up to date.
+ * Node loads that directly, which is much faster than Vitest's own loader, for each call too.
+ */
+const compiledSources: Plugin = {
+  name: 'compiled-sources',
+  enforce: 'pre',
+  resolveId(id, importer = '') {
+    const [, name, path] = /^@hearsay\/([a-z]+)\/(.+)$/.exec(id) ?? [];
+    if (name !== undefined) return join(packages, name, 'dist', `${path}.js`);
+    if (!/^(\.\.\/)+src\//.test(id)) return undefined;
+    return fileURLToPath(new URL(id.replace('src/', 'dist/'), pathToFileURL(importer)));
+  },
+};
+
+/** Only Vitest's own loader can replace a module, so these tests get the sources. */
+const mocking = readdirSync(packages)
+  .flatMap((name) =>
+    readdirSync(join(packages, name, 'test'), { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('.test.ts'))
+      .map((path) => `${name}/test/${path.replaceAll('\\', '/')}`),
+  )
+  .filter((path) => readFileSync(join(packages, path), 'utf8').includes('vi.mock('))
+  .map((path) => `packages/${path}`);
 
 /** Tests that neither mock modules nor change the process can share the modules of a thread. */
 const shared = { pool: 'threads', isolate: false, testTimeout: 60_000 } as const;
@@ -43,80 +68,70 @@ const realTime = {
   sequence: { groupOrder: 1 },
 };
 
+function project(name: string, test: TestUserConfig) {
+  return {
+    plugins: [compiledSources],
+    test: {
+      ...test,
+      name,
+      exclude: [...mocking, ...(test.exclude ?? [])],
+      server: { deps: { external: [/packages\/\w+\/dist\//] } },
+    },
+  };
+}
+
 export default defineConfig({
-  resolve: { alias },
   test: {
+    globalSetup: 'test/compile.ts',
     // Some tests only wait. By default, Vitest would use one of two processors.
     maxWorkers: Math.ceil(1.5 * availableParallelism()),
     projects: [
+      project('core', {
+        ...shared,
+        include: ['packages/{common,seed,peer,simulator}/test/**/*.test.ts'],
+        exclude: ['packages/simulator/test/conformance/**'],
+      }),
+      project('tools', { ...shared, include: tools }),
+      project('unit', {
+        include: [
+          'packages/{runtime,cluster,grader,lab}/test/**/*.test.ts',
+          'packages/simulator/test/conformance/**/*.test.ts',
+          'test/{prepare,browser/pages}.test.ts',
+        ],
+        exclude: [...tools, ...programs],
+        testTimeout: 30_000,
+        hookTimeout: 60_000,
+      }),
       {
-        extends: true,
-        test: {
-          ...shared,
-          name: 'core',
-          include: ['packages/{common,seed,peer,simulator}/test/**/*.test.ts'],
-          exclude: ['packages/simulator/test/conformance/**'],
+        resolve: {
+          alias: [{ find: /^@hearsay\/([a-z]+)\/(.+)$/, replacement: `${packages}$1/src/$2.ts` }],
         },
+        test: { name: 'mocked', include: mocking, testTimeout: 60_000, hookTimeout: 60_000 },
       },
-      { extends: true, test: { ...shared, name: 'tools', include: tools } },
-      {
-        extends: true,
-        test: {
-          name: 'unit',
-          include: [
-            'packages/{runtime,cluster,grader,lab}/test/**/*.test.ts',
-            'packages/simulator/test/conformance/**/*.test.ts',
-            'test/{prepare,browser/pages}.test.ts',
-          ],
-          exclude: [...tools, ...programs],
-          pool: 'forks',
-          testTimeout: 30_000,
-          hookTimeout: 60_000,
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'tidy',
-          testTimeout: 30_000,
-          include: ['test/{tidy,pure-core,documents,documents-*}.test.ts'],
-        },
-      },
-      {
-        extends: true,
-        test: {
-          name: 'quick',
-          include: quick,
-          env: { DOCUMENTS: 'README.md|docs/START.md' },
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
-        },
-      },
-      { extends: true, test: { ...realTime, name: 'lab', include: programs } },
-      {
-        extends: true,
-        test: { ...realTime, name: 'released', include: ['test/released/*.test.ts'] },
-      },
-      {
-        extends: true,
-        test: {
-          ...realTime,
-          name: 'e2e',
-          include: ['test/e2e/**/*.test.ts', 'test/browser/network-*.test.ts'],
-          exclude: [...crowded, 'test/e2e/{first-network,documents-flags}.test.ts'],
-          env: { DOCUMENTS: 'docs/(?!START)' },
-        },
-      },
-      {
-        extends: true,
-        test: {
-          ...realTime,
-          name: 'crowd',
-          include: crowded,
-          maxWorkers: 1,
-          sequence: { groupOrder: 2 },
-        },
-      },
+      project('tidy', {
+        include: ['test/{tidy,pure-core,documents,documents-*}.test.ts'],
+        testTimeout: 30_000,
+      }),
+      project('quick', {
+        include: quick,
+        env: { DOCUMENTS: 'README.md|docs/START.md' },
+        testTimeout: 60_000,
+        hookTimeout: 60_000,
+      }),
+      project('lab', { ...realTime, include: programs }),
+      project('released', { ...realTime, include: ['test/released/*.test.ts'] }),
+      project('e2e', {
+        ...realTime,
+        include: ['test/e2e/**/*.test.ts', 'test/browser/network-*.test.ts'],
+        exclude: [...crowded, 'test/e2e/{first-network,documents-flags}.test.ts'],
+        env: { DOCUMENTS: 'docs/(?!START)' },
+      }),
+      project('crowd', {
+        ...realTime,
+        include: crowded,
+        maxWorkers: 1,
+        sequence: { groupOrder: 2 },
+      }),
     ],
   },
 });

@@ -2,7 +2,6 @@
  * A peer: connects its parts, starts and ends them, and gives each text that it receives to the part
  * that handles it. It has no clock, sockets or randomness of its own: these come from the runtime.
  */
-
 import {
   type Address,
   addressOf,
@@ -138,7 +137,7 @@ export class Peer extends BaseNode {
     this.neighbors = neighbors;
     this.neighborLists = new NeighborLists(context, discovery, neighbors);
     const hashCache = parts.hashCache ?? new MessageHashCache(limits.recentTextsMin);
-    this.messages = new MessageList(limits, hashCache);
+    this.messages = new MessageList(limits, hashCache, peerStore);
     this.repair = new Repair(context, this.messages, messageFormat.timestampStepMs, (neighbor) =>
       this.withheldFrom(neighbor),
     );

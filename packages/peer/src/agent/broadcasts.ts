@@ -5,6 +5,7 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Message } from '@hearsay/common/api';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import {
   type Broadcast,
   type BroadcastBody,
@@ -12,7 +13,6 @@ import {
   encodeAgentMessage,
 } from '@hearsay/common/protocol/agent-message';
 import { formatTimestamp, messageIdOf, timestampMs } from '@hearsay/common/protocol/message';
-import { setNewest } from '../bounded-map.js';
 import { GossipRateLimits } from '../gossip/gossip-rate-limits.js';
 import type { MessageList } from '../gossip/message-list.js';
 import type { Repair } from '../gossip/repair.js';
@@ -42,14 +42,15 @@ export class Broadcasts {
   private number = 0;
   private readonly rateLimits: GossipRateLimits;
   /** Texts in the message list that were not forwarded, so that repair must not send them. */
-  private readonly unforwarded = new Map<string, true>();
-  /** To forward at the end of this batch, as gossip is: by then more neighbors have sent a copy. */
+  private readonly unforwarded: BoundedMap<string, true>;
+  /** Broadcasts wait for the end of the batch, as gossip does: more neighbors may send a copy. */
   private readonly pending = new Map<string, { row: number; alreadyHave: NodeId[] }>();
 
   constructor(
     private readonly context: AgentContext,
     private readonly parts: BroadcastParts,
   ) {
+    this.unforwarded = new BoundedMap(context.peer.limits.recentMessagesMax);
     this.rateLimits = new GossipRateLimits(context.peer.limits);
   }
 
@@ -63,15 +64,14 @@ export class Broadcasts {
 
   /** @param text just returned by `write`. */
   send(text: string): { envelope: Envelope; sentTo: number } {
-    const { runtime, selfId: author, peerStore } = this.context.peer;
+    const { runtime, selfId: author } = this.context.peer;
     const { messages, repair } = this.parts;
     const now = { monotonicMs: runtime.monotonicMs(), wallMs: runtime.wallMs() };
-    // All peers must sort it into the same ranges.
+    // The time is read back from the text, so that all peers sort it into the same repair range.
     const sentAt = timestampMs(text.split(':', 2)[1] as string);
     this.number += 1;
     repair.join();
     const { hash: id } = messages.addOwn(text, sentAt, now);
-    peerStore?.saveMessage({ hash: id, stampMs: sentAt });
     const sentTo = sendToPartners(this.context, text);
     messages.history.recordRecipients(messages.history.newestRow, sentTo);
     const signer = this.context.signer?.fingerprint;
@@ -89,7 +89,7 @@ export class Broadcasts {
     neighbor: Neighbor,
     limitOf: () => string | undefined,
   ): Arrival | undefined {
-    const { runtime, selfId, peerStore, settings, log, limits } = this.context.peer;
+    const { runtime, selfId, settings, log } = this.context.peer;
     const { messages, repair, discovery } = this.parts;
     const now = { monotonicMs: runtime.monotonicMs(), wallMs: runtime.wallMs() };
     const sentAt = timestampMs(timestamp);
@@ -114,10 +114,9 @@ export class Broadcasts {
       return undefined;
     }
     const id = check.hashed.hash;
-    peerStore?.saveMessage({ hash: id, stampMs: sentAt });
-    setNewest(this.unforwarded, text, true, limits.recentMessagesMax);
+    this.unforwarded.setNewest(text, true);
     const row = messages.history.newestRow;
-    // Most others have a message from before this peer joined.
+    // A message from before this peer joined is not forwarded, because most others have it.
     const isHistory = settings.wantsHistory && repair.isRequestedHistory(messageIdOf(id), sentAt);
     const signer = this.context.signer && this.context.readSigned(text)?.signer;
     return {

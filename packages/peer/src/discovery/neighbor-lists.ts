@@ -2,7 +2,6 @@
  * Answers a peer that joins through this one (`--connect`). It asks as it would ask a seed, and
  * gets this peer's neighbors, which it can ask in turn. Every kind of peer answers.
  */
-
 import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
 import type { Connection } from '@hearsay/common/node/connections';
 import { encode } from '@hearsay/common/protocol/codec';

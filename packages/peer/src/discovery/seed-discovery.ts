@@ -3,7 +3,6 @@
  * one fails, it is replaced by another, and retried with growing pauses. The merged lists of the
  * seeds are the known peers (A4).
  */
-
 import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';

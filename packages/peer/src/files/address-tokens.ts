@@ -5,86 +5,74 @@
  * long answer a second.
  */
 import { type Address, formatAddress, isLoopbackIp } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Timer } from '@hearsay/common/node/timers';
-import { TokenBucket } from '@hearsay/common/token-bucket';
-import { getOrCreate } from '../bounded-map.js';
+import { RateLimiter, TokenBucket } from '@hearsay/common/token-bucket';
 import type { FileContext } from './file-context.js';
 
 export class AddressTokens {
   /** Time of the last long answer to a client without a token. */
-  private readonly lastLongAnswers = new Map<string, { atMs: number }>();
-  private readonly shortAnswerRates = new Map<string, TokenBucket>();
+  private readonly lastLongAnswerMs: BoundedMap<string, number>;
+  private readonly shortAnswerRates: RateLimiter;
   private readonly longAnswerRate: TokenBucket;
   private waitingAnswers: { readonly to: Address; readonly answer: () => void }[] = [];
   private readonly answerTimer: Timer;
 
   constructor(private readonly context: FileContext) {
-    const { unprovenRepliesPerSecondMax } = context.limits;
+    const { unprovenRepliesPerSecondMax, answeredClientsMax } = context.limits;
+    const { unprovenShortRepliesMax: burst, unprovenShortRepliesPerSecondMax } = context.limits;
+    this.shortAnswerRates = new RateLimiter(
+      burst,
+      unprovenShortRepliesPerSecondMax,
+      answeredClientsMax,
+    );
+    this.lastLongAnswerMs = new BoundedMap(answeredClientsMax);
     this.longAnswerRate = new TokenBucket(unprovenRepliesPerSecondMax, unprovenRepliesPerSecondMax);
     this.answerTimer = context.timers.create(() => this.answerWaiting());
   }
 
-  /** Derived from the address, so nothing needs to be stored. */
-  tokenOf(requester: Address): string {
-    return this.tokenAt(requester, this.period);
+  /** A token is derived from the address and the time, so the server stores nothing. */
+  tokenOf(requester: Address, periodsAgo = 0): string {
+    const { runtime, limits, secretTokens } = this.context;
+    const period = Math.floor(runtime.monotonicMs() / limits.tokenMs) - periodsAgo;
+    return secretTokens.tokenFor(`${formatAddress(requester)} ${period}`);
   }
 
   isValid(requester: Address, token: string | undefined): boolean {
     if (token === undefined) return false;
-    return [0, 1].some((periodsAgo) => token === this.tokenAt(requester, this.period - periodsAgo));
+    return token === this.tokenOf(requester) || token === this.tokenOf(requester, 1);
   }
 
   /** Short answers to clients without a token are limited too. */
   mayAnswerBriefly(to: Address): boolean {
-    const { runtime, limits } = this.context;
-    const { unprovenShortRepliesMax, unprovenShortRepliesPerSecondMax } = limits;
-    const rate = getOrCreate(
-      this.shortAnswerRates,
-      rateKeyOf(to),
-      limits.answeredClientsMax,
-      () => new TokenBucket(unprovenShortRepliesMax, unprovenShortRepliesPerSecondMax),
-    );
-    return rate.take(runtime.monotonicMs());
+    return this.shortAnswerRates.take(rateKeyOf(to), this.context.runtime.monotonicMs());
   }
 
   /** Sends a long answer to a client without a token: now, after a pause, or never. */
   answerWhenAllowed(to: Address, answer: () => void): void {
-    const nowMs = this.context.runtime.monotonicMs();
     // A client that need not wait is answered even if the queue is full.
-    if (this.mayAnswer(to, nowMs)) return answer();
+    if (this.mayAnswer(to)) return answer();
     if (this.waitingAnswers.length >= this.context.limits.waitingRepliesMax) return;
     this.waitingAnswers.push({ to, answer });
     if (this.answerTimer.atMs === undefined)
-      this.answerTimer.set(nowMs + this.context.limits.fileCheckMs);
-  }
-
-  private get period(): number {
-    const { runtime, limits } = this.context;
-    return Math.floor(runtime.monotonicMs() / limits.tokenMs);
-  }
-
-  private tokenAt(requester: Address, period: number): string {
-    return this.context.secretTokens.tokenFor(`${formatAddress(requester)} ${period}`);
+      this.answerTimer.after(this.context.limits.fileCheckMs);
   }
 
   private answerWaiting(): void {
-    const nowMs = this.context.runtime.monotonicMs();
     this.waitingAnswers = this.waitingAnswers.filter(({ to, answer }) => {
-      if (!this.mayAnswer(to, nowMs)) return true;
+      if (!this.mayAnswer(to)) return true;
       answer();
       return false;
     });
-    if (this.waitingAnswers.length > 0)
-      this.answerTimer.set(nowMs + this.context.limits.fileCheckMs);
+    if (this.waitingAnswers.length > 0) this.answerTimer.after(this.context.limits.fileCheckMs);
   }
 
-  private mayAnswer(to: Address, nowMs: number): boolean {
-    const { unprovenPauseMs, answeredClientsMax } = this.context.limits;
-    const last = getOrCreate(this.lastLongAnswers, rateKeyOf(to), answeredClientsMax, () => ({
-      atMs: Number.NEGATIVE_INFINITY,
-    }));
-    if (nowMs - last.atMs < unprovenPauseMs || !this.longAnswerRate.take(nowMs)) return false;
-    last.atMs = nowMs;
+  private mayAnswer(to: Address): boolean {
+    const { runtime, limits } = this.context;
+    const nowMs = runtime.monotonicMs();
+    const lastMs = this.lastLongAnswerMs.get(rateKeyOf(to)) ?? Number.NEGATIVE_INFINITY;
+    if (nowMs - lastMs < limits.unprovenPauseMs || !this.longAnswerRate.take(nowMs)) return false;
+    this.lastLongAnswerMs.set(rateKeyOf(to), nowMs);
     return true;
   }
 }

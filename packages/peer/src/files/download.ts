@@ -12,9 +12,6 @@ import { Provider } from './provider.js';
 
 const checkIntervalMs = 20;
 
-/** @param problem undefined if the file is complete. */
-export type DownloadCallback = (problem: string | undefined) => void;
-
 export class Download {
   private readonly providers = new Map<string, Provider>();
   /** Bytes that an earlier attempt has written. */
@@ -31,12 +28,13 @@ export class Download {
   private wholeFileSender: NodeId | undefined;
   private hasEnded = false;
 
+  /** @param onEnd is called with the reason of a failure, or without one if the file is complete. */
   constructor(
     private readonly context: FileContext,
     readonly file: RemoteFile,
     private readonly partialFile: PartialFile,
     private readonly blockBytes: number,
-    private readonly onEnd: DownloadCallback,
+    private readonly onEnd: (problem: string | undefined) => void,
   ) {
     this.fromBytes = partialFile.resumeOffset;
     this.blocks = Math.ceil((file.size - this.fromBytes) / blockBytes);
@@ -92,7 +90,7 @@ export class Download {
     return true;
   }
 
-  /** What was written is kept. */
+  /** The blocks that were written stay on disk, so that a later download can resume. */
   stop(): void {
     this.hasEnded = true;
     this.checkTimer.clear();
@@ -101,7 +99,7 @@ export class Download {
 
   /** @returns false if the block is not as expected. */
   private acceptBlock(provider: Provider, { filecontents, offset = 0 }: FileBlock): boolean {
-    if (filecontents.length === 0) return true; // Only a new token.
+    if (filecontents.length === 0) return true; // The answer only renews the token.
     const block = (offset - this.fromBytes) / this.blockBytes;
     const isExpected = Number.isInteger(block) && block >= 0 && block < this.blocks;
     if (!isExpected || filecontents.length !== this.lengthOf(block)) return false;
@@ -110,10 +108,8 @@ export class Download {
     provider.bytes += filecontents.length;
     this.lostBlocks.delete(block);
     // Copy blocks that must wait: they are part of a datagram that may be much longer.
-    this.earlyBlocks.set(
-      block,
-      block === this.nextBlock ? filecontents : new Uint8Array(filecontents),
-    );
+    const kept = block === this.nextBlock ? filecontents : new Uint8Array(filecontents);
+    this.earlyBlocks.set(block, kept);
     this.write();
     return true;
   }
@@ -147,23 +143,21 @@ export class Download {
     }
   }
 
-  /** Lost blocks first, because all later ones wait for them. */
+  /** Lost blocks are requested first, because no later block can be written before them. */
   private chooseBlock(): number | undefined {
     for (const block of this.lostBlocks) {
       this.lostBlocks.delete(block);
       if (block >= this.nextBlock && !this.earlyBlocks.has(block)) return block;
     }
-    const isAhead =
-      (this.firstUnrequested - this.nextBlock) * this.blockBytes >=
-      this.context.limits.aheadBytesMax;
-    const isAllowed = this.firstUnrequested < this.blocks && !isAhead;
-    if (!isAllowed) return undefined;
+    const aheadBytes = (this.firstUnrequested - this.nextBlock) * this.blockBytes;
+    const isAhead = aheadBytes >= this.context.limits.aheadBytesMax;
+    if (isAhead || this.firstUnrequested >= this.blocks) return undefined;
     this.firstUnrequested += 1;
     return this.firstUnrequested - 1;
   }
 
   private remove(provider: Provider): void {
-    for (const block of provider.takeAllPending()) this.lostBlocks.add(block);
+    for (const block of provider.takeLost()) this.lostBlocks.add(block);
     this.providers.delete(provider.key);
     if (this.providers.size > 0 || this.nextBlock === this.blocks) return;
     this.end(fileChangedReason);

@@ -1,11 +1,9 @@
-/**
- * Finds and fetches files for the commands `peer search` and `peer get`, without running a peer.
- */
+/** Finds and fetches files for `peer search` and `peer get`, without running a peer. */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Timers } from '@hearsay/common/node/timers';
-import { decodeFileMessage, type FileBlock } from '@hearsay/common/protocol/file-message';
+import { decodeFileMessage } from '@hearsay/common/protocol/file-message';
 import { type FileContext, SecretTokens, sendFileMessage } from './file-context.js';
 import { type FetchOptions, FileFetch } from './file-fetch.js';
 import { FileSearches } from './file-searches.js';
@@ -14,11 +12,10 @@ import { type FileOffer, type FindProviders, ProviderSearch } from './provider-s
 export type FileClientRuntime = Pick<Runtime, 'monotonicMs' | 'sendDatagram' | 'wakeAt'>;
 
 export class FileClient {
-  private readonly timers: Timers;
   private readonly context: FileContext;
   private readonly searches: FileSearches;
   private readonly responders = new Set<NodeId>();
-  private receiver: { receive(block: FileBlock): boolean; stop(): void } | undefined;
+  private receiver: ProviderSearch | FileFetch | undefined;
 
   /** @param addresses peers to ask first. @param secret random text. */
   constructor(
@@ -27,12 +24,8 @@ export class FileClient {
     secret: string,
   ) {
     const timers = new Timers(runtime);
-    this.timers = timers;
     this.context = { runtime, timers, limits: LIMITS, secretTokens: new SecretTokens(secret) };
-    this.searches = new FileSearches(this.context, {
-      filePeers: () => addresses,
-      searchForwarded: () => {},
-    });
+    this.searches = new FileSearches(this.context, { filePeers: () => addresses });
   }
 
   get unresponsive(): NodeId[] {
@@ -40,15 +33,11 @@ export class FileClient {
   }
 
   search(filename: string, offered: (offer: FileOffer) => void): ProviderSearch {
-    const offers = new ProviderSearch(this.context, filename, this.findProviders, offered);
-    this.begin(offers);
-    return offers;
+    return this.begin(new ProviderSearch(this.context, filename, this.findProviders, offered));
   }
 
   fetch(options: Omit<FetchOptions, 'find'>): FileFetch {
-    const fileFetch = new FileFetch(this.context, { ...options, find: this.findProviders });
-    this.begin(fileFetch);
-    return fileFetch;
+    return this.begin(new FileFetch(this.context, { ...options, find: this.findProviders }));
   }
 
   datagramReceived(from: Address, bytes: Uint8Array): void {
@@ -63,7 +52,7 @@ export class FileClient {
   }
 
   wake(): void {
-    this.timers.fireDue(this.runtime.monotonicMs());
+    this.context.timers.fireDue(this.runtime.monotonicMs());
     this.scheduleWake();
   }
 
@@ -75,12 +64,13 @@ export class FileClient {
     this.searches.start(filename, found);
   };
 
-  private begin(receiver: FileClient['receiver']): void {
+  private begin<T extends ProviderSearch | FileFetch>(receiver: T): T {
     this.receiver = receiver;
     this.scheduleWake();
+    return receiver;
   }
 
   private scheduleWake(): void {
-    this.runtime.wakeAt(this.timers.nextDueMs());
+    this.runtime.wakeAt(this.context.timers.nextDueMs());
   }
 }

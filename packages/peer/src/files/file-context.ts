@@ -13,10 +13,10 @@ export interface FileContext {
   readonly secretTokens: SecretTokens;
 }
 
-/** 64 bits. */
+/** Hexadecimal digits of a token: 64 bits cannot be guessed. */
 const secretDigits = 16;
 
-/** Random-looking texts. A node that returns one has received it. */
+/** Makes texts that others cannot guess. A node that returns one must have received it. */
 export class SecretTokens {
   private count = 0;
 
@@ -35,4 +35,14 @@ export class SecretTokens {
 
 export function sendFileMessage({ runtime }: FileContext, to: Address, message: FileMessage): void {
   runtime.sendDatagram(to, encodeToSharedBuffer(message));
+}
+
+/** Asks a provider for no bytes of a file. It answers with the size, the SHA-256 and a token. */
+export function requestFileInfo(
+  context: FileContext,
+  to: Address,
+  msgid: string,
+  filename: string,
+) {
+  sendFileMessage(context, to, { msgtype: 'getfile', msgid, filename, length: 0, binary: true });
 }

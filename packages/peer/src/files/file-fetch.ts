@@ -34,7 +34,7 @@ export class FileFetch {
   private download: Download | undefined;
   /** Providers in the current download. */
   private participants: NodeId[] = [];
-  /** Excluded providers. */
+  /** Providers that are not tried again. */
   private readonly failed = new Set<NodeId>();
   /** Use one provider at a time, after one of several sent wrong data. */
   private isOneByOne = false;
@@ -48,13 +48,12 @@ export class FileFetch {
     private readonly context: FileContext,
     private readonly options: FetchOptions,
   ) {
-    const { runtime, timers, limits } = context;
-    this.startedAtMs = runtime.monotonicMs();
+    this.startedAtMs = context.runtime.monotonicMs();
     this.search = new ProviderSearch(context, options.filename, options.find, (offer) =>
       this.addProvider(offer),
     );
-    this.findTimer = timers.create((nowMs) => this.checkSearch(nowMs));
-    this.findTimer.set(this.startedAtMs + limits.findMs);
+    this.findTimer = context.timers.create((nowMs) => this.checkSearch(nowMs));
+    this.findTimer.after(context.limits.findMs);
   }
 
   get filename(): string {
@@ -89,7 +88,7 @@ export class FileFetch {
     return this.download?.receive(block) === true || this.search.receive(block);
   }
 
-  /** What was downloaded is kept. */
+  /** What was downloaded stays on disk, so that a later fetch can resume. */
   stop(): void {
     this.hasEnded = true;
     this.findTimer.clear();
@@ -131,8 +130,8 @@ export class FileFetch {
     if (!partialFile.ok) {
       this.failed.add(from);
       this.refusal = partialFile.error;
-      // Give others a moment: the first offer may be a file that fits on no disk.
-      this.findTimer.set(this.context.runtime.monotonicMs() + fileCheckMs);
+      // Other providers get a moment to answer: this one may have offered an absurdly large file.
+      this.findTimer.after(fileCheckMs);
       return undefined;
     }
     this.findTimer.clear();

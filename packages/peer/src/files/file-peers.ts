@@ -4,7 +4,7 @@
  * file peers, and from nodes that request the list, which is how classic programs join.
  *
  * Neighbors are preferred, so that searches reach every peer that has a neighbor. If there are too
- * many, each node selects others, so that none is left out everywhere.
+ * many, each node selects different ones, so that no neighbor is left out by all.
  */
 import {
   type Address,
@@ -97,7 +97,7 @@ export class FilePeers {
     filePeer.isPresent = true;
     filePeer.missedPings = 0;
     if (reply.msgtype === 'peerlist') for (const peer of reply.peers) this.addCandidate(peer);
-    // Request its list: that also makes this peer known there.
+    // Requesting the list of a new file peer also makes this peer known to it.
     else if (isNew) this.ping(filePeer, 'getpeerlist');
   }
 
@@ -111,7 +111,7 @@ export class FilePeers {
 
   private pingAll(): void {
     const { intervalMs, strikesMax } = this.options;
-    this.pingTimer.set(this.context.runtime.monotonicMs() + intervalMs);
+    this.pingTimer.after(intervalMs);
     for (const [id, filePeer] of this.peers) {
       if (filePeer.missedPings >= strikesMax) {
         filePeer.isPresent = false;

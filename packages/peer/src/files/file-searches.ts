@@ -4,9 +4,9 @@
  * programs use neither and forward searches forever; theirs are recognized by the file name.
  */
 import { type Address, formatAddress, type NodeId, sameAddress } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { RequestId, SearchRequest } from '@hearsay/common/protocol/file-message';
-import { TokenBucket } from '@hearsay/common/token-bucket';
-import { getOrCreate, setNewest } from '../bounded-map.js';
+import { RateLimiter, TokenBucket } from '@hearsay/common/token-bucket';
 import { type FileContext, sendFileMessage } from './file-context.js';
 
 interface FileSearch {
@@ -20,18 +20,15 @@ interface FileSearch {
 export interface SearchEvents {
   filePeers(): readonly Address[];
   /** @param count number of peers to which the search was forwarded. */
-  searchForwarded(filename: string, count: number, from: Address): void;
+  searchForwarded?(filename: string, count: number, from: Address): void;
 }
 
 export class FileSearches {
-  /** Oldest first. */
-  private readonly byKey = new Map<string, FileSearch>();
-  private readonly byRequestId = new Map<string, FileSearch>();
-  private readonly knownProviders = new Map<
-    string,
-    { readonly address: Address; readonly untilMs: number }
-  >();
-  private readonly requesterRates = new Map<string, TokenBucket>();
+  /** The searches that this node has seen, by their ID or, for classic ones, their file name. */
+  private readonly byKey: BoundedMap<string, FileSearch>;
+  private readonly byRequestId: BoundedMap<string, FileSearch>;
+  private readonly knownProviders: BoundedMap<string, { address: Address; untilMs: number }>;
+  private readonly clientRates: RateLimiter;
   private readonly forwardRate: TokenBucket;
 
   constructor(
@@ -39,17 +36,22 @@ export class FileSearches {
     private readonly events: SearchEvents,
   ) {
     const { forwardedSearchesMax, forwardedSearchesPerSecondMax } = context.limits;
+    const { searchesMax, searchesPerClientMax, searchesPerSecondMax, knownFilesMax } =
+      context.limits;
+    this.byKey = new BoundedMap(searchesMax);
+    this.byRequestId = new BoundedMap(searchesMax);
+    this.knownProviders = new BoundedMap(knownFilesMax);
+    this.clientRates = new RateLimiter(searchesPerClientMax, searchesPerSecondMax, searchesMax);
     this.forwardRate = new TokenBucket(forwardedSearchesMax, forwardedSearchesPerSecondMax);
   }
 
   /** Starts a search of this node. @param found called for each provider. */
   start(filename: string, found: (provider: Address) => void): void {
-    const search = this.createSearch(filename, found);
+    const { secretTokens, limits } = this.context;
     this.forward(
-      this.context.secretTokens.nextToken(),
-      search,
-      this.context.limits.searchHopsMax,
-      undefined,
+      secretTokens.nextToken(),
+      this.createSearch(filename, found),
+      limits.searchHopsMax,
     );
   }
 
@@ -57,7 +59,7 @@ export class FileSearches {
   handleRequest(request: SearchRequest, from: Address, ownAddress: Address | undefined): void {
     const { filename, msgid, searchid } = request;
     const { searchHopsMax } = this.context.limits;
-    if (!this.isWithinRate(from)) return;
+    if (!this.rateOf(from).take(this.context.runtime.monotonicMs())) return;
     const answer = (atpeer: Address): void => {
       sendFileMessage(this.context, from, { msgtype: 'searchresult', replyto: msgid, atpeer });
     };
@@ -79,7 +81,7 @@ export class FileSearches {
     // The hop limit of the first search must not limit later ones for the same name.
     const hops = isClassic ? searchHopsMax : Math.min(request.hops ?? searchHopsMax, searchHopsMax);
     const search = this.createSearch(filename, answer);
-    setNewest(this.byKey, key, search, this.context.limits.searchesMax);
+    this.byKey.setNewest(key, search);
     if (ownAddress !== undefined) search.providers.set(formatAddress(ownAddress), 'us');
     if (hops > 0)
       this.forward(searchid ?? this.context.secretTokens.nextToken(), search, hops - 1, from);
@@ -88,18 +90,17 @@ export class FileSearches {
   handleResult(replyto: RequestId, provider: Address, from: Address): void {
     const search = typeof replyto === 'string' ? this.byRequestId.get(replyto) : undefined;
     if (search === undefined || this.hasExpired(search)) return;
-    const { foundProvidersMax, namedProvidersMax, knownFilesMax, knownProviderMs } =
-      this.context.limits;
+    const { foundProvidersMax, namedProvidersMax, knownProviderMs } = this.context.limits;
     const { filename, providers, answerCallbacks } = search;
     const id = formatAddress(provider);
     const senderId = formatAddress(from);
-    // Limited per sender, because providers can be made up.
+    // One sender may name only a few providers, because it could invent them.
     const named = [...providers.values()].filter((one) => one === senderId).length;
     if (providers.has(id) || providers.size >= foundProvidersMax || named >= namedProvidersMax)
       return;
     providers.set(id, senderId);
     const untilMs = this.context.runtime.monotonicMs() + knownProviderMs;
-    setNewest(this.knownProviders, filename, { address: provider, untilMs }, knownFilesMax);
+    this.knownProviders.setNewest(filename, { address: provider, untilMs });
     for (const answer of answerCallbacks) answer(provider);
   }
 
@@ -114,29 +115,24 @@ export class FileSearches {
     return { filename, startedAtMs, answerCallbacks: [answerCallback], providers: new Map() };
   }
 
-  private forward(
-    searchid: string,
-    search: FileSearch,
-    hops: number,
-    from: Address | undefined,
-  ): void {
-    const { searchesMax } = this.context.limits;
-    // Recognize it if it comes back.
-    setNewest(this.byKey, keyOf(searchid), search, searchesMax);
+  /** @param from the node that sent the search; undefined if this node starts it. */
+  private forward(searchid: string, search: FileSearch, hops: number, from?: Address): void {
+    // The search is remembered by its ID, in case another peer sends it back.
+    this.byKey.setNewest(keyOf(searchid), search);
     const others = this.events
       .filePeers()
       .filter((one) => from === undefined || !sameAddress(one, from));
     const { filename } = search;
     const nowMs = this.context.runtime.monotonicMs();
     const isForwarded = from === undefined || (others.length > 0 && this.forwardRate.take(nowMs));
-    // A provider at this point can only be this node.
+    // No answer has arrived yet, so the search has a provider only if this node has the file.
     const isMissing = search.providers.size === 0;
     if (from !== undefined && isMissing) {
-      this.events.searchForwarded(filename, isForwarded ? others.length : 0, from);
+      this.events.searchForwarded?.(filename, isForwarded ? others.length : 0, from);
     }
     if (!isForwarded) return;
     const msgid = this.context.secretTokens.nextToken();
-    setNewest(this.byRequestId, msgid, search, searchesMax);
+    this.byRequestId.set(msgid, search);
     for (const to of others) {
       sendFileMessage(this.context, to, { msgtype: 'search', msgid, filename, searchid, hops });
     }
@@ -146,20 +142,13 @@ export class FileSearches {
     return this.context.runtime.monotonicMs() - startedAtMs >= this.context.limits.searchMs;
   }
 
-  private isWithinRate(from: Address): boolean {
-    const { limits, runtime } = this.context;
-    // File peers forward the searches of many others, so they have a separate, higher limit.
-    const isFilePeer = this.events.filePeers().some((one) => sameAddress(one, from));
-    const rate = getOrCreate(
-      this.requesterRates,
-      `${isFilePeer} ${formatAddress(from)}`,
-      limits.searchesMax,
-      () =>
-        isFilePeer
-          ? new TokenBucket(limits.forwardedSearchesMax, limits.forwardedSearchesPerSecondMax)
-          : new TokenBucket(limits.searchesPerClientMax, limits.searchesPerSecondMax),
-    );
-    return rate.take(runtime.monotonicMs());
+  /** File peers forward the searches of many others, so they have a separate, higher limit. */
+  private rateOf(sender: Address): TokenBucket {
+    const { forwardedSearchesMax: burst, forwardedSearchesPerSecondMax } = this.context.limits;
+    const id = formatAddress(sender);
+    return this.events.filePeers().some((one) => sameAddress(one, sender))
+      ? this.clientRates.bucketOf(`peer ${id}`, burst, forwardedSearchesPerSecondMax)
+      : this.clientRates.bucketOf(id);
   }
 }
 

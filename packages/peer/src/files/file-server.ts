@@ -4,20 +4,16 @@
  * requests the other blocks.
  */
 import { type Address, formatAddress } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { FileStore, SharedFile } from '@hearsay/common/node/file-store';
+import type { RateLimitedLog } from '@hearsay/common/node/rate-limited-log';
 import {
   encodeToSharedBuffer,
   type FileBlock,
   type FileBlockRequest,
 } from '@hearsay/common/protocol/file-message';
-import { getOrCreate } from '../bounded-map.js';
 import type { AddressTokens } from './address-tokens.js';
 import type { FileContext } from './file-context.js';
-
-export interface FileServerEvents {
-  fetchStarted(filename: string, from: Address): void;
-  requestRefused(filename: string, reason: string, from: Address): void;
-}
 
 type BlockFields = Partial<Omit<FileBlock, 'msgtype' | 'replyto'>>;
 
@@ -29,14 +25,16 @@ function answerTo({ msgid, binary }: FileBlockRequest, block: BlockFields): Uint
 
 export class FileServer {
   /** Time of each client's last request for a file. */
-  private readonly lastRequests = new Map<string, { requestedAtMs: number }>();
+  private readonly lastRequestMs: BoundedMap<string, number>;
 
   constructor(
     private readonly context: FileContext,
     private readonly store: FileStore,
-    private readonly addressTokens: AddressTokens,
-    private readonly events: FileServerEvents,
-  ) {}
+    private readonly tokens: AddressTokens,
+    private readonly log: RateLimitedLog,
+  ) {
+    this.lastRequestMs = new BoundedMap(context.limits.answeredClientsMax);
+  }
 
   /** The classic protocol has no answer for a missing file. */
   handleRequest(request: FileBlockRequest, from: Address): void {
@@ -44,17 +42,17 @@ export class FileServer {
     const file = this.store.find(filename);
     const isClassic = offset === undefined && length === undefined;
     if (file === undefined) {
-      this.events.requestRefused(filename, 'no such file', from);
+      this.logRefusal(filename, 'no such file', from);
       if (!isClassic) this.reply(from, request, { error: 'no such file' });
     } else if (!isClassic) {
       this.sendBlock(request, from, file);
     } else if (
-      this.addressTokens.isValid(from, request.token) ||
-      (this.isShort(request, file) && this.addressTokens.mayAnswerBriefly(from))
+      this.tokens.isValid(from, request.token) ||
+      (this.isShort(request, file) && this.tokens.mayAnswerBriefly(from))
     ) {
       this.sendWhole(request, from, file);
     } else {
-      this.addressTokens.answerWhenAllowed(from, () => this.sendWhole(request, from, file));
+      this.tokens.answerWhenAllowed(from, () => this.sendWhole(request, from, file));
     }
   }
 
@@ -63,18 +61,14 @@ export class FileServer {
     const { wholeFileBytesMax } = this.context.limits;
     const { filename } = request;
     const filecontents = this.store.read(filename, 0, wholeFileBytesMax);
-    if (filecontents === undefined)
-      return this.events.requestRefused(filename, 'cannot be read', from);
+    if (filecontents === undefined) return this.logRefusal(filename, 'cannot be read', from);
     this.logRequest(filename, from);
     const isWhole = file.size <= wholeFileBytesMax;
-    const more = isWhole ? {} : { offset: 0, ...file, token: this.addressTokens.tokenOf(from) };
+    const more = isWhole ? {} : { offset: 0, ...file, token: this.tokens.tokenOf(from) };
     this.reply(from, request, { filecontents, ...more });
   }
 
-  /**
-   * Whether the answer is short enough for clients without a token. Computed without reading the
-   * file.
-   */
+  /** Whether the answer is short enough for a client without a token. The file is not read. */
   private isShort(request: FileBlockRequest, { size }: SharedFile): boolean {
     const base64Bytes = 4 * Math.ceil(size / 3);
     // Two more bytes encode the length of a long text.
@@ -86,24 +80,16 @@ export class FileServer {
     const { filename, offset = 0, length, token, sha256, binary } = request;
     const { wholeFileBytesMax, localBlockBytes, blockBytes } = this.context.limits;
     const isSameVersion = sha256 === undefined || sha256 === file.sha256;
-    const isToken = this.addressTokens.isValid(from, token);
-    if (!isToken || !isSameVersion || length === 0) {
-      // Only the metadata and a token.
-      return this.reply(from, request, {
-        offset,
-        ...file,
-        token: this.addressTokens.tokenOf(from),
-      });
+    const fresh = this.tokens.tokenOf(from);
+    if (!this.tokens.isValid(from, token) || !isSameVersion || length === 0) {
+      // The answer has no data, only the size and SHA-256 of the file and a token.
+      return this.reply(from, request, { offset, ...file, token: fresh });
     }
     const blockBytesMax = binary === true ? localBlockBytes : wholeFileBytesMax;
-    const filecontents = this.store.read(
-      filename,
-      offset,
-      Math.min(length ?? blockBytes, blockBytesMax),
-    );
+    const bytes = Math.min(length ?? blockBytes, blockBytesMax);
+    const filecontents = this.store.read(filename, offset, bytes);
     if (filecontents === undefined) return this.reply(from, request, { error: 'cannot be read' });
     this.logRequest(filename, from);
-    const fresh = this.addressTokens.tokenOf(from);
     const renewed = fresh === token ? {} : { token: fresh };
     this.reply(from, request, { filecontents, offset, size: file.size, ...renewed });
   }
@@ -113,14 +99,18 @@ export class FileServer {
   }
 
   /** Logs the first request for a file, but not each block. */
-  private logRequest(filename: string, from: Address): void {
-    const { answeredClientsMax, tokenMs } = this.context.limits;
-    const nowMs = this.context.runtime.monotonicMs();
-    const key = `${formatAddress(from)} ${filename}`;
-    const last = getOrCreate(this.lastRequests, key, answeredClientsMax, () => ({
-      requestedAtMs: Number.NEGATIVE_INFINITY,
-    }));
-    if (nowMs - last.requestedAtMs >= tokenMs) this.events.fetchStarted(filename, from);
-    last.requestedAtMs = nowMs;
+  private logRequest(file: string, client: Address): void {
+    const { runtime, limits } = this.context;
+    const from = formatAddress(client);
+    const key = `${from} ${file}`;
+    const nowMs = runtime.monotonicMs();
+    const lastMs = this.lastRequestMs.get(key) ?? Number.NEGATIVE_INFINITY;
+    this.lastRequestMs.set(key, nowMs);
+    if (nowMs - lastMs >= limits.tokenMs)
+      this.log.writeRequired({ event: 'file-asked', file, from });
+  }
+
+  private logRefusal(file: string, reason: string, client: Address): void {
+    this.log.write({ event: 'file-refused', file, reason, from: formatAddress(client) });
   }
 }

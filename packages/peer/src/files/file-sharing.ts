@@ -9,6 +9,7 @@ import {
   parsePort,
   sameAddress,
 } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import { quote } from '@hearsay/common/control-characters';
 import type { DownloadTarget, FileStore } from '@hearsay/common/node/file-store';
 import {
@@ -16,16 +17,21 @@ import {
   type FileBlock,
   type FileMessage,
 } from '@hearsay/common/protocol/file-message';
-import { getOrCreate } from '../bounded-map.js';
 import type { PeerContext } from '../context.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
 import { bytesText } from '../sizes.js';
 import { AddressTokens } from './address-tokens.js';
-import { type FileContext, SecretTokens, sendFileMessage } from './file-context.js';
+import {
+  type FileContext,
+  requestFileInfo,
+  SecretTokens,
+  sendFileMessage,
+} from './file-context.js';
 import { type FetchedFile, FileFetch } from './file-fetch.js';
 import { FilePeers } from './file-peers.js';
 import { FileSearches } from './file-searches.js';
 import { FileServer } from './file-server.js';
+import type { FindProviders } from './provider-search.js';
 import { hashingText, secondsText } from './transfer-progress.js';
 
 export interface FileSharingOptions {
@@ -43,6 +49,9 @@ export interface FileSharingOptions {
 /** Prefix of the port in the list of extensions. */
 const extensionPrefix = 'files/';
 
+/** Shows a line to the user who typed a command. */
+type Print = (line: string) => void;
+
 export class FileSharing implements ProtocolExtension {
   private readonly fileContext: FileContext;
   private readonly self: Address;
@@ -54,23 +63,16 @@ export class FileSharing implements ProtocolExtension {
   private readonly neighbors = new Map<NodeId, Address>();
   private readonly fetches = new Set<FileFetch>();
   /** Requests for details to providers found by `/search`. */
-  private readonly providerQueries = new Map<
-    string,
-    { readonly provider: Address; readonly print: (line: string) => void }
-  >();
+  private readonly providerQueries: BoundedMap<string, { provider: Address; print: Print }>;
 
   constructor(
     private readonly context: PeerContext,
     private readonly options: FileSharingOptions,
   ) {
-    const { runtime, timers, log, settings } = context;
+    const { runtime, timers, limits, log, settings } = context;
     const { store, port, namedPeers, secret } = options;
-    this.fileContext = {
-      runtime,
-      timers,
-      limits: context.limits,
-      secretTokens: new SecretTokens(secret),
-    };
+    this.fileContext = { runtime, timers, limits, secretTokens: new SecretTokens(secret) };
+    this.providerQueries = new BoundedMap(limits.searchesMax);
     this.self = { ip: context.self.ip, port };
     this.filePeers = new FilePeers(this.fileContext, {
       self: this.self,
@@ -86,14 +88,7 @@ export class FileSharing implements ProtocolExtension {
       },
     });
     this.addressTokens = new AddressTokens(this.fileContext);
-    this.fileServer = new FileServer(this.fileContext, store, this.addressTokens, {
-      fetchStarted: (file, asker) => {
-        log.writeRequired({ event: 'file-asked', file, from: formatAddress(asker) });
-      },
-      requestRefused: (file, reason, asker) => {
-        log.write({ event: 'file-refused', file, reason, from: formatAddress(asker) });
-      },
-    });
+    this.fileServer = new FileServer(this.fileContext, store, this.addressTokens, log);
   }
 
   start(): void {
@@ -135,12 +130,9 @@ export class FileSharing implements ProtocolExtension {
       case 'getpeerlist': {
         if (!this.addressTokens.mayAnswerBriefly(from)) return;
         const peers = this.filePeers.list().filter((one) => !sameAddress(one, from));
-        sendFileMessage(this.fileContext, from, {
-          msgtype: 'peerlist',
-          replyto: message.msgid,
-          peers,
-        });
-        // It may share files too.
+        const replyto = message.msgid;
+        sendFileMessage(this.fileContext, from, { msgtype: 'peerlist', replyto, peers });
+        // A node that asks for the list may share files too.
         return this.filePeers.addCandidate(from);
       }
       case 'search': {
@@ -163,27 +155,16 @@ export class FileSharing implements ProtocolExtension {
   // Console commands
 
   /** @param print called with a line for each provider, or once if there is none. */
-  search(filename: string, print: (line: string) => void): void {
-    const { runtime, timers, limits } = this.fileContext;
+  search(filename: string, print: Print): void {
+    const { timers, limits, secretTokens } = this.fileContext;
     const noneTimer = timers.create(() => print(`no peer that was asked has ${quote(filename)}`));
-    noneTimer.set(runtime.monotonicMs() + limits.findMs);
-    this.searches.start(filename, (provider) => {
+    noneTimer.after(limits.findMs);
+    this.findProviders(filename, (provider) => {
       noneTimer.clear();
-      this.logFound(filename, provider);
       print(`${quote(filename)} is at ${formatAddress(provider)}`);
-      const msgid = this.fileContext.secretTokens.nextToken();
-      const length = 0;
-      sendFileMessage(this.fileContext, provider, {
-        msgtype: 'getfile',
-        msgid,
-        filename,
-        length,
-        binary: true,
-      });
-      getOrCreate(this.providerQueries, msgid, this.context.limits.searchesMax, () => ({
-        provider,
-        print,
-      }));
+      const msgid = secretTokens.nextToken();
+      requestFileInfo(this.fileContext, provider, msgid, filename);
+      this.providerQueries.set(msgid, { provider, print });
     });
   }
 
@@ -196,7 +177,7 @@ export class FileSharing implements ProtocolExtension {
   }
 
   /** @param print called with the result. */
-  fetch(filename: string, print: (line: string) => void): void {
+  fetch(filename: string, print: Print): void {
     // Two downloads would write to the same partial file.
     if ([...this.fetches].some((one) => one.filename === filename)) {
       return print(`${quote(filename)} is already being downloaded`);
@@ -208,11 +189,7 @@ export class FileSharing implements ProtocolExtension {
     const fileFetch = new FileFetch(this.fileContext, {
       filename,
       downloadTarget: this.options.downloadTarget,
-      find: (name, found) =>
-        this.searches.start(name, (holder) => {
-          this.logFound(name, holder);
-          found(holder);
-        }),
+      find: this.findProviders,
       ended: (outcome) => {
         this.fetches.delete(fileFetch);
         print(this.logEnd(filename, outcome));
@@ -239,10 +216,15 @@ export class FileSharing implements ProtocolExtension {
     for (const fileFetch of this.fetches) fileFetch.stop();
   }
 
-  private logFound(file: string, holder: Address): void {
-    const id = formatAddress(holder);
-    this.context.log.writeRequired({ event: 'file-found', file, holder: id });
-  }
+  private readonly findProviders: FindProviders = (file, found) =>
+    this.searches.start(file, (provider) => {
+      this.context.log.writeRequired({
+        event: 'file-found',
+        file,
+        holder: formatAddress(provider),
+      });
+      found(provider);
+    });
 
   private logEnd(file: string, outcome: FetchedFile | string): string {
     const { runtime } = this.context;

@@ -1,10 +1,11 @@
 /** Finds the providers of a file, and asks each for the size and SHA-256 of its version. */
 import { hash } from 'node:crypto';
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { RemoteFile } from '@hearsay/common/node/file-store';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { FileBlock } from '@hearsay/common/protocol/file-message';
-import { type FileContext, sendFileMessage } from './file-context.js';
+import { type FileContext, requestFileInfo } from './file-context.js';
 
 /** @param found called for each provider. */
 export type FindProviders = (filename: string, found: (provider: Address) => void) => void;
@@ -22,7 +23,7 @@ export interface FileOffer {
 export class ProviderSearch {
   readonly offers: FileOffer[] = [];
   /** Providers without an answer, by request ID. */
-  private readonly unanswered = new Map<string, Address>();
+  private readonly unanswered: BoundedMap<string, Address>;
   private readonly searchTimer: Timer;
   private searchedAtMs = Number.NEGATIVE_INFINITY;
   /** Providers that are still computing the SHA-256, with the size of the file. */
@@ -36,8 +37,11 @@ export class ProviderSearch {
     private readonly find: FindProviders,
     private readonly onOffer: (offer: FileOffer) => void,
   ) {
+    this.unanswered = new BoundedMap(context.limits.foundProvidersMax, (evicted) =>
+      this.hashing.delete(formatAddress(evicted)),
+    );
     this.searchTimer = context.timers.create((nowMs) => this.searchAgain(nowMs));
-    this.searchTimer.set(context.runtime.monotonicMs());
+    this.searchTimer.after(0);
   }
 
   /** Named providers that have not sent a SHA-256. */
@@ -82,33 +86,16 @@ export class ProviderSearch {
       this.searchedAtMs = nowMs;
       this.find(this.filename, (provider) => this.addProvider(provider));
     }
-    for (const [msgid, address] of this.unanswered) this.query(msgid, address);
+    for (const [msgid, address] of this.unanswered)
+      requestFileInfo(this.context, address, msgid, this.filename);
   }
 
   private addProvider(address: Address): void {
     const id = formatAddress(address);
     if (this.offers.some((offer) => offer.id === id) || this.silent.includes(id)) return;
-    const { foundProvidersMax } = this.context.limits;
-    if (this.offers.length >= foundProvidersMax) return;
-    // Evict the oldest without an answer.
-    const [oldest] = this.unanswered.keys();
-    if (this.unanswered.size >= foundProvidersMax) {
-      this.hashing.delete(formatAddress(this.unanswered.get(oldest as string) as Address));
-      this.unanswered.delete(oldest as string);
-    }
+    if (this.offers.length >= this.context.limits.foundProvidersMax) return;
     const msgid = this.context.secretTokens.nextToken();
     this.unanswered.set(msgid, address);
-    this.query(msgid, address);
-  }
-
-  private query(msgid: string, address: Address): void {
-    const { filename } = this;
-    sendFileMessage(this.context, address, {
-      msgtype: 'getfile',
-      msgid,
-      filename,
-      length: 0,
-      binary: true,
-    });
+    requestFileInfo(this.context, address, msgid, this.filename);
   }
 }

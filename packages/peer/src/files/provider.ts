@@ -1,5 +1,6 @@
 /** One provider of a file that is being downloaded. */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
+import { backoffMs } from '@hearsay/common/backoff';
 import type { RemoteFile } from '@hearsay/common/node/file-store';
 import type { FileBlock } from '@hearsay/common/protocol/file-message';
 import { CongestionWindow } from './congestion-window.js';
@@ -41,7 +42,7 @@ export class Provider {
     return !this.isSilent && this.pending.size < this.window.size;
   }
 
-  /** After several timeouts it is only pinged. */
+  /** After several timeouts in a row, a provider gets only pings until it answers again. */
   private get isSilent(): boolean {
     return this.timeouts >= this.context.limits.unansweredRequestsMax;
   }
@@ -77,17 +78,12 @@ export class Provider {
         this.pingedAtMs = nowMs;
         this.sendRequest(0, 0);
       }
-      return this.takeLost(() => true);
+      return this.takeLost();
     }
-    const timeoutMs = this.window.timeoutMs * 2 ** this.timeouts;
+    const timeoutMs = backoffMs(this.window.timeoutMs, this.timeouts);
     const lost = this.takeLost(({ sentMs }) => nowMs - sentMs >= timeoutMs);
     if (lost.length > 0) this.timeouts += 1;
     return lost;
-  }
-
-  /** @returns the blocks that were requested from it. */
-  takeAllPending(): number[] {
-    return this.takeLost(() => true);
   }
 
   private sendRequest(offset: number, length: number): void {
@@ -99,8 +95,8 @@ export class Provider {
     sendFileMessage(this.context, this.address, { msgtype: 'getfile', msgid, filename, ...block });
   }
 
-  /** Removes the oldest requests, as long as they are lost. */
-  private takeLost(isLost: (request: BlockRequest) => boolean): number[] {
+  /** Removes the oldest requests as long as they are lost, by default all. Returns their blocks. */
+  takeLost(isLost: (request: BlockRequest) => boolean = () => true): number[] {
     const blocks: number[] = [];
     for (const [number, request] of this.pending) {
       if (!isLost(request)) break;

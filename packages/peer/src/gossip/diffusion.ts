@@ -4,8 +4,11 @@
  * longer and share one timer, because an observer can open many (Fanti and Viswanath,
  * "Deanonymization in the Bitcoin P2P Network", NIPS 2017).
  *
- * This alone hides little from an observer with many peers (study `diffusion`). So own messages go
- * to one neighbor first ({@link StemRelay}).
+ * This alone hides little from an observer with many peers (study `diffusion`). So the peer's own
+ * messages first go to only one neighbor, the stem relay, which spreads them. An observer then
+ * finds that neighbor instead of the author. The relay stays the same as long as possible, because
+ * each change tells an observer more (Venkatakrishnan, Fanti and Viswanath, "Dandelion: Redesigning
+ * the Bitcoin Network for Anonymity", SIGMETRICS 2017).
  */
 import type { Timer } from '@hearsay/common/node/timers';
 import type { PeerContext } from '../context.js';
@@ -14,7 +17,10 @@ import type { GossipTarget, OutgoingMessage } from './gossip-target.js';
 /** Connections that others opened wait longer by this factor. */
 const incomingFactor = 2.5;
 
-/** Embargo in average delays: after five, a message has reached a network of hundreds. */
+/**
+ * The time for which only the stem relay has a message, in average delays. After five of them, a
+ * message has reached a network of hundreds.
+ */
 const embargoFactor = 10;
 
 /** Messages that are sent at the same moment, by target and text. */
@@ -23,104 +29,10 @@ interface DelayedBatch {
   readonly sendTimer: Timer;
 }
 
-export class Diffusion {
-  private readonly incomingBatch: DelayedBatch;
-  private readonly outgoingBatches = new Map<GossipTarget, DelayedBatch>();
-  private readonly stemRelay: StemRelay;
+/** Each neighbor that this peer dialed has a batch of its own, and all others share one. */
+type BatchKey = GossipTarget | 'incoming';
 
-  /** @param meanDelayMs average delay on connections that this peer opened. */
-  constructor(
-    private readonly context: PeerContext,
-    private readonly meanDelayMs: number,
-  ) {
-    this.incomingBatch = this.createBatch(() => {});
-    this.stemRelay = new StemRelay(context, embargoFactor * meanDelayMs, (target, message) =>
-      this.enqueue(target, message),
-    );
-  }
-
-  /** Called before an own message is sent. */
-  chooseStemRelay(targets: Iterable<GossipTarget>): void {
-    this.stemRelay.choose([...targets]);
-  }
-
-  /** Delays a message. If too many wait already, it is sent now; false if that fails. */
-  schedule(target: GossipTarget, message: OutgoingMessage): boolean {
-    return this.stemRelay.withholds(target, message) || this.enqueue(target, message);
-  }
-
-  private enqueue(target: GossipTarget, message: OutgoingMessage): boolean {
-    const batch = this.batchOf(target);
-    const texts = batch.queued.get(target) ?? new Map<string, OutgoingMessage>();
-    if (texts.size >= this.context.limits.diffusedMessagesMax) return target.sendGossip(message);
-    texts.set(message.text, message);
-    batch.queued.set(target, texts);
-    if (batch.sendTimer.atMs === undefined) {
-      const { random, runtime } = this.context;
-      const meanDelayMs = this.meanDelayMs * (batch === this.incomingBatch ? incomingFactor : 1);
-      batch.sendTimer.set(runtime.monotonicMs() - Math.log(1 - random.fraction()) * meanDelayMs);
-    }
-    return true;
-  }
-
-  /** The target sent a copy, so it needs none. @returns the message if it was waiting for it. */
-  markReceived(target: GossipTarget, text: string): OutgoingMessage | undefined {
-    const withheld = this.stemRelay.markReceived(target, text);
-    if (withheld !== undefined) return withheld;
-    const batch = target.isDialedByUs ? this.outgoingBatches.get(target) : this.incomingBatch;
-    const texts = batch?.queued.get(target);
-    const waiting = texts?.get(text);
-    texts?.delete(text);
-    return waiting;
-  }
-
-  isWaiting(target: GossipTarget, text: string): boolean {
-    if (this.stemRelay.isWithheld(target, text)) return true;
-    const batch = target.isDialedByUs ? this.outgoingBatches.get(target) : this.incomingBatch;
-    return batch?.queued.get(target)?.has(text) === true;
-  }
-
-  neighborRemoved(target: GossipTarget): void {
-    this.stemRelay.neighborRemoved(target);
-    this.incomingBatch.queued.delete(target);
-    this.outgoingBatches.get(target)?.sendTimer.clear();
-    this.outgoingBatches.delete(target);
-  }
-
-  /** Sends everything now, before the peer ends. */
-  flush(): void {
-    this.stemRelay.releaseAll();
-    for (const batch of [this.incomingBatch, ...this.outgoingBatches.values()])
-      this.sendBatch(batch);
-  }
-
-  private batchOf(target: GossipTarget): DelayedBatch {
-    if (!target.isDialedByUs) return this.incomingBatch;
-    const known = this.outgoingBatches.get(target);
-    if (known !== undefined) return known;
-    const created = this.createBatch(() => this.outgoingBatches.delete(target));
-    this.outgoingBatches.set(target, created);
-    return created;
-  }
-
-  private createBatch(done: () => void): DelayedBatch {
-    const batch: DelayedBatch = {
-      queued: new Map(),
-      sendTimer: this.context.timers.create(() => {
-        this.sendBatch(batch);
-        done();
-      }),
-    };
-    return batch;
-  }
-
-  private sendBatch({ queued, sendTimer }: DelayedBatch): void {
-    sendTimer.clear();
-    for (const [target, texts] of queued)
-      for (const message of texts.values()) target.sendGossip(message);
-    queued.clear();
-  }
-}
+const batchKeyOf = (target: GossipTarget): BatchKey => (target.isDialedByUs ? target : 'incoming');
 
 /** An own message that only the stem relay has. */
 interface StemMessage {
@@ -130,77 +42,109 @@ interface StemMessage {
   readonly embargoTimer: Timer;
 }
 
-/**
- * Dandelion: an own message goes to one neighbor, which spreads it. An observer then finds that
- * neighbor instead of the author. The relay stays the same as long as possible, because each change
- * tells an observer more (Venkatakrishnan, Fanti and Viswanath, "Dandelion: Redesigning the Bitcoin
- * Network for Anonymity", SIGMETRICS 2017).
- */
-export class StemRelay {
-  private relay: GossipTarget | undefined;
+export class Diffusion {
+  private readonly batches = new Map<BatchKey, DelayedBatch>();
+  private stemRelay: GossipTarget | undefined;
   private readonly stemMessages = new Map<string, StemMessage>();
 
-  /** @param embargoMs time for a message to arrive by other ways. */
+  /** @param meanDelayMs average delay on connections that this peer opened. */
   constructor(
     private readonly context: PeerContext,
-    private readonly embargoMs: number,
-    private readonly send: (target: GossipTarget, message: OutgoingMessage) => void,
+    private readonly meanDelayMs: number,
   ) {}
 
-  /** Prefers neighbors that this peer dialed: an observer would connect by itself. */
-  choose(targets: readonly GossipTarget[]): void {
-    if (this.relay !== undefined && targets.includes(this.relay)) return;
-    const hearsayTargets = targets.filter(({ kind }) => kind === 'hearsay');
-    const dialedTargets = hearsayTargets.filter(({ isDialedByUs }) => isDialedByUs);
-    [this.relay] = this.context.random.shuffle(
-      dialedTargets.length > 0 ? dialedTargets : hearsayTargets,
-    );
+  /**
+   * Called before an own message is sent. Neighbors that this peer dialed are preferred, because an
+   * observer would have opened the connection itself.
+   */
+  chooseStemRelay(targets: readonly GossipTarget[]): void {
+    if (this.stemRelay !== undefined && targets.includes(this.stemRelay)) return;
+    const hearsay = targets.filter(({ kind }) => kind === 'hearsay');
+    const dialed = hearsay.filter(({ isDialedByUs }) => isDialedByUs);
+    [this.stemRelay] = this.context.random.shuffle(dialed.length > 0 ? dialed : hearsay);
   }
 
-  /** Whether to hold back an own message from this target. False for the relay itself. */
-  withholds(target: GossipTarget, message: OutgoingMessage): boolean {
-    const { runtime, timers, limits } = this.context;
-    const isWithheld = message.isOwn && this.relay !== undefined && target !== this.relay;
-    if (!isWithheld) return false;
-    const known = this.stemMessages.get(message.text);
-    if (known !== undefined) {
-      known.waitingTargets.add(target);
-      return true;
-    }
-    if (this.stemMessages.size >= limits.diffusedMessagesMax) return false;
-    const embargoTimer = timers.create(() => this.release(message.text));
-    embargoTimer.set(runtime.monotonicMs() + this.embargoMs);
-    this.stemMessages.set(message.text, {
-      message,
-      waitingTargets: new Set([target]),
-      embargoTimer,
-    });
-    return true;
+  /** Delays a message. If too many wait already, it is sent now; false if that fails. */
+  schedule(target: GossipTarget, message: OutgoingMessage): boolean {
+    const isEmbargoed = message.isOwn && this.stemRelay !== undefined && target !== this.stemRelay;
+    const stemMessage = isEmbargoed ? this.stemMessageOf(message) : undefined;
+    stemMessage?.waitingTargets.add(target);
+    return stemMessage !== undefined || this.enqueue(target, message);
   }
 
-  /** @returns the message if the target was waiting for it. */
+  /** The target sent a copy, so it needs none. @returns the message if it was waiting for it. */
   markReceived(target: GossipTarget, text: string): OutgoingMessage | undefined {
     const stemMessage = this.stemMessages.get(text);
-    return stemMessage?.waitingTargets.delete(target) === true ? stemMessage.message : undefined;
+    if (stemMessage?.waitingTargets.delete(target) === true) return stemMessage.message;
+    const texts = this.queuedFor(target);
+    const waiting = texts?.get(text);
+    texts?.delete(text);
+    return waiting;
   }
 
-  isWithheld(target: GossipTarget, text: string): boolean {
-    return this.stemMessages.get(text)?.waitingTargets.has(target) === true;
+  isWaiting(target: GossipTarget, text: string): boolean {
+    const isEmbargoed = this.stemMessages.get(text)?.waitingTargets.has(target) === true;
+    return isEmbargoed || this.queuedFor(target)?.has(text) === true;
   }
 
   neighborRemoved(target: GossipTarget): void {
     for (const { waitingTargets } of this.stemMessages.values()) waitingTargets.delete(target);
+    this.batches.get('incoming')?.queued.delete(target);
+    this.batches.get(target)?.sendTimer.clear();
+    this.batches.delete(target);
   }
 
-  releaseAll(): void {
-    for (const text of [...this.stemMessages.keys()]) this.release(text);
+  /** Sends everything now, before the peer ends. */
+  flush(): void {
+    for (const stemMessage of this.stemMessages.values()) this.endEmbargo(stemMessage);
+    for (const key of ['incoming' as const, ...this.batches.keys()]) this.sendBatch(key);
   }
 
-  private release(text: string): void {
-    const stemMessage = this.stemMessages.get(text);
-    this.stemMessages.delete(text);
-    stemMessage?.embargoTimer.clear();
-    for (const target of stemMessage?.waitingTargets ?? [])
-      this.send(target, stemMessage?.message as OutgoingMessage);
+  /** Starts the embargo of a message if necessary; undefined if too many are embargoed. */
+  private stemMessageOf(message: OutgoingMessage): StemMessage | undefined {
+    const { timers, limits } = this.context;
+    const known = this.stemMessages.get(message.text);
+    if (known !== undefined || this.stemMessages.size >= limits.diffusedMessagesMax) return known;
+    const embargoTimer = timers.create(() => this.endEmbargo(created));
+    const created: StemMessage = { message, waitingTargets: new Set(), embargoTimer };
+    embargoTimer.after(embargoFactor * this.meanDelayMs);
+    this.stemMessages.set(message.text, created);
+    return created;
+  }
+
+  private endEmbargo({ message, waitingTargets, embargoTimer }: StemMessage): void {
+    this.stemMessages.delete(message.text);
+    embargoTimer.clear();
+    for (const target of waitingTargets) this.enqueue(target, message);
+  }
+
+  private queuedFor(target: GossipTarget): Map<string, OutgoingMessage> | undefined {
+    return this.batches.get(batchKeyOf(target))?.queued.get(target);
+  }
+
+  private enqueue(target: GossipTarget, message: OutgoingMessage): boolean {
+    const texts = this.queuedFor(target) ?? new Map<string, OutgoingMessage>();
+    if (texts.size >= this.context.limits.diffusedMessagesMax) return target.sendGossip(message);
+    const key = batchKeyOf(target);
+    const batch = this.batches.get(key) ?? this.startBatch(key);
+    batch.queued.set(target, texts.set(message.text, message));
+    return true;
+  }
+
+  private startBatch(key: BatchKey): DelayedBatch {
+    const { timers, random } = this.context;
+    const batch = { queued: new Map(), sendTimer: timers.create(() => this.sendBatch(key)) };
+    const meanDelayMs = this.meanDelayMs * (key === 'incoming' ? incomingFactor : 1);
+    batch.sendTimer.after(-Math.log(1 - random.fraction()) * meanDelayMs);
+    this.batches.set(key, batch);
+    return batch;
+  }
+
+  private sendBatch(key: BatchKey): void {
+    const batch = this.batches.get(key);
+    this.batches.delete(key);
+    batch?.sendTimer.clear();
+    for (const [target, texts] of batch?.queued ?? [])
+      for (const message of texts.values()) target.sendGossip(message);
   }
 }

@@ -9,61 +9,46 @@
  * path.
  */
 import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';
-import { TokenBucket } from '@hearsay/common/token-bucket';
-import { getOrCreate } from '../bounded-map.js';
+import { RateLimiter, TokenBucket } from '@hearsay/common/token-bucket';
 import type { GossipTarget } from './gossip-target.js';
 
-export type MessageSender = Pick<GossipTarget, 'id' | 'isUnlisted' | 'kind'>;
+type MessageSender = Pick<GossipTarget, 'id' | 'isUnlisted' | 'kind'>;
 
 export class GossipRateLimits {
   private readonly unlistedRate: TokenBucket;
-  private readonly neighborRates = new Map<NodeId, { own: TokenBucket; any: TokenBucket }>();
-  private readonly authorRates = new Map<string, TokenBucket>();
+  private readonly neighborRates: BoundedMap<NodeId, { own: TokenBucket; any: TokenBucket }>;
+  private readonly authorRates: RateLimiter;
 
   constructor(
     private readonly limits: Limits,
     private readonly limitsAuthors = false,
   ) {
     const { strangerMessagesMax, strangerMessagesPerSecondMax } = limits;
+    const { ownMessagesMax, ownMessagesPerSecondMax, countedMakersMax } = limits;
     this.unlistedRate = new TokenBucket(strangerMessagesMax, strangerMessagesPerSecondMax);
+    this.neighborRates = new BoundedMap(limits.countedNeighborsMax);
+    this.authorRates = new RateLimiter(ownMessagesMax, ownMessagesPerSecondMax, countedMakersMax);
   }
 
   /** Whether to accept one more new message. @param sender undefined if it is not a neighbor. */
   take(sender: MessageSender | undefined, author: NodeId | undefined, nowMs: number): boolean {
-    if (this.limitsAuthors && this.authorRateOf(sender, author)?.take(nowMs) === false)
-      return false;
-    if (sender === undefined || sender.isUnlisted) return this.unlistedRate.take(nowMs);
-    const { own, any } = this.neighborRatesOf(sender.id);
-    return (author === sender.id && own.take(nowMs)) || any.take(nowMs);
-  }
-
-  private neighborRatesOf(neighbor: NodeId): { own: TokenBucket; any: TokenBucket } {
     const { limits } = this;
-    return getOrCreate(this.neighborRates, neighbor, limits.countedNeighborsMax, () => ({
-      own: this.createOwnRate(),
+    // A message that a Hearsay peer forwards without an author cannot be counted for one.
+    if (this.limitsAuthors && (sender?.kind !== 'hearsay' || author !== undefined)) {
+      // All senders that are not neighbors count as one author, and so does a classic neighbor
+      // with all that it forwards.
+      const key = sender === undefined ? '' : `${sender.id} ${author ?? ''}`;
+      if (!this.authorRates.take(key, nowMs)) return false;
+    }
+    if (sender === undefined || sender.isUnlisted) return this.unlistedRate.take(nowMs);
+    const { own, any } = this.neighborRates.getOrCreate(sender.id, () => ({
+      own: new TokenBucket(limits.ownMessagesMax, limits.ownMessagesPerSecondMax),
       any: this.limitsAuthors
         ? new TokenBucket(limits.typedMessagesMax, limits.typedMessagesPerSecondMax)
         : new TokenBucket(limits.neighborMessagesMax, limits.neighborMessagesPerSecondMax),
     }));
-  }
-
-  /**
-   * All senders that are not neighbors count as one author, and so does a classic neighbor with all
-   * that it forwards. Messages without an author from a Hearsay peer have no such limit.
-   */
-  private authorRateOf(
-    sender: MessageSender | undefined,
-    author: NodeId | undefined,
-  ): TokenBucket | undefined {
-    if (sender?.kind === 'hearsay' && author === undefined) return undefined;
-    const key = sender === undefined ? '' : `${sender.id} ${author ?? ''}`;
-    return getOrCreate(this.authorRates, key, this.limits.countedMakersMax, () =>
-      this.createOwnRate(),
-    );
-  }
-
-  private createOwnRate(): TokenBucket {
-    return new TokenBucket(this.limits.ownMessagesMax, this.limits.ownMessagesPerSecondMax);
+    return (author === sender.id && own.take(nowMs)) || any.take(nowMs);
   }
 }

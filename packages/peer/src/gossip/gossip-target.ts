@@ -1,5 +1,4 @@
 /** The nodes to which a peer sends gossip. */
-
 import type { NodeId } from '@hearsay/common/address';
 import type { GossipText } from '../neighbors/neighbor.js';
 

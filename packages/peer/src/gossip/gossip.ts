@@ -3,7 +3,6 @@
  * receives for the first time is logged, added to the message list, and forwarded to every neighbor
  * that does not have it. A neighbor that sends a copy needs none.
  */
-
 import type { NodeId } from '@hearsay/common/address';
 import type { Message as DeliveredMessage } from '@hearsay/common/api';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -22,12 +21,13 @@ import type {
   OutgoingMessage,
 } from './gossip-target.js';
 import { type MessageFormat, type MessageInfo, typedTextOf } from './message-format.js';
-import type { MessageCheck, MessageList } from './message-list.js';
+import type { MessageCheck, MessageList, RefusedMessage } from './message-list.js';
 import { MessageListLog } from './message-list-log.js';
 import type { Repair, WithheldFilter } from './repair.js';
+import type { HashedMessage } from './seen-messages.js';
 
-/** A message to forward, with the nodes that have it: its author, and those that sent a copy. */
-interface ForwardedMessage extends OutgoingMessage {
+/** A message to send, with the nodes that have it: its author, and those that sent a copy. */
+interface FloodedMessage extends OutgoingMessage {
   readonly alreadyHave: (GossipTarget | undefined)[];
 }
 
@@ -45,7 +45,7 @@ export class Gossip {
   refused = 0;
   /** Copies sent, of own and forwarded messages. With diffusion, some are still waiting. */
   sent = 0;
-  /** They must not call the peer. */
+  /** These are called with each new message, and must not call back into the peer. */
   listeners: ((message: DeliveredMessage) => void)[] = [];
   readonly listLog: MessageListLog;
   private automaticCount = 0;
@@ -56,34 +56,26 @@ export class Gossip {
    * Messages to forward at the end of this batch. Several neighbors often send a message at the
    * same time: by the end of the batch it is known which of them do not need a copy (A9).
    */
-  private pending = new Map<string, ForwardedMessage>();
+  private pending = new Map<string, FloodedMessage>();
   private readonly diffusion: Diffusion | undefined;
 
-  /** @param messageNumber number of the last message before a restart, or 0. */
+  /** @param lastNumber the number of the last own message, which is 0 unless the peer restarts. */
   constructor(
     private readonly context: PeerContext,
     private readonly parts: GossipParts,
     readonly format: MessageFormat,
     private readonly targets: GossipTargets,
-    private messageNumber: number,
+    public lastNumber: number,
   ) {
-    const { limits, settings } = context;
+    const { runtime, limits, settings } = context;
     const { messages } = parts;
     this.rateLimits = new GossipRateLimits(limits, settings.limitsAuthors === true);
     this.diffusion =
       settings.diffusionMs === undefined ? undefined : new Diffusion(context, settings.diffusionMs);
     this.sendTimer = context.timers.create((nowMs) => this.sendAutomatic(nowMs));
     this.listLog = new MessageListLog(context, messages, () => this.forwardPending());
-    const now = {
-      monotonicMs: context.runtime.monotonicMs(),
-      wallMs: context.runtime.wallMs(),
-    };
+    const now = { monotonicMs: runtime.monotonicMs(), wallMs: runtime.wallMs() };
     messages.restore(context.peerStore?.messages ?? [], now);
-  }
-
-  /** Number of the last own message. */
-  get lastNumber(): number {
-    return this.messageNumber;
   }
 
   /** Called with each new neighbor; only the first call starts the timer. */
@@ -105,30 +97,29 @@ export class Gossip {
   publish(text?: string): string | undefined {
     const { runtime, limits, self, selfId } = this.context;
     const wallMs = runtime.wallMs();
-    const isKnown = (other: string) => this.parts.messages.checkOwn(other).status === 'known';
-    const own = { self, number: this.messageNumber + 1, wallMs, text };
-    const encoded = this.format.write(own, isKnown);
+    const own = { self, number: this.lastNumber + 1, wallMs, text };
+    const encoded = this.format.write(own, (other) => this.parts.messages.has(other));
     if (encoded === undefined) return 'not sent: the same text too often within a second';
     const { message, stampMs, isClassicSafe } = encoded;
     const overBytes = Buffer.byteLength(message) - limits.messageBytesMax;
     if (overBytes > 0) return `not sent: ${pluralize(overBytes, 'byte')} too long`;
     const now = { monotonicMs: runtime.monotonicMs(), wallMs };
-    this.diffusion?.chooseStemRelay(this.targets.list());
+    this.diffusion?.chooseStemRelay([...this.targets.list()]);
     const { hash } = this.parts.messages.addOwn(message, stampMs, now);
-    this.context.peerStore?.saveMessage({ hash, stampMs });
-    this.messageNumber += 1;
+    this.lastNumber += 1;
     this.made += 1;
     this.listLog.rowAdded();
-    const neighbors = this.sendToTargets(
-      {
-        text: message,
-        isOwn: true,
-        isClassicSafe,
-        author: this.authorToReveal(selfId),
-        historyRow: this.parts.messages.history.newestRow,
-      },
-      noTargets,
-    );
+    const author = this.authorToReveal(selfId);
+    const historyRow = this.parts.messages.history.newestRow;
+    const outgoing = {
+      text: message,
+      isOwn: true,
+      isClassicSafe,
+      author,
+      historyRow,
+      alreadyHave: [],
+    };
+    const neighbors = this.sendToTargets(outgoing);
     runtime.record({ event: 'gossip-made', message, hash, neighbors });
     return undefined;
   }
@@ -146,74 +137,80 @@ export class Gossip {
 
   /** Handles a message of another peer. @returns false if it is not gossip. */
   receive(text: string, message: Message, source: MessageSource): boolean {
-    const { runtime, log, settings } = this.context;
-    const wallMs = runtime.wallMs();
+    const wallMs = this.context.runtime.wallMs();
     const info = this.format.read(message, text, wallMs);
     if (info === undefined) return false;
-    const { stampMs, isClassicSafe, logFields, proof, author = source.author } = info;
-    const { from, neighbor } = source;
-    const { status, hashed } = this.addIfAccepted(text, info, author, wallMs, source);
-    if (status === 'known') {
-      this.recordCopy(text, neighbor);
-    } else if (status === 'new' && hashed !== undefined) {
-      // Use the stored string: peers of one process share it, and comparing it is quicker.
-      const { text: storedText, hash } = hashed;
-      this.received += 1;
-      this.listLog.rowAdded();
-      const received = { event: 'gossip-received', message: storedText, hash, from } as const;
-      const signer = proof?.signer;
-      const isPlain = logFields === undefined && signer === undefined;
-      runtime.record(isPlain ? received : { ...received, ...logFields, ...(signer && { signer }) });
-      this.context.peerStore?.saveMessage({ hash, stampMs });
-      for (const listener of this.listeners) {
-        const typed = typedTextOf(message, info);
-        listener({ text: typed, author, receivedFrom: from, sentAt: stampMs, id: hash, signer });
-      }
-      // A message from before this peer joined is not forwarded: most others have it, and repair
-      // brings it to the rest.
-      if (
-        settings.wantsHistory === true &&
-        this.parts.repair.isRequestedHistory(messageIdOf(hash), stampMs)
-      )
-        return true;
-      const alreadyHave = [neighbor, author === undefined ? undefined : this.targets.get(author)];
-      const historyRow = this.parts.messages.history.newestRow;
-      const publicAuthor = this.authorToReveal(author);
-      if (this.pending.size === 0) runtime.requestBatchEnd();
-      this.pending.set(storedText, {
-        text: storedText,
-        isOwn: false,
-        isClassicSafe,
-        author: publicAuthor,
-        historyRow,
-        alreadyHave,
-      });
-    } else if (status !== 'new') {
-      this.refused += 1;
-      if (status === 'signature missing or wrong')
-        this.parts.neighbors.recordOffence(neighbor, 'forged messages', true);
-      else if (hashed !== undefined) {
-        this.parts.repair.messageRefused(messageIdOf(hashed.hash), neighbor?.id);
-        this.targets.messageRefused?.(neighbor, author);
-      }
-      if (neighbor?.isUnlisted === true && status === 'too many new messages') {
-        this.parts.discovery.refreshSoon();
-      }
-      const hint =
-        logFields !== undefined && looksLikeTimeZoneError(stampMs - wallMs)
-          ? '; another time zone (TZ)?'
-          : '';
-      const reason = withClockDifference(status, stampMs - wallMs, hint);
-      log.write({ event: 'gossip-refused', message: text, reason, from });
-    }
+    const author = info.author ?? source.author;
+    const check = this.addIfAccepted(text, info, author, wallMs, source);
+    if (check.status === 'new') this.deliver(check.hashed, message, info, author, source);
+    else if (check.status === 'known') this.recordCopy(text, source.neighbor);
+    else this.refuse(text, check, info, author, source);
     return true;
+  }
+
+  /** Logs a new message, gives it to the listeners, and forwards it at the end of the batch. */
+  private deliver(
+    { text, hash }: HashedMessage,
+    message: Message,
+    info: MessageInfo,
+    author: NodeId | undefined,
+    { from, neighbor }: MessageSource,
+  ): void {
+    const { runtime, settings } = this.context;
+    const { messages, repair } = this.parts;
+    const { stampMs, isClassicSafe, logFields, proof } = info;
+    this.received += 1;
+    this.listLog.rowAdded();
+    const received = { event: 'gossip-received', message: text, hash, from } as const;
+    const signer = proof?.signer;
+    const isPlain = logFields === undefined && signer === undefined;
+    runtime.record(isPlain ? received : { ...received, ...logFields, ...(signer && { signer }) });
+    for (const listener of this.listeners) {
+      const typed = typedTextOf(message, info);
+      listener({ text: typed, author, receivedFrom: from, sentAt: stampMs, id: hash, signer });
+    }
+    // A message from before this peer joined is not forwarded: most others have it, and repair
+    // brings it to the rest.
+    if (settings.wantsHistory && repair.isRequestedHistory(messageIdOf(hash), stampMs)) return;
+    if (this.pending.size === 0) runtime.requestBatchEnd();
+    this.pending.set(text, {
+      text,
+      isOwn: false,
+      isClassicSafe,
+      author: this.authorToReveal(author),
+      historyRow: messages.history.newestRow,
+      alreadyHave: [neighbor, author === undefined ? undefined : this.targets.get(author)],
+    });
+  }
+
+  private refuse(
+    text: string,
+    { status: refusal, hashed }: RefusedMessage,
+    { stampMs, logFields }: MessageInfo,
+    author: NodeId | undefined,
+    { from, neighbor }: MessageSource,
+  ): void {
+    const { repair, neighbors, discovery } = this.parts;
+    this.refused += 1;
+    if (refusal === 'signature missing or wrong') {
+      // An honest neighbor checks the signature before it forwards a message.
+      neighbors.recordOffence(neighbor, 'forged messages', true);
+    } else if (hashed !== undefined) {
+      repair.messageRefused(messageIdOf(hashed.hash), neighbor?.id);
+      this.targets.messageRefused?.(neighbor, author);
+    }
+    // The seeds may have listed the neighbor since their last lists, which would raise its limit.
+    if (neighbor?.isUnlisted && refusal === 'too many new messages') discovery.refreshSoon();
+    const aheadMs = stampMs - this.context.runtime.wallMs();
+    const reason = withClockDifference(refusal, aheadMs, logFields !== undefined);
+    this.context.log.write({ event: 'gossip-refused', message: text, reason, from });
   }
 
   /** Called at the end of a batch, or when a neighbor requests a message that may be pending. */
   forwardPending(): void {
     const { pending } = this;
     this.pending = new Map();
-    for (const message of pending.values()) this.sendToTargets(message, message.alreadyHave);
+    for (const message of pending.values()) this.sendToTargets(message);
   }
 
   /** With diffusion no message names its author: naming only others would reveal the own ones. */
@@ -255,24 +252,23 @@ export class Gossip {
     author: NodeId | undefined,
     wallMs: number,
     { from, neighbor }: MessageSource,
-  ): MessageCheck {
+  ): MessageCheck<GossipRefusal> {
+    const { messages, repair } = this.parts;
     if (author === this.context.selfId) {
-      const { status, hashed } = this.parts.messages.checkOwn(text);
+      if (messages.has(text)) return { status: 'known' };
       // After a restart, repair may bring this peer its own earlier messages.
-      const isWanted =
-        hashed !== undefined &&
-        this.parts.repair.isRequestedHistory(messageIdOf(hashed.hash), stampMs);
-      if (!isWanted) return { status };
+      const isWanted = repair.isRequestedHistory(messages.idOf(text), stampMs);
+      if (!isWanted) return { status: "in this peer's name" };
     }
     const monotonicMs = this.context.runtime.monotonicMs();
     const refusalOf = () => {
       if (!this.context.knownKeys.maySignFor(author, proof?.signer))
         return 'signed by another peer';
       if (!this.rateLimits.take(neighbor, author, monotonicMs)) return 'too many new messages';
-      // Last, because it is slow: a flood of forgeries must not use up the processor.
+      // The slow check comes last, so that a flood of forgeries cannot use up the processor.
       return proof?.isGenuine() === false ? 'signature missing or wrong' : undefined;
     };
-    return this.parts.messages.addIfNew(text, stampMs, from, { monotonicMs, wallMs }, refusalOf);
+    return messages.addIfNew(text, stampMs, from, { monotonicMs, wallMs }, refusalOf);
   }
 
   private isFinished(): boolean {
@@ -294,15 +290,12 @@ export class Gossip {
   }
 
   /** Returns the number of neighbors to which the message was sent. */
-  private sendToTargets(
-    message: OutgoingMessage,
-    alreadyHave: readonly (GossipTarget | undefined)[],
-  ): number {
+  private sendToTargets(message: FloodedMessage): number {
+    const { alreadyHave, isClassicSafe } = message;
     const { targets, diffusion } = this;
     const sentTo: NodeId[] = [];
     for (const target of targets.list()) {
-      if (alreadyHave.includes(target) || (target.kind === 'classic' && !message.isClassicSafe))
-        continue;
+      if (alreadyHave.includes(target) || (target.kind === 'classic' && !isClassicSafe)) continue;
       const isSent =
         diffusion === undefined ? target.sendGossip(message) : diffusion.schedule(target, message);
       if (isSent) sentTo.push(target.id);
@@ -313,21 +306,16 @@ export class Gossip {
   }
 }
 
-const noTargets: readonly GossipTarget[] = [];
-
 const digitNine = 0x39;
 
-/** Tells the user which clock may be wrong. */
-function withClockDifference(status: GossipRefusal, aheadMs: number, hint: string) {
-  if (status !== 'from the future' && status !== 'too old') return status;
+/** Tells the user how far the clocks differ, and whether a time zone may be the reason. */
+function withClockDifference(refusal: GossipRefusal, aheadMs: number, isLocalTime: boolean) {
+  if (refusal !== 'from the future' && refusal !== 'too old') return refusal;
   const seconds = Math.round(Math.abs(aheadMs) / 1_000);
-  const direction = aheadMs > 0 ? 'ahead of' : 'behind';
-  return `${status} (${seconds} s ${direction} our clock${hint})` as const;
-}
-
-/** Time zones differ by whole quarters of an hour, and a message travels for a few seconds. */
-function looksLikeTimeZoneError(aheadMs: number): boolean {
+  // Time zones differ by whole quarters of an hour, and a message travels for a few seconds.
   const quarters = aheadMs / 900_000;
-  const isClose = Math.abs(quarters - Math.round(quarters)) * 900 < 5;
-  return isClose && Math.abs(quarters) > 0.9;
+  const isZone = Math.abs(quarters - Math.round(quarters)) * 900 < 5 && Math.abs(quarters) > 0.9;
+  const hint = isLocalTime && isZone ? '; another time zone (TZ)?' : '';
+  const direction = aheadMs > 0 ? 'ahead of' : 'behind';
+  return `${refusal} (${seconds} s ${direction} our clock${hint})` as const;
 }

@@ -45,9 +45,7 @@ export interface EncodedMessage {
 
 const secondMs = 1_000;
 
-/**
- * If the same text is sent again within a second, its timestamp is moved ahead, at most this far.
- */
+/** A text that is sent again within a second gets a later timestamp, at most this far ahead. */
 const aheadSecondsMax = 60;
 
 export interface MessageFormat {
@@ -67,16 +65,9 @@ export const numberedFormat: MessageFormat = {
 
   write({ self, number, wallMs, text }) {
     const timestamp = formatTimestamp(wallMs);
-    const typed = text === undefined ? {} : { text };
-    const message = {
-      kind: 'gossip',
-      timestamp,
-      ...self,
-      number,
-      isTitled: true,
-      ...typed,
-    } as const;
-    return { message: encode(message), stampMs: wallMs, isClassicSafe: true };
+    const gossip = { kind: 'gossip', timestamp, ...self, number, isTitled: true } as const;
+    const message = encode(text === undefined ? gossip : { ...gossip, text });
+    return { message, stampMs: wallMs, isClassicSafe: true };
   },
 
   read(message) {
@@ -107,7 +98,7 @@ export function signedFormat(signer: Signer, read = readSigned): MessageFormat {
       return {
         ...info,
         proof: signedText,
-        ...(typed === undefined ? {} : { logFields: { text: typed } }),
+        ...(typed !== undefined && { logFields: { text: typed } }),
       };
     },
   };
@@ -117,7 +108,7 @@ const typedPattern = /:GOSSIP\d+:(.*)$/s;
 
 const asciiPattern = /^[\0-\x7f]*$/;
 
-/** The classic UDP program crashes on any other character. */
+/** The classic UDP program crashes on a character that is not ASCII. */
 export function isAscii(text: string): boolean {
   return asciiPattern.test(text);
 }

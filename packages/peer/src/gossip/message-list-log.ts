@@ -57,10 +57,9 @@ export class MessageListLog {
     if (kept.length > 0) this.schedule();
   }
 
-  /** An idle peer has no timer running. */
+  /** The timer is set only while rows wait, so that an idle peer does not wake up. */
   private schedule(): void {
-    if (this.timer?.atMs !== undefined) return;
-    this.timer?.set(this.context.runtime.monotonicMs() + this.context.limits.newRowsMs);
+    if (this.timer?.atMs === undefined) this.timer?.after(this.context.limits.newRowsMs);
   }
 }
 

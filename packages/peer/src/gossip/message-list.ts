@@ -6,10 +6,10 @@
  * refused. So a message whose digest was evicted is too old to be accepted again. If the list is
  * full, digests are evicted early; then all messages up to their timestamps are refused.
  */
-
 import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';
-import type { StoredMessage } from '@hearsay/common/node/peer-store';
+import type { PeerStore, StoredMessage } from '@hearsay/common/node/peer-store';
 import { checksumDigits, type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { GossipRefusal } from '@hearsay/common/reasons';
 import {
@@ -21,13 +21,16 @@ import {
   SlidingBitSet,
 } from './seen-messages.js';
 
-export type MessageStatus = 'new' | 'known' | GossipRefusal;
-
-/** `hashed` is undefined if the message is known, too old or from the future. */
-export interface MessageCheck<Refusal = MessageStatus> {
-  readonly status: MessageStatus | Refusal;
+export interface RefusedMessage<Refusal = GossipRefusal> {
+  readonly status: GossipRefusal | Refusal;
+  /** Missing if the message was refused for its age. */
   readonly hashed?: HashedMessage;
 }
+
+export type MessageCheck<Refusal> =
+  | { readonly status: 'new'; readonly hashed: HashedMessage }
+  | { readonly status: 'known' }
+  | RefusedMessage<Refusal>;
 
 interface CurrentTime {
   readonly monotonicMs: number;
@@ -42,9 +45,11 @@ export class MessageList {
   /** Messages with a timestamp up to this are refused, because digests were evicted early. */
   private floorMs = Number.NEGATIVE_INFINITY;
 
+  /** @param peerStore keeps the digests for the next run. */
   constructor(
     private readonly limits: Limits,
     private readonly hashCache: MessageHashCache,
+    private readonly peerStore?: PeerStore,
   ) {
     this.history = new MessageHistory(limits);
     this.recentNumbers = new SlidingBitSet(2 * limits.recentTextsMin);
@@ -64,13 +69,17 @@ export class MessageList {
     return messageIdOf(this.hashCache.hashOf(text).hash);
   }
 
+  has(text: string): boolean {
+    return this.hasDigest(this.hashCache.hashOf(text));
+  }
+
   knows(id: MessageId): boolean {
-    return this.has(digestHalves(id));
+    return this.hasDigest(digestHalves(id));
   }
 
   /**
-   * Undefined if its text is no longer kept. Each message adds one digest here and one entry there,
-   * so equally many follow it in both.
+   * Finds a message by its ID; undefined if its text is no longer kept. Each message adds one digest
+   * and one entry of the history, so its distance from the newest message is the same in both.
    */
   get(id: MessageId): HistoryEntry | undefined {
     const { high, low } = digestHalves(id);
@@ -91,9 +100,10 @@ export class MessageList {
   ): MessageCheck<Refusal> {
     const hashed = this.hashCache.hashOf(text);
     this.evictOld(now);
-    if (this.has(hashed)) return { status: 'known' };
-    const age = this.ageStatus(stampMs, now.wallMs);
-    if (age !== 'new') return { status: age };
+    if (this.hasDigest(hashed)) return { status: 'known' };
+    if (stampMs > now.wallMs + this.limits.clockSkewMs) return { status: 'from the future' };
+    const isOld = stampMs < now.wallMs - this.limits.messageWindowMs || stampMs <= this.floorMs;
+    if (isOld) return { status: 'too old' };
     const refusal = refusalOf();
     if (refusal !== undefined) return { status: refusal, hashed };
     return { status: 'new', hashed: this.add(hashed, stampMs, from, now) };
@@ -105,19 +115,13 @@ export class MessageList {
     return this.add(this.hashCache.hashOf(text), stampMs, 'self', now);
   }
 
-  /** For messages in this peer's own name: only those it sent are known. */
-  checkOwn(text: string): MessageCheck {
-    const hashed = this.hashCache.hashOf(text);
-    return this.has(hashed) ? { status: 'known' } : { status: "in this peer's name", hashed };
-  }
-
   /** Restores the messages of an earlier run, without their texts. */
   restore(messages: readonly StoredMessage[], { monotonicMs, wallMs }: CurrentTime): void {
     for (const { hash, stampMs } of messages) {
       const halves = digestHalves(hash);
-      if (!this.has(halves)) this.digests.add(halves.high, halves.low, monotonicMs, stampMs);
+      if (!this.hasDigest(halves)) this.digests.add(halves.high, halves.low, monotonicMs, stampMs);
     }
-    // The store was full, so it may lack some.
+    // A full store may lack some digests, so all messages from before this run are refused.
     if (messages.length >= this.limits.rememberedMessagesMax) this.floorMs = wallMs;
   }
 
@@ -137,24 +141,19 @@ export class MessageList {
     const cached = this.hashCache.add(hashed);
     this.recentNumbers.add(cached.number);
     this.history.add(cached, stampMs, wallMs, from);
+    this.peerStore?.saveMessage({ hash: cached.hash, stampMs });
     return cached;
   }
 
-  private has({ high, low }: DigestHalves): boolean {
+  private hasDigest({ high, low }: DigestHalves): boolean {
     return this.digests.has(high, low);
   }
 
   private evictOld({ monotonicMs }: CurrentTime): void {
     const { messageWindowMs, clockSkewMs } = this.limits;
     const evictedStampMs = this.digests.forgetBefore(monotonicMs - messageWindowMs - clockSkewMs);
-    // Only matters if the wall clock was set back.
+    // The floor keeps evicted messages out even if the wall clock is set back.
     this.floorMs = Math.max(this.floorMs, evictedStampMs ?? this.floorMs);
-  }
-
-  private ageStatus(stampMs: number, wallMs: number): 'new' | 'too old' | 'from the future' {
-    if (stampMs > wallMs + this.limits.clockSkewMs) return 'from the future';
-    const isOut = stampMs < wallMs - this.limits.messageWindowMs || stampMs <= this.floorMs;
-    return isOut ? 'too old' : 'new';
   }
 }
 
@@ -194,7 +193,7 @@ export class MessageHistory {
    * The last recipients by sender. These rarely change, so thousands of messages share a few
    * arrays.
    */
-  private readonly lastRecipients = new Map<string, readonly NodeId[]>();
+  private readonly lastRecipients = new BoundedMap<string, readonly NodeId[]>(sourcesMax);
   private stampsMs: number[] = [];
   private receivedAtMs: number[] = [];
   /** A power of two; doubled when the ring is full. */
@@ -248,23 +247,15 @@ export class MessageHistory {
     }
     // Copy it: an array that grew occupies more memory than it needs.
     const recipients = neighbors.slice();
-    this.lastRecipients.delete(from);
-    this.lastRecipients.set(from, recipients);
+    this.lastRecipients.setNewest(from, recipients);
     this.recipients[index] = recipients;
-    if (this.lastRecipients.size <= sourcesMax) return;
-    const [longestUnchanged] = this.lastRecipients.keys();
-    this.lastRecipients.delete(longestUnchanged as string);
   }
 
   /** With diffusion a message may turn out not to be needed before it is sent. */
   removeRecipient(row: number, neighbor: NodeId): void {
-    const others = this.newestRow - row;
-    const sentTo = this.entryBefore(others)?.sentTo ?? noNeighbors;
-    if (sentTo.includes(neighbor))
-      this.recordRecipients(
-        row,
-        sentTo.filter((id) => id !== neighbor),
-      );
+    const sentTo = this.entryBefore(this.newestRow - row)?.sentTo ?? noNeighbors;
+    const remaining = sentTo.filter((id) => id !== neighbor);
+    if (remaining.length < sentTo.length) this.recordRecipients(row, remaining);
   }
 
   /** Oldest first. */

@@ -4,6 +4,7 @@
  * from one neighbor to another, and the answers back. This also works across several new peers in a
  * row.
  */
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { MessageId, RangeChecksums, RangeContents } from '@hearsay/common/protocol/message';
@@ -12,15 +13,16 @@ import type { Neighbor } from '../neighbors/neighbor.js';
 /** The two neighbors between which a comparison was forwarded. */
 type NeighborPair = readonly [Neighbor, Neighbor];
 
-import { setNewest } from '../bounded-map.js';
-
 export class RepairProxy {
-  private readonly pairsByRange = new Map<string, NeighborPair>();
+  private readonly pairsByRange: BoundedMap<string, NeighborPair>;
   /** Neighbors that have a message, according to forwarded answers. */
-  private readonly messageHolders = new Map<MessageId, Neighbor>();
+  private readonly messageHolders: BoundedMap<MessageId, Neighbor>;
   private lastRequester: Neighbor | undefined;
 
-  constructor(private readonly limits: Limits) {}
+  constructor(limits: Limits) {
+    this.pairsByRange = new BoundedMap(limits.passedRequestsMax);
+    this.messageHolders = new BoundedMap(limits.recentMessagesMax);
+  }
 
   /**
    * Forwards a comparison to the neighbor that sent the previous one. This connects all of them in
@@ -34,25 +36,15 @@ export class RepairProxy {
     hasRoom: () => boolean,
   ): void {
     const pair = this.pairsByRange.get(rangeKey(comparison));
-    if (pair !== undefined) {
-      this.sendToOther(sender, pair, comparison);
-      return;
-    }
+    if (pair !== undefined) return void this.sendToOther(sender, pair, comparison);
     if (!hasRoom()) return;
-    const candidates =
-      this.lastRequester === undefined ? repairNeighbors : [this.lastRequester, ...repairNeighbors];
+    const other = [this.lastRequester, ...repairNeighbors].find(
+      (one) => one !== sender && one?.connection !== undefined,
+    );
     this.lastRequester = sender;
-    for (const other of candidates) {
-      if (other === sender || other.connection === undefined) continue;
-      other.send(encode(comparison));
-      setNewest(
-        this.pairsByRange,
-        rangeKey(comparison),
-        [sender, other],
-        this.limits.passedRequestsMax,
-      );
-      return;
-    }
+    if (other === undefined) return;
+    other.send(encode(comparison));
+    this.pairsByRange.set(rangeKey(comparison), [sender, other]);
   }
 
   /** @returns false if the answer does not belong to a forwarded comparison. */
@@ -60,8 +52,7 @@ export class RepairProxy {
     const pair = this.pairsByRange.get(rangeKey(holding));
     if (pair === undefined) return false;
     if (this.sendToOther(sender, pair, holding)) {
-      for (const id of holding.ids)
-        setNewest(this.messageHolders, id, sender, this.limits.recentMessagesMax);
+      for (const id of holding.ids) this.messageHolders.setNewest(id, sender);
     }
     return true;
   }

@@ -10,6 +10,7 @@
  * neighbors compare those through it ({@link RepairProxy}).
  */
 import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import {
@@ -50,15 +51,13 @@ export class Repair implements ProtocolExtension {
   private readonly compareTimer: Timer;
   /** The neighbor compared longest ago comes first. */
   private readonly partners = new Map<Neighbor, RepairPartner>();
-  /** Messages requested from a neighbor. */
-  private readonly requested = new Map<
-    MessageId,
-    { readonly askedNeighbor: Neighbor; readonly atMs: number }
-  >();
-  /** Monotonic time. */
+  /** The missing messages that this peer has requested, each with its latest request. */
+  private readonly requested: BoundedMap<MessageId, { askedNeighbor: Neighbor; atMs: number }>;
+  /** When the peer got its first neighbor or sent its first message, by the monotonic clock. */
   private joinedAtMs: number | undefined;
 
   /**
+   * @param timestampStepMs the resolution of the timestamps in messages.
    * @param withheldFilter the messages that a neighbor must not learn of: diffusion still holds
    * them back, or they are not for it. Undefined if there are none.
    */
@@ -69,11 +68,12 @@ export class Repair implements ProtocolExtension {
     private readonly withheldFilter: (neighbor: Neighbor) => WithheldFilter,
   ) {
     this.history = messages.history;
+    this.requested = new BoundedMap(context.limits.recentMessagesMax);
     this.proxy = new RepairProxy(context.limits);
-    this.compareTimer = context.timers.create((nowMs) => this.compareNext(nowMs));
+    this.compareTimer = context.timers.create(() => this.compareNext());
   }
 
-  /** Called with each new neighbor and own message; the first call counts. */
+  /** Starts the comparisons when the peer first has a neighbor or sends a message. */
   join(): void {
     if (this.joinedAtMs !== undefined) return;
     const { runtime, random, limits } = this.context;
@@ -97,7 +97,7 @@ export class Repair implements ProtocolExtension {
 
   /**
    * Both ends start a comparison, because one may have joined earlier. The end that dialed starts
-   * first; mostly nothing is left for the other.
+   * first, which usually leaves nothing for the other end to repair.
    */
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
     if (!names.includes(extensionName)) return;
@@ -106,7 +106,7 @@ export class Repair implements ProtocolExtension {
     this.partners.set(neighbor, partner);
     // Wait until messages in flight have arrived.
     const settleMs = (neighbor.isDialedByUs ? 2 : 3) * limits.repairSettleMs;
-    // A new peer dials all its neighbors at once. Comparisons need different ranges.
+    // A new peer dials all its neighbors at once, but the proxy tells comparisons apart by range.
     partner.compareTimer.set(runtime.monotonicMs() + settleMs + random.below(spreadMs));
     // Answers may have been lost with the old connection.
     for (const [id, { askedNeighbor }] of this.requested)
@@ -120,22 +120,12 @@ export class Repair implements ProtocolExtension {
   }
 
   handleMessage(neighbor: Neighbor, message: Message): boolean {
-    switch (message.kind) {
-      case 'compare':
-        this.handleComparison(neighbor, message);
-        return true;
-      case 'holding':
-        this.handleHolding(neighbor, message);
-        return true;
-      case 'offered':
-        this.requestMissing(neighbor, message.ids);
-        return true;
-      case 'wanted':
-        this.sendRequested(neighbor, message.ids);
-        return true;
-      default:
-        return false;
-    }
+    if (message.kind === 'compare') this.handleComparison(neighbor, message);
+    else if (message.kind === 'holding') this.handleHolding(neighbor, message);
+    else if (message.kind === 'offered') this.requestMissing(neighbor, message.ids);
+    else if (message.kind === 'wanted') this.sendRequested(neighbor, message.ids);
+    else return false;
+    return true;
   }
 
   private createPartner(neighbor: Neighbor): RepairPartner {
@@ -152,8 +142,8 @@ export class Repair implements ProtocolExtension {
     };
   }
 
-  private compareNext(nowMs: number): void {
-    this.compareTimer.set(nowMs + this.context.random.jitter(this.context.limits.repairIntervalMs));
+  private compareNext(): void {
+    this.compareTimer.after(this.context.random.jitter(this.context.limits.repairIntervalMs));
     const [first] = this.partners;
     if (first === undefined) return;
     this.partners.delete(first[0]);
@@ -165,7 +155,7 @@ export class Repair implements ProtocolExtension {
     const { runtime, limits } = this.context;
     const nowMs = runtime.wallMs();
     this.history.evictOld(nowMs);
-    // Messages are evicted while the comparison is running.
+    // The range starts a little later, since old messages are evicted during the comparison.
     const keptMs = this.history.completeSinceMs(nowMs) + limits.repairSettleMs;
     const fromMs = Math.max(keptMs, this.historyStartMs());
     const range = { fromMs, toMs: nowMs - limits.repairSettleMs, prefix: '' };
@@ -208,7 +198,7 @@ export class Repair implements ProtocolExtension {
     }
   }
 
-  /** Limited, because both ends could do this in turn. */
+  /** Answers with a comparison of a later range. This is limited, as both ends could do it forever. */
   private sendCorrection(neighbor: Neighbor): void {
     const { runtime, limits } = this.context;
     const partner = this.partners.get(neighbor);
@@ -225,7 +215,7 @@ export class Repair implements ProtocolExtension {
     const own = this.history.messagesIn(toHistoryRange(holding), this.withheldFilter(neighbor));
     this.requestMissing(neighbor, holding.ids);
     const ids = own.map(({ hash }) => messageIdOf(hash)).filter((id) => !theirs.has(id));
-    // Limits one answer: the next comparison offers the rest.
+    // One answer offers a limited number of messages; the next comparison offers the rest.
     this.sendIds(neighbor, 'offered', ids.slice(0, 2 * this.context.limits.namedMessagesMax));
   }
 
@@ -242,23 +232,16 @@ export class Repair implements ProtocolExtension {
     const { runtime, limits } = this.context;
     const nowMs = runtime.monotonicMs();
     for (const [id, { atMs }] of this.requested) {
-      const isOld = atMs + limits.repairWindowMs <= nowMs;
-      if (!isOld && this.requested.size < limits.recentMessagesMax) break;
+      if (atMs + limits.repairWindowMs > nowMs) break;
       this.requested.delete(id);
     }
     const missing = ids.filter((id) => {
-      const earlierRequest = this.requested.get(id);
-      if (this.messages.knows(id)) return false;
-      if (earlierRequest === undefined) return true;
-      return (
-        earlierRequest.askedNeighbor !== neighbor &&
-        earlierRequest.atMs + limits.repairIntervalMs / 2 <= nowMs
-      );
+      const earlier = this.requested.get(id);
+      if (this.messages.knows(id) || earlier?.askedNeighbor === neighbor) return false;
+      return earlier === undefined || earlier.atMs + limits.repairIntervalMs / 2 <= nowMs;
     });
-    for (const id of missing) {
-      this.requested.delete(id);
-      this.requested.set(id, { askedNeighbor: neighbor, atMs: nowMs });
-    }
+    for (const id of missing)
+      this.requested.setNewest(id, { askedNeighbor: neighbor, atMs: nowMs });
     this.sendIds(neighbor, 'wanted', missing);
   }
 
@@ -280,12 +263,10 @@ export class Repair implements ProtocolExtension {
       if (entry === undefined) {
         const holder = this.proxy.holderOf(id);
         if (holder === undefined || holder === neighbor) continue;
-        const others = heldElsewhere.get(holder);
-        if (others === undefined) heldElsewhere.set(holder, [id]);
-        else others.push(id);
+        heldElsewhere.set(holder, [...(heldElsewhere.get(holder) ?? []), id]);
         continue;
       }
-      // It was sent just now, and crossed the request.
+      // A message that was sent to the neighbor a moment ago has crossed its request.
       const isUnderWay = entry.receivedAtMs > settledMs && entry.sentTo.includes(neighbor.id);
       const isWanted = !isUnderWay && isWithheld?.(entry.hashed.text) !== true;
       if (isWanted && messageRate?.take(runtime.monotonicMs()) === true) {

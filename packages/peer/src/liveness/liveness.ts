@@ -13,7 +13,6 @@
  * With {@link IndirectProbes}, the last strike only makes the neighbor a suspect. It is dead when
  * most witnesses find it silent, and `suspicionIntervals` later whatever they say.
  */
-
 import type { NodeId } from '@hearsay/common/address';
 import type { OneShotRequest, OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';

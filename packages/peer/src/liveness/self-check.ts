@@ -5,7 +5,6 @@
  * - An unreachable address, because of which no seed lists it. A seed connects to a new peer; if
  *   none does, the peer tries to connect to itself.
  */
-
 import type { NodeId } from '@hearsay/common/address';
 import { type LivenessRequest, timestampMs } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';

@@ -4,7 +4,6 @@
  * and lose them to listed peers and to those that this peer picks. A peer that was listed once
  * counts as listed from then on, because a restarted seed has a short list at first.
  */
-
 import type { NodeId } from '@hearsay/common/address';
 import type { ConnectRefusal } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';

@@ -4,7 +4,6 @@
  * - attempts have a rate limit, so that a list of dead addresses costs little;
  * - dead neighbors are tried again in turn, regardless of backoff: a partition may separate them.
  */
-
 import { addressOf, type NodeId } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';

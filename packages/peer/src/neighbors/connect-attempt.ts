@@ -4,7 +4,6 @@
  * classic peer answers without a line end, and expects the next message over another connection. A
  * full classic peer does not answer at all.
  */
-
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import type { Timer } from '@hearsay/common/node/timers';

@@ -10,7 +10,6 @@
  * - a neighbor whose connection closes before it answers a liveness request, or several times soon
  *   after it opened, is removed.
  */
-
 import {
   type Address,
   addressOf,

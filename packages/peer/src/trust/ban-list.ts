@@ -4,11 +4,12 @@
  * not help, and nodes at other IPs cannot cause it.
  */
 import { formatIp, type NodeId } from '@hearsay/common/address';
+import { backoffMs } from '@hearsay/common/backoff';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { Limits } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import { getOrCreate } from '../bounded-map.js';
 
 export function banKeyOf(ip: string | undefined, id: NodeId, fingerprint?: Fingerprint): string {
   return fingerprint ?? `${formatIp(ip ?? '-')} ${id}`;
@@ -22,12 +23,14 @@ interface BanRecord {
 }
 
 export class BanList {
-  private readonly records = new Map<string, BanRecord>();
+  private readonly records: BoundedMap<string, BanRecord>;
 
   constructor(
     private readonly runtime: Pick<Runtime, 'monotonicMs'>,
     private readonly limits: Limits,
-  ) {}
+  ) {
+    this.records = new BoundedMap(limits.countedNeighborsMax);
+  }
 
   /** Lets callers skip lookups in the usual case. */
   get isEmpty(): boolean {
@@ -39,26 +42,24 @@ export class BanList {
     return known !== undefined && known.bannedUntilMs > this.runtime.monotonicMs();
   }
 
-  /** @param isSevere ban at once. @returns the duration, if this led to a ban. */
+  /**
+   * Counts an offence. A node that commits too many, or one that is severe, is banned.
+   * @returns the duration of the ban, if this offence led to one.
+   */
   recordOffence(banKey: string, isSevere = false): number | undefined {
+    const { offencesMax, offencesPerSecondMax, shutOutMs, shutOutMsMax } = this.limits;
     const nowMs = this.runtime.monotonicMs();
-    const known = this.recordOf(banKey);
-    if (!isSevere && known.offences.take(nowMs)) return undefined;
-    const { shutOutMs, shutOutMsMax } = this.limits;
-    // Start again after a long time without offences.
-    if (known.bannedUntilMs + shutOutMsMax < nowMs) known.banCount = 0;
-    const forMs = Math.min(shutOutMs * 2 ** known.banCount, shutOutMsMax);
-    known.bannedUntilMs = nowMs + forMs;
-    known.banCount += 1;
-    return forMs;
-  }
-
-  private recordOf(banKey: string): BanRecord {
-    const { offencesMax, offencesPerSecondMax, countedNeighborsMax } = this.limits;
-    return getOrCreate(this.records, banKey, countedNeighborsMax, () => ({
+    const known = this.records.getOrCreate(banKey, () => ({
       offences: new TokenBucket(offencesMax, offencesPerSecondMax),
       bannedUntilMs: Number.NEGATIVE_INFINITY,
       banCount: 0,
     }));
+    if (!isSevere && known.offences.take(nowMs)) return undefined;
+    // After a long time without a ban, the next one is short again.
+    if (known.bannedUntilMs + shutOutMsMax < nowMs) known.banCount = 0;
+    const forMs = backoffMs(shutOutMs, known.banCount, shutOutMsMax);
+    known.bannedUntilMs = nowMs + forMs;
+    known.banCount += 1;
+    return forMs;
   }
 }

@@ -7,14 +7,13 @@
  * Each key has one address, and each address one key. If there are too many, the newest are
  * evicted, so that a flood of new names does not remove older ones.
  */
-
 import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { Limits } from '@hearsay/common/limits';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import type { RateLimitedLog } from '@hearsay/common/node/rate-limited-log';
 import type { KeyRefusal } from '@hearsay/common/reasons';
-import { getOrCreate } from '../bounded-map.js';
 
 export interface KnownKeysOptions {
   readonly log: RateLimitedLog;
@@ -22,25 +21,31 @@ export interface KnownKeysOptions {
   /** Undefined without TLS. Then every node is accepted. */
   readonly ownFingerprint: Fingerprint | undefined;
   readonly peerStore: PeerStore | undefined;
-  /** The connected neighbor with a key. The same key elsewhere is a copy. */
+  /** Finds the connected neighbor with a key. Any other node with that key has a copy of it. */
   readonly neighborWithKey: (fingerprint: Fingerprint) => NodeId | undefined;
   readonly moved: (from: NodeId, to: NodeId) => void;
   /** Two keys sign messages in the name of an address that was not verified yet. */
   readonly addressDisputed: (id: NodeId) => void;
 }
 
+/** The reason is also sent to the refused peer; `mend` tells this peer's user what to do. */
+type KeyConflict = { reason: KeyRefusal; mend: string; known?: Fingerprint };
+
 export class KnownKeys {
   /** Oldest first. */
   private readonly keys = new Map<NodeId, Fingerprint>();
   private readonly addresses = new Map<Fingerprint, NodeId>();
   /** Addresses that the owners of keys announced. */
-  private readonly claimedAddresses = new Map<Fingerprint, NodeId>();
+  private readonly claimedAddresses: BoundedMap<Fingerprint, NodeId>;
   /** The first key that signed for an address that was not verified yet. */
-  private readonly firstSigners = new Map<NodeId, Fingerprint>();
+  private readonly firstSigners: BoundedMap<NodeId, Fingerprint>;
   /** The last logged refusal, because refused addresses are tried again and again. */
-  private readonly loggedRefusals = new Map<NodeId, Fingerprint>();
+  private readonly loggedRefusals: BoundedMap<NodeId, Fingerprint>;
 
   constructor(private readonly options: KnownKeysOptions) {
+    this.claimedAddresses = new BoundedMap(options.limits.rememberedPeersMax);
+    this.firstSigners = new BoundedMap(options.limits.rememberedPeersMax);
+    this.loggedRefusals = new BoundedMap(options.limits.rememberedPeersMax);
     for (const { id, fingerprint } of options.peerStore?.peers ?? []) {
       if (fingerprint !== undefined) this.set(id, fingerprint);
     }
@@ -58,25 +63,17 @@ export class KnownKeys {
     return this.options.ownFingerprint === undefined || this.keys.has(id);
   }
 
+  /** Remembers the address that the owner of a key has announced. */
   recordClaim(id: NodeId, fingerprint: Fingerprint | undefined): void {
-    if (fingerprint === undefined) return;
-    this.claimedAddresses.delete(fingerprint);
-    getOrCreate(
-      this.claimedAddresses,
-      fingerprint,
-      this.options.limits.rememberedPeersMax,
-      () => id,
-    );
+    if (fingerprint !== undefined) this.claimedAddresses.setNewest(fingerprint, id);
   }
 
-  /**
-   * Records the key that answers at a dialed address. @returns a reason to close the connection.
-   */
+  /** Records the key that answers at a dialed address, or returns why that key is refused. */
   acceptDialed(id: NodeId, fingerprint: Fingerprint | undefined): KeyRefusal | undefined {
     const refusal = this.refusalReason(id, fingerprint);
     if (refusal !== undefined || fingerprint === undefined) return refusal;
     const previousId = this.addresses.get(fingerprint);
-    // Otherwise this port only leads to a peer that is known elsewhere.
+    // If the key's owner did not announce this address, the port merely forwards to that peer.
     const hasMoved = previousId !== undefined && this.claimedAddresses.get(fingerprint) === id;
     if (previousId === id || (previousId !== undefined && !hasMoved)) return undefined;
     const { peerStore, moved, limits } = this.options;
@@ -90,27 +87,29 @@ export class KnownKeys {
 
   /** Undefined if the key may belong to the node at that address. */
   refusalReason(id: NodeId, fingerprint: Fingerprint | undefined): KeyRefusal | undefined {
-    const { ownFingerprint, neighborWithKey } = this.options;
     if (fingerprint === undefined) return undefined;
-    if (fingerprint === ownFingerprint) {
-      return this.logRefusal(
-        id,
-        fingerprint,
-        "it uses this peer's own key",
-        'each peer needs its own',
-      );
+    const conflict = this.conflictOf(id, fingerprint);
+    if (conflict !== undefined && this.loggedRefusals.get(id) !== fingerprint) {
+      this.loggedRefusals.setNewest(id, fingerprint);
+      // This event has a high limit of its own, so that a flood of others cannot hide it.
+      this.options.log.writeRequired({ event: 'key-refused', peer: id, ...conflict, fingerprint });
+    }
+    return conflict?.reason;
+  }
+
+  private conflictOf(id: NodeId, fingerprint: Fingerprint): KeyConflict | undefined {
+    if (fingerprint === this.options.ownFingerprint) {
+      return { reason: "it uses this peer's own key", mend: 'each peer needs its own' };
     }
     const known = this.keys.get(id);
     if (known !== undefined && known !== fingerprint) {
-      const remedy = `if its key was replaced, type /forget ${id}`;
-      return this.logRefusal(id, fingerprint, anotherKeyReason, remedy, known);
+      const reason = 'another key is known there: use its --key, or another port';
+      return { reason, mend: `if its key was replaced, type /forget ${id}`, known };
     }
-    const neighborId = neighborWithKey(fingerprint);
-    if (neighborId !== undefined && neighborId !== id) {
-      const remedy = 'if these are two peers, give each its own key';
-      return this.logRefusal(id, fingerprint, `${neighborId} has the same key`, remedy);
-    }
-    return undefined;
+    const neighborId = this.options.neighborWithKey(fingerprint);
+    if (neighborId === undefined || neighborId === id) return undefined;
+    const mend = 'if these are two peers, give each its own key';
+    return { reason: `${neighborId} has the same key`, mend };
   }
 
   /**
@@ -119,15 +118,12 @@ export class KnownKeys {
    */
   maySignFor(id: NodeId | undefined, fingerprint: Fingerprint | undefined): boolean {
     if (fingerprint === undefined || id === undefined) return true;
-    const { limits, addressDisputed } = this.options;
     const found = this.keys.get(id);
     if (found !== undefined) return found === fingerprint;
     // A neighbor that cannot be dialed is known only by its connection.
     if (this.options.neighborWithKey(fingerprint) === id) return true;
-    const signersMax = limits.rememberedPeersMax;
-    const isFirst =
-      getOrCreate(this.firstSigners, id, signersMax, () => fingerprint) === fingerprint;
-    if (!isFirst) addressDisputed(id);
+    const isFirst = this.firstSigners.getOrCreate(id, () => fingerprint) === fingerprint;
+    if (!isFirst) this.options.addressDisputed(id);
     return isFirst;
   }
 
@@ -156,34 +152,4 @@ export class KnownKeys {
     this.addresses.set(fingerprint, id);
     this.firstSigners.delete(id);
   }
-
-  private logRefusal(
-    peer: NodeId,
-    fingerprint: Fingerprint,
-    reason: KeyRefusal,
-    remedy: string,
-    known?: Fingerprint,
-  ): KeyRefusal {
-    if (this.loggedRefusals.get(peer) === fingerprint) return reason;
-    this.loggedRefusals.delete(peer);
-    getOrCreate(
-      this.loggedRefusals,
-      peer,
-      this.options.limits.rememberedPeersMax,
-      () => fingerprint,
-    );
-    const fingerprints = known === undefined ? { fingerprint } : { known, fingerprint };
-    // This event has a high limit of its own, so that a flood of others cannot hide it.
-    this.options.log.writeRequired({
-      event: 'key-refused',
-      peer,
-      reason,
-      mend: remedy,
-      ...fingerprints,
-    });
-    return reason;
-  }
 }
-
-/** Also sent to the refused peer, so it says what that peer can do. */
-const anotherKeyReason = 'another key is known there: use its --key, or another port';

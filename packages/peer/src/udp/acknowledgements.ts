@@ -7,6 +7,7 @@
  * necessary. Where no datagrams arrive at all, as behind some firewalls, messages are finally sent
  * over TCP.
  */
+import { Backoff } from '@hearsay/common/backoff';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { MessageId } from '@hearsay/common/protocol/message';
@@ -37,7 +38,9 @@ export class Acknowledgements {
     private readonly context: PeerContext,
     private readonly messages: MessageList,
   ) {
-    this.sendTimer = context.timers.create(() => this.acknowledgeAll());
+    this.sendTimer = context.timers.create(() => {
+      for (const neighbor of this.byNeighbor.keys()) this.acknowledge(neighbor);
+    });
   }
 
   get areOutstanding(): boolean {
@@ -50,33 +53,30 @@ export class Acknowledgements {
     const { runtime, timers, limits } = this.context;
     const { unacknowledged, toAcknowledge } = this.acksOf(neighbor);
     const id = this.messages.idOf(text);
-    // Sending the same message is an acknowledgement.
+    // Sending the same message back tells the neighbor that it has arrived.
     toAcknowledge.delete(id);
     const sentMs = runtime.monotonicMs();
-    let pauseMs = limits.resendMs;
+    const backoff = new Backoff(limits.resendMs, Number.POSITIVE_INFINITY, pauseGrowth);
     const timer = timers.create((nowMs) => {
       if (nowMs - sentMs >= limits.resendForMs) return void unacknowledged.delete(id);
-      pauseMs *= pauseGrowth;
-      timer.set(nowMs + pauseMs);
+      timer.set(nowMs + backoff.next());
       if (sent === datagramsBeforeFallback) neighbor.forwardByConnection(text);
       else resend();
       sent += 1;
     });
-    timer.set(sentMs + pauseMs);
+    timer.set(sentMs + backoff.next());
     unacknowledged.get(id)?.clear();
     unacknowledged.set(id, timer);
   }
 
   messageReceived(neighbor: Neighbor, text: string): void {
-    const { runtime, limits } = this.context;
+    const { limits } = this.context;
     const { toAcknowledge } = this.acksOf(neighbor);
     const id = this.messages.idOf(text);
     if (this.clearResend(neighbor, id)) return;
     toAcknowledge.add(id);
-    if (toAcknowledge.size >= limits.namedMessagesMax) this.acknowledge(neighbor, toAcknowledge);
-    else if (this.sendTimer.atMs === undefined) {
-      this.sendTimer.set(runtime.monotonicMs() + limits.acknowledgeMs);
-    }
+    if (toAcknowledge.size >= limits.namedMessagesMax) this.acknowledge(neighbor);
+    else if (this.sendTimer.atMs === undefined) this.sendTimer.after(limits.acknowledgeMs);
   }
 
   acknowledged(neighbor: Neighbor, ids: readonly MessageId[]): void {
@@ -95,12 +95,8 @@ export class Acknowledgements {
     return unacknowledged.delete(id);
   }
 
-  private acknowledgeAll(): void {
-    for (const [neighbor, { toAcknowledge }] of this.byNeighbor)
-      this.acknowledge(neighbor, toAcknowledge);
-  }
-
-  private acknowledge(neighbor: Neighbor, toAcknowledge: Set<MessageId>): void {
+  private acknowledge(neighbor: Neighbor): void {
+    const { toAcknowledge } = this.acksOf(neighbor);
     if (toAcknowledge.size === 0) return;
     neighbor.send(encode({ kind: 'offered', ids: [...toAcknowledge] }));
     toAcknowledge.clear();

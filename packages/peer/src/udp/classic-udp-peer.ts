@@ -39,29 +39,19 @@ export class ClassicUdpPeer implements GossipTarget {
     return true;
   }
 
-  /** @returns whether the peer was not present before. */
-  datagramReceived(text: string): boolean {
+  datagramReceived(text: string): void {
     this.echoesMessages ||= text === this.lastSent;
-    const isNew = !this.isPresent;
-    this.isPresent = true;
-    this.resetSilence();
-    return isNew;
+    this.setPresent(true);
   }
 
-  becameHearsayPeer(): void {
-    this.isPresent = false;
-    this.resetSilence();
-  }
-
-  private resetSilence(): void {
+  /** Also forgets the messages that are unanswered so far. */
+  setPresent(isPresent: boolean): void {
+    this.isPresent = isPresent;
     this.silentSinceMs = undefined;
     this.unansweredCount = 0;
   }
 
-  /**
-   * Several messages must be unanswered, because one may be lost. @returns whether it has just
-   * gone.
-   */
+  /** Whether it has just gone. Several messages must be unanswered, because one may be lost. */
   checkGone(): boolean {
     const { runtime, settings } = this.context;
     const silenceMaxMs = settings.strikesMax * settings.livenessIntervalMs;

@@ -6,7 +6,6 @@
  * which the other adds to its datagrams. A datagram without a key is from a classic program, or
  * from an unknown sender.
  */
-
 import { hash } from 'node:crypto';
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -62,11 +61,11 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     this.acknowledgements = new Acknowledgements(context, messages);
     const peers = options.fixedNeighbors.map((address) => new ClassicUdpPeer(context, address));
     this.givenPeers = new Map(peers.map((one) => [one.id, one]));
-    this.silenceTimer = context.timers.create((nowMs) => this.checkSilentPeers(nowMs));
+    this.silenceTimer = context.timers.create(() => this.checkSilentPeers());
   }
 
   start(): void {
-    this.checkSilentPeers(this.context.runtime.monotonicMs());
+    this.checkSilentPeers();
   }
 
   // Targets of gossip
@@ -120,7 +119,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     const key = hash('sha256', text, 'hex').slice(0, trailerKeyDigits);
     this.revokeKey(neighbor);
     this.byKey.set(key, neighbor);
-    this.givenPeers.get(neighbor.id)?.becameHearsayPeer();
+    this.givenPeers.get(neighbor.id)?.setPresent(false);
     return extensionPrefix + key;
   }
 
@@ -169,15 +168,11 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     const { neighbor, text } = datagram;
     if (neighbor !== undefined && banList.isBanned(neighbor.banKey)) return undefined;
     const classic = neighbor?.kind === 'classic' ? this.givenPeers.get(neighbor.id) : undefined;
-    if (classic?.datagramReceived(text) === true) {
-      const { id } = classic;
-      runtime.record({
-        event: 'neighbor',
-        neighbor: id,
-        kind: 'classic',
-        dialedBy: 'us',
-        from: id,
-      });
+    const isNew = classic?.isPresent === false;
+    classic?.datagramReceived(text);
+    if (isNew) {
+      const { id, kind } = classic;
+      runtime.record({ event: 'neighbor', neighbor: id, kind, dialedBy: 'us', from: id });
       this.classicPeerFound();
     }
     return datagram;
@@ -195,13 +190,13 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     const datagram = decodeDatagram(bytes);
     const isTooLong = Buffer.byteLength(datagram?.text ?? '') > limits.messageBytesMax;
     if (datagram === undefined || isTooLong) {
-      if (classic !== undefined) this.connected.recordOffence(classic, 'invalid messages');
+      this.connected.recordOffence(classic, 'invalid messages');
       return drop(isTooLong ? 'too long' : 'not text');
     }
     const { text, trailer } = datagram;
     if (trailer === undefined) return { text, from: id, neighbor: classic, bytes: bytes.length };
     const neighbor = this.byKey.get(trailer.key);
-    // Possibly the key of an earlier run: the sender gets a new one when it reconnects.
+    // The key may be from an earlier run. Then the sender gets a new one when it reconnects.
     if (neighbor === undefined) return drop('unknown datagram key');
     this.acknowledgements.messageReceived(neighbor, text);
     return { text, from: neighbor.id, neighbor, author: trailer.author, bytes: bytes.length };
@@ -209,7 +204,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
 
   // Missing and misbehaving neighbors
 
-  /** A message was over a rate limit: an offence if the neighbor is its author. */
+  /** A message over a rate limit counts as an offence if the neighbor itself is its author. */
   messageRefused(sender: GossipTarget | undefined, author: NodeId | undefined): void {
     const isItsOwn = author === undefined ? sender?.kind === 'classic' : author === sender?.id;
     if (isItsOwn) this.connected.recordOffence(sender, 'too many messages');
@@ -219,8 +214,8 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     if (this.size === 0) this.context.log.writeRequired({ event: 'cut-off', last });
   }
 
-  private checkSilentPeers(nowMs: number): void {
-    this.silenceTimer.set(nowMs + this.context.settings.livenessIntervalMs);
+  private checkSilentPeers(): void {
+    this.silenceTimer.after(this.context.settings.livenessIntervalMs);
     const silent = this.classicPeers().filter((one) => one.checkGone());
     for (const { id } of silent) {
       this.context.runtime.record({ event: 'neighbor-lost', neighbor: id, reason: 'silent' });

@@ -5,15 +5,20 @@
  */
 import type { Column, Conclusion, Row } from '@hearsay/studies/study';
 import type { Goal } from './goals.js';
+import { regularGraph } from './graph.js';
+import type { Network, Running, System } from './system.js';
 
 export type Size = 'full' | 'quick';
 
 export interface Trial {
-  /** The values of the varied columns. */
+  /** The values of the varied columns, which tell the trial from the others of its benchmark. */
   readonly point: Row;
   /** Prepares the trial. Returns what this machine lacks and how to install it, if anything. */
-  missingRequirement?(): string | undefined;
-  /** Returns one row, or several that differ in further columns. */
+  readonly missingRequirement?: (() => string | undefined) | undefined;
+  /**
+   * Runs in a process of its own, and returns one row, or several that differ in further columns.
+   * A figure that is missing or not finite becomes null.
+   */
   measure(): Promise<readonly Row[]>;
 }
 
@@ -33,4 +38,23 @@ export interface Benchmark {
   readonly goals: readonly Goal[];
   /** Whether the goals need this trial. */
   isNeededForGoals(point: Row): boolean;
+}
+
+/** A trial that starts the processes of a system, measures them, and ends them. */
+export function trialOn<Ability extends keyof Network>(
+  system: System<Ability>,
+  nodes: number,
+  point: Row,
+  measure: (network: Running<Ability>) => Promise<readonly Row[]>,
+): Trial {
+  return {
+    point,
+    missingRequirement: system.missingRequirement,
+    measure: async () => {
+      const network = await system.start(regularGraph(nodes), () => {});
+      const rows = await measure(network);
+      await network.close();
+      return rows;
+    },
+  };
 }

@@ -1,16 +1,20 @@
-/** All benchmarks by name, in the order of docs/PERFORMANCE.md. */
-import { agent } from './agent/agent.js';
+/**
+ * All benchmarks, in the order of docs/PERFORMANCE.md. Each has the same name as its file, by which
+ * the process of a trial finds it.
+ */
+
 import type { Benchmark } from './benchmark.js';
-import { datagrams } from './datagrams/datagrams.js';
-import { detection } from './detection/detection.js';
-import { dissemination } from './dissemination/dissemination.js';
-import { encryption } from './encryption/encryption.js';
-import { files } from './files/files.js';
-import { parts } from './parts/parts.js';
-import { processes } from './processes/processes.js';
-import { rest } from './rest/rest.js';
-import { scaling } from './scaling/scaling.js';
-import { seeds } from './seeds/seeds.js';
+import { agent } from './questions/agent.js';
+import { datagrams } from './questions/datagrams.js';
+import { detection } from './questions/detection.js';
+import { dissemination } from './questions/dissemination.js';
+import { encryption } from './questions/encryption.js';
+import { files } from './questions/files.js';
+import { parts } from './questions/parts.js';
+import { processes } from './questions/processes.js';
+import { rest } from './questions/rest.js';
+import { scaling } from './questions/scaling.js';
+import { seeds } from './questions/seeds.js';
 
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
   dissemination,

@@ -3,11 +3,9 @@
  * so that a slow hour of the machine does not change it.
  */
 import { medianOf } from '@hearsay/common/averages';
-import { groupsOf, medianAt } from '@hearsay/studies/rows';
-import type { Row, Value } from '@hearsay/studies/study';
-
-/** The column with the number of the round. */
-export const roundColumn = 'round';
+import { groupsOf } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
+import { type Figure, roundColumn } from './figures.js';
 
 export interface Goal {
   /** What is measured, in words. */
@@ -19,8 +17,7 @@ export interface Goal {
   readonly wanted?: number;
   /** Whether every round must meet the goal; otherwise their median must. */
   readonly isForEachRound?: boolean;
-  /** The figure from the rows of one round; NaN if something was not measured. */
-  of(rows: readonly Row[]): number;
+  readonly of: Figure;
 }
 
 /** A goal and its result. */
@@ -50,12 +47,4 @@ export function evaluateGoal(goal: Goal, rows: readonly Row[]): GoalResult {
     figure: { median, low: Math.min(...figures), high: Math.max(...figures) },
     isMet: isMet && figures.length === rounds.length,
   };
-}
-
-/** The values that identify a row. */
-type Point = Readonly<Record<string, Value>>;
-
-/** The ratio of two rows in one column. */
-export function ratioOf(column: string, one: Point, other: Point): Goal['of'] {
-  return (rows) => medianAt(rows, column, one) / medianAt(rows, column, other);
 }

@@ -76,7 +76,7 @@ const bench = defineSubcommand(program, async (values, words) => {
     for (const name of words.length > 0 ? words : names) {
       const benchmark = benchmarks[name] as (typeof benchmarks)[string];
       print([style.colors.bold(benchmark.question)]);
-      const options = { name, size, rounds, areGoalsAll: values.goals, signal } as const;
+      const options = { name, size, rounds, isOnlyForGoals: values.goals, signal } as const;
       const results = await runBenchmark(benchmark, options);
       if (signal.aborted) return 130;
       all.push(results);

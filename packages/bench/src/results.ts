@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
 import { drawFigure } from '@hearsay/studies/figure';
 import type { Benchmark } from './benchmark.js';
-
-import { versionsIn } from './rivals.js';
+import { versionsIn } from './installed.js';
 import type { BenchmarkResults } from './run-benchmark.js';
 
 export interface SavedResults extends BenchmarkResults {

@@ -3,7 +3,8 @@
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Size, Trial } from './benchmark.js';
-import { roundColumn } from './goals.js';
+import { roundColumn } from './figures.js';
+import { measureInChild } from './trial-process.js';
 
 export interface BenchmarkOptions {
   readonly name: string;
@@ -11,7 +12,7 @@ export interface BenchmarkOptions {
   /** The number of rounds. */
   readonly rounds: number;
   /** Whether to run only the trials that the goals need. */
-  readonly areGoalsAll: boolean;
+  readonly isOnlyForGoals: boolean;
   /** Aborts the benchmark. */
   readonly signal: AbortSignal;
 }
@@ -26,13 +27,17 @@ export interface BenchmarkResults {
   readonly rows: readonly Row[];
 }
 
-/** Concurrent trials. Quick trials mostly wait, and their figures mean nothing. */
+/** Quick trials run concurrently, since they mostly wait and their figures mean nothing. */
 const trialsAtOnce = { full: 1, quick: 3 } as const;
 
-/** The order reverses from round to round, so that no system always follows the same other one. */
+/**
+ * The order reverses from round to round, so that no system always follows the same other one.
+ * @param measure replaces the child process in tests.
+ */
 export async function runBenchmark(
-  { varied, isNeededForGoals, trials }: Benchmark,
-  { name, size, rounds, areGoalsAll, signal }: BenchmarkOptions,
+  { varied, columns, derived = [], isNeededForGoals, trials }: Benchmark,
+  { name, size, rounds, isOnlyForGoals, signal }: BenchmarkOptions,
+  measure = measureInChild,
 ): Promise<BenchmarkResults> {
   const leftOut = new Set<string>();
   const line = new ProgressLine(process.stderr, () => performance.now());
@@ -43,7 +48,7 @@ export async function runBenchmark(
     line.clear();
     process.stderr.write(`bench: skipped: ${text}\n`);
   };
-  const wanted = trials(size).filter(({ point }) => !areGoalsAll || isNeededForGoals(point));
+  const wanted = trials(size).filter(({ point }) => !isOnlyForGoals || isNeededForGoals(point));
   const runnable = wanted.filter((trial) => {
     const missing = trial.missingRequirement?.();
     if (missing !== undefined) skip(nameOf(varied, trial), `this machine lacks ${missing}`);
@@ -57,6 +62,12 @@ export async function runBenchmark(
   const all = Array.from({ length: rounds }, (_, n) =>
     (n % 2 === 0 ? runnable : runnable.toReversed()).map((trial) => ({ trial, round: n + 1 })),
   ).flat();
+  // Every row has all measured columns, also those that its trial does not measure.
+  const blanks = Object.fromEntries(
+    Object.keys(columns)
+      .filter((column) => !varied.includes(column) && !derived.includes(column))
+      .map((column) => [column, null]),
+  );
   const rows: Row[][] = all.map(() => []);
   const queue = all.entries();
   const measureOneByOne = async (): Promise<void> => {
@@ -64,11 +75,12 @@ export async function runBenchmark(
       if (signal.aborted) return;
       const title = nameOf(varied, trial);
       line.show(`${n} of ${all.length}: ${title}`);
-      const measured = await Promise.race([interrupted, trial.measure()]).catch(
+      const { point } = trial;
+      const measured = await Promise.race([interrupted, measure({ name, size, point })]).catch(
         (error: Error) => error,
       );
       if (measured instanceof Error) skip(title, measured.message);
-      else rows[n] = measured.map((row) => ({ ...trial.point, ...row, [roundColumn]: round }));
+      else rows[n] = measured.map((row) => ({ ...point, ...blanks, ...row, [roundColumn]: round }));
     }
   };
   await Promise.all(Array.from({ length: trialsAtOnce[size] }, measureOneByOne));

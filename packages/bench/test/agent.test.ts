@@ -1,7 +1,8 @@
 /** What counts as delivered in the benchmark of large messages and queries. */
-import { agent } from '@hearsay/bench/agent/agent';
-import { Receipts, receiptFor } from '@hearsay/bench/agent/receipts';
+
 import { evaluateGoal } from '@hearsay/bench/goals';
+import { Receipts, receiptFor } from '@hearsay/bench/measuring/receipts';
+import { agent } from '@hearsay/bench/questions/agent';
 import { expect, test } from 'vitest';
 
 const at = (atMs: number, content = 'sent') => ({ ...receiptFor(content), atMs });

@@ -48,3 +48,15 @@ test.each(all)('the quick trials of %s vary the same columns as the full ones', 
     new Set(benchmark.trials(size).flatMap(({ point }) => Object.keys(point)));
   expect(namesIn('quick')).toEqual(namesIn('full'));
 });
+
+test.each(all)('the point of a trial of %s names no other trial', (_, benchmark) => {
+  for (const size of ['full', 'quick'] as const) {
+    const points = benchmark.trials(size).map(({ point }) => JSON.stringify(point));
+    expect([...new Set(points)]).toEqual(points);
+  }
+});
+
+test.each(all)('each trial of %s checks first that another system is installed', (_, benchmark) => {
+  const unchecked = benchmark.trials('full').filter((trial) => !trial.missingRequirement);
+  expect(JSON.stringify(unchecked)).not.toMatch(/serf|gossipsub|nats/);
+});

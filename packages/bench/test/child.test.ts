@@ -3,8 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { runInChild } from '@hearsay/bench/child';
+import { measureInChild } from '@hearsay/bench/trial-process';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+
+const trial = { name: 'pace', size: 'quick', point: { nodes: 3 } } as const;
 
 let folder: string;
 beforeEach(() => {
@@ -16,12 +18,12 @@ afterEach(() => rmSync(folder, { recursive: true }));
 function ask(program: string): Promise<unknown> {
   const file = join(folder, 'child.mjs');
   writeFileSync(file, program);
-  return runInChild(pathToFileURL(file), { nodes: 3 });
+  return measureInChild(trial, pathToFileURL(file));
 }
 
-test('a child process gets its options, and its answer is returned', async () => {
+test('a child process gets the name of its trial, and its answer is returned', async () => {
   const program = 'process.send(JSON.parse(process.argv[2]), () => process.disconnect());';
-  expect(await ask(program)).toEqual({ nodes: 3 });
+  expect(await ask(program)).toEqual(trial);
 });
 
 test('an error of a child process is reported as its message, without a local path', async () => {

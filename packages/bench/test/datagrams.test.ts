@@ -1,33 +1,22 @@
 /** Gossip with packet loss, in networks of six nodes on real sockets. */
-import { LossyRuntime, LossyTraffic } from '@hearsay/bench/datagrams/lossy-runtime';
-import { openPlainGossip } from '@hearsay/bench/datagrams/plain';
-import { classicSixNodes } from '@hearsay/bench/dissemination/graph';
-import { openHearsay } from '@hearsay/bench/dissemination/hearsay';
-import { LoadDriver } from '@hearsay/bench/dissemination/load-driver';
-import type {
-  MeasuredCluster,
-  ReceiptHandler,
-} from '@hearsay/bench/dissemination/measured-cluster';
+import { classicSixNodes } from '@hearsay/bench/graph';
+import { LoadDriver } from '@hearsay/bench/measuring/load-driver';
+import { LossyTraffic } from '@hearsay/bench/measuring/lossy-traffic';
+import { hearsayInProcess } from '@hearsay/bench/systems/hearsay-in-process';
+import { plainDatagrams } from '@hearsay/bench/systems/plain-datagrams';
 import { Random } from '@hearsay/common/random';
 import { expect, test } from 'vitest';
 
 const messages = 5;
 const others = classicSixNodes.nodes - 1;
 
-type OpenNetwork = (onMessage: ReceiptHandler, traffic: LossyTraffic) => Promise<MeasuredCluster>;
-
-const plain: OpenNetwork = (onMessage, traffic) =>
-  openPlainGossip(classicSixNodes, onMessage, traffic);
-const hearsay: OpenNetwork = (onMessage, traffic) =>
-  openHearsay(classicSixNodes, onMessage, {
-    udp: { wrapRuntime: (sockets) => new LossyRuntime(sockets, traffic) },
-  });
+const hearsay = (traffic: LossyTraffic) => hearsayInProcess({ hasNoLog: true, traffic });
 
 /** Sends some messages in such a network. Returns the missed deliveries and the traffic. */
-async function runWithLoss(open: OpenNetwork, lossShare: number, lostMs: number) {
+async function runWithLoss(systemOf: typeof plainDatagrams, lossShare: number, lostMs: number) {
   const traffic = new LossyTraffic(new Random(1), lossShare);
-  const driver = new LoadDriver(classicSixNodes.nodes, new Random(1), { lostMs });
-  const cluster = await open(driver.onMessage, traffic);
+  const driver = new LoadDriver(classicSixNodes.nodes, { lostMs });
+  const cluster = await systemOf(traffic).start(classicSixNodes, driver.onMessage);
   let missed = 0;
   // New neighbors use their connections until they know that datagrams work.
   do missed += (await driver.sendSteadily(cluster, messages, 100)).missed;
@@ -54,14 +43,14 @@ test('a lost datagram counts as sent', () => {
 });
 
 test('without loss, plain datagrams reach all nodes, once in each direction of every edge', async () => {
-  const { missed, sent } = await runWithLoss(plain, 0, 30_000);
+  const { missed, sent } = await runWithLoss(plainDatagrams, 0, 30_000);
   expect(missed).toBe(0);
   expect(sent.datagrams).toBe(messages * 2 * classicSixNodes.edges.length);
   expect(sent.linkBytes).toBe(0);
 });
 
 test('if all datagrams are lost, plain gossip reaches no node', async () => {
-  expect(await runWithLoss(plain, 1, 1)).toMatchObject({ missed: messages * others });
+  expect(await runWithLoss(plainDatagrams, 1, 1)).toMatchObject({ missed: messages * others });
 });
 
 test('if all datagrams are lost, Hearsay reaches all nodes over connections', async () => {

@@ -1,22 +1,21 @@
 /** Gossip over encrypted connections, in networks of six nodes on real sockets. */
-
-import { classicSixNodes } from '@hearsay/bench/dissemination/graph';
-import { openHearsay } from '@hearsay/bench/dissemination/hearsay';
-import { LoadDriver } from '@hearsay/bench/dissemination/load-driver';
-import { encryption } from '@hearsay/bench/encryption/encryption';
-import { Random } from '@hearsay/common/random';
+import { classicSixNodes } from '@hearsay/bench/graph';
+import { LoadDriver } from '@hearsay/bench/measuring/load-driver';
+import { encryption } from '@hearsay/bench/questions/encryption';
+import { hearsayInProcess } from '@hearsay/bench/systems/hearsay-in-process';
 import { expect, test } from 'vitest';
 
 test.each([false, true])(
   'over encrypted connections all messages reach all nodes, with signatures if enabled: %s',
   async (isSigned) => {
-    const driver = new LoadDriver(classicSixNodes.nodes, new Random(1), { lostMs: 30_000 });
+    const driver = new LoadDriver(classicSixNodes.nodes, { lostMs: 30_000 });
     const texts: string[] = [];
     const onMessage = (text: string) => {
       texts.push(text);
       driver.onMessage(text);
     };
-    const cluster = await openHearsay(classicSixNodes, onMessage, { encryption: { isSigned } });
+    const system = hearsayInProcess({ hasNoLog: true, encryption: { isSigned } });
+    const cluster = await system.start(classicSixNodes, onMessage);
     expect(await driver.sendOneByOne(cluster, 5)).toHaveLength(5);
     await cluster.close();
     expect(new Set(texts.map((text) => text.includes(':Signed:')))).toEqual(new Set([isSigned]));

@@ -1,5 +1,6 @@
 /** Goals are compared with the measured figures. */
-import { evaluateGoal, type Goal, ratioOf } from '@hearsay/bench/goals';
+import { ratioOf } from '@hearsay/bench/figures';
+import { evaluateGoal, type Goal } from '@hearsay/bench/goals';
 import { expect, test } from 'vitest';
 
 /** The rates of two systems in three rounds; the machine was slow in the second. */

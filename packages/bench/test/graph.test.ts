@@ -1,5 +1,5 @@
 /** The random graph that all systems use. */
-import { regularGraph } from '@hearsay/bench/dissemination/graph';
+import { classicSixNodes, neighborsIn, regularGraph } from '@hearsay/bench/graph';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 
@@ -36,6 +36,20 @@ test('no node is connected to itself, and no two nodes are connected twice', () 
       expect(new Set(names).size).toBe(edges.length);
     }),
   );
+});
+
+test('a graph that is too small for the degree gets the highest even degree that fits', () => {
+  const degreesOf = (nodes: number) =>
+    neighborsIn(regularGraph(nodes, 8)).map(({ length }) => length);
+  expect([degreesOf(3), degreesOf(4), degreesOf(5)]).toEqual([
+    [2, 2, 2],
+    [2, 2, 2, 2],
+    [4, 4, 4, 4, 4],
+  ]);
+});
+
+test('the classic graph has each of its six edges once', () => {
+  expect(neighborsIn(classicSixNodes)).toEqual([[1, 2, 5], [0, 3, 4], [0, 5], [1], [1], [0, 2]]);
 });
 
 test('the same random seed gives the same graph, and another seed another graph', () => {

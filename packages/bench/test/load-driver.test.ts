@@ -1,8 +1,7 @@
 /** The load driver, on fake clusters with known behavior. */
 
-import { type Load, LoadDriver } from '@hearsay/bench/dissemination/load-driver';
-import type { MeasuredCluster } from '@hearsay/bench/dissemination/measured-cluster';
-import { Random } from '@hearsay/common/random';
+import { type Load, LoadDriver } from '@hearsay/bench/measuring/load-driver';
+import type { InProcess, Running } from '@hearsay/bench/system';
 import { expect, test } from 'vitest';
 
 const nodes = 5;
@@ -11,14 +10,14 @@ const load = { warmUpMs: 1, forMs: 20 };
 
 /** A driver and a cluster in which this many nodes receive each message in the next turn. */
 function openFakeCluster(listeners: number, lostMs?: number) {
-  const driver = new LoadDriver(nodes, new Random(1), {
+  const driver = new LoadDriver(nodes, {
     paddingBytes: 12,
     ...(lostMs === undefined ? {} : { lostMs }),
   });
   const sayings: string[] = [];
   const speakers = new Set<number>();
   let copies = 0;
-  const cluster: MeasuredCluster = {
+  const cluster: Running<InProcess> = {
     publish: (node, text) => {
       speakers.add(node);
       sayings.push(text);
@@ -65,7 +64,7 @@ test.each<Load>([{ inFlight: 4 }, { perS: 1_000 }])(
   async (howMuch) => {
     const { driver, cluster } = openFakeCluster(nodes - 1);
     const result = await driver.measureLoad(cluster, howMuch, load);
-    expect(result).toMatchObject({ lost: 0, copiesPerDelivery: 2 });
+    expect(result).toMatchObject({ lost: 0, copies: 2 });
     expect(result.deliveriesPerS).toBeGreaterThan(0);
     expect(result.deliveriesPerCpuS).toBeGreaterThan(0);
   },
@@ -85,6 +84,6 @@ test('a system that does not count copies has no figure for them', async () => {
   const { driver, cluster } = openFakeCluster(nodes - 1);
   const { copies: _, ...silent } = cluster;
   expect(await driver.measureLoad(silent, { inFlight: 4 }, load)).toMatchObject({
-    copiesPerDelivery: null,
+    copies: null,
   });
 });

@@ -1,6 +1,6 @@
 /** Quantiles and exponents. */
 
-import { exponentOf } from '@hearsay/bench/scaling/scaling';
+import { exponentOf } from '@hearsay/bench/questions/scaling';
 import { quantileOf } from '@hearsay/common/averages';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -20,7 +20,10 @@ test('around a median of 0 the maximum replaces the spread', () => {
 
 test('shares are written in percent, and a tiny one is not written as 0', () => {
   expect([0, 0.0001, 0.5, 1].map((share) => summaryOf([share], true))).toEqual([
-    ...['0.0 %', '<0.1 %', '50.0 %', '100 %'],
+    '0.0 %',
+    '<0.1 %',
+    '50.0 %',
+    '100 %',
   ]);
 });
 
@@ -56,7 +59,9 @@ test('a benchmark has one line per point over all rounds, followed by its answer
 
 test('each goal is met, missed or not measured, with its limit, figure and rounds', () => {
   const goalOf = (name: string, must: Goal['must'], column: string): Goal => ({
-    ...{ name, must, unit: ' ms' },
+    name,
+    must,
+    unit: ' ms',
     of: ([row]) => Number(row?.[column] ?? Number.NaN),
   });
   const rows = [

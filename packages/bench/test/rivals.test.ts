@@ -1,6 +1,7 @@
 /** The other systems are named as they were started, with their versions. */
 import { benchmarks } from '@hearsay/bench/benchmarks';
-import { serfFigures, versionsIn } from '@hearsay/bench/rivals';
+import { versionsIn } from '@hearsay/bench/installed';
+import { serfFigures } from '@hearsay/bench/systems/serf';
 import { expect, test } from 'vitest';
 
 test.each(['processes', 'detection', 'rest'])('%s measures both profiles of serf', (name) => {

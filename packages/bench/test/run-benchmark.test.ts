@@ -25,19 +25,38 @@ function trial(system: string, more: Partial<Trial> = {}): Trial {
   return { point: { system }, measure, ...more };
 }
 
-function run(trials: readonly Trial[], options: Partial<BenchmarkOptions> = {}) {
+/** Runs the trials in this process. */
+function run(
+  trials: readonly Trial[],
+  options: Partial<BenchmarkOptions> = {},
+  more: Partial<Benchmark> = {},
+) {
   const benchmark: Benchmark = {
-    ...{ question: 'How fast?', setting: 'Here.', varied: ['system'], columns: {}, goals: [] },
+    question: 'How fast?',
+    setting: 'Here.',
+    varied: ['system'],
+    columns: {},
+    goals: [],
     trials: () => trials,
     conclude: () => ({ answer: 'So fast.', panels: [] }),
     isNeededForGoals: ({ system }) => system === 'a',
+    ...more,
   };
   const { signal } = new AbortController();
-  return runBenchmark(benchmark, {
-    ...{ name: 'pace', size: 'full', rounds: 1, areGoalsAll: false, signal },
-    ...options,
-  });
+  return runBenchmark(
+    benchmark,
+    { name: 'pace', size: 'full', rounds: 1, isOnlyForGoals: false, signal, ...options },
+    ({ point }) => (trials.find((one) => one.point === point) as Trial).measure(),
+  );
 }
+
+test('a column that a trial does not measure is null, and a derived column is absent', async () => {
+  const columns = Object.fromEntries(
+    ['system', 'pace', 'lost', 'ofPlain'].map((title) => [title, { title }]),
+  );
+  const { rows } = await run([trial('a')], {}, { columns, derived: ['ofPlain'] });
+  expect(rows).toEqual([{ system: 'a', pace: 1, lost: null, round: 1 }]);
+});
 
 test('every second round reverses the order, and each row has the number of its round', async () => {
   const { rows } = await run([trial('a'), trial('b'), trial('c')], { rounds: 3 });
@@ -71,7 +90,7 @@ test('for the goals, other trials are neither prepared nor run', async () => {
   const missingRequirement = () => {
     throw new Error('it was made ready');
   };
-  await run([trial('a'), trial('b', { missingRequirement })], { areGoalsAll: true });
+  await run([trial('a'), trial('b', { missingRequirement })], { isOnlyForGoals: true });
   expect(made).toEqual(['a']);
 });
 

@@ -1,0 +1,95 @@
+/** The cost of encrypted connections and signatures, compared with gossip in plain text. */
+import type { Benchmark } from '../benchmark.js';
+import { numberAt, percentAt, ratioOf, withPlainShare } from '../figures.js';
+import { usualDegree } from '../graph.js';
+import { latencyOf, measureGossip } from '../measuring/load-driver.js';
+import { gossipsub } from '../systems/gossipsub.js';
+import { hearsayInProcess } from '../systems/hearsay-in-process.js';
+
+const amounts = {
+  full: { nodes: 50, alone: 100, warmUpMs: 1_500, forMs: 4_000 },
+  quick: { nodes: 10, alone: 3, warmUpMs: 50, forMs: 200 },
+} as const;
+
+/** With this few messages in flight, no system loses any on an idle machine. */
+const inFlight = 16;
+
+const encryptedAndSigned = 'hearsay, encrypted and signed';
+
+/** The name of a system up to its comma is the name of its variant in plain text. */
+const systems = {
+  hearsay: hearsayInProcess(),
+  'hearsay, encrypted': hearsayInProcess({ encryption: { isSigned: false } }),
+  [encryptedAndSigned]: hearsayInProcess({ encryption: { isSigned: true } }),
+  gossipsub: gossipsub(),
+  'gossipsub, signed': gossipsub({ isSigned: true }),
+};
+type SystemName = keyof typeof systems;
+
+export const encryption: Benchmark = {
+  question: 'Cost of encryption and signatures',
+  setting:
+    `${amounts.full.nodes} nodes of one process on loopback, the same random graph for all ` +
+    `systems, ${usualDegree} neighbors each, ${inFlight} messages of 50 bytes in flight.`,
+  varied: ['system'],
+  columns: {
+    system: { title: 'system' },
+    deliveriesPerS: { title: 'deliveries per second' },
+    deliveriesPerCpuS: { title: 'deliveries per CPU second' },
+    ofPlain: { title: 'relative to plain text', isShare: true },
+    toAllP50Ms: { title: 'ms to reach all nodes, one message at a time, median' },
+    bytes: { title: 'bytes received per delivery' },
+    linkCpuMs: { title: 'CPU ms per new connection' },
+    nodeMb: { title: 'MB of memory per node' },
+    lost: { title: 'messages not delivered to all within 3 s', isShare: true },
+  },
+  derived: ['ofPlain'],
+  trials: (size) =>
+    Object.entries(systems).map(([name, system]) => ({
+      point: { system: name },
+      missingRequirement: system.missingRequirement,
+      measure: async () => {
+        const plan = { ...amounts[size], loads: [{ inFlight }] };
+        const { toAllMs, loads, ...costs } = await measureGossip(system, plan);
+        const { toAllP50Ms } = latencyOf(toAllMs);
+        return loads.map(({ copies: _, ...figures }) => ({ ...figures, ...costs, toAllP50Ms }));
+      },
+    })),
+  conclude: (rows) => {
+    const table = withPlainShare(rows, 'deliveriesPerCpuS', ({ system }) => ({
+      system: String(system).replace(/,.*/, ''),
+    }));
+    const share = (system: SystemName) => percentAt(table, 'ofPlain', { system });
+    const linkMs = (system: SystemName) => numberAt(rows, 'linkCpuMs', { system }, 1);
+    return {
+      answer:
+        `Compared with plain text, a CPU second makes ${share('hearsay, encrypted')} of the ` +
+        `deliveries over encrypted connections, and ${share(encryptedAndSigned)} if gossip is ` +
+        `also signed (gossipsub: ${share('gossipsub, signed')}). An encrypted connection takes ` +
+        `${linkMs('hearsay, encrypted')} ms of CPU time to set up (plain text: ` +
+        `${linkMs('hearsay')} ms).`,
+      table,
+      panels: [{ x: 'system', y: 'deliveriesPerCpuS', isLogY: true }],
+    };
+  },
+  isNeededForGoals: ({ system }) => system === encryptedAndSigned || system === 'gossipsub, signed',
+  // With signatures, Hearsay must be at least as fast as gossipsub.
+  goals: [
+    {
+      name: 'deliveries per CPU second: hearsay against gossipsub, both signed',
+      unit: '×',
+      must: { atLeast: 1 },
+      of: ratioOf(
+        'deliveriesPerCpuS',
+        { system: encryptedAndSigned },
+        { system: 'gossipsub, signed' },
+      ),
+    },
+    {
+      name: 'time to all, median: hearsay against gossipsub, both signed',
+      unit: '×',
+      must: { atMost: 1 },
+      of: ratioOf('toAllP50Ms', { system: encryptedAndSigned }, { system: 'gossipsub, signed' }),
+    },
+  ],
+};

@@ -1,0 +1,95 @@
+/** File sharing compared with a plain copy over TCP, which verifies nothing. */
+import { randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { quantileOf } from '@hearsay/common/averages';
+import { Random } from '@hearsay/common/random';
+import type { Row } from '@hearsay/studies/study';
+import type { Benchmark, Size } from '../benchmark.js';
+import { numberAt, percentAt, ratioOf, withPlainShare } from '../figures.js';
+import { completeGraph } from '../graph.js';
+import { LossyTraffic } from '../measuring/lossy-traffic.js';
+import { trialFolder } from '../measuring/trial-folder.js';
+import { hearsayFileSharing } from '../systems/hearsay-processes.js';
+import { plainCopy } from '../systems/plain-copy.js';
+
+const amounts = { full: { megabytes: 200, times: 5 }, quick: { megabytes: 1, times: 1 } } as const;
+
+const plain = { system: 'plain copy over TCP', holders: 1, lossPercent: 0 } as const;
+const singleProvider = { system: 'hearsay', holders: 1, lossPercent: 0 } as const;
+const withLoss = { system: 'hearsay', holders: 1, lossPercent: 5 } as const;
+const points = [
+  plain,
+  singleProvider,
+  { ...singleProvider, holders: 2 },
+  withLoss,
+  { ...withLoss, holders: 2 },
+];
+
+export const files: Benchmark = {
+  question: 'File transfer speed',
+  setting:
+    `A file of ${amounts.full.megabytes} MB, from the disk of one process to that of another, ` +
+    'over loopback. Hearsay checks its SHA-256 and flushes it to disk; the plain copy does ' +
+    'neither.',
+  varied: ['system', 'holders', 'lossPercent'],
+  columns: {
+    system: { title: 'system' },
+    holders: { title: 'providers' },
+    lossPercent: { title: '% of datagrams lost each way' },
+    mbPerS: { title: 'MB per second' },
+    ofPlain: { title: 'relative to the plain copy', isShare: true },
+  },
+  derived: ['ofPlain'],
+  trials: (size) =>
+    points.map((point) => ({ point, measure: async () => [await measure(point, size)] })),
+  conclude: (rows) => {
+    const table = withPlainShare(rows, 'mbPerS', () => plain);
+    const rate = numberAt(rows, 'mbPerS', singleProvider);
+    const share = (point: Row) => percentAt(table, 'ofPlain', point);
+    return {
+      answer:
+        `Hearsay transfers ${rate} MB per second, verified and on disk: ${share(singleProvider)} ` +
+        'of the speed of a plain copy over TCP. With 5 % of datagrams lost each way: ' +
+        `${share(withLoss)}.`,
+      table,
+      panels: [{ x: 'lossPercent', y: 'mbPerS', series: 'system' }],
+    };
+  },
+  isNeededForGoals: ({ holders }) => holders === 1,
+  goals: [
+    {
+      name: 'MB per second: hearsay against a plain copy over TCP',
+      unit: '×',
+      must: { atLeast: 0.3 },
+      of: ratioOf('mbPerS', singleProvider, plain),
+    },
+    {
+      name: 'the same, with 5 % of datagrams lost each way',
+      unit: '×',
+      must: { atLeast: 0.1 },
+      of: ratioOf('mbPerS', withLoss, plain),
+    },
+  ],
+};
+
+/** Fetches the file once to warm up, and then several times until it is on the disk. */
+async function measure(
+  { system, holders, lossPercent }: (typeof points)[number],
+  size: Size,
+): Promise<Row> {
+  const { megabytes, times } = amounts[size];
+  const [file, fetched] = [join(trialFolder(), 'file.bin'), trialFolder()];
+  writeFileSync(file, randomBytes(1e6 * megabytes));
+  const traffic = new LossyTraffic(new Random(1), lossPercent / 100);
+  const { start } = system === 'hearsay' ? hearsayFileSharing(file, traffic) : plainCopy(file);
+  const network = await start(completeGraph(holders), () => {});
+  const tookMs: number[] = [];
+  for (let time = 0; time <= times; time += 1) {
+    const sinceMs = performance.now();
+    await network.fetch(join(fetched, String(time)));
+    tookMs.push(performance.now() - sinceMs);
+  }
+  await network.close();
+  return { mbPerS: (1_000 * megabytes) / (quantileOf(tookMs.slice(1), 0.5) ?? Number.NaN) };
+}

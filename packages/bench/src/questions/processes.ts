@@ -1,0 +1,199 @@
+/** Gossip among real processes as users run them: latency and maximum throughput. */
+import { setTimeout as elapsed } from 'node:timers/promises';
+import { formatNumber } from '@hearsay/common/number-format';
+import { numbersOf, rowsWith } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
+import { type Benchmark, type Size, trialOn } from '../benchmark.js';
+import { figureAt, numberAt, ratioOf } from '../figures.js';
+import type { Goal } from '../goals.js';
+import { latencyOf } from '../measuring/load-driver.js';
+import { usageDuring } from '../measuring/usage.js';
+import type { MessageTimes, Running } from '../system.js';
+import { hearsayCommands, silentPeerFlags } from '../systems/hearsay-processes.js';
+import { serfFigures, serfProfiles } from '../systems/serf.js';
+
+/** Messages per second at which each message travels alone. */
+const slow = 10;
+/** Node compiles frequently used code, which takes a while with fifty processes. */
+const [atFirst, later] = ['just started', 'later'];
+/** The message rate and the number of processes that the goals are about. */
+const goalRate = 2_000;
+const goalRateText = formatNumber(goalRate);
+const goalNodes = 50;
+
+/** Milliseconds between two checks for due messages. */
+const tickMs = 5;
+/** A process below this CPU share has nothing left to forward. */
+const idleCpuShare = 0.01;
+/** The processes are checked this often for being idle, which takes a minute in a full run. */
+const idleChecksMax = 15;
+
+/**
+ * The rates are messages per second of all nodes together. The first meets processes that have just
+ * started. One check whether the processes are idle again takes `settleMs`.
+ */
+const amounts = {
+  full: {
+    nodes: [20, goalNodes],
+    rates: {
+      hearsay: [slow, 200, slow, 1_000, goalRate, 4_000],
+      serf: [slow, 50, slow, 100, 200],
+    },
+    forMs: 30_000,
+    settleMs: 4_000,
+  },
+  quick: {
+    nodes: [3],
+    rates: { hearsay: [slow, slow], serf: [slow, slow] },
+    forMs: 300,
+    settleMs: 700,
+  },
+} as const;
+
+const systems = {
+  hearsay: hearsayCommands({
+    peerFlags: silentPeerFlags,
+    takesInput: true,
+    stopsReadingLogs: true,
+  }),
+  ...serfProfiles,
+};
+
+export const processes: Benchmark = {
+  question: 'Throughput of 50 processes',
+  setting:
+    'Processes with default settings on loopback; they take turns to send at a fixed rate for 30 ' +
+    's. Hearsay runs three seeds as well.',
+  varied: ['system', 'nodes', 'when', 'rate'],
+  columns: {
+    system: { title: 'system' },
+    nodes: { title: 'processes' },
+    when: { title: 'when' },
+    rate: { title: 'messages per second, all processes' },
+    lost: { title: 'deliveries lost', isShare: true },
+    toAllP50Ms: { title: 'ms to reach all processes, median' },
+    toAllP99Ms: { title: 'ms to reach all processes, 99th percentile' },
+    cpu: { title: 'of a CPU core per process', isShare: true },
+    mb: { title: 'MB of memory per process' },
+  },
+  trials: (size) =>
+    amounts[size].nodes.flatMap((nodes) =>
+      Object.entries(systems).map(([name, system]) => {
+        const rates = amounts[size].rates[name === 'hearsay' ? name : 'serf'];
+        return trialOn(system, nodes, { system: name, nodes }, (network) =>
+          measure(network, rates, size),
+        );
+      }),
+    ),
+  conclude: (rows) => {
+    const nodes = Math.max(...rows.map((row) => Number(row.nodes)));
+    const soon = (system: string) =>
+      numberAt(rows, 'toAllP50Ms', { system, nodes, when: later, rate: slow });
+    const most = (system: string) => formatNumber(highestLossless(rows, { system, nodes }));
+    return {
+      answer:
+        `A message reaches ${formatNumber(nodes)} processes in ${soon('hearsay')} ms (` +
+        `${serfFigures(rows, (serf) => `${soon(serf)} ms`)}), and up to ${most('hearsay')} ` +
+        `messages per second arrive without loss (${serfFigures(rows, most)}).`,
+      panels: [
+        {
+          rows: rows.filter((row) => row.nodes === nodes && row.when === later),
+          x: 'rate',
+          y: 'toAllP50Ms',
+          series: 'system',
+          isLogX: true,
+          isLogY: true,
+        },
+        {
+          rows: rows.filter((row) => row.nodes === nodes && row.when === later),
+          x: 'rate',
+          y: 'lost',
+          series: 'system',
+          isLogX: true,
+        },
+      ],
+    };
+  },
+  isNeededForGoals: ({ system, nodes }) =>
+    nodes === goalNodes && (system === 'hearsay' || system === 'serf'),
+  goals: [
+    latencyGoal('toAllP50Ms', 'median', 1 / 50),
+    latencyGoal('toAllP99Ms', '99th percentile', 1 / 20),
+    {
+      name: `${goalNodes} processes, ${goalRateText} messages/s for 30 s: deliveries lost`,
+      unit: '',
+      must: { atMost: 0 },
+      isForEachRound: true,
+      of: figureAt('lost', { system: 'hearsay', nodes: goalNodes, rate: goalRate }),
+    },
+  ],
+};
+
+function latencyGoal(column: string, name: string, atMost: number): Goal {
+  const point = { nodes: goalNodes, when: later, rate: slow };
+  return {
+    name: `${goalNodes} processes, time to all, ${name}: hearsay against serf`,
+    unit: '×',
+    must: { atMost },
+    of: ratioOf(column, { ...point, system: 'hearsay' }, { ...point, system: 'serf' }),
+  };
+}
+
+/** The highest rate without a loss in any round; 0 if there is none, NaN without rows. */
+function highestLossless(rows: readonly Row[], point: Row): number {
+  const own = rowsWith(rows, point);
+  if (own.length === 0) return Number.NaN;
+  const isLossless = (rate: number) =>
+    numbersOf(rowsWith(own, { rate }), 'lost').every((x) => x === 0);
+  return Math.max(0, ...numbersOf(own, 'rate').filter(isLossless));
+}
+
+/** Sends messages at one rate after the other, from all nodes in turn. Returns a row per rate. */
+async function measure(
+  network: Running<'pids' | 'publish' | 'messageTimes'>,
+  rates: readonly number[],
+  size: Size,
+): Promise<Row[]> {
+  const { forMs, settleMs } = amounts[size];
+  const { pids } = network;
+  const phases = [];
+  let sent = 0;
+  for (const rate of rates) {
+    const first = sent;
+    const used = await usageDuring(pids, async () => {
+      const beganMs = performance.now();
+      for (let passedMs = 0; passedMs < forMs; passedMs = performance.now() - beganMs) {
+        for (; sent - first < (rate * passedMs) / 1_000; sent += 1) {
+          network.publish(sent % pids.length, `#${sent}`);
+        }
+        await elapsed(tickMs);
+      }
+      await waitUntilIdle(pids, settleMs);
+    });
+    phases.push({ first, end: sent, row: { when: first === 0 ? atFirst : later, rate, ...used } });
+  }
+  const messages = await network.messageTimes();
+  return phases.map(({ first, end, row }) => ({
+    ...row,
+    ...deliveryOf(messages.slice(first, end), pids.length),
+  }));
+}
+
+/**
+ * Waits until the processes have handled all messages, so that the load of one rate does not affect
+ * the next.
+ */
+async function waitUntilIdle(pids: readonly number[], settleMs: number): Promise<void> {
+  for (let check = 0; check < idleChecksMax; check += 1) {
+    const { cpu } = await usageDuring(pids, () => elapsed(settleMs));
+    if (cpu <= idleCpuShare) return;
+  }
+}
+
+function deliveryOf(messages: readonly MessageTimes[], nodes: number): Row {
+  const deliveries = messages.reduce((sum, { receivers }) => sum + receivers, 0);
+  const toAllMs = messages
+    .filter(({ receivers }) => receivers === nodes - 1)
+    .map(({ madeMs, lastMs }) => lastMs - madeMs);
+  return { lost: 1 - deliveries / (messages.length * (nodes - 1)), ...latencyOf(toAllMs) };
+}

@@ -1,0 +1,121 @@
+/** What an idle process uses, compared with a program that does nothing. */
+import { execFileSync, spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { setTimeout as elapsed } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { launcherPath } from '@hearsay/cluster/processes/node-process';
+import type { NodeRole } from '@hearsay/common/address';
+import { medianOf } from '@hearsay/common/averages';
+import { formatNumber } from '@hearsay/common/number-format';
+import { medianAt } from '@hearsay/studies/rows';
+import { type Benchmark, trialOn } from '../benchmark.js';
+import { figureAt, numberAt, ratioOf } from '../figures.js';
+import type { Goal } from '../goals.js';
+import { trialFolder } from '../measuring/trial-folder.js';
+import { usageDuring } from '../measuring/usage.js';
+import type { System } from '../system.js';
+import { hearsayCommands } from '../systems/hearsay-processes.js';
+import { serfFigures, serfProfiles } from '../systems/serf.js';
+
+const amounts = {
+  // Node needs about twenty seconds until its memory is stable.
+  full: { settleMs: 25_000, restMs: 20_000 },
+  quick: { settleMs: 100, restMs: 100 },
+} as const;
+
+const nodes = 4;
+/** Each peer sends one message and is silent afterwards. */
+const silentNetwork = { seeds: 1, peerFlags: ['--gossip-count', '1'] };
+
+const programs: Record<string, System<'pids' | 'firstMessageMs'>> = {
+  peer: hearsayCommands(silentNetwork),
+  seed: hearsayCommands({ ...silentNetwork, measured: 'seed' }),
+  ...serfProfiles,
+  empty: { start: startEmptyProgram },
+};
+
+export const rest: Benchmark = {
+  question: 'Idle cost',
+  setting:
+    'Four peers and a seed after each peer has sent one message; four serf agents; and an empty ' +
+    'program that only loads the same two libraries, commander and winston.',
+  varied: ['program'],
+  columns: {
+    program: { title: 'program' },
+    mb: { title: 'MB of memory' },
+    cpu: { title: 'of a CPU core', isShare: true },
+    firstMessageMs: { title: 'ms from start to first message' },
+    versionRatio: { title: '--version against node -e 0' },
+  },
+  trials: (size) =>
+    Object.entries(programs).map(([program, system]) =>
+      trialOn(system, nodes, { program }, async (network) => {
+        await elapsed(amounts[size].settleMs);
+        const used = await usageDuring(network.pids, () => elapsed(amounts[size].restMs));
+        const versionRatio =
+          program === 'peer' || program === 'seed' ? versionRatioOf(program) : null;
+        return [{ ...used, firstMessageMs: network.firstMessageMs(), versionRatio }];
+      }),
+    ),
+  conclude: (rows) => {
+    const at = (program: string, column: string) => numberAt(rows, column, { program });
+    const cpuPercent = formatNumber(100 * medianAt(rows, 'cpu', { program: 'peer' }), 2);
+    return {
+      answer:
+        `An idle peer uses ${at('peer', 'mb')} MB (the empty program: ${at('empty', 'mb')} MB) ` +
+        `and ${cpuPercent} % of a CPU core. It sends its first message ` +
+        `${at('peer', 'firstMessageMs')} ms after its start ` +
+        `(${serfFigures(rows, (serf) => `${at(serf, 'firstMessageMs')} ms`)}).`,
+      panels: [
+        { x: 'program', y: 'mb' },
+        { x: 'program', y: 'cpu' },
+      ],
+    };
+  },
+  isNeededForGoals: ({ program }) => !(String(program) in serfProfiles),
+  goals: [
+    {
+      name: 'memory of a peer against the empty program',
+      unit: '×',
+      must: { atMost: 1.2 },
+      of: ratioOf('mb', { program: 'peer' }, { program: 'empty' }),
+    },
+    {
+      name: 'peer --version against node -e 0',
+      unit: '×',
+      must: { atMost: 1.5 },
+      of: figureAt('versionRatio', { program: 'peer' }),
+    },
+    idleGoal('peer', 0.002),
+    idleGoal('seed', 0.003),
+  ],
+};
+
+function idleGoal(program: NodeRole, atMost: number): Goal {
+  return {
+    name: `idle ${program}: share of a CPU core`,
+    unit: '',
+    must: { atMost },
+    of: figureAt('cpu', { program }),
+  };
+}
+
+async function startEmptyProgram() {
+  const script = fileURLToPath(new URL('../programs/empty.js', import.meta.url));
+  const child = spawn(process.execPath, [script, join(trialFolder(), 'log.txt')], {
+    stdio: 'ignore',
+  });
+  process.on('exit', () => child.kill('SIGKILL'));
+  return { pids: [child.pid as number], firstMessageMs: () => null, close: async () => {} };
+}
+
+/** The time that `--version` takes, divided by the time of a Node that does nothing. */
+function versionRatioOf(program: NodeRole): number | null {
+  const msOf = (...words: string[]) => {
+    const beganMs = performance.now();
+    execFileSync(process.execPath, words);
+    return performance.now() - beganMs;
+  };
+  const ratio = () => msOf(launcherPath(program), '--version') / msOf('-e', '0');
+  return medianOf(Array.from({ length: 5 }, ratio));
+}

@@ -1,0 +1,125 @@
+/** The cost of a delivery as the network, its degree, its load and its messages grow. */
+
+import { meanOf } from '@hearsay/common/averages';
+import { formatNumber } from '@hearsay/common/number-format';
+import { groupsOf, medianAt, rowsWith } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
+import type { Benchmark } from '../benchmark.js';
+import { measureGossip } from '../measuring/load-driver.js';
+import { hearsayInProcess } from '../systems/hearsay-in-process.js';
+
+/** The values of all dimensions that do not grow. */
+const baseline = { nodes: 50, neighbors: 8, messagesPerS: 10, messageBytes: 50 };
+type Dimension = keyof typeof baseline;
+const names: Readonly<Record<string, string>> = {
+  messagesPerS: 'messages per second',
+  messageBytes: 'bytes per message',
+};
+
+const sizes: Readonly<Record<Dimension, readonly number[]>> = {
+  nodes: [20, 50, 100, 200],
+  neighbors: [4, 8, 16, 32],
+  messagesPerS: [10, 40, 160],
+  messageBytes: [50, 200, 800],
+};
+const quickSizes = { nodes: [5, 10] };
+
+/** The number of messages in flight under full load. */
+const fullInFlight = 64;
+/** A message has this many bytes before its text. */
+const headerBytes = 42;
+
+export const scaling: Benchmark = {
+  question: 'Cost per delivery as the network grows',
+  setting:
+    `Hearsay with its logs, nodes of one process; ${baseline.nodes} nodes, ${baseline.neighbors} ` +
+    `neighbors each, ${baseline.messagesPerS} messages of ${baseline.messageBytes} bytes per ` +
+    'second. One of these parameters grows at a time.',
+  varied: ['grows', 'to'],
+  columns: {
+    grows: { title: 'parameter' },
+    to: { title: 'value' },
+    cpuUs: { title: 'CPU µs per delivery' },
+    copies: { title: 'copies received per delivery' },
+    fullCpuUs: { title: `CPU µs per delivery with ${fullInFlight} messages in flight` },
+  },
+  trials: (size) =>
+    Object.entries(size === 'quick' ? quickSizes : sizes).flatMap(([grows, all]) =>
+      all.map((to) => ({
+        point: { grows, to },
+        measure: async () => [await costOf({ ...baseline, [grows]: to }, size === 'quick')],
+      })),
+    ),
+  conclude: (rows) => {
+    const nameOf = (grows: unknown) => names[String(grows)] ?? String(grows);
+    const named = rows.map((row) => ({ ...row, grows: nameOf(row.grows) }));
+    const exponents = groupsOf(rows, ['grows']).map((group) => {
+      const [{ grows = '' } = {}] = group;
+      return `${nameOf(grows)} ${formatNumber(exponentIn(group, String(grows)), 2)}`;
+    });
+    return {
+      answer:
+        `The CPU cost of a delivery grows with these exponents: ${exponents.join(', ') || '?'}. ` +
+        `With ${fullInFlight} messages in flight, the exponent of nodes is ` +
+        `${formatNumber(exponentIn(rows, 'nodes', 'fullCpuUs'), 2)}.`,
+      table: named,
+      panels: [{ rows: named, x: 'to', y: 'cpuUs', series: 'grows', isLogX: true, isLogY: true }],
+    };
+  },
+  isNeededForGoals: ({ grows }) => grows === 'nodes',
+  goals: [
+    {
+      name: 'exponent of the cost per delivery as nodes are added',
+      unit: '',
+      must: { atMost: 0.1 },
+      of: (rows) => exponentIn(rows, 'nodes'),
+    },
+  ],
+};
+
+async function costOf(
+  { nodes, neighbors, messagesPerS, messageBytes }: typeof baseline,
+  isQuick: boolean,
+): Promise<Row> {
+  const { loads } = await measureGossip(hearsayInProcess(), {
+    nodes,
+    degree: neighbors,
+    alone: 0,
+    // Full load comes first, so that all code is compiled afterwards even with few nodes.
+    loads: [{ inFlight: fullInFlight }, { perS: messagesPerS }],
+    paddingBytes: messageBytes - headerBytes,
+    ...(isQuick ? { warmUpMs: 50, forMs: 200 } : { warmUpMs: 1_500, forMs: 5_000 }),
+  });
+  const [full, steady] = loads;
+  if (full === undefined || steady === undefined) throw new Error('nothing was measured');
+  return {
+    cpuUs: 1e6 / steady.deliveriesPerCpuS,
+    copies: steady.copies,
+    fullCpuUs: 1e6 / full.deliveriesPerCpuS,
+  };
+}
+
+function exponentIn(rows: readonly Row[], grows: string, column = 'cpuUs'): number {
+  const measuredSizes = new Set(rowsWith(rows, { grows }).map(({ to }) => Number(to)));
+  return exponentOf(
+    [...measuredSizes].map((to) => ({ size: to, cost: medianAt(rows, column, { grows, to }) })),
+  );
+}
+
+/** A size and its cost, both above 0. */
+export interface SizeCost {
+  readonly size: number;
+  readonly cost: number;
+}
+
+/**
+ * How a cost grows with a size: the slope of the least-squares line through the logarithms. NaN for
+ * fewer than two sizes.
+ */
+export function exponentOf(costs: readonly SizeCost[]): number {
+  const points = costs.map(({ size, cost }) => ({ x: Math.log(size), y: Math.log(cost) }));
+  const x = meanOf(points.map((point) => point.x));
+  const y = meanOf(points.map((point) => point.y));
+  const covariance = points.reduce((sum, point) => sum + (point.x - x) * (point.y - y), 0);
+  return covariance / points.reduce((sum, point) => sum + (point.x - x) ** 2, 0);
+}

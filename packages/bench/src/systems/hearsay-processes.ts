@@ -1,0 +1,257 @@
+/**
+ * Hearsay as users run it, with a process for each node: as the commands `seed` and `peer`, or as
+ * small programs on the library.
+ */
+import { createReadStream } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { createInterface } from 'node:readline';
+import type { LocalCluster } from '@hearsay/cluster/processes/local-cluster';
+import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
+import {
+  type TemporaryClusterOptions,
+  withTemporaryCluster,
+} from '@hearsay/cluster/processes/temporary-cluster';
+import { NetworkState } from '@hearsay/cluster/start/network-state';
+import { type Address, addressOf, type NodeRole } from '@hearsay/common/address';
+import type { LogEntry } from '@hearsay/common/log/log-line';
+import { connectControl } from '@hearsay/peer/commands/connect-control';
+import { FileClient, type FileClientRuntime } from '@hearsay/peer/files/file-client';
+import type { FetchedFile } from '@hearsay/peer/files/file-fetch';
+import { fileTarget } from '@hearsay/runtime/files/download-target';
+import { DatagramClient } from '@hearsay/runtime/sockets/datagram-client';
+import { importLibrary } from '../installed.js';
+import type { LossyTraffic } from '../measuring/lossy-traffic.js';
+import { trialFolder } from '../measuring/trial-folder.js';
+import { type MessageTimes, type Network, type System, timeoutMs } from '../system.js';
+import { startNodePrograms } from './node-programs.js';
+
+/** Milliseconds for a network to form on a busy machine. */
+const formMs = 120_000;
+/** Milliseconds for a failure to be detected on a busy machine. */
+const detectionMsMax = 30_000;
+
+/** With these flags a peer sends one message at its start, and then only what it is told to. */
+export const silentPeerFlags = ['--log-liveness', 'off', '--gossip-interval', '1h'];
+
+export interface CommandOptions extends Partial<ClusterOptions> {
+  /** The role whose processes are measured. By default these are the peers. */
+  readonly measured?: NodeRole;
+  /** Whether to stop reading the logs once the network has formed, which saves CPU time. */
+  readonly stopsReadingLogs?: boolean;
+}
+
+type ClusterOptions = Omit<TemporaryClusterOptions, 'logDir'>;
+
+/** Peers and, by default, three seeds. They are ready when each peer has sent a message. */
+export function hearsayCommands({
+  measured = 'peer',
+  stopsReadingLogs = false,
+  ...options
+}: CommandOptions): System<Exclude<keyof Network, 'publishBytes' | 'fetch'>> {
+  return {
+    start: async ({ nodes }) => {
+      const network = new NetworkState(nodes);
+      const entries: LogEntry[] = [];
+      const { cluster, problems, end } = await startCluster(
+        { seeds: 3, peers: nodes, ...options },
+        (entry) => {
+          network.apply(entry);
+          entries.push(entry);
+        },
+      );
+      const isFormed = await cluster.waitUntil(() => {
+        network.tick(Date.now());
+        return network.isSettled;
+      }, formMs);
+      if (!isFormed) throw new Error(`the network did not form in ${formMs / 1_000} s`);
+      if (stopsReadingLogs) cluster.stopReadingLogs();
+      const processes = cluster.nodes.filter(({ role }) => role === measured);
+      const at = (node: number) => processes[node] as NodeProcess;
+      const messages = new Map<string, MessageTimes>();
+      return {
+        pids: processes.map(({ pid }) => pid as number),
+        publish: (node, text) => {
+          const madeMs = Date.now();
+          messages.set(text, { madeMs, lastMs: madeMs, receivers: 0 });
+          at(node).type(text);
+        },
+        messageTimes: async () => {
+          await cluster.end();
+          for (const peer of processes) await readMessageTimes(messages, peer);
+          return [...messages.values()];
+        },
+        ask: async (node) => {
+          const client = await connectControl({ peer: at(node).address, silenceMs: timeoutMs });
+          const beganMs = performance.now();
+          const { answers } = await client.ask('ready?', { timeoutMs });
+          const ms = performance.now() - beganMs;
+          client.close();
+          return answers.filter(({ text }) => text.trim() === 'ok').length === nodes ? ms : null;
+        },
+        kill: async (node, manner, settleMs) => {
+          const victim = at(node);
+          if (manner === 'killed') victim.kill();
+          else victim.suspend();
+          const death = network.recordDeath(victim.address, manner, Date.now());
+          await cluster.waitUntil(() => network.removedMs(death) !== undefined, detectionMsMax);
+          await cluster.waitUntil(() => false, settleMs);
+          victim.kill();
+          const since = (atMs: number | undefined) =>
+            atMs === undefined ? null : atMs - death.atMs;
+          const dropped = entries.findLast(
+            ({ record }) => record.event === 'neighbor-lost' && record.neighbor === victim.address,
+          );
+          const mostAtOneSeed = (event: 'removed' | 'dead-reported') => {
+            const seeds = entries.flatMap(({ role, address, record }) =>
+              role === 'seed' && record.event === event && record.peer === victim.address
+                ? [address]
+                : [],
+            );
+            return Math.max(0, ...seeds.map((seed) => seeds.filter((one) => one === seed).length));
+          };
+          return {
+            nodesMs: since(dropped?.wallMs),
+            seedsMs: since(network.removedMs(death)),
+            reports: mostAtOneSeed('dead-reported'),
+            removals: mostAtOneSeed('removed'),
+          };
+        },
+        falseDeathsDuring: async (activity, settleMs) => {
+          const before = entries.length;
+          await activity();
+          await cluster.waitUntil(() => false, settleMs);
+          const removed = entries
+            .slice(before)
+            .flatMap(({ record }) => (record.event === 'removed' ? [record.peer] : []));
+          return new Set(removed).size;
+        },
+        firstMessageMs: () => {
+          // Only the last peer finds others at once; the first must wait for a second one.
+          const { address, startedMs } = processes.at(-1) as NodeProcess;
+          const made = entries.find(
+            (one) => one.address === address && one.record.event === 'gossip-made',
+          );
+          return made === undefined ? null : made.wallMs - startedMs;
+        },
+        close: async () => {
+          await end();
+          // A peer that could not write its log, for example, would distort the figures.
+          if (problems.length > 0) throw new Error(problems[0]);
+        },
+      };
+    },
+  };
+}
+
+/** Starts quiet seeds and peers, which run until `end` is called or this process exits. */
+export async function startCluster(
+  { seedFlags = [], peerFlags = [], ...options }: ClusterOptions,
+  onEntry: (entry: LogEntry) => void = () => {},
+) {
+  /** The lines that the nodes have written to stderr. */
+  const problems: string[] = [];
+  let release = (): void => {};
+  let ended: Promise<void>;
+  const cluster = await new Promise<LocalCluster>((resolve, reject) => {
+    ended = withTemporaryCluster(
+      {
+        ...options,
+        seedFlags: ['--quiet', ...seedFlags],
+        peerFlags: ['--quiet', ...peerFlags],
+        logDir: trialFolder(),
+      },
+      { onEntry, onStderr: (line) => problems.push(line) },
+      (started) =>
+        new Promise<void>((released) => {
+          release = released;
+          resolve(started);
+        }),
+    ).then((result) => {
+      if (result.ok) return;
+      const { node, code, stderr } = result.error;
+      reject(new Error(`${node} did not start: ${stderr.trim() || code}`));
+    });
+  });
+  const end = () => {
+    release();
+    return ended;
+  };
+  return { cluster, problems, end };
+}
+
+/**
+ * Matches the log line of a typed message, when it is first sent or received. The logs have ten
+ * million lines, and parsing each of them completely would take minutes.
+ */
+const gossipPattern = /^(\S+) \[peer \S+\] gossip-(made|received) message=\S+:(#\d+) /;
+
+/** Adds the times at which a peer has sent and received the messages. */
+async function readMessageTimes(
+  messages: ReadonlyMap<string, MessageTimes>,
+  { logFile }: NodeProcess,
+): Promise<void> {
+  for await (const line of createInterface({ input: createReadStream(logFile) })) {
+    if (line.includes('] left-out ')) throw new Error('a peer could not log all messages');
+    const [, time = '', how, text = ''] = gossipPattern.exec(line) ?? [];
+    const message = messages.get(text);
+    if (message === undefined) continue;
+    const atMs = Date.parse(time);
+    if (how === 'made') {
+      message.madeMs = atMs;
+      continue;
+    }
+    message.lastMs = Math.max(message.lastMs, atMs);
+    message.receivers += 1;
+  }
+}
+
+/** Programs on the library. Their three seeds run in this process, and carry no messages. */
+export const hearsayPrograms: System<'publishBytes' | 'ask' | 'pids' | 'links'> = {
+  start: (graph) =>
+    startNodePrograms('hearsay', graph, async () => {
+      const { createSeed } = await importLibrary();
+      const seeds = await Promise.all([0, 0, 0].map((port) => createSeed({ port })));
+      return seeds.map(({ address }) => address);
+    }),
+};
+
+/** Peers that share the folder of a file. This process fetches the file as `peer get` does. */
+export function hearsayFileSharing(file: string, traffic: LossyTraffic): System<'fetch'> {
+  return {
+    start: async ({ nodes }) => {
+      const peerFlags = ['--no-seeds', '--share', dirname(file)];
+      const { cluster, end } = await startCluster({ seeds: 0, peers: nodes, peerFlags });
+      const providers = cluster.nodes.map(({ address }) => addressOf(address));
+      return { fetch: (path) => fetchFile(providers, basename(file), path, traffic), close: end };
+    },
+  };
+}
+
+/** Fetches a file to a path. Datagrams are dropped at random in both directions. */
+async function fetchFile(
+  providers: readonly Address[],
+  filename: string,
+  path: string,
+  traffic: LossyTraffic,
+): Promise<void> {
+  const socket = await DatagramClient.open(providers[0] as Address);
+  const lossySocket: FileClientRuntime = {
+    monotonicMs: () => socket.monotonicMs(),
+    wakeAt: (monotonicMs) => socket.wakeAt(monotonicMs),
+    sendDatagram: (to, bytes) => {
+      if (traffic.send(bytes)) socket.sendDatagram(to, bytes);
+    },
+  };
+  const client = new FileClient(lossySocket, providers, socket.secret);
+  socket.attach({
+    wake: () => client.wake(),
+    datagramReceived: (from, bytes) => {
+      if (traffic.send(bytes)) client.datagramReceived(from, bytes);
+    },
+  });
+  const outcome = await new Promise<FetchedFile | string>((ended) => {
+    client.fetch({ filename, downloadTarget: fileTarget(path), ended });
+  });
+  socket.close();
+  if (typeof outcome === 'string') throw new Error(outcome);
+}

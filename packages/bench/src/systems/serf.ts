@@ -1,0 +1,152 @@
+/**
+ * Serf's agents as real processes. They are measured with two profiles: the default for a LAN, and
+ * the one for a single machine, which gossips and probes faster.
+ */
+import { randomBytes } from 'node:crypto';
+import { setTimeout as elapsed } from 'node:timers/promises';
+import { claimPorts } from '@hearsay/cluster/ports/run-ports';
+import type { Row } from '@hearsay/studies/study';
+import { installRivals, missingProgram, rivalModule } from '../installed.js';
+import { Receipts, receiptFor } from '../measuring/receipts.js';
+import {
+  encodedGossip,
+  type MessageTimes,
+  type Network,
+  type Running,
+  type System,
+  shellCommand,
+  timeoutMs,
+} from '../system.js';
+
+type Ability = Exclude<keyof Network, 'fetch'>;
+
+/** One agent, as `rivals/serf.js` starts it. */
+interface SerfAgent {
+  readonly process: { readonly pid: number; kill(signal: NodeJS.Signals): boolean };
+  /** Sends a text as an event. */
+  say(text: string): void;
+  /** Sends it too, and resolves with the agent's error, which is empty if it accepts the text. */
+  trySay(text: string): Promise<string>;
+  /** Resolves with the number of agents that replied: when all have, or after the timeout. */
+  ask(name: string, replyType: 'ack' | 'response', timeoutMs: number): Promise<number>;
+  /** Milliseconds from its start until it knew another agent, if it does. */
+  metMs(): number | undefined;
+}
+
+/** A failure that the agents have not detected after this many milliseconds has no figure. */
+const detectionMsMax = 60_000;
+/** Milliseconds between two checks whether all agents have detected a failure. */
+const checkMs = 50;
+
+/** With `hasHandler` a shell command answers queries; otherwise agents only acknowledge them. */
+export function serf({ flags = [] as readonly string[], hasHandler = false }): System<Ability> {
+  return {
+    missingRequirement: () => missingProgram('serf') ?? installRivals(),
+    start: ({ nodes }) => startAgents(nodes, flags, hasHandler),
+  };
+}
+
+/** Both profiles, by their names in the tables. */
+export const serfProfiles = {
+  serf: serf({}),
+  'serf -profile=local': serf({ flags: ['-profile=local'] }),
+};
+
+/** The figures of both profiles for an answer. The second is left out unless it was measured. */
+export function serfFigures(rows: readonly Row[], figureOf: (system: string) => string): string {
+  return Object.keys(serfProfiles)
+    .filter(
+      (system) => system === 'serf' || rows.some((row) => Object.values(row).includes(system)),
+    )
+    .map((system) => `${system}: ${figureOf(system)}`)
+    .join(', ');
+}
+
+async function startAgents(
+  nodes: number,
+  flags: readonly string[],
+  hasHandler: boolean,
+): Promise<Running<Ability>> {
+  /** The short messages, by their texts. */
+  const messages = new Map<string, MessageTimes & { readonly author: number }>();
+  const receipts = new Receipts(nodes, timeoutMs);
+  /** For each agent, the others that take it for dead. */
+  const accusers = new Map<number, Set<number>>();
+  const listener = {
+    message(agent: number, text: string): void {
+      const message = messages.get(text);
+      if (message === undefined) receipts.add(agent, receiptFor(text));
+      // The author of a message receives it too.
+      else if (message.author === agent) message.madeMs = wallMs();
+      else {
+        message.lastMs = wallMs();
+        message.receivers += 1;
+      }
+    },
+    failed(agent: number, other: number): void {
+      accusers.set(other, (accusers.get(other) ?? new Set()).add(agent));
+    },
+  };
+  // The ports stay claimed until this process exits.
+  const { ports } = await claimPorts(2 * nodes);
+  const { startSerf } = await import(rivalModule('serf'));
+  const handler = hasHandler ? [`-event-handler=query=${shellCommand}`] : [];
+  const { agents, end } = await startSerf(nodes, ports, [...flags, ...handler], listener);
+  const at = (node: number): SerfAgent => agents[node];
+  let running = nodes;
+  return {
+    pids: agents.map((agent: SerfAgent) => agent.process.pid),
+    publish: (node, text) => {
+      const [madeMs, gossip] = [wallMs(), encodedGossip(node, text)];
+      messages.set(gossip, { author: node, madeMs, lastMs: madeMs, receivers: 0 });
+      at(node).say(gossip);
+    },
+    messageTimes: async () => [...messages.values()],
+    acceptedBytes: (wanted) => largestAccepted(at(0), wanted),
+    publishBytes: (node, bytes) => {
+      const text = randomText(bytes);
+      const sent = receiptFor(text);
+      at(node).say(text);
+      return receipts.timeToAll(node, sent);
+    },
+    ask: async (node) => {
+      const beganMs = performance.now();
+      const replies = await at(node).ask('ready', hasHandler ? 'response' : 'ack', timeoutMs);
+      return replies === nodes ? performance.now() - beganMs : null;
+    },
+    kill: async (node, manner) => {
+      at(node).process.kill(manner === 'killed' ? 'SIGKILL' : 'SIGSTOP');
+      running -= 1;
+      const beganMs = performance.now();
+      const isKnown = () => (accusers.get(node)?.size ?? 0) >= running;
+      while (!isKnown() && performance.now() - beganMs < detectionMsMax) await elapsed(checkMs);
+      return { nodesMs: isKnown() ? performance.now() - beganMs : null };
+    },
+    falseDeathsDuring: async (activity) => {
+      accusers.clear();
+      await activity();
+      return accusers.size;
+    },
+    firstMessageMs: () => at(nodes - 1).metMs() ?? null,
+    close: async () => end(),
+  };
+}
+
+/** Tries the wanted size, and bisects if the agent refuses it. */
+async function largestAccepted(agent: SerfAgent, wanted: number): Promise<number> {
+  let [accepted, refused] = [0, wanted + 1];
+  for (let bytes = wanted; bytes > accepted; bytes = Math.floor((accepted + refused) / 2)) {
+    if ((await agent.trySay(randomText(bytes))) === '') accepted = bytes;
+    else refused = bytes;
+  }
+  return accepted;
+}
+
+function randomText(bytes: number): string {
+  return randomBytes(bytes).toString('latin1');
+}
+
+/** Milliseconds since the epoch, with fractions. */
+function wallMs(): number {
+  return performance.timeOrigin + performance.now();
+}

@@ -156,16 +156,15 @@ export class Peer extends BaseNode {
     });
     this.selfCheck = new SelfCheck(context, discovery, neighbors);
     const { gossip, liveness } = this;
-    const recordOffence = neighbors.recordOffence.bind(neighbors);
-    const agent = new AgentExtension(context, agentParts, parts, recordOffence);
+    const agent = new AgentExtension(context, agentParts, parts);
     const offered = [udpGossip, liveness.indirectProbes, repair, discovery.extension, files, agent];
     this.agentExtension = agent;
     this.extensions = offered.filter((one) => one !== undefined);
     const sending = { messages, gossip, repair, udpGossip };
     const all = { context, discovery, neighbors, files, liveness, ...sending };
     const leave = () => this.leave();
-    this.console = new PeerConsole(all, parts, { leave, quit: () => this.stopping('quit') });
     this.agent = new Agent(all, agent, leave, () => this.scheduleWake());
+    this.console = new PeerConsole(all, this.agent, parts, () => this.stopping('quit'));
     this.statusTimer = timers.create((nowMs) => this.writeStatus(nowMs));
     this.intervalTimer = timers.create((nowMs) => this.runIntervalTasks(nowMs));
     this.leaveTimer = timers.create(() => this.finishLeaving());
@@ -204,10 +203,7 @@ export class Peer extends BaseNode {
   }
 
   protected onInputLine(line: string): void {
-    const { made } = this.gossip;
     this.console.handleLine(line);
-    // A typed message never waits, but the library and the control socket yield to it.
-    if (this.gossip.made > made) this.agent.takeTurn();
   }
 
   // Messages

@@ -8,11 +8,10 @@ import {
   peerStoreHeader,
 } from '@hearsay/common/node/peer-store';
 import { success } from '@hearsay/common/result';
+import type { Agent } from '@hearsay/peer/agent/agent';
 import { publishRefusal, queryRefusal, tagsProblem } from '@hearsay/peer/agent/checks';
 import { parseCommand } from '@hearsay/peer/console/command-parser';
-import { ControlSession } from '@hearsay/peer/control/control-session';
-import { CONTROL_LIMITS } from '@hearsay/peer/control/protocol';
-import type { Request } from '@hearsay/peer/control/requests';
+import { ControlServer } from '@hearsay/peer/control/control-server';
 import { peerProgram } from '@hearsay/peer/options';
 import { parseTopicName } from '@hearsay/peer/profile-values';
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
@@ -158,26 +157,21 @@ function certificatePemOf(der: Buffer): string {
 /** Gives the text to a session of the control socket, and its requests to the agent's checks. */
 function acceptsRequests(text: string): boolean {
   let isAccepted = false;
-  const session = new ControlSession(
-    { write: () => true, end: () => {} },
-    {
-      limits: CONTROL_LIMITS,
-      unfinishedBytes: 0,
-      remove: () => {},
-      handle: (request, reply) => {
-        isAccepted ||= isValid(request);
-        reply.done(success({}));
-      },
-    },
-  );
+  const accept = (refusal?: unknown) => {
+    isAccepted ||= refusal === undefined;
+    return success({});
+  };
+  const agent: Partial<Agent> = {
+    publish: (content, options) => accept(publishRefusal(content, options)),
+    ask: (query, options) => accept(queryRefusal(query, options)),
+    setTags: (tags) => accept(tagsProblem(tags)),
+    refreshMembers: () => accept(),
+    watchMembers: () => accept(),
+    listen: () => () => {},
+  };
+  const peer = { agent: agent as Agent, leave: accept, record: () => {}, monotonicMs: () => 0 };
+  const session = new ControlServer(peer).accept({ write: () => true, end: () => {} });
   for (const half of halvesOf(text)) session.received(bytesOf(half));
   session.ended();
   return isAccepted;
-}
-
-function isValid({ method, params }: Request): boolean {
-  if (method === 'publish')
-    return publishRefusal(params.text ?? params.base64, params) === undefined;
-  if (method === 'ask') return queryRefusal(params.text, params) === undefined;
-  return method !== 'setTags' || tagsProblem(params.tags) === undefined;
 }

@@ -19,7 +19,6 @@ const exceptions: Readonly<Record<string, string>> = {
   'cluster/src/start/datagram-example.ts parseExampleCommand':
     'reads two words before a `typed line`',
   'grader/src/program/submission/replacements.ts splitIgnoringLineEnds': 'splits at a fixed text',
-  'peer/src/commands/control-client.ts parseLine': 'reads the replies of a peer of the same user',
   'runtime/src/keys/credentials.ts makeCredentials': 'reads the certificate that it has made',
   'runtime/src/version.ts version': 'reads package.json',
   'seed/src/setup.ts keepKey': 'gives two values of `seed data` to OpenSSL, as `key files` does',

@@ -51,15 +51,11 @@ export class AgentExtension implements ProtocolExtension {
   private readonly partners = new Set<Neighbor>();
   private readonly answers: Answers;
 
-  constructor(
-    peer: PeerContext,
-    parts: BroadcastParts & Overlay,
-    options: AgentOptions,
-    recordOffence: AgentContext['recordOffence'],
-  ) {
+  constructor(peer: PeerContext, parts: BroadcastParts & Overlay, options: AgentOptions) {
     const { partners } = this;
     const keys = { signer: options.signer, readSigned: options.readSigned ?? readSigned };
     const emit = (event: AgentEvent) => this.emit(event);
+    const recordOffence = parts.neighbors.recordOffence.bind(parts.neighbors);
     const context = { peer, partners, ...keys, emit, recordOffence };
     const profile: Profile = options.profile ?? { version: 'unknown' };
     this.context = context;

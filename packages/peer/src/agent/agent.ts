@@ -22,7 +22,7 @@ import * as checks from './checks.js';
 import type { Overlay } from './members.js';
 import type * as types from './types.js';
 
-interface AgentParts extends BroadcastParts, Overlay {
+export interface AgentParts extends BroadcastParts, Overlay {
   readonly context: PeerContext;
   readonly gossip: Gossip;
 }

@@ -1,10 +1,9 @@
 /** A connection to the control socket of a running peer: for the commands and the library. */
 
 import { connect, type Socket } from 'node:net';
-import type { AskResult, MemberInfo, PublishResult, Tags } from '@hearsay/common/api';
+import type { AskResult, MemberInfo, PublishResult, TagChanges, Tags } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
-import { isObject } from '@hearsay/common/protocol/agent-message';
 import { formatDuration } from '@hearsay/runtime/cli/option-values';
 import type { AgentEvent, PublishOptions, QueryOptions } from '../agent/types.js';
 import {
@@ -15,7 +14,8 @@ import {
   eventFromJson,
   type Greeting,
   type Method,
-  type Methods,
+  type Params,
+  parseObject,
   protocolVersion,
 } from '../control/protocol.js';
 import { exactBytesText } from '../sizes.js';
@@ -41,14 +41,14 @@ interface PendingRequest {
   readonly onUpdate?: ((update: never) => void) | undefined;
 }
 
-/** A peer is silent after this many checks. Unlike a clock, they pause while this process does. */
+/** Silence is counted in checks, because unlike a clock they pause while this process does. */
 const silentChecksMax = 5;
 /** A longer text is sent in Base64, since JSON can make it six times as long. */
 const textCharactersMax = 1_000_000;
 /** The greeting is awaited like the result of a request. */
 const greetingId = 0;
 
-/** Requests that must not be repeated blindly. */
+/** These requests change something, so a user must check before repeating them. */
 const actions: readonly Method[] = ['publish', 'ask', 'setTags', 'leave'];
 
 /** Methods reject with a {@link ControlError}. Callbacks must not throw. */
@@ -84,7 +84,7 @@ export class ControlClient {
     });
     this.socket.on('error', ({ code, syscall }: NodeJS.ErrnoException) => {
       if (syscall !== 'connect') return;
-      // EAGAIN: its queue of connections is full, since it accepts none.
+      // EAGAIN means that the peer accepts no connections, so that its backlog is full.
       if (code === 'EAGAIN') this.end(this.silenceError());
       else this.end(new ControlError('NO_PEER', `cannot connect to ${path} (${code})`));
     });
@@ -120,13 +120,13 @@ export class ControlClient {
     return this.request('ask', { text, tags, timeoutMs }, onAnswer);
   }
 
-  /** Null removes a tag. @returns all tags. */
-  setTags(tags: Readonly<Record<string, string | null>>): Promise<Tags> {
-    return this.request('setTags', { tags });
+  /** @returns all tags of the peer. */
+  setTags(changes: TagChanges): Promise<Tags> {
+    return this.request('setTags', { tags: changes as Tags });
   }
 
   /** Resolves when the peer reports its events. They come until the connection ends. */
-  monitor(listener: (event: AgentEvent) => void): Promise<Methods['monitor']['result']> {
+  monitor(listener: (event: AgentEvent) => void): Promise<{ topics: readonly string[] }> {
     this.listeners.add(listener);
     return this.request('monitor', {});
   }
@@ -154,11 +154,11 @@ export class ControlClient {
     this.end(new ControlError('CLOSED', 'the connection to the peer was closed by close()'));
   }
 
-  private request<M extends Method>(
+  private request<M extends Method, T>(
     method: M,
-    params: Methods[M]['params'],
+    params: Params<M>,
     onUpdate?: PendingRequest['onUpdate'],
-  ): Promise<Methods[M]['result']> {
+  ): Promise<T> {
     return new Promise((resolve, reject) => {
       if (this.endReason !== undefined) throw this.endReason;
       this.lastId += 1;
@@ -174,7 +174,7 @@ export class ControlClient {
 
   private receive(text: string): void {
     if (this.endReason !== undefined) return;
-    const line = parseLine(text);
+    const line: object | undefined = parseObject(text);
     const isGreeting = this.pending.has(greetingId);
     if (line === undefined || (isGreeting && (line as Greeting).protocol !== protocolVersion)) {
       const cause = `the peer ${this.address} does not speak protocol ${protocolVersion}`;
@@ -240,13 +240,4 @@ export function tooLargeError(cause: string): ControlError {
   const limit = `a message may have ${exactBytesText(LIMITS.contentBytesMax)}`;
   const remedy = 'split or compress it, or share it as a file (peer --share)';
   return new ControlError('TEXT_TOO_LONG', `${cause}; ${limit}: ${remedy}`);
-}
-
-function parseLine(text: string): object | undefined {
-  try {
-    const line: unknown = JSON.parse(text);
-    return isObject(line) ? line : undefined;
-  } catch {
-    return undefined;
-  }
 }

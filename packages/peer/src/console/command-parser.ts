@@ -5,16 +5,11 @@
 import { controlCharacterPattern } from '@hearsay/common/control-characters';
 import { suggestNames } from '@hearsay/common/suggest-names';
 
-export type ConsoleView = 'peers' | 'seeds' | 'files' | 'ml' | 'log' | 'help';
+const withoutArgument = ['peers', 'seeds', 'files', 'ml', 'log', 'help', 'leave', 'quit'] as const;
 
 export type ConsoleCommand =
-  | { readonly kind: 'gossip'; readonly text: string }
-  | { readonly kind: 'show'; readonly what: ConsoleView }
-  | { readonly kind: 'forget'; readonly address: string }
-  | { readonly kind: 'search' | 'get'; readonly file: string }
-  | { readonly kind: 'leave' }
-  | { readonly kind: 'quit' }
-  | { readonly kind: 'nothing' }
+  | { readonly kind: 'nothing' | (typeof withoutArgument)[number] }
+  | { readonly kind: 'gossip' | 'forget' | 'search' | 'get'; readonly text: string }
   | { readonly kind: 'unknown'; readonly name: string; readonly suggestions: readonly string[] };
 
 export const helpLines: readonly string[] = [
@@ -33,7 +28,7 @@ export const helpLines: readonly string[] = [
 
 const commandNames = ['/help', ...helpLines.flatMap((line) => /^\/\w+/.exec(line) ?? [])];
 
-/** Excludes joiners, soft hyphens and the like. */
+/** Joiners, soft hyphens and the like do not count as visible. */
 const visibleCharacter = /[^\s\p{Default_Ignorable_Code_Point}]/u;
 
 /**
@@ -52,27 +47,14 @@ export function parseCommand(line: string): ConsoleCommand {
   if (!text.startsWith('/')) return { kind: 'gossip', text };
   if (text.startsWith('//')) return { kind: 'gossip', text: text.slice(1) };
   const [, address] = /^\/forget\s*(\S*)$/i.exec(text) ?? [];
-  if (address !== undefined) return { kind: 'forget', address };
+  if (address !== undefined) return { kind: 'forget', text: address };
   const [, what, file] = /^\/(search|get)(?:\s+(.*))?$/i.exec(text) ?? [];
   if (what !== undefined) {
     const name = file?.replace(/^(["'“])(.+)["'”]$/, '$2') ?? '';
-    return { kind: what.toLowerCase() as 'search' | 'get', file: name };
+    return { kind: what.toLowerCase() as 'search' | 'get', text: name };
   }
-  const name = text.slice(1).toLowerCase();
-  switch (name) {
-    case 'peers':
-    case 'seeds':
-    case 'files':
-    case 'ml':
-    case 'log':
-    case 'help':
-      return { kind: 'show', what: name };
-    case 'leave':
-    case 'quit':
-      return { kind: name };
-    default: {
-      const [, word = ''] = /^\/\s*(\S*)/.exec(text.toLowerCase()) ?? [];
-      return { kind: 'unknown', name: text, suggestions: suggestNames(`/${word}`, commandNames) };
-    }
-  }
+  const kind = withoutArgument.find((name) => `/${name}` === text.toLowerCase());
+  if (kind !== undefined) return { kind };
+  const [, word = ''] = /^\/\s*(\S*)/.exec(text.toLowerCase()) ?? [];
+  return { kind: 'unknown', name: text, suggestions: suggestNames(`/${word}`, commandNames) };
 }

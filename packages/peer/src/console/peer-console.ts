@@ -3,32 +3,14 @@
 import { formatAddress, parseAddress } from '@hearsay/common/address';
 import { quote } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { PeerContext } from '../context.js';
+import type { Agent, AgentParts } from '../agent/agent.js';
 import type { FileSharing } from '../files/file-sharing.js';
-import type { Gossip } from '../gossip/gossip.js';
 import { isAscii } from '../gossip/message-format.js';
-import type { HistoryEntry, MessageList } from '../gossip/message-list.js';
-import type { Repair } from '../gossip/repair.js';
 import type { Liveness } from '../liveness/liveness.js';
-import type { Discovery } from '../neighbors/discovery.js';
-import type { Neighbors } from '../neighbors/neighbors.js';
-import type { UdpGossip } from '../udp/udp-gossip.js';
-import {
-  type ConsoleCommand,
-  type ConsoleView,
-  helpLines,
-  parseCommand,
-} from './command-parser.js';
+import { type ConsoleCommand, helpLines, parseCommand } from './command-parser.js';
 
-export interface ConsoleParts {
-  readonly context: PeerContext;
-  readonly discovery: Discovery;
-  readonly neighbors: Neighbors;
+interface ConsoleParts extends AgentParts {
   readonly liveness: Liveness;
-  readonly messages: MessageList;
-  readonly gossip: Gossip;
-  readonly repair: Repair;
-  readonly udpGossip: UdpGossip | undefined;
   readonly files: FileSharing | undefined;
 }
 
@@ -38,138 +20,113 @@ export interface ConsoleOptions {
   readonly logFile?: string | undefined;
 }
 
-interface ExitActions {
-  leave(): void;
-  quit(): void;
-}
-
 const noFilesText = 'this peer shares no files: start it with --share DIR';
 
 export class PeerConsole {
   constructor(
     private readonly parts: ConsoleParts,
+    private readonly agent: Agent,
     private readonly options: ConsoleOptions,
-    private readonly exitActions: ExitActions,
+    private readonly quit: () => void,
   ) {}
 
   handleLine(line: string): void {
-    const command = parseCommand(line);
+    const lines = this.run(parseCommand(line));
+    if (lines.length > 0) this.parts.context.runtime.print(lines);
+  }
+
+  /** @returns the lines to print. */
+  private run(command: ConsoleCommand): readonly string[] {
     switch (command.kind) {
-      case 'nothing':
-        return;
       case 'gossip':
         return this.sendMessage(command.text);
-      case 'show':
-        return this.show(command.what);
-      case 'leave':
-        return this.exitActions.leave();
-      case 'quit':
-        return this.exitActions.quit();
+      case 'help':
+        return helpLines;
+      case 'seeds':
+        return this.parts.discovery.describe();
+      case 'peers':
+        return this.describePeers();
+      case 'files':
+        return this.parts.files?.describe() ?? [noFilesText];
+      case 'log':
+        return [this.options.logFile ?? 'there is no log file'];
+      case 'ml':
+        return this.describeMessageList();
       case 'forget':
-        return this.print(forgetLines(this.parts.context, command.address));
+        return [this.forgetKey(command.text)];
       case 'search':
       case 'get':
-        return this.searchOrFetch(command.kind, command.file);
-      case 'unknown':
-        return this.print([unknownCommandText(command)]);
+        return this.searchOrFetch(command.kind, command.text);
+      case 'unknown': {
+        const { name, suggestions } = command;
+        const guess = suggestions.length === 0 ? '' : ` Did you mean ${suggestions.join(' or ')}?`;
+        return [`unknown command ${name}.${guess} /help lists all commands`];
+      }
     }
+    if (command.kind === 'leave') this.agent.leave();
+    if (command.kind === 'quit') this.quit();
+    return [];
   }
 
-  private print(lines: readonly string[]): void {
-    this.parts.context.runtime.print(lines);
-  }
-
-  private sendMessage(text: string): void {
+  private sendMessage(text: string): string[] {
     const { repair, gossip, udpGossip, neighbors } = this.parts;
-    // Without neighbors, repair spreads the message later.
+    // If the peer has no neighbors, repair spreads the message later.
     repair.join();
     const problem = gossip.publish(text);
-    const excludedPeers = isAscii(text) ? [] : (udpGossip?.activeClassicPeers() ?? []);
-    if (problem !== undefined) this.print([problem]);
-    else if ((udpGossip ?? neighbors).size === 0)
-      this.print([udpGossip?.silentPeersText ?? 'no neighbors yet: no peer has received it']);
-    else if (excludedPeers.length > 0)
-      this.print([
-        `not sent to classic peers, because it is not ASCII: ${excludedPeers.join(' ')}`,
-      ]);
-  }
-
-  private searchOrFetch(what: 'search' | 'get', file: string): void {
-    const { files } = this.parts;
-    if (files === undefined) return this.print([noFilesText]);
-    if (file === '') return this.print([`/${what} NAME: give the name of a file`]);
-    if (what === 'get') files.fetch(file, (line) => this.print([line]));
-    else files.search(file, (line) => this.print([line]));
-  }
-
-  private show(what: ConsoleView): void {
-    const { context, discovery, neighbors, liveness, udpGossip, files } = this.parts;
-    switch (what) {
-      case 'help':
-        return this.print(helpLines);
-      case 'seeds':
-        return this.print(discovery.describe());
-      case 'peers':
-        return this.print(peersLines(context, neighbors, liveness, discovery, udpGossip));
-      case 'files':
-        return this.print(files?.describe() ?? [noFilesText]);
-      case 'log':
-        return this.print([this.options.logFile ?? 'there is no log file']);
-      case 'ml':
-        return this.showMessageList();
+    if (problem !== undefined) return [problem];
+    // A typed message never waits, but the library and the control socket yield to it.
+    this.agent.takeTurn();
+    if ((udpGossip ?? neighbors).size === 0) {
+      return [udpGossip?.silentPeersText ?? 'no neighbors yet: no peer has received it'];
     }
+    const excluded = isAscii(text) ? [] : (udpGossip?.activeClassicPeers() ?? []);
+    if (excluded.length === 0) return [];
+    return [`not sent to classic peers, because it is not ASCII: ${excluded.join(' ')}`];
   }
 
-  /** The rows are log records. Print them only if the user does not see these. */
-  private showMessageList(): void {
+  private searchOrFetch(what: 'search' | 'get', file: string): string[] {
+    const { files, context } = this.parts;
+    if (files === undefined) return [noFilesText];
+    if (file === '') return [`/${what} NAME: give the name of a file`];
+    files[what === 'get' ? 'fetch' : 'search'](file, (line) => context.runtime.print([line]));
+    return [];
+  }
+
+  /** The rows are log records, so they are printed only if the user does not see the log. */
+  private describeMessageList(): string[] {
     const rows = this.parts.gossip.listLog.writeNewest();
-    if (this.options.isQuiet !== true) return;
-    this.print(messageListLines(rows, this.parts.messages.size));
+    if (this.options.isQuiet !== true) return [];
+    return [
+      `${pluralize(this.parts.messages.size, 'message')}, the newest ${rows.length}:`,
+      ...rows.map(({ hashed, from, sentTo }) => {
+        const to = sentTo.join(' ') || 'no neighbor';
+        return `${hashed.hash}  ${quote(hashed.text)}  from ${from}  to ${to}`;
+      }),
+    ];
   }
-}
 
-function unknownCommandText({ name, suggestions }: ConsoleCommand & { kind: 'unknown' }): string {
-  const suggestion = suggestions.length === 0 ? '' : ` Did you mean ${suggestions.join(' or ')}?`;
-  return `unknown command ${name}.${suggestion} /help lists all commands`;
-}
+  private describePeers(): string[] {
+    const { context, neighbors, liveness, discovery, udpGossip } = this.parts;
+    const others = discovery.knownPeers.filter((id) => neighbors.get(id) === undefined);
+    const list = others.length > 0 ? `: ${others.join(' ')}` : '';
+    return [
+      pluralize(neighbors.size, 'neighbor'),
+      ...[...neighbors.list()].map((neighbor) => {
+        const { id, kind, isDialedByUs, fingerprint } = neighbor;
+        const strikes = `${liveness.strikesOf(neighbor)}/${context.settings.strikesMax} strikes`;
+        const key = fingerprint === undefined ? '' : `  key ${fingerprint}`;
+        return `${id}  ${kind}  connected ${isDialedByUs ? 'by' : 'to'} us  ${strikes}${key}`;
+      }),
+      ...(udpGossip?.describe() ?? []),
+      `${pluralize(others.length, 'other')} known${list}`,
+    ];
+  }
 
-/** `/ml`. @param count messages in the list. */
-function messageListLines(rows: readonly HistoryEntry[], count: number): string[] {
-  return [
-    `${pluralize(count, 'message')}, the newest ${rows.length}:`,
-    ...rows.map(({ hashed, from, sentTo }) => {
-      const to = sentTo.join(' ') || 'no neighbor';
-      return `${hashed.hash}  ${quote(hashed.text)}  from ${from}  to ${to}`;
-    }),
-  ];
-}
-
-/** `/peers` */
-function peersLines(
-  { settings }: PeerContext,
-  neighbors: Neighbors,
-  liveness: Liveness,
-  discovery: Discovery,
-  udpGossip: UdpGossip | undefined,
-): string[] {
-  const others = discovery.knownPeers.filter((id) => neighbors.get(id) === undefined);
-  return [
-    pluralize(neighbors.size, 'neighbor'),
-    ...[...neighbors.list()].map((neighbor) => {
-      const { id, kind, isDialedByUs, fingerprint } = neighbor;
-      const strikes = `${liveness.strikesOf(neighbor)}/${settings.strikesMax} strikes`;
-      const key = fingerprint === undefined ? '' : `  key ${fingerprint}`;
-      return `${id}  ${kind}  connected ${isDialedByUs ? 'by' : 'to'} us  ${strikes}${key}`;
-    }),
-    ...(udpGossip?.describe() ?? []),
-    `${pluralize(others.length, 'other')} known${others.length > 0 ? `: ${others.join(' ')}` : ''}`,
-  ];
-}
-
-/** `/forget`: the next key at that address is accepted. */
-function forgetLines({ knownKeys }: PeerContext, text: string): string[] {
-  const address = parseAddress(text);
-  if (!address.ok) return [`/forget IP:PORT: ${address.error.fix}`];
-  const isForgotten = knownKeys.forget(formatAddress(address.value));
-  return [isForgotten ? `forgotten: ${text}` : `no known key for ${text}`];
+  /** After this, the peer accepts the next key that it finds at that address. */
+  private forgetKey(text: string): string {
+    const address = parseAddress(text);
+    if (!address.ok) return `/forget IP:PORT: ${address.error.fix}`;
+    const isForgotten = this.parts.context.knownKeys.forget(formatAddress(address.value));
+    return isForgotten ? `forgotten: ${text}` : `no known key for ${text}`;
+  }
 }

@@ -1,20 +1,30 @@
-/** The peer's side of the control socket: admits clients and passes their requests to the agent. */
+/**
+ * The peer's side of the control socket, which translates between JSON and the agent. The peer
+ * never waits for a client: a client that exceeds a limit is disconnected.
+ */
+import { isUtf8 } from 'node:buffer';
+import type { Tags } from '@hearsay/common/api';
+import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
-import { failure, success } from '@hearsay/common/result';
+import { failure, type Result, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent/agent.js';
-import { ControlSession, type Replier, type SessionOwner } from './control-session.js';
 import {
   CONTROL_LIMITS,
+  type ControlFailure,
   type ControlLimits,
   encodeLine,
   eventToJson,
   type Greeting,
-  type Methods,
+  parseObject,
   protocolVersion,
+  type Request,
+  readRequest,
 } from './protocol.js';
-import type { Request } from './requests.js';
+
+/** An ID must be short, since every reply repeats it. */
+const idCharactersMax = 64;
 
 export interface ControlledPeer {
   readonly agent: Agent;
@@ -23,11 +33,11 @@ export interface ControlledPeer {
   monotonicMs(): number;
 }
 
-export class ControlServer implements SessionOwner {
+export class ControlServer {
   private readonly sessions = new Set<ControlSession>();
   private readonly monitors = new Set<ControlSession>();
   private stopListening: (() => void) | undefined;
-  /** A client in a loop must not fill the log. */
+  /** A client that reconnects in a loop must not fill the log. */
   private readonly recordRate = new TokenBucket(20, 1);
 
   constructor(
@@ -55,6 +65,7 @@ export class ControlServer implements SessionOwner {
     return bytes;
   }
 
+  /** @param reason is given if the client was disconnected at a limit. */
   remove(session: ControlSession, reason?: string): void {
     this.sessions.delete(session);
     if (this.monitors.delete(session) && this.monitors.size === 0) this.stopListening?.();
@@ -62,36 +73,39 @@ export class ControlServer implements SessionOwner {
     this.peer.record({ event: 'control-closed', reason });
   }
 
-  handle({ method, params }: Request, reply: Replier, session: ControlSession): void {
+  handle(
+    { method, params }: Request,
+    session: ControlSession,
+    update: (update: object) => void,
+    done: (result: Result<object, ControlFailure>) => void,
+  ): void {
     const { agent } = this.peer;
     switch (method) {
       case 'ping':
-        return reply.done(success({}));
+        return done(success({}));
       case 'members':
-        return agent.refreshMembers((members) => reply.done(success(members)));
-      case 'publish':
-        return this.publish(params, reply);
+        return agent.refreshMembers((members) => done(success(members)));
+      case 'publish': {
+        const { text, base64 = '', ...options } = params;
+        const content = text ?? Buffer.from(base64, 'base64');
+        // Node skips what is not Base64, which would publish other bytes in silence.
+        if (typeof content === 'string' || content.toString('base64') === base64) {
+          return agent.publish(content, { ...options, onProgress: update }, done);
+        }
+        const message = '"base64" is invalid: use standard Base64 with padding, in one line';
+        return done(failure({ code: 'INVALID_REQUEST', message }));
+      }
       case 'ask':
-        return agent.ask(params.text, { ...params, onAnswer: reply.update }, reply.done);
+        return agent.ask(params.text as string, { ...params, onAnswer: update }, done);
       case 'setTags':
-        return reply.done(agent.setTags(params.tags));
+        return done(agent.setTags(params.tags as Tags));
       case 'monitor':
-        reply.done(success({ topics: agent.topics }));
+        done(success({ topics: agent.topics }));
         return this.addMonitor(session);
       case 'leave':
-        reply.done(success({}));
+        done(success({}));
         return this.peer.leave();
     }
-  }
-
-  private publish({ text, base64 = '', ...options }: Methods['publish']['params'], reply: Replier) {
-    const content = text ?? Buffer.from(base64, 'base64');
-    // Node skips what is not Base64, which would publish other bytes in silence.
-    if (typeof content !== 'string' && content.toString('base64') !== base64) {
-      const message = '"base64" is invalid: use standard Base64 with padding, in one line';
-      return reply.done(failure({ code: 'INVALID_REQUEST', message }));
-    }
-    this.peer.agent.publish(content, { ...options, onProgress: reply.update }, reply.done);
   }
 
   private addMonitor(session: ControlSession): void {
@@ -105,4 +119,139 @@ export class ControlServer implements SessionOwner {
     });
     this.peer.agent.watchMembers();
   }
+}
+
+/** Reads the requests of one client, and queues the lines that it has not read yet. */
+class ControlSession implements ControlListener {
+  private readonly splitter = splitterOfSingleLines((line) => {
+    if (!this.isClosed) this.readLine(line);
+  });
+  private unread: Uint8Array[] = [];
+  private unreadBytes = 0;
+  private requestsInFlight = 0;
+  private isFull = false;
+  private hasEnded = false;
+  private isClosed = false;
+
+  constructor(
+    private readonly channel: ControlChannel,
+    private readonly server: ControlServer,
+  ) {}
+
+  get unfinishedBytes(): number {
+    return this.splitter.pendingBytes;
+  }
+
+  received(chunk: Uint8Array): void {
+    if (this.isClosed) return;
+    this.splitter.push(chunk);
+    if (this.isClosed) return;
+    const { unfinishedBytesMax } = this.server.limits;
+    if (this.isRefusedAsTooLong(this.splitter.pendingBytes)) return;
+    if (this.server.unfinishedBytes <= unfinishedBytesMax) return;
+    const reason = `unfinished requests have over ${unfinishedBytesMax} bytes together`;
+    this.disconnect('TOO_MANY_REQUESTS', reason, 'publish large messages one at a time');
+  }
+
+  drained(): void {
+    this.isFull = false;
+    let written = 0;
+    for (const line of this.unread) {
+      written += 1;
+      this.unreadBytes -= line.length;
+      this.isFull = !this.channel.write(line);
+      if (this.isFull) break;
+    }
+    this.unread.splice(0, written);
+    this.endIfDone();
+  }
+
+  /** The last line needs no line break; a request that was cut off is not valid JSON. */
+  ended(): void {
+    if (this.isClosed) return;
+    this.splitter.finish();
+    this.hasEnded = true;
+    this.endIfDone();
+  }
+
+  closed(reason?: string): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.unread = [];
+    this.splitter.reset();
+    this.server.remove(this, reason);
+  }
+
+  send(line: Uint8Array): void {
+    if (this.isClosed) return;
+    if (!this.isFull) {
+      this.isFull = !this.channel.write(line);
+      return;
+    }
+    this.unread.push(line);
+    this.unreadBytes += line.length;
+    const { unreadLinesMax, unreadBytesMax } = this.server.limits;
+    const hasTooMany = this.unread.length > unreadLinesMax;
+    if (!hasTooMany && this.unreadBytes <= unreadBytesMax) return;
+    const amount = hasTooMany ? `${unreadLinesMax} lines` : `${unreadBytesMax} bytes`;
+    this.disconnect('CLOSED', `the client has left over ${amount} unread`, 'read faster');
+  }
+
+  /** @param fields are added to the last line, which has the error. */
+  disconnect(code: ControlFailure['code'], reason: string, remedy: string, fields = {}): void {
+    this.closed(reason);
+    this.channel.write(encodeLine({ ...fields, error: { code, message: `${reason}: ${remedy}` } }));
+    this.channel.end();
+  }
+
+  private isRefusedAsTooLong(bytes: number): boolean {
+    const { requestBytesMax } = this.server.limits;
+    if (bytes <= requestBytesMax) return false;
+    const reason = `a request has over ${requestBytesMax} bytes`;
+    this.disconnect('INVALID_REQUEST', reason, 'send at most 16 MB of content, in Base64');
+    return true;
+  }
+
+  private readLine(line: Buffer): void {
+    if (this.isRefusedAsTooLong(line.length)) return;
+    const text = line.toString().trim();
+    if (text === '') return;
+    const fields = isUtf8(line) ? parseObject(text) : undefined;
+    if (fields === undefined || !isId(fields.id ?? 0)) {
+      const reason = fields
+        ? `an "id" is neither a number nor a string of up to ${idCharactersMax} characters`
+        : 'a request is not a JSON object in UTF-8';
+      this.disconnect('INVALID_REQUEST', reason, 'send lines like {"id":1,"method":"members"}');
+      return;
+    }
+    const { id = null } = fields;
+    const request = readRequest(fields);
+    const { requestsMax } = this.server.limits;
+    if (!request.ok) {
+      this.send(encodeLine({ id, error: { code: 'INVALID_REQUEST', message: request.error } }));
+    } else if (this.requestsInFlight >= requestsMax) {
+      const message = `${requestsMax} requests are in flight: wait for a result`;
+      this.send(encodeLine({ id, error: { code: 'TOO_MANY_REQUESTS', message } }));
+    } else {
+      this.requestsInFlight += 1;
+      const update = (update: object) => this.send(encodeLine({ id, update }));
+      this.server.handle(request.value, this, update, (result) => {
+        this.requestsInFlight -= 1;
+        const outcome = result.ok ? { result: result.value } : { error: result.error };
+        this.send(encodeLine({ id, ...outcome }));
+        this.endIfDone();
+      });
+    }
+  }
+
+  /** A client that has ended its input still gets the results of its requests. */
+  private endIfDone(): void {
+    if (this.isClosed || !this.hasEnded || this.requestsInFlight + this.unread.length > 0) return;
+    this.closed();
+    this.channel.end();
+  }
+}
+
+function isId(id: unknown): boolean {
+  return typeof id === 'number' || (typeof id === 'string' && id.length <= idCharactersMax);
 }

@@ -3,18 +3,13 @@
  * of the agent. docs/DAILY-USE.md describes it.
  */
 import { isUtf8 } from 'node:buffer';
-import type {
-  Answer,
-  AskResult,
-  MemberInfo,
-  Message,
-  PublishProgress,
-  PublishResult,
-  Tags,
-} from '@hearsay/common/api';
+import type { Message, Tags } from '@hearsay/common/api';
+import { quote } from '@hearsay/common/control-characters';
+import { isObject } from '@hearsay/common/protocol/agent-message';
+import { failure, type Result, success } from '@hearsay/common/result';
 import type { AgentError, AgentEvent } from '../agent/types.js';
 
-/** Changes only if a client of the previous version would fail. */
+/** The version changes only if a client of the previous version would fail. */
 export const protocolVersion = 1;
 
 export const CONTROL_LIMITS = {
@@ -34,11 +29,11 @@ export type ControlLimits = Readonly<Record<keyof typeof CONTROL_LIMITS, number>
 
 export interface ControlFailure {
   readonly code: AgentError['code'] | 'INVALID_REQUEST' | 'TOO_MANY_CLIENTS' | 'TOO_MANY_REQUESTS';
-  /** The cause and the remedy. */
+  /** The message names the cause and the remedy. */
   readonly message: string;
 }
 
-/** The first line from the peer. */
+/** The greeting is the first line that the peer sends. */
 export interface Greeting {
   readonly protocol: number;
   readonly address: string;
@@ -47,31 +42,60 @@ export interface Greeting {
   readonly error?: ControlFailure;
 }
 
-export interface Methods {
-  ping: { params: object; result: object };
-  members: { params: object; result: MemberInfo[] };
-  publish: {
-    params: {
-      text?: string;
-      base64?: string;
-      topic?: string | undefined;
-      timeoutMs?: number | undefined;
-    };
-    update: PublishProgress;
-    result: PublishResult;
-  };
-  ask: {
-    params: { text: string; tags?: Tags | undefined; timeoutMs?: number | undefined };
-    update: Answer;
-    result: AskResult;
-  };
-  setTags: { params: { tags: Readonly<Record<string, string | null>> }; result: Tags };
-  /** Events follow the result, which names the peer's subscriptions. */
-  monitor: { params: object; result: { topics: readonly string[] } };
-  leave: { params: object; result: object };
-}
+/** The parameters of each method, with their JSON types. The agent checks their values. */
+const parameters = {
+  ping: {},
+  members: {},
+  publish: { text: 'string', base64: 'string', topic: 'string', timeoutMs: 'number' },
+  ask: { text: 'string', tags: 'object', timeoutMs: 'number' },
+  setTags: { tags: 'object' },
+  monitor: {},
+  leave: {},
+} as const;
 
-export type Method = keyof Methods;
+/** A request must have exactly one of these parameters. */
+const required: Partial<Record<Method, readonly string[]>> = {
+  publish: ['text', 'base64'],
+  ask: ['text'],
+  setTags: ['tags'],
+};
+
+export type Method = keyof typeof parameters;
+
+type ValueOf<Type> = Type extends 'string' ? string : Type extends 'number' ? number : Tags;
+
+export type Params<M extends Method> = {
+  [Name in keyof (typeof parameters)[M]]?: ValueOf<(typeof parameters)[M][Name]> | undefined;
+};
+
+export type Request = { [M in Method]: { method: M; params: Params<M> } }[Method];
+
+/** Unknown names are errors: with `tag` instead of `tags`, a query would go to all members. */
+export function readRequest(fields: Readonly<Record<string, unknown>>): Result<Request, string> {
+  const shown = (name: string) => quote(name.slice(0, 40));
+  const { id: _, method, params = {}, ...rest } = fields;
+  if (typeof method !== 'string' || !Object.hasOwn(parameters, method)) {
+    return failure(`"method" must be one of ${Object.keys(parameters).join(', ')}`);
+  }
+  const [misplaced] = Object.keys(rest);
+  if (misplaced !== undefined) return failure(`move ${shown(misplaced)} into "params"`);
+  if (!isObject(params)) return failure('"params" must be an object');
+  const types: Record<string, string> = parameters[method as Method];
+  for (const [name, value] of Object.entries(params)) {
+    if (!Object.hasOwn(types, name)) {
+      const known = Object.keys(types).join(', ') || 'none';
+      return failure(`${method} has no parameter ${shown(name)}: it takes ${known}`);
+    }
+    const isValid = types[name] === 'object' ? isObject(value) : typeof value === types[name];
+    if (!isValid) return failure(`"${name}" must be a JSON ${types[name]}`);
+  }
+  const needed = required[method as Method];
+  if (needed !== undefined && needed.filter((name) => name in params).length !== 1) {
+    const names = needed.map((name) => `"${name}"`).join(' or ');
+    return failure(`${method} needs ${needed.length > 1 ? 'either ' : ''}${names} in "params"`);
+  }
+  return success({ method, params } as Request);
+}
 
 /** A line from the peer after the greeting. An error without an `id` ends the connection. */
 export type ControlLine =
@@ -91,13 +115,13 @@ export type JsonEvent =
   | Exclude<AgentEvent, { event: 'message' }>
   | { readonly event: 'message'; readonly message: JsonMessage };
 
-/** Each takes six bytes in JSON. */
+/** JSON needs six bytes for each of these characters, so Base64 is shorter. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
 const binaryPattern = /[\0-\x08\x0b\x0e-\x1f]/;
 
 export function eventToJson(event: AgentEvent): JsonEvent {
   if (event.event !== 'message' || event.message.data === undefined) return event;
-  // Not spread: reading `text` decodes the bytes, which is slow for binary ones.
+  // A spread would read `text`, which decodes the bytes and is slow for binary ones.
   const { data, author, receivedFrom, sentAt, id, signer, topic } = event.message;
   const rest = { author, receivedFrom, sentAt, id, signer, ...(topic !== undefined && { topic }) };
   const isText = isUtf8(data) && !binaryPattern.test(event.message.text);
@@ -113,14 +137,20 @@ export function eventFromJson(event: JsonEvent): AgentEvent {
   return { event: 'message', message: { ...rest, text: data.toString(), data } };
 }
 
-export function base64Of(bytes: Uint8Array): string {
-  return bufferOf(bytes).toString('base64');
-}
-
-function bufferOf({ buffer, byteOffset, length }: Uint8Array): Buffer {
-  return Buffer.from(buffer, byteOffset, length);
+export function base64Of({ buffer, byteOffset, length }: Uint8Array): string {
+  return Buffer.from(buffer, byteOffset, length).toString('base64');
 }
 
 export function encodeLine(line: object): Uint8Array {
   return Buffer.from(`${JSON.stringify(line)}\n`);
+}
+
+/** @returns undefined unless the line is a JSON object. */
+export function parseObject(line: string): Readonly<Record<string, unknown>> | undefined {
+  try {
+    const value: unknown = JSON.parse(line);
+    return isObject(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
 }

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { helpLines, parseCommand } from '../../src/console/command-parser.js';
 
-const kinds = ['gossip', 'show', 'leave', 'quit', 'nothing', 'unknown'];
+const kinds = ['gossip', 'ml', 'log', 'leave', 'quit', 'nothing', 'unknown'];
 
 describe('a typed line', () => {
   test.each([
@@ -10,15 +10,15 @@ describe('a typed line', () => {
     ['  spaces around  ', { kind: 'gossip', text: 'spaces around' }],
     ['', { kind: 'nothing' }],
     [' \t\u0000 ', { kind: 'nothing' }],
-    ['/peers', { kind: 'show', what: 'peers' }],
-    ['/seeds', { kind: 'show', what: 'seeds' }],
-    ['/ml', { kind: 'show', what: 'ml' }],
-    ['/log', { kind: 'show', what: 'log' }],
-    ['/help', { kind: 'show', what: 'help' }],
+    ['/peers', { kind: 'peers' }],
+    ['/seeds', { kind: 'seeds' }],
+    ['/ml', { kind: 'ml' }],
+    ['/log', { kind: 'log' }],
+    ['/help', { kind: 'help' }],
     [' /QUIT ', { kind: 'quit' }],
     ['/leave', { kind: 'leave' }],
-    ['／peers', { kind: 'show', what: 'peers' }],
-    ['/get "my notes.txt"', { kind: 'get', file: 'my notes.txt' }],
+    ['／peers', { kind: 'peers' }],
+    ['/get "my notes.txt"', { kind: 'get', text: 'my notes.txt' }],
     ['/', { kind: 'unknown', name: '/', suggestions: [] }],
     ['/peers now', { kind: 'unknown', name: '/peers now', suggestions: ['/peers'] }],
     ['/ Peer', { kind: 'unknown', name: '/ Peer', suggestions: ['/peers'] }],

@@ -30,7 +30,7 @@ export function errorOf(error: agent.AgentError | ControlError): Error {
 }
 
 /** Returns the value of a call to the agent, or throws its error. */
-export function unwrap<T>(result: Result<T, agent.AgentError>): T {
+export function orThrow<T>(result: Result<T, agent.AgentError>): T {
   if (result.ok) return result.value;
   throw errorOf(result.error);
 }

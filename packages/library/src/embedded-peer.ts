@@ -12,7 +12,7 @@ import type { AgentEvent, Done, Reply } from '@hearsay/peer/agent/types';
 import { peerProgram } from '@hearsay/peer/options';
 import type { Peer } from '@hearsay/peer/peer';
 import { setUpPeer } from '@hearsay/peer/setup';
-import { errorOf, readAskOptions, readPublishOptions, unwrap } from './call-options.js';
+import { errorOf, orThrow, readAskOptions, readPublishOptions } from './call-options.js';
 import { EmbeddedNode } from './embedded-node.js';
 import type { Environment, RunningNode } from './environment.js';
 import { MessageQueue } from './message-queue.js';
@@ -73,11 +73,11 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   }
 
   async setTags(changes: api.TagChanges): Promise<api.Tags> {
-    return unwrap(this.#openAgent.setTags(changes));
+    return orThrow(this.#openAgent.setTags(changes));
   }
 
   subscribe(topic: string, limits: api.TopicOptions = {}): void {
-    unwrap(this.#openAgent.subscribe(topic, readTopicLimits(topic, limits)));
+    orThrow(this.#openAgent.subscribe(topic, readTopicLimits(topic, limits)));
   }
 
   unsubscribe(topic: string): void {
@@ -154,7 +154,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     checkFunction('validator', validator);
     const check = (message: api.TopicMessage, decide: (verdict: api.Verdict) => void) =>
       this.notify(() => this.#check(validator as api.Validator, message, decide));
-    unwrap(this.#openAgent.validate(topic, validator && check));
+    orThrow(this.#openAgent.validate(topic, validator && check));
     if (validator === undefined) this.#validators.delete(topic);
     else this.#validators.set(topic, validator);
   }

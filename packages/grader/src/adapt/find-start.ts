@@ -8,14 +8,15 @@ import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { type Adapter, adapterSchema } from '../program/adapters/adapter.js';
-import { createInvocation } from '../program/adapters/invocation.js';
-import { fillCommand, type PlaceholderValues } from '../program/adapters/placeholders.js';
-import { programEnvironment } from '../program/sandbox/environment.js';
-import { resolveInterpreter } from '../program/sandbox/interpreter.js';
+import {
+  createInvocation,
+  fillCommand,
+  type PlaceholderValues,
+} from '../program/adapters/placeholders.js';
+import { programEnvironment, resolveInterpreter } from '../program/sandbox/environment.js';
 import { waitUntilListening } from '../program/sandbox/listening-ports.js';
-import { runOneShotCommand } from '../program/sandbox/one-shot-command.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
-import { SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
+import { runOneShotCommand, SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
 import { createNodeFolder } from '../program/submission/node-folders.js';
 import type { ProjectFiles } from '../program/submission/project-text.js';
 import { copySubmission } from '../program/submission/submission-files.js';

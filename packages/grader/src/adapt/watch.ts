@@ -15,7 +15,7 @@ import { MessageCodec } from '../program/adapters/message-codec.js';
 import { readCharactersMax } from '../program/adapters/template.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { ProgramBuilds } from '../program/submission/build.js';
-import { StepError } from '../run/scenario/step-error.js';
+import { StepError } from '../run/scenario/scenario.js';
 import { ScenarioNetwork } from '../run/scenario-network.js';
 import { linesWritten } from './lines-written.js';
 import type { Observation, TimedPiece } from './observation.js';

@@ -7,7 +7,7 @@
 import { medianOf } from '@hearsay/common/averages';
 import { html, Markup } from '@hearsay/common/html';
 import { pluralize } from '@hearsay/common/pluralize';
-import { formatPoints, type Points, scoreOf } from '../grade/points.js';
+import { formatPoints, type Points, scoreOf } from '../grade/grade.js';
 import type { RubricItem } from '../grade/rubric.js';
 import { pageOf } from '../report/page.js';
 import { style } from '../report/page-style.js';

@@ -2,10 +2,12 @@
  * Remembers the files that a class is graded with, so that they are named only once: without its
  * rubric all grades would be replaced, and without the corrections these would be lost.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
+import { parse } from 'csv-parse/sync';
 import { z } from 'zod';
+import { classFiles } from './class-overview.js';
 import { replaceFile } from './saved-grading.js';
 
 /** Options that name files, in the order in which they are printed. */
@@ -68,4 +70,30 @@ function readLast(folder: string): Partial<ClassSettings> {
   } catch {
     return {}; // The first time, or a damaged file.
   }
+}
+
+/**
+ * The marks that the first version of the lab gave a class. They show what an item was worth when
+ * staff corrected it, so they are kept when the class is graded again.
+ */
+const keptFile = 'marks-first-version.csv';
+
+/** The rows, by the titles of the columns. There are none if that version never wrote the folder. */
+export function readFirstMarks(folder: string): Record<string, string>[] {
+  try {
+    return parse(readFileSync(sourceIn(folder)), { bom: true, columns: true });
+  } catch {
+    return []; // There is no such file, or a spreadsheet has changed it.
+  }
+}
+
+/** Call this before the settings are saved. Throws if the file cannot be written. */
+export function keepFirstMarks(folder: string): void {
+  const [source, kept] = [sourceIn(folder), join(folder, keptFile)];
+  if (existsSync(source) && !existsSync(kept)) copyFileSync(source, kept);
+}
+
+/** Only later versions save their settings. */
+function sourceIn(folder: string): string {
+  return join(folder, hasSettings(folder) ? keptFile : classFiles.table);
 }

@@ -4,25 +4,38 @@
  * is complete whenever the lab ends.
  */
 import { existsSync, readdirSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { failure } from '@hearsay/common/result';
-import { scoreOf } from '../grade/points.js';
+import { itemsOfShard } from '@hearsay/runtime/cli/shard';
+import { scoreOf } from '../grade/grade.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import { rowFor, writeOverview } from './class-overview.js';
+import type { ClassPart } from './class-shard.js';
 import { writeClassShard } from './class-shard.js';
 import {
   DurationEstimator,
   estimateConfirmationMs,
   estimateDurationMs,
 } from './duration-estimator.js';
-import { gradeSubmission, runningFolderOf } from './grade-submission.js';
+import {
+  type GradingOptions,
+  gradeSubmission,
+  runningFolderOf,
+  updateGrade,
+} from './grade-submission.js';
 import type { ClassRow } from './marks-table.js';
-import { type PrepareAllOptions, prepareAll, prepareOptionsOf } from './prepare-all.js';
 import {
   type PreparedSubmission,
   type PrepareOptions,
+  prepareSubmission,
   type RunnableSubmission,
   reloadAdapter,
 } from './prepared-submission.js';
+import { type SavedGrading, saveGrading } from './saved-grading.js';
+import { checkStart, type StartFailure } from './start-check.js';
+import { findSubmissions } from './uploads/find-submissions.js';
 
 /** A class and how it is graded. */
 export interface ClassOptions extends Omit<PrepareAllOptions, 'crashed' | 'onPrepared'> {
@@ -157,4 +170,84 @@ function needsGrading({ saved, runnable }: ReadySubmission, isDraft: boolean): b
   if (saved?.graded === undefined || (saved.graded.isDraft && !isDraft)) return true;
   const { items, earned } = saved.graded.row;
   return saved.judge !== runnable.value.judgeHash && scoreOf(items, earned) === undefined;
+}
+
+/** The submissions to prepare. */
+export interface PrepareAllOptions extends GradingOptions {
+  /** The folder of the submissions. */
+  readonly folder: string;
+  /** The adapter file for submissions that have none. */
+  readonly adapterFile: string | undefined;
+  /** The part of the class to grade; by default all. */
+  readonly part?: ClassPart | undefined;
+  /** Folder names of submissions during which the lab ended. They are not tried. */
+  readonly crashed: ReadonlySet<string>;
+  /** Called after each submission. */
+  readonly onPrepared: (done: number, all: number) => void;
+}
+
+/** The settings for each submission. */
+export function prepareOptionsOf({
+  folder,
+  out,
+  adapterFile,
+  setup,
+}: Omit<PrepareAllOptions, 'crashed' | 'onPrepared'>): PrepareOptions {
+  return { folder, out, adapterFile, scenarios: setup.rubric.scenarios };
+}
+
+/** Returns the submissions, sorted by name; none if interrupted. */
+export async function prepareAll(options: PrepareAllOptions): Promise<PreparedSubmission[]> {
+  const { folder, out, setup, crashed, onPrepared, signal } = options;
+  const submissions = itemsOfShard(findSubmissions(folder, out), options.part?.shard);
+  const prepareOptions = prepareOptionsOf(options);
+  const preparedSubmissions: PreparedSubmission[] = [];
+  let next = 0;
+  let done = 0;
+  const prepareNext = async (): Promise<void> => {
+    for (let index = next++; index < submissions.length && !signal.aborted; index = next++) {
+      const preparedSubmission = await prepareSubmission(
+        submissions[index] as (typeof submissions)[number],
+        prepareOptions,
+      );
+      preparedSubmissions[index] = preparedSubmission;
+      const { saved, runnable } = preparedSubmission;
+      if (runnable.ok && saved !== undefined) {
+        preparedSubmission.saved = await updateGrade(
+          preparedSubmission,
+          runnable.value,
+          setup,
+          saved,
+        );
+      } else if (runnable.ok && !signal.aborted && !crashed.has(preparedSubmission.folderName)) {
+        preparedSubmission.saved = await tryAndSave(preparedSubmission, runnable.value, options);
+      }
+      done += 1;
+      onPrepared(done, submissions.length);
+    }
+  };
+  // One at a time for each processor, since starting a program uses all of one.
+  await Promise.all(Array.from({ length: availableParallelism() }, prepareNext));
+  return signal.aborted ? [] : preparedSubmissions;
+}
+
+/** Checks that a submission starts, and saves the result unless it was interrupted. */
+async function tryAndSave(
+  { folderName, reportFolder }: PreparedSubmission,
+  { submission, adapter, runHash }: RunnableSubmission,
+  { out, rng, signal }: PrepareAllOptions,
+): Promise<SavedGrading | undefined> {
+  const folder = join(runningFolderOf(out), folderName);
+  let trouble: StartFailure | undefined;
+  try {
+    await mkdir(folder, { recursive: true });
+    trouble = await checkStart({ adapter, submission, folder, rng, signal });
+  } catch (error) {
+    trouble = { why: `the lab failed: ${(error as Error).message}`, printed: [] };
+  }
+  await removeFolder(folder).catch(() => {}); // The next run deletes it.
+  if (signal.aborted) return undefined;
+  const saved = { runHash, trouble: trouble ?? null };
+  saveGrading(reportFolder, saved);
+  return saved;
 }

@@ -7,7 +7,7 @@
 import { escapeName } from '@hearsay/common/control-characters';
 import { stringify } from 'csv-stringify/sync';
 import type { Grade } from '../grade/grade.js';
-import { formatPoints, type Points, roundPoints, scoreOf } from '../grade/points.js';
+import { formatPoints, type Points, roundPoints, scoreOf } from '../grade/grade.js';
 import { gradeView } from '../report/grade-view.js';
 
 /** The whole file. The columns are the rubric's items with their points. */

@@ -8,12 +8,12 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { clip } from '@hearsay/runtime/cli/printable';
-import { formatPoints, scoreOf } from '../grade/points.js';
+import { formatPoints, scoreOf } from '../grade/grade.js';
 import { classFiles } from './class-overview.js';
 import { formatRoughly } from './duration-estimator.js';
 import type { ClassRow } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
-import type { Upload } from './uploads/upload.js';
+import type { Upload } from './uploads/find-submissions.js';
 
 /** Erases the current line. */
 const clearLine = '\r\u001b[K';

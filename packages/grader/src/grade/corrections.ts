@@ -11,7 +11,7 @@ import { z } from 'zod';
 import type { Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 import type { Correction } from './grade.js';
-import { roundPoints } from './points.js';
+import { roundPoints } from './grade.js';
 import { isNamed, type Rubric, type RubricItem, stableName, wasNamed } from './rubric.js';
 import {
   findStudent,

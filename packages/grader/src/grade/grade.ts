@@ -1,7 +1,7 @@
 /**
  * Calculates a grade from the verdicts of scenarios by a rubric. An item earns its points if all of
  * its expectations are met, and loses them if one is not. If a verdict is unknown, the points stay
- * *open* and staff decides.
+ * *open* and staff decides. Earned, lost and open points always add up to the possible points.
  */
 import type { Verdict } from '../judge/check.js';
 import { type Outcome, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
@@ -92,4 +92,87 @@ export function gradeOf(
 function withoutVerdicts(report: ScenarioReport): ScenarioReport {
   const outcomes = report.outcomes.map((one) => ({ ...one, verdict: 'unknown' as const }));
   return { ...report, outcomes };
+}
+
+/** The points of one item. */
+export interface Points {
+  readonly earned: number;
+  readonly lost: number;
+  /** Undecided; staff decides. */
+  readonly open: number;
+}
+
+/**
+ * The points of a submission; undefined while every item is open, since a platform would read 0 as
+ * a grade.
+ */
+export function scoreOf(points: readonly Points[], earned: number): number | undefined {
+  return points.some((one) => one.open === 0 && one.earned + one.lost > 0) ? earned : undefined;
+}
+
+/** Points with at most two decimals, without trailing zeros. */
+export function formatPoints(points: number): string {
+  return String(roundPoints(points));
+}
+
+/** Removes the rounding errors of sums. */
+export function roundPoints(points: number): number {
+  return Math.round(points * 100) / 100;
+}
+
+/**
+ * Milliseconds from the beginning of the first scenario to the end of the last. Scenarios can
+ * overlap.
+ */
+export function durationOf(reports: readonly ScenarioReport[]): number {
+  if (reports.length === 0) return 0;
+  const began = Math.min(...reports.map(({ beganWallMs }) => beganWallMs));
+  return Math.max(...reports.map(({ beganWallMs, tookMs }) => beganWallMs + tookMs)) - began;
+}
+
+/** What a scenario shows for the points; `advice` if no points depend on what it found. */
+export type PointsVerdict = Verdict | 'advice';
+
+/**
+ * Tells which unmet expectations of a graded submission cost points. A scenario checks more than a
+ * rubric demands, and staff can decide that a failure costs nothing.
+ */
+export class PointCosts {
+  /** For each expectation with points: whether an item that needs it has lost or open points. */
+  private readonly areMissing = new Map<string, boolean>();
+
+  private readonly inItems: ReadonlySet<string>;
+
+  constructor(items: readonly (RubricItem & Points)[]) {
+    this.inItems = new Set(items.flatMap(({ shownBy }) => shownBy));
+    for (const { shownBy, lost, open } of items.filter(({ points }) => points > 0)) {
+      for (const reference of shownBy) {
+        const isMissing = lost + open > 0 || this.areMissing.get(reference) === true;
+        this.areMissing.set(reference, isMissing);
+      }
+    }
+  }
+
+  /** Whether an expectation was not met, or is open, without a cost in points. */
+  isFree(scenario: string, { name, verdict }: Outcome): boolean {
+    return verdict !== 'pass' && this.areMissing.get(`${scenario}/${name}`) !== true;
+  }
+
+  /** Whether an item of the rubric, or its advice, shows the expectation. */
+  isInItem(scenario: string, { name }: Outcome): boolean {
+    return this.inItems.has(`${scenario}/${name}`);
+  }
+
+  /** `pass` if all points of the scenario are earned, whatever else it found. */
+  verdictOf({ id, outcomes }: ScenarioReport): PointsVerdict {
+    const costly = outcomes.filter((outcome) => !this.isFree(id, outcome));
+    if (costly.length === outcomes.length) return verdictOfAll(outcomes.map(verdictIn));
+    const hasPoints = outcomes.some(({ name }) => this.areMissing.has(`${id}/${name}`));
+    if (!hasPoints) return 'advice';
+    return costly.length === 0 ? 'pass' : verdictOfAll(costly.map(verdictIn));
+  }
+}
+
+function verdictIn({ verdict }: Outcome): Verdict {
+  return verdict;
 }

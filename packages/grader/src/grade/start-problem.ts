@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
 import type { Adapter } from '../program/adapters/adapter.js';
-import { adapterMisfit } from '../program/submission/adapter-misfit.js';
+import { adapterMisfit } from '../program/submission/program-folder.js';
 import { isSystemName } from '../program/submission/submission-files.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';

@@ -5,8 +5,7 @@
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Grade, GradedItem, ItemOutcome } from '../grade/grade.js';
-import { PointCosts } from '../grade/point-costs.js';
-import { formatPoints, type Points, scoreOf } from '../grade/points.js';
+import { formatPoints, PointCosts, type Points, scoreOf } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import { explanationOf } from './event-text.js';
 import { type PlayedProgram, Replay } from './page-replay.js';

@@ -14,8 +14,8 @@ import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import type { NodeName } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import type { Adapter, ProgramConfig } from '../program/adapters/adapter.js';
-import { createInvocation } from '../program/adapters/invocation.js';
 import {
+  createInvocation,
   fillCommand,
   fillPlaceholders,
   type PlaceholderValues,

@@ -3,9 +3,9 @@
  * file for it in the variable `GITHUB_STEP_SUMMARY`.
  */
 import { appendFileSync } from 'node:fs';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { truncate } from './event-text.js';
 import { type GradeView, type ItemView, openNotes } from './grade-view.js';
-import { markdownBlock, markdownText } from './markdown.js';
 
 /** A summary has room for 1 MiB. */
 const lineCharactersMax = 500;
@@ -53,4 +53,26 @@ export function writeJobSummary(
   } catch (error) {
     return `the job summary could not be written: ${(error as Error).message}`;
   }
+}
+
+/** Characters with a meaning in Markdown or HTML, also inside a line. */
+const specialPattern = /[\\`*_~[\]<>&|!#@$:]|(?<=www)\./gi;
+
+/**
+ * Escapes text from outside for a line or a cell, so that no markup, link or mention comes from it.
+ * GitHub reads no markup from character references.
+ */
+export function markdownText(text: string): string {
+  return escapeControlCharacters(text).replace(
+    specialPattern,
+    (character) => `&#${character.charCodeAt(0)};`,
+  );
+}
+
+/** Lines as they are, in a block of code whose fence none of them can end. */
+export function markdownBlock(lines: readonly string[]): string {
+  const plain = lines.map(escapeControlCharacters);
+  const runs = plain.flatMap((line) => line.match(/`+/g) ?? []);
+  const fence = '`'.repeat(Math.max(3, ...runs.map((run) => run.length + 1)));
+  return [`${fence}text`, ...plain, fence].join('\n');
 }

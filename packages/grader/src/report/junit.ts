@@ -7,7 +7,7 @@
  */
 
 import { html, Markup } from '@hearsay/common/html';
-import { durationOf } from '../grade/points.js';
+import { durationOf } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import { formatEvent, truncate } from './event-text.js';

@@ -9,7 +9,7 @@ import {
   type RunHeader,
 } from '@hearsay/web/read/events-file';
 import { singleFile } from '@hearsay/web/single-file';
-import { PointCosts } from '../grade/point-costs.js';
+import { PointCosts } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import { evidenceOf, sampleEvenly, selectEvents } from './event-selection.js';

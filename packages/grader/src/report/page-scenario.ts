@@ -2,8 +2,9 @@
 import { basename } from 'node:path';
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
-import type { PointCosts, PointsVerdict } from '../grade/point-costs.js';
+import type { PointCosts, PointsVerdict } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
+import type { Rule } from '../judge/check.js';
 import { isOverloaded } from '../run/host-load.js';
 import {
   type Outcome,
@@ -13,7 +14,6 @@ import {
 } from '../run/outcome.js';
 import { evidenceOf, outlineOf } from './event-selection.js';
 import { eventTextOf, truncate } from './event-text.js';
-import { describeRule } from './rule-topics.js';
 import { sequenceDiagramOf } from './sequence-diagram.js';
 import { diagramLabel, diagramLegend, drawDiagram } from './sequence-diagram-svg.js';
 
@@ -167,4 +167,34 @@ function eventList(
       count !== undefined && html` <i>and ${count} more like that</i>`
     }</li>`;
   })}</ol>`;
+}
+
+/**
+ * The rules of the assignment in a few words each, for students who do not know their numbers. All
+ * editions share the numbers, so the words hold for each of them.
+ */
+const topics: Readonly<Partial<Record<Rule, string>>> = {
+  A1: 'the config file lists the seeds',
+  A2: 'seeds keep the list of peers and do not gossip',
+  A3: 'peers register with a majority of the seeds',
+  A4: 'peers join the lists of their seeds',
+  A5: 'peers connect to some of the others',
+  A6: 'all peers are connected, and some have many neighbors',
+  A7: 'peers make gossip messages at an interval',
+  A8: 'peers log new messages and forward them',
+  A9: 'a message crosses a connection once',
+  A10: 'peers ask their neighbors whether they live',
+  A11: 'peers report dead neighbors to their seeds',
+  A12: 'seeds remove dead peers from their lists',
+  A13: 'what seeds log',
+  A14: 'what peers log',
+  A15: 'false reports of deaths',
+  A16: 'no single node can add or remove a peer',
+};
+
+/** `rule A9 of the assignment: a message crosses a connection once` */
+export function describeRule(rule: Rule): string {
+  const topic = topics[rule];
+  const name = `rule ${rule} of the assignment`;
+  return topic === undefined ? name : `${name}: ${topic}`;
 }

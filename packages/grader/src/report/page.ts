@@ -9,7 +9,7 @@ import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Grade } from '../grade/grade.js';
-import { durationOf, formatPoints } from '../grade/points.js';
+import { durationOf, formatPoints } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import { type ScenarioReport, verdictOfAll } from '../run/outcome.js';
 import { type GradeView, gradeView, type ItemView } from './grade-view.js';

@@ -6,7 +6,7 @@ import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { clip, printable } from '@hearsay/runtime/cli/printable';
 import { type ColumnVariant, formatTable } from '@hearsay/runtime/cli/text-table';
 import { wrap } from '@hearsay/runtime/cli/wrap';
-import { formatPoints, type Points } from '../grade/points.js';
+import { formatPoints, type Points } from '../grade/grade.js';
 import { stableName } from '../grade/rubric.js';
 import { type GradeView, openNotes } from './grade-view.js';
 import { colorize, verdictLabels } from './scenario-lines.js';

@@ -7,16 +7,14 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import type { Grade } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { ScenarioReport } from '../run/outcome.js';
-import { classroom50Results } from './classroom50.js';
 import { evidenceOf, selectEvents } from './event-selection.js';
 import { eventTextOf, joinEventText, truncate } from './event-text.js';
-import { classroomResults } from './github-classroom.js';
 import { type GradeView, gradeView } from './grade-view.js';
-import { gradescopeResults } from './gradescope.js';
 import { junitXml } from './junit.js';
 import { writeNetworkPage } from './network-page.js';
 import { gradePage, runPage } from './page.js';
 import type { PlayedProgram } from './page-replay.js';
+import { classroom50Results, classroomResults, gradescopeResults } from './platform-results.js';
 
 /** The page for people; the other files are for programs. */
 const pageName = 'report.html';

@@ -11,12 +11,12 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import type { EventRecorder } from '../history/event-recorder.js';
 import type { CpuLoad, NodeName } from '../history/run-event.js';
 import type { Adapter, ProgramConfig } from '../program/adapters/adapter.js';
-import { createInvocation, type Invocation } from '../program/adapters/invocation.js';
 import type { LogReader } from '../program/adapters/log-reader.js';
+import { excerptOf } from '../program/adapters/message-splitter.js';
 import type { PlaceholderValues } from '../program/adapters/placeholders.js';
-import { programEnvironment } from '../program/sandbox/environment.js';
+import { createInvocation, type Invocation } from '../program/adapters/placeholders.js';
+import { programEnvironment, resolveInterpreter } from '../program/sandbox/environment.js';
 import { callerVariable } from '../program/sandbox/fake-ping.js';
-import { resolveInterpreter } from '../program/sandbox/interpreter.js';
 import { type Readiness, waitUntilListening } from '../program/sandbox/listening-ports.js';
 import { LogFollower } from '../program/sandbox/log-follower.js';
 import { machineFaultIn, memoryKills, reportsPortInUse } from '../program/sandbox/machine-fault.js';
@@ -24,7 +24,6 @@ import type { OutputLine } from '../program/sandbox/output-line.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
 import type { NodeFolders } from '../program/submission/node-folders.js';
-import { CrashMessage } from './crash-message.js';
 import type { SharedFiles } from './guests/shared-files.js';
 import { runnablePerCpu } from './host-load.js';
 import { sharesFiles } from './startup-addresses.js';
@@ -350,5 +349,42 @@ export class NodeUnderTest {
     const { names, onListening } = this.spec;
     for (const node of names) this.context.recorder.add({ kind: 'ended', node, asked, how });
     await onListening(undefined);
+  }
+}
+
+/** Enough for a stack trace. */
+const linesMax = 40;
+const charactersMax = 200;
+
+const errorPattern = /error|exception|terminate|panic|fatal|fault|fail|cannot|can't|denied/i;
+const explainedErrorPattern =
+  /(unknown|unrecogni[sz]ed) (option|argument)|(invalid|illegal|bad|no such) option|flag provided|:\d+: error:/i;
+
+/**
+ * Finds the line of a program's output that explains its crash. The last error is the cause, except
+ * for a wrong option or a compiler's error: other lines explain these afterwards.
+ */
+export class CrashMessage {
+  private lines: string[] = [];
+
+  addLine(line: string): void {
+    // Indented lines only show the location. Lines that end with a colon, and single brackets, say
+    // nothing.
+    if (!/^\S.*[^:\s]\s*$/.test(line)) return;
+    // Go shows the location as calls, like `main.fail(0x1)`, and ends with the exit code.
+    if (/^[^\s(]+\(.*\)$|^exit status \d+$/.test(line)) return;
+    this.lines.push(line);
+    if (this.lines.length > linesMax) this.lines.shift();
+  }
+
+  /** Undefined if there is no output. */
+  get text(): string | undefined {
+    const { lines } = this;
+    const explained = lines.findIndex((one) => explainedErrorPattern.test(one));
+    const at = explained >= 0 ? explained : lines.findLastIndex((one) => errorPattern.test(one));
+    const [line, next = ''] = at >= 0 ? lines.slice(at) : lines.slice(-1);
+    if (line === undefined) return undefined;
+    const text = /^\W*did you mean/i.test(next) ? `${line.trimEnd()} ${next}` : line;
+    return excerptOf(text.slice(0, charactersMax).trimEnd());
   }
 }

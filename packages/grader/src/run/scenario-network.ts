@@ -12,8 +12,10 @@ import { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import { Random } from '@hearsay/common/random';
 import { type Result, success } from '@hearsay/common/result';
+import type { EventRecorder } from '../history/event-recorder.js';
 import type { NodeName } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
+import { formatNames } from '../judge/check-helpers.js';
 import type { ProgramConfig } from '../program/adapters/adapter.js';
 import { classicProgram } from '../program/adapters/load-adapter.js';
 import { LogReader } from '../program/adapters/log-reader.js';
@@ -22,7 +24,6 @@ import { fillPlaceholders } from '../program/adapters/placeholders.js';
 import { FakePing } from '../program/sandbox/fake-ping.js';
 import type { ProgramBuilds } from '../program/submission/build.js';
 import { NodeFolders } from '../program/submission/node-folders.js';
-import { joinProblems } from './crash-message.js';
 import { GuestNodes, labName, type SendRequest } from './guests/guest-nodes.js';
 import type { GuestBehavior } from './guests/guest-peer.js';
 import { type ScenarioFile, SharedFiles } from './guests/shared-files.js';
@@ -30,9 +31,7 @@ import { type NodeSpec, NodeUnderTest, type RunContext } from './node-under-test
 import type { WirePiece } from './proxy/proxy-connection.js';
 import { ProxyNetwork } from './proxy/proxy-network.js';
 import type { Step } from './scenario/scenario.js';
-import { isFileRequestKind } from './scenario/scenario.js';
-import { StepError } from './scenario/step-error.js';
-import { ScenarioLinks } from './scenario-links.js';
+import { isFileRequestKind, StepError } from './scenario/scenario.js';
 import {
   connectsSeedsDirectly,
   inSeedOrder,
@@ -380,5 +379,85 @@ export class ScenarioNetwork {
     const all = await Promise.all(addresses);
     const ownAddresses = ownNodes.map((name) => this.ports.addressOf(name));
     return role === 'peer' ? all : inSeedOrder(all, ownAddresses, adapter);
+  }
+}
+
+/**
+ * Says why several nodes did not start. Problems that differ only in their numbers are told once.
+ * @param problems a sentence for each node.
+ */
+export function joinProblems(problems: readonly (readonly [NodeName, string])[]): string {
+  const inOrder = problems.toSorted(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
+  const kinds = new Map<string, { readonly problem: string; readonly others: NodeName[] }>();
+  for (const [name, problem] of inOrder) {
+    const kind = problem.replace(/\d+/g, '');
+    const known = kinds.get(kind);
+    if (known === undefined) kinds.set(kind, { problem, others: [] });
+    else known.others.push(name);
+  }
+  const sentences = [...kinds.values()].map(({ problem, others }) =>
+    others.length === 0 ? problem : `${problem}; the same happened to ${formatNames(others)}`,
+  );
+  return sentences.join('; ');
+}
+
+export class ScenarioLinks {
+  private cuts: (readonly [NodeName, NodeName])[] = [];
+
+  /**
+   * @param proxy undefined if the programs connect directly.
+   * @param directSeeds seeds that reach each other past the proxy, and so share their endpoints.
+   */
+  constructor(
+    private readonly proxy: ProxyNetwork | undefined,
+    private readonly recorder: EventRecorder,
+    private readonly directSeeds: NodeNameList,
+  ) {}
+
+  /** Resets all connections between two groups, and refuses new ones. */
+  async cut(one: NodeNameList, other: NodeNameList): Promise<void> {
+    const { changeable, recorder } = this;
+    const isSomeSeeds = (group: NodeNameList): boolean =>
+      group.length < this.directSeeds.length &&
+      group.every((name) => this.directSeeds.includes(name));
+    if (isSomeSeeds(one) || isSomeSeeds(other)) {
+      const reason = 'the seeds share a folder or a process, so the lab cannot cut off one of them';
+      throw new StepError('lab', reason);
+    }
+    const pairs = one.flatMap((a) => other.map((b): [NodeName, NodeName] => [a, b]));
+    this.cuts.push(...pairs);
+    for (const between of pairs) recorder.add({ kind: 'cut', between });
+    await changeable.cut(one, other);
+  }
+
+  /** Restores all links, or those between two groups. */
+  async heal(between?: readonly [NodeNameList, NodeNameList]): Promise<void> {
+    await this.changeable.heal(between);
+    const [one, other] = (between ?? []).map((group) => new Set(group));
+    const isHealed = ([a, b]: readonly [NodeName, NodeName]): boolean =>
+      one === undefined ||
+      other === undefined ||
+      (one.has(a) && other.has(b)) ||
+      (one.has(b) && other.has(a));
+    for (const pair of this.cuts.filter(isHealed)) {
+      this.recorder.add({ kind: 'healed', between: pair });
+    }
+    this.cuts = this.cuts.filter((pair) => !isHealed(pair));
+  }
+
+  async slow(one: NodeNameList, other: NodeNameList, delayMs: number): Promise<void> {
+    this.changeable.slow(one, other, delayMs);
+  }
+
+  async lossy(one: NodeNameList, other: NodeNameList, share: number): Promise<void> {
+    this.changeable.lossy(one, other, share);
+  }
+
+  private get changeable(): ProxyNetwork {
+    if (this.proxy !== undefined) return this.proxy;
+    throw new StepError(
+      'lab',
+      'the programs connect directly, so the lab cannot change their links',
+    );
   }
 }

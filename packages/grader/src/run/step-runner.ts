@@ -20,7 +20,7 @@ import {
   parseNodeSelection,
 } from './scenario/node-selection.js';
 import type { Scenario, Step } from './scenario/scenario.js';
-import { StepError } from './scenario/step-error.js';
+import { StepError } from './scenario/scenario.js';
 import type { ScenarioNetwork } from './scenario-network.js';
 
 const pollIntervalMs = 100;

@@ -17,7 +17,13 @@ import { type Document, isMap, isScalar, visit } from 'yaml';
 import type { z } from 'zod';
 import { type Problem, wholeFileProblem } from './problem.js';
 import { schemaProblems } from './schema-problems.js';
-import { correctSyntax, explainSyntaxError } from './syntax-correction.js';
+import {
+  correctSyntax,
+  explainSyntaxError,
+  isTooDeep,
+  parseSyntax,
+  type YamlSyntax,
+} from './syntax-correction.js';
 import {
   type CommentStyle,
   fixScalarTypes,
@@ -26,7 +32,6 @@ import {
   quotedValue,
   truncatedTexts,
 } from './unquoted-text.js';
-import { isTooDeep, parseSyntax, type YamlSyntax } from './yaml-syntax.js';
 
 /** Largest number of characters; a longer file was probably given by mistake. */
 const fileCharactersMax = 1_048_576;

@@ -6,9 +6,9 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
 import type { Grade } from '../../src/grade/grade.js';
-import { classroom50Results } from '../../src/report/classroom50.js';
 import { gradeView } from '../../src/report/grade-view.js';
 import { jobSummary, writeJobSummary } from '../../src/report/job-summary.js';
+import { classroom50Results } from '../../src/report/platform-results.js';
 import { hostileTexts, sampleGrade, samplePlayed } from './sample-reports.js';
 
 /** A grade in which all texts come from outside. */

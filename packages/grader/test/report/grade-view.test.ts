@@ -2,13 +2,15 @@
 import { describe, expect, test } from 'vitest';
 import { marksTable, rowOf } from '../../src/class/marks-table.js';
 import { gradeOf } from '../../src/grade/grade.js';
-import { classroom50Results } from '../../src/report/classroom50.js';
-import { classroomResults } from '../../src/report/github-classroom.js';
 import { gradeView } from '../../src/report/grade-view.js';
-import { gradescopeResults } from '../../src/report/gradescope.js';
 import { jobSummary } from '../../src/report/job-summary.js';
 import { junitXml } from '../../src/report/junit.js';
 import { gradePage } from '../../src/report/page.js';
+import {
+  classroom50Results,
+  classroomResults,
+  gradescopeResults,
+} from '../../src/report/platform-results.js';
 import { pointsTable } from '../../src/report/points-table.js';
 import { terminalStyleOf } from '../../src/report/scenario-lines.js';
 import { sampleReports } from './sample-reports.js';

@@ -5,7 +5,7 @@ import type { RunEvent } from '../../src/history/run-event.js';
 import type { Check, Rule } from '../../src/judge/check.js';
 import { checks } from '../../src/judge/check-registry.js';
 import { gradePage, runPage } from '../../src/report/page.js';
-import { describeRule } from '../../src/report/rule-topics.js';
+import { describeRule } from '../../src/report/page-scenario.js';
 import { sequenceDiagramOf } from '../../src/report/sequence-diagram.js';
 import { structureOf } from './markup.js';
 import {

@@ -5,9 +5,8 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { z } from 'zod';
 import type { RunEvent } from '../../src/history/run-event.js';
-import { classroomResults } from '../../src/report/github-classroom.js';
 import { gradeView } from '../../src/report/grade-view.js';
-import { gradescopeResults } from '../../src/report/gradescope.js';
+import { classroomResults, gradescopeResults } from '../../src/report/platform-results.js';
 import { writeGrade, writeRun } from '../../src/report/write-report.js';
 import {
   eventsOfRun,

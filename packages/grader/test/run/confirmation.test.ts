@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, test, vi } from 'vitest';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
-import { combineRuns, doubtsIn } from '../../src/run/confirmation.js';
 import type { Outcome, ScenarioReport } from '../../src/run/outcome.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
+import { combineRuns, doubtsIn } from '../../src/run/schedule.js';
 import { runSuite } from '../../src/run/suite-run.js';
 import { folderWith } from '../class/temporary-folder.js';
 

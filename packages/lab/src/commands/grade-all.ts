@@ -4,12 +4,13 @@ import { mkdirSync, statSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';
 import {
+  keepFirstMarks,
   lastSettingsLines,
+  readFirstMarks,
   saveSettings,
   withLastSettings,
 } from '@hearsay/grader/class/class-settings';
 import { formatRoughly } from '@hearsay/grader/class/duration-estimator';
-import { keepFirstMarks, readFirstMarks } from '@hearsay/grader/class/first-marks';
 import { lockFolder } from '@hearsay/grader/class/folder-lock';
 import { gradeClass } from '@hearsay/grader/class/grade-class';
 import {

@@ -9,7 +9,7 @@ import {
 } from '@hearsay/grader/class/duration-estimator';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { scoredExpectations } from '@hearsay/grader/grade/rubric';
-import { adapterMisfit } from '@hearsay/grader/program/submission/adapter-misfit';
+import { adapterMisfit } from '@hearsay/grader/program/submission/program-folder';
 import { gradeView } from '@hearsay/grader/report/grade-view';
 import { asDraft, gradeAndWrite, loadGradingSetup } from '@hearsay/grader/report/grading-setup';
 import { writeJobSummary } from '@hearsay/grader/report/job-summary';

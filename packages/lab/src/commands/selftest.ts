@@ -6,7 +6,7 @@ import { loadRubric } from '@hearsay/grader/grade/rubric';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { processLimitFor } from '@hearsay/grader/run/suite-run';
-import { runSelftest } from '@hearsay/grader/selftest/selftest';
+import { loadVariations, runSelftest } from '@hearsay/grader/selftest/selftest';
 import {
   selftestFailures,
   selftestMarkdown,
@@ -19,7 +19,6 @@ import {
   loadKnownSubmissions,
   runSubmissionSelftest,
 } from '@hearsay/grader/selftest/submission-selftest';
-import { loadVariations } from '@hearsay/grader/selftest/variations';
 import { integer, path } from '@hearsay/runtime/cli/option-values';
 import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
 import { projectFolder } from '@hearsay/runtime/project-folder';

@@ -1,7 +1,7 @@
 /** The parsers of the files that staff write for the lab, and of those that it has stored. */
 import { gzipSync } from 'node:zlib';
 import { withLastSettings } from '@hearsay/grader/class/class-settings';
-import { fillWorksheet, readWorksheet } from '@hearsay/grader/class/platforms/moodle-worksheet';
+import { fillWorksheet, readWorksheet } from '@hearsay/grader/class/platforms/moodle-grades';
 import { loadReports, loadSavedGrading } from '@hearsay/grader/class/saved-grading';
 import { readShards } from '@hearsay/grader/class/shard-file';
 import { loadCorrections } from '@hearsay/grader/grade/corrections';

@@ -10,7 +10,7 @@ import { LogReader } from '@hearsay/grader/program/adapters/log-reader';
 import { MessageCodec } from '@hearsay/grader/program/adapters/message-codec';
 import { MessageSplitter } from '@hearsay/grader/program/adapters/message-splitter';
 import { unpickle } from '@hearsay/grader/program/adapters/pickle';
-import { findMentions, translateAddresses } from '@hearsay/grader/run/proxy/address-translation';
+import { findMentions, translateAddresses } from '@hearsay/grader/run/proxy/node-directory';
 import { Header } from 'tar';
 import {
   bytesOf,

@@ -12,7 +12,7 @@ import {
 import { FrameDecoder } from '@hearsay/common/protocol/framing';
 import { isLocalTime, localTimeLength, parseLocalTime } from '@hearsay/common/protocol/local-time';
 import { readSigned } from '@hearsay/common/signatures';
-import { FileMessageReader } from '@hearsay/grader/run/proxy/file-message-reader';
+import { FileMessageReader } from '@hearsay/grader/run/proxy/datagram-proxy';
 import {
   decodeAnswer,
   decodeRequest,

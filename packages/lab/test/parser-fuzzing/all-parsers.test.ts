@@ -11,14 +11,14 @@ const exceptions: Readonly<Record<string, string>> = {
   'grader/src/grade/rubric.ts withShippedIds': 'reads the rubrics that come with the lab',
   'grader/src/selftest/submission-selftest.ts loadKnownSubmissions':
     "reads the self-test's own files",
-  'grader/src/selftest/variations.ts loadVariations': "reads the self-test's own files",
+  'grader/src/selftest/selftest.ts loadVariations': "reads the self-test's own files",
   'grader/src/program/adapters/load-adapter.ts loadAdapter': 'is the parser `adapter` for a file',
   'lab/src/commands/sim.ts simCommand': 'runs a plan; the parser `plan` has its schema',
   'simulator/src/plans/plan.ts parsePlan': 'applies that schema to an object of the program',
   'grader/src/run/proxy/proxy-connection.ts decodeUtf8': "is one call of Node's `Buffer`",
   'cluster/src/start/datagram-example.ts parseExampleCommand':
     'reads two words before a `typed line`',
-  'grader/src/program/submission/replacements.ts splitIgnoringLineEnds': 'splits at a fixed text',
+  'grader/src/program/submission/build.ts splitIgnoringLineEnds': 'splits at a fixed text',
   'runtime/src/keys/credentials.ts makeCredentials': 'reads the certificate that it has made',
   'runtime/src/version.ts version': 'reads package.json',
   'seed/src/setup.ts keepKey': 'gives two values of `seed data` to OpenSSL, as `key files` does',

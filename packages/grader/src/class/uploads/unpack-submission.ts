@@ -9,8 +9,7 @@ import { basename, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { copySubmission, isSystemName } from '../../program/submission/submission-files.js';
 import { archivePattern, extractArchive } from './archive.js';
-import { originalName } from './canvas-files.js';
-import { mayBeProgram, type Upload } from './upload.js';
+import { mayBeProgram, originalName, type Upload } from './find-submissions.js';
 
 /** Levels of nesting: a platform's folder, its archive, and a student's own archive. */
 const nestingMax = 3;

@@ -1,14 +1,20 @@
 /**
- * Resource limits for the nodes of a submission. `ulimit` enforces those of single processes; those
- * of a whole node are checked by scanning its processes.
+ * Measures what the nodes of a submission use, and limits it. `ulimit` enforces the limits of
+ * single processes. Those of a whole node are checked by scanning its processes and its folder.
  */
+
+import { execFile } from 'node:child_process';
+import { lstatSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { CpuLoad } from '../../history/run-event.js';
 import type { Adapter } from '../adapters/adapter.js';
 import type { ProcessEntry } from './process-table.js';
+import { readSchedulingTimes, type SchedulingTimes } from './process-table.js';
 
 export type Limits = Adapter['limits'];
 
 const mebibyte = 1_048_576;
-/** Unit of `ulimit -f` (POSIX). */
+/** POSIX counts `ulimit -f` and `stat.blocks` in this unit, whatever the disk uses. */
 const blockBytes = 512;
 /**
  * Added to the file size limit, so that the scan sees the excess before the system ends the
@@ -72,4 +78,81 @@ export function limitExceededBySignal(
   limits: Limits,
 ): string | undefined {
   return signal === 'SIGXFSZ' ? diskLimitText(limits) : undefined;
+}
+
+const periodMs = 1_000;
+
+/**
+ * Measures how much processor time a node wants, not how much it gets: on a busy machine a spinning
+ * program gets no more than the others, but it waits whenever it does not run. Linux counts both.
+ */
+export class CpuLoadMeter {
+  private sinceMs = performance.now();
+  private usedSeconds = 0;
+  private schedulingTimes: ReadonlyMap<number, SchedulingTimes> = new Map();
+
+  /** Undefined if the last measurement is too recent. */
+  measure(processes: readonly ProcessEntry[]): CpuLoad | undefined {
+    const nowMs = performance.now();
+    const overMs = nowMs - this.sinceMs;
+    if (overMs < periodMs) return undefined;
+    const usedSeconds = processes.reduce((sum, one) => sum + one.cpuWithChildrenSeconds, 0);
+    // The time of a process that exited without being waited for is lost.
+    const usedMs = 1_000 * Math.max(0, usedSeconds - this.usedSeconds);
+    const schedulingTimes = new Map(processes.flatMap(({ pid }) => [...readSchedulingTimes(pid)]));
+    const since = [...schedulingTimes].map(([thread, { ranMs, waitedMs }]) => {
+      const before = this.schedulingTimes.get(thread);
+      return {
+        waitedMs: waitedMs - (before?.waitedMs ?? waitedMs),
+        wantedMs: ranMs + waitedMs - (before === undefined ? 0 : before.ranMs + before.waitedMs),
+      };
+    });
+    this.sinceMs = nowMs;
+    this.usedSeconds = usedSeconds;
+    this.schedulingTimes = schedulingTimes;
+    return {
+      share: Math.max(usedMs, ...since.map(({ wantedMs }) => wantedMs)) / overMs,
+      waitedMs: Math.max(0, ...since.map(({ waitedMs }) => waitedMs)),
+      overMs,
+    };
+  }
+}
+
+/** After a timeout, the sizes printed so far are used. */
+const countTimeoutMs = 10_000;
+const kibibyte = 1_024;
+
+/**
+ * Returns the sizes of folders in bytes, without those that could not be measured. It runs `du` in
+ * a separate process, so that many files do not block the connections of the lab.
+ */
+export function diskUsage(folders: Iterable<string>): Promise<ReadonlyMap<string, number>> {
+  return new Promise((resolve) => {
+    const words = ['-sk', '--', ...new Set(folders)];
+    execFile('du', words, { timeout: countTimeoutMs, killSignal: 'SIGKILL' }, (_error, counted) => {
+      // Errors only mean that a file disappeared, or that there is no `du`.
+      const lines = counted.matchAll(/^(\d+)\t(.*)$/gm);
+      resolve(new Map([...lines].map(([, size, path = '']) => [path, Number(size) * kibibyte])));
+    });
+  });
+}
+
+/** Few enough to be counted within milliseconds in this process. */
+const smallEntriesMax = 200;
+
+/** Measures a small folder immediately; undefined for any other. */
+export function diskUsageIfSmall(folder: string): number | undefined {
+  const paths = [folder];
+  let bytes = 0;
+  try {
+    for (const path of paths) {
+      if (paths.length > smallEntriesMax) return undefined;
+      const entry = lstatSync(path);
+      bytes += entry.blocks * blockBytes;
+      if (entry.isDirectory()) paths.push(...readdirSync(path).map((name) => join(path, name)));
+    }
+  } catch {
+    return undefined; // A file disappeared while it was counted.
+  }
+  return bytes;
 }

@@ -6,13 +6,13 @@
  * dies, the watchdog kills them all.
  */
 
+import { type ChildProcess, spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { projectFolder } from '@hearsay/runtime/project-folder';
 import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';
-import { CpuLoadMeter } from './cpu-load-meter.js';
-import { diskUsage, diskUsageIfSmall } from './disk-usage.js';
-import { exceededLimit, type Limits } from './limits.js';
+import { CpuLoadMeter, diskUsage, diskUsageIfSmall, exceededLimit, type Limits } from './limits.js';
 import { hasProcessTable, lowerPriority, type ProcessEntry } from './process-table.js';
 import { ProcessTracker } from './process-tracker.js';
-import { Watchdog } from './watchdog.js';
 
 export interface SupervisedNode {
   /** Data written below it counts towards the disk limit. */
@@ -272,4 +272,60 @@ function withResolvers(): { promise: Promise<void>; resolve: () => void } {
     resolve = settle;
   });
   return { promise, resolve };
+}
+
+const script = join(projectFolder, 'packages/lab/bin/watchdog.sh');
+
+/**
+ * Kills the remaining nodes if the lab itself dies, even by SIGKILL. It is one small process per
+ * lab process (`bin/watchdog.sh`).
+ */
+export class Watchdog {
+  private child: ChildProcess | undefined;
+  private readonly groups = new Set<number>();
+
+  /** @param marker text in the environment of all processes to kill. */
+  constructor(private readonly marker: string) {}
+
+  /** Must be called before the first node starts. */
+  start(): void {
+    if (this.child !== undefined) return;
+    const child = spawn('/bin/sh', [script, this.marker], {
+      stdio: ['pipe', 'ignore', 'ignore'],
+      detached: true,
+      cwd: '/',
+    });
+    this.child = child;
+    // If it dies, perhaps killed by a submission, it is replaced when the next node starts.
+    const handleLoss = (): void => {
+      if (this.child === child) this.child = undefined;
+    };
+    child.on('exit', handleLoss).on('error', handleLoss);
+    child.stdin?.on('error', handleLoss);
+    // It must not keep the lab running.
+    child.unref();
+    (child.stdin as unknown as { unref?: () => void } | null)?.unref?.();
+    for (const group of this.groups) child.stdin?.write(`+ ${group}\n`);
+  }
+
+  /** Adds a process group. */
+  add(group: number): void {
+    this.groups.add(group);
+    this.child?.stdin?.write(`+ ${group}\n`);
+  }
+
+  /** Removes a process group, whose number may be reused. */
+  remove(group: number): void {
+    if (this.groups.delete(group)) this.child?.stdin?.write(`- ${group}\n`);
+  }
+
+  /** Resolves when the watchdog has exited. */
+  async close(): Promise<void> {
+    const { child } = this;
+    if (child === undefined) return;
+    const exited = new Promise((resolve) => child.once('exit', resolve));
+    child.ref();
+    child.stdin?.end('done\n');
+    await exited;
+  }
 }

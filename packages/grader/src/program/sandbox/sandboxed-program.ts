@@ -9,13 +9,13 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
 import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/running-process';
 import type { CpuLoad } from '../../history/run-event.js';
-import type { PromptAnswer } from '../adapters/invocation.js';
+import type { PromptAnswer } from '../adapters/placeholders.js';
+import { programEnvironment } from './environment.js';
 import { type Limits, limitExceededBySignal, withLimits } from './limits.js';
 import type { OutputLine } from './output-line.js';
 import { OutputPipe } from './output-pipe.js';
 import { OutputRecorder } from './output-recorder.js';
 import type { ProcessSupervisor } from './process-supervisor.js';
-import { PromptAnswerer } from './prompt-answerer.js';
 
 export interface SandboxedProgramOptions {
   /** Words, with all placeholders filled in. */
@@ -170,4 +170,100 @@ export class SandboxedProgram extends RunningProcess {
     this.output.recordInput(line, atPrompt);
     return true;
   }
+}
+
+/** Output kept for matching; longer than any prompt. */
+const windowBytes = 4_096;
+
+/**
+ * Answers the prompts of a program, each once and in order. A prompt has no line end and may arrive
+ * in pieces. If a later prompt appears first, the earlier ones are no longer expected.
+ */
+export class PromptAnswerer {
+  private readonly remaining: { readonly after: Buffer; readonly type: string }[];
+  /** Output since the last answer. */
+  private window: Buffer = Buffer.alloc(0);
+
+  constructor(answers: readonly PromptAnswer[]) {
+    this.remaining = answers.map(({ after, type }) => ({ after: Buffer.from(after), type }));
+  }
+
+  /** Returns the answers to the prompts that this output completes. */
+  answersTo(output: Buffer): string[] {
+    if (this.remaining.length === 0) return [];
+    this.window = Buffer.concat([this.window, output]);
+    const answers: string[] = [];
+    for (let next = this.next(); next !== undefined; next = this.next()) {
+      const [answer] = this.remaining.splice(0, next.index + 1).slice(-1);
+      if (answer !== undefined) answers.push(answer.type);
+      this.window = this.window.subarray(next.end);
+    }
+    this.window = Buffer.from(this.window.subarray(-windowBytes));
+    return answers;
+  }
+
+  /** The first expected prompt in the output. */
+  private next(): { readonly index: number; readonly end: number } | undefined {
+    let first: { index: number; at: number; end: number } | undefined;
+    for (const [index, { after }] of this.remaining.entries()) {
+      // It would be found in any output, before the earlier prompts.
+      if (after.length === 0 && index > 0) continue;
+      const at = this.window.indexOf(after);
+      if (at >= 0 && at < (first?.at ?? Number.POSITIVE_INFINITY)) {
+        first = { index, at, end: at + after.length };
+      }
+    }
+    return first;
+  }
+}
+
+/** Some compilers are slow. */
+const commandTimeoutMs = 120_000;
+/** The first lines of output contain the cause of an error. */
+const linesMax = 12;
+
+export interface OneShotCommand {
+  /** Words, with all placeholders filled in. */
+  readonly command: readonly string[];
+  /** Working directory. */
+  readonly folder: string;
+  readonly limits: Limits;
+  /** File that receives the output. */
+  readonly output: string;
+}
+
+/**
+ * Runs a command to completion, such as a compiler or a key generator.
+ *
+ * Returns the output if the command failed, otherwise undefined. Throws if the machine lacks
+ * resources.
+ *
+ * @param signal kills the command.
+ */
+export async function runOneShotCommand(
+  command: OneShotCommand,
+  supervisor: ProcessSupervisor,
+  signal?: AbortSignal,
+): Promise<string | undefined> {
+  const lines: string[] = [];
+  const program = new SandboxedProgram(
+    { ...command, answers: [], environment: programEnvironment() },
+    supervisor,
+    {
+      onLine: ({ text }) => lines.length < linesMax && lines.push(text),
+      onLimitExceeded: (limit) => lines.push(`it used ${limit}: raise \`limits\` in the adapter`),
+    },
+  );
+  if (program.pid === undefined) {
+    await program.exited;
+    throw new Error(`no process could be started for ${command.command[0]}: ${lines.join('\n')}`);
+  }
+  const kill = (): void => program.kill();
+  const timer = setTimeout(kill, commandTimeoutMs);
+  signal?.addEventListener('abort', kill);
+  if (signal?.aborted) kill();
+  const { code } = await program.exited;
+  signal?.removeEventListener('abort', kill);
+  clearTimeout(timer);
+  return code === 0 ? undefined : lines.join('\n');
 }

@@ -12,15 +12,10 @@ import type { NodeName } from '../../history/run-event.js';
 import { type Adapter, programConfigsOf } from '../adapters/adapter.js';
 import { fillCommand, fillPlaceholders, type PlaceholderValues } from '../adapters/placeholders.js';
 import { matchingFiles } from '../sandbox/log-follower.js';
-import { runOneShotCommand } from '../sandbox/one-shot-command.js';
 import type { ProcessSupervisor } from '../sandbox/process-supervisor.js';
+import { runOneShotCommand } from '../sandbox/sandboxed-program.js';
 import type { ProgramBuilds } from './build.js';
-import {
-  type NodeFolderError,
-  outsideFolderError,
-  replaceAll,
-  resolvesInside,
-} from './replacements.js';
+import { type NodeFolderError, outsideFolderError, replaceAll, resolvesInside } from './build.js';
 import { copySubmission, isInside } from './submission-files.js';
 
 export interface NodeFolderRequest {

@@ -9,7 +9,7 @@ import {
   type FileBlock,
   type FileRequest,
 } from '@hearsay/common/protocol/file-message';
-import { DatagramEndpoint } from '../proxy/datagram-endpoint.js';
+import { DatagramEndpoint } from '../proxy/proxy-endpoint.js';
 import type { FileRequestKind } from '../scenario/scenario.js';
 
 /** Some programs send large answers only once a second. */

@@ -12,7 +12,7 @@ import type {
 } from '../../program/adapters/message-codec.js';
 import { MessageSplitter } from '../../program/adapters/message-splitter.js';
 import type { MessageValues, MessageWriter } from '../../program/adapters/message-writer.js';
-import { StepError } from '../scenario/step-error.js';
+import { StepError } from '../scenario/scenario.js';
 
 /** For connecting, and for the answer to a single message. */
 const connectTimeoutMs = 3_000;

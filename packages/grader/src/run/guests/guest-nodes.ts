@@ -2,8 +2,11 @@
  * The nodes of a run that the lab plays itself: guest peers, guest seeds, and a client that asks
  * the seeds for their lists. The proxy treats them like any other node.
  */
+
+import type { Socket } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
+import type { Address } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
 import type { EventRecorder } from '../../history/event-recorder.js';
 import type { MessageId, NodeName, RunEvent } from '../../history/run-event.js';
@@ -11,14 +14,13 @@ import type { Adapter } from '../../program/adapters/adapter.js';
 import type { MessageCodec } from '../../program/adapters/message-codec.js';
 import { excerptOf } from '../../program/adapters/message-splitter.js';
 import { MessageWriter } from '../../program/adapters/message-writer.js';
+import type { PartialAddress } from '../../program/adapters/partial-address.js';
 import type { ProxyNetwork } from '../proxy/proxy-network.js';
-import { type FileRequestKind, isFileRequestKind } from '../scenario/scenario.js';
-import { StepError } from '../scenario/step-error.js';
+import { type FileRequestKind, isFileRequestKind, StepError } from '../scenario/scenario.js';
 import { AdversarialClient, type AdversarialMessage } from './adversarial-client.js';
 import { FileGuest } from './file-guest.js';
 import { GuestClient } from './guest-client.js';
 import { type GuestBehavior, GuestPeer, gossipIdOf } from './guest-peer.js';
-import { GuestSeed } from './guest-seed.js';
 import type { SharedFiles } from './shared-files.js';
 
 export interface GuestNodesOptions {
@@ -251,4 +253,48 @@ async function waitFor(condition: () => boolean): Promise<boolean> {
   const deadlineMs = performance.now() + answerTimeoutMs;
   while (!condition() && performance.now() < deadlineMs) await elapsed(pollIntervalMs);
   return condition();
+}
+
+/**
+ * A seed played by the lab. It lists one guest that no other seed lists, which shows the lists that
+ * a peer has chosen its neighbors from.
+ */
+export class GuestSeed {
+  private readonly client: GuestClient;
+  /** The peers that have registered. */
+  private readonly askers = new Map<Socket, PartialAddress | undefined>();
+
+  /** @param listedPeers at the addresses that the seed knows. */
+  constructor(
+    codec: MessageCodec,
+    writer: MessageWriter,
+    address: Address,
+    listedPeers: readonly Address[],
+  ) {
+    this.client = new GuestClient(codec, writer, (parsed, socket) => {
+      const asker = 'peer' in parsed ? parsed.peer : undefined;
+      // Some seeds only confirm a registration, and send their list on request.
+      if (parsed.kind === 'register' && codec.has('registered')) {
+        this.client.say(socket, 'registered', { sender: address });
+      } else if (parsed.kind === 'register' || parsed.kind === 'list-request') {
+        if (parsed.kind === 'register') this.askers.set(socket, asker);
+        const known = asker ?? this.askers.get(socket);
+        this.client.say(socket, 'list', { sender: address, peers: listedPeers, asker: known });
+      }
+    });
+  }
+
+  listen(address: Address): Promise<void> {
+    return this.client.listen(address, { from: 'peer', to: 'seed' });
+  }
+
+  /** Why a peer could not be answered. */
+  get problem(): string | undefined {
+    return this.client.problem;
+  }
+
+  /** Closes all connections without a message. */
+  close(): void {
+    this.client.close();
+  }
 }

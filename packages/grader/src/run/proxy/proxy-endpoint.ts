@@ -6,9 +6,10 @@
  * The same port also receives datagrams, from the first opening on: senders do not notice a missing
  * receiver.
  */
+
+import { createSocket, type Socket as DatagramSocket } from 'node:dgram';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '@hearsay/common/address';
-import { type DatagramCallback, DatagramEndpoint } from './datagram-endpoint.js';
 
 export class ProxyEndpoint {
   private server: Server | undefined;
@@ -100,5 +101,56 @@ export class ProxyEndpoint {
         resolve(true);
       });
     });
+  }
+}
+
+/** @param source the sender's address. */
+export type DatagramCallback = (bytes: Buffer, source: Address) => void;
+
+/**
+ * Large files arrive as hundreds of datagrams in a row, and a busy lab must not look like packet
+ * loss. The system may allow less.
+ */
+const receiveBufferBytes = 4 * 1_024 * 1_024;
+
+/**
+ * A UDP socket of the lab. Each proxy endpoint has one, which receives the client's datagrams and
+ * sends it those of the target.
+ */
+export class DatagramEndpoint {
+  private constructor(private readonly socket: DatagramSocket) {}
+
+  /**
+   * Undefined if the port is in use.
+   *
+   * @param address port 0 selects any free port.
+   */
+  static open(
+    { ip, port }: Address,
+    onDatagram: DatagramCallback,
+  ): Promise<DatagramEndpoint | undefined> {
+    const socket = createSocket({ type: 'udp4', recvBufferSize: receiveBufferBytes });
+    return new Promise((resolve) => {
+      socket.once('error', () => {
+        socket.close();
+        resolve(undefined);
+      });
+      socket.bind({ address: ip, port, exclusive: true }, () => {
+        // As on any network, senders do not learn about failures.
+        socket.removeAllListeners('error').on('error', () => undefined);
+        socket.on('message', (bytes, from) =>
+          onDatagram(bytes, { ip: from.address, port: from.port }),
+        );
+        resolve(new DatagramEndpoint(socket));
+      });
+    });
+  }
+
+  send(bytes: Uint8Array, { ip, port }: Address): void {
+    this.socket.send(bytes, port, ip, () => undefined);
+  }
+
+  close(): void {
+    this.socket.close();
   }
 }

@@ -27,7 +27,7 @@ import { LinkConditions } from './link-conditions.js';
 import { NodeDirectory } from './node-directory.js';
 import { ProxyConnection, type ProxyContext, type WirePiece } from './proxy-connection.js';
 import { ProxyEndpoint } from './proxy-endpoint.js';
-import { resetConnection } from './reset-connection.js';
+import { resetConnection } from './proxy-stream.js';
 
 /** The lab looks for sockets that listen twice a second. */
 const noticeMs = 600;

@@ -7,8 +7,8 @@ import { expect, test } from 'vitest';
 import {
   type ArchiveFile,
   autograderFiles,
+  packagesFor,
 } from '../../../src/class/platforms/gradescope-archive.js';
-import { packagesFor } from '../../../src/class/platforms/gradescope-scripts.js';
 import { loadRubric } from '../../../src/grade/rubric.js';
 import { loadAdapter } from '../../../src/program/adapters/load-adapter.js';
 import { folderWith } from '../temporary-folder.js';

@@ -6,16 +6,14 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { rowOf } from '../../../src/class/marks-table.js';
 import {
+  type FilledWorksheet,
+  fillWorksheet,
   loadWorksheet,
+  readWorksheet,
+  type WorksheetGrade,
   worksheetGradesOf,
   writeMoodleGrades,
 } from '../../../src/class/platforms/moodle-grades.js';
-import {
-  type FilledWorksheet,
-  fillWorksheet,
-  readWorksheet,
-  type WorksheetGrade,
-} from '../../../src/class/platforms/moodle-worksheet.js';
 import { sampleGrade } from '../../report/sample-reports.js';
 import { folderWith } from '../temporary-folder.js';
 

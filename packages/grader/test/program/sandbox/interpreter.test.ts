@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { resolveInterpreter } from '../../../src/program/sandbox/interpreter.js';
+import { resolveInterpreter } from '../../../src/program/sandbox/environment.js';
 
 const executable = 'import sys; print(sys.executable)';
 const python = execFileSync('python3', ['-c', executable], { encoding: 'utf8' }).trim();

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type LogFileLine, LogFollower } from '../../../src/program/sandbox/log-follower.js';
-import { repeatsReportedMax } from '../../../src/program/sandbox/output-limiter.js';
+import { repeatsReportedMax } from '../../../src/program/sandbox/output-recorder.js';
 import { waitUntil } from './program-runner.js';
 
 let folder: string;

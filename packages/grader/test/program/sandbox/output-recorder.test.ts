@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { lineBytesMax, type OutputLine } from '../../../src/program/sandbox/output-line.js';
 import {
   acceptedBytesMax,
   linesBurstMax,
+  OutputRecorder,
   repeatsReportedMax,
-} from '../../../src/program/sandbox/output-limiter.js';
-import { lineBytesMax, type OutputLine } from '../../../src/program/sandbox/output-line.js';
-import { OutputRecorder } from '../../../src/program/sandbox/output-recorder.js';
+} from '../../../src/program/sandbox/output-recorder.js';
 
 let folder: string;
 let path: string;

@@ -1,6 +1,6 @@
 import { LineSplitter } from '@hearsay/common/line-splitter';
 import { expect, test } from 'vitest';
-import { PromptAnswerer } from '../../../src/program/sandbox/prompt-answerer.js';
+import { PromptAnswerer } from '../../../src/program/sandbox/sandboxed-program.js';
 
 const answersFor = (answerer: PromptAnswerer, ...pieces: string[]): string[] =>
   pieces.flatMap((piece) => answerer.answersTo(Buffer.from(piece)));

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { startProblem } from '../../../src/grade/start-problem.js';
 import { adapterSchema } from '../../../src/program/adapters/adapter.js';
-import { adapterMisfit } from '../../../src/program/submission/adapter-misfit.js';
+import { adapterMisfit } from '../../../src/program/submission/program-folder.js';
 import { folderWith } from '../../class/temporary-folder.js';
 
 function misfit(paths: readonly string[], more: object = {}): string | undefined {

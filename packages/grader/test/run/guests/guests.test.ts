@@ -8,9 +8,8 @@ import { freePort } from '../../../../../test/ports.js';
 import { dialectSchema } from '../../../src/program/adapters/dialect.js';
 import { MessageCodec } from '../../../src/program/adapters/message-codec.js';
 import { MessageWriter } from '../../../src/program/adapters/message-writer.js';
-import { GuestNodes } from '../../../src/run/guests/guest-nodes.js';
+import { GuestNodes, GuestSeed } from '../../../src/run/guests/guest-nodes.js';
 import { GuestPeer } from '../../../src/run/guests/guest-peer.js';
-import { GuestSeed } from '../../../src/run/guests/guest-seed.js';
 
 const cleanups: (() => unknown)[] = [];
 afterEach(() => {

@@ -8,7 +8,7 @@ import {
 } from '@hearsay/common/protocol/file-message';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { NodeName, RunEventOf } from '../../../src/history/run-event.js';
-import { FileMessageReader } from '../../../src/run/proxy/file-message-reader.js';
+import { FileMessageReader } from '../../../src/run/proxy/datagram-proxy.js';
 import { ProxyHarness, waitUntil } from './proxy-harness.js';
 
 const names = ['peer 1', 'peer 2', 'peer 3'];

@@ -14,8 +14,8 @@ import { Random } from '@hearsay/common/random';
 import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { PartialAddress } from '../../../src/program/adapters/partial-address.js';
-import { findMentions, translateAddresses } from '../../../src/run/proxy/address-translation.js';
 import { LinkConditions } from '../../../src/run/proxy/link-conditions.js';
+import { findMentions, translateAddresses } from '../../../src/run/proxy/node-directory.js';
 
 const createNames = (count: number) => Array.from({ length: count }, (_, index) => `peer ${index}`);
 

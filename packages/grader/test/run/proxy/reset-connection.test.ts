@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { expect, test } from 'vitest';
-import { resetConnection } from '../../../src/run/proxy/reset-connection.js';
+import { resetConnection } from '../../../src/run/proxy/proxy-stream.js';
 
 const openSockets = (): number =>
   process.getActiveResourcesInfo().filter((what) => what === 'TCPSocketWrap').length;

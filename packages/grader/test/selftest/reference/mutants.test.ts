@@ -8,7 +8,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { loadRubric } from '../../../src/grade/rubric.js';
 import { loadAdapter } from '../../../src/program/adapters/load-adapter.js';
-import { loadVariations } from '../../../src/selftest/variations.js';
+import { loadVariations } from '../../../src/selftest/selftest.js';
 import { referenceFolder } from './reference-network.js';
 
 interface Variation {

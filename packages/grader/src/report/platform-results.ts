@@ -1,0 +1,147 @@
+/**
+ * Writes a grade in the formats that grading platforms read. The writers only rename the fields of
+ * the `GradeView`, so all platforms show the same.
+ */
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { durationOf, formatPoints, roundPoints } from '../grade/grade.js';
+import { verdictOfAll } from '../run/outcome.js';
+import type { GradeView, ItemView } from './grade-view.js';
+
+const visibleText = { output_format: 'text', visibility: 'visible' } as const;
+
+/**
+ * Writes a grade in the format that Gradescope reads from `results.json`
+ * (gradescope-autograders.readthedocs.io/en/latest/specs). Gradescope knows only passed and failed,
+ * so an open item has no points there, and its name and text say that it is open.
+ *
+ * A submission without a grade has neither a score nor tests. Gradescope then reports that the
+ * autograder failed; a number or an empty list of tests would count as a zero.
+ */
+export function gradescopeResults(view: GradeView) {
+  const { rubric, score, scoreText, open, items, reports, notGraded } = view;
+  const openNote =
+    `${formatPoints(open)} more points are open: the evidence was not sufficient, and staff ` +
+    'decides about them.';
+  const lines =
+    score === undefined
+      ? noGradeLines(notGraded)
+      : [...notGraded, `${scoreText} (${rubric})`, ...(open > 0 ? [openNote] : [])];
+  return {
+    ...(score !== undefined && { score: roundPoints(score), tests: items.map(testOf) }),
+    execution_time: Math.round(durationOf(reports) / 1_000),
+    output: lines.map(escapeControlCharacters).join('\n'),
+    ...visibleText,
+  };
+}
+
+/** Says that a missing grade is no zero, and the reason. */
+function noGradeLines(notGraded: readonly string[]): string[] {
+  const [reason = 'the evidence was not sufficient for any item', ...more] = notGraded;
+  return [
+    'There is no grade yet. This does not mean 0 points: the teaching staff will decide.',
+    `Reason: ${reason.replace(/^not graded: /, '')}`,
+    ...more,
+  ];
+}
+
+/** One box in the student's list. */
+function testOf({ title, verdict, earned, points, fullExplanation }: ItemView) {
+  const isOpen = verdict === 'unknown';
+  const mark = isOpen ? 'OPEN: ' : points === 0 ? 'Advice: ' : '';
+  return {
+    name: `${mark}${title}`,
+    score: roundPoints(earned),
+    max_score: points,
+    status: verdict === 'pass' ? 'passed' : 'failed',
+    output: fullExplanation,
+    ...visibleText,
+    tags: [...(isOpen ? ['open'] : []), ...(points === 0 ? ['advice'] : [])],
+  };
+}
+
+/** The reporter has no status for an open item, so it becomes an `error`. */
+const statuses = { pass: 'pass', fail: 'fail', unknown: 'error' } as const;
+
+/**
+ * Writes a grade in the format that the autograding reporter of GitHub Classroom reads from its
+ * runners (github.com/classroom-resources/autograding-grading-reporter). A workflow passes it on as
+ * the output of a step: `echo "result=$(base64 -w0 classroom.json)" >> "$GITHUB_OUTPUT"`.
+ *
+ * The content of `classroom.json`. Advice is left out, since one failed test there fails the whole.
+ * Without a grade there is no `max_score`: the reporter then skips the runner, where it would turn
+ * any other value into a zero.
+ */
+export function classroomResults({ scored, score, possible, notGraded }: GradeView) {
+  const tests = scored.map((item) => ({
+    name: item.title,
+    status: statuses[item.verdict],
+    message: [...(item.open > 0 ? notGraded : []), item.explanation].join('\n\n') || null,
+    test_code: item.shownBy.join(' '),
+    filename: '',
+    line_no: 0,
+    duration: 0,
+    score: roundPoints(item.earned),
+  }));
+  return {
+    version: 1,
+    status: statuses[verdictOfAll(scored.map(({ verdict }) => verdict))],
+    max_score: score === undefined ? 0 : roundPoints(possible),
+    tests,
+  };
+}
+
+/**
+ * Writes a grade in the format that Classroom 50 reads from an autograder
+ * (github.com/foundation50/classroom50, schema `classroom50/result/v1`). Its runner says in the
+ * environment which submission this is, and overwrites the owner and the times itself.
+ *
+ * Its points are whole numbers, so all are multiplied if some have decimals.
+ *
+ * The content of `classroom50.json`; undefined outside of Classroom 50, and without a grade: its
+ * runner then reports an error, where it would read any file as a grade.
+ */
+export function classroom50Results(
+  { scored, score, reports }: GradeView,
+  environment: NodeJS.ProcessEnv,
+) {
+  const { CLASSROOM, ASSIGNMENT, SUBMISSION_TAG, COMMIT_URL, RELEASE_URL } = environment;
+  const { OWNER, REVIEW_URL, ASSIGNMENT_TYPE } = environment;
+  if (!CLASSROOM || !ASSIGNMENT || !SUBMISSION_TAG || !COMMIT_URL || !RELEASE_URL || !OWNER) {
+    return undefined;
+  }
+  if (score === undefined) return undefined;
+  const factor = factorFor(scored.flatMap((item) => [item.points, item.earned]));
+  const tests = scored.map((item) => ({
+    'test-name': item.title,
+    passed: item.verdict === 'pass',
+    score: Math.round(item.earned * factor),
+    'max-score': Math.round(item.points * factor),
+    output: item.explanation,
+  }));
+  const sum = (key: 'score' | 'max-score') => tests.reduce((total, test) => total + test[key], 0);
+  const gradedMs = Math.max(0, ...reports.map(({ beganWallMs, tookMs }) => beganWallMs + tookMs));
+  return {
+    schema: 'classroom50/result/v1',
+    classroom: CLASSROOM,
+    assignment: ASSIGNMENT,
+    assignment_type: ASSIGNMENT_TYPE || 'individual',
+    owner: OWNER,
+    submission: SUBMISSION_TAG,
+    commit: COMMIT_URL,
+    release: RELEASE_URL,
+    review: REVIEW_URL || COMMIT_URL,
+    datetime: `${new Date(gradedMs).toISOString().slice(0, 19)}Z`,
+    score: sum('score'),
+    'max-score': sum('max-score'),
+    tests,
+  };
+}
+
+/** The smallest factor that makes all points whole. */
+function factorFor(points: readonly number[]): number {
+  return [1, 10].find((factor) => points.every((one) => isWhole(one * factor))) ?? 100;
+}
+
+function isWhole(number: number): boolean {
+  return Number.isInteger(roundPoints(number));
+}

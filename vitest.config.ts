@@ -109,7 +109,7 @@ export default defineConfig({
         test: { name: 'mocked', include: mocking, testTimeout: 60_000, hookTimeout: 60_000 },
       },
       project('tidy', {
-        include: ['test/{tidy,pure-core,documents,documents-*}.test.ts'],
+        include: ['test/{tidy,pure-core,judge-hash,documents,documents-*}.test.ts'],
         testTimeout: 30_000,
       }),
       project('quick', {

@@ -1,6 +1,5 @@
 // Builds dist/ from the TypeScript sources: the commands and the library with all that they use,
 // the library's types, and the licences of the bundled packages. docs/ARCHITECTURE.md has the why.
-import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';
@@ -8,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { build, transformSync } from 'esbuild';
 import nodes from '../packages/runtime/bin/compiled-nodes.cjs';
+import { judgeHashOf } from './judge-hash.js';
 import { bundleStamp, filesBelow } from './readiness.js';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -59,7 +59,7 @@ const replacements = {
     "export const projectFolder = fileURLToPath(new URL('../../', import.meta.url));",
   [sourceOf('web/page-folder')]: "export const pageFolder = new URL('../page/', import.meta.url);",
   [sourceOf('grader/class/judge-hash')]:
-    `export const hashJudge = async () => '${hashOfFolder('packages/grader/src/judge')}';`,
+    `export const hashJudge = async () => '${judgeHashOf(join(root, 'packages/grader/src/judge'))}';`,
 };
 
 const workspaceSources = {
@@ -70,6 +70,8 @@ const workspaceSources = {
     onResolve({ filter: /^@hearsay\// }, ({ path }) => ({
       path: sourceOf(path.slice('@hearsay/'.length)),
     }));
+    // zod's messages in sixty other languages would be half of its code, and slow every start.
+    onLoad({ filter: /zod.v4.locales.index\.js$/ }, () => ({ contents: 'export {};' }));
     onLoad({ filter: /\.ts$/ }, ({ path }) =>
       path in replacements ? { contents: replacements[path] } : undefined,
     );
@@ -208,10 +210,4 @@ function licenses() {
     return [`=== ${name} ${version} (${license})`, ...texts].join('\n\n');
   });
   return `The bundles in this folder contain these packages.\n\n${sections.join('\n\n')}\n`;
-}
-
-function hashOfFolder(folder) {
-  const hash = createHash('sha256');
-  for (const file of filesBelow(join(root, folder)).sort()) hash.update(readFileSync(file));
-  return hash.digest('hex');
 }

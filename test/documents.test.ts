@@ -55,7 +55,7 @@ test.each(all)('every npm script that $path names is one of package.json', (docu
 test('npm run check does the steps of .ci/run, but for those of a fresh clone', () => {
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const ci = readFileSync(join(root, '.ci/run'), 'utf8');
-  const steps = [...ci.matchAll(/^step '.+' (npm .+)$/gm)].map((match) => match[1] as string);
+  const steps = [...ci.matchAll(/^ *step '.+' (npm .+)$/gm)].map((match) => match[1] as string);
   const checks = steps.filter((step) => !/^npm (start|ci)\b/.test(step));
   expect(scripts.check.split(' && ')).toEqual(checks);
 });

@@ -28,7 +28,8 @@ const [readmeInstall, readmeStart, ...otherCommands] = new Markdown('README.md')
   ({ info, lines }) => (info === 'sh installed' ? lines : []),
 );
 const repository = join(scratch, 'repository');
-const tsc = join(root, 'node_modules/typescript/bin/tsc');
+const tsc6 = join(root, 'node_modules/typescript/bin/tsc');
+const tsc7 = join(root, 'node_modules/typescript-native/bin/tsc');
 const installMs = 600_000;
 
 /** Without the commands of the checkout, and what npm and Vitest have set for it. */
@@ -52,13 +53,16 @@ function run(command: string, cwd: string) {
 beforeAll(async () => {
   mkdirSync(dirname(archive));
   await run(`npm pack --pack-destination "${dirname(archive)}"`, root);
+}, installMs);
+
+async function makeRepository(): Promise<void> {
   // The files as they are now, committed or not.
   const { stdout } = await run('git ls-files -z --cached --others --exclude-standard', root);
   const files = stdout.split('\0').filter((file) => file !== '' && existsSync(join(root, file)));
   for (const file of files) cpSync(join(root, file), join(repository, file));
   const git = 'git -c user.name=test -c user.email=test@example.org -c commit.gpgsign=false';
   await run(`git init -q && git add -A && ${git} commit -qm test`, repository);
-}, installMs);
+}
 
 afterAll(() => rmSync(scratch, { recursive: true }));
 
@@ -76,13 +80,14 @@ test('README.md shows no other commands for an installed package than the two th
 });
 
 describe.each([
-  ['the archive', archive],
-  ['a git URL', `git+${pathToFileURL(repository)}`],
-])('installed from %s', (name, source) => {
+  ['the archive', archive, tsc7],
+  ['a git URL', `git+${pathToFileURL(repository)}`, tsc6],
+])('installed from %s', (name, source, tsc) => {
   const project = join(scratch, name);
   const npx = (command: string) => run(`npx --no-install ${command}`, project);
 
   beforeAll(async () => {
+    if (source !== archive) await makeRepository();
     mkdirSync(project);
     writeFileSync(join(project, 'package.json'), '{ "type": "module" }');
     const install = source === archive ? readmeInstall : `npm install "${source}"`;
@@ -139,9 +144,10 @@ describe.each([
   });
 
   test.each([
-    '--module node16',
-    '--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0',
-  ])('a CommonJS program compiles with %s, and catches errors by class', async (flags) => {
+    ['--module node16', tsc],
+    // TypeScript 7 no longer has this way to find modules.
+    ['--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0', tsc6],
+  ])('a CommonJS program compiles with %s, and catches errors by class', async (flags, tsc) => {
     const program = `
       import { ConfigError } from 'hearsay';
       import { createNetwork } from 'hearsay/testing';

@@ -15,18 +15,18 @@ export interface MessageMetrics {
   /** Running peers when the message was sent, without its author. */
   readonly expectedReceivers: number;
   /** Milliseconds from the first sending to each delivery, in order of time. */
-  readonly delaysMs: readonly number[];
+  readonly delaysMs: number[];
   /** Connections on the way to each receiver, in the same order. */
-  readonly hops: readonly number[];
+  readonly hops: number[];
   /** Names of the receivers and of the neighbors that delivered it, in the same order. */
-  readonly receivers: readonly string[];
-  readonly senders: readonly string[];
+  readonly receivers: string[];
+  readonly senders: string[];
 }
 
 /** Sent messages and their bytes, without connections and handshakes. */
 export interface TrafficCount {
-  readonly messages: number;
-  readonly bytes: number;
+  messages: number;
+  bytes: number;
 }
 
 /** Traffic within one second. */
@@ -47,22 +47,13 @@ export interface RunMetrics {
   readonly falseReports: number;
 }
 
-type Writable<T> = { -readonly [K in keyof T]: T[K] };
-type SecondCounters = { readonly [K in keyof SecondMetrics]: Writable<TrafficCount> };
-
-type MessageCounters = {
-  readonly [K in keyof MessageMetrics]: MessageMetrics[K] extends readonly (infer T)[]
-    ? T[]
-    : MessageMetrics[K];
-};
-
 const repairPattern = /^(Compare|Holding|Offered|Wanted):/;
 /** Bytes that suffice to recognize the title of a message. */
 const titleBytes = 8;
 
 export class MetricsCollector implements RunObserver {
-  private readonly messages = new Map<string, MessageCounters>();
-  private readonly seconds: SecondCounters[] = [];
+  private readonly messages = new Map<string, MessageMetrics>();
+  private readonly seconds: SecondMetrics[] = [];
   private falseReports = 0;
 
   recorded(member: Member, { record }: LogEntry, run: SimulationRun): void {
@@ -72,7 +63,10 @@ export class MetricsCollector implements RunObserver {
         madeAtMs: nowMs,
         author: member.name,
         expectedReceivers: cluster.running(cluster.peers).length - 1,
-        ...{ delaysMs: [], hops: [], receivers: [], senders: [] },
+        delaysMs: [],
+        hops: [],
+        receivers: [],
+        senders: [],
       });
     }
     if (record.event === 'gossip-received') {
@@ -117,18 +111,18 @@ export class MetricsCollector implements RunObserver {
     };
   }
 
-  private countersOf(second: number): SecondCounters {
+  private countersOf(second: number): SecondMetrics {
     this.seconds[second] ??= emptyCounters();
     return this.seconds[second];
   }
 }
 
-function emptyCounters(): SecondCounters {
-  const none = (): Writable<TrafficCount> => ({ messages: 0, bytes: 0 });
+function emptyCounters(): SecondMetrics {
+  const none = (): TrafficCount => ({ messages: 0, bytes: 0 });
   return { toSeeds: none(), fromSeeds: none(), repair: none() };
 }
 
-function add(flow: Writable<TrafficCount>, { length }: Uint8Array): void {
+function add(flow: TrafficCount, { length }: Uint8Array): void {
   flow.messages += 1;
   flow.bytes += length;
 }

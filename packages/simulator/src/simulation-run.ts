@@ -9,27 +9,23 @@
 
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { RecordOf } from '@hearsay/common/log/records';
-import { isFileMessage } from '@hearsay/common/protocol/file-message';
 import { Random } from '@hearsay/common/random';
 import { isFoundDead } from '@hearsay/common/reasons';
 import { isRunning, type Member } from './cluster/cluster-member.js';
 import { SimulatedCluster } from './cluster/simulated-cluster.js';
-import { sample } from './distribution.js';
+import { type Distribution, sample } from './distribution.js';
 import { FaultInjector } from './faults/fault-injector.js';
-import { faultScheduleOf } from './faults/fault-schedule.js';
-import { RecentDelays } from './faults/recent-delays.js';
 import { Histogram } from './histogram.js';
 import type { SimulatedSocket } from './network/simulated-socket.js';
-import { type Fault, limitsOf, type Plan } from './plans/plan.js';
-import { DatagramMonitor } from './properties/datagram-monitor.js';
-import { DeliveryOracle } from './properties/delivery-oracle.js';
-import { FileMonitor } from './properties/file-monitor.js';
+import { faultScheduleOf } from './plans/fault-schedule.js';
+import type { Fault, Plan } from './plans/plan.js';
+import type { DeliveryOracle } from './properties/delivery-oracle.js';
 import { type Breach, nodeLabel, type UnmetProperty } from './properties/properties.js';
 import { unmetProperties } from './properties/recovery-checks.js';
 import { SafetyChecker } from './properties/safety-checker.js';
-import { StreamMonitor } from './properties/stream-monitor.js';
 import { Simulator } from './simulator.js';
 import { TraceHash } from './trace-hash.js';
+import { FileWorkload } from './workloads/file-workload.js';
 
 /** Observes a run. All methods are optional. */
 export interface RunObserver {
@@ -62,22 +58,28 @@ const finalMessageMs = 30_000;
 const disseminationMs = 120_000;
 /** Milliseconds for the delivery of one message. */
 const deliveryMs = 10_000;
-/** Minimum milliseconds between two fetches. */
-const fetchMsMin = 10;
+/** Minimum milliseconds between two actions of a workload. */
+const actionMsMin = 10;
 /** Milliseconds for a wanted file to arrive after the recovery. */
 const fileArrivalMs = 300_000;
 /** Peers per component that send a final message. */
 const finalSendersMax = 3;
 
-/** Nothing is missing so far, but it is too early to tell. */
-const waiting = 'waiting';
-
 type Phase = 'faults' | 'recovery' | 'repair' | 'files' | 'final messages' | 'over';
+
+/** Something that must come true after the faults. What is still unmet in the end is a breach. */
+interface Demand {
+  readonly withinMs: number;
+  /** Returns `too early` if nothing is missing so far, but something may still turn out to be. */
+  unmet(): readonly UnmetProperty[] | 'too early';
+}
 
 export class SimulationRun {
   readonly cluster: SimulatedCluster;
   readonly oracle: DeliveryOracle;
   readonly safetyChecker: SafetyChecker;
+  /** Null if the peers share no files. */
+  readonly files: FileWorkload | null;
   readonly traceHash = new TraceHash();
   phase: Phase = 'faults';
   /** Virtual time in ms at which the network was first complete. */
@@ -91,11 +93,6 @@ export class SimulationRun {
   private readonly checkMs: number;
   private readonly simulator: Simulator;
   private readonly faultInjector: FaultInjector;
-  private readonly recentDelays = new RecentDelays();
-  private readonly streamMonitor: StreamMonitor;
-  private readonly datagramMonitor: DatagramMonitor;
-  private readonly fileMonitor: FileMonitor;
-  private readonly random: Random;
   private readonly faults: readonly Fault[];
   /** The senders of the final messages, and the messages once they are sent. */
   private readonly finalMessages = new Map<Member, string | undefined>();
@@ -108,46 +105,22 @@ export class SimulationRun {
     this.checkMs = Math.max(checkMsMin, Math.round(checkMsPerPeer * plan.peers));
     const bytesPerSecond = plan.network.bytesPerSecond ?? Number.POSITIVE_INFINITY;
     this.simulator = new Simulator({ rng, ...plan.network, bytesPerSecond, coalescesWrites: true });
-    this.random = new Random(rng ^ 0x1a57);
     this.faults = faultScheduleOf(plan);
     this.cluster = new SimulatedCluster(this.simulator, plan, (member, entry) =>
       this.recorded(member, entry),
     );
-    this.oracle = new DeliveryOracle(this.cluster, limitsOf(plan));
-    this.faultInjector = new FaultInjector(this.simulator, this.cluster, {
-      announced: (text) => this.announce(text),
-      newestMessages: (count) => this.oracle.newestMessages(count),
-    });
-    this.safetyChecker = new SafetyChecker(plan, this.cluster, this.oracle, {
-      nowMs: () => this.nowMs,
-      canSend: (from, to) => this.simulator.canSend(from, to),
-      hadRecentDelay: (one, other) => this.recentDelays.hasBetween(one, other, this.nowMs),
-    });
-    this.streamMonitor = new StreamMonitor((socket, text) => {
-      const ends = [socket.owner.id, socket.counterpart?.owner.id ?? ''].flatMap(
-        (id) => this.cluster.memberAt(id) ?? [],
-      );
-      this.safetyChecker.addBreach('once-a-link', ends, `${text} was sent again`);
-    });
+    this.safetyChecker = new SafetyChecker(this.cluster);
+    const { oracle, streams, report } = this.safetyChecker;
+    this.oracle = oracle;
+    this.files = plan.files && new FileWorkload(this.cluster, plan.files, report);
+    this.faultInjector = new FaultInjector(
+      this.cluster,
+      (text) => this.announce(text),
+      (count) => oracle.newestMessages(count),
+    );
     this.simulator.tapStreams((socket, bytes) => {
-      this.streamMonitor.sent(socket, bytes);
-      this.observer.sent?.(socket, bytes, this);
-    });
-    this.datagramMonitor = new DatagramMonitor(limitsOf(plan), (from, to, text) =>
-      this.safetyChecker.addBreach('once-a-link', [from, to], `${text} was sent again`),
-    );
-    this.fileMonitor = new FileMonitor(this.cluster, (property, member, found) =>
-      this.safetyChecker.addBreach(property, [member], found),
-    );
-    this.simulator.tapDatagrams((from, to, bytes) => {
-      if (plan.files !== null && isFileMessage(bytes)) {
-        return this.fileMonitor.sent(from, to, bytes, this.nowMs);
-      }
-      const [sender, receiver] = [this.cluster.memberAt(from), this.cluster.memberAt(to)];
-      if (sender && receiver) this.datagramMonitor.sent(sender, receiver, bytes, this.nowMs);
-    });
-    this.simulator.tapDelays((one, other, arrivalMs) => {
-      this.recentDelays.add(one, other, this.nowMs, arrivalMs);
+      streams.sent(socket, bytes);
+      observer.sent?.(socket, bytes, this);
     });
     this.schedule();
   }
@@ -167,13 +140,9 @@ export class SimulationRun {
 
   /** Delivered segments and datagrams, gossip copies, and datagrams about files. */
   get traffic() {
-    const { copies } = this.datagramMonitor;
-    const segments = this.simulator.segmentsDelivered + copies + this.fileMonitor.count;
-    return {
-      segments,
-      copies: this.streamMonitor.copies + copies,
-      aboutFiles: this.fileMonitor.count,
-    };
+    const { streams, datagrams, files } = this.safetyChecker;
+    const segments = this.simulator.deliveryQueue.delivered + datagrams.copies + files.count;
+    return { segments, copies: streams.copies + datagrams.copies, aboutFiles: files.count };
   }
 
   /** Runs for this much virtual time, or to the end of the run. */
@@ -181,32 +150,34 @@ export class SimulationRun {
     try {
       this.simulator.runUntil(() => this.isOver, { withinMs: forMs });
     } catch (error) {
-      this.safetyChecker.addBreach('never-throws', [], (error as Error).stack ?? String(error));
+      this.safetyChecker.report('never-throws', [], (error as Error).stack ?? String(error));
       this.phase = 'over';
     }
   }
 
   private schedule(): void {
     const { peers, seeds } = this.cluster;
-    const { joinMs, forMs } = this.plan;
+    const { rng, joinMs, forMs, files } = this.plan;
     for (const seed of seeds) this.cluster.start(seed);
     peers.forEach((peer, n) => {
       this.simulator.at(Math.round((joinMs * n) / peers.length), () => this.cluster.start(peer));
     });
     this.faultInjector.schedule(this.faults.filter(({ atMs }) => atMs < forMs));
     this.simulator.at(joinMs + this.checkMs, () => this.checkWhetherFormed());
-    this.simulator.at(forMs, () => this.startRecovery());
-    if (this.plan.files !== null)
-      this.scheduleFetch(this.plan.files, new Random(this.plan.rng ^ 0xfe7c));
+    this.simulator.at(forMs, () => this.awaitNext(this.demands()));
+    if (files !== null) {
+      const fetch = () => this.files?.startRandomFetch();
+      this.repeat(files.fetchIntervalMs, new Random(rng ^ 0xfe7c), fetch);
+    }
   }
 
-  /** Repeatedly lets a random peer fetch a file. */
-  private scheduleFetch(files: NonNullable<Plan['files']>, random: Random): void {
-    const waitMs = Math.max(fetchMsMin, Math.round(sample(files.fetchIntervalMs, random)));
+  /** Repeats an action at random intervals, until the faults end. */
+  private repeat(intervalMs: Distribution, random: Random, act: () => void): void {
+    const waitMs = Math.max(actionMsMin, Math.round(sample(intervalMs, random)));
     this.simulator.at(this.nowMs + waitMs, () => {
       if (this.phase !== 'faults') return;
-      this.cluster.files?.startRandomFetch(this.cluster.running(this.cluster.peers));
-      this.scheduleFetch(files, random);
+      act();
+      this.repeat(intervalMs, random, act);
     });
   }
 
@@ -216,73 +187,81 @@ export class SimulationRun {
     else this.simulator.at(this.nowMs + this.checkMs, () => this.checkWhetherFormed());
   }
 
-  // Phases after the faults
+  // After the faults
 
-  private startRecovery(): void {
+  /** The rest of the run. After each `yield` it goes on only when that demand is met. */
+  private *demands(): Generator<Demand> {
+    const { cluster, files, plan } = this;
+    const { abstainMs, repairWindowMs } = cluster.limits;
     this.phase = 'recovery';
     this.faultInjector.heal();
     this.announce('the faults have ended');
-    const { peer, seed } = this.plan;
     const withinMs =
-      recoveryIntervals * peer.livenessIntervalMs +
-      recoveryProbes * seed.probeIntervalMs +
-      (this.cluster.decidesByMajority ? limitsOf(this.plan).abstainMs : 0) +
+      recoveryIntervals * plan.peer.livenessIntervalMs +
+      recoveryProbes * plan.seed.probeIntervalMs +
+      (cluster.decidesByMajority ? abstainMs : 0) +
       recoveryMs;
-    this.checkUntil(this.nowMs + withinMs, () => {
-      const unmet = [...unmetProperties(this.cluster)];
-      if (unmet.length === 0) this.startRepair();
-      return unmet;
-    });
-  }
+    yield { withinMs, unmet: () => [...unmetProperties(cluster)] };
 
-  /** The network is whole again, and neighbors repair what others have missed. */
-  private startRepair(): void {
+    // The network is whole again, and neighbors repair what others have missed.
     this.phase = 'repair';
-    this.recoveredMs = this.nowMs - this.plan.forMs;
-    const { repairWindowMs } = limitsOf(this.plan);
+    this.recoveredMs = this.nowMs - plan.forMs;
     const sinceMs = this.nowMs - Math.max(0, repairWindowMs - disseminationMs);
-    this.checkUntil(this.nowMs + repairWindowMs, () => {
-      const unmet = this.missingMessages(sinceMs);
-      if (unmet.length > 0) return unmet;
-      // The newest messages may still be in flight.
-      if (this.nowMs < this.plan.forMs + deliveryMs) return waiting;
-      this.awaitFiles();
-      return [];
-    });
+    yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
+
+    if (files !== null) {
+      this.phase = 'files';
+      const unmet = () => cluster.connectedComponents().flatMap((one) => files.missingFiles(one));
+      yield { withinMs: fileArrivalMs, unmet };
+    }
+
+    this.phase = 'final messages';
+    const components = cluster.connectedComponents();
+    this.sendFinalMessages(components);
+    const unmet = () => components.flatMap((one) => this.withoutFinalMessages(one));
+    yield { withinMs: finalMessageMs, unmet };
   }
 
-  /** Peers that lack a file fetch it again if necessary. */
-  private awaitFiles(): void {
-    this.phase = 'files';
-    this.checkUntil(this.nowMs + fileArrivalMs, () => {
-      const { files } = this.cluster;
-      const unmet =
-        files && this.cluster.connectedComponents().flatMap((one) => files.missingFiles(one));
-      if (unmet === undefined || unmet.length === 0) this.sendFinalMessages();
-      return unmet ?? [];
-    });
+  /** Checks the next demand again and again. The run ends after the last, or with a breach. */
+  private awaitNext(demands: Generator<Demand>): void {
+    const next = demands.next();
+    if (next.done === true) {
+      this.phase = 'over';
+      return;
+    }
+    const untilMs = this.nowMs + next.value.withinMs;
+    const check = (): void => {
+      const unmet = next.value.unmet();
+      if (unmet !== 'too early' && unmet.length === 0) return this.awaitNext(demands);
+      if (unmet === 'too early' || this.nowMs < untilMs) {
+        return this.simulator.at(this.nowMs + this.checkMs, check);
+      }
+      for (const one of unmet) this.safetyChecker.report(one.property, one.members, one.found);
+      this.phase = 'over';
+    };
+    check();
   }
 
   /**
    * Members that missed a message which others received, though they had joined before it was sent.
    */
-  private missingMessages(sinceMs: number): readonly UnmetProperty[] {
+  private missingMessages(sinceMs: number): ReturnType<Demand['unmet']> {
     // With a wrong clock, messages fall outside the repair window.
-    if (this.faults.some(({ kind }) => kind === 'clock')) return [];
-    return this.cluster.connectedComponents().flatMap((component): UnmetProperty[] => {
+    const hadWrongClock = this.faults.some(({ kind }) => kind === 'clock');
+    const components = hadWrongClock ? [] : this.cluster.connectedComponents();
+    const unmet = components.flatMap((component): UnmetProperty[] => {
       const missing = this.oracle.findMissing(component, sinceMs, this.nowMs - deliveryMs);
       if (missing === undefined) return [];
       const found = `${missing.members.length} peers lack ${missing.text}`;
       return [{ property: 'nothing-lost', members: missing.members, found }];
     });
+    // The newest messages may still be in flight.
+    return unmet.length === 0 && this.nowMs < this.plan.forMs + deliveryMs ? 'too early' : unmet;
   }
 
-  private sendFinalMessages(): void {
-    this.phase = 'final messages';
-    const components = this.cluster.connectedComponents();
-    const senders = components.flatMap((component) =>
-      this.random.shuffle(component).slice(0, finalSendersMax),
-    );
+  private sendFinalMessages(components: readonly (readonly Member[])[]): void {
+    const random = new Random(this.plan.rng ^ 0x1a57);
+    const senders = components.flatMap((one) => random.shuffle(one).slice(0, finalSendersMax));
     for (const sender of senders) {
       this.finalMessages.set(sender, undefined);
       // On a static graph, equal texts that two peers send within a second are one message.
@@ -290,11 +269,6 @@ export class SimulationRun {
       sender.instance?.type(`does everybody hear ${what}?`);
     }
     this.announce(`${senders.map(nodeLabel).join(', ')} send the final messages`);
-    this.checkUntil(this.nowMs + finalMessageMs, () => {
-      const unmet = components.flatMap((component) => this.withoutFinalMessages(component));
-      if (unmet.length === 0) this.phase = 'over';
-      return unmet;
-    });
   }
 
   /** Peers of a component that have not received the final messages of the others. */
@@ -311,22 +285,6 @@ export class SimulationRun {
     return [{ property: 'reaches-all', members: notReached, found }];
   }
 
-  /** Repeats a check until nothing is missing. What is still missing at `untilMs` is a breach. */
-  private checkUntil(
-    untilMs: number,
-    check: () => readonly UnmetProperty[] | typeof waiting,
-  ): void {
-    const unmet = check();
-    if (unmet !== waiting && unmet.length === 0) return;
-    if (unmet === waiting || this.nowMs < untilMs) {
-      this.simulator.at(this.nowMs + this.checkMs, () => this.checkUntil(untilMs, check));
-      return;
-    }
-    for (const { property, members, found } of unmet)
-      this.safetyChecker.addBreach(property, members, found);
-    this.phase = 'over';
-  }
-
   // Records
 
   private recorded(member: Member, entry: LogEntry): void {
@@ -341,8 +299,7 @@ export class SimulationRun {
       member.joinedMs ??= this.nowMs;
       member.metPeerIds?.add(record.neighbor);
     }
-    const wrong = this.cluster.files?.recorded(member, record);
-    if (wrong !== undefined) this.safetyChecker.addBreach('file-as-given', [member], wrong);
+    this.files?.recorded(member, record);
     if (record.event === 'removed') this.countDetection(record);
     const isFinalMessage =
       this.finalMessages.has(member) && this.finalMessages.get(member) === undefined;

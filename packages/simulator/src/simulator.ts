@@ -11,7 +11,6 @@ import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { Node, Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
-import type { Cut } from './network/cuts.js';
 import type { NetworkOptions } from './network/link-model.js';
 import {
   dialRawClient,
@@ -19,14 +18,8 @@ import {
   type RawClientOptions,
   RawServer,
 } from './network/raw-client.js';
-import {
-  type Addressable,
-  type DatagramTap,
-  SimulatedNetwork,
-} from './network/simulated-network.js';
+import { SimulatedNetwork } from './network/simulated-network.js';
 import { type Recorder, SimulatedProcess } from './network/simulated-process.js';
-import type { DelayTap, StreamTap } from './network/simulated-socket.js';
-import { VirtualClock } from './network/virtual-clock.js';
 
 export interface SimulatorOptions extends Partial<NetworkOptions> {
   /** Random seed of the network. */
@@ -35,29 +28,27 @@ export interface SimulatorOptions extends Partial<NetworkOptions> {
   readonly wallStartMs?: number;
 }
 
-/** A simulated network. */
-export class Simulator {
-  /** How the network behaves; may be changed while it runs. */
-  readonly options: NetworkOptions;
-  private readonly clock = new VirtualClock();
-  private readonly network: SimulatedNetwork;
+const defaultOptions: NetworkOptions = {
+  latencyMs: 1,
+  loss: 0,
+  duplication: 0,
+  reordering: 0,
+  lateMs: 0,
+  bytesPerSecond: Number.POSITIVE_INFINITY,
+  // This is the order of magnitude that Linux gives to a loopback connection.
+  bufferBytesMax: 262_144,
+  chunkBytes: Number.POSITIVE_INFINITY,
+  coalescesWrites: false,
+};
+
+/** A simulated network, with the means to start processes in it and to let time pass. */
+export class Simulator extends SimulatedNetwork {
   private readonly wallStartMs: number;
 
-  constructor(options: SimulatorOptions = {}) {
-    this.options = {
-      latencyMs: options.latencyMs ?? 1,
-      loss: options.loss ?? 0,
-      duplication: options.duplication ?? 0,
-      reordering: options.reordering ?? 0,
-      lateMs: options.lateMs ?? 0,
-      bytesPerSecond: options.bytesPerSecond ?? Number.POSITIVE_INFINITY,
-      // The order of magnitude that Linux gives to a loopback connection.
-      bufferBytesMax: options.bufferBytesMax ?? 262_144,
-      chunkBytes: options.chunkBytes ?? Number.POSITIVE_INFINITY,
-      coalescesWrites: options.coalescesWrites ?? false,
-    };
-    this.wallStartMs = options.wallStartMs ?? Date.UTC(2026, 1, 1, 9, 30);
-    this.network = new SimulatedNetwork(this.clock, this.options, new Random(options.rng ?? 1));
+  constructor({ rng = 1, wallStartMs, ...options }: SimulatorOptions = {}) {
+    const given = Object.entries(options).filter(([, value]) => value !== undefined);
+    super({ ...defaultOptions, ...Object.fromEntries(given) }, new Random(rng));
+    this.wallStartMs = wallStartMs ?? Date.UTC(2026, 1, 1, 9, 30);
   }
 
   /** Milliseconds since the start; what `monotonicMs` returns. */
@@ -84,57 +75,24 @@ export class Simulator {
     recorder?: Recorder,
     fingerprint?: Fingerprint,
   ): SimulatedProcess<N> {
-    if (this.network.isTaken(address)) throw new Error(`${formatAddress(address)} is taken`);
+    if (this.isTaken(address)) throw new Error(`${formatAddress(address)} is taken`);
     const { wallStartMs } = this;
-    return new SimulatedProcess(
-      this.network,
-      { address, role, wallStartMs, recorder, fingerprint },
-      make,
-    );
-  }
-
-  /** Whether a process listens at this address. */
-  isTaken(address: Address): boolean {
-    return this.network.isTaken(address);
+    return new SimulatedProcess(this, { address, role, wallStartMs, recorder, fingerprint }, make);
   }
 
   /** Connects as a raw client, from an ephemeral port. */
   connect(to: Address, options: RawClientOptions & { readonly fromIp?: string } = {}): RawClient {
-    return dialRawClient(this.network, options.fromIp ?? '127.0.0.1', to, options);
+    return dialRawClient(this, options.fromIp ?? '127.0.0.1', to, options);
   }
 
   /** Listens as a raw server. Throws if the address is in use. */
   listen(address: Address, options: RawClientOptions = {}): RawServer {
-    return new RawServer(this.network, address, options);
-  }
-
-  /** Sends a datagram with any source address, which a sender may forge. */
-  sendDatagram(from: Address, to: Address, bytes: Uint8Array): void {
-    this.network.sendDatagram(from, to, bytes);
+    return new RawServer(this, address, options);
   }
 
   /** Schedules a callback; a time in the past means now. */
   at(atMs: number, callback: () => void): void {
     this.clock.at(atMs, callback);
-  }
-
-  get segmentsDelivered(): number {
-    return this.network.deliveryQueue.delivered;
-  }
-
-  /** Passes all sent bytes to a listener, with the socket that sends them. */
-  tapStreams(tap: StreamTap): void {
-    this.network.streamTap = tap;
-  }
-
-  /** Passes all sent datagrams to a listener. */
-  tapDatagrams(tap: DatagramTap): void {
-    this.network.datagramTap = tap;
-  }
-
-  /** Reports deliveries between two nodes that will be late. */
-  tapDelays(tap: DelayTap): void {
-    this.network.delayTap = tap;
   }
 
   /** Advances the time. */
@@ -154,30 +112,5 @@ export class Simulator {
     } while (this.clock.step(untilMs));
     this.clock.skipTo(untilMs);
     return condition();
-  }
-
-  /**
-   * Disconnects two groups: dials between them fail as `timed-out`, and connections stall and
-   * deliver what was sent after the cut is healed. What is already in flight still arrives.
-   *
-   * @param isOneWay whether only traffic from the first group is blocked.
-   */
-  cut(groupA: Iterable<Addressable>, groupB: Iterable<Addressable>, isOneWay = false): Cut {
-    return this.network.cut(groupA, groupB, isOneWay);
-  }
-
-  /** Whether no cut separates two nodes, in either direction. */
-  isReachable(one: Addressable, other: Addressable): boolean {
-    return this.canSend(one, other) && this.canSend(other, one);
-  }
-
-  /** Whether no cut blocks this direction. */
-  canSend(from: Addressable, to: Addressable): boolean {
-    return !this.network.cuts.blocks(formatAddress(from.address), formatAddress(to.address));
-  }
-
-  /** Ends one cut, or all cuts. */
-  heal(cut?: Cut): void {
-    this.network.cuts.heal(cut);
   }
 }

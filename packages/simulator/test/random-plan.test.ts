@@ -1,6 +1,5 @@
 /** Random plans, and how a failing plan is shrunk. */
 import { isDeepStrictEqual } from 'node:util';
-import { faultScheduleOf } from '@hearsay/simulator/faults/fault-schedule';
 import {
   type Fault,
   faultKinds,
@@ -11,6 +10,7 @@ import {
 import { randomMajorityPlan, randomPlan } from '@hearsay/simulator/plans/random-plan';
 import { shrinkPlan } from '@hearsay/simulator/plans/shrink-plan';
 import { expect, test } from 'vitest';
+import { faultScheduleOf } from '../src/plans/fault-schedule.js';
 
 const plans = Array.from({ length: 500 }, (_, rng) => randomPlan(rng));
 const allPlans = [...plans, ...Array.from({ length: 50 }, (_, rng) => randomMajorityPlan(rng))];

@@ -6,7 +6,7 @@
 import { formatPercent } from '@hearsay/common/number-format';
 import type { Random } from '@hearsay/common/random';
 import type { RunMetrics } from '@hearsay/simulator/metrics-collector';
-import { coverage, messagesBetween } from './coverage.js';
+import { coverage, messagesBetween } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy } from './study.js';
 

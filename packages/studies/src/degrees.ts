@@ -2,7 +2,7 @@
 
 import { pluralize } from '@hearsay/common/pluralize';
 import { Random } from '@hearsay/common/random';
-import { round } from './coverage.js';
+import { round } from './measures.js';
 import { groupsOf, medianAt, numbersOf, rowsWith } from './rows.js';
 import { compareWithExponential } from './statistics/likelihood-ratio.js';
 import { fitPowerLaw, goodnessOfFit, tailShare } from './statistics/power-law.js';

@@ -1,6 +1,6 @@
 /** How fast dead peers are removed, and how often running ones, by packet loss and strikes. */
 import { formatNumber } from '@hearsay/common/number-format';
-import { round } from './coverage.js';
+import { round } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy } from './study.js';
 

@@ -4,7 +4,7 @@ import { meanOf } from '@hearsay/common/averages';
 import { formatNumber, formatPercent } from '@hearsay/common/number-format';
 import { Random } from '@hearsay/common/random';
 import type { MessageMetrics } from '@hearsay/simulator/metrics-collector';
-import { messagesBetween, round } from './coverage.js';
+import { messagesBetween, round } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy } from './study.js';
 

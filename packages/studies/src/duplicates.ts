@@ -1,6 +1,6 @@
 /** Duplicates and latency by degree: the cost and the benefit of more connections. */
 import { meanOf } from '@hearsay/common/averages';
-import { messagesBetween, round } from './coverage.js';
+import { messagesBetween, round } from './measures.js';
 import { medianAt, numbersOf } from './rows.js';
 import { defineStudy } from './study.js';
 

@@ -1,6 +1,6 @@
 /** Coverage by packet loss, for 1 to 6 neighbors that each joining peer picks. */
 import { formatPercent } from '@hearsay/common/number-format';
-import { coverage, messagesBetween } from './coverage.js';
+import { coverage, messagesBetween } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy } from './study.js';
 

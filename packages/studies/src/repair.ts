@@ -1,6 +1,6 @@
 /** How often neighbors should compare their messages. */
 import { formatPercent } from '@hearsay/common/number-format';
-import { coverage, messagesBetween, round } from './coverage.js';
+import { coverage, messagesBetween, round } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy, type Row } from './study.js';
 

@@ -2,7 +2,7 @@
 
 import { formatNumber } from '@hearsay/common/number-format';
 import type { SecondMetrics } from '@hearsay/simulator/metrics-collector';
-import { round } from './coverage.js';
+import { round } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy } from './study.js';
 

@@ -2,7 +2,7 @@
 
 import { meanOf } from '@hearsay/common/averages';
 import { formatNumber } from '@hearsay/common/number-format';
-import { messagesBetween, round } from './coverage.js';
+import { messagesBetween, round } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy } from './study.js';
 

@@ -1,6 +1,6 @@
 /** What indirect probes (A16) gain on bad networks, and how much later they remove dead peers. */
 import { formatNumber } from '@hearsay/common/number-format';
-import { round } from './coverage.js';
+import { round } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy } from './study.js';
 

@@ -3,8 +3,8 @@
 import { medianOf } from '@hearsay/common/averages';
 import { formatNumber, formatPercent } from '@hearsay/common/number-format';
 import { expect, test } from 'vitest';
-import { coverage, messagesBetween } from '../src/coverage.js';
 import { textWidth } from '../src/figure.js';
+import { coverage, messagesBetween } from '../src/measures.js';
 import { groupsOf, medianAt } from '../src/rows.js';
 
 test('a median is the middle number, or the mean of the two middle ones', () => {

@@ -7,7 +7,7 @@ import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import { type Program, type Settings, setting, type Values } from '@hearsay/runtime/cli/settings';
 import { version } from '@hearsay/runtime/version';
 import type { Distribution } from '@hearsay/simulator/distribution';
-import { withExplicitFaults } from '@hearsay/simulator/faults/fault-schedule';
+import { withExplicitFaults } from '@hearsay/simulator/plans/fault-schedule';
 import {
   type Plan,
   type PlanInput,
@@ -15,7 +15,7 @@ import {
   planSchema,
 } from '@hearsay/simulator/plans/plan';
 import { hasOtherLogs } from '@hearsay/simulator/threads/run-log-folder';
-import type { RunProgress } from '@hearsay/simulator/threads/simulation-task';
+import type { RunProgress } from '@hearsay/simulator/threads/worker-pool';
 import { WorkerPool } from '@hearsay/simulator/threads/worker-pool';
 import {
   commandOutput,
@@ -261,7 +261,9 @@ export const simCommand = defineSubcommand(program, async (values, [file]) => {
     signal.addEventListener('abort', () => void pool.close());
     const line = new ProgressLine(process.stderr, () => performance.now());
     const finished = await pool
-      .run({ plan, traceDir: values.trace }, (progress) => line.show(progressText(plan, progress)))
+      .run({ plan, traceDir: values.trace, measuresMemory: true }, (progress) =>
+        line.show(progressText(plan, progress)),
+      )
       .catch((error: Error) => error);
     line.clear();
     await pool.close();

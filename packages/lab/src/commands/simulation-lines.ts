@@ -6,7 +6,7 @@ import { formatDuration } from '@hearsay/runtime/cli/option-values';
 import type { Plan } from '@hearsay/simulator/plans/plan';
 import { breachLines, properties } from '@hearsay/simulator/properties/properties';
 import type { FileOutcome, Percentiles, RunOutcome } from '@hearsay/simulator/run-outcome';
-import type { RunCost } from '@hearsay/simulator/threads/simulation-task';
+import type { RunCost } from '@hearsay/simulator/threads/worker-pool';
 
 /** Characters of the trace hash that are shown; `--json` has all. */
 const hashCharacters = 16;

@@ -5,7 +5,14 @@ import type { Signer } from '@hearsay/common/signatures';
 import type { Peer } from '@hearsay/peer/peer';
 import type { Seed } from '@hearsay/seed/seed';
 import type { SimulatedProcess } from '../network/simulated-process.js';
+import type { InMemoryFileStore } from './in-memory-file-store.js';
 import type { SimulatedDisk } from './simulated-disk.js';
+
+/**
+ * Milliseconds after a fault or a late delivery in which a node may still be taken for dead,
+ * because earlier probes must time out first.
+ */
+export const faultGraceMs = 10_000;
 
 /**
  * One place in the cluster. It is a class so that all members have the same object shape, since
@@ -23,11 +30,13 @@ export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
   receiverIndex = -1;
   /** What outlives the process, if connections are encrypted. */
   peerStore: InMemoryPeerStore | undefined;
+  /** The shared folder of a peer, if the plan has files. It outlives the process. */
+  folder: InMemoryFileStore | undefined;
   /** The data file of a seed, if the plan gives it one. */
   disk: SimulatedDisk | undefined;
   /** The key with which a seed votes. */
   votingKey: Signer | undefined;
-  /** The same object as long as a seed must remember all that it knew. */
+  /** Replaced by a new object when a seed loses its data, and so may forget what it knew. */
   memory: object = {};
   hasLied = false;
   /** The simulator's time in ms at which a process last started or was told to end. */
@@ -42,7 +51,8 @@ export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
   /** In a mesh: all peers that were neighbors of the process or that it was started with. */
   metPeerIds: Set<NodeId> | undefined;
   /**
-   * Faults in progress because of which this member may seem dead, and until when the last one may.
+   * The number of faults in progress that may make this member seem dead, and the time until which
+   * the last fault may still do so.
    */
   activeFaults = 0;
   suspectUntilMs = 0;

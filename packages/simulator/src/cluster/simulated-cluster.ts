@@ -3,6 +3,7 @@
  * start again.
  */
 import type { Address, NodeId, NodeRole } from '@hearsay/common/address';
+import type { Limits } from '@hearsay/common/limits';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
@@ -21,7 +22,6 @@ import {
   type SeedMember,
 } from './cluster-member.js';
 import { deterministicSigner } from './deterministic-keys.js';
-import { FileWorkload } from './file-workload.js';
 import { NodeFactory, type PeerStartState } from './node-factory.js';
 import { SimulatedDisk } from './simulated-disk.js';
 import { connectedComponents, randomGraph, type StaticGraph } from './static-graph.js';
@@ -47,8 +47,7 @@ export class SimulatedCluster {
   private readonly byName: ReadonlyMap<string, Member>;
   /** The neighbors of each peer, if peers gossip by datagram. */
   private readonly graph: StaticGraph | undefined;
-  /** Undefined if the peers share no files. */
-  readonly files: FileWorkload | undefined;
+  readonly limits: Limits;
   private readonly factory: NodeFactory;
   private readonly random: Random;
   /** Processes started so far. */
@@ -58,8 +57,8 @@ export class SimulatedCluster {
 
   /** @param recorder receives the records of all members. */
   constructor(
-    private readonly simulator: Simulator,
-    private readonly plan: Plan,
+    readonly simulator: Simulator,
+    readonly plan: Plan,
     private readonly recorder: (member: Member, entry: LogEntry) => void,
   ) {
     const createMember = <Role extends NodeRole, N extends Peer | Seed>(
@@ -82,8 +81,7 @@ export class SimulatedCluster {
     this.byId = new Map(this.all.map((member) => [member.id, member]));
     this.byName = new Map(this.all.map((member) => [member.name, member]));
     this.graph = plan.transport === 'udp' ? randomGraph(plan) : undefined;
-    this.files =
-      plan.files === null ? undefined : new FileWorkload(plan.rng, plan.files, this.peers);
+    this.limits = limitsOf(plan);
     const seedAddresses = this.seeds.map(({ address }) => address);
     this.factory = new NodeFactory(plan, seedAddresses);
     this.random = new Random(plan.rng ^ 0x3e5b);
@@ -195,9 +193,8 @@ export class SimulatedCluster {
     const previousStore = keepsState ? peer.peerStore : undefined;
     if (previousStore === undefined) peer.receiverIndex = peer.processNumber;
     if (peer.signer !== undefined) {
-      const limits = limitsOf(this.plan);
       peer.peerStore =
-        previousStore?.forNextRun(this.simulator.wallMs) ?? new InMemoryPeerStore(limits);
+        previousStore?.forNextRun(this.simulator.wallMs) ?? new InMemoryPeerStore(this.limits);
     }
     // A peer with a store is started by the same command as before.
     if (previousStore === undefined)
@@ -210,7 +207,13 @@ export class SimulatedCluster {
       lastMessageNumber: keepsState ? (peer.instance?.node.lastMessageNumber ?? 0) : 0,
       peerStore: peer.peerStore,
       knownPeers: peer.knownPeers.map(({ address }) => address),
-      files: this.files?.optionsFor(peer),
+      files: peer.folder && {
+        store: peer.folder,
+        downloadTarget: peer.folder,
+        port: peer.address.port,
+        namedPeers: [],
+        secret: `${this.plan.rng} ${peer.processNumber}`,
+      },
     };
     peer.instance = this.spawn(peer, (runtime) =>
       this.hasStaticGraph

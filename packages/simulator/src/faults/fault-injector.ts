@@ -4,7 +4,12 @@
  */
 
 import { Random } from '@hearsay/common/random';
-import { isRunning, type Member, type SeedMember } from '../cluster/cluster-member.js';
+import {
+  faultGraceMs,
+  isRunning,
+  type Member,
+  type SeedMember,
+} from '../cluster/cluster-member.js';
 import { deterministicSigner } from '../cluster/deterministic-keys.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { Distribution } from '../distribution.js';
@@ -14,14 +19,6 @@ import type { Fault } from '../plans/plan.js';
 import type { Simulator } from '../simulator.js';
 import { forgedFileRequests } from './forged-file-requests.js';
 import { LyingSeed, lieDescriptions } from './lying-seed.js';
-import { faultGraceMs } from './recent-delays.js';
-
-export interface FaultEvents {
-  /** A fault begins or ends, as a sentence. */
-  announced(text: string): void;
-  /** The last messages that peers sent. */
-  newestMessages(count: number): readonly string[];
-}
 
 /** Minimum milliseconds for a peer to leave and for its last messages to arrive. */
 const leaveMs = 1_000;
@@ -30,7 +27,7 @@ const leaveMs = 1_000;
 const replayedMax = 100;
 /** Milliseconds between two unasked lies. */
 const lieIntervalMs = 1_000;
-/** A key that no node has. */
+/** No node has this key. Its name must stay, since the logs of old plans show the fingerprint. */
 const attacker = deterministicSigner(0, 'a stranger');
 
 /** Replaces lossy or slow link conditions when all faults end. */
@@ -42,6 +39,7 @@ const healthyNetwork: Partial<NetworkOptions> = {
 };
 
 export class FaultInjector {
+  private readonly simulator: Simulator;
   private readonly baseOptions: NetworkOptions;
   private readonly linkConditions = new Set<Partial<NetworkOptions>>();
   /** By process and kind: the number of overlapping faults. */
@@ -50,12 +48,17 @@ export class FaultInjector {
   private readonly endings = new Set<() => void>();
   private readonly liars = new Map<Member, LyingSeed>();
 
+  /**
+   * @param announce gets a sentence whenever a fault begins or ends.
+   * @param newestMessages returns the last messages that peers have sent.
+   */
   constructor(
-    private readonly simulator: Simulator,
     private readonly cluster: SimulatedCluster,
-    private readonly events: FaultEvents,
+    private readonly announce: (text: string) => void,
+    private readonly newestMessages: (count: number) => readonly string[],
   ) {
-    this.baseOptions = { ...simulator.options };
+    this.simulator = cluster.simulator;
+    this.baseOptions = { ...this.simulator.options };
   }
 
   schedule(faults: readonly Fault[]): void {
@@ -136,7 +139,7 @@ export class FaultInjector {
         return this.announce(`the clock of ${fault.node} ${changes.join(' and ')}`);
       }
       case 'replay': {
-        const messages = this.events.newestMessages(replayedMax);
+        const messages = this.newestMessages(replayedMax);
         const altered = messages.map((text) => text.replace(/:GOSSIP/, '$&7'));
         const client = simulator.connect(cluster.memberNamed(fault.node).address, attacker);
         for (const text of [...messages, ...altered]) client.send(`${text}\n`);
@@ -145,8 +148,8 @@ export class FaultInjector {
       }
       case 'forge': {
         const member = cluster.memberNamed(fault.node);
-        const names = cluster.files?.fileNamesAt(member) ?? [];
-        for (const { from, bytes } of forgedFileRequests(names)) {
+        const names = member.folder?.list().files.map(({ name }) => name) ?? [];
+        for (const { from, bytes } of forgedFileRequests(names, cluster.limits)) {
           simulator.sendDatagram(from, member.address, bytes);
         }
         return this.announce(`an attacker sends forged file requests to ${fault.node}`);
@@ -246,20 +249,13 @@ export class FaultInjector {
     this.endings.add(finish);
     this.simulator.at(this.simulator.nowMs + forMs, finish);
   }
-
-  private announce(text: string): void {
-    this.events.announced(text);
-  }
 }
 
 /** Whether packets may be so late that a running node misses a deadline of 700 ms. */
-function mayCauseTimeouts({
-  latencyMs,
-  loss,
-  reordering,
-  bytesPerSecond,
-}: NetworkOptions): boolean {
-  const isFast = typeof latencyMs === 'number' ? latencyMs <= lateFromMs : isFastRange(latencyMs);
+function mayCauseTimeouts(options: NetworkOptions): boolean {
+  const { latencyMs, loss, reordering, bytesPerSecond } = options;
+  const longestMs = Array.isArray(latencyMs) ? latencyMs[1] : latencyMs;
+  const isFast = typeof longestMs === 'number' && longestMs <= lateFromMs;
   return !isFast || loss > 0 || reordering > 0 || Number.isFinite(bytesPerSecond);
 }
 
@@ -286,10 +282,6 @@ function formatDistribution(distribution: Distribution): string {
   return distribution.kind === 'exponential'
     ? `${distribution.mean} ms on average`
     : `about ${distribution.median} ms`;
-}
-
-function isFastRange(distribution: Distribution): boolean {
-  return Array.isArray(distribution) && (distribution[1] as number) <= lateFromMs;
 }
 
 /** For example `seed 1, peers 2–5, peer 9`. The order of the names does not matter. */

@@ -3,7 +3,7 @@
  * for nothing, and made-up file peers that use up the room for real ones.
  */
 import type { Address } from '@hearsay/common/address';
-import { LIMITS } from '@hearsay/common/limits';
+import type { Limits } from '@hearsay/common/limits';
 import { encodeFileMessage, type FileMessage } from '@hearsay/common/protocol/file-message';
 
 /** Requests per file; one second would allow a thousand. */
@@ -20,8 +20,8 @@ export interface ForgedDatagram {
 }
 
 /** @param names the files of the attacked node. */
-export function forgedFileRequests(names: readonly string[]): ForgedDatagram[] {
-  const fakePeers = Array.from({ length: LIMITS.filePeersMax }, (_, n): ForgedDatagram => {
+export function forgedFileRequests(names: readonly string[], limits: Limits): ForgedDatagram[] {
+  const fakePeers = Array.from({ length: limits.filePeersMax }, (_, n): ForgedDatagram => {
     const from = { ip: '203.0.113.8', port: fakePeerPort + n };
     return forged(from, { msgtype: 'getpeerlist', msgid: n });
   });
@@ -29,14 +29,14 @@ export function forgedFileRequests(names: readonly string[]): ForgedDatagram[] {
     names
       .slice(0, filesMax)
       .flatMap((filename) =>
-        victims.flatMap((from) => requestsFor(filename, n).map((one) => forged(from, one))),
+        victims.flatMap((from) => requestsFor(filename, n, limits).map((one) => forged(from, one))),
       ),
   );
   return [...fakePeers, ...requests.flat()];
 }
 
-function requestsFor(filename: string, msgid: number): FileMessage[] {
-  const block = { offset: 0, length: LIMITS.localBlockBytes };
+function requestsFor(filename: string, msgid: number, limits: Limits): FileMessage[] {
+  const block = { offset: 0, length: limits.localBlockBytes };
   return [
     { msgtype: 'getfile', msgid, filename },
     { msgtype: 'getfile', msgid, filename, ...block },

@@ -27,8 +27,8 @@ export const lieDescriptions: Readonly<Record<Lie, string>> = {
 
 /** No peer runs at these addresses. */
 const phantoms = Array.from({ length: 20 }, (_, n) => `127.9.9.9:${9_001 + n}`);
-/** Keys that no seed has. */
-const strangers = [1, 2, 3].map((n) => deterministicSigner(0, `stranger ${n}`));
+/** No seed has these keys. Their names must stay, since the logs of old plans depend on them. */
+const outsiders = [1, 2, 3].map((n) => deterministicSigner(0, `stranger ${n}`));
 const messagesPerTurn = 4;
 const heardMax = 1_000;
 
@@ -69,7 +69,7 @@ export class LyingSeed implements Interceptor {
     }
   }
 
-  /** What the liar does unasked; called now and then. */
+  /** Tells the lies that answer no message. It is called once a second. */
   takeTurn(nodes: readonly NodeId[], wallMs: number): void {
     for (let count = 0; count < messagesPerTurn; count += 1) {
       if (this.lie === 'yes')
@@ -87,7 +87,7 @@ export class LyingSeed implements Interceptor {
     const own = this.vote(statement);
     const others = this.pick([
       () => [own, own, own],
-      () => strangers.map((stranger) => stranger.sign(statementText(statement))),
+      () => outsiders.map((outsider) => outsider.sign(statementText(statement))),
       () => this.heard.at(-1)?.signatures ?? [],
     ]);
     this.send(certificateText({ ...statement, signatures: [own, ...others()] }));

@@ -71,10 +71,8 @@ export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
     const { rng, breach } = failure;
     failures.push(failure);
     savePlan(corpus, failure, planOf(rng));
-    print([
-      ...[`run ${rng} failed`, ...breachLines(breach)],
-      ...[`  again: ${commandFor(failure, corpus)}`, '  shrinking the plan …'],
-    ]);
+    const again = `  again: ${commandFor(failure, corpus)}`;
+    print([`run ${rng} failed`, ...breachLines(breach), again, '  shrinking the plan …']);
     const plan = await shrinkPlan(planOf(rng), shrinkRunsMax, async (smaller) => {
       return (await breachOf(smaller))?.property === breach.property;
     });
@@ -113,11 +111,7 @@ export function planFileOf({ rng, breach }: FailedRun): string {
 /** The result as `--json` prints it, and the line for the terminal. */
 export function fuzzSummary(
   { runs, failures }: FuzzResult,
-  {
-    rng,
-    tookMs,
-    corpus,
-  }: { readonly rng: number; readonly tookMs: number; readonly corpus: string },
+  { rng, tookMs, corpus }: { rng: number; tookMs: number; corpus: string },
 ): { readonly line: string; readonly json: object } {
   const failed = failures.length === 0 ? 'none failed' : `${failures.length} failed`;
   return {

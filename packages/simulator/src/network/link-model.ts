@@ -49,8 +49,6 @@ export interface SendDirection {
 }
 
 export class LinkModel {
-  lost = 0;
-
   constructor(
     readonly options: NetworkOptions,
     private readonly random: Random,
@@ -74,10 +72,7 @@ export class LinkModel {
     const copies = duplication > 0 && this.happens(duplication) ? 2 : 1;
     const arrivals: number[] = [];
     for (let copy = 0; copy < copies; copy += 1) {
-      if (loss > 0 && this.happens(loss)) {
-        this.lost += 1;
-        continue;
-      }
+      if (loss > 0 && this.happens(loss)) continue;
       const isLate = reordering > 0 && this.happens(reordering);
       const travelMs = sample(latencyMs, this.random) + (isLate ? sample(lateMs, this.random) : 0);
       arrivals.push(Math.round(nowMs + travelMs));
@@ -87,23 +82,18 @@ export class LinkModel {
 
   /** When a packet of a TCP handshake arrives. */
   handshakeMs(nowMs: number): number {
-    const travelMs = sample(this.options.latencyMs, this.random);
+    const { latencyMs, loss } = this.options;
+    const arrivalMs = nowMs + sample(latencyMs, this.random);
     return Math.round(
-      nowMs +
-        travelMs +
-        (this.options.loss > 0 ? this.retransmissionDelayMs(handshakeRetransmitMs) : 0),
+      arrivalMs + (loss > 0 ? this.retransmissionDelayMs(handshakeRetransmitMs) : 0),
     );
   }
 
   /** Milliseconds until a retransmission succeeds. */
   private retransmissionDelayMs(firstMs: number): number {
+    const { loss } = this.options;
     let ms = 0;
-    for (
-      let attempt = 0;
-      attempt < retransmitsMax && this.happens(this.options.loss);
-      attempt += 1
-    ) {
-      this.lost += 1;
+    for (let attempt = 0; attempt < retransmitsMax && this.happens(loss); attempt += 1) {
       ms += firstMs * 2 ** attempt;
     }
     return ms;

@@ -7,7 +7,6 @@ import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { ConnectionId } from '@hearsay/common/node/runtime';
 import type { DialFailure } from '@hearsay/common/reasons';
 import { ProcessInbox } from './process-inbox.js';
-import { ReceivedBytes } from './received-bytes.js';
 import type { SimulatedNetwork } from './simulated-network.js';
 import type { SimulatedSocket, SocketOwner } from './simulated-socket.js';
 
@@ -209,7 +208,7 @@ export class RawServer {
     options: RawClientOptions,
   ) {
     this.owner = new RawSocketOwner(network, address, options, this.accepted);
-    network.listen(this.owner);
+    network.startListening(this.owner);
   }
 
   /** Sends a datagram from the server's address. */
@@ -230,5 +229,28 @@ export class RawServer {
   /** Resumes, first with what has waited. */
   resume(): void {
     this.owner.inbox.resume();
+  }
+}
+
+/** All bytes received over a connection, in one growing buffer that tests can look at often. */
+export class ReceivedBytes {
+  private buffer = Buffer.alloc(0);
+  private count = 0;
+
+  /** A view of the buffer, not a copy. */
+  get all(): Buffer {
+    return this.buffer.subarray(0, this.count);
+  }
+
+  /** Copies a chunk, so that the caller may reuse it. */
+  add(chunk: Uint8Array): void {
+    const neededCount = this.count + chunk.length;
+    if (neededCount > this.buffer.length) {
+      const larger = Buffer.alloc(2 * neededCount);
+      this.all.copy(larger);
+      this.buffer = larger;
+    }
+    this.buffer.set(chunk, this.count);
+    this.count = neededCount;
   }
 }

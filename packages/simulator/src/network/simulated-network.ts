@@ -18,7 +18,7 @@ import {
   type SocketOwner,
   type StreamTap,
 } from './simulated-socket.js';
-import type { VirtualClock } from './virtual-clock.js';
+import { VirtualClock } from './virtual-clock.js';
 import { WriteCoalescer } from './write-coalescer.js';
 
 /** A simulated process or a raw server. */
@@ -40,12 +40,13 @@ const ephemeralPortMin = 49_152;
 const ephemeralPortMax = 65_535;
 
 export class SimulatedNetwork implements SocketNetwork {
+  readonly clock = new VirtualClock();
   readonly linkModel: LinkModel;
   readonly cuts = new Cuts();
-  readonly deliveryQueue: DeliveryQueue;
+  readonly deliveryQueue = new DeliveryQueue(this.clock);
   streamTap: StreamTap | undefined;
   delayTap: DelayTap | undefined;
-  datagramTap: DatagramTap | undefined;
+  private datagramTap: DatagramTap | undefined;
   private readonly listeners = new Map<NodeId, SocketOwner>();
   /** Addresses of machines without power: they do not even refuse a connection. */
   private readonly poweredOff = new Set<NodeId>();
@@ -54,21 +55,31 @@ export class SimulatedNetwork implements SocketNetwork {
   private socketsMade = 0;
   private nextPort = ephemeralPortMin;
 
+  /** @param options how the network behaves; they may be changed while it runs. */
   constructor(
-    readonly clock: VirtualClock,
     readonly options: NetworkOptions,
     random: Random,
   ) {
     this.linkModel = new LinkModel(options, random);
-    this.deliveryQueue = new DeliveryQueue(clock);
   }
 
+  /** Passes all sent bytes to a listener, with the socket that sends them. */
+  tapStreams(tap: StreamTap): void {
+    this.streamTap = tap;
+  }
+
+  /** Passes all sent datagrams to a listener. */
+  tapDatagrams(tap: DatagramTap): void {
+    this.datagramTap = tap;
+  }
+
+  /** Whether a process listens at this address. */
   isTaken(address: Address): boolean {
     return this.listeners.has(formatAddress(address));
   }
 
   /** Throws if the address is in use. */
-  listen(owner: SocketOwner): void {
+  startListening(owner: SocketOwner): void {
     if (this.listeners.has(owner.id)) throw new Error(`${owner.id} is taken`);
     this.poweredOff.delete(owner.id);
     this.listeners.set(owner.id, owner);
@@ -107,7 +118,7 @@ export class SimulatedNetwork implements SocketNetwork {
     return socket;
   }
 
-  /** Sends a datagram to the process that listens there on arrival, if any. */
+  /** Sends a datagram to the process that listens there on arrival, if any. `from` may be forged. */
   sendDatagram(from: Address, to: Address, bytes: Uint8Array): void {
     const [fromId, toId] = [formatAddress(from), formatAddress(to)];
     this.datagramTap?.(fromId, toId, bytes);
@@ -121,11 +132,31 @@ export class SimulatedNetwork implements SocketNetwork {
     }
   }
 
-  /** Blocks all traffic from one group to the other, and back unless it is one-way. */
+  /**
+   * Disconnects two groups: dials between them fail as `timed-out`, and connections stall and
+   * deliver what was sent after the cut is healed. What is already in flight still arrives.
+   *
+   * @param isOneWay whether only traffic from the first group is blocked.
+   */
   cut(from: Iterable<Addressable>, to: Iterable<Addressable>, isOneWay = false): Cut {
     const cut = { from: idsOf(from), to: idsOf(to), isOneWay };
     this.cuts.add(cut);
     return cut;
+  }
+
+  /** Ends one cut, or all cuts. */
+  heal(cut?: Cut): void {
+    this.cuts.heal(cut);
+  }
+
+  /** Whether no cut blocks this direction. */
+  canSend(from: Addressable, to: Addressable): boolean {
+    return !this.cuts.blocks(formatAddress(from.address), formatAddress(to.address));
+  }
+
+  /** Whether no cut separates two nodes, in either direction. */
+  isReachable(one: Addressable, other: Addressable): boolean {
+    return this.canSend(one, other) && this.canSend(other, one);
   }
 
   /** Sends the bytes at the end of this millisecond, together with the socket's other writes. */

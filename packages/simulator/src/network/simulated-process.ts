@@ -43,30 +43,46 @@ export interface Interceptor {
   received(text: string): void;
 }
 
-export class SimulatedProcess<N extends Node = Node> {
+/** The node sees the process as its runtime, and the network sees it as the owner of sockets. */
+export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketOwner {
+  readonly id: NodeId;
+  readonly queueIndex: number;
   readonly address: Address;
+  readonly fingerprint: Fingerprint | undefined;
+  readonly inbox: ProcessInbox;
+  readonly clock: ProcessClock;
+  readonly sockets = new Map<ConnectionId, SimulatedSocket>();
   readonly node: N;
   /** What the node has logged, with the time of its virtual wall clock. */
   readonly records: LogEntry[] = [];
   /** The lines that the node has printed at the terminal. */
   readonly printed: string[] = [];
+  /** Whether the node has asked for its exit. */
+  hasExited = false;
 
-  private readonly runtime: SimulatedRuntime<N>;
+  private interceptor: Interceptor | undefined;
+  private requestedWakeMs: number | undefined;
+  /** The earliest event at which the process checks whether a wake is due. */
+  private scheduledWakeMs: number | undefined;
 
+  /** The process listens, and its node starts, as an event of the present time. */
   constructor(
-    network: SimulatedNetwork,
-    options: SimulatedProcessOptions,
+    private readonly network: SimulatedNetwork,
+    private readonly options: SimulatedProcessOptions,
     make: (runtime: Runtime) => N,
   ) {
     this.address = options.address;
-    this.runtime = new SimulatedRuntime(network, options, this.records, this.printed);
-    this.node = make(this.runtime);
-    this.runtime.startNode(this.node);
-  }
-
-  /** Whether the node has asked for its exit. */
-  get hasExited(): boolean {
-    return this.runtime.hasExited;
+    this.fingerprint = options.fingerprint;
+    this.id = formatAddress(options.address);
+    this.queueIndex = network.deliveryQueue.register();
+    this.clock = new ProcessClock(network.clock, options.wallStartMs);
+    this.inbox = new ProcessInbox(network.clock, () => this.wakeIfDue());
+    this.node = make(this);
+    network.clock.after(0, () => {
+      if (this.isDead) return;
+      network.startListening(this);
+      this.inbox.receive(() => this.node.start());
+    });
   }
 
   /**
@@ -75,108 +91,6 @@ export class SimulatedProcess<N extends Node = Node> {
    * when they send again. `kill('ended')` does that.
    */
   kill(death: KillMode = 'reset'): void {
-    this.runtime.kill(death);
-  }
-
-  get isDead(): boolean {
-    return this.runtime.inbox.isDead;
-  }
-
-  /** Sets how many milliseconds the process needs for each event; 0 for none. */
-  slowDown(paceMs: number): void {
-    this.runtime.inbox.setPace(paceMs);
-  }
-
-  get clock(): ProcessClock {
-    return this.runtime.clock;
-  }
-
-  /** Breaks the connections to another node, which may or may not notice it. */
-  disconnect(other: Addressable, notifiesOther: boolean): void {
-    const id = formatAddress(other.address);
-    for (const socket of [...this.runtime.sockets.values()]) {
-      if (socket.counterpart?.owner.id === id) socket.disconnect(notifiesOther);
-    }
-  }
-
-  /** Suspends the process like SIGSTOP: connections to it still open, and bytes wait. */
-  suspend(): void {
-    this.runtime.inbox.suspend();
-  }
-
-  /** Resumes it like SIGCONT: it gets all that has waited, and then its late wake. */
-  resume(): void {
-    this.runtime.inbox.resume();
-  }
-
-  /** Replaces the interceptor; undefined removes it. */
-  intercept(interceptor: Interceptor | undefined): void {
-    this.runtime.interceptor = interceptor;
-  }
-
-  /** Runs code inside the process, as an event of the present time. */
-  run(call: () => void): void {
-    this.runtime.defer(call);
-  }
-
-  /** Asks the process to exit, like SIGTERM and Ctrl-C. */
-  interrupt(reason = 'SIGTERM'): void {
-    this.runtime.defer(() => this.node.stopping(reason));
-  }
-
-  /** Enters a line at the terminal (without its line end). */
-  type(line: string): void {
-    this.runtime.defer(() => this.node.lineEntered(line));
-  }
-}
-
-/** The runtime that the node sees, and the socket owner that the network sees. */
-class SimulatedRuntime<N extends Node> implements Runtime, SocketOwner {
-  readonly id: NodeId;
-  readonly queueIndex: number;
-  readonly address: Address;
-  readonly fingerprint: Fingerprint | undefined;
-  readonly inbox: ProcessInbox;
-  readonly clock: ProcessClock;
-  readonly sockets = new Map<ConnectionId, SimulatedSocket>();
-  hasExited = false;
-  interceptor: Interceptor | undefined;
-
-  private node: N | undefined;
-  private requestedWakeMs: number | undefined;
-  /** The earliest event at which the process checks whether a wake is due. */
-  private scheduledWakeMs: number | undefined;
-
-  constructor(
-    private readonly network: SimulatedNetwork,
-    private readonly options: SimulatedProcessOptions,
-    private readonly records: LogEntry[],
-    private readonly printed: string[],
-  ) {
-    this.address = options.address;
-    this.fingerprint = options.fingerprint;
-    this.id = formatAddress(options.address);
-    this.queueIndex = network.deliveryQueue.register();
-    this.clock = new ProcessClock(network.clock, options.wallStartMs);
-    this.inbox = new ProcessInbox(network.clock, () => this.wakeIfDue());
-  }
-
-  /** Listens and starts the node, as an event of the present time. */
-  startNode(node: N): void {
-    this.node = node;
-    this.network.clock.after(0, () => {
-      if (this.inbox.isDead) return;
-      this.network.listen(this);
-      this.inbox.receive(() => node.start());
-    });
-  }
-
-  /** Calls the node as an event of the present time. */
-  defer(call: () => void): void {
-    this.network.clock.after(0, () => this.inbox.receive(call));
-  }
-
-  kill(death: KillMode): void {
     this.inbox.kill();
     this.network.stopListening(this);
     if (death === 'silent') this.network.powerOff(this);
@@ -187,7 +101,54 @@ class SimulatedRuntime<N extends Node> implements Runtime, SocketOwner {
     }
   }
 
-  // Runtime: calls of the node
+  get isDead(): boolean {
+    return this.inbox.isDead;
+  }
+
+  /** Sets how many milliseconds the process needs for each event; 0 for none. */
+  slowDown(paceMs: number): void {
+    this.inbox.setPace(paceMs);
+  }
+
+  /** Breaks the connections to another node, which may or may not notice it. */
+  disconnect(other: Addressable, notifiesOther: boolean): void {
+    const id = formatAddress(other.address);
+    for (const socket of [...this.sockets.values()]) {
+      if (socket.counterpart?.owner.id === id) socket.disconnect(notifiesOther);
+    }
+  }
+
+  /** Suspends the process like SIGSTOP: connections to it still open, and bytes wait. */
+  suspend(): void {
+    this.inbox.suspend();
+  }
+
+  /** Resumes it like SIGCONT: it gets all that has waited, and then its late wake. */
+  resume(): void {
+    this.inbox.resume();
+  }
+
+  /** Replaces the interceptor; undefined removes it. */
+  intercept(interceptor: Interceptor | undefined): void {
+    this.interceptor = interceptor;
+  }
+
+  /** Runs code inside the process, as an event of the present time. */
+  run(call: () => void): void {
+    this.network.clock.after(0, () => this.inbox.receive(call));
+  }
+
+  /** Asks the process to exit, like SIGTERM and Ctrl-C. */
+  interrupt(reason = 'SIGTERM'): void {
+    this.run(() => this.node.stopping(reason));
+  }
+
+  /** Enters a line at the terminal (without its line end). */
+  type(line: string): void {
+    this.run(() => this.node.lineEntered(line));
+  }
+
+  // The node calls these methods of `Runtime`.
 
   monotonicMs(): number {
     return this.clock.monotonicMs();
@@ -222,7 +183,7 @@ class SimulatedRuntime<N extends Node> implements Runtime, SocketOwner {
   }
 
   requestBatchEnd(): void {
-    this.defer(() => this.node?.batchEnded());
+    this.run(() => this.node.batchEnded());
   }
 
   record(record: LogEntry['record']): void {
@@ -245,38 +206,38 @@ class SimulatedRuntime<N extends Node> implements Runtime, SocketOwner {
     this.kill('ended');
   }
 
-  // SocketOwner: events of the network
+  // The network calls these methods of `SocketOwner`.
 
   opened(socket: SimulatedSocket): void {
     const { direction, remote, counterpart } = socket;
     const fingerprint = counterpart?.owner.fingerprint;
     const identity = fingerprint === undefined ? {} : { fingerprint };
-    this.node?.opened(socket.id, { direction, remote, ...identity });
+    this.node.opened(socket.id, { direction, remote, ...identity });
   }
 
   bytesReceived(socket: SimulatedSocket, chunk: Uint8Array): void {
     this.interceptor?.received(Buffer.from(chunk).toString());
-    this.node?.bytesReceived(socket.id, chunk);
+    this.node.bytesReceived(socket.id, chunk);
   }
 
   ended(socket: SimulatedSocket): void {
-    this.node?.ended(socket.id);
+    this.node.ended(socket.id);
   }
 
   closed(socket: SimulatedSocket): void {
-    this.node?.closed(socket.id);
+    this.node.closed(socket.id);
   }
 
   dialFailed(socket: SimulatedSocket, reason: DialFailure): void {
-    this.node?.dialFailed(socket.id, reason);
+    this.node.dialFailed(socket.id, reason);
   }
 
   drained(socket: SimulatedSocket): void {
-    this.node?.drained(socket.id);
+    this.node.drained(socket.id);
   }
 
   datagramReceived(from: Address, bytes: Uint8Array): void {
-    this.node?.datagramReceived(from, bytes);
+    this.node.datagramReceived(from, bytes);
   }
 
   /** A node asks for another wake after nearly every event, so one earlier event serves all. */
@@ -296,6 +257,6 @@ class SimulatedRuntime<N extends Node> implements Runtime, SocketOwner {
     if (!this.inbox.isIdle || this.requestedWakeMs === undefined) return;
     if (this.requestedWakeMs > this.monotonicMs()) return this.scheduleWake();
     this.requestedWakeMs = undefined;
-    this.node?.wake();
+    this.node.wake();
   }
 }

@@ -103,6 +103,9 @@ const keepsState = z
   .default(false)
   .describe('whether a peer continues its message numbers, and a seed its list');
 
+/** The highest rate of a process's clock, compared with the simulator's. */
+export const clockRateMax = 2;
+
 export const lies = ['yes', 'no', 'replays', 'withholds', 'false-lists'] as const;
 
 export type Lie = (typeof lies)[number];
@@ -164,7 +167,12 @@ const faults = {
       atMs,
       node,
       jumpMs: z.number().default(0).describe('jump of the wall clock in ms; negative: back'),
-      rate: z.number().min(0.5).max(2).default(1).describe('rate of both clocks; 1 is correct'),
+      rate: z
+        .number()
+        .min(0.5)
+        .max(clockRateMax)
+        .default(1)
+        .describe('rate of both clocks; 1 is correct'),
     })
     .describe('the clocks of a process jump or drift'),
   weather: z
@@ -200,6 +208,8 @@ const faults = {
     })
     .describe('a seed lies to the other seeds or to peers; only with `decide: majority`'),
 } as const;
+
+type FaultSchema = (typeof faults)[keyof typeof faults];
 
 export const faultKinds = Object.keys(faults) as (keyof typeof faults)[];
 
@@ -257,21 +267,7 @@ export const planSchema = z
     files: files.nullable().default(null).describe('files that peers share and fetch'),
     troublesPerMinute: z.number().min(0).default(0).describe('random faults of every kind'),
     faults: z
-      .array(
-        z.discriminatedUnion('kind', [
-          faults.cut,
-          faults.disconnect,
-          faults.stop,
-          faults.crash,
-          faults.leave,
-          faults.slow,
-          faults.clock,
-          faults.weather,
-          faults.replay,
-          faults.forge,
-          faults.lie,
-        ]),
-      )
+      .array(z.discriminatedUnion('kind', Object.values(faults) as [FaultSchema, ...FaultSchema[]]))
       .default([])
       .describe('list of faults'),
   })
@@ -284,7 +280,7 @@ export const planSchema = z
   .superRefine((plan, context) => {
     const { transport, overlay, seeds, peers, peer: peerSettings } = plan;
     const { joinMs, forMs: runMs, faults: planned, files: shared } = plan;
-    const refuse = (path: string[], message: string) =>
+    const refuse = (path: (string | number)[], message: string) =>
       context.addIssue({ code: 'custom', path, message });
     if (transport !== 'udp' && overlay === 'ranked' && seeds === 0) {
       refuse(['seeds'], 'peers need seeds to find each other');
@@ -311,30 +307,20 @@ export const planSchema = z
       const message = 'peers join for longer than the run lasts: raise `forMs` or lower `joinMs`';
       refuse(['joinMs'], message);
     }
-    planned.forEach((fault, at) => {
-      if (fault.atMs > runMs) {
-        const message = `a fault must start before \`forMs\` (${runMs})`;
-        context.addIssue({ code: 'custom', path: ['faults', at], message });
-      }
+    for (const [at, fault] of planned.entries()) {
+      const refuseFault = (message: string) => refuse(['faults', at], message);
+      if (fault.atMs > runMs) refuseFault(`a fault must start before \`forMs\` (${runMs})`);
       if (fault.kind === 'replay' && transport !== 'tls') {
-        const message = `\`replay\` needs \`tls\`, because ${transport} has no signatures`;
-        context.addIssue({ code: 'custom', path: ['faults', at], message });
+        refuseFault(`\`replay\` needs \`tls\`, because ${transport} has no signatures`);
       }
-      if (fault.kind === 'forge' && shared === null) {
-        const message = '`forge` needs `files`';
-        context.addIssue({ code: 'custom', path: ['faults', at], message });
-      }
+      if (fault.kind === 'forge' && shared === null) refuseFault('`forge` needs `files`');
       if (fault.kind === 'lie' && !(isMajority && fault.node.startsWith('seed'))) {
-        const message = '`lie` needs a seed, and `seed: { decide: majority }`';
-        context.addIssue({ code: 'custom', path: ['faults', at], message });
+        refuseFault('`lie` needs a seed, and `seed: { decide: majority }`');
       }
-      for (const name of nodesIn(fault)) {
-        const [role, number] = name.split(' ');
-        if (Number(number) <= (role === 'seed' ? seeds : peers)) continue;
-        const message = `there is no ${name} in a plan of ${seeds} seeds and ${peers} peers`;
-        context.addIssue({ code: 'custom', path: ['faults', at], message });
+      for (const name of nodesIn(fault).filter((one) => !hasNode(plan, one))) {
+        refuseFault(`there is no ${name} in a plan of ${seeds} seeds and ${peers} peers`);
       }
-    });
+    }
   });
 
 /** A complete plan. */
@@ -343,7 +329,7 @@ export type Plan = z.output<typeof planSchema>;
 /** A plan without its default values. */
 export type PlanInput = z.input<typeof planSchema>;
 
-export type Fault = z.output<(typeof faults)[keyof typeof faults]>;
+export type Fault = z.output<FaultSchema>;
 
 /** The names of the nodes in a fault. */
 export function nodesIn(fault: Fault): readonly string[] {
@@ -357,6 +343,12 @@ export function nodesIn(fault: Fault): readonly string[] {
     default:
       return [fault.node];
   }
+}
+
+/** Whether a network of this size has a node with this name. */
+export function hasNode(size: { seeds: number; peers: number }, name: string): boolean {
+  const [role, number] = name.split(' ');
+  return Number(number) <= (role === 'seed' ? size.seeds : size.peers);
 }
 
 /** The default limits with those of the plan. */

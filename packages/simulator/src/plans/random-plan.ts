@@ -5,7 +5,7 @@
  */
 import type { Limits } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
-import { randomFault, randomLinkConditions } from '../faults/fault-schedule.js';
+import { nodeNames, randomFault, randomLinkConditions } from './fault-schedule.js';
 import { lies, type Plan, type PlanInput, parsePlan } from './plan.js';
 
 /** Limits that a small network can reach, with ranges that still let it connect. */
@@ -43,6 +43,14 @@ const networkShapes: readonly Pick<Plan, 'transport' | 'overlay'>[] = [
   { transport: 'tcp', overlay: 'ranked' },
 ];
 
+/** Ways to draw from one random seed. */
+function drawsFrom(rng: number) {
+  const random = new Random(rng);
+  const oneOf = <T>(...choices: readonly T[]): T => choices[random.below(choices.length)] as T;
+  const between = (min: number, max: number) => min + random.below(max - min + 1);
+  return { random, oneOf, between };
+}
+
 /** Sizes from a few bytes to some hundred blocks. */
 function randomFiles(rng: number): NonNullable<PlanInput['files']> | null {
   if (rng % plansPerFilePlan !== 0) return null;
@@ -59,9 +67,7 @@ function randomFiles(rng: number): NonNullable<PlanInput['files']> | null {
 
 /** The plan of a random seed. */
 export function randomPlan(rng: number): Plan {
-  const random = new Random(rng);
-  const oneOf = <T>(...choices: readonly T[]): T => choices[random.below(choices.length)] as T;
-  const between = (min: number, max: number) => min + random.below(max - min + 1);
+  const { random, oneOf, between } = drawsFrom(rng);
   const neighborsMin = between(2, 5);
   const drawn = { seeds: between(1, 7), peers: between(2, oneOf(5, 12, 30)) };
   const shape = networkShapes[rng % networkShapes.length] as (typeof networkShapes)[number];
@@ -103,7 +109,7 @@ export function randomPlan(rng: number): Plan {
     seed: { probeIntervalMs: between(2_000, 30_000), statusIntervalMs: 2_000 },
     limits: Object.fromEntries(limits),
     network: {
-      latencyMs: oneOf<PlanInput['network'] & object>({ latencyMs: 1 }, {}).latencyMs ?? [0, 30],
+      latencyMs: oneOf<number | [number, number]>(1, [0, 30]),
       ...(random.below(3) === 0 ? randomLinkConditions(random) : {}),
     },
     churn: random.below(4) === 0 ? churn : null,
@@ -127,9 +133,7 @@ const lowVotingLimits = {
  * lie, and all may restart with or without their data. Peers gossip little, so runs are quick.
  */
 export function randomMajorityPlan(rng: number): Plan {
-  const random = new Random(rng ^ 0x3a70);
-  const oneOf = <T>(...choices: readonly T[]): T => choices[random.below(choices.length)] as T;
-  const between = (min: number, max: number) => min + random.below(max - min + 1);
+  const { random, oneOf, between } = drawsFrom(rng ^ 0x3a70);
   const some = <T>(countMax: number, make: () => T) =>
     Array.from({ length: between(0, countMax) }, make);
   const size = { seeds: oneOf(1, 2, 3, 3, 3, 4, 4, 5, 7), peers: between(2, oneOf(4, 10)) };
@@ -140,8 +144,7 @@ export function randomMajorityPlan(rng: number): Plan {
   };
   const forMs = between(10_000, 90_000);
   const period = () => ({ atMs: between(0, forMs), forMs: between(100, oneOf(2_000, forMs)) });
-  const names = (role: 'seed' | 'peer', count: number) =>
-    random.shuffle(Array.from({ length: count }, (_, n) => `${role} ${n + 1}`));
+  const names = (role: 'seed' | 'peer', count: number) => random.shuffle(nodeNames(role, count));
   const liars = names('seed', size.seeds).slice(0, Math.floor(size.seeds / 2));
   const crash = (role: 'seed' | 'peer', count: number) => ({
     kind: 'crash' as const,

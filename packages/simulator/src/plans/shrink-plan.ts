@@ -2,8 +2,7 @@
  * Shrinks the plan of a failed run, since the smallest plan that still fails explains most. Each
  * step tries plans without some part, and continues from the first that fails in the same way.
  */
-import type { Fault, Plan } from './plan.js';
-import { parsePlan } from './plan.js';
+import { type Fault, hasNode, nodesIn, type Plan, parsePlan } from './plan.js';
 
 /** Simpler plans, the largest reductions first. */
 function simplerPlans(plan: Plan): Plan[] {
@@ -52,16 +51,9 @@ function timingOf({ peer }: Plan): Partial<Plan['peer']> {
 
 /** Removes the faults of nodes that the plan no longer has. */
 function withoutMissingNodes(plan: Plan): Plan {
-  const exists = (name: string): boolean => {
-    const [role, number] = name.split(' ');
-    return Number(number) <= (role === 'seed' ? plan.seeds : plan.peers);
-  };
+  const exists = (name: string) => hasNode(plan, name);
   const faults = plan.faults.flatMap((fault): Fault[] => {
-    if (fault.kind === 'weather') return [fault];
-    if (fault.kind !== 'cut') {
-      const names = fault.kind === 'disconnect' ? [fault.node, fault.other] : [fault.node];
-      return names.every(exists) ? [fault] : [];
-    }
+    if (fault.kind !== 'cut') return nodesIn(fault).every(exists) ? [fault] : [];
     const [from, to] = [fault.from.filter(exists), fault.to.filter(exists)];
     return from.length > 0 && to.length > 0 ? [{ ...fault, from, to }] : [];
   });

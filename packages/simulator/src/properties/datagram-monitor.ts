@@ -2,14 +2,14 @@
  * Checks that gossip datagrams are not repeated too early. A lost datagram is sent again, but only
  * after its acknowledgement has timed out.
  */
-import type { Limits } from '@hearsay/common/limits';
+import type { NodeId } from '@hearsay/common/address';
 import { decodeDatagram } from '@hearsay/common/protocol/datagram';
-import type { Member } from '../cluster/cluster-member.js';
+import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
+import { clockRateMax } from '../plans/plan.js';
+import type { ReportBreach } from './properties.js';
 
 /** More processes than any run has. */
 const processesMax = 2 ** 26;
-/** The highest rate of a process's clock compared with the simulator's. */
-const clockRateMax = 2;
 
 /** When a datagram was last sent between each pair of processes, in ms of the simulator's time. */
 interface TrackedDatagram {
@@ -23,13 +23,14 @@ export class DatagramMonitor {
   /** By text, in the order of the last sending. */
   private readonly tracked = new Map<string, TrackedDatagram>();
 
-  /** @param onRepeat called for a datagram that is repeated too early. */
   constructor(
-    private readonly limits: Limits,
-    private readonly onRepeat: (from: Member, to: Member, text: string) => void,
+    private readonly cluster: SimulatedCluster,
+    private readonly report: ReportBreach,
   ) {}
 
-  sent(from: Member, to: Member, bytes: Uint8Array, nowMs: number): void {
+  sent(fromId: NodeId, toId: NodeId, bytes: Uint8Array, nowMs: number): void {
+    const [from, to] = [this.cluster.memberAt(fromId), this.cluster.memberAt(toId)];
+    if (from === undefined || to === undefined) return;
     const text = decodeDatagram(bytes)?.text ?? '';
     this.copies += 1;
     // No process has run there yet, so there is nothing to compare with.
@@ -37,8 +38,8 @@ export class DatagramMonitor {
     const pair = from.processNumber * processesMax + to.processNumber;
     const datagram = this.tracked.get(text) ?? { sentMsByPair: new Map(), lastSentMs: nowMs };
     const previousMs = datagram.sentMsByPair.get(pair) ?? Number.NEGATIVE_INFINITY;
-    if (nowMs - previousMs < Math.floor(this.limits.resendMs / clockRateMax))
-      this.onRepeat(from, to, text);
+    if (nowMs - previousMs < Math.floor(this.cluster.limits.resendMs / clockRateMax))
+      this.report('once-a-link', [from, to], `${text} was sent again`);
     datagram.sentMsByPair.set(pair, nowMs);
     datagram.lastSentMs = nowMs;
     this.tracked.delete(text);
@@ -48,7 +49,7 @@ export class DatagramMonitor {
 
   private removeExpired(nowMs: number): void {
     for (const [text, { lastSentMs }] of this.tracked) {
-      if (nowMs - lastSentMs < clockRateMax * this.limits.resendForMs) return;
+      if (nowMs - lastSentMs < clockRateMax * this.cluster.limits.resendForMs) return;
       this.tracked.delete(text);
     }
   }

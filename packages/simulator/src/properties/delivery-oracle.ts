@@ -2,7 +2,6 @@
  * Every message of a run, with its deliveries. It knows what really happened, so that the records
  * of the nodes can be checked against it.
  */
-import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
 import type { Member, PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
@@ -32,12 +31,10 @@ export class DeliveryOracle {
   readonly hops = new Histogram(hopsMax);
   private readonly messages = new Map<string, OracleMessage>();
 
-  constructor(
-    private readonly cluster: SimulatedCluster,
-    private readonly limits: Limits = LIMITS,
-  ) {}
+  constructor(private readonly cluster: SimulatedCluster) {}
 
-  addMessage(author: Member, { message }: RecordOf<'gossip-made'>, nowMs: number): void {
+  addMessage(author: Member, { message }: RecordOf<'gossip-made'>): void {
+    const { nowMs } = this.cluster.simulator;
     const { peers, processCount } = this.cluster;
     this.removeExpired(nowMs);
     this.messageCount += 1;
@@ -51,7 +48,6 @@ export class DeliveryOracle {
   addDelivery(
     { receiverIndex }: Member,
     { message: text, from, signer }: RecordOf<'gossip-received'>,
-    nowMs: number,
   ): DeliveryError | undefined {
     const message = this.messages.get(text);
     if (message === undefined) return 'never sent';
@@ -64,7 +60,7 @@ export class DeliveryOracle {
     const hops = Math.max(1, hopsByReceiver[sender] ?? 0);
     hopsByReceiver[receiverIndex] = Math.min(hops + 1, hopsMax + 1);
     this.deliveryCount += 1;
-    this.delaysMs.add(nowMs - message.madeAtMs);
+    this.delaysMs.add(this.cluster.simulator.nowMs - message.madeAtMs);
     this.hops.add(hops);
     return undefined;
   }
@@ -97,7 +93,7 @@ export class DeliveryOracle {
     sinceMs: number,
     untilMs: number,
   ): { readonly text: string; readonly members: readonly Member[] } | undefined {
-    const { recentMessagesMax, repairWindowMs } = this.limits;
+    const { recentMessagesMax, repairWindowMs } = this.cluster.limits;
     const recent = [...this.messages].filter(([, { madeAtMs }]) => madeAtMs >= sinceMs);
     const inWindow = recent.filter(([, { madeAtMs }]) => madeAtMs < sinceMs + repairWindowMs);
     if (inWindow.length > recentMessagesMax / 2) return undefined;

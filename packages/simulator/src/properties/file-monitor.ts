@@ -3,7 +3,6 @@
  * make a node flood a victim that asked for nothing.
  */
 import type { NodeId } from '@hearsay/common/address';
-import { LIMITS } from '@hearsay/common/limits';
 import {
   decodeFileMessage,
   type FileMessage,
@@ -11,10 +10,8 @@ import {
 } from '@hearsay/common/protocol/file-message';
 import type { Member } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
-import type { Property } from './properties.js';
-
-/** The highest rate of a process's clock compared with the simulator's. */
-const clockRateMax = 2;
+import { clockRateMax } from '../plans/plan.js';
+import type { ReportBreach } from './properties.js';
 
 /** The way of one search through the network. */
 interface SearchTrace {
@@ -42,7 +39,7 @@ export class FileMonitor {
 
   constructor(
     private readonly cluster: SimulatedCluster,
-    private readonly onBreach: (property: Property, member: Member, found: string) => void,
+    private readonly report: ReportBreach,
   ) {}
 
   sent(from: NodeId, to: NodeId, bytes: Uint8Array, nowMs: number): void {
@@ -70,12 +67,13 @@ export class FileMonitor {
   ): void {
     const client = this.knownAddress(sender, to);
     if ('token' in message && message.token !== undefined) client.tokens.add(message.token);
-    if (length <= LIMITS.unprovenReplyBytesMax || client.isProven) return;
+    const { unprovenReplyBytesMax, unprovenPauseMs } = this.cluster.limits;
+    if (length <= unprovenReplyBytesMax || client.isProven) return;
     const pauseMs = nowMs - client.lastLongReplyMs;
     client.lastLongReplyMs = nowMs;
-    if (pauseMs >= LIMITS.unprovenPauseMs / clockRateMax) return;
+    if (pauseMs >= unprovenPauseMs / clockRateMax) return;
     const found = `${length} bytes to ${to} only ${pauseMs} ms after the last`;
-    this.onBreach('no-flood', sender, found);
+    this.report('no-flood', [sender], found);
   }
 
   private checkSearch(
@@ -92,8 +90,9 @@ export class FileMonitor {
     };
     this.searches.set(searchid, search);
     if (sender !== undefined) {
+      const { searchHopsMax } = this.cluster.limits;
       const hopsMax =
-        search.origin === origin ? LIMITS.searchHopsMax : (search.hopsByNode.get(origin) ?? 0) - 1;
+        search.origin === origin ? searchHopsMax : (search.hopsByNode.get(origin) ?? 0) - 1;
       const before = search.sendsByProcess.get(sender.processNumber) ?? {
         atMs: nowMs,
         to: new Set(),
@@ -101,10 +100,10 @@ export class FileMonitor {
       search.sendsByProcess.set(sender.processNumber, before);
       const isRepeat = before.atMs !== nowMs || before.to.has(to);
       before.to.add(to);
-      if (isRepeat) this.onBreach('search-once', sender, `sent to ${to} again`);
+      if (isRepeat) this.report('search-once', [sender], `sent to ${to} again`);
       if (hops > hopsMax) {
         const found = `its hop count is ${hops}, and should be at most ${hopsMax}`;
-        this.onBreach('search-once', sender, found);
+        this.report('search-once', [sender], found);
       }
     }
     search.hopsByNode.set(to, Math.max(hops, search.hopsByNode.get(to) ?? 0));

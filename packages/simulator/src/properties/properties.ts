@@ -52,6 +52,9 @@ export interface Breach {
   readonly found: string;
 }
 
+/** Reports that a property does not hold at these members, and what was found instead. */
+export type ReportBreach = (property: Property, members: readonly Member[], found: string) => void;
+
 /** A property that does not hold yet. */
 export interface UnmetProperty {
   readonly property: Property;

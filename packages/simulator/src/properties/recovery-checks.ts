@@ -16,12 +16,9 @@ interface LivePeer {
  * the first result only.
  */
 export function* unmetProperties(cluster: SimulatedCluster): Generator<UnmetProperty> {
-  const living = cluster.running(cluster.peers).map((member): LivePeer => {
-    return {
-      member,
-      status: (member.instance as NonNullable<PeerMember['instance']>).node.status(),
-    };
-  });
+  const living = cluster.peers.flatMap((member): LivePeer | [] =>
+    member.instance?.isDead === false ? { member, status: member.instance.node.status() } : [],
+  );
   yield* unregisteredPeers(cluster, living);
   yield* wrongSeedLists(cluster, living);
   if (cluster.hasStaticGraph) yield* missingConnections(cluster, living);

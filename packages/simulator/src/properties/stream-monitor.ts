@@ -5,14 +5,16 @@
  */
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { hashMessage } from '@hearsay/peer/gossip/seen-messages';
+import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import type { SimulatedSocket } from '../network/simulated-socket.js';
+import type { ReportBreach } from './properties.js';
 
 /** Gossip among Hearsay nodes: a timestamp followed by an IP. */
 const gossipPattern = /^\d+\.\d+:[\d.]+:/;
 /** Most other messages begin with a letter. */
 const digitNine = 0x39;
 const letterW = 0x57;
-/** The rest begins with an IP, whose first dot comes earlier than that of a timestamp. */
+/** The remaining messages begin with an IP, whose first dot comes earlier than in a timestamp. */
 const dot = 0x2e;
 const secondsDigitsMin = 4;
 const lineFeed = 0x0a;
@@ -31,8 +33,10 @@ export class StreamMonitor {
   /** The same by the message IDs of `Wanted`. */
   private readonly sendersById = new Map<string, Senders>();
 
-  /** @param onRepeat called for a message that a socket sends again. */
-  constructor(private readonly onRepeat: (socket: SimulatedSocket, text: string) => void) {}
+  constructor(
+    private readonly cluster: SimulatedCluster,
+    private readonly report: ReportBreach,
+  ) {}
 
   /** @param bytes one message. */
   sent(socket: SimulatedSocket, bytes: Uint8Array): void {
@@ -44,7 +48,10 @@ export class StreamMonitor {
     if (this.lastSenders === undefined) return;
     this.copies += 1;
     socket.monitorIndex ??= this.senderCount++;
-    if (!this.lastSenders.add(socket.monitorIndex)) this.onRepeat(socket, textOf(bytes));
+    if (this.lastSenders.add(socket.monitorIndex)) return;
+    const ids = [socket.owner.id, socket.counterpart?.owner.id ?? ''];
+    const ends = ids.flatMap((id) => this.cluster.memberAt(id) ?? []);
+    this.report('once-a-link', ends, `${textOf(bytes)} was sent again`);
   }
 
   private allowRepeat({ counterpart }: SimulatedSocket, text: string): void {

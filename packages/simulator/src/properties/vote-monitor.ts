@@ -6,18 +6,10 @@ import type { NodeId } from '@hearsay/common/address';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { decodeRequest, isListing, statementText } from '@hearsay/seed/voting/messages';
 import type { Voting } from '@hearsay/seed/voting/voting';
-import { isRunning, type Member, type SeedMember } from '../cluster/cluster-member.js';
+import { faultGraceMs, isRunning, type SeedMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
-import { faultGraceMs } from '../faults/recent-delays.js';
-import type { Property } from './properties.js';
-
-export interface VoteConditions {
-  nowMs(): number;
-  /** Whether a fault or a delay may have hidden the peer's state from the seed. */
-  mayMisjudge(seed: Member, peer: Member | undefined): boolean;
-  canSend(from: Member, to: Member): boolean;
-  addBreach(property: Property, members: readonly Member[], found: string): void;
-}
+import type { ReportBreach } from './properties.js';
+import type { Reachability } from './reachability.js';
 
 interface Signing {
   readonly seed: SeedMember;
@@ -39,11 +31,12 @@ export class VoteMonitor {
 
   constructor(
     private readonly cluster: SimulatedCluster,
-    private readonly conditions: VoteConditions,
+    private readonly reachability: Reachability,
+    private readonly report: ReportBreach,
   ) {
     this.needed = Math.floor(cluster.seeds.length / 2) + 1;
     cluster.onSigned = (seed, text, signature, isOwnFinding) => {
-      const atMs = conditions.nowMs();
+      const atMs = cluster.simulator.nowMs;
       if (!this.signings.has(signature))
         this.signings.set(signature, { seed, text, atMs, isOwnFinding });
       if (isOwnFinding) this.checkVote(seed, text + signature);
@@ -60,14 +53,14 @@ export class VoteMonitor {
 
   /** Called when a cut may have begun or ended. */
   updateSides(): void {
-    const { seeds } = this.cluster;
+    const { seeds, simulator } = this.cluster;
     for (const seed of seeds) {
       const side = new Set([seed]);
       for (const one of side)
-        for (const other of seeds) if (this.conditions.canSend(other, one)) side.add(other);
+        for (const other of seeds) if (simulator.canSend(other, one)) side.add(other);
       const names = String([...side].map(({ name }) => name).sort());
       if (this.sides.get(seed)?.names === names) continue;
-      this.sides.set(seed, { names, size: side.size, sinceMs: this.conditions.nowMs() });
+      this.sides.set(seed, { names, size: side.size, sinceMs: simulator.nowMs });
     }
   }
 
@@ -77,7 +70,7 @@ export class VoteMonitor {
       for (const [peer, highest] of this.stepsOf(seed)) {
         const step = votingOf(seed).certificates.stepOf(peer);
         if (step >= highest) continue;
-        this.conditions.addBreach('steps-rise', [seed], `${peer}: step ${step} after ${highest}`);
+        this.report('steps-rise', [seed], `${peer}: step ${step} after ${highest}`);
       }
     }
   }
@@ -90,28 +83,30 @@ export class VoteMonitor {
 
   private checkVote(seed: SeedMember, text: string): void {
     const vote = decodeRequest(text);
-    if (vote?.kind !== 'vote') return this.conditions.addBreach('votes-true', [seed], text);
+    if (vote?.kind !== 'vote') return this.report('votes-true', [seed], text);
     const peer = this.cluster.memberAt(vote.peer);
     const isAlive = peer !== undefined && isRunning(peer);
-    if (isAlive === isListing(vote.step) || this.conditions.mayMisjudge(seed, peer)) return;
-    if (peer !== undefined && this.conditions.nowMs() < peer.changedAtMs + faultGraceMs) return;
+    if (isAlive === isListing(vote.step)) return;
+    if (peer !== undefined && this.reachability.mayMissEachOther(seed, peer)) return;
+    if (peer !== undefined && this.cluster.simulator.nowMs < peer.changedAtMs + faultGraceMs)
+      return;
     const state = isAlive ? 'alive' : 'dead';
     const found = `it signs step ${vote.step} of ${vote.peer}, which is ${state}`;
-    this.conditions.addBreach('votes-true', [seed], found);
+    this.report('votes-true', [seed], found);
   }
 
   private checkNewStep(seed: SeedMember, peer: NodeId): void {
     const step = votingOf(seed).certificates.stepOf(peer);
     const highest = this.stepsOf(seed).get(peer) ?? 0;
     if (step <= highest)
-      this.conditions.addBreach('steps-rise', [seed], `${peer}: step ${step} after ${highest}`);
+      this.report('steps-rise', [seed], `${peer}: step ${step} after ${highest}`);
     this.stepsOf(seed).set(peer, step);
     const side = this.sides.get(seed);
     const signings = this.signingsFor(seed, peer);
     if (side === undefined || side.size >= this.needed) return;
     if (signings.some(({ atMs }) => atMs <= side.sinceMs)) return;
     const found = `step ${step} of ${peer} was decided while it heard only ${side.names}`;
-    this.conditions.addBreach('minority-waits', [seed], found);
+    this.report('minority-waits', [seed], found);
   }
 
   private checkChange(seed: SeedMember, peer: NodeId, isListed: boolean): void {
@@ -121,12 +116,12 @@ export class VoteMonitor {
     const change = `it ${isListed ? 'lists' : 'removes'} ${peer}`;
     if (!agrees || count < this.needed) {
       const found = `${change} with ${agrees ? count : 0} of ${this.needed} signatures`;
-      return this.conditions.addBreach('majority-signed', [seed], found);
+      return this.report('majority-signed', [seed], found);
     }
     if (signings.some((signing) => signing.isOwnFinding && !signing.seed.hasLied)) return;
-    // A majority of liars can do what it likes.
+    // Nothing can protect a list once a majority of the seeds has lied.
     if (this.cluster.seeds.filter(({ hasLied }) => hasLied).length >= this.needed) return;
-    this.conditions.addBreach('majority-signed', [seed], `${change} by the word of liars alone`);
+    this.report('majority-signed', [seed], `${change} by the word of liars alone`);
   }
 
   /** The signatures in the seed's certificate that seeds have made for exactly its statement. */

@@ -5,22 +5,20 @@ import { breachLines } from '../properties/properties.js';
 import { runOutcomeOf } from '../run-outcome.js';
 import { SimulationRun } from '../simulation-run.js';
 import { RunLogFolder } from './run-log-folder.js';
-import type { RunProgress, SimulationTask, WorkerMessage } from './simulation-task.js';
 import { usedBytes } from './used-memory.js';
+import type { RunProgress, SimulationTask, WorkerMessage } from './worker-pool.js';
 
 /** Milliseconds between two progress messages. */
 const progressMs = 200;
 /** Virtual milliseconds between two looks at the real clock. */
 const stepMs = 100;
 
-/** The memory of this thread before the first simulation. */
-const baselineBytes = usedBytes().all;
-
 function send(message: WorkerMessage): void {
   parentPort?.postMessage(message);
 }
 
-function run({ plan, traceDir, collectsMetrics = false }: SimulationTask): void {
+function run({ plan, traceDir, collectsMetrics, measuresMemory }: SimulationTask): void {
+  const baselineBytes = measuresMemory ? usedBytes().all : 0;
   const startMs = performance.now();
   const folder = traceDir === undefined ? undefined : new RunLogFolder(traceDir);
   const collector = collectsMetrics ? new MetricsCollector() : undefined;
@@ -43,12 +41,8 @@ function run({ plan, traceDir, collectsMetrics = false }: SimulationTask): void 
   }
   folder?.flush();
   const metrics = collector?.metricsOf(simulation);
-  send({
-    kind: 'done',
-    outcome,
-    cost: { tookMs, heldBytes: usedBytes().all - baselineBytes },
-    metrics,
-  });
+  const heldBytes = measuresMemory ? usedBytes().all - baselineBytes : 0;
+  send({ kind: 'done', outcome, cost: { tookMs, heldBytes }, metrics });
 }
 
 function progressOf({ nowMs, phase, cluster, oracle }: SimulationRun): RunProgress {

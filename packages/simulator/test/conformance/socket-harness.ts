@@ -6,7 +6,7 @@ import type { Address } from '@hearsay/common/address';
 import type { Credentials } from '@hearsay/runtime/keys/credentials';
 import { openSocketRuntime, type SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
 import { freePort } from '../../../../test/ports.js';
-import { ReceivedBytes } from '../../src/network/received-bytes.js';
+import { ReceivedBytes } from '../../src/network/raw-client.js';
 import type { HarnessSocket, RuntimeHarness } from './runtime-harness.js';
 
 /** Timeout of a condition in milliseconds, below that of a test. */

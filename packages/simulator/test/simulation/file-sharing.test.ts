@@ -123,9 +123,7 @@ describe('a defect is found', () => {
 
   test('file-as-given: a folder that returns wrong bytes', () => {
     const run = runOf({});
-    const { files, peers } = run.cluster;
-    for (const peer of peers) {
-      const store = files?.storeOf(peer);
+    for (const { folder: store } of run.cluster.peers) {
       if (store !== undefined) store.read = (_, _offset, length) => new Uint8Array(length);
     }
     run.advance(15_000);

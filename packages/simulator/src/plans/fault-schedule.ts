@@ -5,7 +5,7 @@
 import type { NodeRole } from '@hearsay/common/address';
 import { Random } from '@hearsay/common/random';
 import { sample } from '../distribution.js';
-import type { Fault, Plan } from '../plans/plan.js';
+import type { Fault, Plan } from './plan.js';
 
 /** Maximum sessions of a peer, so that sessions of length 0 do not make an endless list. */
 const sessionsMax = 10_000;
@@ -118,6 +118,7 @@ export function randomLinkConditions(random: Random) {
   return conditions[random.below(conditions.length)] ?? {};
 }
 
-function nodeNames(role: NodeRole, count: number): string[] {
+/** The names `peer 1`, `peer 2` and so on. */
+export function nodeNames(role: NodeRole, count: number): string[] {
   return Array.from({ length: count }, (_, n) => `${role} ${n + 1}`);
 }

@@ -1,0 +1,38 @@
+/**
+ * Tells which nodes may rightly take each other for dead although both run: those that a fault
+ * affects, and pairs between which a packet was late a moment ago.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import { faultGraceMs, type Member } from '../cluster/cluster-member.js';
+import type { Simulator } from '../simulator.js';
+
+export class Reachability {
+  /** Until when each pair of nodes is excused by a late packet, the oldest entry first. */
+  private readonly untilMs = new Map<string, number>();
+
+  constructor(private readonly simulator: Simulator) {
+    simulator.delayTap = (one, other, arrivalMs) => this.addDelay(pairOf(one, other), arrivalMs);
+  }
+
+  mayMissEachOther(one: Member, other: Member): boolean {
+    const { nowMs } = this.simulator;
+    const isAffected = (member: Member) =>
+      member.activeFaults > 0 || member.suspectUntilMs >= nowMs;
+    if (isAffected(one) || isAffected(other)) return true;
+    return (this.untilMs.get(pairOf(one.id, other.id)) ?? 0) >= nowMs;
+  }
+
+  private addDelay(pair: string, arrivalMs: number): void {
+    const laterMs = Math.max(this.untilMs.get(pair) ?? 0, arrivalMs + faultGraceMs);
+    this.untilMs.delete(pair);
+    for (const [old, untilMs] of this.untilMs) {
+      if (untilMs >= this.simulator.nowMs) break;
+      this.untilMs.delete(old);
+    }
+    this.untilMs.set(pair, laterMs);
+  }
+}
+
+function pairOf(one: NodeId, other: NodeId): string {
+  return one < other ? `${one} ${other}` : `${other} ${one}`;
+}

@@ -9,7 +9,7 @@ export interface AgentContext {
   readonly peer: PeerContext;
   /** The neighbors that offer the extension. */
   readonly partners: ReadonlySet<Neighbor>;
-  /** Given with TLS. */
+  /** Only a peer with TLS signs its texts. */
   readonly signer: Signer | undefined;
   readSigned(text: string): SignedText | undefined;
   emit(event: AgentEvent): void;
@@ -21,7 +21,7 @@ export function signed({ signer }: AgentContext, text: string): string {
   return text + (signer?.sign(text) ?? '');
 }
 
-/** Why a text cannot be from its author. A neighbor that forwards a forgery is banned. */
+/** Says why a text cannot be from its author, if so. A neighbor that sends a forgery is banned. */
 export function forgeryReason(
   context: AgentContext,
   text: string,

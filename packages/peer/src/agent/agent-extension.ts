@@ -1,6 +1,6 @@
 /**
- * The extension `agent`: connects its parts, and gives each of its messages to one of them. A peer
- * offers it only once its user or a neighbor uses it, so other networks send no byte more.
+ * The agent's side toward the network: the extension `agent`. It gives each of its messages to one
+ * of its parts. A peer offers it only once its user or a neighbor uses it, so it is free otherwise.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Connection } from '@hearsay/common/node/connections';
@@ -47,17 +47,16 @@ export class AgentExtension implements ProtocolExtension {
   readonly broadcasts: Broadcasts;
   isStopped = false;
   onStop: (() => void) | undefined;
-  private readonly context: AgentContext;
+  readonly context: AgentContext;
   private readonly partners = new Set<Neighbor>();
   private readonly answers: Answers;
 
   constructor(peer: PeerContext, parts: BroadcastParts & Overlay, options: AgentOptions) {
     const { partners } = this;
-    const keys = { signer: options.signer, readSigned: options.readSigned ?? readSigned };
+    const { signer, profile = { version: 'unknown' }, readSigned: read = readSigned } = options;
     const emit = (event: AgentEvent) => this.emit(event);
     const recordOffence = parts.neighbors.recordOffence.bind(parts.neighbors);
-    const context = { peer, partners, ...keys, emit, recordOffence };
-    const profile: Profile = options.profile ?? { version: 'unknown' };
+    const context = { peer, partners, signer, readSigned: read, emit, recordOffence };
     this.context = context;
     this.members = new Members(context, parts, profile, (id) => this.answers.memberGone(id));
     this.broadcasts = new Broadcasts(context, parts);
@@ -66,12 +65,7 @@ export class AgentExtension implements ProtocolExtension {
     this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
   }
 
-  /** The fingerprint of this peer's key, with TLS. */
-  get signer(): string | undefined {
-    return this.context.signer?.fingerprint;
-  }
-
-  /** A peer with a name, a tag or a topic is there to be found. */
+  /** A peer that has a name, a tag or a topic announces it from the start. */
   start(): void {
     const { name, tags = {}, topics = {} } = this.members.list.profile;
     const isDescribed = name !== undefined || Object.keys({ ...tags, ...topics }).length > 0;
@@ -96,7 +90,7 @@ export class AgentExtension implements ProtocolExtension {
     for (const listener of [...this.listeners]) listener(event);
   }
 
-  /** What repair must hide from a neighbor; undefined if there is nothing. */
+  /** @returns which messages repair must hide from a neighbor, or undefined for none. */
   withheldFrom(neighbor: Neighbor): WithheldFilter {
     if (!this.members.list.isActive) return undefined;
     return (text) => this.broadcasts.isWithheld(neighbor, text);

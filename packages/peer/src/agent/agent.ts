@@ -289,7 +289,7 @@ export class Agent {
     if (problem)
       return checks.refusal('TOO_MANY_MESSAGES', `${problem}: add a counter to the text`);
     const [{ hashed, receivedAtMs: sentAt }] = messages.history.newest(1) as [HistoryEntry];
-    const [author, { signer }] = [context.selfId, this.extension];
+    const [author, signer] = [context.selfId, this.extension.context.signer?.fingerprint];
     const message = { text, author, receivedFrom: author, sentAt, id: hashed.hash, signer };
     const sentTo = gossip.sent - sentBefore;
     this.extension.emit({ event: 'message', message });

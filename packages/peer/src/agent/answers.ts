@@ -1,41 +1,33 @@
 /**
- * Answers to queries, and receipts of large messages. They go straight to the author: over the
- * connection if it is a neighbor, otherwise over one of their own.
+ * Answers to queries, and receipts of large messages. A peer sends them straight to the author: over
+ * the existing connection if the author is a neighbor, and otherwise over a new one.
  */
 import { addressOf, type NodeId } from '@hearsay/common/address';
-import type { Answer, NamedMember } from '@hearsay/common/api';
+import type { Answer, AskResult, NamedMember } from '@hearsay/common/api';
 import { isTimeout, OneShotRequest } from '@hearsay/common/node/one-shot-request';
-import type { Timer } from '@hearsay/common/node/timers';
 import { type AnswerPart, encodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { AgentContext } from './agent-context.js';
 import type { Envelope } from './broadcasts.js';
-import type { MemberList } from './member-list.js';
+import { type MemberList, nameOf } from './member-list.js';
 import type { Reply } from './types.js';
 
-/** A dial that times out may have lost a packet. */
+/** A dial that times out is repeated, since it may only have lost a packet. */
 const attemptsMax = 3;
 const errorCharactersMax = 100;
 
-export interface Collected {
-  readonly answers: readonly Answer[];
-  readonly silent: readonly NamedMember[];
-  readonly ms: number;
-}
-
-export interface CollectOptions {
+interface CollectOptions {
   readonly expected: readonly NamedMember[];
   readonly timeoutMs: number;
   onAnswer(answer: Answer): void;
-  onEnd(collected: Collected): void;
+  onEnd(collected: Omit<AskResult, 'dead'>): void;
 }
 
-interface Collection extends CollectOptions {
-  readonly startMs: number;
-  readonly awaited: Set<NodeId>;
-  readonly beginnings: Map<NodeId, string>;
-  readonly answers: Map<NodeId, Answer>;
-  readonly timer: Timer;
+/** The answers to one broadcast of this peer. */
+interface Collection {
+  receive(address: NodeId, body: AnswerPart['body']): void;
+  stopWaitingFor(address: NodeId): void;
+  end(): void;
 }
 
 export class Answers {
@@ -47,64 +39,55 @@ export class Answers {
     private readonly members: MemberList,
   ) {}
 
-  /** Waits for answers to an own broadcast, until the expected ones are there. */
-  collect(envelope: Envelope, options: CollectOptions): void {
-    const { runtime, timers } = this.context.peer;
+  /** Collects the answers to a broadcast of this peer, until all expected ones have arrived. */
+  collect(envelope: Envelope, { expected, timeoutMs, onAnswer, onEnd }: CollectOptions): void {
+    const { runtime, timers, limits } = this.context.peer;
     const id = messageIdOf(envelope.id);
     const startMs = runtime.monotonicMs();
-    const awaited = new Set(options.expected.map(({ address }) => address));
-    const timer = timers.create(() => this.end(id));
-    timer.set(startMs + options.timeoutMs);
-    const state = { startMs, awaited, beginnings: new Map(), answers: new Map(), timer };
-    this.collections.set(id, { ...options, ...state });
-    if (awaited.size === 0) this.end(id);
+    const awaited = new Set(expected.map(({ address }) => address));
+    const beginnings = new Map<NodeId, string>();
+    const answers = new Map<NodeId, Answer>();
+    const end = () => {
+      if (!this.collections.delete(id)) return;
+      timer.clear();
+      const silent = expected.filter(({ address }) => !answers.has(address));
+      const ms = Math.round(runtime.monotonicMs() - startMs);
+      onEnd({ answers: [...answers.values()], silent, ms });
+    };
+    const stopWaitingFor = (address: NodeId) => {
+      if (awaited.delete(address) && awaited.size === 0) end();
+    };
+    const receive: Collection['receive'] = (address, body) => {
+      const member = this.members.entries.get(address);
+      if (member === undefined || answers.has(address)) return;
+      const text = (beginnings.get(address) ?? '') + body.text;
+      beginnings.set(address, text);
+      if (body.more === true && text.length <= limits.answerBytesMax) return;
+      beginnings.delete(address);
+      const ms = Math.round(10 * (runtime.monotonicMs() - startMs)) / 10;
+      const answer = { ...nameOf(member), ...this.bounded({ ...body, text }), ms };
+      answers.set(address, answer);
+      onAnswer(answer);
+      stopWaitingFor(address);
+    };
+    const timer = timers.create(end);
+    timer.after(timeoutMs);
+    this.collections.set(id, { receive, stopWaitingFor, end });
+    if (awaited.size === 0) end();
   }
 
-  /** Late answers, second ones and those of unknown peers are ignored. */
-  receive({ id, from: address, body }: AnswerPart): void {
-    const { runtime, limits } = this.context.peer;
-    const collection = this.collections.get(id);
-    const member = this.members.entries.get(address);
-    if (collection === undefined || member === undefined || collection.answers.has(address)) return;
-    const text = (collection.beginnings.get(address) ?? '') + body.text;
-    collection.beginnings.delete(address);
-    if (body.more === true && text.length <= limits.answerBytesMax) {
-      collection.beginnings.set(address, text);
-      return;
-    }
-    const ms = Math.round(10 * (runtime.monotonicMs() - collection.startMs)) / 10;
-    const name = member.claim.profile.name ?? address;
-    const answer = { address, name, ...this.bounded({ ...body, text }), ms };
-    collection.answers.set(address, answer);
-    collection.onAnswer(answer);
-    this.stopWaiting(id, address);
+  /** Late answers, second answers and those of unknown peers are ignored. */
+  receive({ id, from, body }: AnswerPart): void {
+    this.collections.get(id)?.receive(from, body);
   }
 
   /** A member that is dead or has left will not answer. */
   memberGone(address: NodeId): void {
-    for (const id of [...this.collections.keys()]) this.stopWaiting(id, address);
+    for (const collection of [...this.collections.values()]) collection.stopWaitingFor(address);
   }
 
   endAll(): void {
-    for (const id of [...this.collections.keys()]) this.end(id);
-  }
-
-  private stopWaiting(id: MessageId, address: NodeId): void {
-    const awaited = this.collections.get(id)?.awaited;
-    if (awaited?.delete(address) === true && awaited.size === 0) this.end(id);
-  }
-
-  private end(id: MessageId): void {
-    const collection = this.collections.get(id);
-    if (collection === undefined) return;
-    const { timer, answers, expected, startMs } = collection;
-    this.collections.delete(id);
-    timer.clear();
-    collection.onEnd({
-      answers: [...answers.values()],
-      silent: expected.filter(({ address }) => !answers.has(address)),
-      ms: Math.round(this.context.peer.runtime.monotonicMs() - startMs),
-    });
+    for (const collection of [...this.collections.values()]) collection.end();
   }
 
   // Sending
@@ -129,7 +112,7 @@ export class Answers {
     return { text: kept, error: line };
   }
 
-  /** Splits a reply into messages. */
+  /** Splits a reply into parts that each fit into a message. */
   private linesOf(head: Omit<AnswerPart, 'body'>, reply: Reply): string[] {
     const whole = encodeAgentMessage({ ...head, body: reply });
     if (Buffer.byteLength(whole) <= this.context.peer.limits.messageBytesMax) return [whole];
@@ -140,7 +123,7 @@ export class Answers {
   }
 
   private dial(id: MessageId, peer: NodeId, text: string, attempt: number): void {
-    const { connections, timers, limits, log } = this.context.peer;
+    const { limits, log } = this.context.peer;
     const fail = (reason: string) => log.write({ event: 'answer-failed', id, reason, peer });
     if (this.sendingCount >= limits.answerLinksMax) return fail('too many answers at once');
     this.sendingCount += 1;
@@ -150,7 +133,7 @@ export class Answers {
       isLineFramed: true,
       answerTimeoutMs: limits.dialMs,
     };
-    new OneShotRequest({ connections, timers }, request, (outcome) => {
+    new OneShotRequest(this.context.peer, request, (outcome) => {
       this.sendingCount -= 1;
       if (outcome.kind !== 'failed') return;
       if (!isTimeout(outcome)) fail(outcome.reason);

@@ -1,55 +1,68 @@
 /**
  * The contents of large messages. A peer that has one, checked against its SHA-256, tells its
- * neighbors; a peer that wants it fetches it from one of them. So it crosses a link at most once.
+ * neighbors; a peer that wants it fetches it from one of them. So it crosses each connection at most
+ * once.
  *
  * A peer that wants a content says so to the neighbor that announced it, which then wants it too.
  * So peers without the topic carry it only if they are on the way. If no neighbor offers it, the
  * peer asks all of them, with growing pauses.
  */
+import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
+import { Backoff } from '@hearsay/common/backoff';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import type { MessageId } from '@hearsay/common/protocol/message';
-import type { Result } from '@hearsay/common/result';
+import { failure, type Result, success } from '@hearsay/common/result';
+import type { PeerContext } from '../context.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import { type AgentContext, sendToPartners } from './agent-context.js';
-import { BlockTransfer, type ContentInfo, type TransferFailure } from './block-transfer.js';
 
-export interface Announcement extends ContentInfo {
+type TransferFailure = 'sends nothing' | 'too slow' | 'wrong content';
+
+interface Announcement {
+  readonly id: MessageId;
+  readonly sha256: string;
+  readonly size: number;
   readonly author: NodeId;
-  /** Undefined for an own message. */
+  /** A message of this peer has no announcer. */
   readonly announcer?: Neighbor;
-  /** Called once. The content is offered to others only if `done` gets true. */
+  /** This is called once. The content is offered to others only if `done` gets true. */
   onFetched?(data: Buffer, done: (isAccepted: boolean) => void): void;
   onBlockSent?(bytes: number): void;
 }
 
 interface Content extends Announcement {
-  /** `over`: refused by the validator, or evicted. */
+  /** A content is `over` when the validator has refused it, or when it was evicted. */
   state: 'known' | 'wanted' | 'fetching' | 'checking' | 'held' | 'over';
   data: Buffer | undefined;
-  /** It is not evicted before this time. */
+  /** The content is not evicted before this time. */
   neededUntilMs: number;
-  pauseMs: number;
+  readonly askPause: Backoff;
   readonly holders: Set<Neighbor>;
   readonly askTimer: Timer;
   readonly expiryTimer: Timer;
 }
 
-/** Promises in a row without a single block, after which a neighbor is banned. */
+/** A neighbor is banned after it has offered content and sent no block this often in a row. */
 const brokenPromisesMax = 3;
 
 export class Contents {
   /** Whether a connection was ever allowed to bring blocks, which are longer than messages. */
   hasFetched = false;
-  /** Oldest first. */
-  private readonly all = new Map<MessageId, Content>();
-  /** One for each neighbor, so that a slow one delays no others. */
+  private readonly all: BoundedMap<MessageId, Content>;
+  /** Each neighbor has its own transfer, so that a slow neighbor delays no others. */
   private readonly transfers = new Map<Neighbor, BlockTransfer>();
-  /** Failed transfers in a row, and those of them that brought nothing. */
+  /** This counts the failed transfers in a row, and those of them that brought no block. */
   private readonly failures = new WeakMap<Neighbor, { all: number; empty: number }>();
 
-  constructor(private readonly context: AgentContext) {}
+  constructor(private readonly context: AgentContext) {
+    const { largeMessagesMax } = context.peer.limits;
+    this.all = new BoundedMap(largeMessagesMax, (one) =>
+      this.forget(one, 'too many large messages'),
+    );
+  }
 
   /** Evicts contents that are no longer needed. @returns whether this many more bytes fit. */
   makeRoom(bytes: number): boolean {
@@ -67,7 +80,7 @@ export class Contents {
     return free >= bytes;
   }
 
-  /** Offers an own content. @returns a function that allows its eviction. */
+  /** Offers a content of this peer. @returns a function that allows its eviction. */
   addOwn(announcement: Announcement, data: Buffer): () => void {
     const content = this.remember(announcement);
     content.data = data;
@@ -136,23 +149,19 @@ export class Contents {
   // One content
 
   private remember(announcement: Announcement): Content {
-    const { runtime, limits, timers } = this.context.peer;
-    if (this.all.size >= limits.largeMessagesMax) {
-      const [oldest] = this.all.values();
-      this.forget(oldest as Content, 'too many large messages');
-    }
+    const { limits, timers } = this.context.peer;
     const content: Content = {
       ...announcement,
       state: 'known',
       data: undefined,
       neededUntilMs: 0,
-      pauseMs: limits.contentPauseMs,
+      askPause: new Backoff(limits.contentPauseMs, limits.contentPauseMsMax),
       holders: new Set(),
       askTimer: timers.create(() => this.askAll(content)),
       expiryTimer: timers.create(() => this.forget(content, 'no neighbor has delivered it')),
     };
-    // As long as repair may bring its announcement to others.
-    content.expiryTimer.set(runtime.monotonicMs() + limits.repairWindowMs);
+    // The content is kept for as long as repair may bring its announcement to other peers.
+    content.expiryTimer.after(limits.repairWindowMs);
     this.all.set(content.id, content);
     return content;
   }
@@ -172,17 +181,16 @@ export class Contents {
 
   private want(content: Content): void {
     content.state = 'wanted';
-    content.askTimer.set(this.context.peer.runtime.monotonicMs() + content.pauseMs);
+    content.askTimer.after(content.askPause.pauseMs);
     if (content.holders.size > 0) this.startTransfers();
     else content.announcer?.forwardByConnection(lineOf('Wanted', content));
   }
 
   private askAll(content: Content): void {
-    const { runtime, limits } = this.context.peer;
-    content.pauseMs = Math.min(2 * content.pauseMs, limits.contentPauseMsMax);
-    // With a holder, it only waits for its turn or for memory.
-    const pauseMs = content.holders.size > 0 ? limits.contentPauseMs : content.pauseMs;
-    content.askTimer.set(runtime.monotonicMs() + pauseMs);
+    const { contentPauseMs } = this.context.peer.limits;
+    const grownMs = content.askPause.grow();
+    // If a neighbor holds the content, the transfer only waits for its turn or for memory.
+    content.askTimer.after(content.holders.size > 0 ? contentPauseMs : grownMs);
     if (content.state !== 'wanted') return;
     if (content.holders.size > 0) this.startTransfers();
     else sendToPartners(this.context, lineOf('Wanted', content));
@@ -216,7 +224,7 @@ export class Contents {
       const { peer } = this.context;
       const transfer = new BlockTransfer(peer, neighbor, content, hasOther, (result) => {
         this.endTransfer(neighbor);
-        this.transferEnded(content, transfer, result);
+        this.transferEnded(transfer, result);
         this.startTransfers();
       });
       this.transfers.set(neighbor, transfer);
@@ -227,13 +235,12 @@ export class Contents {
     const transfer = this.transfers.get(neighbor);
     if (transfer === undefined) return false;
     transfer.stop();
-    (transfer.content as Content).state = 'wanted';
+    transfer.content.state = 'wanted';
     return this.transfers.delete(neighbor);
   }
 
   private transferEnded(
-    content: Content,
-    { neighbor, startMs }: BlockTransfer,
+    { content, neighbor, startMs }: BlockTransfer,
     result: Result<Buffer, TransferFailure>,
   ): void {
     const { runtime, log } = this.context.peer;
@@ -258,13 +265,79 @@ export class Contents {
     const { all, empty } = this.failures.get(neighbor) ?? { all: 0, empty: 0 };
     const failures = { all: all + 1, empty: reason === 'sends nothing' ? empty + 1 : 0 };
     this.failures.set(neighbor, failures);
-    // It must promise again: a neighbor that is only suspended then fails once, not for each.
+    // The neighbor must offer each content again, so a suspended one fails only once in all.
     for (const { holders } of this.all.values()) holders.delete(neighbor);
     if (reason === 'wrong content') this.context.recordOffence(neighbor, reason, true);
     else if (failures.empty >= brokenPromisesMax) {
       this.context.recordOffence(neighbor, 'promises content and sends none', true);
     }
     if (content.holders.size === 0) sendToPartners(this.context, lineOf('Wanted', content));
+  }
+}
+
+/**
+ * Fetches one content from one neighbor, block by block over its connection. TCP keeps the order
+ * and adapts the speed, so a small window of requests is all that is needed.
+ */
+class BlockTransfer {
+  readonly startMs: number;
+  private readonly data: Buffer;
+  private readonly blockCount: number;
+  private readonly timeout: Timer;
+  private receivedCount = 0;
+  private requestedCount = 0;
+  private silentAtMs = 0;
+
+  /** @param hasAlternative whether a slow transfer is worth giving up. */
+  constructor(
+    private readonly context: PeerContext,
+    readonly neighbor: Neighbor,
+    readonly content: Content,
+    hasAlternative: () => boolean,
+    private readonly onEnd: (result: Result<Buffer, TransferFailure>) => void,
+  ) {
+    const { runtime, limits, timers, connections } = context;
+    this.startMs = runtime.monotonicMs();
+    this.data = Buffer.alloc(content.size);
+    this.blockCount = Math.ceil(content.size / limits.contentBlockBytes);
+    this.timeout = timers.create((nowMs) => {
+      if (nowMs < this.silentAtMs && !hasAlternative()) return this.timeout.set(this.silentAtMs);
+      onEnd(failure(this.receivedCount === 0 ? 'sends nothing' : 'too slow'));
+    });
+    const lineBytes = 2 * limits.contentBlockBytes + limits.messageBytesMax;
+    if (neighbor.connection) connections.setMessageBytesMax(neighbor.connection, lineBytes);
+    this.requestMore();
+  }
+
+  /** Only the next block is taken. Any other is left over from an earlier transfer. */
+  receive(index: number, base64: string): void {
+    if (index !== this.receivedCount) return;
+    const { contentBlockBytes } = this.context.limits;
+    const offset = index * contentBlockBytes;
+    const block = this.data.subarray(offset, offset + contentBlockBytes);
+    const isWhole = block.write(base64, 'base64') === block.length;
+    this.receivedCount += 1;
+    if (isWhole && this.receivedCount < this.blockCount) return this.requestMore();
+    const isRight = isWhole && hash('sha256', this.data, 'hex') === this.content.sha256;
+    this.onEnd(isRight ? success(this.data) : failure('wrong content'));
+  }
+
+  /** The owner must call this also after the transfer has ended by itself. */
+  stop(): void {
+    this.timeout.clear();
+  }
+
+  private requestMore(): void {
+    const { runtime, limits } = this.context;
+    const { id } = this.content;
+    const end = Math.min(this.blockCount, this.receivedCount + limits.blockRequestsMax);
+    for (; this.requestedCount < end; this.requestedCount += 1) {
+      this.neighbor.send(encodeAgentMessage({ kind: 'block', id, index: this.requestedCount }));
+    }
+    const bytes = this.receivedCount * limits.contentBlockBytes;
+    const earnedMs = this.startMs + (1_000 * bytes) / limits.contentBytesPerSecondMin;
+    this.silentAtMs = runtime.monotonicMs() + limits.blockSilenceMs;
+    this.timeout.set(Math.min(this.silentAtMs, earnedMs + limits.blockSilenceMs));
   }
 }
 

@@ -8,7 +8,7 @@
  */
 import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
-import type { MemberInfo } from '@hearsay/common/api';
+import type { MemberInfo, NamedMember } from '@hearsay/common/api';
 import type { Timer } from '@hearsay/common/node/timers';
 import {
   encodeAgentMessage,
@@ -17,18 +17,17 @@ import {
   memberStatuses,
   type Profile,
 } from '@hearsay/common/protocol/agent-message';
-import { TokenBucket } from '@hearsay/common/token-bucket';
-import { getOrCreate } from '../bounded-map.js';
+import { RateLimiter, TokenBucket } from '@hearsay/common/token-bucket';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import { type AgentContext, forgeryReason, sendToPartners, signed } from './agent-context.js';
 import type { MemberEventName } from './types.js';
 
 export interface MemberEntry {
   claim: MemberClaim;
-  /** What users see: a member that is claimed dead stays a suspect while it may still refute. */
+  /** Users see this status. A member that is called dead stays a suspect while it may refute. */
   status: MemberStatus;
   rttMs: number | undefined;
-  /** Makes a suspect dead, or forgets a former member. */
+  /** This timer declares a suspect dead, or forgets a former member. */
   readonly timer: Timer;
 }
 
@@ -41,24 +40,28 @@ export function isLive(status: MemberStatus): boolean {
   return status === 'alive' || status === 'suspect';
 }
 
-export function memberOf({ claim, status, rttMs }: MemberEntry): MemberInfo {
-  const { address, profile } = claim;
-  const { name = address, tags, version } = profile;
-  return { address, name, tags: { ...tags }, status, rttMs, version };
+export function nameOf({ claim: { address, profile } }: MemberEntry): NamedMember {
+  return { address, name: profile.name ?? address };
+}
+
+export function memberOf(entry: MemberEntry): MemberInfo {
+  const { tags, version } = entry.claim.profile;
+  return { ...nameOf(entry), tags: { ...tags }, status: entry.status, rttMs: entry.rttMs, version };
 }
 
 export class MemberList {
   /** This peer comes first. */
   readonly entries = new Map<NodeId, MemberEntry>();
   isActive = false;
-  /** Changes whenever an entry does. */
+  /** This number grows whenever an entry changes. */
   revision = 0;
   private readonly own: MemberEntry;
   /** The highest incarnation of this peer that others may know. */
   private knownIncarnation = 0;
   private readonly announceRate: TokenBucket;
   private readonly compareTimer: Timer;
-  private readonly rates = new Map<NodeId, { changes: TokenBucket; lists: TokenBucket }>();
+  private readonly changeRates: RateLimiter;
+  private readonly listRates: RateLimiter;
 
   constructor(
     private readonly context: AgentContext,
@@ -71,7 +74,10 @@ export class MemberList {
     this.own = { claim: { ...claim, address, profile }, status: 'alive', rttMs: 0, timer };
     this.entries.set(address, this.own);
     this.announceRate = new TokenBucket(limits.ownClaimsMax, limits.ownClaimsPerSecondMax);
-    this.compareTimer = timers.create((nowMs) => this.compareNext(nowMs));
+    const { memberClaimsMax: burst, memberClaimsPerSecondMax, countedNeighborsMax } = limits;
+    this.changeRates = new RateLimiter(burst, memberClaimsPerSecondMax, countedNeighborsMax);
+    this.listRates = new RateLimiter(2, 1, countedNeighborsMax);
+    this.compareTimer = timers.create(() => this.compareNext());
   }
 
   get profile(): Profile {
@@ -88,9 +94,9 @@ export class MemberList {
   activate(): void {
     if (this.isActive) return;
     this.isActive = true;
-    const { runtime, random, limits } = this.context.peer;
+    const { random, limits } = this.context.peer;
     this.announce();
-    this.compareTimer.set(runtime.monotonicMs() + random.jitter(limits.repairIntervalMs));
+    this.compareTimer.after(random.jitter(limits.repairIntervalMs));
     this.events.activated();
   }
 
@@ -116,7 +122,7 @@ export class MemberList {
 
   receiveSum(neighbor: Neighbor, sum: string): void {
     const nowMs = this.context.peer.runtime.monotonicMs();
-    if (sum === this.sum() || !this.ratesOf(neighbor).lists.take(nowMs)) return;
+    if (sum === this.sum() || !this.listRates.take(neighbor.id, nowMs)) return;
     for (const { claim } of this.entries.values()) {
       neighbor.forwardByConnection(encodeAgentMessage(claim));
     }
@@ -126,15 +132,15 @@ export class MemberList {
   receive(neighbor: Neighbor, claim: MemberClaim): string | undefined {
     const { runtime, limits, selfId } = this.context.peer;
     if (!this.isNews(claim)) return undefined;
-    // Otherwise its member could never refute it.
+    // A member could never refute a claim whose incarnation is far ahead of its clock.
     if (claim.incarnation > runtime.wallMs() + limits.clockSkewMs) return 'member from the future';
     if (claim.address === selfId) {
       this.knownIncarnation = Math.max(this.knownIncarnation, claim.incarnation);
       this.announce();
       return undefined;
     }
-    const { changes } = this.ratesOf(neighbor);
-    if (!changes.take(runtime.monotonicMs())) return 'too many changes of members';
+    const nowMs = runtime.monotonicMs();
+    if (!this.changeRates.take(neighbor.id, nowMs)) return 'too many changes of members';
     const isVerified = claim.record === this.entries.get(claim.address)?.claim.record;
     const forgery = isVerified
       ? undefined
@@ -145,17 +151,9 @@ export class MemberList {
     return undefined;
   }
 
-  private ratesOf({ id }: Neighbor) {
-    const { limits } = this.context.peer;
-    return getOrCreate(this.rates, id, limits.countedNeighborsMax, () => ({
-      changes: new TokenBucket(limits.memberClaimsMax, limits.memberClaimsPerSecondMax),
-      lists: new TokenBucket(2, 1),
-    }));
-  }
-
-  private compareNext(nowMs: number): void {
+  private compareNext(): void {
     const { random, limits } = this.context.peer;
-    this.compareTimer.set(nowMs + random.jitter(limits.repairIntervalMs));
+    this.compareTimer.after(random.jitter(limits.repairIntervalMs));
     const [neighbor] = random.shuffle([...this.context.partners]);
     if (neighbor !== undefined) this.sendSum(neighbor);
   }
@@ -164,7 +162,7 @@ export class MemberList {
     neighbor.forwardByConnection(encodeAgentMessage({ kind: 'members', sum: this.sum() }));
   }
 
-  /** Of live members only: peers forget the others at different times. */
+  /** The checksum covers only live members, since peers forget the others at different times. */
   private sum(): string {
     const lines = [...this.entries.values()]
       .filter(({ claim }) => isLive(claim.status))
@@ -174,7 +172,7 @@ export class MemberList {
 
   // Changes
 
-  /** Floods a new record of this peer. The clock makes it higher than those of earlier runs. */
+  /** Floods a new record of this peer. Its incarnation is the time, so it beats earlier runs. */
   private announce(): void {
     const { runtime, selfId } = this.context.peer;
     const { own } = this;
@@ -203,7 +201,7 @@ export class MemberList {
     const entry = this.entries.get(claim.address) ?? this.add(claim);
     const isSame = JSON.stringify(entry.claim.profile) === JSON.stringify(claim.profile);
     entry.claim = claim;
-    // After a partition each side calls the other dead. That must not run any handler.
+    // After a partition each side calls the other dead, which must not run a `dead` handler.
     const mayRefute = claim.status === 'dead' && isLive(entry.status);
     this.setStatus(entry, mayRefute ? 'suspect' : claim.status, isSame, from?.id);
   }
@@ -214,7 +212,7 @@ export class MemberList {
       else if (entry.claim.status === 'dead') this.setStatus(entry, 'dead', true);
       else this.accuse(claim.address, 'dead');
     });
-    // It begins as a former member, so that its first status is a join.
+    // The entry begins as a former member, so that its first status is a join.
     const entry: MemberEntry = { claim, status: 'left', rttMs: undefined, timer };
     this.entries.set(claim.address, entry);
     return entry;
@@ -249,11 +247,11 @@ export class MemberList {
   }
 
   private setTimer({ status, claim, timer }: MemberEntry): void {
-    const { runtime, limits, settings } = this.context.peer;
+    const { limits, settings } = this.context.peer;
     if (status === 'alive') return timer.clear();
     const suspicionMs = settings.strikesMax * settings.livenessIntervalMs;
     const suspectMs = claim.status === 'dead' ? limits.refuteMs : suspicionMs;
-    timer.set(runtime.monotonicMs() + (isLive(status) ? suspectMs : limits.formerMemberMs));
+    timer.after(isLive(status) ? suspectMs : limits.formerMemberMs);
   }
 }
 

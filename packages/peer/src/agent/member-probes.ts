@@ -1,7 +1,7 @@
 /**
- * Probes of members at their addresses. One in each liveness interval finds those that died
- * together with all their neighbors, or that a partition has cut off. All at once give the
- * round-trip times for a user.
+ * Probes members at their addresses. One probe in each liveness interval finds members that died
+ * together with all their neighbors, or that a partition has cut off. When a user asks for
+ * round-trip times, all members are probed.
  */
 import { addressOf } from '@hearsay/common/address';
 import { isTimeout, type OneShotRequest } from '@hearsay/common/node/one-shot-request';
@@ -13,7 +13,7 @@ import { isLive, type MemberEntry, type MemberList } from './member-list.js';
 export class MemberProbes {
   private readonly intervalTimer: Timer;
   private readonly measureTimer: Timer;
-  /** Members that the intervals have not reached in this round. */
+  /** These members have not had their periodic probe in this round. */
   private round: MemberEntry[] = [];
   private unmeasured: MemberEntry[] = [];
   private measuringCount = 0;
@@ -23,24 +23,23 @@ export class MemberProbes {
     private readonly context: PeerContext,
     private readonly members: MemberList,
   ) {
-    this.intervalTimer = context.timers.create((nowMs) => this.probeNext(nowMs));
+    this.intervalTimer = context.timers.create(() => this.probeNext());
     this.measureTimer = context.timers.create(() => this.endMeasuring());
   }
 
   start(): void {
-    const { runtime, random, settings } = this.context;
-    this.intervalTimer.set(runtime.monotonicMs() + random.jitter(settings.livenessIntervalMs));
+    const { random, settings } = this.context;
+    this.intervalTimer.after(random.jitter(settings.livenessIntervalMs));
   }
 
   /** Members that are not reached within `roundTripMs` keep their last time. */
   measureAll(done: () => void): void {
     this.waiting.push(done);
     if (this.waiting.length > 1) return;
-    const { runtime, limits } = this.context;
-    // Suspects last: each may block a probe until the end.
+    // Suspects are probed last, since each may block a probe until the time is over.
     const isSuspect = ({ status }: MemberEntry) => Number(status === 'suspect');
     this.unmeasured = this.shuffledOthers().sort((a, b) => isSuspect(b) - isSuspect(a));
-    this.measureTimer.set(runtime.monotonicMs() + limits.roundTripMs);
+    this.measureTimer.after(this.context.limits.roundTripMs);
     this.measureMore();
   }
 
@@ -64,9 +63,9 @@ export class MemberProbes {
     if (this.measuringCount === 0) this.endMeasuring();
   }
 
-  private probeNext(nowMs: number): void {
+  private probeNext(): void {
     const { livenessIntervalMs } = this.context.settings;
-    this.intervalTimer.set(nowMs + livenessIntervalMs);
+    this.intervalTimer.after(livenessIntervalMs);
     if (this.round.length === 0) this.round = this.shuffledOthers();
     const entry = this.round.pop();
     if (entry !== undefined && isLive(entry.status)) this.probe(entry, livenessIntervalMs, 2);
@@ -77,7 +76,7 @@ export class MemberProbes {
     return this.context.random.shuffle(others.filter(({ status }) => isLive(status)));
   }
 
-  /** @param attempts one timeout may be a lost packet, and each suspicion is flooded twice. */
+  /** @param attempts may be 2, as one timeout can be a lost packet and a suspicion is costly. */
   private probe(
     entry: MemberEntry,
     answerTimeoutMs: number,
@@ -92,7 +91,7 @@ export class MemberProbes {
         if (outcome.kind === 'answered') entry.rttMs = Math.round(10 * request.elapsedMs) / 10;
         if (isTimeout(outcome) && attempts > 1)
           return this.probe(entry, answerTimeoutMs, attempts - 1, done);
-        // A member that has spoken since is alive.
+        // A member that has sent a new record meanwhile is alive.
         const isSilent = outcome.kind === 'failed' && outcome.reason !== 'no-resources';
         if (isSilent && entry.claim === claim) this.members.accuse(claim.address, 'suspect');
         done?.();

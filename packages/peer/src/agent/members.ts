@@ -1,21 +1,21 @@
 /**
  * The members as users see them: the member list, and peers that are not on it, such as classic
- * programs. Also tells when the first list is complete.
+ * programs. This class also decides when the first list is complete.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { MemberInfo, NamedMember } from '@hearsay/common/api';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Timer } from '@hearsay/common/node/timers';
 import {
   agentExtension,
   type MemberStatus,
   type Profile,
 } from '@hearsay/common/protocol/agent-message';
-import { setNewest } from '../bounded-map.js';
 import type { Discovery } from '../neighbors/discovery.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
 import type { UdpGossip } from '../udp/udp-gossip.js';
 import type { AgentContext } from './agent-context.js';
-import { isLive, type MemberEntry, MemberList, memberOf } from './member-list.js';
+import { isLive, type MemberEntry, MemberList, memberOf, nameOf } from './member-list.js';
 import { MemberProbes } from './member-probes.js';
 
 export interface Overlay {
@@ -29,12 +29,12 @@ export class Members {
   private readonly probes: MemberProbes;
   private readonly settleTimer: Timer;
   private settleEndMs = 0;
-  /** Undefined once the first list is complete. */
+  /** These callbacks wait for the first list. The field is undefined once that is complete. */
   private waiting: (() => void)[] | undefined = [];
-  /** Former neighbors, while the lists of the seeds may still name them. */
-  private readonly gone = new Map<NodeId, { status: MemberStatus; untilMs: number }>();
+  /** Former neighbors are remembered while the lists of the seeds may still name them. */
+  private readonly gone: BoundedMap<NodeId, { status: MemberStatus; untilMs: number }>;
 
-  /** @param onGone called for a member that is dead or has left. */
+  /** @param onGone is called for a member that is dead or has left. */
   constructor(
     private readonly context: AgentContext,
     private readonly overlay: Overlay,
@@ -42,6 +42,7 @@ export class Members {
     onGone: (address: NodeId) => void,
   ) {
     const { runtime, limits, timers } = context.peer;
+    this.gone = new BoundedMap(limits.removedPeersMax);
     this.list = new MemberList(context, profile, {
       activated: () => {
         for (const neighbor of overlay.neighbors.list()) {
@@ -77,13 +78,13 @@ export class Members {
     ];
   }
 
-  /** The members for whose profile a condition holds, with this peer. */
+  /** Selects members by their status and profile. The result may include this peer. */
   select(status: 'live' | 'dead', isWanted: (profile: Profile) => boolean): NamedMember[] {
     const hasStatus = (entry: MemberEntry) =>
       status === 'live' ? isLive(entry.status) : entry.status === 'dead';
     return [...this.list.entries.values()]
       .filter((entry) => hasStatus(entry) && isWanted(entry.claim.profile))
-      .map(({ claim }) => ({ address: claim.address, name: claim.profile.name ?? claim.address }));
+      .map(nameOf);
   }
 
   /** Live peers that are known only by their address. */
@@ -103,7 +104,7 @@ export class Members {
     return this.waiting === undefined;
   }
 
-  /** Activates the list, and calls back once it is complete: at once, except at the beginning. */
+  /** Activates the list, and calls back when it is complete. Only the first calls must wait. */
   whenSettled(callback: () => void): void {
     this.list.activate();
     if (this.waiting === undefined) callback();
@@ -112,14 +113,14 @@ export class Members {
 
   neighborGone(address: NodeId, status: 'dead' | 'left'): void {
     const { runtime, limits, settings } = this.context.peer;
-    // The next list may have been made before the seeds removed it.
+    // The next list of the seeds may have been made before they removed the peer.
     const twoListsMs = 2 * limits.refreshIntervals * settings.livenessIntervalMs;
     const untilMs = runtime.monotonicMs() + twoListsMs;
-    setNewest(this.gone, address, { status, untilMs }, limits.removedPeersMax);
+    this.gone.setNewest(address, { status, untilMs });
     if (status === 'dead') this.list.accuse(address, 'dead');
   }
 
-  /** Ends all waiting. */
+  /** Calls back all callers that still wait. */
   stop(): void {
     this.settle();
     this.probes.endMeasuring();

@@ -3,18 +3,18 @@ import type { NodeId } from '@hearsay/common/address';
 import type { AskResult, Tags } from '@hearsay/common/api';
 import type { BroadcastBody, Profile } from '@hearsay/common/protocol/agent-message';
 import { messageIdOf } from '@hearsay/common/protocol/message';
-import { failure, success } from '@hearsay/common/result';
-import { TokenBucket } from '@hearsay/common/token-bucket';
-import { getOrCreate } from '../bounded-map.js';
+import { success } from '@hearsay/common/result';
+import { RateLimiter } from '@hearsay/common/token-bucket';
 import type { AgentContext } from './agent-context.js';
 import type { Answers } from './answers.js';
 import type { Broadcasts, Envelope } from './broadcasts.js';
+import { refusal } from './checks.js';
 import type { Members } from './members.js';
 import type { Done, QueryOptions, Reply, Responder } from './types.js';
 
 type QueryBody = BroadcastBody & { readonly type: 'Query' };
 
-/** The same word may be typed with composed or separate accents. */
+/** Values are compared in their normal form, since accents can be typed in two ways. */
 export function hasTags(own: Tags, wanted: Tags): boolean {
   return Object.entries(wanted).every(
     ([key, value]) => Object.hasOwn(own, key) && own[key]?.normalize() === value.normalize(),
@@ -23,14 +23,17 @@ export function hasTags(own: Tags, wanted: Tags): boolean {
 
 export class Queries {
   readonly responders = new Set<Responder>();
-  private readonly rates = new Map<NodeId, TokenBucket>();
+  private readonly rates: RateLimiter;
 
   constructor(
     private readonly context: AgentContext,
     private readonly members: Members,
     private readonly broadcasts: Broadcasts,
     private readonly answers: Answers,
-  ) {}
+  ) {
+    const { queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax } = context.peer.limits;
+    this.rates = new RateLimiter(queryRequestsMax, queryRequestsPerSecondMax, countedMakersMax);
+  }
 
   ask(
     text: string,
@@ -44,12 +47,13 @@ export class Queries {
       const message =
         `a query and its tags must fit into a message of ${limits.messageBytesMax} bytes: ` +
         'shorten it, and publish long texts as messages';
-      return done(failure({ code: 'TEXT_TOO_LONG', message }));
+      return done(refusal('TEXT_TOO_LONG', message));
     }
     if (this.refusalOf(selfId) !== undefined) {
       const rate = limits.queryRequestsPerSecondMax;
-      const message = `more than ${rate} queries a second: ask less often`;
-      return done(failure({ code: 'TOO_MANY_MESSAGES', message }));
+      return done(
+        refusal('TOO_MANY_MESSAGES', `more than ${rate} queries a second: ask less often`),
+      );
     }
     const isAsked = (profile: Profile) => hasTags(profile.tags ?? {}, tags);
     const { envelope } = this.broadcasts.send(line);
@@ -72,9 +76,8 @@ export class Queries {
   refusalOf(author: NodeId): string | undefined {
     const { runtime, limits, selfId } = this.context.peer;
     const burst = (author === selfId ? 1 : 2) * limits.queryRequestsMax;
-    const create = () => new TokenBucket(burst, limits.queryRequestsPerSecondMax);
-    const rate = getOrCreate(this.rates, author, limits.countedMakersMax, create);
-    return rate.take(runtime.monotonicMs()) ? undefined : 'too many queries';
+    const isAllowed = this.rates.bucketOf(author, burst).take(runtime.monotonicMs());
+    return isAllowed ? undefined : 'too many queries';
   }
 
   answer(envelope: Envelope, { text, tags, ms: timeoutMs }: QueryBody): void {

@@ -1,15 +1,15 @@
 /**
- * The rate and size limits of topics. Subscribers name theirs on the member list, and the strictest
- * holds for all: so a publisher gets an error, instead of a message that some would drop.
+ * The rate and size limits of topics. Subscribers state their limits on the member list, and the
+ * strictest holds for all. So a publisher gets an error for a message that some peers would drop.
  */
 import type { NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Profile } from '@hearsay/common/protocol/agent-message';
-import { TokenBucket } from '@hearsay/common/token-bucket';
-import { getOrCreate } from '../bounded-map.js';
+import { RateLimiter } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import { exactBytesText } from '../sizes.js';
+import { refusal } from './checks.js';
 import { isLive, type MemberList } from './member-list.js';
-import type { AgentError } from './types.js';
 
 interface Limit {
   readonly value: number;
@@ -23,17 +23,20 @@ export function subscribes({ topics = {} }: Profile, topic: string | undefined):
 }
 
 export class TopicLimiter {
-  private readonly strictest = new Map<string, { rate: Limit; size: Limit }>();
+  private readonly strictest: BoundedMap<string, { rate: Limit; size: Limit }>;
   private revision = -1;
-  private readonly rates = new Map<string, TokenBucket>();
+  private readonly rates: RateLimiter;
 
   constructor(
     private readonly context: PeerContext,
     private readonly members: MemberList,
-  ) {}
+  ) {
+    this.strictest = new BoundedMap(context.limits.countedMakersMax);
+    this.rates = new RateLimiter(1, 1, context.limits.countedMakersMax);
+  }
 
   /** Counts a message of this peer, unless it exceeds a limit. */
-  takeOwn(topic: string, bytes: number): AgentError | undefined {
+  takeOwn(topic: string, bytes: number) {
     const { runtime, selfId } = this.context;
     const { rate, size } = this.limitsOf(topic);
     const setBy = ({ by }: Limit) => (by === undefined ? '' : ` (set by ${by})`);
@@ -41,7 +44,7 @@ export class TopicLimiter {
       const message =
         `the message has ${bytes} bytes, but the topic ${topic} takes ` +
         `${exactBytesText(size.value)}${setBy(size)}: shorten it, or raise the topic's size`;
-      return { code: 'TEXT_TOO_LONG', message };
+      return refusal('TEXT_TOO_LONG', message);
     }
     const nowMs = runtime.monotonicMs();
     const bucket = this.bucketOf(topic, selfId, rate.value, Math.max(1, rate.value));
@@ -49,7 +52,7 @@ export class TopicLimiter {
     const message =
       `the topic ${topic} takes ${rate.value} per second from each peer${setBy(rate)}: ` +
       `try again in ${Math.ceil(bucket.readyAtMs(nowMs) - nowMs)} ms, or raise the topic's rate`;
-    return { code: 'TOO_MANY_MESSAGES', message };
+    return refusal('TOO_MANY_MESSAGES', message);
   }
 
   /** Counts a message of another peer. @returns the limit that it exceeds. */
@@ -62,17 +65,15 @@ export class TopicLimiter {
     return bucket.take(runtime.monotonicMs()) ? undefined : 'too many messages on its topic';
   }
 
-  private bucketOf(topic: string, author: NodeId, rate: number, burst: number): TokenBucket {
-    const create = () => new TokenBucket(burst, rate);
-    const key = `${topic} ${author} ${rate}`;
-    return getOrCreate(this.rates, key, this.context.limits.countedMakersMax, create);
+  private bucketOf(topic: string, author: NodeId, rate: number, burst: number) {
+    return this.rates.bucketOf(`${topic} ${author} ${rate}`, burst, rate);
   }
 
   private limitsOf(topic: string): { rate: Limit; size: Limit } {
     const { limits } = this.context;
     if (this.revision !== this.members.revision) this.strictest.clear();
     this.revision = this.members.revision;
-    return getOrCreate(this.strictest, topic, limits.countedMakersMax, () => {
+    return this.strictest.getOrCreate(topic, () => {
       let rate: Limit = { value: limits.topicMessagesPerSecondMax };
       let size: Limit = { value: limits.contentBytesMax };
       for (const { status, claim } of this.members.entries.values()) {

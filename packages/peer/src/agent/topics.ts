@@ -1,17 +1,18 @@
 /**
  * Messages on topics, and large messages. Every peer forwards them, and only subscribers see them.
- * A text that fits travels in its broadcast; of any other, the broadcast has only hash and size.
+ * A short text travels inside its broadcast. For other content, the broadcast has hash and size.
  */
 import { hash } from 'node:crypto';
 import type { Message, PublishResult } from '@hearsay/common/api';
 import type { Broadcast, BroadcastBody, Profile } from '@hearsay/common/protocol/agent-message';
 import { messageIdOf } from '@hearsay/common/protocol/message';
-import { failure, success } from '@hearsay/common/result';
+import { success } from '@hearsay/common/result';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import { bytesText } from '../sizes.js';
 import type { AgentContext } from './agent-context.js';
 import type { Answers } from './answers.js';
 import type { Arrival, Broadcasts, Envelope } from './broadcasts.js';
+import { refusal } from './checks.js';
 import { Contents } from './contents.js';
 import type { Members } from './members.js';
 import { subscribes, TopicLimiter } from './topic-limits.js';
@@ -36,7 +37,7 @@ export class Topics {
     this.limiter = new TopicLimiter(context.peer, members.list);
   }
 
-  /** @param content a buffer is kept. */
+  /** @param content must not change afterwards, since a buffer is kept without a copy. */
   publish(content: string | Buffer, options: PublishOptions, done: Done<PublishResult>): void {
     const { limits } = this.context.peer;
     const { topic } = options;
@@ -50,10 +51,10 @@ export class Topics {
       const message =
         `large messages of ${bytesText(limits.heldContentBytesMax)} together are on their way: ` +
         'wait until one has arrived';
-      return done(failure({ code: 'TOO_MANY_MESSAGES', message }));
+      return done(refusal('TOO_MANY_MESSAGES', message));
     }
     const problem = topic === undefined ? undefined : this.limiter.takeOwn(topic, bytes);
-    if (problem !== undefined) return done(failure(problem));
+    if (problem !== undefined) return done(problem);
     if (line === undefined) {
       const data = typeof content === 'string' ? Buffer.from(content) : content;
       return this.publishLarge(data, options, done);
@@ -85,7 +86,7 @@ export class Topics {
       expected,
       timeoutMs,
       onAnswer: ({ address, error }) => {
-        // It has joined or subscribed just now.
+        // A peer that was not expected has joined or subscribed just now.
         if (!expected.some((one) => one.address === address)) recipients += 1;
         if (error === undefined) deliveredTo += 1;
         report();
@@ -131,8 +132,8 @@ export class Topics {
     const arrival = this.broadcasts.receive(text, broadcast, neighbor, limitOf);
     if (arrival === undefined) return;
     if (body.type === 'Topic') {
-      return this.validate(arrival, topic, body.text, (refusal) => {
-        if (refusal === undefined) arrival.forward();
+      return this.validate(arrival, topic, body.text, (reason) => {
+        if (reason === undefined) arrival.forward();
       });
     }
     arrival.forward();
@@ -150,18 +151,18 @@ export class Topics {
     );
   }
 
-  /** Delivers a valid message, after `passOn`. */
+  /** Tells `passOn` the verdict of the validator, and then delivers an accepted message. */
   private validate(
     arrival: Arrival,
     topic: string | undefined,
     content: string | Buffer,
-    passOn: (refusal: string | undefined) => void,
+    passOn: (reason: string | undefined) => void,
   ): void {
     const { envelope } = arrival;
     const message = () => messageOf(envelope, topic, content);
-    this.validation.check(arrival, topic, message, (refusal) => {
-      passOn(refusal);
-      if (refusal !== undefined || !this.subscribes(topic)) return;
+    this.validation.check(arrival, topic, message, (reason) => {
+      passOn(reason);
+      if (reason !== undefined || !this.subscribes(topic)) return;
       const fields = logFieldsOf(envelope, topic, content);
       this.context.peer.runtime.record({ event: 'delivered', ...fields, author: envelope.author });
       this.emit(envelope, topic, content);
@@ -187,8 +188,8 @@ function logFieldsOf({ id }: Envelope, topic: string | undefined, content: strin
 }
 
 /**
- * Users get a copy of the bytes, since neighbors would ban this peer for changed ones. Copy and
- * text are made when they are first read.
+ * Users get a copy of the bytes, since neighbors would ban this peer for changed ones. The copy
+ * and the text are made when they are first read.
  */
 function messageOf(envelope: Envelope, topic: string | undefined, content: string | Buffer) {
   const head = { ...envelope, ...(topic !== undefined && { topic }) };

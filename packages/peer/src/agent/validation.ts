@@ -1,14 +1,14 @@
 /**
  * Validators of topics, and what follows from their verdicts. Rejected messages count against
- * their author, separately for each neighbor that brings them: first it is slowed on that path,
- * and then banned if it is the neighbor itself. A neighbor that only forwards is not banned, since
- * it may have no validator.
+ * their author, separately for each neighbor that brings them. The author is first slowed on that
+ * path, and then banned if it is the neighbor itself. A neighbor that only forwards is not banned,
+ * since it may have no validator.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Message, TopicMessage, Verdict } from '@hearsay/common/api';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import { setNewest } from '../bounded-map.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { AgentContext } from './agent-context.js';
 import type { Arrival } from './broadcasts.js';
@@ -22,12 +22,14 @@ interface Rejections {
 
 export class Validation {
   readonly validators = new Map<string, Validator>();
-  private readonly rejections = new Map<string, Rejections>();
+  private readonly rejections: BoundedMap<string, Rejections>;
   private waitingCount = 0;
 
-  constructor(private readonly context: AgentContext) {}
+  constructor(private readonly context: AgentContext) {
+    this.rejections = new BoundedMap(context.peer.limits.countedMakersMax);
+  }
 
-  /** Why a new message is not even validated. */
+  /** @returns why a new message is refused without being validated, if it is. */
   refusalOf(neighbor: Neighbor, author: NodeId, topic: string | undefined): string | undefined {
     const { runtime, limits } = this.context.peer;
     const known = this.rejectionsOf(`${neighbor.id} ${author}`);
@@ -44,7 +46,7 @@ export class Validation {
     message: () => Message,
     done: (refusal: string | undefined) => void,
   ): void {
-    const { runtime, limits, timers, log } = this.context.peer;
+    const { limits, timers, log } = this.context.peer;
     const validator = this.validators.get(topic ?? '');
     if (topic === undefined || validator === undefined) return done(undefined);
     const { author, receivedFrom: from } = envelope;
@@ -62,7 +64,7 @@ export class Validation {
       done(reason);
     };
     this.waitingCount += 1;
-    timeout.set(runtime.monotonicMs() + limits.validationMs);
+    timeout.after(limits.validationMs);
     validator(message() as TopicMessage, decide);
   }
 
@@ -82,7 +84,7 @@ export class Validation {
     };
     known.count += 1;
     known.lastMs = runtime.monotonicMs();
-    setNewest(this.rejections, key, known, limits.countedMakersMax);
+    this.rejections.setNewest(key, known);
     if (known.count === limits.slowingMessagesMax) {
       log.writeRequired({ event: 'slowed', author, from: neighbor.id });
     }

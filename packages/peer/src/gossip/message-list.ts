@@ -29,7 +29,7 @@ export interface RefusedMessage<Refusal = GossipRefusal> {
 
 export type MessageCheck<Refusal> =
   | { readonly status: 'new'; readonly hashed: HashedMessage }
-  | { readonly status: 'known' }
+  | { readonly status: 'known'; readonly hashed?: undefined }
   | RefusedMessage<Refusal>;
 
 interface CurrentTime {

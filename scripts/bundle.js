@@ -13,11 +13,11 @@ import { bundleStamp, filesBelow } from './readiness.js';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
 const read = (...path) => readFileSync(join(root, ...path), 'utf8');
-/** `peer/main` is packages/peer/src/main.ts. */
+/** `lab/main` is packages/lab/src/main.ts. */
 const sourceOf = (name) => join(root, 'packages', `${name.replace('/', '/src/')}.ts`);
 
 const bundles = [
-  commonJs(nodes.bundle, { seed: 'seed/main', peer: 'peer/main', mesh: 'peer/commands/mesh' }),
+  commonJs(nodes.bundle, { seed: 'seed/cli/main', peer: 'peer/cli/main', mesh: 'peer/cli/mesh' }),
   // One file for both entry points, so that they throw the same classes of errors.
   commonJs(join(dist, 'library.cjs'), {
     index: 'library/index',
@@ -29,10 +29,10 @@ const bundles = [
     hearsay: 'lab/hearsay-command',
     lab: 'lab/main',
     worker: 'simulator/threads/worker',
-    'peer-control': 'peer/commands/control-main',
-    'peer-get': 'peer/commands/get',
-    'peer-search': 'peer/commands/search',
-    'peer-keygen': 'peer/commands/keygen',
+    'peer-control': 'peer/cli/control-main',
+    'peer-get': 'peer/cli/get',
+    'peer-search': 'peer/cli/search',
+    'peer-keygen': 'peer/cli/keygen',
   }),
   // Runs in the browser, and is part of every saved page.
   {
@@ -87,6 +87,7 @@ const files = [
   ...entryFilesOf(libraryCode),
   { path: join(dist, 'library', 'package.json'), contents: '{ "type": "commonjs" }\n' },
   ...publicTypes.map(declarationOf),
+  { path: join(dist, 'library', 'flag-options.d.ts'), contents: await flagDeclaration() },
   { path: join(dist, 'THIRD-PARTY-LICENSES.txt'), contents: licenses() },
   // Last, so that an interrupted build is repeated.
   { path: join(root, bundleStamp), contents: '' },
@@ -175,9 +176,7 @@ function compiledCodeOf(source) {
 
 /** They name each export, since `import` finds only the names that stand in a CommonJS file. */
 function entryFilesOf(source) {
-  const loaders = {};
-  nodes.compile(source).runInThisContext()(loaders, createRequire(import.meta.url));
-  return Object.entries(loaders).map(([key, load]) => {
+  return Object.entries(loadersIn(source)).map(([key, load]) => {
     const lines = [
       `const entry = require('${'../'.repeat(key.split('/').length)}library.cjs')['${key}']();`,
       ...Object.keys(load()).map((name) => `exports.${name} = entry.${name};`),
@@ -197,6 +196,19 @@ function declarationOf(name) {
     path: join(dist, 'library', file),
     contents: outputText.replaceAll('@hearsay/common/api', api),
   };
+}
+
+/** The library's options that follow from the flags. The option tables write it themselves. */
+async function flagDeclaration() {
+  const { outputFiles } = await bundle(commonJs('flags.cjs', { flags: 'library/flag-options' }));
+  return loadersIn(outputFiles[0].text).flags().shippedDeclaration();
+}
+
+/** Runs a file that `commonJs` has described, and returns its exports. */
+function loadersIn(source) {
+  const loaders = {};
+  nodes.compile(source).runInThisContext()(loaders, createRequire(import.meta.url));
+  return loaders;
 }
 
 function licenses() {

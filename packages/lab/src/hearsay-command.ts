@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { version } from '@hearsay/runtime/version';
 
 /** These talk to a running peer. */
 const controlCommands = {
@@ -16,14 +15,13 @@ const controlCommands = {
 
 const program = {
   name: 'hearsay',
-  version,
-  meaning: 'Runs, tests and grades gossip networks.',
-  examples: [
-    { command: 'npx --no-install hearsay start', does: 'a live network on this machine' },
-    { command: 'npx --no-install hearsay peer --port 6010', does: 'one peer' },
-    { command: 'npx --no-install hearsay members', does: 'the members that it knows' },
-    { command: 'npx --no-install hearsay peer --help', does: 'the options of a command' },
-  ],
+  summary: 'Runs, tests and grades gossip networks.',
+  examples: {
+    'hearsay start': 'a live network on this machine',
+    'hearsay peer --port 6010': 'one peer',
+    'hearsay members': 'the members that it knows',
+    'hearsay peer --help': 'the options of a command',
+  },
   commands: {
     start: 'starts seeds and peers, and shows them live',
     seed: 'keeps the list of peers',
@@ -32,7 +30,7 @@ const program = {
     ...controlCommands,
     lab: 'tests, grades and simulates networks',
   },
-  settings: {},
+  options: {},
 };
 
 const typed = process.argv.slice(2);
@@ -51,6 +49,6 @@ if (Object.hasOwn(controlCommands, args[0] ?? '')) {
   process.env.npm_lifecycle_script &&= process.env.npm_lifecycle_script.replace('hearsay', role);
   await import(pathToFileURL(launcher).href);
 } else {
-  const { printHelpOrError } = await import('./commands/subcommand.js');
+  const { printHelpOrError } = await import('@hearsay/runtime/cli/command');
   process.exitCode = printHelpOrError(program, args);
 }

@@ -1,9 +1,8 @@
 /** The `lab` command, with one file in `commands/` for each subcommand. */
-import { version } from '@hearsay/runtime/version';
-import { printHelpOrError, type Subcommand } from './commands/subcommand.js';
+import { type Command, printHelpOrError } from '@hearsay/runtime/cli/command';
 
-/** Loaded on demand, since all of their libraries together take half a second. */
-const loaders: Readonly<Record<string, () => Promise<Subcommand>>> = {
+/** The commands are loaded on demand, since all of their libraries together take half a second. */
+const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   start: async () => (await import('./commands/start.js')).startCommand,
   watch: async () => (await import('./commands/watch.js')).watchCommand,
   run: async () => (await import('./commands/run.js')).runCommand,
@@ -31,19 +30,21 @@ process.exitCode =
   load === undefined ? printHelpOrError(await describeLab(), args) : await (await load()).run(rest);
 
 async function describeLab() {
-  const subcommands = await Promise.all(Object.values(loaders).map((one) => one()));
+  const summaries = Object.entries(loaders).map(async ([one, load]) => [
+    one,
+    (await load()).summary,
+  ]);
   return {
     name: 'lab',
-    version,
-    meaning: 'Starts, tests and grades networks of the assignment.',
-    examples: [
-      { command: 'npx --no-install lab start', does: 'starts a network and shows it live' },
-      { command: 'npx --no-install lab run scenarios/gossip.yaml', does: 'tests a network' },
-      { command: 'npx --no-install lab soak --runs 4', does: 'kills peers and checks the others' },
-      { command: 'npx --no-install lab start --help', does: 'the flags of a command' },
-    ],
-    commands: Object.fromEntries(subcommands.map((one) => [one.name, one.meaning])),
-    settings: {},
+    summary: 'Starts, tests and grades networks of the assignment.',
+    examples: {
+      'lab start': 'starts a network and shows it live',
+      'lab run scenarios/gossip.yaml': 'tests a network',
+      'lab soak --runs 4': 'kills peers and checks the others',
+      'lab start --help': 'the flags of a command',
+    },
+    commands: Object.fromEntries(await Promise.all(summaries)),
+    options: {},
   };
 }
 

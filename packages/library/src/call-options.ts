@@ -1,9 +1,10 @@
 /** The options and errors of `publish` and `ask`, the same for embedded and connected peers. */
+
 import { LIMITS } from '@hearsay/common/limits';
+import { duration } from '@hearsay/common/options/parsers';
 import type { Result } from '@hearsay/common/result';
 import type * as agent from '@hearsay/peer/agent/types';
-import type { ControlError } from '@hearsay/peer/commands/control-client';
-import { duration } from '@hearsay/runtime/cli/option-values';
+import type { ControlError } from '@hearsay/peer/cli/control-client';
 import type { Environment } from './environment.js';
 import { ConfigError, ConnectError, PublishError } from './errors.js';
 import { checkNames, invalidOption, readValue } from './option-reader.js';

@@ -1,9 +1,10 @@
 /** The {@link api.ConnectedPeer} that `connectPeer` returns: a client of a peer's control socket. */
 import { isObject } from '@hearsay/common/protocol/agent-message';
-import { publishRefusal, tagsProblem, withoutRemoved } from '@hearsay/peer/agent/checks';
+import { publishRefusal, withoutRemoved } from '@hearsay/peer/agent/checks';
 import type { AgentEvent } from '@hearsay/peer/agent/types';
-import { connectControl } from '@hearsay/peer/commands/connect-control';
-import { type ControlClient, ControlError } from '@hearsay/peer/commands/control-client';
+import { connectControl } from '@hearsay/peer/cli/connect-control';
+import { type ControlClient, ControlError } from '@hearsay/peer/cli/control-client';
+import { tagsProblem } from '@hearsay/peer/settings/profile';
 import { errorOf, readAskOptions, readPublishOptions } from './call-options.js';
 import { ListenedEmitter } from './listened-emitter.js';
 import { refuseOption } from './node-options.js';

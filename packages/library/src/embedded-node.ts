@@ -9,8 +9,8 @@ import { formatLogLine } from '@hearsay/common/log/log-line';
 import { isForScreen, type LogRecord } from '@hearsay/common/log/records';
 import { severityOf, withNote } from '@hearsay/common/log/severity';
 import type { Node } from '@hearsay/common/node/runtime';
+import type { Options as OptionTable } from '@hearsay/common/options/builders';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
-import type { Settings } from '@hearsay/runtime/cli/settings';
 import { unwritableReason } from '@hearsay/runtime/files/make-folder';
 import type { NodeLog } from '@hearsay/runtime/log/node-log';
 import type { Machine } from '@hearsay/runtime/machine';
@@ -18,13 +18,13 @@ import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError } from '@hearsay/runtime/start-error';
 import type { Environment, RunningNode } from './environment.js';
 import { AbortError, ConfigError, ListenError } from './errors.js';
+import { withOptionNames } from './flag-options.js';
 import { ListenedEmitter } from './listened-emitter.js';
-import { withOptionNames } from './option-reader.js';
 import type { NodeEvents, PeerOptions } from './types.js';
 
 interface Program {
   readonly name: NodeRole;
-  readonly settings: Settings;
+  readonly options: OptionTable;
 }
 
 type Options = Pick<PeerOptions, 'logDir' | 'logFormat' | 'logger' | 'signal' | 'knownPeers'>;
@@ -126,7 +126,7 @@ export abstract class EmbeddedNode<
   /** @param isLogged whether the logger has already got the record behind this warning. */
   protected warn(line: string, isLogged = false): void {
     const { logger } = this.#options;
-    const text = withOptionNames(line, this.#program.settings);
+    const text = withOptionNames(line, this.#program.options);
     if (logger !== undefined && !isLogged) this.environment.defer(() => logger.warn(text, {}));
     this.notify(() => (this as EventEmitter).emit('warning', text));
   }
@@ -202,13 +202,13 @@ export abstract class EmbeddedNode<
 
   #publicError(error: unknown): unknown {
     const { signal } = this.#options;
-    const { name, settings } = this.#program;
+    const { name, options } = this.#program;
     if (signal?.aborted) {
       const cause = signal.reason;
       return new AbortError('ABORT_ERR', `the start of the ${name} was aborted`, { cause });
     }
     if (!(error instanceof StartError)) return error;
-    const message = withOptionNames(error.message, settings);
+    const message = withOptionNames(error.message, options);
     return error.code === 'ADDRESS_IN_USE' || error.code === 'CANNOT_LISTEN'
       ? new ListenError(error.code, message)
       : new ConfigError(error.code, message);

@@ -9,10 +9,11 @@ import type { LogRecord } from '@hearsay/common/log/records';
 import { failure, success } from '@hearsay/common/result';
 import { isLive } from '@hearsay/peer/agent/member-list';
 import type { AgentEvent, Done, Reply } from '@hearsay/peer/agent/types';
-import { peerProgram } from '@hearsay/peer/options';
+import { setUpPeer } from '@hearsay/peer/cli/setup';
 import type { Peer } from '@hearsay/peer/peer';
-import { setUpPeer } from '@hearsay/peer/setup';
+import { peerOptions } from '@hearsay/peer/settings/options';
 import { errorOf, orThrow, readAskOptions, readPublishOptions } from './call-options.js';
+
 import { EmbeddedNode } from './embedded-node.js';
 import type { Environment, RunningNode } from './environment.js';
 import { MessageQueue } from './message-queue.js';
@@ -47,7 +48,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   }
 
   private constructor(environment: Environment, options: api.PeerOptions) {
-    super(environment, options, peerProgram);
+    super(environment, options, { name: 'peer', options: peerOptions });
     this.#values = readPeerOptions(options, environment);
     this.#queue = new MessageQueue(this.#values.queueSize);
   }

@@ -1,8 +1,8 @@
 /** The {@link Seed} that `createSeed` returns. */
 import type { LogRecord } from '@hearsay/common/log/records';
-import { seedProgram } from '@hearsay/seed/options';
+import { setUpSeed } from '@hearsay/seed/cli/setup';
 import type { Seed as SeedNode } from '@hearsay/seed/seed';
-import { setUpSeed } from '@hearsay/seed/setup';
+import { seedOptions } from '@hearsay/seed/settings';
 import { EmbeddedNode } from './embedded-node.js';
 import type { Environment } from './environment.js';
 import { readSeedOptions } from './node-options.js';
@@ -11,7 +11,7 @@ import type { Member, Seed, SeedEvents, SeedOptions } from './types.js';
 export class EmbeddedSeed extends EmbeddedNode<SeedNode, SeedEvents> implements Seed {
   static async start(environment: Environment, options: SeedOptions): Promise<Seed> {
     const values = readSeedOptions(options, environment);
-    const seed = new EmbeddedSeed(environment, options, seedProgram);
+    const seed = new EmbeddedSeed(environment, options, { name: 'seed', options: seedOptions });
     return seed.start((machine) => setUpSeed(values, machine));
   }
 

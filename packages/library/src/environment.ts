@@ -2,7 +2,7 @@
 import type { Address, NodeRole } from '@hearsay/common/address';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Node } from '@hearsay/common/node/runtime';
-import type { serveControl } from '@hearsay/peer/commands/serve-control';
+import type { serveControl } from '@hearsay/peer/cli/serve-control';
 import type { Machine } from '@hearsay/runtime/machine';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 

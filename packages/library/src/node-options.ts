@@ -1,16 +1,23 @@
 /** The options of `createPeer` and `createSeed`: those of the commands, and where they differ. */
+
+import type { Options } from '@hearsay/common/options/builders';
+import { integer } from '@hearsay/common/options/parsers';
 import { isObject, type TopicLimits } from '@hearsay/common/protocol/agent-message';
 import { publishRates } from '@hearsay/peer/agent/agent';
-import { tagsProblem, topicProblem } from '@hearsay/peer/agent/checks';
-import { type PeerValues, peerProgram, usesSeeds } from '@hearsay/peer/options';
+import {
+  completeSettings,
+  type PeerValues,
+  peerOptions,
+  usesSeeds,
+} from '@hearsay/peer/settings/options';
+import { tagsProblem, topicProblem } from '@hearsay/peer/settings/profile';
 import { bytesOf } from '@hearsay/peer/sizes';
-import { integer } from '@hearsay/runtime/cli/option-values';
-import type { Settings } from '@hearsay/runtime/cli/settings';
 import type { SeedSource } from '@hearsay/runtime/node-config';
-import { type SeedValues, seedProgram } from '@hearsay/seed/options';
+import { type SeedSettings, seedOptions } from '@hearsay/seed/settings';
 import type { Environment } from './environment.js';
 import { ConfigError } from './errors.js';
-import { checkNames, invalidOption, readSettings, readValue } from './option-reader.js';
+import { offeredRows } from './flag-options.js';
+import { checkNames, invalidOption, readOptions, readValue } from './option-reader.js';
 import type { PeerOptions, SeedOptions, TopicOptions } from './types.js';
 
 export interface EmbeddedPeerValues extends PeerValues, SeedSource {
@@ -18,22 +25,19 @@ export interface EmbeddedPeerValues extends PeerValues, SeedSource {
   readonly publishRate: number;
 }
 
-export const seedOptionNames = optionNames(seedProgram.settings);
-export const peerOptionNames = [...optionNames(peerProgram.settings), 'queueSize', 'publishRate'];
+export const seedOptionNames = optionNames(seedOptions);
+export const peerOptionNames = [...optionNames(peerOptions), 'queueSize', 'publishRate'];
 
-function optionNames(settings: Settings): string[] {
-  // A library has no terminal, and a program has listeners instead of handlers.
-  const ofCommands = ['quiet', 'stdin', 'on', 'handlerTimeout', 'handlersMax'];
-  const shared = Object.keys(settings).filter((name) => !ofCommands.includes(name));
-  return ['seeds', ...shared, 'logger', 'signal'];
+function optionNames(options: Options): string[] {
+  return ['seeds', ...offeredRows(options).map(({ name }) => name), 'logger', 'signal'];
 }
 
 export function readSeedOptions(
   options: SeedOptions,
   environment: Environment,
-): SeedValues & SeedSource {
+): SeedSettings & SeedSource {
   checkCommonOptions(options, seedOptionNames);
-  const values = readSettings(seedProgram.settings, options);
+  const values = readOptions(seedOptions, options);
   // A seed on any free port is in no config.txt.
   const source = seedSource(options, values.port === 0 ? [] : environment.defaultSeeds('seed'));
   const isAlone = source.seeds?.length === 0;
@@ -46,7 +50,7 @@ export function readPeerOptions(
 ): EmbeddedPeerValues {
   checkCommonOptions(options, peerOptionNames);
   const { tags, topics, control = 'off', logLiveness = 'off', ...asFlags } = options;
-  const values = readSettings(peerProgram.settings, { ...asFlags, control, logLiveness });
+  const values = readOptions(peerOptions, { ...asFlags, control, logLiveness });
   const source = seedSource(options, environment.defaultSeeds('peer'));
   if (usesSeeds(values) && source.seeds?.length === 0) {
     throw new ConfigError(
@@ -73,8 +77,9 @@ export function readPeerOptions(
     tags: readTags(tags),
     topics: readTopics(topics),
     logDir: options.logDir ?? '',
-    gossipInterval: isAutomatic ? values.gossipInterval : 'off',
-    gossipCount: values.gossipCount ?? 10,
+    gossipIntervalMs: isAutomatic ? values.gossipIntervalMs : Number.POSITIVE_INFINITY,
+    // With a count, automatic messages are also sent with `udp` and in a mesh.
+    gossipCount: completeSettings(values).gossipCount,
     queueSize: readValue('queueSize', options.queueSize ?? 1_024, queueSizes),
   };
 }

@@ -2,11 +2,18 @@
  * Checks the options of a call with the parsers of the command line, so that both have the same
  * names, ranges and defaults.
  */
+
 import { inspect } from 'node:util';
+import {
+  defaultsOf,
+  type Option,
+  type Options,
+  type Values,
+} from '@hearsay/common/options/builders';
+import type { ValueParser } from '@hearsay/common/options/parsers';
 import { suggestNames } from '@hearsay/common/suggest-names';
-import type { ValueParser } from '@hearsay/runtime/cli/option-values';
-import type { Setting, Settings, Values } from '@hearsay/runtime/cli/settings';
 import { ConfigError } from './errors.js';
+import { offeredRows } from './flag-options.js';
 
 export function invalidOption(name: string, value: unknown, fix: string): ConfigError {
   const shown = inspect(value, { depth: 0, breakLength: Infinity, maxStringLength: 80 });
@@ -25,33 +32,32 @@ export function checkNames(options: unknown, names: readonly string[]): void {
   throw new ConfigError('INVALID_OPTION', `unknown option ${inspect(unknown)}. ${fix}`);
 }
 
-/** The value of each setting: that of the options, or the default. */
-export function readSettings<S extends Settings>(settings: S, options: object): Values<S> {
-  const values = Object.entries(settings).map(([name, setting]) => [
-    name,
-    readSetting(name, setting, (options as Record<string, unknown>)[name]),
+/** The value of each row of a table: the one that the program has given, or the default. */
+export function readOptions<O extends Options>(options: O, given: object): Values<O> {
+  const values = offeredRows(options).map(({ key, name, row }) => [
+    key,
+    readOption(name, row, (given as Record<string, unknown>)[name]),
   ]);
-  return Object.fromEntries(values);
+  return { ...defaultsOf(options), ...Object.fromEntries(values) };
 }
 
-function readSetting(name: string, setting: Setting, value: unknown): unknown {
-  if (!('parse' in setting)) {
-    if (value === undefined || typeof value === 'boolean') return value === true;
+function readOption(name: string, row: Option, value: unknown): unknown {
+  if (value === undefined) return row.fallback;
+  if (row.kind === 'switch') {
+    if (typeof value === 'boolean') return value;
     throw invalidOption(name, value, 'Use true or false.');
   }
-  const { parse, fallback } = setting;
-  if (value === undefined) return fallback;
-  // As in `server.listen(0)`. The commands say it by leaving the flag out.
+  // Port 0 means any free port, as in `server.listen(0)`. A command says that by omitting the flag.
   if (name === 'port' && value === 0) return 0;
-  if (Array.isArray(value) && Array.isArray(fallback)) {
-    return value.flatMap((item, index) => readValue(`${name}[${index}]`, item, parse));
+  if (Array.isArray(value) && row.kind === 'list') {
+    return value.flatMap((item, index) => readValue(`${name}[${index}]`, item, row.parse));
   }
-  return readValue(name, value, parse, setting.value === 'TIME' ? 'ms' : '');
+  return readValue(name, value, row.parse, row.placeholder === 'TIME' ? 'ms' : '');
 }
 
-/** @param unit that of a number. */
+/** @param unit the unit in which a plain number counts. */
 export function readValue<T>(name: string, value: unknown, parse: ValueParser<T>, unit = ''): T {
-  // Also a number from an environment variable, which the commands would take for seconds.
+  // A text of digits counts as a number too, since it may come from an environment variable.
   const isNumber =
     typeof value === 'number' || (typeof value === 'string' && /^[\d.]+$/.test(value));
   const text = isNumber ? `${value}${unit}` : value;
@@ -60,14 +66,4 @@ export function readValue<T>(name: string, value: unknown, parse: ValueParser<T>
   if (parsed.ok) return parsed.value;
   const hint = unit !== '' && isNumber ? ` A number counts in ${unit}.` : '';
   throw invalidOption(name, value, parsed.error + hint);
-}
-
-/** Rewrites the flags in a message as options: `--transport tls` becomes `transport: 'tls'`. */
-export function withOptionNames(line: string, settings: Settings): string {
-  const flagPattern = /(?<=^|\s)(--[a-z-]+)(?: (tls|udp|mesh|::)| DIR| IP:PORT)?/g;
-  return line.replace(flagPattern, (whole, flag: string, value: string | undefined) => {
-    const name = Object.keys(settings).find((one) => settings[one]?.flag === flag);
-    if (name === undefined) return whole;
-    return value === undefined ? `\`${name}\`` : `\`${name}: '${value}'\``;
-  });
 }

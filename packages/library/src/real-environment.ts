@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Node } from '@hearsay/common/node/runtime';
-import { serveControl } from '@hearsay/peer/commands/serve-control';
-import { configSetting } from '@hearsay/runtime/cli/common-settings';
+import { config } from '@hearsay/common/options/node-options';
+import { serveControl } from '@hearsay/peer/cli/serve-control';
 import { ipToward, realMachine } from '@hearsay/runtime/machine';
 import { bindPorts, type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
 import { SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
@@ -14,7 +14,7 @@ const pollMs = 2;
 
 export const realEnvironment: Environment = {
   machine: (warn, signal) => ({ ...realMachine(warn, { signal }), ipToward }),
-  defaultSeeds: () => (existsSync(configSetting.fallback) ? undefined : []),
+  defaultSeeds: () => (existsSync(config.fallback) ? undefined : []),
   start,
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),

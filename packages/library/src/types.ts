@@ -1,11 +1,12 @@
 /**
  * The public types of nodes and their options. Of the other packages they may use only `api.ts`,
- * since the types of all other files are not shipped.
+ * since the types of all their other files are not shipped.
  */
 /// <reference types="node" preserve="true" />
 import type { EventEmitter } from 'node:events';
 import type * as api from '@hearsay/common/api';
 import type { Duration, Tags } from '@hearsay/common/api';
+import type { PeerFlags, SeedFlags } from './flag-options.js';
 
 export type * from '@hearsay/common/api';
 
@@ -32,111 +33,52 @@ export interface LogDetails {
 /** An option that is `undefined` has its default. */
 type Optional<T> = { readonly [K in keyof T]?: T[K] | undefined };
 
+/** The flags of a command as options. `Own` has the new ones, and those that differ from a flag. */
+type WithFlags<Flags, Own> = Optional<Omit<Flags, keyof Own> & Own>;
+
 interface NodeSettings {
   /** The seeds of the network as `HOST:port`, instead of a config file. */
   seeds: readonly string[];
-  /** File with the seeds, one per line. Default: `config.txt`. */
-  config: string;
   /** Port to listen on; 0 = any free port. */
   port: number;
   /** IP to listen on. Default: 127.0.0.1, or the machine's own IP if the seeds are elsewhere. */
   host: string;
-  /** File with the private key for `transport: 'tls'`. Default: a temporary key. */
-  key: string;
-  /** File with the certificate of that key. */
-  cert: string;
   /** Folder for a log file. Default: no file. */
   logDir: string;
-  /** Format of that file. Default: `text`. */
-  logFormat: 'text' | 'json';
   /** Receives each log record. Default: none. */
   logger: Logger;
-  /** Time between status records in the log. Default: 10 s. */
-  statusInterval: Duration;
   /** Ends the start, or closes the node. */
   signal: AbortSignal;
 }
 
-interface SeedSettings extends NodeSettings {
-  /** All nodes of a network use the same. Default: `tcp`. */
-  transport: 'tcp' | 'tls';
-  /** Remove reported peers without probing them. Default: false. */
-  trustReports: boolean;
-  /** Time without an answer before a listed peer is probed. Default: 1 min. */
-  probeInterval: Duration;
-  /** `majority`: a peer is listed or removed only if most seeds agree. Default: `alone`. */
-  decide: 'alone' | 'majority';
-  /** Folder in which the seed keeps its key and its list for the next start. Default: none. */
-  dataDir: string;
-}
-
 interface PeerSettings extends NodeSettings {
-  /** `tls`: encrypted, with signed messages; `udp`: datagrams, without seeds. Default: `tcp`. */
-  transport: 'tcp' | 'tls' | 'udp';
-  /** `ranked`: a few neighbors; `mesh`: all peers, without seeds. Default: `ranked`. */
-  overlay: 'ranked' | 'mesh';
-  /** `IP:port` that other nodes connect to. Default: the listening address. */
-  advertise: string;
   /** Fixed neighbors instead of seeds: local ports or `HOST:port`. */
   neighbors: readonly (string | number)[];
   /** Peers to join through instead of seeds: local ports or `HOST:port`. */
   connect: readonly (string | number)[];
-  /** Start without seeds: alone, or through `connect`. Default: false. */
-  noSeeds: boolean;
-  /** Neighbors to connect to. Default: 4. */
-  neighborsMin: number;
-  /** Neighbors to accept. Default: 64, or 512 in a mesh. */
-  neighborsMax: number;
-  /** Preference for older peers as neighbors; 0 = none. Default: 0.5. */
-  alpha: number;
-  /** File that keeps the known peers and their keys, with `transport: 'tls'`. */
-  knownPeers: string;
-  /** Name in the member list. Default: the address. */
-  name: string;
   /** Tags in the member list, like `{ role: 'web' }`. Default: none. */
   tags: Tags;
   /** Topics to subscribe to: `['builds']`, or `{ builds: { rate: 5, size: '1MB' } }`. */
   topics: readonly string[] | Readonly<Record<string, TopicOptions>>;
   /** `on`: a socket file for `hearsay members` and `connectPeer`. Default: `off`. */
   control: 'on' | 'off';
-  /** Folder of files that other nodes can fetch. */
-  share: string;
-  /** UDP port for requests for files. Default: the same as `port`. */
-  sharePort: number;
-  /** Average random delay in ms that hides the sender, with `transport: 'udp'`. */
-  diffusion: number;
   /** Time between automatic messages. Default: `off`, or 5 s if `gossipCount` is given. */
   gossipInterval: Duration | 'off';
   /** Number of automatic messages, if they are on; 0 = unlimited. Default: 10. */
   gossipCount: number;
-  /** Fetch the messages of the last minutes after joining. Default: false. */
-  history: boolean;
-  /** Time between liveness requests to each neighbor. Default: 13 s. */
-  livenessInterval: Duration;
   /** The same as `livenessInterval`, and logs each answer. */
   period: Duration;
   /** `on`: log each liveness request and reply. Default: `off`. */
   logLiveness: 'on' | 'off';
-  /** Unanswered requests in a row before a neighbor counts as dead. Default: 3. */
-  strikes: number;
-  /** `fast`: probe a neighbor at once when its connection closes. Default: `interval`. */
-  detect: 'interval' | 'fast';
-  /**
-   * Ask other neighbors before one counts as dead. Default: `auto`, with `udp` or if the seeds
-   * decide by majority.
-   */
-  indirectProbes: 'auto' | 'on' | 'off';
-  /** Random seed. Default: random. */
-  rng: number;
   /** Unread messages to keep for `for await`; of more, the oldest is dropped. Default: 1,024. */
   queueSize: number;
   /** Messages per second after a burst. Default: 50; 1,000 in a mesh; 20 with `udp`. */
   publishRate: number;
 }
 
-export interface SeedOptions extends Optional<SeedSettings> {}
+export interface SeedOptions extends WithFlags<SeedFlags, NodeSettings> {}
 
-export interface PeerOptions extends Optional<PeerSettings> {}
+export interface PeerOptions extends WithFlags<PeerFlags, PeerSettings> {}
 
 export interface ConnectOptions {
   /** Port, address or name of the peer. Default: the only one that runs. */

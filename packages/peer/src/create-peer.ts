@@ -1,10 +1,12 @@
 /**
- * Creates a peer from plain options. The defaults are those of the `peer` command, except that
- * automatic messages are also sent with `udp` and `mesh`.
+ * Builds a peer. `createPeer` chooses its parts. `startPeer` first applies the rules of the `peer`
+ * command to the values of the options, and logs the start.
  */
-import type { Address } from '@hearsay/common/address';
+
+import { type Address, formatAddress } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
-import { defaultNeighborsMax, type PeerSettings } from './context.js';
+import type { StartFacts } from '@hearsay/common/options/node-options';
+import { Random } from '@hearsay/common/random';
 import { MemberDiscovery } from './discovery/member-discovery.js';
 import { MeshDiscovery } from './discovery/mesh-discovery.js';
 import { SeedDiscovery } from './discovery/seed-discovery.js';
@@ -12,6 +14,15 @@ import { datedFormat, numberedFormat, signedFormat } from './gossip/message-form
 import type { DiscoveryFactory } from './neighbors/discovery.js';
 import { type NeighborSelector, RankedSelector } from './neighbors/neighbor-selector.js';
 import { Peer, type PeerParts } from './peer.js';
+import {
+  completeSettings,
+  isMesh,
+  isUdp,
+  neighborsMaxOf,
+  type PeerSettings,
+  type PeerValues,
+  peerDefaults,
+} from './settings/options.js';
 
 type AssembledParts =
   | 'limits'
@@ -21,7 +32,12 @@ type AssembledParts =
   | 'udpGossip'
   | 'settings';
 
-export interface PeerOptions extends Omit<PeerParts, AssembledParts> {
+/** These settings decide which parts a peer has. */
+type PartOptions = 'transport' | 'overlay' | 'alpha';
+
+export interface PeerOptions
+  extends Omit<PeerParts, AssembledParts>,
+    Partial<Pick<PeerValues, PartOptions>> {
   readonly limits?: PeerParts['limits'];
   /** Seeds to register with. Without seeds, peers are found through `neighbors` and `connect`. */
   readonly seeds?: readonly Address[] | undefined;
@@ -31,12 +47,6 @@ export interface PeerOptions extends Omit<PeerParts, AssembledParts> {
   readonly neighbors?: readonly Address[];
   /** Peers to join through. */
   readonly connect?: readonly Address[];
-  /** `mesh` connects to all peers. Default: `ranked`, a few neighbors, older peers first. */
-  readonly overlay?: 'ranked' | 'mesh';
-  /** Preference for older peers; 0 = uniform. Default: 0.5. */
-  readonly alpha?: number;
-  /** Default: `tcp`. */
-  readonly transport?: 'tcp' | 'tls' | 'udp';
   /** Required with `transport: 'udp'`. */
   readonly udp?: UdpOptions | undefined;
   readonly settings?: Partial<PeerSettings>;
@@ -56,7 +66,8 @@ export interface UdpOptions {
 }
 
 export function createPeer(options: PeerOptions): Peer {
-  const { transport = 'tcp', overlay = 'ranked', alpha = 0.5, neighbors = [], udp } = options;
+  const { transport = peerDefaults.transport, overlay = peerDefaults.overlay } = options;
+  const { alpha = peerDefaults.alpha, neighbors = [], udp } = options;
   if (transport === 'udp' && udp === undefined) throw new Error("transport 'udp' needs `udp`");
   return new Peer({
     ...options,
@@ -67,37 +78,9 @@ export function createPeer(options: PeerOptions): Peer {
       transport === 'udp' && udp !== undefined
         ? { fixedNeighbors: neighbors, secret: udp.secret }
         : undefined,
-    settings: withDefaults(options.settings ?? {}, transport, overlay),
+    settings: completeSettings({ ...options.settings, transport, overlay, alpha }),
     limits: options.limits ?? LIMITS,
   });
-}
-
-function withDefaults(
-  settings: Partial<PeerSettings>,
-  transport: 'tcp' | 'tls' | 'udp',
-  overlay: 'ranked' | 'mesh',
-): PeerSettings & Record<keyof PeerSettings, unknown> {
-  return {
-    gossipIntervalMs: settings.gossipIntervalMs ?? 5_000,
-    gossipCount: settings.gossipCount ?? 10,
-    wantsHistory: settings.wantsHistory,
-    startsEarly: settings.startsEarly,
-    forwardsOnly: settings.forwardsOnly,
-    diffusionMs: settings.diffusionMs,
-    limitsAuthors: settings.limitsAuthors ?? transport === 'udp',
-    livenessIntervalMs: settings.livenessIntervalMs ?? 13_000,
-    strikesMax: settings.strikesMax ?? 3,
-    detectsFast: settings.detectsFast,
-    indirectProbes: settings.indirectProbes,
-    neighborsMin: settings.neighborsMin ?? 4,
-    neighborsMax: settings.neighborsMax ?? defaultNeighborsMax(overlay),
-    isFullMesh: settings.isFullMesh ?? overlay === 'mesh',
-    logsPings: settings.logsPings,
-    logsLiveness: settings.logsLiveness,
-    logsNewRows: settings.logsNewRows,
-    refusesClassic: settings.refusesClassic ?? transport !== 'tcp',
-    statusIntervalMs: settings.statusIntervalMs ?? 10_000,
-  };
 }
 
 function discoveryFor(options: PeerOptions): DiscoveryFactory {
@@ -112,4 +95,76 @@ function discoveryFor(options: PeerOptions): DiscoveryFactory {
 function messageFormatFor({ transport, udp, signer, readSigned }: PeerOptions) {
   if (transport === 'udp' && udp !== undefined) return datedFormat(udp.utcOffsetMsAt, udp.name);
   return signer === undefined ? numberedFormat : signedFormat(signer, readSigned);
+}
+
+export interface PeerStart extends Omit<PeerOptions, PartOptions | 'random' | 'isQuiet'> {
+  /** The random seed. */
+  readonly rng: number;
+  readonly started: StartFacts<'peer-started'>;
+}
+
+/**
+ * The command, the library and the simulator all start their peers with this function.
+ * `start.settings` replaces settings that would follow from the values.
+ */
+export function startPeer(values: PeerValues, start: PeerStart): Peer {
+  const { runtime, rng, seeds, neighbors = [], connect = [] } = start;
+  const settings = completeSettings({
+    ...values,
+    ...commandRules(values, start),
+    ...start.settings,
+  });
+  const { config, transport, overlay, alpha, detect, indirectProbes, diffusionMs } = settings;
+  const { gossipIntervalMs, gossipCount } = settings;
+  runtime.record({
+    event: 'peer-started',
+    ...(seeds && { config, seeds: seeds.map(formatAddress) }),
+    ...(neighbors.length > 0 && { given: neighbors.map(formatAddress) }),
+    ...(connect.length > 0 && { connect: connect.map(formatAddress) }),
+    ...(transport !== 'tcp' && { transport }),
+    ...(overlay === 'mesh' ? { overlay } : { alpha }),
+    ...(diffusionMs !== undefined && { diffusionMs }),
+    ...(!settings.forwardsOnly && { gossipIntervalMs, gossipCount }),
+    livenessIntervalMs: settings.livenessIntervalMs,
+    strikesMax: settings.strikesMax,
+    neighborsMin: settings.neighborsMin,
+    neighborsMax: settings.neighborsMax,
+    ...(detect === 'fast' && { detect }),
+    ...(indirectProbes !== 'auto' && { indirectProbes }),
+    rng,
+    ...start.started,
+  });
+  const random = new Random(rng);
+  return createPeer({
+    ...start,
+    random,
+    transport,
+    overlay,
+    alpha,
+    settings,
+    isQuiet: values.quiet,
+  });
+}
+
+/** The settings that depend on several options, or on the nodes that the options name. */
+function commandRules(values: PeerValues, start: PeerStart): Partial<PeerSettings> {
+  const { seeds, neighbors = [], connect = [], limits = LIMITS } = start;
+  // Seeds and clients need connections too.
+  const neighborsMax = Math.min(neighborsMaxOf(values), Math.ceil(limits.peerLinksMax / 2));
+  // With fixed neighbors the peer connects to all of them, and looks for no others.
+  const wanted = seeds !== undefined || connect.length > 0 ? values.neighborsMin : 1;
+  // In these modes people type, so automatic messages are sent only on request. They also go on
+  // to exchange keys or members after the first neighbor has answered.
+  const isUdpOrMesh = isUdp(values) || isMesh(values);
+  const isOff = values.gossipIntervalMs === Number.POSITIVE_INFINITY;
+  return {
+    forwardsOnly: isOff || (isUdpOrMesh && values.gossipCount === undefined),
+    startsEarly: !isUdpOrMesh,
+    livenessIntervalMs: values.periodMs ?? values.livenessIntervalMs,
+    neighborsMin: Math.min(Math.max(wanted, neighbors.length), neighborsMax),
+    neighborsMax,
+    logsLiveness: values.logLiveness === 'on',
+    // A peer of the library has a log file only on request.
+    logsNewRows: values.logDir !== '',
+  };
 }

@@ -24,7 +24,7 @@ import type { KeyRefusal } from '@hearsay/common/reasons';
 import { Agent } from './agent/agent.js';
 import { AgentExtension, type AgentOptions } from './agent/agent-extension.js';
 import { type ConsoleOptions, PeerConsole } from './console/peer-console.js';
-import type { PeerContext, PeerSettings } from './context.js';
+import type { PeerContext } from './context.js';
 import { NeighborLists } from './discovery/neighbor-lists.js';
 import { FileSharing, type FileSharingOptions } from './files/file-sharing.js';
 import { Gossip } from './gossip/gossip.js';
@@ -40,6 +40,7 @@ import type { Neighbor, NeighborSource, ProtocolExtension } from './neighbors/ne
 import { ConfirmedFirstSelector, type NeighborSelector } from './neighbors/neighbor-selector.js';
 import { Neighbors } from './neighbors/neighbors.js';
 import { AddressVerifier } from './neighbors/probe.js';
+import type { PeerSettings } from './settings/options.js';
 import { BanList } from './trust/ban-list.js';
 import { KnownKeys } from './trust/known-keys.js';
 import { type ReceivedDatagram, UdpGossip, type UdpGossipOptions } from './udp/udp-gossip.js';

@@ -9,9 +9,10 @@ import { Simulator } from '@hearsay/simulator/simulator';
 import { addressAt } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { createPeer } from '../src/create-peer.js';
-import { HANDLER_LIMITS, parseHandler } from '../src/handlers/handler.js';
+import { HANDLER_LIMITS } from '../src/handlers/handler.js';
 import { attachHandlers } from '../src/handlers/handlers.js';
-import { peerProgram } from '../src/options.js';
+import { parseHandler } from '../src/settings/handler.js';
+import { peerOptions } from '../src/settings/options.js';
 
 interface Started extends ShellCommand, ShellListener {
   isAbandoned: boolean;
@@ -229,7 +230,7 @@ test('no variable of an event is an option of a peer, is too long, or has a NUL 
   ask('load');
   for (const one of started) one.ended(undefined);
   expect(texts()).toEqual([undefined, 'fits', 'load', undefined, undefined]);
-  const options = Object.values(peerProgram.settings).map(({ flag }) => variableOf(flag));
+  const options = Object.values(peerOptions).map(({ flag }) => variableOf(flag));
   const names = started.flatMap(({ variables }) => Object.keys(variables));
   expect(names.filter((name) => options.includes(name))).toEqual([]);
 });

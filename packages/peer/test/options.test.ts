@@ -1,7 +1,9 @@
 /** The flags for names, tags, topics and handlers. */
+
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
 import { expect, test } from 'vitest';
-import { conflictIn, peerProgram } from '../src/options.js';
+import { peerProgram } from '../src/cli/run-peer.js';
+import { conflictIn } from '../src/settings/options.js';
 
 const read = (...words: string[]) => readCommandLine(peerProgram, words);
 

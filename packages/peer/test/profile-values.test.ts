@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { mergeTags, mergeTopics, parseTopic } from '../src/profile-values.js';
+import { mergeTags, mergeTopics, parseTopic } from '../src/settings/profile.js';
 import { bytesOf, bytesText, exactBytesText } from '../src/sizes.js';
 
 test.each(['16MB', '1.5MB', '0.9MB', '64kB', '1.3kB'])('the limit %s keeps its value', (typed) => {

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { Shell } from '@hearsay/common/node/shell';
-import { randomSeedMax } from './cli/common-settings.js';
+import { randomSeedMax } from '@hearsay/common/options/node-options';
 import type { ResolveOptions } from './host-names.js';
 import { type Credentials, makeCredentials } from './keys/credentials.js';
 import { limitsOrWarn } from './sockets/connection-limits.js';

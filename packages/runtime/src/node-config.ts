@@ -10,8 +10,8 @@ import {
   duplicateFix,
   parseConfig,
 } from '@hearsay/common/config-text';
+import type { Endpoint } from '@hearsay/common/options/parsers';
 import { failure, type Result, success } from '@hearsay/common/result';
-import type { Endpoint } from './cli/endpoints.js';
 import { type FileUse, readTextFile } from './files/text-file.js';
 import { type ResolveOptions, resolveHost } from './host-names.js';
 import type { Credentials } from './keys/credentials.js';

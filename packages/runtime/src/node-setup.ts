@@ -2,6 +2,7 @@
  * A node whose options are checked and whose files are read. It can run as a process (`runNode`),
  * inside another program, or in a simulated network.
  */
+
 import { type Address, formatIp, isWildcardIp, type NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { Node, Runtime } from '@hearsay/common/node/runtime';
@@ -14,6 +15,10 @@ import {
   listen,
 } from './sockets/listen.js';
 import { StartError } from './start-error.js';
+import { version } from './version.js';
+
+/** What the first record of a node says about its process. */
+export const processFacts = { version, node: process.version, process: process.pid };
 
 export interface NodeSetup<N extends Node = Node> {
   readonly role: NodeRole;

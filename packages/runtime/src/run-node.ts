@@ -23,7 +23,7 @@ import { endBySignal, hasTerminal, isStartedByNpm, onParentExit } from './proces
 import { SocketRuntime } from './sockets/socket-runtime.js';
 import { orExit } from './start-error.js';
 
-export interface RunOptions<N extends Node = Node> extends NodeSetup<N> {
+export interface RunOptions<N extends Node = Node> {
   readonly logDir: string;
   readonly logFormat: LogFormat;
   /** Print only answers to the user's commands. */
@@ -31,14 +31,17 @@ export interface RunOptions<N extends Node = Node> extends NodeSetup<N> {
   /** Shown to a person at the terminal after such an event. */
   readonly advice?: Partial<Record<EventName, string>>;
   /** Read commands from standard input even if it is not a terminal. */
-  readonly readsInput?: boolean;
+  readonly stdin?: boolean;
   /** Opens the control socket of the running node. An error is only a warning. */
   openControl?(node: N, runtime: SocketRuntime): Promise<Result<ControlSocket, string>>;
 }
 
 /** Runs a node until the process ends. */
-export async function runNode<N extends Node>(options: RunOptions<N>): Promise<void> {
-  const run = new NodeRun(options);
+export async function runNode<N extends Node>(
+  setup: NodeSetup<N>,
+  options: RunOptions<N>,
+): Promise<void> {
+  const run = new NodeRun(setup, options);
   process.on('uncaughtException', (error) => run.crash(error));
   // The node must still write its last records after the terminal was closed.
   process.stderr.on('error', () => {});
@@ -50,8 +53,8 @@ export async function runNode<N extends Node>(options: RunOptions<N>): Promise<v
   }
 }
 
-function warn(options: RunOptions, line: string): void {
-  writeToStderr(`${options.role}: ${line}\n`);
+function warn({ role }: NodeSetup, line: string): void {
+  writeToStderr(`${role}: ${line}\n`);
 }
 
 /** Drops the text while stderr is not being read: a queue of it would grow without limit. */
@@ -71,14 +74,17 @@ class NodeRun {
   private isCrashing = false;
   private isTerminalClosed = false;
 
-  constructor(private readonly options: RunOptions) {
+  constructor(
+    private readonly setup: NodeSetup,
+    private readonly options: RunOptions,
+  ) {
     // Seeds have no commands.
-    this.hasUser = options.role === 'peer' && isInteractive(process.stdin);
+    this.hasUser = setup.role === 'peer' && isInteractive(process.stdin);
   }
 
   async start(): Promise<void> {
-    const listening = await orExit(this.options.role, bindPorts(this.options));
-    const { limits, credentials } = this.options;
+    const listening = await orExit(this.setup.role, bindPorts(this.setup));
+    const { limits, credentials } = this.setup;
     const { listenAddress, ownAddress } = listening;
     // Binding the port ensures that no other run of this node writes the file.
     const log = this.openLog(ownAddress, listenAddress.port);
@@ -88,7 +94,7 @@ class NodeRun {
       log,
       makeNode: (runtime) => {
         this.runtime = runtime;
-        this.node = this.options.makeNode(runtime, ownAddress, log.path);
+        this.node = this.setup.makeNode(runtime, ownAddress, log.path);
         return this.node;
       },
       print: (lines) => this.print(lines),
@@ -100,12 +106,12 @@ class NodeRun {
     process.on('SIGHUP', () => this.onHangUp());
     // Other daemons reopen their logs on SIGUSR1 too. Node would start its debugger.
     process.on('SIGUSR1', () => this.log?.reopen());
-    if (isStartedByNpm(this.options.role)) onParentExit(() => this.stop('parent-ended'));
+    if (isStartedByNpm(this.setup.role)) onParentExit(() => this.stop('parent-ended'));
     if (this.hasUser) this.openPrompt();
-    else if (this.options.readsInput) this.readInput();
+    else if (this.options.stdin) this.readInput();
     else discardInput();
     const control = await this.options.openControl?.(this.node as Node, running);
-    if (control?.ok === false) warn(this.options, escapeControlCharacters(control.error));
+    if (control?.ok === false) warn(this.setup, escapeControlCharacters(control.error));
     else if (this.isEnding) control?.value.close();
     else this.control = control?.value;
   }
@@ -116,7 +122,7 @@ class NodeRun {
     this.isCrashing = true;
     this.isEnding = true;
     // Print this first, since the rest may fail.
-    warn(this.options, `this is a bug; the node stops\n${error.stack ?? error}`);
+    warn(this.setup, `this is a bug; the node stops\n${error.stack ?? error}`);
     this.control?.close();
     this.runtime?.destroy();
     this.prompt?.close();
@@ -126,7 +132,7 @@ class NodeRun {
 
   private openLog(ownAddress: Address, port: number): NodeLog {
     this.log = new NodeLog({
-      role: this.options.role,
+      role: this.setup.role,
       address: formatAddress(ownAddress),
       port,
       dir: this.options.logDir,
@@ -134,14 +140,14 @@ class NodeRun {
       screen: this.options.quiet ? undefined : this.screen,
       colors: colorsFor(process.stdout, process.env),
       advice: this.hasUser && process.stdout.isTTY ? this.options.advice : undefined,
-      warn: (line) => warn(this.options, line),
+      warn: (line) => warn(this.setup, line),
     });
     return this.log;
   }
 
   /** Answers the user, or the program that writes to standard input. */
   private print(lines: readonly string[]): void {
-    if (!this.hasUser && !this.options.readsInput) return;
+    if (!this.hasUser && !this.options.stdin) return;
     const text = lines.map((line) => `${line}\n`).join('');
     // A program that reads JSON cannot read answers in between.
     if (this.hasUser || this.options.logFormat === 'text') this.screen.print(text);
@@ -206,6 +212,6 @@ class NodeRun {
     const lines = Promise.all([this.log?.close(), this.screen.flushed(), errors]);
     // This timer also keeps the process alive. Otherwise Node could exit here with code 0 after a
     // crash.
-    await Promise.race([lines, elapsed(this.options.limits.lastLinesMs)]);
+    await Promise.race([lines, elapsed(this.setup.limits.lastLinesMs)]);
   }
 }

@@ -1,5 +1,7 @@
 /** Why a node cannot start. A command prints it and exits; the library rejects with it. */
+
 import type { Result } from '@hearsay/common/result';
+import { UsageError } from './cli/usage-error.js';
 
 type StartErrorCode =
   | 'INVALID_OPTION'
@@ -9,7 +11,7 @@ type StartErrorCode =
   | 'ADDRESS_IN_USE'
   | 'CANNOT_LISTEN';
 
-export class StartError extends Error {
+export class StartError extends UsageError {
   /** @param message one line with the cause and the fix. */
   constructor(
     readonly code: StartErrorCode,
@@ -29,12 +31,8 @@ export async function orExit<T>(program: string, step: Promise<T>): Promise<T> {
   try {
     return await step;
   } catch (error) {
-    if (error instanceof StartError) exitWith(program, error.message);
-    throw error;
+    if (!(error instanceof UsageError)) throw error;
+    process.stderr.write(`${program}: ${error.message}\n`);
+    process.exit(2);
   }
-}
-
-export function exitWith(program: string, line: string): never {
-  process.stderr.write(`${program}: ${line}\n`);
-  process.exit(2);
 }

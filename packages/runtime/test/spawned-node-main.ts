@@ -63,39 +63,39 @@ function wake(runtime: Runtime): void {
   runtime.wakeAt(runtime.monotonicMs() + (isFlood ? 0 : 5));
 }
 
-await runNode({
-  role,
-  listen: [{ ip: host, port: Number(port) }],
-  advertise: (bound) => bound,
-  limits: LIMITS,
-  logDir,
-  logFormat: 'text',
-  quiet: quietFlag === 'quiet',
-  makeNode: (runtime): Node => ({
-    start: () => start(runtime),
-    opened: (connection) => {
-      if (behaviour === 'farewell') {
-        runtime.send(connection, Buffer.alloc(20_000_000, 'a'));
-        runtime.exit();
-      }
-    },
-    bytesReceived: (connection, chunk) => void runtime.send(connection, chunk),
-    ended: () => {},
-    closed: () => {},
-    dialFailed: () => {},
-    handshakeFailed: () => {},
-    drained: () => {},
-    wake: () => wake(runtime),
-    batchEnded: () => {},
-    lineEntered: (line) => {
-      writeRecords(runtime, `typed ${line}`);
-      runtime.print([`you typed ${line}`]);
-    },
-    datagramReceived: () => {},
-    stopping: (reason) => {
-      writeRecords(runtime, 'burst', 5_000);
-      runtime.record({ event: 'stopped', reason });
-      if (behaviour === 'throw-at-end') throw new Error('thrown in stopping');
-    },
-  }),
-});
+await runNode(
+  {
+    role,
+    listen: [{ ip: host, port: Number(port) }],
+    advertise: (bound) => bound,
+    limits: LIMITS,
+    makeNode: (runtime): Node => ({
+      start: () => start(runtime),
+      opened: (connection) => {
+        if (behaviour === 'farewell') {
+          runtime.send(connection, Buffer.alloc(20_000_000, 'a'));
+          runtime.exit();
+        }
+      },
+      bytesReceived: (connection, chunk) => void runtime.send(connection, chunk),
+      ended: () => {},
+      closed: () => {},
+      dialFailed: () => {},
+      handshakeFailed: () => {},
+      drained: () => {},
+      wake: () => wake(runtime),
+      batchEnded: () => {},
+      lineEntered: (line) => {
+        writeRecords(runtime, `typed ${line}`);
+        runtime.print([`you typed ${line}`]);
+      },
+      datagramReceived: () => {},
+      stopping: (reason) => {
+        writeRecords(runtime, 'burst', 5_000);
+        runtime.record({ event: 'stopped', reason });
+        if (behaviour === 'throw-at-end') throw new Error('thrown in stopping');
+      },
+    }),
+  },
+  { logDir, logFormat: 'text', quiet: quietFlag === 'quiet' },
+);

@@ -6,6 +6,7 @@
  * itself, unless `trustReports` is set. A closed connection removes no peer. With `majority`, what
  * the seed finds is only its vote (A16).
  */
+
 import {
   type Address,
   formatAddress,
@@ -21,6 +22,7 @@ import type { Connection, ConnectionHandler } from '@hearsay/common/node/connect
 import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Timer } from '@hearsay/common/node/timers';
+import type { StartFacts } from '@hearsay/common/options/node-options';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import {
   type DeadNodeMessage,
@@ -35,19 +37,12 @@ import { keyRefusal } from './key-refusal.js';
 import { Membership, type MembershipEvents } from './membership.js';
 import { classicListText, matchesKey, type RegisteredPeer } from './peer-list.js';
 import { ReportForwarder } from './report-forwarder.js';
+import { type SeedSettings, seedDefaults } from './settings.js';
 import { type SeedStore, StoreWriter } from './store/store-writer.js';
 import { MajorityMembership } from './voting/majority-membership.js';
 import { isGreeting } from './voting/messages.js';
 import type { VotingOptions } from './voting/voters.js';
 import type { Voting } from './voting/voting.js';
-
-export interface SeedSettings {
-  /** Remove reported peers without probing them, as older editions of the assignment require. */
-  readonly trustReports: boolean;
-  /** Time without an answer after which a listed peer is probed. */
-  readonly probeIntervalMs: number;
-  readonly statusIntervalMs: number;
-}
 
 export interface SeedOptions {
   readonly runtime: Runtime;
@@ -56,7 +51,8 @@ export interface SeedOptions {
   readonly self: Address;
   /** The seeds of config.txt. May include this one. */
   readonly seeds: readonly Address[];
-  readonly settings: SeedSettings;
+  /** Those that differ from the defaults. */
+  readonly settings: Partial<SeedSettings>;
   /** Peers known before a restart. They are listed again after they have answered. */
   readonly peers?: readonly Address[];
   /** The data file, with the peers of the last run. */
@@ -66,6 +62,24 @@ export interface SeedOptions {
   readonly limits?: Limits;
   /** Random text for the {@link PeerSampler}. */
   readonly secret?: string;
+}
+
+/**
+ * Logs the start of a seed and builds it. The command, the library and the simulator all do that.
+ * @param started what the first record says about the process and its files.
+ */
+export function startSeed(options: SeedOptions, started: StartFacts<'seed-started'>): Seed {
+  const { config, trustReports, probeIntervalMs } = { ...seedDefaults, ...options.settings };
+  options.runtime.record({
+    event: 'seed-started',
+    config,
+    seeds: options.seeds.map(formatAddress),
+    trustReports: String(trustReports),
+    probeIntervalMs,
+    ...(options.majority && { decide: 'majority' }),
+    ...started,
+  });
+  return new Seed(options);
 }
 
 interface RegisteredConnection {
@@ -79,6 +93,7 @@ interface RegisteredConnection {
 export class Seed extends BaseNode {
   private readonly registeredConnections = new Map<Connection, RegisteredConnection>();
   readonly voting: Voting | undefined;
+  private readonly settings: SeedSettings;
   private readonly membership: Membership;
   private readonly store: StoreWriter | undefined;
   private readonly forwarders: readonly ReportForwarder[];
@@ -91,7 +106,8 @@ export class Seed extends BaseNode {
   constructor(private readonly options: SeedOptions) {
     const limits = options.limits ?? LIMITS;
     super(options.runtime, limits, limits.seedLinksMax, limits.probeMs, limits.seedVisitorLinksMax);
-    const { runtime, random, self, seeds, settings, majority } = options;
+    const { runtime, random, self, seeds, majority } = options;
+    this.settings = { ...seedDefaults, ...options.settings };
     const { timers, connections, log } = this;
     const context: NodeContext = { runtime, timers, connections, log, random, limits, self };
     this.store = options.store && new StoreWriter(context, options.store);
@@ -107,7 +123,7 @@ export class Seed extends BaseNode {
         for (const forwarder of this.forwarders) forwarder.forward(report);
       },
     };
-    const { probeIntervalMs } = settings;
+    const { probeIntervalMs } = this.settings;
     const voter =
       majority &&
       new MajorityMembership(context, probeIntervalMs, events, seeds, majority, this.store);
@@ -359,11 +375,11 @@ export class Seed extends BaseNode {
       this.connections.send(connection, encode({ kind: 'extensions', names: [] }));
     const peer = formatEndpoint(report.ip, report.port);
     this.log.writeRequired({ event: 'dead-reported', peer, message: text, from: connection.from });
-    examineReport(this.membership, report, connection.from, this.options.settings.trustReports);
+    examineReport(this.membership, report, connection.from, this.settings.trustReports);
   }
 
   private writeStatus(nowMs: number): void {
-    this.statusTimer.set(nowMs + this.options.settings.statusIntervalMs);
+    this.statusTimer.set(nowMs + this.settings.statusIntervalMs);
     this.recordStatus(this.status());
   }
 

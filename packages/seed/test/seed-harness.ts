@@ -11,7 +11,8 @@ import type { RawClient, RawServer } from '@hearsay/simulator/network/raw-client
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator, type SimulatorOptions } from '@hearsay/simulator/simulator';
 import { toAddress } from '@hearsay/simulator/testing/test-cluster';
-import { Seed, type SeedSettings } from '../src/seed.js';
+import { Seed } from '../src/seed.js';
+import type { SeedSettings } from '../src/settings.js';
 
 export interface SeedHarnessOptions extends SimulatorOptions {
   readonly limits?: Partial<Limits>;

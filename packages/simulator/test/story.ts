@@ -7,17 +7,19 @@ import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsa
 import { LIMITS } from '@hearsay/common/limits';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { Shell } from '@hearsay/common/node/shell';
+import { duration } from '@hearsay/common/options/parsers';
 import { Random } from '@hearsay/common/random';
-import { peerProgram } from '@hearsay/peer/options';
+import { peerProgram } from '@hearsay/peer/cli/run-peer';
+import { setUpPeer } from '@hearsay/peer/cli/setup';
 import type { Peer } from '@hearsay/peer/peer';
-import { setUpPeer } from '@hearsay/peer/setup';
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
-import { duration } from '@hearsay/runtime/cli/option-values';
 import { type Machine, realMachine } from '@hearsay/runtime/machine';
-import { seedProgram } from '@hearsay/seed/options';
-import { setUpSeed } from '@hearsay/seed/setup';
+import { setUpSeed } from '@hearsay/seed/cli/setup';
+import { seedOptions } from '@hearsay/seed/settings';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator } from '@hearsay/simulator/simulator';
+
+const seedProgram = { name: 'seed', summary: '', examples: {}, options: seedOptions };
 
 interface Command {
   /** The command as the error for an unknown one lists it. */

@@ -7,11 +7,11 @@ import { type Address, formatAddress, type NodeId } from '@hearsay/common/addres
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import { signerOf } from '@hearsay/common/signatures';
-import type { PeerSettings } from '@hearsay/peer/context';
 import { createPeer } from '@hearsay/peer/create-peer';
 import type { Discovery, DiscoveryFactory } from '@hearsay/peer/neighbors/discovery';
 import type { NeighborSelector } from '@hearsay/peer/neighbors/neighbor-selector';
 import type { Peer } from '@hearsay/peer/peer';
+import type { PeerSettings } from '@hearsay/peer/settings/options';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
 import { makeCredentials } from '@hearsay/runtime/keys/credentials';
 import { NodeLog } from '@hearsay/runtime/log/node-log';

@@ -14,7 +14,7 @@ import {
 import { NetworkState } from '@hearsay/cluster/start/network-state';
 import { type Address, addressOf, type NodeRole } from '@hearsay/common/address';
 import type { LogEntry } from '@hearsay/common/log/log-line';
-import { connectControl } from '@hearsay/peer/commands/connect-control';
+import { connectControl } from '@hearsay/peer/cli/connect-control';
 import { FileClient, type FileClientRuntime } from '@hearsay/peer/files/file-client';
 import type { FetchedFile } from '@hearsay/peer/files/file-fetch';
 import { fileTarget } from '@hearsay/runtime/files/download-target';

@@ -8,10 +8,10 @@
 import { join } from 'node:path';
 import { medianOf } from '@hearsay/common/averages';
 import { formatSeconds } from '@hearsay/common/number-format';
+import { formatDuration } from '@hearsay/common/options/parsers';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Result } from '@hearsay/common/result';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
-import { formatDuration } from '@hearsay/runtime/cli/option-values';
 import { type Column, type ColumnVariant, formatTable } from '@hearsay/runtime/cli/text-table';
 import type { LocalCluster, StartError } from '../processes/local-cluster.js';
 import { withTemporaryCluster } from '../processes/temporary-cluster.js';

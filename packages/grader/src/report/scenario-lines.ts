@@ -7,10 +7,8 @@
 import { relative } from 'node:path';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
-import { type Colors, colorsFor } from '@hearsay/runtime/cli/colors';
+import type { Colors, TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { clip, printable, widthOf } from '@hearsay/runtime/cli/printable';
-import type { LineStream } from '@hearsay/runtime/cli/progress-line';
 import { wrap } from '@hearsay/runtime/cli/wrap';
 import type { Verdict } from '../judge/check.js';
 import { isOverloaded } from '../run/host-load.js';
@@ -29,21 +27,8 @@ export const verdictLabels: Readonly<Record<Verdict, string>> = {
   unknown: 'OPEN',
 };
 
-/** The width of a terminal that does not report one. */
-const columnsAssumed = 80;
 /** Characters of an evidence line on the terminal; the report has the whole line. */
 const evidenceCharactersMax = 400;
-
-/**
- * Width and colour for a stream: those of the terminal, or endless lines without colour for a pipe.
- */
-export function terminalStyleOf(
-  out: Omit<LineStream, 'write'>,
-  env: NodeJS.ProcessEnv,
-): TerminalStyle {
-  const columns = out.isTTY === true ? out.columns || columnsAssumed : Number.POSITIVE_INFINITY;
-  return { columns, colors: colorsFor(out, env) };
-}
 
 /** Colours a text by a verdict. */
 export function colorize(text: string, verdict: Verdict, colors: Colors): string {

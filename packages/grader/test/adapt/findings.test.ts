@@ -1,11 +1,12 @@
 /** What a short run shows about each template of an adapter. */
+
+import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
 import { expect, test } from 'vitest';
 import { type Findings, findingsOf, isAllFound } from '../../src/adapt/findings.js';
 import { findingLines } from '../../src/adapt/findings-lines.js';
 import type { LogLine } from '../../src/adapt/written.js';
 import type { FileMessageSummary, RunEvent, WireMessage } from '../../src/history/run-event.js';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
-import { terminalStyleOf } from '../../src/report/scenario-lines.js';
 
 function adapter(more: object) {
   return adapterSchema.parse({ name: 'mine', seed: { run: './s' }, peer: { run: './p' }, ...more });

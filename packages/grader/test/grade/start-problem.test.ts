@@ -1,6 +1,7 @@
 /** A program that never started gets no grade, in any format. */
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
 import { expect, test } from 'vitest';
 import { marksTable, rowOf } from '../../src/class/marks-table.js';
 import { gradeOf } from '../../src/grade/grade.js';
@@ -13,7 +14,6 @@ import { junitXml } from '../../src/report/junit.js';
 import { gradePage } from '../../src/report/page.js';
 import { classroomResults, gradescopeResults } from '../../src/report/platform-results.js';
 import { pointsTable } from '../../src/report/points-table.js';
-import { terminalStyleOf } from '../../src/report/scenario-lines.js';
 import type { ScenarioReport } from '../../src/run/outcome.js';
 import { parseScenario } from '../../src/run/scenario/load-scenarios.js';
 import { folderWith } from '../class/temporary-folder.js';

@@ -1,4 +1,6 @@
 /** Every format tells the same verdict, points and reason, also after decisions of staff. */
+
+import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
 import { describe, expect, test } from 'vitest';
 import { marksTable, rowOf } from '../../src/class/marks-table.js';
 import { gradeOf } from '../../src/grade/grade.js';
@@ -12,7 +14,6 @@ import {
   gradescopeResults,
 } from '../../src/report/platform-results.js';
 import { pointsTable } from '../../src/report/points-table.js';
-import { terminalStyleOf } from '../../src/report/scenario-lines.js';
 import { sampleReports } from './sample-reports.js';
 
 const runner = {

@@ -1,15 +1,11 @@
 /** The terminal output of scenarios and grades. */
 
+import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
 import { wrap } from '@hearsay/runtime/cli/wrap';
 import { expect, test } from 'vitest';
 import { gradeView } from '../../src/report/grade-view.js';
 import { pointsTable } from '../../src/report/points-table.js';
-import {
-  failureLines,
-  scenarioLines,
-  summaryLines,
-  terminalStyleOf,
-} from '../../src/report/scenario-lines.js';
+import { failureLines, scenarioLines, summaryLines } from '../../src/report/scenario-lines.js';
 import type { ScenarioReport } from '../../src/run/outcome.js';
 import { outcome, report, sampleGrade, sampleReports } from './sample-reports.js';
 

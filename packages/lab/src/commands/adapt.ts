@@ -1,7 +1,9 @@
 /** `lab adapt`: drafts the adapter of a submission, or of each one in a class. */
-import { existsSync, statSync, writeFileSync } from 'node:fs';
+
+import { existsSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { formatSeconds } from '@hearsay/common/number-format';
+import { file, unset } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
 import { adaptClass, type ClassDraft, isClassFolder } from '@hearsay/grader/adapt/adapt-class';
 import { adaptSubmission } from '@hearsay/grader/adapt/adapt-submission';
@@ -11,107 +13,87 @@ import { findSubmissions } from '@hearsay/grader/class/uploads/find-submissions'
 import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';
 import { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
-import { path } from '@hearsay/runtime/cli/option-values';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
+import { type Cli, interruptedCode } from '@hearsay/runtime/cli/command';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
-import { version } from '@hearsay/runtime/version';
-import { failWith, interruptible, runsSetting } from './run-settings.js';
-import { defineSubcommand } from './subcommand.js';
+import { UsageError } from '@hearsay/runtime/cli/usage-error';
+import { isFolder, runsOption } from './grading.js';
+import { labCommand } from './lab-command.js';
 
 const program = {
   name: 'lab adapt',
-  version,
-  meaning:
+  summary:
     'Drafts an adapter: runs the program in a small network, and learns its messages and log ' +
     'lines from what it sees.',
-  examples: [
-    { command: 'npx --no-install lab adapt ../submission', does: 'prints it' },
-    {
-      command: 'npx --no-install lab adapt ../submission --out my.yaml',
-      does: 'writes it into a new file',
-    },
-    {
-      command: 'npx --no-install lab adapt ../class',
-      does: 'writes one for each submission, beside it',
-    },
-  ],
-  args: {
-    value: 'PATH',
-    meaning: "the submission's folder or archive, or the folder of a class",
-    isRequired: true,
-    allowsMany: false,
+  examples: {
+    'lab adapt ../submission': 'prints it',
+    'lab adapt ../submission --out my.yaml': 'writes it into a new file',
+    'lab adapt ../class': 'writes one for each submission, beside it',
   },
-  settings: {
-    out: setting<string | undefined>({
-      flag: '--out',
-      value: 'FILE',
-      meaning: 'file to write; an existing file is never overwritten',
-      parse: path,
-      fallback: undefined,
-      fallbackText: 'standard output',
+  args: { usage: 'PATH', help: "the submission's folder or archive, or the folder of a class" },
+  options: {
+    out: file('--out FILE', unset('standard output'), {
+      help: 'file to write; an existing file is never overwritten',
     }),
-    runs: runsSetting,
+    runs: runsOption,
   },
-} as const satisfies Program<Settings>;
+};
 
-/** The subcommand. Progress goes to stderr, so that the draft can be piped. */
-export const adaptCommand = defineSubcommand(program, async ({ out, runs }, [given = '']) => {
+/** Progress goes to stderr, so that the draft can be piped. */
+export const adaptCommand = labCommand(program, async ({ out, runs }, cli) => {
+  const [given = ''] = cli.args;
   const submission = resolve(given);
-  const isThere = existsSync(submission);
-  const isFolder = isThere && statSync(submission).isDirectory();
-  if (!isFolder && !(isThere && archivePattern.test(submission))) {
-    return failWith(`${given} is neither a folder nor an archive: name the submission`);
+  const isArchive = !isFolder(submission);
+  if (isArchive && !(existsSync(submission) && archivePattern.test(submission))) {
+    throw new UsageError(`${given} is neither a folder nor an archive: name the submission`);
   }
-  if (out !== undefined && existsSync(out))
-    return failWith(`${out} is there already: name a new file`);
+  if (out !== undefined && existsSync(out)) {
+    throw new UsageError(`${out} is there already: name a new file`);
+  }
   const name = basename(submission).replace(archivePattern, '');
   const folder = createRunFolder(runs, `adapt-${name}`, Date.now());
-  return interruptible(async (signal) => {
-    const supervisor = new ProcessSupervisor();
-    const progress = new Progress();
-    const options = { folder, supervisor, signal, onStep: (what: string) => progress.show(what) };
-    try {
-      const students =
-        isFolder && isClassFolder(submission) ? findSubmissions(submission, folder) : undefined;
-      const [only] = students?.length === 1 && out !== undefined ? students : [];
-      if (students !== undefined && only === undefined) {
-        if (out !== undefined) return failWith('a class has several adapters: leave out --out');
-        const drafts = await adaptClass(submission, students, options, progress.showDraft);
-        progress.clear();
-        return signal.aborted ? printInterrupted(drafts) : printClass(given, drafts);
-      }
-      const upload = { path: submission, kind: 'archive', file: name, canvasNumber: 0 } as const;
-      const opened =
-        isFolder && only === undefined
-          ? undefined
-          : await unpackSubmission(only?.uploads ?? [upload], join(folder, 'unpacked'));
-      if (opened?.ok === false) return failWith(`${given}: ${opened.error}`);
-      const root = opened?.value ?? submission;
-      const draft = await adaptSubmission({ ...options, name, submission: root });
-      progress.clear();
-      if (!draft.ok) return signal.aborted ? 130 : failWith(startHelp(draft.error, folder));
-      const { yaml, notUnderstood } = draft.value;
-      if (out === undefined) process.stdout.write(yaml);
-      else writeFileSync(out, yaml, { flag: 'wx' });
-      const file = out === undefined ? 'FILE' : shellWord(out);
-      // `lab check` takes only folders.
-      const checked = opened === undefined ? given : relative('', root);
-      const kinds = `${pluralize(notUnderstood.length, 'kind')} of messages or log lines`;
-      process.stderr.write(
-        `${kinds} not understood; the end of the draft lists them.\n` +
-          `Correct the draft, then check it:\n` +
-          `npx --no-install lab check ${shellWord(checked)} --adapter ${file}\n`,
+  const signal = cli.catchInterrupt();
+  const supervisor = new ProcessSupervisor();
+  cli.atEnd(() => supervisor.close());
+  const options = { folder, supervisor, signal, onStep: (step: string) => showStep(step, cli) };
+  try {
+    const students =
+      !isArchive && isClassFolder(submission) ? findSubmissions(submission, folder) : undefined;
+    const [only] = students?.length === 1 && out !== undefined ? students : [];
+    if (students !== undefined && only === undefined) {
+      if (out !== undefined) throw new UsageError('a class has several adapters: leave out --out');
+      const drafts = await adaptClass(submission, students, options, (draft, done, all) =>
+        cli.note([`${done} of ${all}  ${draftText(draft)}`]),
       );
-      return 0;
-    } catch (error) {
-      const { code, message } = error as NodeJS.ErrnoException;
-      if (code === undefined) throw error;
-      return failWith(`${out ?? folder} cannot be written: ${message}`);
-    } finally {
-      progress.clear();
-      await supervisor.close();
+      return signal.aborted ? printInterrupted(drafts, cli) : printClass(given, drafts, cli);
     }
-  });
+    const upload = { path: submission, kind: 'archive', file: name, canvasNumber: 0 } as const;
+    const opened =
+      isArchive || only !== undefined
+        ? await unpackSubmission(only?.uploads ?? [upload], join(folder, 'unpacked'))
+        : undefined;
+    if (opened?.ok === false) throw new UsageError(`${given}: ${opened.error}`);
+    const root = opened?.value ?? submission;
+    const draft = await adaptSubmission({ ...options, name, submission: root });
+    cli.progress.clear();
+    if (!draft.ok && signal.aborted) return interruptedCode;
+    if (!draft.ok) throw new UsageError(startHelp(draft.error, folder));
+    const { yaml, notUnderstood } = draft.value;
+    if (out === undefined) process.stdout.write(yaml);
+    else writeFileSync(out, yaml, { flag: 'wx' });
+    // `lab check` takes only folders.
+    const checked = shellWord(opened === undefined ? given : relative('', root));
+    const kinds = `${pluralize(notUnderstood.length, 'kind')} of messages or log lines`;
+    cli.note([
+      `${kinds} not understood; the end of the draft lists them.`,
+      'Correct the draft, then check it:',
+      `npx --no-install lab check ${checked} --adapter ${shellWord(out ?? 'FILE')}`,
+    ]);
+    return 0;
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === undefined) throw error;
+    throw new UsageError(`${out ?? folder} cannot be written: ${message}`);
+  }
 });
 
 function startHelp(problem: string, folder: string): string {
@@ -122,56 +104,28 @@ function startHelp(problem: string, folder: string): string {
   );
 }
 
-/** One line on a terminal, which is replaced; a line for each step in a log. */
-class Progress {
-  private readonly isTerminal = process.stderr.isTTY;
-  private timer: NodeJS.Timeout | undefined;
-
-  show(what: string): void {
-    this.clear();
-    if (!this.isTerminal) {
-      process.stderr.write(`${what}\n`);
-      return;
-    }
-    const beganMs = performance.now();
-    const write = (): void => {
-      const passedMs = performance.now() - beganMs;
-      const longest = /(^|: )watching /.test(what)
-        ? ` of at most ${formatSeconds(watchMsMax)}`
-        : '';
-      const time = passedMs < 1_000 ? '' : ` (${formatSeconds(passedMs)}${longest})`;
-      process.stderr.write(`\r\u001b[K${what.slice(0, 60)}${time}`);
-    };
-    write();
-    this.timer = setInterval(write, 1_000);
-  }
-
-  readonly showDraft = (
-    { student, file, problem }: ClassDraft,
-    done: number,
-    all: number,
-  ): void => {
-    this.clear();
-    const [reason] = (problem ?? '').split('\n');
-    process.stderr.write(
-      `${done} of ${all}  ${student}${file === undefined ? `: ${reason}` : ''}\n`,
-    );
-  };
-
-  clear(): void {
-    clearInterval(this.timer);
-    if (this.isTerminal) process.stderr.write('\r\u001b[K');
-  }
+/** A terminal shows the current step with its elapsed time. A log gets a line for each step. */
+function showStep(step: string, cli: Cli): void {
+  if (!process.stderr.isTTY) cli.note([step]);
+  const longest = /(^|: )watching /.test(step) ? ` of at most ${formatSeconds(watchMsMax)}` : '';
+  cli.progress.showEachSecond((passedMs) => {
+    const time = passedMs < 1_000 ? '' : ` (${formatSeconds(passedMs)}${longest})`;
+    return `${step.slice(0, 60)}${time}`;
+  });
 }
 
-function printInterrupted(drafts: readonly ClassDraft[]): number {
+function draftText({ student, file, problem = '' }: ClassDraft): string {
+  return file === undefined ? `${student}: ${problem.split('\n')[0]}` : student;
+}
+
+function printInterrupted(drafts: readonly ClassDraft[], cli: Cli): number {
   const done = pluralize(drafts.filter(({ file }) => file !== undefined).length, 'adapter');
-  process.stderr.write(`interrupted: ${done} written; the same command continues\n`);
-  return 130;
+  cli.note([`interrupted: ${done} written; the same command continues`]);
+  return interruptedCode;
 }
 
-/** Submissions of one dialect need to be looked at only once. */
-function printClass(given: string, drafts: readonly ClassDraft[]): number {
+/** Adapters of one dialect share a line, since the user needs to check only one of them. */
+function printClass(given: string, drafts: readonly ClassDraft[], cli: Cli): number {
   const groups = new Map<string, ClassDraft[]>();
   for (const draft of drafts.filter(({ file }) => file !== undefined)) {
     groups.set(draft.dialect, [...(groups.get(draft.dialect) ?? []), draft]);
@@ -179,19 +133,17 @@ function printClass(given: string, drafts: readonly ClassDraft[]): number {
   for (const group of groups.values()) {
     const [first] = group;
     const unclear = first?.notUnderstood ? `, ${first.notUnderstood} not understood` : '';
-    process.stdout.write(`${group.map(({ file }) => basename(file ?? '')).join(', ')}${unclear}\n`);
+    cli.print([`${group.map(({ file }) => basename(file ?? '')).join(', ')}${unclear}`]);
   }
   const missing = drafts.filter(({ file }) => file === undefined);
-  if (missing.length > 0) {
-    process.stdout.write(`\nwithout an adapter:\n`);
-    for (const { student, problem } of missing) {
-      process.stdout.write(`  ${student}: ${problem?.replaceAll('\n', '\n    ')}\n`);
-    }
+  if (missing.length > 0) cli.print(['', 'without an adapter:']);
+  for (const { student, problem } of missing) {
+    cli.print([`  ${student}: ${problem?.replaceAll('\n', '\n    ')}`]);
   }
-  process.stderr.write(
-    'Adapters on one line are alike: check one of them, and correct the others in the same way.\n' +
-      'Then grade the class:\n' +
-      `npx --no-install lab grade-all ${shellWord(given)}\n`,
-  );
+  cli.note([
+    'Adapters on one line are alike: check one of them, and correct the others in the same way.',
+    'Then grade the class:',
+    `npx --no-install lab grade-all ${shellWord(given)}`,
+  ]);
   return missing.length === 0 ? 0 : 1;
 }

@@ -12,87 +12,54 @@ import type { ScenarioReport } from '@hearsay/grader/run/outcome';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import type { NamedScenario } from '@hearsay/grader/run/scenario/load-scenarios';
 import { runSuite } from '@hearsay/grader/run/suite-run';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
-import { version } from '@hearsay/runtime/version';
-import { commandOutput, interruptible, runsSetting } from './run-settings.js';
-import { shippedPath } from './shipped-path.js';
-import { defineSubcommand } from './subcommand.js';
-import { loadSubmission } from './submission.js';
-
-/** How often the elapsed time is updated on a terminal. */
-const tickMs = 1_000;
+import { interruptedCode } from '@hearsay/runtime/cli/command';
+import { adapterOption, loadSubmission, runsOption } from './grading.js';
+import { labCommand } from './lab-command.js';
 
 const program = {
   name: 'lab check',
-  version,
-  meaning:
-    'Runs a program briefly and shows which of its messages and log lines the adapter ' +
-    'understands.',
-  examples: [
-    {
-      command: 'npx --no-install lab check ../submission',
-      does: 'with the adapter.yaml in its folder',
-    },
-    {
-      command: 'npx --no-install lab check ../submission --adapter my.yaml',
-      does: 'with another adapter',
-    },
-  ],
-  args: {
-    value: 'PATH',
-    meaning: "the submission's folder",
-    isRequired: true,
-    allowsMany: false,
+  summary:
+    'Runs a program briefly and shows which of its messages and log lines the adapter understands.',
+  examples: {
+    'lab check ../submission': 'with the adapter.yaml in its folder',
+    'lab check ../submission --adapter my.yaml': 'with another adapter',
   },
-  settings: {
-    adapter: setting<string | undefined>({
-      flag: '--adapter',
-      value: 'FILE',
-      meaning: 'adapter: how to start the program and read its output',
-      parse: shippedPath,
-      fallback: undefined,
-      fallbackText: "the submission's own adapter.yaml",
-    }),
-    runs: runsSetting,
-  },
-} as const satisfies Program<Settings>;
+  args: { usage: 'PATH', help: "the submission's folder" },
+  options: { adapter: adapterOption(), runs: runsOption },
+};
 
 /** Exits with 0 if all expected messages were matched, 1 if not, and 2 if there is no adapter. */
-export const checkCommand = defineSubcommand(program, async (settings, [path = '']) => {
-  const opened = await loadSubmission(path, settings.adapter);
-  if (opened === undefined) return 2;
-  const { name, submission, adapter, adapterFile: file } = opened;
+export const checkCommand = labCommand(program, async (values, cli) => {
+  const [given = ''] = cli.args;
+  const { name, submission, adapter, adapterFile } = await loadSubmission(given, values.adapter);
   const trial = trialFor(adapter);
-  const folder = createRunFolder(settings.runs, `check-${name}`, Date.now());
-  const { style, print } = commandOutput(false);
-  return interruptible(async (signal) => {
-    const stopElapsedTime = showElapsedTime(trialMsMax(adapter));
-    const [report] = await runSuite({
-      adapter,
-      submission,
-      folder,
-      scenarios: [trial],
-      signal,
-      callbacks: {},
-      processesMax: undefined,
-      rng: 1,
-    }).finally(stopElapsedTime);
-    if (signal.aborted || report === undefined) return 130;
-    const findings = findingsOf(
-      adapter,
-      report.events,
-      existsSync(report.folder) ? linesBelow(report.folder, adapter) : [],
-    );
-    const startProblems = startProblemsOf(trial, report);
-    print([...startLines(report.events, style), ...startProblems]);
-    if (startProblems.length === 0) print(findingLines(findings, style));
-    const isFine = startProblems.length === 0 && isAllFound(findings);
-    const verdict = isFine
-      ? style.colors.green('The adapter understands everything it can.')
-      : style.colors.red(fixText(startProblems.length > 0, relative('', file)));
-    print(['', `${verdict} (${formatSeconds(report.tookMs)}, ${relative('', report.folder)})`]);
-    return isFine ? 0 : 1;
+  const folder = createRunFolder(values.runs, `check-${name}`, Date.now());
+  const signal = cli.catchInterrupt();
+  const longest = formatSeconds(trialMsMax(adapter));
+  cli.progress.showEachSecond((ms) => `running: ${formatSeconds(ms)} of at most about ${longest}`);
+  const [report] = await runSuite({
+    adapter,
+    submission,
+    folder,
+    scenarios: [trial],
+    signal,
+    callbacks: {},
+    processesMax: undefined,
+    rng: 1,
   });
+  if (signal.aborted || report === undefined) return interruptedCode;
+  const written = existsSync(report.folder) ? linesBelow(report.folder, adapter) : [];
+  const findings = findingsOf(adapter, report.events, written);
+  const startProblems = startProblemsOf(trial, report);
+  const { style } = cli;
+  cli.print([...startLines(report.events, style), ...startProblems]);
+  if (startProblems.length === 0) cli.print(findingLines(findings, style));
+  const isFine = startProblems.length === 0 && isAllFound(findings);
+  const verdict = isFine
+    ? style.colors.green('The adapter understands everything it can.')
+    : style.colors.red(fixText(startProblems.length > 0, relative('', adapterFile)));
+  cli.print(['', `${verdict} (${formatSeconds(report.tookMs)}, ${relative('', report.folder)})`]);
+  return isFine ? 0 : 1;
 });
 
 function fixText(hasStartProblem: boolean, file: string): string {
@@ -114,26 +81,4 @@ function startProblemsOf(
     ...notes.map(escapeControlCharacters),
     `their output: ${relative('', folder)}/*.output.txt`,
   ];
-}
-
-/**
- * Shows the elapsed time on a terminal.
- *
- * @returns a function that removes it.
- */
-function showElapsedTime(msMax: number): () => void {
-  const out = process.stderr;
-  if (!out.isTTY) return () => {};
-  const beganMs = performance.now();
-  const clear = '\r\u001b[K';
-  const show = (): void => {
-    const passed = formatSeconds(performance.now() - beganMs);
-    out.write(`${clear}running: ${passed} of at most about ${formatSeconds(msMax)}`);
-  };
-  const timer = setInterval(show, tickMs);
-  show();
-  return () => {
-    clearInterval(timer);
-    out.write(clear);
-  };
 }

@@ -1,15 +1,13 @@
 /** `lab fuzz-parsers`: gives each parser many almost valid texts. */
+
 import { once } from 'node:events';
+import { count } from '@hearsay/common/options/builders';
 import { Random } from '@hearsay/common/random';
-import { integer } from '@hearsay/runtime/cli/option-values';
-import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
-import { version } from '@hearsay/runtime/version';
+import { interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { usedBytes } from '@hearsay/simulator/threads/used-memory';
 import { mutate } from '../parser-fuzzing/mutate.js';
 import { type Parser, removeScratchFolder } from '../parser-fuzzing/parser.js';
-import { commandOutput, interruptible, jsonSetting, rngSetting } from './run-settings.js';
-import { defineSubcommand } from './subcommand.js';
+import { labCommand, rngOption } from './lab-command.js';
 
 /** Maximum milliseconds per text. */
 const slowMs = 100;
@@ -22,28 +20,19 @@ const batch = 2_000;
 
 const program = {
   name: 'lab fuzz-parsers',
-  version,
-  meaning: 'Gives each parser many almost valid texts; none may crash it or slow it down.',
-  examples: [
-    { command: 'npx --no-install lab fuzz-parsers', does: '100,000 texts for each parser' },
-    {
-      command: 'npx --no-install lab fuzz-parsers --inputs 1000000 --rng 2',
-      does: 'a million other texts',
-    },
-  ],
-  settings: {
-    inputs: setting({
-      flag: '--inputs',
-      value: 'N',
-      meaning: 'number of texts for each parser; a tenth for some slow ones',
-      parse: integer({ min: 1, max: 1_000_000_000, example: 1_000_000 }),
-      fallback: 100_000,
-      fallbackText: '100000',
-    }),
-    rng: rngSetting,
-    json: jsonSetting,
+  summary: 'Gives each parser many almost valid texts; none may crash it or slow it down.',
+  examples: {
+    'lab fuzz-parsers': '100,000 texts for each parser',
+    'lab fuzz-parsers --inputs 1000000 --rng 2': 'a million other texts',
   },
-} as const satisfies Program<Settings>;
+  options: {
+    inputs: count('--inputs N', '100000', [1, 1_000_000_000, 1_000_000], {
+      help: 'number of texts for each parser; a tenth for some slow ones',
+    }),
+    rng: rngOption,
+    json: jsonOption,
+  },
+};
 
 interface ParserResult {
   readonly parser: string;
@@ -55,41 +44,36 @@ interface ParserResult {
   readonly harm: { readonly text: string; readonly how: string } | null;
 }
 
-export const fuzzParsersCommand = defineSubcommand(program, ({ inputs: all, rng, json }) =>
-  interruptible(async (signal) => {
-    const line = new ProgressLine(process.stderr, () => performance.now());
-    const { print, style } = commandOutput(json);
-    // Loaded only now, since `lab --help` loads this file.
-    const { parsers } = await import('../parser-fuzzing/parsers.js');
-    const nameColumns = Math.max(...parsers.map(({ name }) => name.length));
-    const results: ParserResult[] = [];
-    for (const parser of parsers) {
-      const inputs = parser.isCostly ? Math.ceil(all / 10) : all;
-      const result = await fuzzParser(parser, inputs, new Random(rng), (done) => {
-        line.show(`${parser.name}: ${Math.floor((100 * done) / inputs)} %`);
-        return !signal.aborted;
-      }).finally(removeScratchFolder);
-      line.clear();
-      if (signal.aborted) return 130;
-      results.push(result);
-      const isGood = result.harm === null && result.grownBytes <= grownBytesMax;
-      const sign = isGood ? style.colors.green('passed') : style.colors.red('FAILED');
-      const share = ((100 * result.taken) / inputs).toFixed(1).padStart(4);
-      const count = String(inputs).padStart(String(all).length);
-      const grown = (Math.max(0, result.grownBytes) / 1_048_576).toFixed(1);
-      print([
-        `${sign}  ${parser.name.padEnd(nameColumns)} ${count} texts, ${share} % accepted, ` +
-          `slowest ${result.slowestMs.toFixed(1)} ms, ${grown} MiB of memory`,
-        ...harmLines(result),
-      ]);
-    }
-    if (json) process.stdout.write(`${JSON.stringify(results)}\n`);
-    const isGood = results.every(
-      ({ harm, grownBytes }) => harm === null && grownBytes <= grownBytesMax,
-    );
-    return isGood ? 0 : 1;
-  }),
-);
+const isGood = ({ harm, grownBytes }: ParserResult) => harm === null && grownBytes <= grownBytesMax;
+
+export const fuzzParsersCommand = labCommand(program, async ({ inputs: all, rng }, cli) => {
+  const signal = cli.catchInterrupt();
+  const { colors } = cli.style;
+  // The parsers are loaded only now, since `lab --help` loads this file.
+  const { parsers } = await import('../parser-fuzzing/parsers.js');
+  const nameColumns = Math.max(...parsers.map(({ name }) => name.length));
+  const results: ParserResult[] = [];
+  for (const parser of parsers) {
+    const inputs = parser.isCostly ? Math.ceil(all / 10) : all;
+    const result = await fuzzParser(parser, inputs, new Random(rng), (done) => {
+      cli.progress.show(`${parser.name}: ${Math.floor((100 * done) / inputs)} %`);
+      return !signal.aborted;
+    }).finally(removeScratchFolder);
+    if (signal.aborted) return interruptedCode;
+    results.push(result);
+    const sign = isGood(result) ? colors.green('passed') : colors.red('FAILED');
+    const share = ((100 * result.taken) / inputs).toFixed(1).padStart(4);
+    const count = String(inputs).padStart(String(all).length);
+    const grown = (Math.max(0, result.grownBytes) / 1_048_576).toFixed(1);
+    cli.print([
+      `${sign}  ${parser.name.padEnd(nameColumns)} ${count} texts, ${share} % accepted, ` +
+        `slowest ${result.slowestMs.toFixed(1)} ms, ${grown} MiB of memory`,
+      ...harmLines(result),
+    ]);
+  }
+  cli.printJson(results);
+  return results.every(isGood) ? 0 : 1;
+});
 
 /** `--json` prints the whole text. */
 function harmLines({ harm }: ParserResult): string[] {

@@ -2,6 +2,7 @@
 
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
+import { file, list } from '@hearsay/common/options/builders';
 import { failure, success } from '@hearsay/common/result';
 import {
   type ArchiveFile,
@@ -10,88 +11,54 @@ import {
 } from '@hearsay/grader/class/platforms/gradescope-archive';
 import { loadRubric } from '@hearsay/grader/grade/rubric';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
-import { path } from '@hearsay/runtime/cli/option-values';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
-import { version } from '@hearsay/runtime/version';
+import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { ZipFile } from 'yazl';
-import { rubricSetting } from './grade.js';
-import { failWith, printProblems } from './run-settings.js';
-import { shippedPath } from './shipped-path.js';
-import { defineSubcommand } from './subcommand.js';
+import { adapterOption, rubricOption } from './grading.js';
+import { labCommand, loaded } from './lab-command.js';
 
 const packagesPattern = /^[a-z\d][a-z\d+.-]*(?: +[a-z\d][a-z\d+.-]*)*$/;
 
+const parsePackages = (text: string) =>
+  packagesPattern.test(text)
+    ? success(text.split(/ +/))
+    : failure('Use names of Ubuntu packages, like "default-jdk python3-msgpack".');
+
 const program = {
   name: 'lab gradescope',
-  version,
-  meaning: 'Makes the autograder archive for Gradescope, with the lab, a rubric and an adapter.',
-  examples: [
-    {
-      command: 'npx --no-install lab gradescope --adapter ours.yaml',
-      does: 'one adapter for all submissions',
-    },
-    {
-      command: 'npx --no-install lab gradescope --packages "python3-msgpack"',
-      does: 'each submission has its own adapter.yaml, and uses a library',
-    },
-  ],
-  settings: {
-    rubric: rubricSetting,
-    adapter: setting<string | undefined>({
-      flag: '--adapter',
-      value: 'FILE',
-      meaning: 'adapter for all submissions',
-      parse: shippedPath,
-      fallback: undefined,
-      fallbackText: "each submission's own adapter.yaml",
-    }),
-    packages: setting<readonly string[]>({
-      flag: '--packages',
-      value: 'NAMES',
-      meaning: 'more Ubuntu packages to install, separated by spaces',
-      parse: (text) =>
-        packagesPattern.test(text)
-          ? success(text.split(/ +/))
-          : failure('Use names of Ubuntu packages, like "default-jdk python3-msgpack".'),
-      fallback: [],
-      fallbackText: "those that the adapter's commands need",
-    }),
-    out: setting({
-      flag: '--out',
-      value: 'FILE',
-      meaning: 'archive to write',
-      parse: path,
-      fallback: 'autograder.zip',
-      fallbackText: 'autograder.zip',
-    }),
+  summary: 'Makes the autograder archive for Gradescope, with the lab, a rubric and an adapter.',
+  examples: {
+    'lab gradescope --adapter ours.yaml': 'one adapter for all submissions',
+    'lab gradescope --packages "python3-msgpack"':
+      'each submission has its own adapter.yaml, and uses a library',
   },
-} as const satisfies Program<Settings>;
+  options: {
+    rubricFile: rubricOption,
+    adapterFile: adapterOption("each submission's own adapter.yaml", 'adapter for all submissions'),
+    packages: list('--packages NAMES', "those that the adapter's commands need", parsePackages, {
+      help: 'more Ubuntu packages to install, separated by spaces',
+    }),
+    out: file('--out FILE', 'autograder.zip', { help: 'archive to write' }),
+  },
+};
 
-/** The subcommand. */
-export const gradescopeCommand = defineSubcommand(program, async (settings) => {
-  const { rubric: rubricFile, adapter: adapterFile, packages, out } = settings;
-  const rubric = loadRubric(rubricFile);
-  if (!rubric.ok) return printProblems(rubric.error);
-  const adapter = adapterFile === undefined ? undefined : loadAdapter(adapterFile);
-  if (adapter?.ok === false) return printProblems(adapter.error);
+export const gradescopeCommand = labCommand(program, async (values, cli) => {
+  const { rubricFile, adapterFile, packages, out } = values;
+  const rubric = loaded(loadRubric(rubricFile));
+  const adapter = adapterFile
+    ? { file: adapterFile, value: loaded(loadAdapter(adapterFile)) }
+    : undefined;
   try {
-    const files = autograderFiles({
-      rubricFile,
-      rubric: rubric.value,
-      adapter: adapterFile && adapter ? { file: adapterFile, value: adapter.value } : undefined,
-      packages,
-    });
-    await writeArchive(files, out);
+    await writeArchive(autograderFiles({ rubricFile, rubric, adapter, packages }), out);
   } catch (error) {
-    return failWith(`the archive cannot be written: ${(error as Error).message}`);
+    throw new UsageError(`the archive cannot be written: ${(error as Error).message}`);
   }
-  process.stdout.write(`${out}: upload it to Gradescope (Configure Autograder)\n`);
-  process.stderr.write(contentsWarning(scenariosWithClassic(rubric.value)));
+  cli.print([`${out}: upload it to Gradescope (Configure Autograder)`]);
+  cli.note(contentsWarning(scenariosWithClassic(rubric)));
   return 0;
 });
 
-function contentsWarning(classicScenarios: readonly string[]): string {
-  const lines = [
+function contentsWarning(classicScenarios: readonly string[]): string[] {
+  return [
     'warning: Classroom 50 publishes this archive, and on any platform a submission',
     "can read it. It has the rubric, its scenarios, your adapter and the grader's",
     'code, with the guest nodes that speak the protocol.',
@@ -102,7 +69,6 @@ function contentsWarning(classicScenarios: readonly string[]): string {
           `these scenarios from the rubric: ${classicScenarios.join(', ')}`,
         ]),
   ];
-  return `${lines.join('\n')}\n`;
 }
 
 const fileMode = 0o100644;

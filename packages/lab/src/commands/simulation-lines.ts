@@ -1,8 +1,8 @@
 /** The terminal output of a simulated run. */
 
+import { formatDuration } from '@hearsay/common/options/parsers';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
-import { formatDuration } from '@hearsay/runtime/cli/option-values';
 import type { Plan } from '@hearsay/simulator/plans/plan';
 import { breachLines, properties } from '@hearsay/simulator/properties/properties';
 import type { FileOutcome, Percentiles, RunOutcome } from '@hearsay/simulator/run-outcome';

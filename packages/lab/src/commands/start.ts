@@ -1,122 +1,65 @@
 /** `lab start`, which `npm start` runs: starts a network and shows it live. */
 
-import type { Overlay } from '@hearsay/cluster/start/network-state';
-import type { Timing, TransportName } from '@hearsay/cluster/start/node-flags';
 import { start } from '@hearsay/cluster/start/start';
-import { duration, integer, oneOf, path } from '@hearsay/runtime/cli/option-values';
-import { type Program, type Settings, setting } from '@hearsay/runtime/cli/settings';
-import { version } from '@hearsay/runtime/version';
-import { decideSetting } from './run-settings.js';
-import { defineSubcommand } from './subcommand.js';
-import { servePage, webSettings } from './web-settings.js';
-
-const hourMs = 3_600_000;
+import {
+  choice,
+  count,
+  described,
+  file,
+  flag,
+  time,
+  unset,
+} from '@hearsay/common/options/builders';
+import { decideOption, labCommand } from './lab-command.js';
+import { servePage, webOptions } from './serve-page.js';
 
 const program = {
   name: 'lab start',
-  version,
-  meaning: 'Starts the seeds of config.txt and some peers, and shows the network live.',
-  examples: [
-    { command: 'npx --no-install hearsay start', does: 'five peers, until Ctrl-C' },
-    { command: 'npm start', does: 'the same in the checkout of Hearsay' },
-    { command: 'npx --no-install hearsay start --web', does: 'also as a page in the browser' },
-    {
-      command: 'npx --no-install hearsay start --peers 8 --for 30s --kill-one',
-      does: 'kills one peer, and ends after 30 s',
-    },
-    {
-      command: 'npx --no-install hearsay start --timing assignment',
-      does: 'the intervals of the assignment',
-    },
-    {
-      command: 'npx --no-install hearsay start --transport tls',
-      does: 'with encrypted connections',
-    },
-    {
-      command: 'npx --no-install hearsay start --overlay mesh',
-      does: 'a full mesh, without seeds',
-    },
-  ],
-  settings: {
-    peers: setting({
-      flag: '--peers',
-      value: 'N',
-      meaning: 'number of peers',
-      parse: integer({ min: 0, max: 200, example: 5 }),
-      fallback: 5,
-      fallbackText: '5',
+  summary: 'Starts the seeds of config.txt and some peers, and shows the network live.',
+  examples: {
+    'hearsay start': 'five peers, until Ctrl-C',
+    'npm start': 'the same in the checkout of Hearsay',
+    'hearsay start --web': 'also as a page in the browser',
+    'hearsay start --peers 8 --for 30s --kill-one': 'kills one peer, and ends after 30 s',
+    'hearsay start --timing assignment': 'the intervals of the assignment',
+    'hearsay start --transport tls': 'with encrypted connections',
+    'hearsay start --overlay mesh': 'a full mesh, without seeds',
+  },
+  options: {
+    peers: count('--peers N', '5', [0, 200], { help: 'number of peers' }),
+    forMs: time('--for TIME', described('until Ctrl-C', 0), ['1s', '24h', '30s'], {
+      help: 'time to run after all nodes have started',
     }),
-    forMs: setting({
-      flag: '--for',
-      value: 'TIME',
-      meaning: 'time to run after all nodes have started',
-      parse: duration({ min: 1_000, max: 24 * hourMs, example: 30_000 }),
-      fallback: 0,
-      fallbackText: 'until Ctrl-C',
-    }),
-    killOne: {
-      flag: '--kill-one',
-      meaning: 'kill a random peer once the network has formed',
-    },
-    timing: setting<Timing>({
-      flag: '--timing',
-      value: 'WHICH',
-      meaning:
+    killOne: flag('--kill-one', { help: 'kill a random peer once the network has formed' }),
+    timing: choice('--timing WHICH', 'quick', ['quick', 'assignment'], {
+      help:
         'quick: gossip and liveness requests every second; ' +
         'assignment: ten messages, one every 5 s, and liveness requests every 13 s',
-      parse: oneOf(['quick', 'assignment']),
-      fallback: 'quick',
-      fallbackText: 'quick',
     }),
-    overlay: setting<Overlay>({
-      flag: '--overlay',
-      value: 'WHICH',
-      meaning:
+    overlay: choice('--overlay WHICH', 'ranked', ['ranked', 'mesh'], {
+      help:
         'ranked: a few neighbors each, preferring older peers; mesh: every peer connects to ' +
         'every other, without seeds',
-      parse: oneOf(['ranked', 'mesh']),
-      fallback: 'ranked',
-      fallbackText: 'ranked',
     }),
-    transport: setting<TransportName | undefined>({
-      flag: '--transport',
-      value: 'HOW',
-      meaning: 'tcp, or tls for encrypted connections',
-      parse: oneOf(['tcp', 'tls']),
-      fallback: undefined,
-      fallbackText: 'tcp, or tls in a mesh',
+    transport: choice('--transport HOW', unset('tcp, or tls in a mesh'), ['tcp', 'tls'], {
+      help: 'tcp, or tls for encrypted connections',
     }),
-    decide: decideSetting('alone, or majority: the seeds vote on each change of their lists'),
-    config: setting<string | undefined>({
-      flag: '--config',
-      value: 'FILE',
-      meaning: 'file that lists the seeds',
-      parse: path,
-      fallback: undefined,
-      fallbackText: 'config.txt, or three local seeds if there is none',
+    decide: decideOption,
+    config: file('--config FILE', unset('config.txt, or three local seeds if there is none'), {
+      help: 'file that lists the seeds',
     }),
-    logDir: setting({
-      flag: '--log-dir',
-      value: 'DIR',
-      meaning: 'folder for the log files',
-      parse: path,
-      fallback: 'logs',
-      fallbackText: 'logs',
-    }),
-    web: { flag: '--web', meaning: 'also show the network in the browser; prints the address' },
-    ...webSettings,
-    json: {
-      flag: '--json',
-      meaning: 'print the summary as JSON on stdout, and all else on stderr',
-    },
+    logDir: file('--log-dir DIR', 'logs', { help: 'folder for the log files' }),
+    web: flag('--web', { help: 'also show the network in the browser; prints the address' }),
+    ...webOptions,
+    json: flag('--json', { help: 'print the summary as JSON on stdout, and all else on stderr' }),
   },
-} as const satisfies Program<Settings>;
+};
 
 /**
  * A mesh uses TLS by default: its peers keep trying to reconnect to lost peers, and only a key
  * shows whether another node has taken the port.
  */
-export const startCommand = defineSubcommand(program, (values) => {
+export const startCommand = labCommand(program, (values) => {
   const transport = values.transport ?? (values.overlay === 'mesh' ? 'tls' : 'tcp');
   const serve = async () => {
     const { followLogs } = await import('@hearsay/web/read/open-folder');

@@ -1,4 +1,5 @@
 /** The parsers of what nodes read on their machine: files, options, typed lines and requests. */
+
 import { parseConfig } from '@hearsay/common/config-text';
 import { LIMITS } from '@hearsay/common/limits';
 import { parseLogLine } from '@hearsay/common/log/log-line';
@@ -8,14 +9,16 @@ import {
   peerStoreHeader,
 } from '@hearsay/common/node/peer-store';
 import { success } from '@hearsay/common/result';
+
 import type { Agent } from '@hearsay/peer/agent/agent';
-import { publishRefusal, queryRefusal, tagsProblem } from '@hearsay/peer/agent/checks';
+import { publishRefusal, queryRefusal } from '@hearsay/peer/agent/checks';
+import { peerProgram } from '@hearsay/peer/cli/run-peer';
 import { parseCommand } from '@hearsay/peer/console/command-parser';
 import { ControlServer } from '@hearsay/peer/control/control-server';
-import { peerProgram } from '@hearsay/peer/options';
-import { parseTopicName } from '@hearsay/peer/profile-values';
+import { parseTopicName, tagsProblem } from '@hearsay/peer/settings/profile';
+
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
-import { shardSetting } from '@hearsay/runtime/cli/shard';
+import { shardOption } from '@hearsay/runtime/cli/shard';
 import { decodeText } from '@hearsay/runtime/files/text-file';
 import { readCredentials } from '@hearsay/runtime/keys/credentials-file';
 import { findLogOwner } from '@hearsay/runtime/log/log-rotation';
@@ -126,7 +129,7 @@ export const nodeInputParsers: readonly Parser[] = [
     isCostly: true,
     accepts: (text) => {
       // Other commands have these values.
-      const others = [shardSetting.parse(text), parseTopicName(text)];
+      const others = [shardOption.parse(text), parseTopicName(text)];
       return (
         readCommandLine(peerProgram, text.split(' ')).kind === 'run' || others.some(({ ok }) => ok)
       );

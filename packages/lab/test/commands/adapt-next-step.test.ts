@@ -7,7 +7,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { folderWith } from '../../../grader/test/class/temporary-folder.js';
 import { zipOf } from '../../../grader/test/class/zip.js';
 import { adaptCommand } from '../../src/commands/adapt.js';
-import { loadSubmission } from '../../src/commands/submission.js';
+import { loadSubmission } from '../../src/commands/grading.js';
 
 vi.mock('@hearsay/grader/adapt/adapt-submission', () => ({
   adaptSubmission: async ({ name }: { readonly name: string }) =>

@@ -4,9 +4,9 @@ import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsa
 import { LIMITS } from '@hearsay/common/limits';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { Node } from '@hearsay/common/node/runtime';
+import { randomSeedMax } from '@hearsay/common/options/node-options';
 import { Random } from '@hearsay/common/random';
 import { signerOf } from '@hearsay/common/signatures';
-import { randomSeedMax } from '@hearsay/runtime/cli/common-settings';
 import type { Machine } from '@hearsay/runtime/machine';
 import { cannotListen, type NodeSetup, ownAddressOf } from '@hearsay/runtime/node-setup';
 import { deterministicKey } from '@hearsay/simulator/cluster/deterministic-keys';

@@ -1,7 +1,7 @@
 /** The {@link Network} that `createNetwork` returns: its time, and the faults that tests cause. */
 import { addressOf, type NodeId } from '@hearsay/common/address';
-import { randomSeedMax } from '@hearsay/runtime/cli/common-settings';
-import { decimal, duration, formatDuration, integer } from '@hearsay/runtime/cli/option-values';
+import { randomSeedMax } from '@hearsay/common/options/node-options';
+import { decimal, duration, formatDuration, integer } from '@hearsay/common/options/parsers';
 import type { Cut } from '@hearsay/simulator/network/cuts';
 import { Simulator } from '@hearsay/simulator/simulator';
 import { EmbeddedPeer } from '../embedded-peer.js';

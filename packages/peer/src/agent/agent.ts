@@ -5,6 +5,7 @@
  * Callbacks run inside the peer, possibly before the call that takes them returns. They must not
  * throw, so the code of a user has to be deferred.
  */
+
 import type * as api from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -16,6 +17,7 @@ import type { PeerContext } from '../context.js';
 import type { Gossip } from '../gossip/gossip.js';
 import type { EncodedMessage } from '../gossip/message-format.js';
 import type { HistoryEntry } from '../gossip/message-list.js';
+import { profileProblem, tagsProblem, topicProblem } from '../settings/profile.js';
 import type { AgentExtension } from './agent-extension.js';
 import type { BroadcastParts } from './broadcasts.js';
 import * as checks from './checks.js';
@@ -99,7 +101,7 @@ export class Agent {
 
   /** @returns all tags of this peer. */
   setTags(changes: api.TagChanges): Result<api.Tags, types.AgentError> {
-    if (!isObject(changes)) return checks.invalidOption(checks.tagsProblem(changes) as string);
+    if (!isObject(changes)) return checks.invalidOption(tagsProblem(changes) as string);
     const tags = checks.withoutRemoved({ ...this.profile.tags, ...changes });
     return this.setProfile({ ...this.profile, tags }, { ...tags });
   }
@@ -111,7 +113,7 @@ export class Agent {
 
   /** Subscribing to a topic again replaces its limits. */
   subscribe(topic: string, { rate, size }: TopicLimits = {}): Result<undefined, types.AgentError> {
-    const problem = checks.topicProblem(topic);
+    const problem = topicProblem(topic);
     if (problem !== undefined) return checks.invalidOption(problem);
     const topics = { ...this.profile.topics, [topic]: { rate, size } };
     return this.setProfile({ ...this.profile, topics }, undefined);
@@ -127,7 +129,7 @@ export class Agent {
   }
 
   private setProfile<T>(profile: Profile, result: T): Result<T, types.AgentError> {
-    const problem = checks.profileProblem(profile);
+    const problem = profileProblem(profile);
     if (problem !== undefined) return checks.invalidOption(problem);
     if (this.extension.isStopped) return failure(ended);
     const textOf = ({ tags = {}, topics = {} }: Profile) => JSON.stringify([tags, topics]);
@@ -169,7 +171,7 @@ export class Agent {
 
   /** Replaces the validator of a topic, or removes it. */
   validate(topic: string, validator?: types.Validator): Result<undefined, types.AgentError> {
-    const problem = checks.topicProblem(topic);
+    const problem = topicProblem(topic);
     if (problem !== undefined) return checks.invalidOption(problem);
     const { validators } = this.extension.topics.validation;
     if (validator === undefined) validators.delete(topic);

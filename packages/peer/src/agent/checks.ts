@@ -1,4 +1,3 @@
-import { quote } from '@hearsay/common/control-characters';
 /**
  * Checks what users give to the agent. A problem is a text with the cause and the remedy, and a
  * refusal is the failed result of a call. Each function returns undefined for valid input.
@@ -6,23 +5,11 @@ import { quote } from '@hearsay/common/control-characters';
 
 import type { TagChanges, Tags } from '@hearsay/common/api';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
-import {
-  isIntegerUpTo,
-  isKey,
-  isObject,
-  isPrintable,
-  isRate,
-  isSize,
-  type Profile,
-  type TopicLimits,
-} from '@hearsay/common/protocol/agent-message';
+import { isIntegerUpTo } from '@hearsay/common/protocol/agent-message';
 import { type Failure, failure } from '@hearsay/common/result';
+import { tagsProblem, topicProblem } from '../settings/profile.js';
 import { exactBytesText } from '../sizes.js';
 import type { AgentError, PublishOptions, QueryOptions } from './types.js';
-
-const nameCharactersMax = 64;
-
-const keyRule = 'use up to 64 letters, digits and . _ / -, beginning with a letter or digit';
 
 export function refusal(code: AgentError['code'], message: string): Failure<AgentError> {
   return failure({ code, message });
@@ -32,65 +19,13 @@ export function invalidOption(message: string): Failure<AgentError> {
   return refusal('INVALID_OPTION', message);
 }
 
-function shown(value: unknown): string {
-  return typeof value === 'string' ? quote(value.slice(0, 40)) : `a value of type ${typeof value}`;
-}
-
-export function nameProblem(name: unknown): string | undefined {
-  if (isPrintable(name) && name.trim() !== '' && name.length <= nameCharactersMax) return undefined;
-  return `${shown(name)} cannot be a name: use 1 to ${nameCharactersMax} printable characters`;
-}
-
-export function tagsProblem(tags: unknown): string | undefined {
-  if (!isObject(tags)) return "the tags are not an object: write them like { role: 'web' }";
-  for (const [key, value] of Object.entries(tags)) {
-    if (!isKey(key)) return `${shown(key)} cannot be the name of a tag: ${keyRule}`;
-    if (!isPrintable(value)) return `the tag ${key} has an invalid value: use one line of text`;
-    const bytes = Buffer.byteLength(value);
-    if (bytes > LIMITS.profileBytesMax) return tooLarge(`the tag ${key} has ${bytes} bytes`);
-  }
-  return undefined;
-}
-
 export function withoutRemoved(changes: TagChanges): Tags {
   return Object.fromEntries(Object.entries(changes).filter(([, value]) => value !== null)) as Tags;
-}
-
-export function topicProblem(topic: unknown, limits: TopicLimits = {}): string | undefined {
-  if (!isKey(topic)) return `${shown(topic)} cannot be the name of a topic: ${keyRule}`;
-  if (limits.rate !== undefined && !isRate(limits.rate)) {
-    const max = LIMITS.topicMessagesPerSecondMax;
-    return `the topic ${topic} has an invalid rate: use 0.001 to ${max} messages per second`;
-  }
-  if (limits.size === undefined || isSize(limits.size)) return undefined;
-  const sizeMax = exactBytesText(LIMITS.contentBytesMax);
-  return `the topic ${topic} has an invalid size: use 1 byte to ${sizeMax}`;
 }
 
 function timeoutProblem(timeoutMs: unknown): string | undefined {
   if (timeoutMs === undefined || isIntegerUpTo(timeoutMs, LIMITS.queryMsMax)) return undefined;
   return `the time to wait is invalid: use 1 to ${LIMITS.queryMsMax} whole milliseconds`;
-}
-
-/** Checks each part, and that all fit into one message. */
-export function profileProblem(profile: Profile): string | undefined {
-  const { name, tags = {}, topics = {} } = profile;
-  const problems = [
-    name === undefined ? undefined : nameProblem(name),
-    tagsProblem(tags),
-    ...Object.entries(topics).map(([topic, limits]) => topicProblem(topic, limits)),
-  ];
-  const problem = problems.find((one) => one !== undefined);
-  if (problem !== undefined) return problem;
-  const bytes = Buffer.byteLength(JSON.stringify(profile));
-  return bytes > LIMITS.profileBytesMax ? tooLarge(`they would have ${bytes} bytes`) : undefined;
-}
-
-function tooLarge(cause: string): string {
-  return (
-    `name, tags and topics may have ${LIMITS.profileBytesMax} bytes together, but ${cause}: ` +
-    'shorten them, and publish long texts as messages'
-  );
 }
 
 export function queryRefusal(text: unknown, { tags = {}, timeoutMs }: QueryOptions) {

@@ -12,7 +12,8 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent/agent.js';
 import type { AgentEvent, Reply } from '../agent/types.js';
 import type { Peer } from '../peer.js';
-import { HANDLER_LIMITS, type Handler } from './handler.js';
+import type { Handler } from '../settings/handler.js';
+import { HANDLER_LIMITS } from './handler.js';
 import { commandFor } from './handler-input.js';
 import { HandlerOutput } from './handler-output.js';
 

@@ -4,15 +4,16 @@ import { LIMITS, type Limits } from '@hearsay/common/limits';
 import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
-import type { PeerContext, PeerSettings } from '@hearsay/peer/context';
+import type { PeerContext } from '@hearsay/peer/context';
 import { SeedDiscovery } from '@hearsay/peer/discovery/seed-discovery';
+import { completeSettings } from '@hearsay/peer/settings/options';
 import { BanList } from '@hearsay/peer/trust/ban-list';
 import { KnownKeys } from '@hearsay/peer/trust/known-keys';
 import { Simulator } from '@hearsay/simulator/simulator';
 import { toAddress } from '@hearsay/simulator/testing/test-cluster';
 import { type Script, ScriptedListener } from './scripted-nodes.js';
 
-const settings: PeerSettings = {
+const settings = completeSettings({
   gossipIntervalMs: 1_000,
   gossipCount: 0,
   livenessIntervalMs: 10_000,
@@ -20,7 +21,7 @@ const settings: PeerSettings = {
   neighborsMin: 4,
   neighborsMax: 64,
   statusIntervalMs: 1_000,
-};
+});
 
 /**
  * Typed commands control it: request a refresh, report a dead peer, set whether neighbors are

@@ -1,8 +1,8 @@
 /** Indirect probes over TCP (A16): a peer asks other neighbors before it reports one. */
 import { LIMITS } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
-import type { PeerSettings } from '@hearsay/peer/context';
 import { createPeer } from '@hearsay/peer/create-peer';
+import type { PeerSettings } from '@hearsay/peer/settings/options';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator } from '@hearsay/simulator/simulator';
 import {

@@ -19,3 +19,15 @@ export function colorsFor(out: { readonly isTTY?: boolean }, env: NodeJS.Process
   const wanted = force === '' ? out.isTTY === true && term !== 'dumb' : force !== '0';
   return pc.createColors(wanted && no === '');
 }
+
+/** The width of a terminal that does not report one. */
+const columnsAssumed = 80;
+
+/** The width and colors of a terminal. For a pipe, lines are endless and have no colors. */
+export function terminalStyleOf(
+  out: { readonly isTTY?: boolean; readonly columns?: number },
+  env: NodeJS.ProcessEnv,
+): TerminalStyle {
+  const columns = out.isTTY === true ? out.columns || columnsAssumed : Number.POSITIVE_INFINITY;
+  return { columns, colors: colorsFor(out, env) };
+}

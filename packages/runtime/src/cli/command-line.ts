@@ -4,19 +4,41 @@
  * go to stderr with a suggestion, and the exit code is 2. A value that another replaces is named in
  * a warning.
  */
+
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
+import type { Option, Options, Values } from '@hearsay/common/options/builders';
+import {
+  Command,
+  CommanderError,
+  Option as CommanderOption,
+  InvalidArgumentError,
+} from 'commander';
+import { version } from '../version.js';
 import { isPastedFlag, type KnownFlag, suggestReplacement, suggestValue } from './did-you-mean.js';
-import type { Program, Setting, Settings, Values } from './settings.js';
 
 /** The minimum width of terminals. */
 const helpColumns = 80;
 
+export interface Program<O extends Options = Options> {
+  readonly name: string;
+  readonly summary: string;
+  /** Command lines, each with what it does. The help says how npx runs those without `npm`. */
+  readonly examples: Readonly<Record<string, string>>;
+  /**
+   * The positional arguments; without this, none are accepted. The usage is `FILE` for one,
+   * `FILE...` for several, and stands in square brackets if they may be left out.
+   */
+  readonly args?: { readonly usage: string; readonly help: string };
+  /** Subcommands, such as `keygen`, each with its summary. */
+  readonly commands?: Readonly<Record<string, string>>;
+  readonly options: O;
+}
+
 /** The parsed values, or text to print before exiting. */
-export type CommandLine<S extends Settings> =
+export type CommandLine<O extends Options> =
   | {
       readonly kind: 'run';
-      readonly values: Values<S>;
+      readonly values: Values<O>;
       readonly args: readonly string[];
       /** Warnings. */
       readonly stderr: string;
@@ -32,10 +54,10 @@ export type CommandLine<S extends Settings> =
  * Parses a command line and the environment.
  * @param args the words after the program's name.
  */
-export function readCommandLine<const S extends Settings>(
-  program: Program<S>,
+export function readCommandLine<O extends Options>(
+  program: Program<O>,
   args: readonly string[],
-): CommandLine<S> {
+): CommandLine<O> {
   const output = { stdout: '', stderr: '' };
   const command = createCommand(program)
     .configureOutput({
@@ -55,35 +77,27 @@ export function readCommandLine<const S extends Settings>(
       },
     })
     .exitOverride();
-  const options = Object.entries(program.settings).map(([name, declared]) => {
-    const texts = new Map<string, unknown>();
-    return { name, declared, texts, option: toOption(declared, texts) };
-  });
   // Help must work even if an environment variable is invalid.
-  const asksForHelp = args.includes('--help') || args.includes('-h');
-  for (const {
-    declared: { heading },
-    option,
-  } of options) {
-    if (asksForHelp) delete option.envVar;
-    if (heading !== undefined) command.optionsGroup(heading);
-    command.addOption(option);
-  }
-  command.optionsGroup('Options:').version(program.version, '--version', 'print the version');
+  const readsVariables = !args.includes('--help') && !args.includes('-h');
+  const rows = Object.entries(program.options).map(([name, option]) => {
+    const texts = new Map<string, unknown>();
+    const added = toCommander(option, texts);
+    const variable = variableOf(option.flag);
+    if (readsVariables && process.env[variable]) added.env(variable);
+    if (option.heading !== undefined) command.optionsGroup(option.heading);
+    command.addOption(added);
+    return { name, option, texts, added };
+  });
+  command.optionsGroup('Options:').version(version, '--version', 'print the version');
   try {
     command.parse(args, { from: 'user' });
     const given = parseArgs(program, command, args);
-    const values = options.map(({ name, declared, option }) => [
-      name,
-      'parse' in declared
-        ? command.getOptionValue(option.attributeName())
-        : switchValue(command, option),
-    ]);
-    const stderr = options
-      .flatMap(({ declared, texts }) => replacementWarning(declared, [...texts.keys()]) ?? [])
+    const values = rows.map(({ name, option, added }) => [name, valueIn(command, option, added)]);
+    const stderr = rows
+      .flatMap(({ option, texts }) => replacementWarning(option, [...texts.keys()]) ?? [])
       .map((line) => `${program.name}: ${escapeControlCharacters(line)}\n`)
       .join('');
-    return { kind: 'run', values: Object.fromEntries(values) as Values<S>, args: given, stderr };
+    return { kind: 'run', values: Object.fromEntries(values), args: given, stderr };
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     return { kind: 'exit', code: error.exitCode === 0 ? 0 : 2, ...output };
@@ -91,21 +105,13 @@ export function readCommandLine<const S extends Settings>(
 }
 
 /** Parses this process's command line. Prints help or errors and exits if there are any. */
-export function commandLineOrExit<const S extends Settings>(
-  program: Program<S>,
-  args?: readonly string[],
-): Values<S> {
-  return commandLineWithArgsOrExit(program, args).values;
-}
-
-/** The same, including positional arguments. */
-export function commandLineWithArgsOrExit<const S extends Settings>(
-  program: Program<S>,
+export function commandLineOrExit<O extends Options>(
+  program: Program<O>,
   args: readonly string[] = process.argv.slice(2),
-): { readonly values: Values<S>; readonly args: readonly string[] } {
+): Values<O> {
   const read = readCommandLine(program, args);
   if (read.stderr !== '') process.stderr.write(read.stderr);
-  if (read.kind === 'run') return read;
+  if (read.kind === 'run') return read.values;
   process.stdout.write(read.stdout);
   process.exit(read.code);
 }
@@ -114,25 +120,25 @@ export function variableOf(flag: string): string {
   return `HEARSAY_${flag.slice(2).replaceAll('-', '_').toUpperCase()}`;
 }
 
-function createCommand(program: Program<Settings>): Command {
+function createCommand(program: Program): Command {
   const command = new Command(program.name).helpCommand(false);
-  for (const [name, meaning] of Object.entries(program.commands ?? {})) {
+  for (const [name, summary] of Object.entries(program.commands ?? {})) {
     // If it follows an option, `parseArgs` suggests the right order.
-    const listed = command.command(name).description(meaning).exitOverride();
+    const listed = command.command(name).description(summary).exitOverride();
     listed.allowUnknownOption().allowExcessArguments();
     // Without an action, a program with subcommands would only print its help.
     command.action(() => {});
   }
   if (program.args !== undefined) {
-    const { value, meaning, isRequired, allowsMany } = program.args;
-    const name = allowsMany ? `${value}...` : value;
+    const { usage, help } = program.args;
+    const isOptional = usage.startsWith('[');
     // `parseArgs` reports a missing argument, since Commander's message does not explain it.
-    command.argument(`[${name}]`, meaning);
-    command.usage(isRequired ? `[options] <${name}>` : `[options] [${name}]`);
+    command.argument(isOptional ? usage : `[${usage}]`, help);
+    command.usage(`[options] ${isOptional ? usage : `<${usage}>`}`);
   }
   return (
     command
-      .description(program.meaning)
+      .description(program.summary)
       .helpOption('-h, --help', 'print this help')
       // Commander would show the parsed default, not `fallbackText`.
       .configureHelp({ optionDescription: (option) => option.description, minWidthToWrap: 16 })
@@ -145,37 +151,42 @@ function createCommand(program: Program<Settings>): Command {
   );
 }
 
-function variablesHelp({ settings }: Program<Settings>): string {
-  const [first] = Object.values(settings);
+function variablesHelp({ options }: Program): string {
+  const [first] = Object.values(options);
   if (first === undefined) return '';
   const example = `${variableOf(first.flag)} for ${first.flag}`;
   return `\nAn environment variable sets an option too: ${example}.\n`;
 }
 
 /** Aligns descriptions beside the commands, or puts them below if a line would be too wide. */
-function exampleLines({ examples }: Program<Settings>): string[] {
-  const width = Math.max(...examples.map(({ command }) => command.length));
-  const beside = examples.map(({ command, does }) => `  ${command.padEnd(width)}  ${does}`);
+function exampleLines({ examples }: Program): string[] {
+  const rows = Object.entries(examples).map(([typed, does]) => ({
+    command: typed.startsWith('npm ') ? typed : `npx --no-install ${typed}`,
+    does,
+  }));
+  const width = Math.max(...rows.map(({ command }) => command.length));
+  const beside = rows.map(({ command, does }) => `  ${command.padEnd(width)}  ${does}`);
   if (beside.every((line) => line.length <= helpColumns)) return beside;
-  return examples.flatMap(({ command, does }) => [`  ${command}`, `      ${does}`]);
+  return rows.flatMap(({ command, does }) => [`  ${command}`, `      ${does}`]);
 }
 
 function parseArgs(
-  program: Program<Settings>,
+  program: Program,
   command: Command,
   typed: readonly string[],
 ): readonly string[] {
   const { args } = program;
   const { operands, unknown } = command.parseOptions([...typed]);
   const known = knownFlags(program);
-  const argsMax = args === undefined ? 0 : args.allowsMany ? Number.POSITIVE_INFINITY : 1;
+  const argsMax =
+    args === undefined ? 0 : args.usage.includes('...') ? Number.POSITIVE_INFINITY : 1;
   const pasted = operands.find((word) => isPastedFlag(word, known));
   const misplaced = operands.find((word) => Object.hasOwn(program.commands ?? {}, word));
   // Operands are the words before the first unknown option, so this is the first mistake.
   const wrong = pasted ?? misplaced ?? operands[argsMax] ?? unknown[0];
   if (wrong !== undefined) {
     const isFlag = wrong === pasted || wrong === unknown[0];
-    const isCommand = program.commands !== undefined && Object.keys(program.settings).length === 0;
+    const isCommand = program.commands !== undefined && Object.keys(program.options).length === 0;
     const what = isFlag ? 'unknown option' : isCommand ? 'unknown command' : 'unexpected argument';
     const lines = [`error: ${what} '${wrong}'`];
     const later = isFlag && unknown.find((word) => Object.hasOwn(program.commands ?? {}, word));
@@ -192,31 +203,25 @@ function parseArgs(
     }
     return command.error(lines.join('\n'));
   }
-  if (args?.isRequired !== true || operands.length > 0) return operands;
-  return command.error(`error: ${args.value} is missing: ${args.meaning}`);
+  if (args === undefined || args.usage.startsWith('[') || operands.length > 0) return operands;
+  return command.error(`error: ${args.usage.replace('...', '')} is missing: ${args.help}`);
 }
 
-function knownFlags({ settings }: Program<Settings>): KnownFlag[] {
-  const own = Object.values(settings).map((declared): KnownFlag => {
-    if (!('parse' in declared)) return declared;
-    const { flag, parse, isNeverGuessed = false } = declared;
+function knownFlags({ options }: Program): KnownFlag[] {
+  const own = Object.values(options).map((option): KnownFlag => {
+    const { flag, placeholder, parse, isNeverGuessed = false } = option;
+    if (placeholder === undefined) return { flag, isNeverGuessed };
     // Any text is a valid path, so only suggest values that look like one.
-    const isPath = /^(FILE|DIR|NAME)$/.test(declared.value);
+    const isPath = /^(FILE|DIR|NAME)$/.test(placeholder);
     const isLikely = (value: string) => !isPath || /^[^:]*[./][^:]*$/.test(value);
     return { flag, isNeverGuessed, accepts: (value) => isLikely(value) && parse(value).ok };
   });
   return [...own, { flag: '--help' }, { flag: '--version' }];
 }
 
-/** A list may be given in parts: `--connect 5000 --connect 5010`. */
-function isList(declared: Setting): boolean {
-  return 'parse' in declared && Array.isArray(declared.fallback);
-}
-
 /** Users expect a flag to override its variable, but they may expect it to add to a list. */
-function replacementWarning(declared: Setting, texts: readonly string[]): string | undefined {
-  const { flag } = declared;
-  if (!isList(declared)) {
+function replacementWarning({ flag, kind }: Option, texts: readonly string[]): string | undefined {
+  if (kind !== 'list') {
     if (texts.length < 2) return undefined;
     const dropped = texts.slice(0, -1).join("' and '");
     return `${flag} takes one value, so '${texts.at(-1)}' replaces '${dropped}': give it only once`;
@@ -228,25 +233,21 @@ function replacementWarning(declared: Setting, texts: readonly string[]): string
 }
 
 /** @param texts receives each text that was given, the last one last, and its value. */
-function toOption(declared: Setting, texts: Map<string, unknown>): Option {
-  const env = variableOf(declared.flag);
-  if (!('parse' in declared)) {
-    return withVariable(new Option(declared.flag, declared.meaning), env);
-  }
-  const { flag, short, value, meaning, parse, fallback, fallbackText } = declared;
+function toCommander(option: Option, texts: Map<string, unknown>): CommanderOption {
+  const { kind, flag, short, placeholder, help, parse, fallback, fallbackText } = option;
+  if (kind === 'switch') return new CommanderOption(flag, help);
   const names = short === undefined ? flag : `${short}, ${flag}`;
-  const help = `${meaning} (default: ${fallbackText})`;
-  return withVariable(new Option(`${names} <${value}>`, help), env)
+  return new CommanderOption(`${names} <${placeholder}>`, `${help} (default: ${fallbackText})`)
     .default(fallback)
     .argParser((text: string) => {
       if (text.startsWith('--')) {
-        throw new InvalidArgumentError(`${flag} needs a ${value} before ${text}.`);
+        throw new InvalidArgumentError(`${flag} needs a ${placeholder} before ${text}.`);
       }
       const parsed = parse(text);
       if (parsed.ok) {
         texts.delete(text);
         texts.set(text, parsed.value);
-        return isList(declared) ? [...texts.values()].flat() : parsed.value;
+        return kind === 'list' ? [...texts.values()].flat() : parsed.value;
       }
       const suggested = suggestValue(text, (value) => parse(value).ok);
       const suggestion = suggested === undefined ? '' : `\nDid you mean ${flag} ${suggested}?`;
@@ -254,21 +255,17 @@ function toOption(declared: Setting, texts: Map<string, unknown>): Option {
     });
 }
 
-function withVariable(option: Option, name: string): Option {
-  return (process.env[name] ?? '') === '' ? option : option.env(name);
-}
-
-/** Commander treats a switch as set if its variable exists, even with the value `0`. */
-function switchValue(command: Command, option: Option): boolean {
-  const name = option.attributeName();
+function valueIn(command: Command, { kind, flag, parse }: Option, added: CommanderOption): unknown {
+  const name = added.attributeName();
+  const value = command.getOptionValue(name);
+  if (kind !== 'switch') return value;
   // Commander interprets `--no-seeds` as `seeds = false`.
-  const isSet = command.getOptionValue(name) === !option.negate;
-  if (command.getOptionValueSource(name) !== 'env') return isSet;
-  const text = process.env[option.envVar as string] as string;
-  if (/^(1|true|yes|on)$/i.test(text)) return true;
-  if (/^(0|false|no|off)$/i.test(text)) return false;
-  return command.error(
-    `error: option '${option.flags}' value '${text}' from env '${option.envVar}' is invalid. ` +
-      'Use 1 or 0.',
-  );
+  if (command.getOptionValueSource(name) !== 'env') return value === !added.negate;
+  // Commander treats a switch as set if its variable exists, even with the value `0`.
+  const variable = variableOf(flag);
+  const text = process.env[variable] ?? '';
+  const parsed = parse(text);
+  if (parsed.ok) return parsed.value;
+  const place = `option '${flag}' value '${text}' from env '${variable}'`;
+  return command.error(`error: ${place} is invalid. ${parsed.error}`);
 }

@@ -16,6 +16,8 @@ const defaultColumns = 80;
 
 export class ProgressLine {
   private nextPlainMs: number;
+  private isShown = false;
+  private ticker: NodeJS.Timeout | undefined;
 
   /** @param nowMs a monotonic clock. */
   constructor(
@@ -29,6 +31,7 @@ export class ProgressLine {
     // The terminal is paused (Ctrl-S).
     if (this.out.writableNeedDrain) return;
     if (this.out.isTTY === true) {
+      this.isShown = true;
       this.out.write(`\r${clip(text, (this.out.columns || defaultColumns) - 1)}\x1b[K`);
     } else if (this.nowMs() >= this.nextPlainMs) {
       this.nextPlainMs = this.nowMs() + plainIntervalMs;
@@ -36,7 +39,18 @@ export class ProgressLine {
     }
   }
 
+  /** On a terminal, shows a text that depends on the elapsed time, until the line is cleared. */
+  showEachSecond(textAfter: (passedMs: number) => string): void {
+    this.clear();
+    if (this.out.isTTY !== true) return;
+    const beganMs = this.nowMs();
+    this.ticker = setInterval(() => this.show(textAfter(this.nowMs() - beganMs)), 1_000);
+    this.show(textAfter(0));
+  }
+
   clear(): void {
-    if (this.out.isTTY === true) this.out.write('\r\x1b[K');
+    clearInterval(this.ticker);
+    if (this.isShown) this.out.write('\r\x1b[K');
+    this.isShown = false;
   }
 }

@@ -2,8 +2,9 @@
  * Splits work over several machines: `--shard 3/20` does the third of twenty parts. Any scheduler
  * can start the parts, since they need nothing from one another.
  */
+
+import { option, unset } from '@hearsay/common/options/builders';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { setting } from './settings.js';
 
 /** One part of a job. */
 export interface Shard {
@@ -14,14 +15,8 @@ export interface Shard {
 
 const countMax = 10_000;
 
-/** `--shard` */
-export const shardSetting = setting<Shard | undefined>({
-  flag: '--shard',
-  value: 'K/N',
-  meaning: 'do only part K of N; `lab merge` puts the parts together',
-  parse: parseShard,
-  fallback: undefined,
-  fallbackText: 'everything',
+export const shardOption = option('--shard K/N', unset('everything'), parseShard, {
+  help: 'do only part K of N; `lab merge` puts the parts together',
 });
 
 function parseShard(text: string): Result<Shard, string> {

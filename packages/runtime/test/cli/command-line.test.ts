@@ -1,49 +1,28 @@
 import { homedir } from 'node:os';
+import { file, flag, list, option, port, time, unset } from '@hearsay/common/options/builders';
 import { afterEach, describe, expect, expectTypeOf, test, vi } from 'vitest';
 import { type CommandLine, readCommandLine } from '../../src/cli/command-line.js';
-import { duration, formatDuration, path, port } from '../../src/cli/option-values.js';
-import { setting } from '../../src/cli/settings.js';
+import { version } from '../../src/version.js';
 
 const program = {
   name: 'peer',
-  version: '1.2.3',
-  meaning: 'Runs one peer.',
+  summary: 'Runs one peer.',
   commands: { keygen: 'makes a key' },
-  examples: [
-    { command: 'peer', does: 'start a peer on a free port' },
-    { command: 'peer --gossip-interval 1s', does: 'gossip every second' },
-  ],
-  settings: {
-    port: setting<number | undefined>({
-      flag: '--port',
-      heading: 'Network:',
-      value: 'N',
-      meaning: 'port to listen on',
-      parse: port,
-      fallback: undefined,
-      fallbackText: 'a free one',
-    }),
-    gossipIntervalMs: setting({
-      flag: '--gossip-interval',
-      value: 'DURATION',
-      meaning: 'time between two messages',
-      parse: duration({ min: 100, max: 3_600_000, example: 5_000 }),
-      fallback: 5_000,
-      fallbackText: formatDuration(5_000),
-    }),
-    logDir: setting({
-      flag: '--log-dir',
-      value: 'DIR',
-      meaning: 'where the log file goes',
-      parse: path,
-      fallback: 'logs',
-      fallbackText: 'logs',
-    }),
-    quiet: { flag: '--quiet', meaning: 'print nothing' },
+  examples: {
+    peer: 'start a peer on a free port',
+    'peer --gossip-interval 1s': 'gossip every second',
   },
-} as const;
+  options: {
+    port: port('--port N', unset('a free one'), { heading: 'Network:', help: 'port to listen on' }),
+    gossipIntervalMs: time('--gossip-interval DURATION', '5s', ['100ms', '1h'], {
+      help: 'time between two messages',
+    }),
+    logDir: file('--log-dir DIR', 'logs', { help: 'where the log file goes' }),
+    quiet: flag('--quiet', { help: 'print nothing' }),
+  },
+};
 
-function read(...args: string[]): CommandLine<typeof program.settings> {
+function read(...args: string[]): CommandLine<typeof program.options> {
   return readCommandLine(program, args);
 }
 
@@ -99,16 +78,9 @@ describe('settings', () => {
 });
 
 test('a list can be given in parts, which replace its default and its variable', () => {
-  const ports = setting<readonly number[]>({
-    flag: '--ports',
-    value: 'LIST',
-    meaning: 'some ports',
-    parse: (text) => ({ ok: true, value: text.split(',').map(Number) }),
-    fallback: [1],
-    fallbackText: '1',
-  });
-  const valuesOf = (...args: string[]) =>
-    readCommandLine({ ...program, settings: { ports } }, args);
+  const parse = (text: string) => ({ ok: true, value: text.split(',').map(Number) }) as const;
+  const ports = { ...list('--ports LIST', '1', parse, { help: 'some ports' }), fallback: [1] };
+  const valuesOf = (...args: string[]) => readCommandLine({ ...program, options: { ports } }, args);
   expect(valuesOf()).toMatchObject({ values: { ports: [1] } });
   vi.stubEnv('HEARSAY_PORTS', '7,8');
   expect(valuesOf()).toMatchObject({ values: { ports: [7, 8] } });
@@ -129,8 +101,8 @@ test('of several values for one setting the last counts, and a warning names the
 
 test('two values that are pairs, such as ranges, are not joined into one list', () => {
   const parse = (text: string) => ({ ok: true, value: text.split('..') }) as const;
-  const settings = { range: { ...program.settings.port, flag: '--range', parse } } as const;
-  const line = readCommandLine({ ...program, settings }, ['--range', '1..2', '--range', '3..4']);
+  const options = { range: option('--range A..B', unset('all'), parse, { help: 'a range' }) };
+  const line = readCommandLine({ ...program, options }, ['--range', '1..2', '--range', '3..4']);
   expect(line).toMatchObject({
     values: { range: ['3', '4'] },
     stderr: expect.stringContaining('replaces'),
@@ -141,7 +113,7 @@ test.each([
   [['keygn', '--peer', '6001'], "peer: unknown command 'keygn'\nDid you mean peer keygen?"],
   [['--peer', '6001', 'keygen'], 'The command comes first: peer keygen --peer …'],
 ])('of the words %j, the first mistake is reported', (words, text) => {
-  const line = readCommandLine({ ...program, settings: {} }, words);
+  const line = readCommandLine({ ...program, options: {} }, words);
   expect(line).toMatchObject({ code: 2, stderr: expect.stringContaining(text) });
 });
 
@@ -234,7 +206,7 @@ describe('a mistake is reported on stderr with exit code 2', () => {
 });
 
 describe('positional arguments', () => {
-  const args = { value: 'FILE', meaning: 'what to read', isRequired: true, allowsMany: true };
+  const args = { usage: 'FILE...', help: 'what to read' };
 
   test('are returned in order, wherever the flags are', () => {
     const line = readCommandLine({ ...program, args }, ['a', '--quiet', 'b']);
@@ -255,7 +227,7 @@ describe('positional arguments', () => {
   });
 
   test('a second one is a mistake if only one is allowed', () => {
-    const one = { ...args, allowsMany: false };
+    const one = { ...args, usage: 'FILE' };
     expect(readCommandLine({ ...program, args: one }, ['my', 'notes'])).toMatchObject({
       code: 2,
       stderr: expect.stringContaining('Did you mean "my notes"?'),
@@ -272,7 +244,7 @@ describe('help', () => {
     if (line.kind !== 'exit') throw new Error('it ran');
     expect(line).toMatchObject({ code: 0, stderr: '' });
     expect(line.stdout).toContain(
-      '\nExamples:\n  peer                       start a peer on a free',
+      '\nExamples:\n  npx --no-install peer                       start a peer on a free',
     );
     const oneLine = line.stdout.replace(/\s+/g, ' ');
     expect(oneLine).toContain('time between two messages (default: 5s)');
@@ -293,6 +265,11 @@ describe('help', () => {
   });
 
   test('the version is printed alone', () => {
-    expect(read('--version')).toEqual({ kind: 'exit', code: 0, stdout: '1.2.3\n', stderr: '' });
+    expect(read('--version')).toEqual({
+      kind: 'exit',
+      code: 0,
+      stdout: `${version}\n`,
+      stderr: '',
+    });
   });
 });

@@ -1,5 +1,5 @@
+import { parseEndpoints } from '@hearsay/common/options/parsers';
 import { expect, test } from 'vitest';
-import { parseEndpoints } from '../../src/cli/endpoints.js';
 import { commandMachine } from '../../src/machine.js';
 import { resolveEndpoints } from '../../src/node-config.js';
 

@@ -5,11 +5,11 @@ import type { PeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import type { Signer } from '@hearsay/common/signatures';
-import type { PeerSettings } from '@hearsay/peer/context';
 import { createPeer } from '@hearsay/peer/create-peer';
 import type { FileSharingOptions } from '@hearsay/peer/files/file-sharing';
 import { MessageHashCache } from '@hearsay/peer/gossip/seen-messages';
 import type { Peer } from '@hearsay/peer/peer';
+import type { PeerSettings } from '@hearsay/peer/settings/options';
 import { Seed } from '@hearsay/seed/seed';
 import { limitsOf, type Plan } from '../plans/plan.js';
 import type { PeerMember, SeedMember } from './cluster-member.js';
@@ -39,9 +39,9 @@ export interface PeerStartState {
 
 export class NodeFactory {
   private readonly limits: Limits;
-  private readonly talkerSettings: PeerSettings;
+  private readonly talkerSettings: Partial<PeerSettings>;
   /** The settings of peers that send no messages of their own. */
-  private readonly silentSettings: PeerSettings;
+  private readonly silentSettings: Partial<PeerSettings>;
   private readonly random: Random;
   /** Thousands of peers receive each message, and share one hash of it. */
   private readonly hashCache: MessageHashCache;
@@ -53,7 +53,11 @@ export class NodeFactory {
     private readonly seeds: readonly Address[],
   ) {
     this.limits = limitsOf(plan);
-    this.talkerSettings = { ...plan.peer, refusesClassic: false };
+    this.talkerSettings = {
+      ...plan.peer,
+      indirectProbes: plan.peer.indirectProbes ?? 'auto',
+      refusesClassic: false,
+    };
     this.silentSettings = { ...this.talkerSettings, forwardsOnly: true };
     const textsMin = plan.limits.recentTextsMin ?? sharedTextsMin;
     this.hashCache = new MessageHashCache(textsMin);
@@ -183,6 +187,7 @@ export class NodeFactory {
       udp: { secret: String(rng), name: `${id}#${processNumber}`, utcOffsetMsAt: () => 0 },
       settings: {
         ...plan.peer,
+        indirectProbes: indirectProbes ?? 'auto',
         neighborsMin,
         forwardsOnly: !isTalker,
       },

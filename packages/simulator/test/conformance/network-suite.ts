@@ -8,9 +8,9 @@ import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Node, Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
-import type { PeerSettings } from '@hearsay/peer/context';
 import { createPeer } from '@hearsay/peer/create-peer';
 import type { Peer } from '@hearsay/peer/peer';
+import type { PeerSettings } from '@hearsay/peer/settings/options';
 import { Seed } from '@hearsay/seed/seed';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 

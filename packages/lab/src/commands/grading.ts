@@ -1,0 +1,87 @@
+/** The options and inputs that the commands of the grader share. */
+
+import { existsSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { count, described, file, flag, option, unset } from '@hearsay/common/options/builders';
+import { path } from '@hearsay/common/options/parsers';
+import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
+import { findProgramFolder } from '@hearsay/grader/program/submission/program-folder';
+import { ownAdapterFile } from '@hearsay/grader/report/grading-setup';
+import { shellWord } from '@hearsay/runtime/cli/shell-word';
+import { UsageError } from '@hearsay/runtime/cli/usage-error';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { loaded } from './lab-command.js';
+
+const shippedPattern = /^(scenarios|adapters|rubrics|packages[/\\]lab)([/\\]|$)/;
+
+/**
+ * Finds the scenarios, adapters and rubrics that come with Hearsay, so that `scenarios/gossip.yaml`
+ * also works outside of the checkout. If the user has a file of that name, it is preferred.
+ */
+export function ownOrShipped(typed: string): string {
+  const shipped = join(projectFolder, typed);
+  if (!shippedPattern.test(typed) || existsSync(typed) || !existsSync(shipped)) return typed;
+  return shipped;
+}
+
+const parseShipped = (text: string) => path(ownOrShipped(text));
+
+/** A path whose default is always the one that comes with Hearsay. */
+export function shippedOption(usage: `--${string}`, shipped: string, help: string) {
+  return option(usage, described(shipped, join(projectFolder, shipped)), parseShipped, { help });
+}
+
+export function adapterOption(
+  defaultText = "the submission's own adapter.yaml",
+  help = 'adapter: how to start the program and read its output',
+) {
+  return option('--adapter FILE', unset(defaultText), parseShipped, { help });
+}
+
+export const rubricOption = shippedOption(
+  '--rubric FILE',
+  'rubrics/2025.yaml',
+  'rubric with the requirements and their points',
+);
+
+export function correctionsOption(defaultText: string) {
+  return file('--corrections FILE', unset(defaultText), { help: 'corrections by staff' });
+}
+
+export const quickOption = flag('--quick', {
+  help: 'a draft: failures are not confirmed by a second run',
+});
+
+export const runsOption = file('--runs-dir DIR', 'runs', {
+  help: 'folder for the reports, with a subfolder for each run',
+});
+
+export const processesOption = count(
+  '--processes N',
+  unset('depends on the machine'),
+  [1, 2_000, 40],
+  {
+    help: 'maximum number of processes at once',
+  },
+);
+
+export function isFolder(given: string): boolean {
+  return existsSync(given) && statSync(given).isDirectory();
+}
+
+/** Finds the program and the adapter of a submission. Throws a {@link UsageError}. */
+export async function loadSubmission(given: string, adapterGiven: string | undefined) {
+  const folder = resolve(given);
+  if (!isFolder(folder)) {
+    throw new UsageError(`${given} is not a folder: name the folder of the submission`);
+  }
+  const adapterFile = adapterGiven ?? (await ownAdapterFile(folder));
+  if (adapterFile === undefined) {
+    const fix = `use --adapter, or draft one: npx --no-install lab adapt ${shellWord(given)}`;
+    throw new UsageError(`${given} has no adapter.yaml: ${fix}`);
+  }
+  const adapter = loaded(loadAdapter(adapterFile));
+  const root = adapterGiven === undefined ? dirname(adapterFile) : folder;
+  const submission = await findProgramFolder(root, adapter);
+  return { name: basename(folder), submission, adapterFile, adapter };
+}

@@ -1,0 +1,68 @@
+/** The commands of `hearsay` that talk to a running peer. The two smallest are here. */
+
+import { repeatable } from '@hearsay/common/options/builders';
+import { printable } from '@hearsay/runtime/cli/printable';
+import { mergeTags, parseTag, tagsProblem, unless } from '../settings/profile.js';
+import { ask } from './ask.js';
+import { ControlError } from './control-client.js';
+import { controlCommand, exitCodes, tagTexts } from './control-command.js';
+import { members } from './members.js';
+import { monitor } from './monitor.js';
+import { publish } from './publish.js';
+
+const parseDeleted = (key: string) => unless(tagsProblem({ [key]: '' }), [[key, null] as const]);
+
+const tag = controlCommand(
+  {
+    name: 'hearsay tag',
+    summary: 'Changes the tags of a running peer until it ends, and prints all its tags.',
+    acts: true,
+    examples: { 'hearsay tag role=db': 'set a tag', 'hearsay tag --delete role': 'remove it' },
+    args: { usage: '[KEY=VALUE...]', help: 'tags to set' },
+    options: { deleted: repeatable('--delete KEY', parseDeleted, { help: 'tag to remove' }) },
+  },
+  async ({ deleted, json }, { cli, connect, tell }) => {
+    const changes: (readonly [string, string | null])[] = [...deleted];
+    for (const text of cli.args) {
+      const parsed = parseTag(text);
+      if (!parsed.ok) {
+        const shown = `${text.slice(0, 40)}${text.length > 40 ? '…' : ''}`;
+        throw new ControlError('INVALID_OPTION', `'${shown}' is invalid. ${parsed.error}`);
+      }
+      changes.push(...parsed.value);
+    }
+    const tags = await (await connect()).setTags(mergeTags(changes, tell));
+    if (json) cli.printJson(tags);
+    else cli.print(tagTexts(tags).map(printable));
+    return exitCodes.done;
+  },
+);
+
+const leave = controlCommand(
+  {
+    name: 'hearsay leave',
+    summary: 'Makes a running peer leave the network and end. Members list it as left, not dead.',
+    acts: true,
+    examples: {
+      'hearsay leave': 'the only peer on this machine',
+      'hearsay leave --peer 6001': 'one of several',
+    },
+    options: {},
+  },
+  async ({ json }, { cli, connect }) => {
+    const client = await connect();
+    const { name, address } = await client.greeting;
+    await client.leave();
+    if (json) cli.printJson({ name, address, status: 'left' });
+    else cli.print([printable(`${name} has left`)]);
+    return exitCodes.done;
+  },
+);
+
+// These variables are meant for a peer. In its container they must not redirect messages and queries.
+delete process.env.HEARSAY_TAG;
+delete process.env.HEARSAY_TOPIC;
+
+const commands = { members, publish, ask, monitor, tag, leave };
+const [name, ...words] = process.argv.slice(2);
+process.exitCode = await commands[name as keyof typeof commands].run(words);

@@ -1,0 +1,103 @@
+/** The `hearsay members` command: the member list as a table or as JSON. */
+
+import type { MemberInfo } from '@hearsay/common/api';
+import { repeatable } from '@hearsay/common/options/builders';
+import { asList, oneOf } from '@hearsay/common/options/parsers';
+import { type MemberStatus, memberStatuses } from '@hearsay/common/protocol/agent-message';
+import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
+import { clip } from '@hearsay/runtime/cli/printable';
+import { type Column, formatTable } from '@hearsay/runtime/cli/text-table';
+import { hasTags } from '../agent/queries.js';
+import { controlCommand, exitCodes, tagFilter, tagTexts, valuesByKey } from './control-command.js';
+
+export const members = controlCommand(
+  {
+    name: 'hearsay members',
+    summary: 'Lists the members of the network, as a running peer knows them.',
+    incomplete: 'no member matches',
+    examples: {
+      'hearsay members': 'all members',
+      'hearsay members --tag role=web --status alive --json': 'the live web servers, for a program',
+    },
+    options: {
+      tags: tagFilter('only members with this tag'),
+      statuses: repeatable('--status STATUS', asList(oneOf(memberStatuses)), {
+        help: 'only members that are alive, suspect, dead or left',
+      }),
+    },
+  },
+  async ({ tags, statuses, json }, { cli, connect, tell }) => {
+    const all = await (await connect()).members();
+    const filter = [...valuesByKey(tags)];
+    const matches = (member: MemberInfo) =>
+      filter.every(([key, values]) => values.some((one) => hasTags(member.tags, { [key]: one })));
+    const shown = all
+      .filter(matches)
+      .filter(({ status }) => statuses.length === 0 || statuses.includes(status))
+      .sort((a, b) => sortKey(a).localeCompare(sortKey(b)));
+    if (shown.length === 0) {
+      tell(`no member matches (known: ${all.length})`);
+      return exitCodes.incomplete;
+    }
+    if (json) for (const member of shown) cli.printJson(member);
+    else cli.print(table(shown, cli.style));
+    return exitCodes.done;
+  },
+);
+
+/** Puts web-2 before web-10. */
+function sortKey({ name, address }: MemberInfo): string {
+  return `${name} ${address}`.replace(/\d+/g, (digits) => digits.padStart(10, '0'));
+}
+
+function table(
+  members: readonly MemberInfo[],
+  { columns: width, colors }: TerminalStyle,
+): string[] {
+  const variant = (title: string, cell: (member: MemberInfo) => string) => ({
+    title,
+    cells: members.map((member) => cell(member) || '-'),
+  });
+  const rtt = ({ rttMs }: MemberInfo) => (rttMs === undefined ? '' : `${rttMs.toFixed(1)}ms`);
+  const columns: Column[] = [
+    {
+      name: 'name',
+      variants: [variant('NAME', ({ name }) => name), variant('NAME', (one) => clip(one.name, 21))],
+    },
+    {
+      name: 'address',
+      variants: [
+        variant('ADDRESS', ({ address }) => address),
+        // The addresses of members without a name stay in the first column.
+        undefined,
+      ],
+    },
+    { name: 'status', variants: [variant('STATUS', ({ status }) => status)] },
+    { name: 'rtt', variants: [{ ...variant('RTT', rtt), align: 'right' }, undefined] },
+    { name: 'version', variants: [variant('VERSION', (one) => one.version ?? ''), undefined] },
+  ];
+  const tags = variant('TAGS', (member) => tagTexts(member.tags).join(','));
+  // One member with long tags must not hide the other columns.
+  const shortTags = [80, 60, 45, 33, 24, 12].map((widthMax) => ({
+    ...tags,
+    cells: tags.cells.map((cell) => clip(cell, widthMax)),
+  }));
+  const paints: Record<MemberStatus, (text: string) => string> = {
+    alive: colors.green,
+    suspect: colors.yellow,
+    dead: colors.red,
+    left: colors.dim,
+  };
+  const paint = (text: string, column: string, row: number) => {
+    const member = members[row];
+    if (member === undefined) return colors.bold(column === 'tags' ? text.trimEnd() : text);
+    return column === 'status' ? paints[member.status](text) : text;
+  };
+  const lines = formatTable(
+    [...columns, { name: 'tags', variants: [tags, ...shortTags] }],
+    ['tags', 'tags', 'tags', 'tags', 'tags', 'version', 'name', 'rtt', 'tags', 'address'],
+    width,
+    paint,
+  );
+  return lines.map((line) => line.trimEnd());
+}

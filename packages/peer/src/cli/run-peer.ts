@@ -1,0 +1,62 @@
+/** Runs a peer as this process, for the commands `peer` and `hearsay mesh`. */
+import type { Machine } from '@hearsay/runtime/machine';
+import { runNode } from '@hearsay/runtime/run-node';
+import { orExit } from '@hearsay/runtime/start-error';
+import { type PeerValues, peerDefaults, peerOptions } from '../settings/options.js';
+import { serveControl } from './serve-control.js';
+import { setUpPeer } from './setup.js';
+
+export const peerProgram = {
+  name: 'peer',
+  summary: 'Joins a Hearsay network, sends and forwards messages, and watches its neighbors.',
+  examples: {
+    peer: 'join on a free port',
+    'peer --port 6001': 'the same on port 6001',
+    'peer --gossip-count 0': 'send messages without end',
+    'peer --liveness-interval 500ms': 'detect dead peers within 2 s',
+    'peer --detect fast': 'detect killed peers at once',
+    'peer --transport udp --port 5000 --neighbors 5010,5020':
+      'a node with fixed neighbors, without seeds',
+    'peer --period 3 --port 8081 --connect 127.0.0.1:8080':
+      'join through another peer, and show the pings',
+    'peer --share files --no-seeds --port 6001': 'share a folder, for peer search and peer get',
+    'peer --name web-3 --tag role=web --on query:load=uptime':
+      'a named member that answers the query "load"',
+    'peer keygen': 'create a key for --transport tls',
+  },
+  commands: {
+    keygen: 'creates a key and its certificate, for --transport tls',
+    search: 'looks for a file that peers share',
+    get: 'fetches a file that peers share',
+  },
+  options: peerOptions,
+};
+
+export function runPeer(values: PeerValues, machine: Machine): void {
+  // The commands are bundled as CommonJS, so they cannot await this at their top level.
+  void orExit('peer', setUpPeer(values, machine)).then((setup) =>
+    runNode(setup, {
+      ...values,
+      ...(values.control === 'on' && {
+        openControl: ({ agent }, runtime) =>
+          serveControl(runtime.listenAddress, {
+            agent,
+            leave: () => agent.leave(),
+            record: (record) => runtime.record(record),
+          }),
+      }),
+      advice: { 'majority-lacking': adviceWithoutSeeds(values) },
+    }),
+  );
+}
+
+/** Names the command for a seed that this peer can use. */
+function adviceWithoutSeeds({ config, transport, periodMs }: PeerValues): string {
+  const name = config.includes(' ') ? `"${config}"` : config;
+  const configOption = config === peerDefaults.config ? '' : ` --config ${name}`;
+  const tlsOption = transport === 'tls' ? ' --transport tls' : '';
+  const seed = `npx --no-install seed${configOption}${tlsOption}`;
+  const advice = `Too few seeds answer. Start one in another terminal: ${seed}`;
+  if (periodMs === undefined) return advice;
+  return `${advice}\nOther peers can still join with --connect. For no seeds, add --no-seeds.`;
+}

@@ -1,0 +1,193 @@
+/** Turns the options of a peer into a node that is ready to run: for the command and the library. */
+import { isAbsolute, relative, resolve, sep } from 'node:path';
+import { type Address, formatAddress, isLoopbackIp, sameAddress } from '@hearsay/common/address';
+import type { Profile } from '@hearsay/common/protocol/agent-message';
+import { signerOf } from '@hearsay/common/signatures';
+import { folderTarget } from '@hearsay/runtime/files/download-target';
+import { openPeerStoreFile } from '@hearsay/runtime/files/peer-store-file';
+import { openSharedFolder } from '@hearsay/runtime/files/shared-folder';
+import type { Machine } from '@hearsay/runtime/machine';
+import {
+  credentialsFor,
+  readSeeds,
+  resolveEndpoints,
+  type SeedSource,
+} from '@hearsay/runtime/node-config';
+import { type NodeSetup, processFacts } from '@hearsay/runtime/node-setup';
+import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
+import { version } from '@hearsay/runtime/version';
+import { startPeer } from '../create-peer.js';
+import { attachHandlers } from '../handlers/handlers.js';
+import type { Peer } from '../peer.js';
+import { conflictIn, type PeerValues, usesSeeds } from '../settings/options.js';
+import { mergeTags, mergeTopics, profileProblem } from '../settings/profile.js';
+
+/** The nodes that the options name. */
+interface Contacts {
+  /** Undefined in a network without seeds. */
+  readonly seeds: readonly Address[] | undefined;
+  readonly seedCount: number | undefined;
+  readonly neighbors: readonly Address[];
+  readonly connect: readonly Address[];
+}
+
+/**
+ * Throws a {@link StartError}.
+ * @param skipsSelf whether `connect` may name this peer too, so that all peers can have one list.
+ */
+export async function setUpPeer(
+  values: PeerValues & SeedSource,
+  machine: Machine,
+  { skipsSelf = false } = {},
+): Promise<NodeSetup<Peer>> {
+  const conflict = conflictIn(values);
+  if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
+  const profile = profileOf(values, machine);
+  const { transport, share, knownPeers } = values;
+  const named = await findContacts(values, machine);
+  const listen = { ip: await chooseIp(values, named, machine), port: values.port };
+  const isOther = (one: Address) => !isSame(listen, one) && !isSame(values.advertise, one);
+  const contacts = skipsSelf ? { ...named, connect: named.connect.filter(isOther) } : named;
+  refuseOwnAddress(values, contacts, listen);
+  const credentials = await credentialsFor(values, machine);
+  const limits = machine.limitsFor('peer');
+  const folder = share === undefined ? undefined : openFolder(share, values, machine);
+  // This file is opened last, so that no error leaves it open.
+  const peerStore =
+    knownPeers === undefined
+      ? undefined
+      : valueOrThrow(openPeerStoreFile(knownPeers, machine.warn, limits), 'INVALID_FILE');
+  const rng = values.rng ?? machine.randomSeed();
+  const secret = machine.secret();
+  return {
+    role: 'peer',
+    listen: [listen],
+    datagramPort: transport === 'udp' || folder ? (values.sharePort ?? 'same') : undefined,
+    credentials,
+    advertise: (bound) => values.advertise ?? bound,
+    limits,
+    close: () => peerStore?.close(),
+    makeNode: (runtime, self, logFile) => {
+      const sharePort = values.sharePort ?? self.port;
+      // With diffusion the name must not show the address.
+      const name = values.diffusionMs ? machine.secret().slice(0, 8) : formatAddress(self);
+      const namedPeers = [...contacts.neighbors, ...contacts.connect];
+      const peer = startPeer(values, {
+        runtime,
+        rng,
+        self,
+        ...contacts,
+        udp: { secret, name, utcOffsetMsAt: machine.utcOffsetMsAt },
+        signer: credentials && signerOf(credentials.privateKey),
+        peerStore,
+        files: folder && { ...folder, port: sharePort, namedPeers, secret },
+        limits,
+        logFile,
+        profile,
+        started: {
+          ...processFacts,
+          ...(credentials && { fingerprint: credentials.fingerprint }),
+          ...(share !== undefined && { share, sharePort }),
+        },
+      });
+      peer.agent.limitRate(values);
+      if (values.on.length > 0 && machine.shell !== undefined) {
+        const { on: handlers, handlerTimeoutMs: timeoutMs, handlersMax: concurrency } = values;
+        attachHandlers(peer, { runtime, shell: machine.shell, handlers, timeoutMs, concurrency });
+      }
+      return peer;
+    },
+  };
+}
+
+/** Throws if name, tags and topics are too large together. */
+function profileOf({ name, tags, topics, on }: PeerValues, { warn }: Machine): Profile {
+  const handled = on.flatMap(({ event, filter }) =>
+    event === 'message' && filter !== undefined ? [[filter, {}] as const] : [],
+  );
+  const subscribed = [...handled, ...topics];
+  const profile = {
+    version,
+    ...(name !== undefined && { name }),
+    ...(tags.length > 0 && { tags: mergeTags(tags, warn) }),
+    ...(subscribed.length > 0 && { topics: mergeTopics(subscribed, warn) }),
+  };
+  const problem = profileProblem(profile);
+  if (problem !== undefined) throw new StartError('INVALID_OPTION', problem);
+  return profile;
+}
+
+async function findContacts(values: PeerValues & SeedSource, machine: Machine): Promise<Contacts> {
+  const ownIp = values.advertise?.ip ?? values.host;
+  const neighbors = await resolveEndpoints('--neighbors', values.neighbors, ownIp, machine);
+  const connect = await resolveEndpoints('--connect', values.connect, ownIp, machine);
+  const config = usesSeeds(values) ? await readSeeds(values, machine) : undefined;
+  return { seeds: config?.seeds, seedCount: config?.seedCount, neighbors, connect };
+}
+
+/** The IP to listen on. Warns if other nodes cannot connect to it. */
+async function chooseIp(
+  { host, advertise }: PeerValues,
+  { seeds, neighbors, connect }: Contacts,
+  { warn, ipToward }: Machine,
+): Promise<string> {
+  if (advertise !== undefined && !isReachable(host, advertise.ip)) {
+    warn(
+      `${formatAddress(advertise)} cannot be reached if the peer listens on ${host}: ` +
+        'one is IPv4 and the other IPv6; --host :: accepts both',
+    );
+  }
+  const known = [...(seeds ?? []), ...neighbors, ...connect];
+  const remote = known.some(({ ip }) => isLoopbackIp(ip)) ? undefined : known[0];
+  if (remote === undefined || !isLoopbackIp(host)) return host;
+  const chosen = await ipToward?.(remote);
+  if (chosen === undefined && advertise === undefined) {
+    warn(
+      `${seeds ? 'the seeds' : 'the others'} are on other machines, which cannot reach ` +
+        `${host}: set --host to the IP of this machine`,
+    );
+  }
+  return chosen ?? host;
+}
+
+/** Throws if the peer would connect to itself. */
+function refuseOwnAddress({ config, advertise }: PeerValues, contacts: Contacts, listen: Address) {
+  const others = [
+    { addresses: contacts.seeds ?? [], what: `a seed in ${config}` },
+    { addresses: contacts.neighbors, what: 'one of the --neighbors' },
+    { addresses: contacts.connect, what: 'a --connect peer' },
+  ];
+  for (const { addresses, what } of others) {
+    const own = [listen, advertise].find((one) => addresses.some((other) => isSame(one, other)));
+    if (own === undefined) continue;
+    throw new StartError(
+      'INVALID_OPTION',
+      `${formatAddress(own)} is the address of ${what}: ` +
+        `give this peer another with ${own === listen ? '--port' : '--advertise'}`,
+    );
+  }
+}
+
+function openFolder(dir: string, { logDir, key, knownPeers }: PeerValues, { warn }: Machine) {
+  const store = valueOrThrow(openSharedFolder(dir, warn), 'INVALID_FILE');
+  for (const own of [logDir, key, knownPeers]) {
+    if (!own || !isInside(dir, own)) continue;
+    warn(`${own} is in the --share folder, so others can fetch it: move one of them`);
+  }
+  return { store, downloadTarget: folderTarget(dir, 'use: peer get … -o FILE') };
+}
+
+/** Whether a path is in the folder, and not in a hidden part of it, which is not shared. */
+function isInside(dir: string, path: string): boolean {
+  const relativePath = relative(resolve(dir), resolve(path));
+  return !isAbsolute(relativePath) && !relativePath.split(sep).some((part) => part.startsWith('.'));
+}
+
+function isSame(own: Address | undefined, other: Address): boolean {
+  return own !== undefined && sameAddress(own, other);
+}
+
+/** Whether connections to one IP arrive at the other: same family, or `::`, which takes both. */
+function isReachable(host: string, advertised: string): boolean {
+  return host === '::' || host.includes(':') === advertised.includes(':');
+}

@@ -1,0 +1,248 @@
+/**
+ * The settings of a peer. Each row of the table is a flag of the `peer` command, an option of
+ * `createPeer` in the library, and a field of `context.settings`, under the name of the row.
+ */
+import { LIMITS } from '@hearsay/common/limits';
+import {
+  choice,
+  count,
+  decimal,
+  defaultsOf,
+  described,
+  file,
+  flag,
+  list,
+  option,
+  port,
+  repeatable,
+  time,
+  unset,
+  type Values,
+} from '@hearsay/common/options/builders';
+import * as shared from '@hearsay/common/options/node-options';
+import { address, duration, ip, orOff, parseEndpoints } from '@hearsay/common/options/parsers';
+import { parseHandler } from './handler.js';
+import { parseName, parseTag, parseTopic } from './profile.js';
+
+/** The defaults of the two options whose default depends on other options. */
+const usualGossipCount = 10;
+const usualNeighborsMax = { ranked: 64, mesh: LIMITS.peerLinksMax / 2 };
+
+const gossipInterval = orOff(duration({ min: 1, max: 3_600_000, example: 5_000 }));
+
+/** If a user types a value without its flag, the first row that accepts it is suggested. */
+export const peerOptions = {
+  port: port('--port N', described('any free port', 0), {
+    heading: 'Network:',
+    help: 'port to listen on',
+  }),
+  host: option('--host IP', '127.0.0.1', ip, { help: 'IP to listen on and to connect from' }),
+  advertise: option('--advertise IP:PORT', unset('the listening address'), address, {
+    help: 'address that other nodes connect to',
+    isNeverGuessed: true,
+  }),
+  config: shared.config,
+  transport: choice('--transport HOW', 'tcp', ['tcp', 'tls', 'udp'], {
+    help: 'tcp; tls: encrypted, with signed messages; udp: datagrams, without seeds',
+  }),
+  ...shared.keyOptions,
+  knownPeers: file('--known-peers FILE', unset('none'), {
+    help: 'file that keeps the known peers and their keys for the next run',
+  }),
+  overlay: choice('--overlay WHICH', 'ranked', ['ranked', 'mesh'], {
+    heading: 'Neighbors:',
+    help: 'ranked: a few neighbors, older peers first; mesh: all peers, without seeds',
+  }),
+  neighbors: list('--neighbors LIST', 'chosen automatically', parseEndpoints, {
+    help: 'fixed neighbors instead of seeds: local ports or HOST:PORT, like 5010,5020',
+    isNeverGuessed: true,
+  }),
+  connect: list('--connect LIST', 'none', parseEndpoints, {
+    help: 'peers of the network, to join through them instead of seeds',
+  }),
+  noSeeds: flag('--no-seeds', { help: 'start without seeds: alone, or through --connect' }),
+  name: option('--name TEXT', unset('the address'), parseName, {
+    heading: 'Members, topics and handlers:',
+    help: 'name in the member list',
+    isNeverGuessed: true,
+  }),
+  tags: repeatable('--tag KEY=VALUE', parseTag, { help: 'tag in the member list, like role=web' }),
+  topics: repeatable('--topic TOPIC', parseTopic, {
+    help: 'topic to subscribe to; with limits per second and message: builds,rate=5,size=1MB',
+  }),
+  on: repeatable('--on EVENT=COMMAND', parseHandler, {
+    help:
+      'shell command to run on message, message:TOPIC, query, query:WORD, join, update, suspect, ' +
+      'dead or left; it gets the event as JSON on standard input and in HEARSAY_ variables',
+  }),
+  handlerTimeoutMs: time('--handler-timeout TIME', '1m', ['10ms', '24h'], {
+    help: 'time after which a handler is ended',
+    isNeverGuessed: true,
+  }),
+  handlersMax: count('--handlers-max N', '4', [1, 64], {
+    help: 'handlers that run at once; as many again for queries',
+    isNeverGuessed: true,
+  }),
+  control: choice('--control on|off', 'on', ['on', 'off'], {
+    help: 'socket file for hearsay members, publish, ask and the like',
+    isNeverGuessed: true,
+  }),
+  share: file('--share DIR', unset('none'), {
+    heading: 'Files:',
+    help: 'folder of files that other nodes can fetch',
+  }),
+  sharePort: port('--share-port N', unset('same as --port'), {
+    help: 'UDP port for requests for files',
+  }),
+  diffusionMs: count('--diffusion MS', unset('no delay'), [1, 60_000, 500], {
+    heading: 'Gossip:',
+    help: 'average random delay in ms before each message is sent: hides the sender',
+  }),
+  ...shared.logFileOptions,
+  logLiveness: choice('--log-liveness on|off', 'on', ['on', 'off'], {
+    help: 'write each liveness request and reply to the log file',
+    isNeverGuessed: true,
+  }),
+  quiet: shared.quiet,
+  stdin: flag('--stdin', {
+    heading: 'Gossip:',
+    help: 'read messages and commands from standard input, even if it is not a terminal',
+  }),
+  gossipIntervalMs: option('--gossip-interval TIME', '5s', gossipInterval, {
+    help: 'time between automatic messages: 500ms, 5s, 2m (a bare number is seconds); off = none',
+  }),
+  gossipCount: count('--gossip-count N', unset(`${usualGossipCount}`), [0, 1_000_000_000, 10], {
+    help: 'number of automatic messages; 0 = unlimited; default in udp and mesh: none',
+  }),
+  wantsHistory: flag('--history', {
+    help: 'fetch the messages of the last minutes from the neighbors when joining',
+  }),
+  periodMs: time('--period TIME', unset('off'), ['50ms', '1h', '5s'], {
+    heading: 'Liveness:',
+    help:
+      'the same as --liveness-interval, and shows each answer as a ping; without a config.txt, ' +
+      'the peer then starts without seeds',
+  }),
+  livenessIntervalMs: time('--liveness-interval TIME', '13s', ['50ms', '1h'], {
+    help: 'time between liveness requests to each neighbor',
+  }),
+  strikesMax: count('--strikes N', '3', [1, 100], {
+    help: 'unanswered requests in a row before a neighbor counts as dead',
+  }),
+  detect: choice('--detect HOW', 'interval', ['interval', 'fast'], {
+    help: 'interval; fast: probe a neighbor at once when its connection closes',
+  }),
+  indirectProbes: choice('--indirect-probes WHEN', 'auto', ['auto', 'on', 'off'], {
+    help:
+      'ask other neighbors before one counts as dead: on; off; auto: with udp, or if the ' +
+      'seeds decide by majority',
+  }),
+  neighborsMin: count('--neighbors-min N', '4', [1, 64], {
+    heading: 'Neighbors:',
+    help: 'neighbors to connect to; with fewer, the peer looks for more',
+  }),
+  neighborsMax: count(
+    '--neighbors-max N',
+    unset(`${usualNeighborsMax.ranked}, or ${usualNeighborsMax.mesh} in a mesh`),
+    [1, usualNeighborsMax.mesh, 64],
+    { help: 'maximum number of neighbors; further requests are refused' },
+  ),
+  alpha: decimal('--alpha X', '0.5', [0, 10], {
+    help: 'preference for older peers as neighbors; 0 = none',
+  }),
+  rng: count('--rng N', unset('random'), [0, shared.randomSeedMax, 7], {
+    heading: 'Testing:',
+    help: 'random seed',
+  }),
+  statusIntervalMs: shared.statusIntervalMs,
+};
+
+/** The value of each option, as the user gave it or by default. */
+export type PeerValues = Values<typeof peerOptions>;
+
+export const peerDefaults = defaultsOf(peerOptions);
+
+/** What the parts of a peer read: the values of all options, and what follows from them. */
+export interface PeerSettings extends PeerValues {
+  readonly gossipCount: number;
+  readonly neighborsMax: number;
+  /**
+   * The first automatic message is sent as soon as all chosen neighbors have answered. Plans of the
+   * simulator leave this off, so that stored runs and studies replay as they were recorded.
+   */
+  readonly startsEarly: boolean;
+  /** The peer sends no automatic messages. Typed messages are still sent. */
+  readonly forwardsOnly: boolean;
+  /** The messages of each author are limited, which suits networks where people type. */
+  readonly limitsAuthors: boolean;
+  /** A neighbor is probed at once when its connection closes. */
+  readonly detectsFast: boolean;
+  /** The peer connects to all known peers. */
+  readonly isFullMesh: boolean;
+  /** Each answer to a liveness request is logged as a ping. */
+  readonly logsPings: boolean;
+  /** The text of each liveness request and reply is logged. */
+  readonly logsLiveness: boolean;
+  /** The rows of the message list are logged as it grows. */
+  readonly logsNewRows: boolean;
+  /** Connections of classic peers are refused. */
+  readonly refusesClassic: boolean;
+}
+
+/** Adds the defaults. What a command does beyond them, such as starting early, stays off. */
+export function completeSettings(given: Partial<PeerValues> | Partial<PeerSettings>): PeerSettings {
+  const values = { ...peerDefaults, ...given };
+  const settings = {
+    ...peerDefaults,
+    startsEarly: false,
+    forwardsOnly: false,
+    limitsAuthors: isUdp(values),
+    detectsFast: values.detect === 'fast',
+    isFullMesh: isMesh(values),
+    logsPings: values.periodMs !== undefined,
+    logsLiveness: false,
+    logsNewRows: false,
+    refusesClassic: values.transport !== 'tcp',
+    ...given,
+    gossipCount: values.gossipCount ?? usualGossipCount,
+    neighborsMax: neighborsMaxOf(values),
+  };
+  return settings;
+}
+
+export const isUdp = ({ transport }: PeerValues) => transport === 'udp';
+export const isMesh = ({ overlay }: PeerValues) => overlay === 'mesh';
+
+export function usesSeeds(values: PeerValues): boolean {
+  const hasPeers = values.neighbors.length + values.connect.length > 0;
+  return !isUdp(values) && !isMesh(values) && !values.noSeeds && !hasPeers;
+}
+
+export function neighborsMaxOf({ neighborsMax, overlay }: PeerValues): number {
+  return neighborsMax ?? usualNeighborsMax[overlay];
+}
+
+/** Says which options exclude or need each other, and what to do. Undefined if none do. */
+export function conflictIn(values: PeerValues): string | undefined {
+  const { neighborsMin, sharePort, on } = values;
+  const neighborsMax = neighborsMaxOf(values);
+  if (!isMesh(values) && neighborsMin > neighborsMax) {
+    const cause = `--neighbors-min ${neighborsMin} is more than --neighbors-max ${neighborsMax}`;
+    return `${cause}: lower the one or raise the other`;
+  }
+  if (isMesh(values) && isUdp(values))
+    return '--overlay mesh and --transport udp exclude each other: leave one of them out';
+  if (isMesh(values) && values.neighbors.length > 0)
+    return '--overlay mesh and --neighbors exclude each other: leave one of them out';
+  if (values.diffusionMs !== undefined && !isUdp(values))
+    return '--diffusion needs --transport udp: over tcp each message names its author';
+  if (values.knownPeers !== undefined && values.transport !== 'tls')
+    return '--known-peers needs --transport tls: without it, peers have no keys';
+  if (sharePort !== undefined && values.share === undefined)
+    return '--share-port needs --share DIR: add it, or leave --share-port out';
+  if (isUdp(values) && sharePort !== undefined && sharePort !== values.port)
+    return 'with --transport udp gossip and files have one port: leave --share-port out';
+  if (on.some((a) => a.event === 'query' && on.some((b) => a !== b && a.on === b.on)))
+    return 'only one handler can answer a query: give each its own word, like --on query:load=uptime';
+  return undefined;
+}

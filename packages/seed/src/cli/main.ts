@@ -1,0 +1,26 @@
+/** The `seed` command. */
+import { commandLineOrExit } from '@hearsay/runtime/cli/command-line';
+import { commandMachine } from '@hearsay/runtime/machine';
+import { runNode } from '@hearsay/runtime/run-node';
+import { orExit } from '@hearsay/runtime/start-error';
+import { seedOptions } from '../settings.js';
+import { setUpSeed } from './setup.js';
+
+const values = commandLineOrExit({
+  name: 'seed',
+  summary: 'Keeps the list of peers of a Hearsay network.',
+  examples: {
+    seed: 'use the next free entry of config.txt',
+    'seed --port 5002': 'the seed at port 5002',
+    'seed --decide majority': 'vote with the other seeds',
+    'seed --data-dir data': 'keep the list across restarts',
+    'seed --trust-reports': 'remove reported peers at once',
+    'seed --log-format json': 'log as JSON lines',
+  },
+  options: seedOptions,
+});
+
+// This file is bundled as CommonJS, which has no `await` at the top level.
+void orExit('seed', setUpSeed(values, commandMachine('seed'))).then((setup) =>
+  runNode(setup, values),
+);

@@ -1,0 +1,202 @@
+/** Turns the options of a seed into a node that is ready to run: for the command and the library. */
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
+import { join, resolve } from 'node:path';
+import { type Address, formatAddress, isWildcardIp, sameAddress } from '@hearsay/common/address';
+import { LIMITS } from '@hearsay/common/limits';
+import { Random } from '@hearsay/common/random';
+import { keyFromSecret, signerOf } from '@hearsay/common/signatures';
+import {
+  describeError,
+  describeProblem,
+  JournalFile,
+  readJournal,
+} from '@hearsay/runtime/files/journal-file';
+import { type Credentials, credentialsOf } from '@hearsay/runtime/keys/credentials';
+import type { Machine } from '@hearsay/runtime/machine';
+import { credentialsFor, readSeeds, type SeedSource } from '@hearsay/runtime/node-config';
+import { type NodeSetup, processFacts } from '@hearsay/runtime/node-setup';
+import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
+import { type Seed, startSeed } from '../seed.js';
+import type { SeedSettings } from '../settings.js';
+import { parseSeedData, type SeedData, seedDataHeader } from '../store/seed-data.js';
+
+/** Throws a {@link StartError}. */
+export async function setUpSeed(
+  values: SeedSettings & SeedSource,
+  machine: Machine,
+): Promise<NodeSetup<Seed>> {
+  refuseConflicts(values);
+  const { seeds, seedCount } = await readSeeds(values, machine);
+  const listen = addressesToTry(seeds, values);
+  if (seeds.length > 0 && !listen.some((own) => configEntriesFor(seeds, own).length > 0)) {
+    const where = listen.map(formatAddress).join(', ');
+    const problem = `${where} is not in ${values.config}: add it there`;
+    if (values.decide === 'majority')
+      throw new StartError('INVALID_CONFIG', `${problem}, since only those seeds vote`);
+    machine.warn(`${problem}, or no peer will connect to it`);
+  }
+  let credentials = await credentialsFor(values, machine);
+  if (credentials !== undefined && values.key === undefined && values.dataDir === undefined) {
+    machine.warn(
+      'using a new key; after a restart, peers that know this key will refuse the next one. ' +
+        'Create a permanent key with `peer keygen`, and give it with --key and --cert',
+    );
+  }
+  const limits = machine.limitsFor('seed');
+  let store: DataFile | undefined;
+  return {
+    role: 'seed',
+    listen,
+    get credentials() {
+      return credentials;
+    },
+    open: ({ port }) => {
+      if (values.dataDir === undefined) return;
+      const path = resolve(join(values.dataDir, `seed_${port}.txt`));
+      store = openDataFile(path, machine, (data) => {
+        if (values.key === undefined) credentials = keepKey(data, credentials, machine);
+      });
+    },
+    close: () => store?.file.close(),
+    advertise: (bound) => {
+      if (!isWildcardIp(bound.ip)) return bound;
+      // Several seeds on other machines may have this port. Then it is not clear which one this is.
+      const [entry, ...others] = configEntriesFor(seeds, bound);
+      return others.length === 0 ? entry : undefined;
+    },
+    limits,
+    inUseFix:
+      values.port === undefined
+        ? `if all seeds of ${values.config} are running, add a line there for one more`
+        : undefined,
+    makeNode: (runtime, self) => {
+      const random = new Random(machine.randomSeed());
+      const secret = machine.secret();
+      const key = () => credentials?.privateKey ?? keyIn(store?.data) ?? newKey(machine);
+      const majority =
+        values.decide === 'majority'
+          ? { signer: signerOf(key()), seedCount: Math.max(1, seedCount) }
+          : undefined;
+      return startSeed(
+        { runtime, random, self, seeds, settings: values, limits, secret, store, majority },
+        {
+          ...processFacts,
+          ...(store && { dataFile: store.path }),
+          ...(credentials && { transport: values.transport, fingerprint: credentials.fingerprint }),
+        },
+      );
+    },
+  };
+}
+
+function refuseConflicts({ decide, trustReports, dataDir, port }: SeedSettings): void {
+  if (decide === 'majority' && trustReports) {
+    const why = 'with --trust-reports a single peer decides';
+    throw new StartError('INVALID_OPTION', `${why}: leave it out, or --decide majority`);
+  }
+  if (dataDir !== undefined && port === 0) {
+    const why = '--data-dir needs the same port at each start';
+    throw new StartError('INVALID_OPTION', `${why}: give one with --port`);
+  }
+}
+
+interface DataFile {
+  readonly path: string;
+  readonly data: SeedData;
+  readonly file: JournalFile;
+}
+
+/** Throws a {@link StartError}. @param prepare changes the data before it is written. */
+function openDataFile(
+  path: string,
+  { warn }: Machine,
+  prepare: (data: SeedData) => void,
+): DataFile {
+  const alternative = 'name another folder with --data-dir';
+  try {
+    const read = readJournal(path, LIMITS.dataFileBytesMax, alternative);
+    const found = valueOrThrow(read, 'INVALID_FILE');
+    const parsed = parseSeedData(found.text?.toString() ?? '');
+    if (!parsed.ok) throw new StartError('INVALID_FILE', describeProblem(path, parsed.error));
+    const { data, tornLine } = parsed.value;
+    if (found.text?.length === 0) {
+      const remedy = 'if it had data, stop this seed and restore a copy';
+      warn(`${path}: the file is empty, so no peers and no key are restored: ${remedy}`);
+    }
+    prepare(data);
+    const file = new JournalFile(found.path, seedDataHeader, data.text(), (error) => {
+      const effect = 'new peers are refused until the file can be written';
+      warn(`${path}: ${error === undefined ? 'it can be written again' : `${error}: ${effect}`}`);
+    });
+    if (tornLine !== undefined) {
+      const effect = 'it is left out, and all acknowledged registrations are kept';
+      warn(`${path}:${tornLine}: a crash or a full disk has cut off the last line: ${effect}`);
+    }
+    return { path, data, file };
+  } catch (error) {
+    if (error instanceof StartError) throw error;
+    const line = `${path}: ${describeError(error)}: change that, or ${alternative}`;
+    throw new StartError('INVALID_FILE', line);
+  }
+}
+
+/**
+ * Saves a new key in the data, unless it has one that fits the transport.
+ *
+ * @param temporary new credentials, with TLS. @returns those to use instead.
+ */
+function keepKey(
+  data: SeedData,
+  temporary: Credentials | undefined,
+  machine: Machine,
+): Credentials | undefined {
+  const saved = keyIn(data);
+  const [certificate] = data.get('own', 'tls')?.split(' ') ?? [];
+  if (saved !== undefined && temporary === undefined) return undefined;
+  if (saved !== undefined && certificate !== undefined)
+    return credentialsOf(saved, new X509Certificate(Buffer.from(certificate, 'base64')));
+  const key = temporary?.privateKey ?? newKey(machine);
+  data.set('own', 'key', key.export({ type: 'pkcs8', format: 'der' }).toString('base64'));
+  const der = temporary?.certificate.replaceAll(/-----.*-----|\s/g, '');
+  if (der) data.set('own', 'tls', `${der} end`);
+  return temporary;
+}
+
+function keyIn(data: SeedData | undefined): KeyObject | undefined {
+  const text = data?.get('own', 'key');
+  if (text === undefined) return undefined;
+  return createPrivateKey({ key: Buffer.from(text, 'base64'), format: 'der', type: 'pkcs8' });
+}
+
+function newKey(machine: Machine): KeyObject {
+  return keyFromSecret(machine.secret() + machine.secret());
+}
+
+/** Config entries with this address; for a wildcard address, those with its port. */
+function configEntriesFor(seeds: readonly Address[], own: Address): readonly Address[] {
+  return seeds.filter((seed) =>
+    isWildcardIp(own.ip) ? seed.port === own.port : sameAddress(seed, own),
+  );
+}
+
+/** Addresses to try: from the options, or else all config entries. */
+function addressesToTry(
+  configured: readonly Address[],
+  { host, port: portFlag, config }: SeedSettings,
+): readonly Address[] {
+  if (portFlag !== undefined) {
+    const entries = configured.filter(({ port: known }) => known === portFlag);
+    // Seeds on different machines often have the same port. This one uses the address it can bind.
+    if (host === undefined && entries.length > 0) return entries;
+    return [{ ip: host ?? '127.0.0.1', port: portFlag }];
+  }
+  if (host === undefined) return configured;
+  const ports = configured.filter((seed) => seed.ip === host || isWildcardIp(host));
+  if (ports.length === 0) {
+    throw new StartError(
+      'INVALID_OPTION',
+      `${config} has no entry with ${host}: add one, or give --port`,
+    );
+  }
+  return ports.map(({ port: at }) => ({ ip: host, port: at }));
+}

@@ -173,3 +173,23 @@ test('a reader that is cancelled while it waits takes no message with it', async
   await network.run('1s');
   expect((await receiver[Symbol.asyncIterator]().next()).value.text).toBe('first');
 });
+
+test('a warning reaches the logger once, as its record, and the listeners with its fix', async () => {
+  const network = createNetwork();
+  const logged: unknown[] = [];
+  const warn = (line: string) => line.match(/majority-lacking|too few seeds/) && logged.push(line);
+  const peer = await network.createPeer({ seeds: ['127.0.0.1:5001'], logger: { info() {}, warn } });
+  const warnings: string[] = [];
+  peer.on('warning', (text) => warnings.push(text));
+  await network.run('1s');
+  expect(logged).toEqual([expect.stringContaining('majority-lacking')]);
+  expect(warnings).toEqual([expect.stringMatching(/too few seeds answer .* keeps trying/)]);
+});
+
+test('a crash refuses the texts that still wait as not sent', async () => {
+  const network = createNetwork();
+  const peer = await network.createPeer({ noSeeds: true });
+  const waiting = peer.publish('hello');
+  network.crash(peer);
+  await expect(waiting).rejects.toMatchObject({ code: 'CLOSED', unconfirmed: false });
+});

@@ -3,7 +3,7 @@
  * each step that concerns the user's code, until all promises that follow from it have run. So that
  * code takes no virtual time, and a run depends on no real clock.
  */
-// Not the global one, which a test may replace with a fake.
+// A test may replace the global `setImmediate` with a fake, so this one is imported.
 import { setImmediate } from 'node:timers';
 import type { Simulator } from '@hearsay/simulator/simulator';
 
@@ -20,7 +20,7 @@ export class Scheduler {
   private isStepDue = false;
   private holds = 0;
 
-  constructor(private readonly simulator: Simulator) {}
+  constructor(protected readonly simulator: Simulator) {}
 
   /** @param takesErrors whether it rejects if code of the user throws meanwhile. */
   waitUntil(condition: () => boolean, withinMs: number, takesErrors = false): Promise<boolean> {
@@ -31,13 +31,17 @@ export class Scheduler {
     });
   }
 
+  passTimeUntil(condition: () => boolean): void {
+    void this.waitUntil(condition, Number.POSITIVE_INFINITY);
+  }
+
   defer(callback: () => void): void {
     this.callbacks.push(callback);
     this.stepSoon();
   }
 
   /** Stops the clock during work that takes real time. */
-  async hold<T>(work: Promise<T>): Promise<T> {
+  async waitForDisk<T>(work: Promise<T>): Promise<T> {
     this.holds += 1;
     try {
       return await work;
@@ -82,7 +86,7 @@ export class Scheduler {
     ended.resolve(met !== undefined);
   }
 
-  /** Without a call that takes it, the error is uncaught, as that of a real peer's listener. */
+  /** If no pending call takes the error, it is uncaught, like an error in a real peer's listener. */
   private fail(error: unknown): void {
     const takers = [...this.waiters].filter(({ reject }) => reject !== undefined);
     if (takers.length === 0) throw error;

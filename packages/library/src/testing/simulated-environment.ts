@@ -1,4 +1,4 @@
-/** Runs the nodes of the library as processes of the simulator. All chance comes from `rng`. */
+/** Runs the nodes of the library as processes of the simulator. `rng` is their random seed. */
 import { createPublicKey, hash } from 'node:crypto';
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
@@ -14,7 +14,7 @@ import type { KillMode, SimulatedProcess } from '@hearsay/simulator/network/simu
 import type { Simulator } from '@hearsay/simulator/simulator';
 import { TraceHash } from '@hearsay/simulator/trace-hash';
 import type { Environment, NodeListener, RunningNode } from '../environment.js';
-import type { Scheduler } from './scheduler.js';
+import { Scheduler } from './scheduler.js';
 
 interface StartedNode {
   readonly role: NodeRole;
@@ -24,19 +24,19 @@ interface StartedNode {
 
 const firstPorts = { seed: 5_001, peer: 6_001 };
 
-export class SimulatedEnvironment implements Environment {
+export class SimulatedEnvironment extends Scheduler implements Environment {
   readonly trace = new TraceHash();
   /** The last node at each address, running or not. */
   readonly nodes = new Map<NodeId, StartedNode>();
   private readonly random: Random;
 
-  /** @param onNodeAdded called before the node does anything. */
+  /** @param onNodeAdded is called before the node does anything. */
   constructor(
-    private readonly simulator: Simulator,
-    private readonly scheduler: Scheduler,
+    simulator: Simulator,
     rng: number,
     private readonly onNodeAdded: () => void,
   ) {
+    super(simulator);
     this.random = new Random(rng);
   }
 
@@ -110,22 +110,6 @@ export class SimulatedEnvironment implements Environment {
 
   wallMs(): number {
     return this.simulator.wallMs;
-  }
-
-  waitUntil(condition: () => boolean, withinMs: number): Promise<boolean> {
-    return this.scheduler.waitUntil(condition, withinMs);
-  }
-
-  passTimeUntil(condition: () => boolean): void {
-    void this.scheduler.waitUntil(condition, Number.POSITIVE_INFINITY);
-  }
-
-  waitForDisk<T>(work: Promise<T>): Promise<T> {
-    return this.scheduler.hold(work);
-  }
-
-  defer(callback: () => void): void {
-    this.scheduler.defer(callback);
   }
 
   private freeAddress(setup: NodeSetup): Address {

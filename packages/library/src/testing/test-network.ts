@@ -9,7 +9,6 @@ import { EmbeddedSeed } from '../embedded-seed.js';
 import { TimeoutError } from '../errors.js';
 import { checkNames, invalidOption, readValue } from '../option-reader.js';
 import type { Duration, Peer, PeerOptions, Seed, SeedOptions } from '../types.js';
-import { Scheduler } from './scheduler.js';
 import { SimulatedEnvironment } from './simulated-environment.js';
 import type {
   Conditions,
@@ -31,7 +30,6 @@ interface Partition {
 export class TestNetwork implements Network {
   readonly rng: number;
   readonly #simulator: Simulator;
-  readonly #scheduler: Scheduler;
   readonly #environment: SimulatedEnvironment;
   readonly #partitions = new Set<Partition>();
   readonly #peers: Peer[] = [];
@@ -43,8 +41,7 @@ export class TestNetwork implements Network {
     const { rng = 1, loss, delay, partitions = [], crashes = [] } = options;
     this.rng = readValue('rng', rng, integer({ min: 0, max: randomSeedMax, example: 7 }));
     this.#simulator = new Simulator({ rng: this.rng });
-    this.#scheduler = new Scheduler(this.#simulator);
-    this.#environment = new SimulatedEnvironment(this.#simulator, this.#scheduler, this.rng, () => {
+    this.#environment = new SimulatedEnvironment(this.#simulator, this.rng, () => {
       for (const partition of this.#partitions) this.#cut(partition);
     });
     this.setConditions({ loss, delay });
@@ -90,7 +87,7 @@ export class TestNetwork implements Network {
   }
 
   async run(time: Duration): Promise<void> {
-    await this.#scheduler.waitUntil(() => false, msOf('time', time), true);
+    await this.#environment.waitUntil(() => false, msOf('time', time), true);
   }
 
   async runUntil(condition: () => unknown, options: { within?: Duration } = {}): Promise<void> {
@@ -102,7 +99,7 @@ export class TestNetwork implements Network {
       if (typeof condition === 'function' && !(value instanceof Promise)) return Boolean(value);
       throw invalidOption('condition', condition, 'Use a function that is not async.');
     };
-    if (await this.#scheduler.waitUntil(isMet, withinMs, true)) return;
+    if (await this.#environment.waitUntil(isMet, withinMs, true)) return;
     throw new TimeoutError(
       'TIMEOUT',
       `${condition} was not true within ${formatDuration(withinMs)} of virtual time; ` +
@@ -113,7 +110,7 @@ export class TestNetwork implements Network {
   after(time: Duration, callback: () => void): () => void {
     let isCancelled = false;
     this.#simulator.at(this.elapsed + msOf('time', time), () => {
-      this.#scheduler.defer(() => {
+      this.#environment.defer(() => {
         if (!isCancelled && !this.#isClosed) callback();
       });
     });

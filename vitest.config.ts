@@ -42,7 +42,7 @@ const shared = { pool: 'threads', isolate: false, testTimeout: 60_000 } as const
 
 const tools = [
   'packages/{bench,studies,web}/test/**/*.test.ts',
-  'packages/cluster/test/start/*.test.ts',
+  'packages/cluster/test/{start,state}/*.test.ts',
   'packages/grader/test/{program/adapters,grade,run/guests,judge,report,yaml}/*.test.ts',
 ];
 const programs = [

@@ -6,9 +6,8 @@
  * the number to any other test, and for the other protocol (TCP or UDP) it may be in use already.
  */
 import { randomInt } from 'node:crypto';
-import { labIp } from '@hearsay/cluster/ports/port-plan';
 import { portState } from '@hearsay/cluster/ports/port-state';
-import { RunPorts } from '@hearsay/cluster/ports/run-ports';
+import { labIp, RunPorts } from '@hearsay/cluster/ports/run-ports';
 import { Random } from '@hearsay/common/random';
 
 /** A claim for so many nodes has 16 for each to give out, which is enough for most files. */

@@ -1,6 +1,6 @@
 /** Simulated nodes write the same log lines as real ones, so the live view can read them. */
 
-import { NetworkState } from '@hearsay/cluster/start/network-state';
+import { NetworkState } from '@hearsay/cluster/state/network-state';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import { parsePlan } from '@hearsay/simulator/plans/plan';
 import { SimulationRun } from '@hearsay/simulator/simulation-run';

@@ -5,13 +5,11 @@
 import { createReadStream } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { createInterface } from 'node:readline';
-import type { LocalCluster } from '@hearsay/cluster/processes/local-cluster';
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import {
+  startTemporaryCluster,
   type TemporaryClusterOptions,
-  withTemporaryCluster,
 } from '@hearsay/cluster/processes/temporary-cluster';
-import { NetworkState } from '@hearsay/cluster/start/network-state';
 import { type Address, addressOf, type NodeRole } from '@hearsay/common/address';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import { connectControl } from '@hearsay/peer/cli/connect-control';
@@ -50,19 +48,16 @@ export function hearsayCommands({
 }: CommandOptions): System<Exclude<keyof Network, 'publishBytes' | 'fetch'>> {
   return {
     start: async ({ nodes }) => {
-      const network = new NetworkState(nodes);
-      const entries: LogEntry[] = [];
+      /** The time at which each peer has sent its first message. */
+      const firstMadeMs = new Map<string, number>();
       const { cluster, problems, end } = await startCluster(
         { seeds: 3, peers: nodes, ...options },
-        (entry) => {
-          network.apply(entry);
-          entries.push(entry);
+        ({ address, record, wallMs }) => {
+          if (record.event === 'gossip-made' && !firstMadeMs.has(address))
+            firstMadeMs.set(address, wallMs);
         },
       );
-      const isFormed = await cluster.waitUntil(() => {
-        network.tick(Date.now());
-        return network.isSettled;
-      }, formMs);
+      const isFormed = await cluster.waitUntilSettled(formMs);
       if (!isFormed) throw new Error(`the network did not form in ${formMs / 1_000} s`);
       if (stopsReadingLogs) cluster.stopReadingLogs();
       const processes = cluster.nodes.filter(({ role }) => role === measured);
@@ -90,48 +85,27 @@ export function hearsayCommands({
         },
         kill: async (node, manner, settleMs) => {
           const victim = at(node);
-          if (manner === 'killed') victim.kill();
-          else victim.suspend();
-          const death = network.recordDeath(victim.address, manner, Date.now());
-          await cluster.waitUntil(() => network.removedMs(death) !== undefined, detectionMsMax);
+          const death = await cluster.takeDown(victim, manner, detectionMsMax);
           await cluster.waitUntil(() => false, settleMs);
           victim.kill();
-          const since = (atMs: number | undefined) =>
-            atMs === undefined ? null : atMs - death.atMs;
-          const dropped = entries.findLast(
-            ({ record }) => record.event === 'neighbor-lost' && record.neighbor === victim.address,
-          );
-          const mostAtOneSeed = (event: 'removed' | 'dead-reported') => {
-            const seeds = entries.flatMap(({ role, address, record }) =>
-              role === 'seed' && record.event === event && record.peer === victim.address
-                ? [address]
-                : [],
-            );
-            return Math.max(0, ...seeds.map((seed) => seeds.filter((one) => one === seed).length));
-          };
           return {
-            nodesMs: since(dropped?.wallMs),
-            seedsMs: since(network.removedMs(death)),
-            reports: mostAtOneSeed('dead-reported'),
-            removals: mostAtOneSeed('removed'),
+            nodesMs: death.droppedMs === undefined ? null : death.droppedMs - death.atMs,
+            seedsMs: cluster.network.outcomeOf(death).removedAfterMs,
+            reports: Math.max(0, ...death.reportCounts.values()),
+            removals: Math.max(0, ...[...death.removals.values()].map(({ length }) => length)),
           };
         },
         falseDeathsDuring: async (activity, settleMs) => {
-          const before = entries.length;
+          const beganMs = Date.now();
           await activity();
           await cluster.waitUntil(() => false, settleMs);
-          const removed = entries
-            .slice(before)
-            .flatMap(({ record }) => (record.event === 'removed' ? [record.peer] : []));
-          return new Set(removed).size;
+          return cluster.network.removedPeers(beganMs).length;
         },
         firstMessageMs: () => {
           // Only the last peer finds others at once; the first must wait for a second one.
           const { address, startedMs } = processes.at(-1) as NodeProcess;
-          const made = entries.find(
-            (one) => one.address === address && one.record.event === 'gossip-made',
-          );
-          return made === undefined ? null : made.wallMs - startedMs;
+          const madeMs = firstMadeMs.get(address);
+          return madeMs === undefined ? null : madeMs - startedMs;
         },
         close: async () => {
           await end();
@@ -150,33 +124,18 @@ export async function startCluster(
 ) {
   /** The lines that the nodes have written to stderr. */
   const problems: string[] = [];
-  let release = (): void => {};
-  let ended: Promise<void>;
-  const cluster = await new Promise<LocalCluster>((resolve, reject) => {
-    ended = withTemporaryCluster(
-      {
-        ...options,
-        seedFlags: ['--quiet', ...seedFlags],
-        peerFlags: ['--quiet', ...peerFlags],
-        logDir: trialFolder(),
-      },
-      { onEntry, onStderr: (line) => problems.push(line) },
-      (started) =>
-        new Promise<void>((released) => {
-          release = released;
-          resolve(started);
-        }),
-    ).then((result) => {
-      if (result.ok) return;
-      const { node, code, stderr } = result.error;
-      reject(new Error(`${node} did not start: ${stderr.trim() || code}`));
-    });
-  });
-  const end = () => {
-    release();
-    return ended;
-  };
-  return { cluster, problems, end };
+  const started = await startTemporaryCluster(
+    {
+      ...options,
+      seedFlags: ['--quiet', ...seedFlags],
+      peerFlags: ['--quiet', ...peerFlags],
+      logDir: trialFolder(),
+    },
+    { onEntry, onStderr: (line) => problems.push(line) },
+  );
+  if (started.ok) return { cluster: started.value, problems, end: () => started.value.end() };
+  const { node, code, stderr } = started.error;
+  throw new Error(`${node} did not start: ${stderr.trim() || code}`);
 }
 
 /**

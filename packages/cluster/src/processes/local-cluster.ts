@@ -1,26 +1,31 @@
 /**
  * Starts seeds and peers as real processes, follows their log files, and ends them together.
  *
- * Invariant: when `end` resolves, none of the processes is left. A node's state comes from its own
- * log, starting with the entry of its own start; entries of earlier runs are skipped.
+ * When `end` resolves, none of the processes is left. What is known about a node comes from its own
+ * log, beginning with the entry of its own start; entries of earlier runs are skipped.
  */
 import { availableParallelism } from 'node:os';
+import { setTimeout as elapsed } from 'node:timers/promises';
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { rotateAllLogs } from '@hearsay/runtime/log/log-rotation';
 import { freePort, portState } from '../ports/port-state.js';
+import { type Death, NetworkState, type Overlay } from '../state/network-state.js';
 import { LogTail } from './log-tail.js';
 import { NodeProcess } from './node-process.js';
 
 export interface LocalClusterOptions {
   /** The file that lists the seeds. */
   readonly config: string;
-  /** Logs of earlier runs in it are rotated (`.1`). */
+  /** Logs of earlier runs in this folder are rotated (`.1`). */
   readonly logDir: string;
+  /** The number of peers with which the network counts as complete. */
+  readonly peers?: number;
+  readonly overlay?: Overlay;
   /** Whether peers read lines from standard input ({@link NodeProcess.type}). */
   readonly takesInput?: boolean;
-  /** Replaces the programs, for tests. */
+  /** Tests replace the programs with these. */
   readonly programs?: Partial<Record<NodeRole, string>>;
 }
 
@@ -28,8 +33,10 @@ export interface ClusterCallbacks {
   /** Entries of one node come in order; entries of two nodes may not. */
   onEntry?(entry: LogEntry, node: NodeProcess): void;
   onStderr?(line: string, node: NodeProcess): void;
-  /** Follows the last entries of the node. */
+  /** This is called after the last entries of the node. */
   onExit?(node: NodeProcess): void;
+  /** This is called when `end` has ended all processes. */
+  onEnd?(): void;
 }
 
 export interface AddressRange {
@@ -44,97 +51,80 @@ export interface StartError {
    * `silent`: it did not report in time that it listens. `no-port`: no port was free.
    */
   readonly code: 'port-taken' | 'exited' | 'silent' | 'no-port';
-  /** Where it was to listen. */
+  /** The address at which the node was to listen. */
   readonly node: NodeId;
   readonly stderr: string;
 }
 
+type Started<T = NodeProcess> = Promise<Result<T, StartError>>;
+type Flags = readonly string[];
+
 const pollIntervalMs = 100;
-/** Long enough for thirty processes that start at once on a slow machine. */
+/** This is long enough for thirty processes that start at once on a slow machine. */
 const startTimeoutMs = 20_000;
-/** Ports to try when other programs take them first. */
+/** A peer tries this many ports if other programs take them first. */
 const portAttemptsMax = 20;
 
-function firstAddressOf(range: AddressRange): NodeId {
-  return formatAddress({ ip: range.ip, port: range.portFrom });
-}
-
-interface FollowedNode {
-  readonly node: NodeProcess;
-  readonly tail: LogTail;
-  isListening: boolean;
-  lastEntryMs: number;
-}
-
-interface NodeLogEntry {
-  readonly entry: LogEntry;
-  readonly node: NodeProcess;
-  readonly orderMs: number;
-}
-
-interface PendingCondition {
-  readonly condition: () => boolean;
-  readonly resolve: (isMet: boolean) => void;
-  readonly deadlineMs: number;
-}
-
 export class LocalCluster {
-  /** Includes nodes that have exited. */
+  /** Nodes that have exited stay in this list. */
   readonly nodes: NodeProcess[] = [];
-  private readonly followedNodes = new Set<FollowedNode>();
-  private readonly pendingConditions = new Set<PendingCondition>();
+  /** What the logs say about the network. */
+  readonly network: NetworkState;
+  /** Whether `end` has been called. */
+  isEnding = false;
+  private readonly logs = new Map<NodeProcess, { tail: LogTail; lastMs?: number }>();
   private readonly usedPorts = new Set<number>();
-  private timer: NodeJS.Timeout | undefined;
-  private isEnding = false;
+  private nextPoll: Promise<void> | undefined;
 
   constructor(
     private readonly options: LocalClusterOptions,
     private readonly callbacks: ClusterCallbacks = {},
-  ) {}
+  ) {
+    this.network = new NetworkState(options.peers, options.overlay);
+  }
 
   get runningNodes(): NodeProcess[] {
     return this.nodes.filter((node) => node.exit === undefined);
   }
 
-  /** Resolves when the seed listens. */
-  startSeed(
-    address: Address,
-    flags: readonly string[] = [],
-  ): Promise<Result<NodeProcess, StartError>> {
+  randomPeer(): NodeProcess | undefined {
+    const peers = this.runningNodes.filter((node) => node.role === 'peer');
+    return peers[Math.floor(Math.random() * peers.length)];
+  }
+
+  /** Like all methods that start a node, it resolves when the node listens. */
+  startSeed(address: Address, flags: Flags = []): Started {
     return this.start('seed', address, flags);
   }
 
-  /** Starts a peer on the first free port of the range; resolves when it listens. */
-  async startPeer(
-    range: AddressRange,
-    flags: readonly string[] = [],
-  ): Promise<Result<NodeProcess, StartError>> {
-    let lastError: StartError = { code: 'no-port', node: firstAddressOf(range), stderr: '' };
+  /** Starts all seeds at once, and resolves to the first error. */
+  async startSeeds(addresses: readonly Address[], flags?: Flags) {
+    const seeds = await Promise.all(addresses.map((address) => this.startSeed(address, flags)));
+    return seeds.find((seed) => !seed.ok)?.error;
+  }
+
+  startPeerAt(address: Address, flags: Flags = []): Started {
+    return this.start('peer', address, flags);
+  }
+
+  /** Starts a peer on the first free port of the range. */
+  async startPeer({ ip, portFrom }: AddressRange, flags?: Flags): Started {
+    const node = formatAddress({ ip, port: portFrom });
+    let lastError: StartError = { code: 'no-port', node, stderr: '' };
     for (let attempts = 0; attempts < portAttemptsMax && !this.isEnding; attempts += 1) {
-      const port = await freePort(range.ip, range.portFrom, this.usedPorts);
+      const port = await freePort(ip, portFrom, this.usedPorts);
       if (port === undefined) break;
       // Another start may have taken the port in the meantime.
       if (this.usedPorts.has(port)) continue;
-      const started = await this.start('peer', { ip: range.ip, port }, flags);
+      const started = await this.startPeerAt({ ip, port }, flags);
       if (started.ok || started.error.code !== 'port-taken') return started;
       lastError = started.error;
     }
     return failure(lastError);
   }
 
-  startPeerAt(
-    address: Address,
-    flags: readonly string[] = [],
-  ): Promise<Result<NodeProcess, StartError>> {
-    return this.start('peer', address, flags);
-  }
-
   /** Starts as many peers at once as the machine has processors. */
-  async startPeers(
-    count: number,
-    range: AddressRange,
-    flags: readonly string[] = [],
-  ): Promise<Result<NodeProcess[], StartError>> {
+  async startPeers(count: number, range: AddressRange, flags?: Flags): Started<NodeProcess[]> {
     const peers: NodeProcess[] = [];
     let error: StartError | undefined;
     let startedCount = 0;
@@ -150,19 +140,37 @@ export class LocalCluster {
     return error === undefined ? success(peers) : failure(error);
   }
 
-  /** Waits for a condition that depends on the logs. False on timeout, or if the cluster ends. */
-  waitUntil(condition: () => boolean, timeoutMs: number): Promise<boolean> {
-    if (condition()) return Promise.resolve(true);
-    return new Promise((resolve) => {
-      this.pendingConditions.add({ condition, resolve, deadlineMs: performance.now() + timeoutMs });
-      this.startPolling();
-    });
+  /** Reads the logs until a condition holds. Returns false on timeout, or if the cluster ends. */
+  async waitUntil(condition: () => boolean, timeoutMs = Number.POSITIVE_INFINITY) {
+    const deadlineMs = performance.now() + timeoutMs;
+    while (!condition()) {
+      if (this.isEnding || performance.now() >= deadlineMs) return false;
+      this.nextPoll ??= elapsed(pollIntervalMs).then(() => {
+        this.nextPoll = undefined;
+        this.poll();
+      });
+      await this.nextPoll;
+    }
+    return true;
   }
 
-  /** For busy networks, which log faster than this process can read. */
+  waitUntilSettled(timeoutMs: number): Promise<boolean> {
+    return this.waitUntil(() => this.network.isSettled, timeoutMs);
+  }
+
+  /** Kills or suspends a peer, and waits until all seeds have removed it or the time is up. */
+  async takeDown(peer: NodeProcess, how: 'killed' | 'stopped', timeoutMs: number): Promise<Death> {
+    if (how === 'killed') peer.kill();
+    else peer.suspend();
+    const death = this.network.recordDeath(peer.address, how, Date.now());
+    await this.waitUntil(() => this.network.removedMs(death) !== undefined, timeoutMs);
+    return death;
+  }
+
+  /** A busy network logs faster than this process can read. */
   stopReadingLogs(): void {
-    for (const { tail } of this.followedNodes) tail.close();
-    this.followedNodes.clear();
+    for (const { tail } of this.logs.values()) tail.close();
+    this.logs.clear();
   }
 
   /** Resolves when all processes have exited and all logs are read. */
@@ -170,23 +178,19 @@ export class LocalCluster {
     this.isEnding = true;
     await Promise.all(this.runningNodes.map((node) => node.end()));
     this.poll();
-    for (const { resolve } of this.pendingConditions) resolve(false);
-    this.pendingConditions.clear();
-    clearInterval(this.timer);
-    this.timer = undefined;
+    this.callbacks.onEnd?.();
   }
 
-  private async start(
-    role: NodeRole,
-    address: Address,
-    flags: readonly string[],
-  ): Promise<Result<NodeProcess, StartError>> {
+  killAll(): void {
+    for (const node of this.runningNodes) node.kill();
+  }
+
+  private async start(role: NodeRole, address: Address, flags: Flags): Started {
     // A start may be in progress when the cluster ends; no process may start after that.
     if (this.isEnding) return failure({ code: 'exited', node: formatAddress(address), stderr: '' });
     this.usedPorts.add(address.port);
     const { config, logDir, takesInput, programs } = this.options;
     if (this.nodes.length === 0) rotateAllLogs(logDir);
-    const program = programs?.[role];
     const node: NodeProcess = new NodeProcess({
       role,
       address,
@@ -195,80 +199,53 @@ export class LocalCluster {
       flags,
       takesInput: takesInput === true && role === 'peer',
       onStderr: (line) => this.callbacks.onStderr?.(line, node),
-      ...(program === undefined ? {} : { program }),
+      program: programs?.[role],
     });
     this.nodes.push(node);
-    const followed: FollowedNode = {
-      node,
-      tail: new LogTail(node.logFile),
-      isListening: false,
-      lastEntryMs: 0,
-    };
-    this.followedNodes.add(followed);
-    const exitHandled = node.exited.then(() => this.handleExit(followed));
-    await this.waitUntil(
-      () => followed.isListening || !this.followedNodes.has(followed),
-      startTimeoutMs,
-    );
-    if (followed.isListening) return success(node);
-    if (node.exit !== undefined) {
-      const isTaken = !this.isEnding && (await portState(address)) === 'taken';
-      const code = isTaken ? 'port-taken' : 'exited';
-      return failure({ code, node: node.address, stderr: node.stderr });
-    }
+    this.logs.set(node, { tail: new LogTail(node.logFile) });
+    void node.exited.then(() => this.handleExit(node));
+    // This wait lasts as long as the node, so its log is read even if no caller waits for anything.
+    void this.waitUntil(() => !this.logs.has(node));
+    await this.waitUntil(() => node.isListening || !this.logs.has(node), startTimeoutMs);
+    if (node.isListening) return success(node);
+    const code = node.exit === undefined && !this.isEnding ? 'silent' : 'exited';
     await node.end();
-    await exitHandled;
-    return failure({ code: 'silent', node: node.address, stderr: node.stderr });
+    const isTaken = code === 'exited' && !this.isEnding && (await portState(address)) === 'taken';
+    return failure({
+      code: isTaken ? 'port-taken' : code,
+      node: node.address,
+      stderr: node.stderr,
+    });
   }
 
-  private startPolling(): void {
-    this.timer ??= setInterval(() => this.poll(), pollIntervalMs);
-  }
-
-  private poll(): void {
-    this.deliver([...this.followedNodes].flatMap((followed) => this.readLog(followed)));
-    const nowMs = performance.now();
-    for (const waiting of this.pendingConditions) {
-      const isMet = waiting.condition();
-      if (!isMet && nowMs < waiting.deadlineMs) continue;
-      this.pendingConditions.delete(waiting);
-      waiting.resolve(isMet);
+  /** Reads the new entries of all nodes or of one, and passes them on in order of time. */
+  private poll(only?: NodeProcess): void {
+    const logs = [...this.logs].filter(([node]) => node === (only ?? node));
+    const entries = logs.flatMap(([node, log]) =>
+      log.tail.poll().flatMap((entry) => {
+        const { record, wallMs } = entry;
+        const isStart = record.event === 'seed-started' || record.event === 'peer-started';
+        node.isListening ||= isStart && record.process === node.pid;
+        // This keeps the entries of a node in order even if its clock was set back.
+        log.lastMs = Math.max(log.lastMs ?? 0, wallMs);
+        return node.isListening ? { entry, node, orderMs: log.lastMs } : [];
+      }),
+    );
+    for (const { entry, node } of entries.sort((a, b) => a.orderMs - b.orderMs)) {
+      this.network.apply(entry);
+      this.callbacks.onEntry?.(entry, node);
     }
-    if (this.followedNodes.size === 0 && this.pendingConditions.size === 0) {
-      clearInterval(this.timer);
-      this.timer = undefined;
-    }
+    if (!this.isEnding) this.network.tick(Date.now());
   }
 
-  /** Returns the new entries, from the node's own start on. */
-  private readLog(followed: FollowedNode): NodeLogEntry[] {
-    const { node, tail } = followed;
-    const lines: NodeLogEntry[] = [];
-    for (const entry of tail.poll()) {
-      const { record } = entry;
-      if (record.event === 'seed-started' || record.event === 'peer-started') {
-        followed.isListening ||= record.process === node.pid;
-      }
-      // Keeps a node's entries in order even if its clock was set back.
-      followed.lastEntryMs = Math.max(followed.lastEntryMs, entry.wallMs);
-      if (followed.isListening) lines.push({ entry, node, orderMs: followed.lastEntryMs });
-    }
-    return lines;
-  }
-
-  /** Sorts the entries of all nodes by time. */
-  private deliver(lines: NodeLogEntry[]): void {
-    lines.sort((a, b) => a.orderMs - b.orderMs);
-    for (const { entry, node } of lines) this.callbacks.onEntry?.(entry, node);
-  }
-
-  private handleExit(followed: FollowedNode): void {
-    if (!this.followedNodes.has(followed)) return;
-    this.deliver(this.readLog(followed));
-    followed.tail.close();
-    this.followedNodes.delete(followed);
-    // If it never listened, `start` returns the error.
-    if (followed.isListening) this.callbacks.onExit?.(followed.node);
+  private handleExit(node: NodeProcess): void {
+    this.poll(node);
+    this.logs.get(node)?.tail.close();
+    // If the node never listened, `start` returns the error.
+    if (!this.logs.delete(node) || !node.isListening || node.exit === undefined) return;
+    const { signal, wallMs } = node.exit;
+    if (!this.isEnding) this.network.recordExit(node.address, signal ? 'killed' : 'ended', wallMs);
+    this.callbacks.onExit?.(node);
     this.poll();
   }
 }

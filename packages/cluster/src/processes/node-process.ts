@@ -22,15 +22,15 @@ export interface NodeProcessOptions {
   readonly flags?: readonly string[];
   /** Whether it reads lines from standard input. */
   readonly takesInput?: boolean;
-  /** Replaces the program, for tests. */
-  readonly program?: string;
-  /** Called with each line on stderr. */
+  /** Tests replace the program with this one. */
+  readonly program?: string | undefined;
+  /** This is called with each line on stderr. */
   readonly onStderr?: (line: string) => void;
 }
 
 /** The last characters are kept, since they hold the cause of a crash. */
 const stderrCharactersMax = 8_192;
-/** Time to write the last records after SIGTERM. */
+/** After SIGTERM, a node has this long to write its last records. */
 const graceMs = 3_000;
 
 const endWithParentHook = join(projectFolder, 'packages/lab/bin/end-with-parent.cjs');
@@ -53,15 +53,17 @@ export class NodeProcess extends RunningProcess {
   readonly address: NodeId;
   readonly port: number;
   readonly logFile: string;
-  /** Milliseconds since the epoch. */
+  /** The time in milliseconds since the epoch. */
   readonly startedMs = Date.now();
-  /** Undefined if no process could be started. */
+  /** Its cluster sets this when the node has logged its start. */
+  isListening = false;
+  /** This is undefined if no process could be started. */
   readonly pid: number | undefined;
   readonly exited: Promise<ExitStatus>;
+  stderr = '';
   private readonly child: ChildProcess;
-  private stderrText = '';
 
-  constructor(private readonly options: NodeProcessOptions) {
+  constructor(options: NodeProcessOptions) {
     super(graceMs);
     this.role = options.role;
     this.address = formatAddress(options.address);
@@ -80,11 +82,7 @@ export class NodeProcess extends RunningProcess {
       env: inheritedEnvironment(),
     });
     this.pid = this.child.pid;
-    this.exited = this.watchExit();
-  }
-
-  get stderr(): string {
-    return this.stderrText;
+    this.exited = this.watchExit(options);
   }
 
   /** Types a line into standard input: a message or a command. */
@@ -96,30 +94,23 @@ export class NodeProcess extends RunningProcess {
     this.child.kill(signal);
   }
 
-  private watchExit(): Promise<ExitStatus> {
-    this.child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      this.stderrText = (this.stderrText + text).slice(-stderrCharactersMax);
+  private watchExit({ onStderr }: NodeProcessOptions): Promise<ExitStatus> {
+    const { child } = this;
+    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+      this.stderr = (this.stderr + text).slice(-stderrCharactersMax);
     });
-    if (this.child.stderr !== null) {
-      const lines = createInterface({ input: this.child.stderr });
-      lines.on('line', (line) => this.options.onStderr?.(line));
-    }
+    if (child.stderr && onStderr) createInterface({ input: child.stderr }).on('line', onStderr);
+    const recordExit = (code: number | null, signal: NodeJS.Signals | null): ExitStatus => {
+      this.exit ??= { code, signal, wallMs: Date.now() };
+      return this.exit;
+    };
     return new Promise((resolve) => {
-      const recordExit = (code: number | null, signal: NodeJS.Signals | null): void => {
-        this.exit ??= { code, signal, wallMs: Date.now() };
-      };
-      this.child.on('exit', recordExit);
-      this.child.on('close', (code, signal) => {
-        recordExit(code, signal);
-        resolve(this.exit as ExitStatus);
-      });
-      this.child.on('error', (error) => {
-        this.stderrText += error.message;
+      child.on('exit', recordExit);
+      child.on('close', (code, signal) => resolve(recordExit(code, signal)));
+      child.on('error', (error) => {
+        this.stderr += error.message;
         // If there is no process, `close` never follows.
-        if (this.pid === undefined) {
-          recordExit(1, null);
-          resolve(this.exit as ExitStatus);
-        }
+        if (this.pid === undefined) resolve(recordExit(1, null));
       });
     });
   }

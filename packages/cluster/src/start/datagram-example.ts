@@ -18,25 +18,23 @@ import {
 } from '@hearsay/simulator/testing/six-node-graph';
 import { LocalCluster } from '../processes/local-cluster.js';
 import type { NodeProcess } from '../processes/node-process.js';
+
 export interface DatagramExampleOptions {
   readonly logDir: string;
-  /** Port of the first node. */
+  /** The port of the first node. */
   readonly port: number;
 }
 
 const ip = '127.0.0.1';
-/** Time for a message to reach every node, and for a death to be detected. */
+/** Within this time a message reaches every node, and a death is detected. */
 const waitTimeoutMs = 10_000;
 
-/**
- * Runs until the user ends it.
- *
- * @returns the exit code.
- */
+/** Runs until the user ends it, and resolves to the exit code. */
 export async function runDatagramExample(options: DatagramExampleOptions): Promise<number> {
   return new DatagramExample(options).run();
 }
 
+/** Nodes are known by their ports. */
 class DatagramExample {
   private readonly screen = new Screen(process.stdout);
   private readonly colors = colorsFor(process.stdout, process.env);
@@ -44,12 +42,9 @@ class DatagramExample {
   private readonly nodes: readonly number[];
   private readonly running = new Map<number, NodeProcess>();
   private readonly cluster: LocalCluster;
-  /** For the current command, taken from the logs. */
-  private readonly receivedTexts = new Map<number, string[]>();
-  private readonly neighborsOf = new Map<number, Set<number>>();
-  private commandQueue: Promise<void> = Promise.resolve();
-  private finish: () => void = () => {};
-  private isEnding = false;
+  /** The pairs of a node and a text that it has received since the last message was typed. */
+  private readonly receipts = new Set<string>();
+  private commandQueue: Promise<unknown> = Promise.resolve();
 
   constructor({ logDir, port }: DatagramExampleOptions) {
     this.edges = sixNodeGraphFrom(port);
@@ -57,203 +52,171 @@ class DatagramExample {
     this.cluster = new LocalCluster(
       { config: 'config.txt', logDir, takesInput: true },
       {
-        onEntry: (entry, node) => this.handleLogEntry(entry, node.port),
+        onEntry: (entry, node) => this.printEntry(entry, node.port),
         onExit: (node) => this.handleExit(node),
       },
     );
   }
 
   async run(): Promise<number> {
-    const isTyping = isInteractive(process.stdin);
-    const finished = new Promise<void>((resolve) => {
-      this.finish = resolve;
-    });
-    const stopHandling = onInterrupt(() => this.finish(), true);
-    const isStarted = await Promise.race([this.startNodes(), finished.then(() => undefined)]);
-    let prompt: Prompt | undefined;
-    if (isStarted === true && isTyping) {
-      this.print(`type a message to send it from ${this.nodes[0]}, or help`);
-      prompt = new Prompt(process.stdin, this.screen, {
-        lineEntered: (line) => this.enqueueCommand(line),
-        interrupted: () => this.finish(),
-        ended: () => this.finish(),
-        terminalClosed: () => this.finish(),
-      });
-    } else if (isStarted === true) void this.readCommands().then(() => this.finish());
-    if (isStarted === true) await finished;
-    this.isEnding = true;
-    prompt?.close();
-    await this.cluster.end();
-    stopHandling();
-    return isStarted === false ? 1 : 0;
-  }
-
-  /** Resolves when all nodes are connected. */
-  private async startNodes(): Promise<boolean> {
+    const { cluster } = this;
+    const finish = () => void cluster.end();
+    const stopHandling = onInterrupt(finish, true);
     const started = await Promise.all(this.nodes.map((node) => this.startNode(node)));
-    if (started.includes(false)) return false;
-    for (const [node, neighbors] of this.edges)
-      this.print(`${node}  connected to ${neighbors.join(' ')}`);
-    return true;
+    const hasFailed = started.includes(false) && !cluster.isEnding;
+    if (!hasFailed && !cluster.isEnding) {
+      for (const [node, neighbors] of this.edges)
+        this.print(`${node}  connected to ${neighbors.join(' ')}`);
+      const prompt = isInteractive(process.stdin) ? this.openPrompt(finish) : undefined;
+      if (prompt === undefined) void this.readCommands().then(finish);
+      await cluster.waitUntil(() => cluster.isEnding);
+      prompt?.close();
+    }
+    await cluster.end();
+    stopHandling();
+    return hasFailed ? 1 : 0;
   }
 
-  /**
-   * Reads commands from standard input, if it is not a terminal; runs the demonstration if there
-   * are none.
-   */
+  private openPrompt(finish: () => void): Prompt {
+    this.print(`type a message to send it from ${this.nodes[0]}, or help`);
+    return new Prompt(process.stdin, this.screen, {
+      lineEntered: (line) => this.enqueueCommand(line),
+      interrupted: finish,
+      ended: finish,
+      terminalClosed: finish,
+    });
+  }
+
+  /** Runs the commands from a pipe or file. If there are none, it runs the demonstration. */
   private async readCommands(): Promise<void> {
     let count = 0;
-    if (!process.stdin.isTTY) {
-      for await (const line of createInterface({ input: process.stdin })) {
-        count += 1;
-        await this.enqueueCommand(line);
-      }
+    for await (const line of process.stdin.isTTY ? [] : createInterface(process.stdin)) {
+      count += 1;
+      await this.enqueueCommand(line);
     }
-    if (count === 0) for (const line of this.demoCommands()) await this.enqueueCommand(line);
-  }
-
-  /** Losing an outer node affects no other node; losing an inner one cuts some off. */
-  private demoCommands(): string[] {
-    const [, critical, other] = this.nodes;
-    return [
-      ...['hello there', `kill ${other}`, 'still everywhere'],
-      ...[`kill ${critical}`, 'hello again'],
+    // Losing an outer node affects no other node; losing an inner one cuts some off.
+    const [, inner, outer] = this.nodes;
+    const demo = [
+      'hello there',
+      `kill ${outer}`,
+      'still everywhere',
+      `kill ${inner}`,
+      'hello again',
     ];
+    if (count === 0) for (const line of demo) await this.enqueueCommand(line);
   }
 
   /** Runs the commands one after the other. */
-  private enqueueCommand(line: string): Promise<void> {
-    this.commandQueue = this.commandQueue.then(() =>
-      this.runCommand(parseExampleCommand(line, this.nodes)),
-    );
-    return this.commandQueue;
+  private async enqueueCommand(line: string): Promise<void> {
+    this.commandQueue = this.commandQueue.then(() => this.runCommand(line.trim()));
+    await this.commandQueue;
   }
 
-  private async runCommand(command: ExampleCommand): Promise<void> {
-    if (this.isEnding) return;
-    switch (command.kind) {
-      case 'nothing':
-        return;
-      case 'help':
-        return this.print(...exampleHelpLines(this.nodes));
-      case 'unknown':
-        return this.print(`there is no node ${command.node}: use one of ${this.nodes.join(' ')}`);
-      case 'say':
-        return this.sendMessage(command.node, command.text);
-      case 'kill':
-        return this.killNode(command.node);
-      case 'start':
-        if (this.running.has(command.node)) return this.print(`${command.node} is already running`);
-        await this.startNode(command.node);
+  /** A leading port selects the sender. Lines that a peer would take for a command are rejected. */
+  private runCommand(line: string): unknown {
+    if (this.cluster.isEnding || line === '') return undefined;
+    const [, verb, port] = /^(kill|start) +(\d+)$/.exec(line) ?? [];
+    if (verb !== undefined) {
+      const node = Number(port);
+      if (!this.nodes.includes(node))
+        return this.print(`there is no node ${node}: use one of ${this.nodes.join(' ')}`);
+      if (verb === 'kill') return this.killNode(node);
+      return this.running.has(node)
+        ? this.print(`${node} is already running`)
+        : this.startNode(node);
     }
+    const [, named, rest] = /^(\d+) +(.+)$/.exec(line) ?? [];
+    const isNamed = rest !== undefined && this.nodes.includes(Number(named));
+    // The text is parsed as its sender will parse it, since the others receive it in that form.
+    const command = parseCommand(isNamed ? rest : line);
+    if (line === 'help' || command.kind !== 'gossip') return this.print(...helpLines(this.nodes));
+    return this.sendMessage(Number(isNamed ? named : this.nodes[0]), command.text);
   }
 
   /** Resolves when every reachable node has received the text. */
   private async sendMessage(node: number, text: string): Promise<void> {
     const process = this.running.get(node);
     if (process === undefined) return this.print(`${node} is not running: type start ${node}`);
-    this.printTitle(`${node} sends: ${text}`);
-    this.receivedTexts.clear();
-    const expectedNodes = reachableFrom(this.edges, node, (other) => this.running.has(other));
+    this.print(this.colors.bold(`${node} sends: ${text}`));
+    this.receipts.clear();
+    const expected = reachableFrom(this.edges, node, (other) => this.running.has(other));
     process.type(text);
-    const haveAllReceived = () =>
-      expectedNodes.every((other) => this.receivedTexts.get(other)?.includes(text));
-    await this.cluster.waitUntil(haveAllReceived, waitTimeoutMs);
-    const reached = expectedNodes.filter((other) => this.receivedTexts.get(other)?.includes(text));
-    const missedNodes = this.nodes.filter(
+    const hasReceived = (other: number) => this.receipts.has(`${other} ${text}`);
+    await this.cluster.waitUntil(() => expected.every(hasReceived), waitTimeoutMs);
+    const reached = expected.filter(hasReceived);
+    const missed = this.nodes.filter(
       (other) => this.running.has(other) && other !== node && !reached.includes(other),
     );
-    const missedText = missedNodes.length === 0 ? '' : `; not received by ${missedNodes.join(' ')}`;
-    this.print(
-      'received by ' +
-        `${reached.length === 0 ? 'no node' : pluralize(reached.length, 'node')}${missedText}`,
-    );
+    const receivers = reached.length === 0 ? 'no node' : pluralize(reached.length, 'node');
+    const others = missed.length === 0 ? '' : `; not received by ${missed.join(' ')}`;
+    this.print(`received by ${receivers}${others}`);
   }
 
   /** Resolves when the neighbors have noticed. */
   private async killNode(node: number): Promise<void> {
     const process = this.running.get(node);
     if (process === undefined) return this.print(`${node} is not running`);
-    this.printTitle(`${node} is killed`);
+    this.print(this.colors.bold(`${node} is killed`));
     this.running.delete(node);
     process.kill();
-    const neighbors = (this.edges.get(node) ?? []).filter((other) => this.running.has(other));
-    await this.cluster.waitUntil(
-      () => neighbors.every((other) => this.neighborsOf.get(other)?.has(node) !== true),
-      waitTimeoutMs,
-    );
+    await this.waitForNeighbors(node, (other) => !this.hasNeighbor(other, node));
   }
 
   private async startNode(node: number): Promise<boolean> {
-    const neighbors = this.edges.get(node) ?? [];
     const flags = [
-      ...['--transport', 'udp', '--neighbors', neighbors.join(',')],
+      ...['--transport', 'udp', '--neighbors', (this.edges.get(node) ?? []).join(',')],
       ...['--liveness-interval', '1s', '--detect', 'fast', '--quiet'],
     ];
-    this.neighborsOf.set(node, new Set());
     const started = await this.cluster.startPeerAt({ ip, port: node }, flags);
-    if (this.isEnding) return false;
+    if (this.cluster.isEnding) return false;
     if (!started.ok) {
       const [firstLine] = started.error.stderr.trim().split('\n');
       process.stderr.write(`lab: node ${node} did not start${firstLine ? `: ${firstLine}` : ''}\n`);
       return false;
     }
     this.running.set(node, started.value);
-    const others = neighbors.filter((other) => this.running.has(other));
-    await this.cluster.waitUntil(
-      () => others.every((other) => this.neighborsOf.get(node)?.has(other) === true),
-      waitTimeoutMs,
-    );
+    await this.waitForNeighbors(node, (other) => this.hasNeighbor(node, other));
     return true;
   }
 
-  private handleLogEntry({ record }: LogEntry, node: number): void {
-    const portOf = (id: string) => Number(id.split(':').at(-1));
-    switch (record.event) {
-      case 'neighbor':
-        this.neighborsOf.get(node)?.add(portOf(record.neighbor));
-        return;
-      case 'neighbor-lost':
-        this.neighborsOf.get(node)?.delete(portOf(record.neighbor));
-        return this.printFor(node, `lost ${portOf(record.neighbor)}: ${record.reason}`);
-      case 'cut-off':
-        return this.printFor(node, this.colors.red('is cut off: it has lost its last neighbor'));
-      case 'gossip-received': {
-        const { text = '', sentAt = '', from } = record;
-        this.receivedTexts.set(node, [...(this.receivedTexts.get(node) ?? []), text]);
-        return this.printFor(node, `received "${text}" from ${portOf(from)}, sent ${sentAt}`);
-      }
-    }
+  /** Waits until a condition holds for each neighbor in the graph that is running now. */
+  private waitForNeighbors(node: number, holds: (other: number) => boolean): Promise<boolean> {
+    const others = (this.edges.get(node) ?? []).filter((other) => this.running.has(other));
+    return this.cluster.waitUntil(() => others.every(holds), waitTimeoutMs);
+  }
+
+  private hasNeighbor(node: number, other: number): boolean {
+    const peer = this.cluster.network.peers.get(`${ip}:${node}`);
+    return peer?.open.neighbor.has(`${ip}:${other}`) === true;
+  }
+
+  private printEntry({ record }: LogEntry, node: number): void {
+    const portOf = (id: string) => id.split(':').at(-1);
+    const print = (text: string) => this.print(`  ${this.colors.cyan(String(node))}  ${text}`);
+    if (record.event === 'neighbor-lost')
+      print(`lost ${portOf(record.neighbor)}: ${record.reason}`);
+    if (record.event === 'cut-off')
+      print(this.colors.red('is cut off: it has lost its last neighbor'));
+    if (record.event !== 'gossip-received') return;
+    const { text = '', sentAt = '', from } = record;
+    this.receipts.add(`${node} ${text}`);
+    print(`received "${text}" from ${portOf(from)}, sent ${sentAt}`);
   }
 
   /** Reports a process that exited without a command of this program. */
   private handleExit(node: NodeProcess): void {
-    if (this.isEnding || this.running.get(node.port) !== node) return;
+    if (this.running.get(node.port) !== node) return;
     this.running.delete(node.port);
-    this.printTitle(`${node.port} has exited`);
+    this.print(this.colors.bold(`${node.port} has exited`));
   }
 
-  private printFor(node: number, text: string): void {
-    if (!this.isEnding) this.print(`  ${this.colors.cyan(String(node))}  ${text}`);
-  }
-
-  private printTitle(text: string): void {
-    this.print(this.colors.bold(text));
-  }
-
+  /** What happens during the shutdown is not printed. */
   private print(...lines: readonly string[]): void {
-    this.screen.print(lines.map((line) => `${line}\n`).join(''));
+    if (!this.cluster.isEnding) this.screen.print(lines.map((line) => `${line}\n`).join(''));
   }
 }
 
-type ExampleCommand =
-  | { readonly kind: 'say'; readonly node: number; readonly text: string }
-  | { readonly kind: 'kill' | 'start'; readonly node: number }
-  | { readonly kind: 'help' }
-  | { readonly kind: 'unknown'; readonly node: number }
-  | { readonly kind: 'nothing' };
-
-function exampleHelpLines([first, second]: readonly number[]): readonly string[] {
+function helpLines([first, second]: readonly number[]): readonly string[] {
   const lines = [
     ['hello there', `send a message from node ${first}`],
     [`${second} hello there`, `send a message from node ${second}`],
@@ -262,23 +225,4 @@ function exampleHelpLines([first, second]: readonly number[]): readonly string[]
     ['Ctrl-C', 'end all nodes'],
   ];
   return lines.map(([usage = '', effect]) => `${usage.padEnd(18)} ${effect}`);
-}
-
-/** A leading port selects the node. Lines that a peer would take for a command are rejected. */
-function parseExampleCommand(line: string, nodes: readonly number[]): ExampleCommand {
-  const text = line.trim();
-  if (text === '') return { kind: 'nothing' };
-  if (text === 'help') return { kind: 'help' };
-  const [, verb, port] = /^(kill|start) +(\d+)$/.exec(text) ?? [];
-  if (verb !== undefined) {
-    const node = Number(port);
-    return { kind: nodes.includes(node) ? (verb as 'kill' | 'start') : 'unknown', node };
-  }
-  const [, named, rest] = /^(\d+) +(.+)$/.exec(text) ?? [];
-  const node = Number(named);
-  const isNamed = rest !== undefined && nodes.includes(node);
-  // As the sending node will parse it, since the others receive it in that form.
-  const command = parseCommand(isNamed ? rest : text);
-  if (command.kind !== 'gossip') return { kind: 'help' };
-  return { kind: 'say', node: isNamed ? node : (nodes[0] as number), text: command.text };
 }

@@ -2,35 +2,41 @@
  * Shows a running network. A terminal gets a table that is redrawn in place; a file or pipe gets a
  * line for each event and a summary every few seconds.
  */
-
+import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { Colors } from '@hearsay/runtime/cli/colors';
-import { printable } from '@hearsay/runtime/cli/printable';
+import type { Colors, TerminalStyle } from '@hearsay/runtime/cli/colors';
+import { clip, printable } from '@hearsay/runtime/cli/printable';
 import type { LineStream } from '@hearsay/runtime/cli/progress-line';
+import type { NetworkState } from '../state/network-state.js';
 import type { Notice } from './notice.js';
-import {
-  formatTimeOfDay,
-  type LiveSnapshot,
-  renderLiveView,
-  totalsLine,
-} from './render-live-view.js';
+import { formatRatio } from './summary.js';
+import { NodeTables, sortByPort } from './tables.js';
+
+export interface LiveSnapshot {
+  readonly network: NetworkState;
+  /** Both times are milliseconds since the epoch. */
+  readonly nowMs: number;
+  readonly startedMs: number;
+  readonly logDir: string;
+  /** The last lines of the screen, which say for example how to end the network. */
+  readonly hint?: string;
+}
 
 export interface LiveView {
   addNotice(notice: Notice): void;
-  refresh(snapshot: Omit<LiveSnapshot, 'notices'>): void;
+  refresh(snapshot: LiveSnapshot): void;
   /** Restores the terminal until the next refresh. */
-  leaveScreen(): void;
+  leaveScreen?(): void;
   /** Restores the terminal for good. */
-  close(): void;
+  close?(): void;
 }
 
-export interface OutputStream extends LineStream {
-  readonly rows?: number;
-}
-
-/** Events kept for the table. */
-const keptNoticesMax = 50;
-/** Size of a terminal that does not report one. */
+/** This many events are shown even if that costs rows of peers. */
+const noticesMin = 2;
+const noticesMax = 8;
+/** On narrower terminals, events omit the IP that all nodes share. */
+const fullAddressesWidth = 110;
+/** The size of a terminal that does not report one. */
 const columnsDefault = 80;
 const rowsDefault = 24;
 
@@ -47,7 +53,7 @@ export class TerminalView implements LiveView {
   private isClosed = false;
 
   constructor(
-    private readonly out: OutputStream,
+    private readonly out: LineStream & { readonly rows?: number },
     private readonly colors: Colors,
   ) {}
 
@@ -55,19 +61,18 @@ export class TerminalView implements LiveView {
     this.notices.push(notice);
     // Log lines arrive slightly later than this program's own notices.
     this.notices.sort((a, b) => a.wallMs - b.wallMs);
-    if (this.notices.length > keptNoticesMax) this.notices.shift();
+    if (this.notices.length > noticesMax) this.notices.shift();
   }
 
-  refresh(snapshot: Omit<LiveSnapshot, 'notices'>): void {
+  refresh(snapshot: LiveSnapshot): void {
     // A slow or paused terminal (Ctrl-S) gets no new frame before it has taken the last.
     if (this.isClosed || this.out.writableNeedDrain === true) return;
     const columns = this.out.columns || columnsDefault;
     const rows = this.out.rows || rowsDefault;
-    const style = { columns, colors: this.colors };
-    const lines = renderLiveView({ ...snapshot, notices: this.notices }, style, rows);
+    const lines = renderLiveView(snapshot, this.notices, { columns, colors: this.colors }, rows);
     const begin = this.isOnScreen ? cursorHome : enterScreen + cursorHome;
     this.isOnScreen = true;
-    // Cleared before it is written: after a full line, the cursor is still on its last character.
+    // Clearing after a full line would erase its last character, so each line is cleared first.
     const text = lines.map((line, index) =>
       index === lines.length - 1 ? clearBelow + line : clearLine + line,
     );
@@ -90,19 +95,19 @@ const summaryIntervalMs = 5_000;
 export class PlainTextView implements LiveView {
   private lastSummaryMs: number | undefined;
 
-  constructor(private readonly out: Pick<OutputStream, 'write'>) {}
+  constructor(private readonly out: Pick<LineStream, 'write'>) {}
 
   addNotice(notice: Notice): void {
     this.out.write(`${formatTimeOfDay(notice.wallMs)} ${printable(notice.text)}\n`);
   }
 
-  refresh({ network, nowMs, startedMs }: Omit<LiveSnapshot, 'notices'>): void {
+  refresh({ network, nowMs, startedMs }: LiveSnapshot): void {
     this.lastSummaryMs ??= startedMs;
     if (nowMs - this.lastSummaryMs < summaryIntervalMs) return;
     this.lastSummaryMs = nowMs;
     const peers = network.runningPeers();
-    const lists = peers.map((peer) => peer.messageList);
-    const strikes = peers.reduce((sum, peer) => sum + peer.strikes.size, 0);
+    const lists = peers.map((peer) => peer.counters.messageList);
+    const strikes = peers.reduce((sum, peer) => sum + peer.open.strike.size, 0);
     // A mesh has no seeds to report to.
     const reports = network.isMesh ? '' : ` · dead reports ${network.totals().reports}`;
     this.out.write(
@@ -110,17 +115,79 @@ export class PlainTextView implements LiveView {
         `seen ${Math.max(0, ...lists)} · strikes ${strikes}${reports}\n`,
     );
   }
-
-  leaveScreen(): void {}
-
-  close(): void {}
 }
 
-export function createLiveView(
-  out: OutputStream,
-  colors: Colors,
-  env: NodeJS.ProcessEnv,
-): LiveView {
-  const canRedraw = out.isTTY === true && env.TERM !== 'dumb';
-  return canRedraw ? new TerminalView(out, colors) : new PlainTextView(out);
+/**
+ * Renders one screen: totals, seeds, peers, recent events and hints. No line is wider than the
+ * terminal, and there are no more lines than it has rows. The rows of peers are cut last.
+ */
+export function renderLiveView(
+  snapshot: LiveSnapshot,
+  notices: readonly Notice[],
+  style: TerminalStyle,
+  rows: number,
+): string[] {
+  const { columns, colors } = style;
+  const { above, peerLines, tables } = renderTables(snapshot, style);
+  const footer = footLines(snapshot, columns, tables).map((line) =>
+    colors.dim(clip(line, columns)),
+  );
+  const freeRows = rows - above.length - footer.length - 2;
+  const peerRows = Math.max(2, freeRows - Math.min(noticesMin, notices.length));
+  const hidden = peerLines.length - peerRows + 1;
+  if (hidden > 1)
+    peerLines.splice(-hidden, hidden, clip(`… and ${pluralize(hidden, 'more peer')}`, columns));
+  const noticeRows = Math.min(noticesMax, notices.length, Math.max(0, freeRows - peerLines.length));
+  const noticeLines = notices.slice(notices.length - noticeRows).map(({ wallMs, tone, text }) => {
+    const said =
+      columns < fullAddressesWidth ? text.replaceAll(/\S+:\d+/g, tables.shortName) : text;
+    const line = clip(`${formatTimeOfDay(wallMs)} ${said}`, columns);
+    return tone === 'plain' ? line : tone === 'bad' ? colors.yellow(line) : colors.green(line);
+  });
+  return [...above, ...peerLines, '', ...noticeLines, '', ...footer].slice(0, rows);
+}
+
+/** Renders the table of peers, and what stands above it: the title, the totals and the seeds. */
+export function renderTables(snapshot: LiveSnapshot, style: TerminalStyle) {
+  const { network, nowMs, startedMs, logDir } = snapshot;
+  const { formedMs, isMesh } = network;
+  const formed =
+    formedMs === undefined ? 'forming' : `formed after ${formatSeconds(formedMs - startedMs)}`;
+  const seconds = Math.max(0, Math.floor((nowMs - startedMs) / 1_000));
+  const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
+  const seeds = isMesh ? 'mesh of' : `${pluralize(network.runningSeeds().length, 'seed')} ·`;
+  const peers = pluralize(network.runningPeers().length, 'peer');
+  const all = [...network.seeds.values(), ...network.peers.values()];
+  const encryption = all.some(({ started }) => started.isEncrypted) ? ' · encrypted' : '';
+  const title = clip(`Hearsay ${time} · ${seeds} ${peers} · ${formed}${encryption}`, style.columns);
+  const tables = new NodeTables(network, logDir, style);
+  const above = [style.colors.bold(title), clip(totalsLine(network), style.columns), ''];
+  if (!isMesh) above.push(...tables.seedLines(), '');
+  return { above, peerLines: tables.peerLines(), tables };
+}
+
+function totalsLine(network: NetworkState): string {
+  const { made, received, duplicates } = network.totals();
+  const { pairs, delivered } = network.deliveries.counts;
+  const share = pairs === 0 ? '' : ` · delivered ${formatRatio(delivered, pairs)}`;
+  return `messages ${made}${share} · received ${received} · duplicates ${duplicates}`;
+}
+
+/** The hint on how to kill a peer takes the longest form that fits the terminal. */
+function footLines({ network, logDir, hint }: LiveSnapshot, width: number, tables: NodeTables) {
+  const seedLogs = network.isMesh ? '' : `${logDir}/seedlog_<port>.txt · `;
+  const lines = [`logs: ${seedLogs}${logDir}/peerlog_<port>.txt`];
+  const [peer] = sortByPort(network.runningPeers());
+  if (peer !== undefined) {
+    const kill = `kill -9 ${peer.started.process}`;
+    const long = `to see the network recover: ${kill}  (kills peer ${peer.name})`;
+    const fitting = [long, `${kill} kills peer ${peer.name}`].find(({ length }) => length <= width);
+    lines.push(fitting ?? `${kill} kills peer ${tables.shortName(peer.name)}`);
+  }
+  return [...lines, ...(hint?.split('\n') ?? [])];
+}
+
+/** Formats the local time. */
+function formatTimeOfDay(wallMs: number): string {
+  return new Date(wallMs).toTimeString().slice(0, 8);
 }

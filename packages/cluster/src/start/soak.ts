@@ -10,21 +10,20 @@ import { medianOf } from '@hearsay/common/averages';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { formatDuration } from '@hearsay/common/options/parsers';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { Result } from '@hearsay/common/result';
+import { type Result, success } from '@hearsay/common/result';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
-import { type Column, type ColumnVariant, formatTable } from '@hearsay/runtime/cli/text-table';
 import type { LocalCluster, StartError } from '../processes/local-cluster.js';
-import { withTemporaryCluster } from '../processes/temporary-cluster.js';
-import { NetworkState } from './network-state.js';
+import { startTemporaryCluster } from '../processes/temporary-cluster.js';
+import { type Columns, tableOf } from './tables.js';
 
 export interface SoakOptions {
   readonly runs: number;
   readonly peers: number;
-  /** Liveness and gossip interval, in milliseconds. */
+  /** The interval of both liveness requests and gossip. */
   readonly intervalMs: number;
   /** Each run gets a folder in it. */
   readonly logDir: string;
-  /** Print the results as JSON on stdout, and all else on stderr. */
+  /** Whether to print the results as JSON on stdout, and all else on stderr. */
   readonly json: boolean;
 }
 
@@ -70,176 +69,109 @@ export async function soak(options: SoakOptions): Promise<number> {
 
 function describeRun(run: SoakRun): string {
   if (run.victim === null) return 'NOT GOOD: the network did not form';
-  const removed =
-    `${run.victim} ${run.how}, removed after ` + `${formatOptionalTime(run.removedAfterMs)}`;
+  const removed = `${run.victim} ${run.how}, removed after ${formatOptionalTime(run.removedAfterMs)}`;
   if (run.good) return removed;
   const wrong = run.wronglyRemoved.length > 0 ? `, wrongly removed: ${run.wronglyRemoved}` : '';
   return `NOT GOOD: ${removed} at ${run.removedAt} of ${pluralize(run.listedAt, 'seed')}${wrong}`;
 }
 
 export function resultTable(runs: readonly SoakRun[]): string[] {
-  const text = (
-    title: string,
-    cellOf: (run: SoakRun) => string,
-    ...footer: string[]
-  ): ColumnVariant => ({
-    title,
-    cells: [...runs.map(cellOf), ...footer],
-  });
-  const times = (title: string, timeOf: (run: SoakRun) => number | null): ColumnVariant => {
-    const all = runs.map((run) => timeOf(run) ?? Number.POSITIVE_INFINITY);
-    const footer = [medianOf(all), Math.max(...all)];
-    return { title, cells: [...all, ...footer].map(formatOptionalTime), align: 'right' };
+  // Below the runs come two rows with the median and the worst of each time.
+  type Row = SoakRun | 'median' | 'worst';
+  const text = (title: string, cellOf: (run: SoakRun) => string) =>
+    [title, (row: Row) => (typeof row === 'string' ? '' : cellOf(row))] as const;
+  const times = (name: 'formed' | 'reported' | 'removed') => {
+    const all = runs.map((run) => run[`${name}AfterMs`] ?? Number.POSITIVE_INFINITY);
+    const below = { median: medianOf(all), worst: Math.max(...all) };
+    const timeOf = (row: Row) => (typeof row === 'string' ? below[row] : row[`${name}AfterMs`]);
+    return [name, (row: Row) => formatOptionalTime(timeOf(row)), 'right'] as const;
   };
   const wronglyRemoved = (run: SoakRun): string => run.wronglyRemoved.join(' ') || 'none';
-  const columns: readonly Column[] = [
-    {
-      name: 'run',
-      variants: [text('run', (run) => String(runs.indexOf(run) + 1), 'median', 'worst')],
-    },
-    {
-      name: 'peer',
-      variants: [
-        text('peer', (run) => `${run.victim ?? '-'} ${run.how}`),
-        text('peer', (run) => `${run.victim?.replace(/.*:/, '') ?? '-'} ${run.how}`),
-      ],
-    },
-    { name: 'formed', variants: [times('formed', (run) => run.formedAfterMs), undefined] },
-    { name: 'reported', variants: [times('reported', (run) => run.reportedAfterMs), undefined] },
-    { name: 'removed', variants: [times('removed', (run) => run.removedAfterMs)] },
-    {
-      name: 'seeds',
-      variants: [text('seeds', (run) => `${run.removedAt} of ${run.listedAt}`), undefined],
-    },
-    {
-      name: 'wrongly removed',
-      variants: [text('wrongly removed', wronglyRemoved), text('wrong', wronglyRemoved)],
-    },
-    { name: 'verdict', variants: [text('', (run) => (run.good ? 'good' : 'NOT GOOD'))] },
-  ];
-  const shrinkOrder = ['peer', 'wrongly removed', 'formed', 'reported', 'seeds'];
-  return formatTable(columns, shrinkOrder, process.stdout.columns || Number.POSITIVE_INFINITY);
+  const columns: Columns<Row> = {
+    run: [['run', (row) => (typeof row === 'string' ? row : String(runs.indexOf(row) + 1))]],
+    peer: [
+      text('peer', (run) => `${run.victim ?? '-'} ${run.how}`),
+      text('peer', (run) => `${run.victim?.replace(/.*:/, '') ?? '-'} ${run.how}`),
+    ],
+    formed: [times('formed'), undefined],
+    reported: [times('reported'), undefined],
+    removed: [times('removed')],
+    seeds: [text('seeds', (run) => `${run.removedAt} of ${run.listedAt}`), undefined],
+    wrong: [text('wrongly removed', wronglyRemoved), text('wrong', wronglyRemoved)],
+    verdict: [text('', (run) => (run.good ? 'good' : 'NOT GOOD'))],
+  };
+  const width = process.stdout.columns || Number.POSITIVE_INFINITY;
+  return tableOf([...runs, 'median', 'worst'], columns, 'peer wrong formed reported seeds', width);
 }
 
 function formatOptionalTime(durationMs: number | null): string {
   return Number.isFinite(durationMs) ? formatSeconds(durationMs as number) : 'never';
 }
 
-export interface SoakRunOptions {
-  readonly peers: number;
-  /** Liveness and gossip interval, in milliseconds. */
-  readonly intervalMs: number;
+export interface SoakRunOptions extends Pick<SoakOptions, 'peers' | 'intervalMs' | 'logDir'> {
   readonly how: 'killed' | 'stopped';
-  /** Folder for the config file and the logs. */
-  readonly logDir: string;
-  /** Time to wait beyond the limit, so that a late removal is still measured. */
+  /** The run waits this long beyond the limit, so that a late removal is still measured. */
   readonly extraWaitMs?: number;
-  /** Aborts the run; its result is then meaningless. */
+  /** This aborts the run; its result is then meaningless. */
   readonly signal?: AbortSignal;
 }
 
-/** Times are in milliseconds; null: it did not happen. */
-export interface SoakRun {
-  readonly how: 'killed' | 'stopped';
-  readonly victim: string | null;
-  /** From the first process to a complete network. */
-  readonly formedAfterMs: number | null;
-  /** From the signal to the first dead-node message. */
-  readonly reportedAfterMs: number | null;
-  /** From the signal to the log line of the last seed that removed the victim. */
-  readonly removedAfterMs: number | null;
-  readonly listedAt: number;
-  readonly removedAt: number;
-  /** Live peers that a seed removed. */
-  readonly wronglyRemoved: readonly string[];
-  readonly good: boolean;
-}
+export type SoakRun = Awaited<ReturnType<typeof measureRemoval>>;
 
 const seedCount = 3;
 const strikesMax = 3;
-/** The project's own target, on top of the intervals. */
+/** The project's own target allows this much time on top of the intervals. */
 const allowanceMs = 2_000;
 const formationTimeoutMs = 30_000;
 const extraWaitMsDefault = 5_000;
 
-/** Longest acceptable time for the removal of a dead peer. */
+/** The longest acceptable time for the removal of a dead peer. */
 function removalMsMax(intervalMs: number): number {
   return (strikesMax + 1) * intervalMs + allowanceMs;
 }
 
 /** The error is a node that did not start. */
-export function runSoakOnce(options: SoakRunOptions): Promise<Result<SoakRun, StartError>> {
-  const { logDir, peers, intervalMs, signal } = options;
-  const interval = formatDuration(intervalMs);
-  const common = ['--quiet', '--status-interval', '500ms'];
-  const network = new NetworkState(peers);
-  const removed = new Set<string>();
+export async function runSoakOnce(options: SoakRunOptions): Promise<Result<SoakRun, StartError>> {
+  const interval = formatDuration(options.intervalMs);
+  const seedFlags = ['--quiet', '--status-interval', '500ms'];
+  const peerFlags = [
+    ...seedFlags,
+    ...['--gossip-interval', interval, '--gossip-count', '0'],
+    ...['--liveness-interval', interval, '--strikes', String(strikesMax)],
+  ];
   const startedMs = Date.now();
-  return withTemporaryCluster(
-    {
-      ...{ seeds: seedCount, peers, logDir, seedFlags: common },
-      peerFlags: [
-        ...common,
-        ...['--gossip-interval', interval, '--gossip-count', '0'],
-        ...['--liveness-interval', interval, '--strikes', String(strikesMax)],
-      ],
-      ...(signal === undefined ? {} : { signal }),
-    },
-    {
-      onEntry: (entry) => {
-        network.apply(entry);
-        if (entry.record.event === 'removed') removed.add(entry.record.peer);
-      },
-    },
-    (cluster) => measureRemoval(cluster, network, removed, options, startedMs),
-  );
+  const started = await startTemporaryCluster({
+    ...options,
+    seeds: seedCount,
+    seedFlags,
+    peerFlags,
+  });
+  if (!started.ok) return started;
+  const cluster = started.value;
+  return success(await measureRemoval(cluster, options, startedMs).finally(() => cluster.end()));
 }
 
-async function measureRemoval(
-  cluster: LocalCluster,
-  network: NetworkState,
-  removed: ReadonlySet<string>,
-  { intervalMs, how, extraWaitMs = extraWaitMsDefault }: SoakRunOptions,
-  startedMs: number,
-): Promise<SoakRun> {
-  const formed = await cluster.waitUntil(() => {
-    network.tick(Date.now());
-    return network.isSettled;
-  }, formationTimeoutMs);
-  const candidates = cluster.runningNodes.filter((node) => node.role === 'peer');
-  const victim = candidates[Math.floor(Math.random() * candidates.length)];
-  if (!formed || victim === undefined) {
-    return {
-      how,
-      victim: null,
-      formedAfterMs: null,
-      reportedAfterMs: null,
-      removedAfterMs: null,
-      listedAt: 0,
-      removedAt: 0,
-      wronglyRemoved: [...removed],
-      good: false,
-    };
-  }
-  if (how === 'killed') victim.kill();
-  else victim.suspend();
-  const death = network.recordDeath(victim.address, how, Date.now());
+/** In the result, a time is null if the event did not happen. */
+async function measureRemoval(cluster: LocalCluster, options: SoakRunOptions, startedMs: number) {
+  const { intervalMs, how, extraWaitMs = extraWaitMsDefault } = options;
+  const { network } = cluster;
   const boundMs = removalMsMax(intervalMs);
-  await cluster.waitUntil(() => network.removedMs(death) !== undefined, boundMs + extraWaitMs);
-  // Wrongful removals follow a death within two more intervals.
-  await cluster.waitUntil(() => removed.size > 1, 2 * intervalMs);
-  const removedMs = network.removedMs(death);
-  const wronglyRemoved = [...removed].filter((peer) => peer !== victim.address);
-  const removedAfterMs = removedMs === undefined ? null : removedMs - death.atMs;
+  const victim = (await cluster.waitUntilSettled(formationTimeoutMs)) && cluster.randomPeer();
+  const death = victim ? await cluster.takeDown(victim, how, boundMs + extraWaitMs) : undefined;
+  // If a seed wrongly removes a live peer, it does so within two more intervals.
+  if (death) await cluster.waitUntil(() => network.removedPeers().length > 1, 2 * intervalMs);
+  const outcome = death
+    ? network.outcomeOf(death)
+    : { reportedAfterMs: null, removedAfterMs: null, listedAt: 0, removedAt: 0 };
+  const wronglyRemoved = network.removedPeers().filter((peer) => peer !== death?.peer);
+  const isInTime = outcome.removedAfterMs !== null && outcome.removedAfterMs <= boundMs;
   return {
     how,
-    victim: victim.address,
-    formedAfterMs: (network.formedMs as number) - startedMs,
-    reportedAfterMs: death.reportedMs === undefined ? null : death.reportedMs - death.atMs,
-    removedAfterMs,
-    listedAt: death.listedAt.size,
-    removedAt: death.removedMs.size,
+    victim: death?.peer ?? null,
+    /** The time from the start of the first process until the network was complete. */
+    formedAfterMs: death ? (network.formedMs as number) - startedMs : null,
+    ...outcome,
     wronglyRemoved,
-    good: removedAfterMs !== null && removedAfterMs <= boundMs && wronglyRemoved.length === 0,
+    good: isInTime && wronglyRemoved.length === 0,
   };
 }

@@ -7,6 +7,7 @@
  * others know the key of the old address, and would refuse another one there.
  */
 import { relative, resolve } from 'node:path';
+import { portMax } from '@hearsay/common/address';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Result } from '@hearsay/common/result';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
@@ -15,40 +16,46 @@ import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { makeNonBlocking } from '@hearsay/runtime/cli/terminal';
 import type { WebServer } from '@hearsay/web/server';
 import { LocalCluster, type StartError } from '../processes/local-cluster.js';
-import type { NodeProcess } from '../processes/node-process.js';
-import { createLiveView, type LiveView, type OutputStream, PlainTextView } from './live-view.js';
-import { NetworkState } from './network-state.js';
-import { type NodeSettings, peerFlags, seedFlags } from './node-flags.js';
+import type { LocalNode, NetworkState, Overlay } from '../state/network-state.js';
+import { type LiveView, PlainTextView, renderTables, TerminalView } from './live-view.js';
 import { type Notice, noticeFor } from './notice.js';
 import { type PreflightResult, portTakenMessage, preflight } from './preflight.js';
-import { renderTables } from './render-live-view.js';
 import { formatSummary, summarizeNetwork } from './summary.js';
 
-export interface StartOptions extends NodeSettings {
+/** `quick` is for watching; `assignment` uses the intervals of the assignment. */
+export type Timing = 'quick' | 'assignment';
+export type TransportName = 'tcp' | 'tls';
+
+export interface StartOptions {
+  readonly timing: Timing;
+  readonly transport: TransportName;
+  readonly overlay: Overlay;
+  readonly decide?: 'alone' | 'majority' | undefined;
   readonly peers: number;
-  /** 0: until Ctrl-C. */
+  /** With 0, the network runs until Ctrl-C. */
   readonly forMs: number;
   /** Whether to kill a random peer once the network has formed. */
   readonly killOne: boolean;
-  /** Undefined: config.txt, or the default seeds. */
+  /** If this is undefined, config.txt is used, or else the default seeds. */
   readonly config: string | undefined;
   readonly logDir: string;
-  /** Print the summary as JSON on stdout, and all else on stderr. */
+  /** Whether to print the summary as JSON on stdout, and all else on stderr. */
   readonly json: boolean;
   /** Serves the page of the network, if it is wanted. */
   readonly servePage: (() => Promise<Result<WebServer, string>>) | undefined;
 }
 
+/** Each timing has a gossip interval, a number of messages and a liveness interval. */
+const timings = { quick: ['1s', '0', '1s'], assignment: ['5s', '10', '13s'] } as const;
 /**
- * Offset from the first seed's port to the first peer's (5001 → 6001). Networks with different
+ * The first peer's port is this far from the first seed's (5001 → 6001). Networks with different
  * seeds thus use different ports.
  */
 const peerPortOffset = 1_000;
-const portMax = 65_535;
 /** A mesh has no seeds that could determine the ports. */
 const meshAddresses = { ip: '127.0.0.1', portFrom: 7_001 };
 const refreshMs = 250;
-/** Time after which a dead peer is replaced even if a seed still lists it. */
+/** After this time, a dead peer is replaced even if a seed still lists it. */
 const replaceTimeoutMs = 60_000;
 
 /** @returns the exit code. */
@@ -74,7 +81,8 @@ export async function start(options: StartOptions): Promise<number> {
     process.stderr.write(`lab: ${page.error}\n`);
     return 2;
   }
-  const code = await new LiveNetwork(options, checked.value, page?.value.url).run();
+  const pageLines = page === undefined ? [] : [`see it in the browser: ${page.value.url}`];
+  const code = await new LiveNetwork(options, checked.value, pageLines).run();
   if (page !== undefined) {
     page.value.close();
     const folder = shellWord(displayPath(options.logDir));
@@ -84,143 +92,148 @@ export async function start(options: StartOptions): Promise<number> {
 }
 
 class LiveNetwork {
-  private readonly out: OutputStream;
+  private readonly out: NodeJS.WriteStream;
   private readonly view: LiveView;
-  private readonly network: NetworkState;
   private readonly cluster: LocalCluster;
+  private readonly network: NetworkState;
   private readonly logDir: string;
   private readonly startedMs = Date.now();
-  /** Undefined until all nodes have started. */
+  /** This is undefined until all nodes have started. */
   private endsMs: number | undefined;
-  private readonly replacedPeers = new Set<string>();
+  private readonly replacedPeers = new WeakSet<LocalNode>();
   private isReplacing = false;
   /** Whether the mesh was complete at the last tick. */
   private wasComplete = false;
   private hasKilledPeer = false;
-  private isEnding = false;
-  /** Resolves the wait in `run`. */
-  private finish: () => void = () => {};
 
   constructor(
     private readonly options: StartOptions,
     private readonly checked: PreflightResult,
-    private readonly pageUrl: string | undefined,
+    private readonly pageLines: readonly string[],
   ) {
-    this.out = options.json ? process.stderr : process.stdout;
+    const { json, logDir, peers, overlay } = options;
+    this.out = json ? process.stderr : process.stdout;
     makeNonBlocking(this.out);
-    this.view = options.json
-      ? new PlainTextView(this.out)
-      : createLiveView(this.out, colorsFor(process.stdout, process.env), process.env);
-    this.network = new NetworkState(options.peers, options.overlay);
-    this.logDir = displayPath(options.logDir);
-    const files = { config: checked.config, logDir: options.logDir };
-    this.cluster = new LocalCluster(files, {
-      onEntry: (entry) => {
-        this.network.apply(entry);
-        const notice = this.isEnding ? undefined : noticeFor(entry);
-        if (notice !== undefined) this.view.addNotice(notice);
+    const canRedraw = !json && this.out.isTTY && process.env.TERM !== 'dumb';
+    const colors = colorsFor(process.stdout, process.env);
+    this.view = canRedraw ? new TerminalView(this.out, colors) : new PlainTextView(this.out);
+    this.logDir = displayPath(logDir);
+    this.cluster = new LocalCluster(
+      { config: checked.config, logDir, peers, overlay },
+      {
+        onEntry: (entry) => this.show(noticeFor(entry)),
+        onStderr: (line) => this.notify('bad', line),
+        onExit: ({ role, address, exit }) => {
+          const how = exit?.signal
+            ? `was killed (${exit.signal})`
+            : `exited with code ${exit?.code}`;
+          this.notify('bad', `${role} ${address} ${how}`);
+        },
       },
-      onStderr: (line) => {
-        if (!this.isEnding) this.notify('bad', line);
-      },
-      onExit: (node) => this.handleNodeExit(node),
-    });
+    );
+    this.network = this.cluster.network;
   }
 
   async run(): Promise<number> {
-    const stopHandling = onInterrupt((isRepeated) => {
-      if (isRepeated) for (const node of this.cluster.runningNodes) node.kill();
-      this.finish();
-    });
-    if (this.out.isTTY === true) process.on('SIGTSTP', this.suspend);
+    const { cluster, network, startedMs, logDir, out } = this;
+    const { forMs } = this.options;
+    let finish = (): void => {};
     const finished = new Promise<void>((resolve) => {
-      this.finish = resolve;
+      finish = resolve;
     });
+    const stopHandling = onInterrupt((isRepeated) => {
+      if (isRepeated) cluster.killAll();
+      finish();
+    });
+    if (out.isTTY) process.on('SIGTSTP', this.suspend);
     const ticking = setInterval(() => this.tick(), refreshMs);
-    let timer: NodeJS.Timeout | undefined;
     const failed = this.startNodes().then((error) => {
-      if (error !== undefined) this.finish();
-      else if (this.options.forMs > 0) {
-        timer = setTimeout(this.finish, this.options.forMs);
-        this.endsMs = Date.now() + this.options.forMs;
-        this.notify(
-          'plain',
-          `all nodes have started; the network ends in ${this.options.forMs / 1_000} s`,
-        );
+      if (cluster.isEnding) return undefined;
+      if (error !== undefined) finish();
+      else if (forMs > 0) {
+        setTimeout(finish, forMs).unref();
+        this.endsMs = Date.now() + forMs;
+        this.notify('plain', `all nodes have started; the network ends in ${forMs / 1_000} s`);
       }
       return error;
     });
     await finished;
-    this.isEnding = true;
-    const endedMs = Date.now();
-    clearTimeout(timer);
+    const nowMs = Date.now();
     clearInterval(ticking);
-    this.view.close();
-    const tables = this.finalTables(endedMs);
-    await this.cluster.end();
+    this.view.close?.();
+    // These tables stay in the terminal, and show the network as it was before its shutdown.
+    const style = { columns: out.columns || 80, colors: colorsFor(process.stdout, process.env) };
+    const { above, peerLines } = renderTables({ network, nowMs, startedMs, logDir }, style);
+    await cluster.end();
     const error = await failed;
     stopHandling();
     process.off('SIGTSTP', this.suspend);
     if (error !== undefined) return this.printStartError(error);
-    this.network.finish(endedMs);
-    this.printSummary(tables, endedMs);
+    network.finish(nowMs);
+    const logs = cluster.nodes
+      .filter(({ address }) => network.seeds.has(address) || network.peers.has(address))
+      .map(({ logFile }) => displayPath(logFile));
+    const summary = summarizeNetwork(network, startedMs, nowMs, logs);
+    const lines = this.options.json
+      ? [JSON.stringify(summary, undefined, 2)]
+      : [...(out.isTTY ? [...above, ...peerLines, ''] : []), ...formatSummary(summary)];
+    process.stdout.write(`${lines.join('\n')}\n`);
     return 0;
   }
 
-  /** Ctrl-Z: restores the shell's screen. The next refresh after `fg` takes it again. */
+  /** Ctrl-Z restores the shell's screen. The next refresh after `fg` takes it again. */
   private readonly suspend = (): void => {
-    this.view.leaveScreen();
+    this.view.leaveScreen?.();
     setImmediate(() => process.kill(process.pid, 'SIGSTOP'));
   };
 
   /** @returns the first error. */
   private async startNodes(): Promise<StartError | undefined> {
-    this.notify('plain', `log files are in ${this.logDir}`);
-    for (const line of this.pageLines) this.notify('plain', line);
-    const seeds = this.checked.seeds.map((seed) =>
-      this.cluster.startSeed(seed, seedFlags(this.options)),
-    );
-    for (const seed of await Promise.all(seeds)) {
-      if (!seed.ok) return this.isEnding ? undefined : seed.error;
+    const { decide = 'alone', peers } = this.options;
+    for (const line of [`log files are in ${this.logDir}`, ...this.pageLines])
+      this.notify('plain', line);
+    const seedFlags = [...this.commonFlags, '--decide', decide];
+    const error = await this.cluster.startSeeds(this.checked.seeds, seedFlags);
+    if (error !== undefined) return error;
+    // The first peer of a mesh starts alone, since the others join through it.
+    for (const count of this.network.isMesh ? [1, peers - 1] : [peers]) {
+      const started = await this.startPeers(count);
+      if (!started.ok) return started.error;
     }
-    let missing = this.options.peers;
-    if (this.network.isMesh) {
-      // The others join the mesh through it.
-      const first = await this.startPeer();
-      if (!first.ok) return this.isEnding ? undefined : first.error;
-      missing -= 1;
-    }
-    const peers = await this.cluster.startPeers(missing, this.peerAddresses(), this.peerFlags());
-    return peers.ok || this.isEnding ? undefined : peers.error;
+    return undefined;
   }
 
-  private startPeer(): ReturnType<LocalCluster['startPeer']> {
-    return this.cluster.startPeer(this.peerAddresses(), this.peerFlags());
+  private get commonFlags(): string[] {
+    return ['--quiet', '--status-interval', '1s', '--transport', this.options.transport];
   }
 
-  private peerFlags(): string[] {
-    return peerFlags(this.options, this.network.runningPeers()[0]?.address);
-  }
-
-  private peerAddresses(): { ip: string; portFrom: number } {
+  private startPeers(count: number) {
+    const [gossip, messages, liveness] = timings[this.options.timing];
+    const [member] = this.network.runningPeers();
+    const flags = [
+      ...this.commonFlags,
+      ...['--gossip-interval', gossip, '--gossip-count', messages, '--strikes', '3'],
+    ];
     const [seed] = this.checked.seeds;
-    if (seed === undefined) return meshAddresses;
+    if (seed === undefined) {
+      flags.push('--overlay', 'mesh', '--period', liveness);
+      if (member !== undefined) flags.push('--connect', member.name);
+      return this.cluster.startPeers(count, meshAddresses, flags);
+    }
     const { ip, port } = seed;
-    const isHigh = port + 2 * peerPortOffset > portMax;
-    return { ip, portFrom: isHigh ? port - peerPortOffset : port + peerPortOffset };
+    const portFrom =
+      port + (port + 2 * peerPortOffset > portMax ? -peerPortOffset : peerPortOffset);
+    flags.push('--liveness-interval', liveness);
+    return this.cluster.startPeers(count, { ip, portFrom }, flags);
   }
 
   private tick(): void {
     const nowMs = Date.now();
-    this.network.tick(nowMs);
-    if (this.network.isMesh) this.announceCompleteMesh();
-    if (this.options.killOne && !this.hasKilledPeer && this.network.isSettled) {
-      this.hasKilledPeer = true;
-      this.killRandomPeer();
-    }
-    this.replaceDead(nowMs);
-    const { network, startedMs, logDir } = this;
-    const lines = [...defaultSeedLines(this.checked, this.options), ...this.pageLines];
+    const { network, startedMs, logDir, options } = this;
+    if (network.isMesh) this.announceCompleteMesh();
+    if (options.killOne && !this.hasKilledPeer && network.isSettled) this.killRandomPeer();
+    if (!this.isReplacing) void this.replaceDeadPeer(nowMs);
+    const lines = [...defaultSeedLines(this.checked, options), ...this.pageLines];
     const hint = [...lines, this.hint(nowMs)].join('\n');
     this.view.refresh({ network, nowMs, startedMs, logDir, hint });
   }
@@ -234,10 +247,6 @@ class LiveNetwork {
     this.wasComplete = isComplete;
   }
 
-  private get pageLines(): string[] {
-    return this.pageUrl === undefined ? [] : [`see it in the browser: ${this.pageUrl}`];
-  }
-
   private hint(nowMs: number): string {
     const { forMs } = this.options;
     if (forMs === 0) return 'Ctrl-C ends the network';
@@ -249,73 +258,40 @@ class LiveNetwork {
   }
 
   private killRandomPeer(): void {
-    const peers = this.cluster.runningNodes.filter((node) => node.role === 'peer');
-    const victim = peers[Math.floor(Math.random() * peers.length)];
+    this.hasKilledPeer = true;
+    const victim = this.cluster.randomPeer();
     if (victim === undefined) return;
-    this.notify(
-      'bad',
-      `killing peer ${victim.address} (kill -9 ${victim.pid}) to see the network recover`,
-    );
+    const { address, pid } = victim;
+    this.notify('bad', `killing peer ${address} (kill -9 ${pid}) to see the network recover`);
     victim.kill();
   }
 
-  private handleNodeExit(node: NodeProcess): void {
-    if (this.isEnding || node.exit === undefined) return;
-    const { signal, code, wallMs } = node.exit;
-    this.network.recordExit(node.address, signal === null ? 'ended' : 'killed', wallMs);
-    const how = signal === null ? `exited with code ${code}` : `was killed (${signal})`;
-    this.notify('bad', `${node.role} ${node.address} ${how}`);
-  }
-
-  /** Replaces dead peers one at a time: in a mesh, each new peer joins through the previous one. */
-  private replaceDead(nowMs: number): void {
-    for (const death of this.network.deaths.all) {
-      if (this.isReplacing) return;
-      const hasExited = this.network.peers.get(death.peer)?.exitKind !== undefined;
-      if (!hasExited || this.replacedPeers.has(death.peer)) continue;
-      const isRemoved = this.network.removedMs(death) !== undefined;
-      if (!isRemoved && nowMs - death.atMs < replaceTimeoutMs) continue;
-      this.replacedPeers.add(death.peer);
-      void this.replace(death.peer);
-    }
-  }
-
-  private async replace(deadPeer: string): Promise<void> {
+  /** Dead peers are replaced one at a time, since in a mesh a new peer joins through another. */
+  private async replaceDeadPeer(nowMs: number): Promise<void> {
+    const { network } = this;
+    const [dead] = network.deaths.flatMap((death) => {
+      const peer = network.peers.get(death.peer);
+      if (peer?.exitKind === undefined || this.replacedPeers.has(peer)) return [];
+      const isRemoved = network.removedMs(death) !== undefined;
+      return isRemoved || nowMs - death.atMs >= replaceTimeoutMs ? peer : [];
+    });
+    if (dead === undefined) return;
+    this.replacedPeers.add(dead);
     this.isReplacing = true;
-    const started = await this.startPeer();
+    const started = await this.startPeers(1);
     this.isReplacing = false;
-    if (this.isEnding) return;
-    if (started.ok)
-      this.notify('good', `started peer ${started.value.address} in place of ${deadPeer}`);
-    else
-      this.notify('bad', `could not start a peer in place of ${deadPeer} (${started.error.code})`);
+    const place = `in place of ${dead.name}`;
+    if (started.ok) this.notify('good', `started peer ${started.value[0]?.address} ${place}`);
+    else this.notify('bad', `could not start a peer ${place} (${started.error.code})`);
   }
 
   private notify(tone: Notice['tone'], text: string): void {
-    this.view.addNotice({ wallMs: Date.now(), tone, text });
+    this.show({ wallMs: Date.now(), tone, text });
   }
 
-  /** The tables that stay in the terminal after the live view has closed. */
-  private finalTables(nowMs: number): string[] {
-    if (this.out.isTTY !== true) return [];
-    const { network, startedMs, logDir } = this;
-    const colors = colorsFor(process.stdout, process.env);
-    const style = { columns: this.out.columns || 80, colors };
-    return renderTables({ network, notices: [], nowMs, startedMs, logDir }, style);
-  }
-
-  private printSummary(tables: readonly string[], endedMs: number): void {
-    const { seeds, peers } = this.network;
-    const loggedNodes = this.cluster.nodes.filter(
-      ({ address }) => seeds.has(address) || peers.has(address),
-    );
-    const logs = loggedNodes.map((node) => displayPath(node.logFile));
-    const summary = summarizeNetwork(this.network, this.startedMs, endedMs, logs);
-    if (this.options.json) {
-      process.stdout.write(`${JSON.stringify(summary, undefined, 2)}\n`);
-      return;
-    }
-    for (const line of [...tables, ...formatSummary(summary)]) this.out.write(`${line}\n`);
+  /** What happens during the shutdown is not shown. */
+  private show(notice: Notice | undefined): void {
+    if (notice !== undefined && !this.cluster.isEnding) this.view.addNotice(notice);
   }
 
   private printStartError(error: StartError): number {
@@ -337,7 +313,7 @@ class LiveNetwork {
   }
 }
 
-function defaultSeedLines({ isDefault, config }: PreflightResult, { transport }: NodeSettings) {
+function defaultSeedLines({ isDefault, config }: PreflightResult, { transport }: StartOptions) {
   if (!isDefault) return [];
   const tls = transport === 'tls' ? ' --transport tls' : '';
   return [
@@ -346,7 +322,7 @@ function defaultSeedLines({ isDefault, config }: PreflightResult, { transport }:
   ];
 }
 
-/** Relative to the current folder, or absolute if it lies outside. */
+/** Makes a path relative to the current folder, or absolute if it lies outside. */
 function displayPath(path: string): string {
   const from = relative('', path) || '.';
   return from.startsWith('..') ? resolve(path) : from;

@@ -4,10 +4,9 @@ import { formatTable } from '@hearsay/runtime/cli/text-table';
 import fc from 'fast-check';
 import pc from 'picocolors';
 import { expect, test } from 'vitest';
-import { PlainTextView, TerminalView } from '../../src/start/live-view.js';
-import { renderLiveView } from '../../src/start/render-live-view.js';
+import { PlainTextView, renderLiveView, TerminalView } from '../../src/start/live-view.js';
 import { formatSummary, summarizeNetwork } from '../../src/start/summary.js';
-import { addressAt, LoggedNetwork, startMs } from './logged-network.js';
+import { addressAt, LoggedNetwork, startMs } from '../logged-network.js';
 
 const noColors = pc.createColors(false);
 
@@ -22,8 +21,8 @@ function formedNetwork(peerCount = 5): LoggedNetwork {
 function render(logged: LoggedNetwork, columns: number, rows = 24, colors = noColors): string[] {
   const { network, notices } = logged;
   const times = { nowMs: startMs + 65_000, startedMs: startMs };
-  const snapshot = { network, notices, ...times, logDir: 'logs', hint: 'Ctrl-C ends it' };
-  return renderLiveView(snapshot, { columns, colors }, rows);
+  const snapshot = { network, ...times, logDir: 'logs', hint: 'Ctrl-C ends it' };
+  return renderLiveView(snapshot, notices, { columns, colors }, rows);
 }
 
 test('a wide terminal shows registrations, neighbors, counters and log files', () => {

@@ -1,6 +1,6 @@
 import type { LogRecord } from '@hearsay/common/log/records';
 import { expect, test } from 'vitest';
-import { addressAt, LoggedNetwork } from './logged-network.js';
+import { addressAt, LoggedNetwork } from '../logged-network.js';
 
 test.each<[string, LogRecord, string]>([
   [

@@ -6,7 +6,7 @@
  * packets. Then only the lab can repeat them.
  */
 
-import { ownIpsFor } from '@hearsay/cluster/ports/port-plan';
+import { ownIpsFor } from '@hearsay/cluster/ports/run-ports';
 import type { Address } from '@hearsay/common/address';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { failure, type Result, success } from '@hearsay/common/result';

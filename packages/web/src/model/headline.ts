@@ -3,26 +3,28 @@ import { pluralize } from '@hearsay/common/pluralize';
 import { isUp, lifeText, type Network, type NetworkState, type NodeState } from './network.js';
 import { compareSeeds, seedsOf } from './seed-lists.js';
 
+/** Splits nodes into the groups that can reach each other. Neighbors must be mutual. */
+export function connectedParts<N>(nodes: readonly N[], neighborsOf: (node: N) => N[]): N[][] {
+  const unseen = new Set(nodes);
+  return nodes.flatMap((first) => {
+    if (!unseen.delete(first)) return [];
+    const part = [first];
+    // The loop continues over the nodes that it adds.
+    for (const node of part) part.push(...neighborsOf(node).filter((one) => unseen.delete(one)));
+    return [part];
+  });
+}
+
 /** The groups of peers that can reach each other, the largest first. */
 export function partsOf(state: NetworkState): string[][] {
   const peers = [...state.values()].filter((node) => node.role === 'peer' && isUp(node));
-  const unseen = new Map(peers.map((peer) => [peer.name, peer]));
-  const parts: NodeState[][] = [];
-  for (const first of peers) {
-    if (!unseen.delete(first.name)) continue;
-    const part = [first];
-    // The loop continues over the peers that it adds.
-    for (const peer of part) {
-      for (const name of peer.neighbors) {
-        const other = unseen.get(name);
-        if (other === undefined || !isWorking(peer, other)) continue;
-        unseen.delete(name);
-        part.push(other);
-      }
-    }
-    // A peer without a log may have neighbors that the logs do not show.
-    if (part.some(({ life }) => life === 'running')) parts.push(part);
-  }
+  const all = connectedParts(peers, (peer) =>
+    [...peer.neighbors]
+      .flatMap((name) => state.get(name) ?? [])
+      .filter((one) => isWorking(peer, one)),
+  );
+  // A peer without a log may have neighbors that the logs do not show.
+  const parts = all.filter((part) => part.some(({ life }) => life === 'running'));
   return parts.map((part) => part.map(({ name }) => name)).sort((a, b) => b.length - a.length);
 }
 
@@ -37,7 +39,7 @@ export function headlineOf(network: Network, state: NetworkState): string {
   const nodes = [...state.values()];
   if (nodes.length === 0) return 'No node has started yet';
   const counts = (['seed', 'peer'] as const)
-    .filter((role) => role === 'peer' || network.nodes.some((node) => node.role === role))
+    .filter((role) => role === 'peer' || network.hasSeeds)
     .map((role) => pluralize(nodes.filter((one) => one.role === role && isUp(one)).length, role));
   const seeds = seedsOf(state).filter(isUp);
   // The network has healed from the end of a peer when no neighbor and no seed counts on it.

@@ -6,7 +6,7 @@
 import type { NodeRole } from '@hearsay/common/address';
 import type { ReportRefusal } from '@hearsay/common/reasons';
 
-/** Rare enough to list and to step through. */
+/** These kinds are rare enough to list and to step through. */
 const notableKinds = [
   'start',
   'leave',
@@ -31,7 +31,7 @@ const notableKinds = [
   'note',
 ] as const;
 
-/** Most lines of a log. */
+/** Most lines of a log have one of these kinds. */
 const routineKinds = ['send', 'receive', 'answer', 'register', 'status', 'other'] as const;
 
 export const eventKinds = [...notableKinds, ...routineKinds] as const;
@@ -69,32 +69,50 @@ export function isRefutation({
   return kind === 'refusal' && refutations.some((one) => one === reason);
 }
 
+/** What a node has counted since its start. */
+export type Counters = Record<PeerCounter | SeedCounter, number>;
+/** `messageList` is the size of the list. `reports` are dead reports: sent, or at a seed received. */
+type PeerCounter = 'made' | 'received' | 'duplicates' | 'messageList' | 'reports';
+type SeedCounter = 'registrations' | 'reports' | 'refused' | 'removals';
+
 export interface NetworkEvent {
-  /** By the clock of `node`. */
+  /** The time by the clock of `node`. */
   readonly atMs: number;
   /** The node that acted or observed. */
   readonly node: string;
   readonly role?: NodeRole | undefined;
   readonly kind: EventKind;
-  /** The neighbor, sender or accused peer. Of a seed's `status`: a peer that it may omit. */
+  /** The neighbor, sender or accused peer. In a seed's `status`, a peer that the list may omit. */
   readonly other?: string | undefined;
-  /** The same for all events about one gossip message. */
+  /** A key that is the same in all events about one gossip message. */
   readonly message?: string | number | undefined;
-  /** Strikes in a row; the length of a shortened list; the process ID of a `start`. */
+  /** The number of strikes in a row, or the true length of a shortened list. */
   readonly count?: number | undefined;
-  /** Of `status`: the neighbors of a peer, or the list of a seed. */
-  readonly peers?: readonly string[] | undefined;
-  /** Of `status`: the neighbors that have strikes. */
-  readonly struck?: readonly string[] | undefined;
-  /** Of `start`: the liveness interval. Of `pause`: how long the node has just been paused. */
+  /** The liveness interval in a `start`, the length of a `pause`, or the round trip of an `answer`. */
   readonly durationMs?: number | undefined;
   readonly reason?: string | undefined;
-  /** Of a seed's line about a report: the reporter that the report names, which may be forged. */
-  readonly reporter?: string | undefined;
-  /** Of `report` and `arrival`: the timestamp in the report, which tells it from other reports. */
-  readonly stamp?: string | undefined;
-  /** Of a seed's line about a report: the socket that the report came from. */
-  readonly from?: string | undefined;
-  /** Of a seed's `start`: whether it decides by majority. */
+  /** Whether a peer logs here how its registration went. */
+  readonly hasTriedSeeds?: boolean;
+
+  // These fields belong to a `start`.
+  readonly process?: number | undefined;
+  /** Whether the node is a seed that decides by majority. */
   readonly isVoting?: boolean | undefined;
+  readonly isEncrypted?: boolean | undefined;
+
+  // These fields belong to a `status`.
+  /** The neighbors of a peer, or the list of a seed. */
+  readonly peers?: readonly string[] | undefined;
+  /** The neighbors that have strikes. */
+  readonly struck?: readonly string[];
+  readonly seeds?: readonly string[];
+  readonly counters?: Partial<Counters>;
+
+  // These fields belong to the lines about a dead report.
+  /** The reporter that the report names, which may be forged. */
+  readonly reporter?: string | undefined;
+  /** The timestamp in the report, which tells it from other reports. */
+  readonly stamp?: string | undefined;
+  /** The socket from which a seed has received the report. */
+  readonly from?: string | undefined;
 }

@@ -75,7 +75,7 @@ export class Recording {
           name: node.name,
           role: node.role,
           hasLog: node.lastRow !== undefined,
-          isVoting: node.isVoting,
+          isVoting: node.started.isVoting === true,
         }),
       ),
       spans: this.spansSince(sinceRow, times),

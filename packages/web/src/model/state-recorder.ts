@@ -1,39 +1,24 @@
 /**
- * Turns events into spans and marks. Each belongs to the node that logged it, so logs can be read
- * in any order. They hold rows instead of times, so that clocks can be aligned afterwards.
+ * Keeps the history of a network for the page: the spans of all nodes, and the marks on the
+ * timeline. Each belongs to the node that logged it, so logs can be read in any order.
  */
-
 import type { NodeRole } from '@hearsay/common/address';
 import { isFoundDead, type SeedLoss } from '@hearsay/common/reasons';
 import type { LineIndex } from './line-index.js';
+import { LoggedNode, type NodeHistory, type RowSpan } from './logged-node.js';
 import { type EventKind, isRefutation, type NetworkEvent, noNode } from './network-event.js';
 import { type Sign, Silences } from './silences.js';
-import type { LifeKind, Span } from './source.js';
-
-export interface RowSpan {
-  readonly kind: Span['kind'];
-  readonly node: string;
-  readonly other: string | undefined;
-  readonly count: number | undefined;
-  readonly fromRow: number;
-  toRow: number | undefined;
-  /** The row that began or ended it. */
-  changedRow: number;
-}
 
 export interface RowMark
   extends Pick<NetworkEvent, 'kind' | 'count' | 'reason' | 'reporter' | 'stamp' | 'from'> {
   readonly row: number;
   readonly heardRow: number | undefined;
-  /** Of a first strike in a log without answers: the time since the last answered request. */
+  /** For a first strike in a log that has no answers, the time since the last answered request. */
   readonly unansweredMs: number | undefined;
 }
 
-/** The states that a node has for each other node. */
-type Relation = 'neighbor' | 'strike' | 'listed' | 'cut';
-
 const nodesMax = 20_000;
-/** Spans and marks together. The page holds them all. */
+/** The limit for spans and marks together, since the page holds them all in memory. */
 const factsMax = 500_000;
 const textCharactersMax = 200;
 
@@ -55,132 +40,70 @@ const seedSigns: ReadonlyMap<string | undefined, Sign> = new Map<SeedLoss, Sign>
   ['refused', 'silent'],
 ]);
 
-export class RecordedNode {
-  lastRow: number | undefined;
-  life: RowSpan | undefined;
-  unknown: RowSpan | undefined;
-  livenessIntervalMs: number | undefined;
+class RecordedNode extends LoggedNode {
   logsAnswers = false;
-  isVoting = false;
-  /** By the number of a name: the last row with a message from there. */
+  /** The last row with a message from each other node, by the number of that node's name. */
   readonly heardRows = new Map<number, number>();
-  readonly open: Record<Relation, Map<string, RowSpan>> = {
-    neighbor: new Map(),
-    strike: new Map(),
-    listed: new Map(),
-    cut: new Map(),
-  };
-
-  constructor(
-    readonly name: string,
-    public role: NodeRole,
-  ) {}
 }
 
-export class StateRecorder {
+export class StateRecorder implements NodeHistory {
   readonly nodes = new Map<string, RecordedNode>();
   readonly spans: RowSpan[] = [];
   readonly marks: RowMark[] = [];
   readonly silences: Silences;
-  /** Whether nodes or states were beyond the limits. */
+  /** Whether nodes or states were left out because of the limits. */
   isFull = false;
-  private row = 0;
 
   constructor(private readonly index: LineIndex) {
     this.silences = new Silences(index);
   }
 
   apply(event: NetworkEvent, row: number): void {
-    this.row = row;
+    const { kind } = event;
     const node = this.nodeNamed(event.node, event.role ?? 'peer');
-    if (node === undefined) return event.kind === 'fault' ? this.mark(event) : undefined;
+    if (node === undefined) return kind === 'fault' ? this.mark(event, row) : undefined;
     node.role = event.role ?? node.role;
-    this.updateLife(node, event);
-    if (event.kind === 'answer' || event.kind === 'start')
-      node.logsAnswers = event.kind === 'answer';
-    const other = this.index.others[row] as number;
+    if (kind === 'answer' || kind === 'start') node.logsAnswers = kind === 'answer';
     // A Hearsay peer logs a link once the neighbor has answered; the lab may know of one earlier.
-    const isAnswered = event.kind === 'link' && node.livenessIntervalMs !== undefined;
-    if (event.kind === 'receive' || event.kind === 'answer' || isAnswered)
-      node.heardRows.set(other, row);
-    if (event.kind !== 'receive' && event.kind !== 'send') this.updateRelations(node, event);
-    node.lastRow = row;
-  }
-
-  private updateLife(node: RecordedNode, { kind, durationMs, isVoting }: NetworkEvent): void {
-    const { life, lastRow } = node;
-    if (kind === 'start' && life?.kind === 'running')
-      this.silences.addCrash(lastRow as number, this.row);
-    if (kind === 'pause') this.silences.addPause(this.row, durationMs ?? 0);
-    if (kind === 'start' || kind === 'stop' || kind === 'kill') {
-      for (const relation of ['neighbor', 'strike', 'listed'] as const)
-        this.replaceAll(node, relation, []);
-      this.setKnown(node, true);
+    const isAnswered = kind === 'link' && node.started.durationMs !== undefined;
+    if (kind === 'receive' || kind === 'answer' || isAnswered)
+      node.heardRows.set(this.index.others[row] as number, row);
+    if (kind !== 'receive' && kind !== 'send' && kind !== 'answer') {
+      this.noteSignsOfLife(node, event, row);
+      if (kind === 'report') this.nodeNamed(this.index.otherAt(row), 'peer');
+      const continuesGap = kind === 'gap' && node.unknown !== undefined;
+      if (!unmarkedKinds.has(kind) && !continuesGap) this.mark(event, row, node);
     }
-    if (kind === 'start') node.livenessIntervalMs = durationMs;
-    if (isVoting !== undefined) node.isVoting = isVoting;
-    if (kind === 'stop') this.setLife(node, life?.kind === 'leaving' ? 'left' : 'stopped');
-    else if (kind === 'leave') this.setLife(node, 'leaving');
-    else if (kind === 'kill') this.setLife(node, 'killed');
-    else if (kind === 'suspend') this.setLife(node, 'suspended');
-    else if (kind === 'start' || kind === 'resume' || life === undefined)
-      this.setLife(node, 'running');
+    node.apply(event, row);
   }
 
-  private updateRelations(node: RecordedNode, event: NetworkEvent): void {
-    const { kind, count } = event;
-    const other = this.index.otherAt(this.row);
-    this.noteSignOfLife(node, event, other);
-    if (kind === 'answer') return this.end(node, 'strike', other);
-    if (kind === 'link') this.begin(node, 'neighbor', other);
-    else if (kind === 'unlink') this.end(node, 'neighbor', other);
-    else if (kind === 'add') this.begin(node, 'listed', other);
-    else if (kind === 'remove') this.end(node, 'listed', other);
-    else if (kind === 'cut') this.begin(node, 'cut', other);
-    else if (kind === 'heal') this.end(node, 'cut', other);
-    else if (kind === 'status') this.applyStatus(node, event);
-    else if (kind === 'register' && node.role === 'peer') this.nodeNamed(other, 'seed');
-    else if (kind === 'gap') {
-      if (node.unknown !== undefined) return;
-      this.setKnown(node, false);
-    }
-    if (kind === 'strike' || kind === 'report' || kind === 'unlink')
-      this.end(node, 'strike', other);
-    if (kind === 'strike') this.begin(node, 'strike', other, count);
-    if (kind === 'report') this.nodeNamed(other, 'peer');
-    if (!unmarkedKinds.has(kind)) this.mark(event, node);
+  storedName(name: string, role: NodeRole): string | undefined {
+    return this.nodeNamed(name, role)?.name;
   }
 
-  private noteSignOfLife(node: RecordedNode, event: NetworkEvent, other: string): void {
-    const { kind, count, reason } = event;
-    const { silences, row } = this;
-    // A live peer that a seed removes without a probe logs at once that it has lost this seed.
-    const isFoundSilent = kind === 'remove' && isFoundDead(reason);
-    if (kind === 'link' || kind === 'register' || isRefutation(event))
+  addSpan(span: RowSpan): void {
+    if (this.hasRoom()) this.spans.push(span);
+  }
+
+  /** Must be called before the node has applied the event. */
+  private noteSignsOfLife(node: RecordedNode, event: NetworkEvent, row: number): void {
+    const { kind, count, reason, peers = [], struck = [] } = event;
+    const { silences } = this;
+    const other = this.index.otherAt(row);
+    if (kind === 'start' && node.life?.kind === 'running')
+      silences.addCrash(node.lastRow as number, row);
+    else if (kind === 'pause') silences.addPause(row, event.durationMs ?? 0);
+    else if (kind === 'link' || kind === 'register' || isRefutation(event))
       silences.observe(other, row, 'alive');
     else if (kind === 'strike' && count === 1)
       silences.observe(other, row, 'silent', unansweredMsOf(node, event));
-    else if (isFoundSilent) silences.observe(other, row, 'silent');
+    // A live peer that a seed removes without a probe logs at once that it has lost this seed.
+    else if (kind === 'remove' && isFoundDead(reason)) silences.observe(other, row, 'silent');
     else if (kind === 'doubt') silences.observe(other, row, seedSigns.get(reason) ?? 'unreachable');
-  }
-
-  /** A status states all that a node believes, so it also ends a gap. */
-  private applyStatus(node: RecordedNode, event: NetworkEvent): void {
-    const { peers = [], struck = [], count, other } = event;
-    if (node.role === 'peer') {
-      this.replaceAll(node, 'neighbor', peers);
-      for (const name of node.open.strike.keys()) {
-        if (struck.includes(name)) continue;
-        this.end(node, 'strike', name);
-        if (peers.includes(name)) this.silences.observe(name, this.row, 'alive');
-      }
-    } else if (count !== undefined) {
-      for (const name of peers) this.begin(node, 'listed', name);
-    } else {
-      const omitted = other !== undefined && node.open.listed.has(other) ? [other] : [];
-      this.replaceAll(node, 'listed', [...peers, ...omitted]);
+    else if (kind === 'status') {
+      for (const name of node.open.strike.keys())
+        if (peers.includes(name) && !struck.includes(name)) silences.observe(name, row, 'alive');
     }
-    this.setKnown(node, count === undefined || count === node.open.listed.size);
   }
 
   private nodeNamed(name: string, role: NodeRole): RecordedNode | undefined {
@@ -191,68 +114,19 @@ export class StateRecorder {
       this.isFull = true;
       return undefined;
     }
-    const node = new RecordedNode(stored, role);
+    const node = new RecordedNode(stored, role, this);
     this.nodes.set(stored, node);
     return node;
   }
 
-  private setLife(node: RecordedNode, kind: LifeKind): void {
-    this.close(node.life);
-    node.life = this.addSpan({ kind, node: node.name });
-  }
-
-  /** What was missed lies between this line and the one before. */
-  private setKnown(node: RecordedNode, isKnown: boolean): void {
-    if (isKnown) {
-      this.close(node.unknown);
-      node.unknown = undefined;
-    } else node.unknown ??= this.addSpan({ kind: 'unknown', node: node.name }, node.lastRow);
-  }
-
-  private begin(node: RecordedNode, kind: Relation, name: string, count?: number): void {
-    if (node.open[kind].has(name)) return;
-    const other = this.nodeNamed(name, 'peer')?.name;
-    if (other === undefined) return;
-    node.open[kind].set(other, this.addSpan({ kind, node: node.name, other, count }));
-  }
-
-  private end(node: RecordedNode, kind: Relation, other: string): void {
-    this.close(node.open[kind].get(other));
-    node.open[kind].delete(other);
-  }
-
-  private replaceAll(node: RecordedNode, kind: Relation, names: readonly string[]): void {
-    const wanted = new Set(names);
-    for (const name of node.open[kind].keys()) if (!wanted.has(name)) this.end(node, kind, name);
-    for (const name of wanted) this.begin(node, kind, name);
-  }
-
-  private addSpan(
-    { kind, node, other, count }: Pick<Span, 'kind' | 'node' | 'other' | 'count'>,
-    fromRow = this.row,
-  ): RowSpan {
-    const span = { kind, node, other, count, fromRow, toRow: undefined, changedRow: this.row };
-    if (this.hasRoom()) this.spans.push(span);
-    return span;
-  }
-
-  private close(span: RowSpan | undefined): void {
-    if (span === undefined) return;
-    span.toRow = this.row;
-    span.changedRow = this.row;
-  }
-
-  private mark(
-    { kind, count, reason, reporter, stamp, from }: NetworkEvent,
-    node?: RecordedNode,
-  ): void {
+  private mark(event: NetworkEvent, row: number, node?: RecordedNode): void {
     if (!this.hasRoom()) return;
-    const { row } = this;
+    const { kind, count, reason, reporter, stamp, from } = event;
     const isAccusation = kind === 'strike' || kind === 'report';
     this.marks.push({
       kind,
       row,
-      unansweredMs: node?.logsAnswers === false ? unansweredMsOf(node, { kind, count }) : undefined,
+      unansweredMs: node?.logsAnswers === false ? unansweredMsOf(node, event) : undefined,
       count: kind === 'strike' ? count : undefined,
       reason: shortCopyOf(reason),
       reporter: shortCopyOf(reporter),
@@ -275,10 +149,7 @@ function shortCopyOf(text: string | undefined): string | undefined {
 }
 
 /** A first strike comes two intervals after the last answered request. */
-function unansweredMsOf(
-  { livenessIntervalMs }: RecordedNode,
-  { kind, count }: Pick<NetworkEvent, 'kind' | 'count'>,
-): number | undefined {
-  const isFirstStrike = kind === 'strike' && count === 1;
-  return isFirstStrike && livenessIntervalMs !== undefined ? 2 * livenessIntervalMs : undefined;
+function unansweredMsOf({ started }: LoggedNode, { kind, count }: NetworkEvent) {
+  const intervalMs = kind === 'strike' && count === 1 ? started.durationMs : undefined;
+  return intervalMs === undefined ? undefined : 2 * intervalMs;
 }

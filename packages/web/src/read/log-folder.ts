@@ -147,7 +147,7 @@ export class LogFolder {
     let last = first;
     events.forEach((event, index) => {
       last = event ?? last;
-      if (event?.kind === 'start') this.processes.set(event.node, event.count);
+      if (event?.kind === 'start') this.processes.set(event.node, event.process);
       else if (event?.kind === 'stop') this.processes.delete(event.node);
       const isBlank = event === undefined && (isStory || lines[index]?.trim() === '');
       if (event === undefined && !isBlank) this.note(`${name} has lines that cannot be read.`);
@@ -163,7 +163,7 @@ export class LogFolder {
 
   /** A running node begins each new file with its `started` line. */
   private isRepeatedStart(event: NetworkEvent | undefined): event is NetworkEvent {
-    return event?.kind === 'start' && this.processes.get(event.node) === event.count;
+    return event?.kind === 'start' && this.processes.get(event.node) === event.process;
   }
 
   private note(text: string): void {

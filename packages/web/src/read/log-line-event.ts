@@ -1,7 +1,7 @@
 /** Turns the lines of a node's log, and of the simulator's story, into events. */
 import { formatEndpoint, type NodeRole } from '@hearsay/common/address';
 import { type LogEntry, parseLogLine } from '@hearsay/common/log/log-line';
-import { isEventName, type RecordOf } from '@hearsay/common/log/records';
+import { isEventName, type LogRecord, type RecordOf } from '@hearsay/common/log/records';
 import { severityOf } from '@hearsay/common/log/severity';
 import { decode } from '@hearsay/common/protocol/codec';
 import { forwarded, type NetworkEvent, noNode } from '../model/network-event.js';
@@ -26,7 +26,7 @@ const nameCharactersMax = 100;
 let lastSecond = '';
 let lastSecondMs = 0;
 
-/** Undefined if the line is not from a Hearsay node, or is damaged. */
+/** Returns undefined if the line is not from a Hearsay node, or is damaged. */
 export function eventOfLogLine(line: string): NetworkEvent | undefined {
   const routine = routinePattern.exec(line);
   if (routine === null) return parseEvent(line.trimEnd());
@@ -34,19 +34,12 @@ export function eventOfLogLine(line: string): NetworkEvent | undefined {
   if (second !== lastSecond) [lastSecond, lastSecondMs] = [second, Date.parse(`${second}Z`)];
   if (Number.isNaN(lastSecondMs)) return undefined;
   const atMs = lastSecondMs + Number(ms);
-  if (hash !== undefined)
-    return {
-      atMs,
-      node,
-      role: 'peer',
-      kind: 'receive',
-      other: sender,
-      message: messageKeyOf(hash),
-    };
-  return { atMs, node, role: 'peer', kind: responder ? 'answer' : 'other', other: responder };
+  const kind = hash !== undefined ? 'receive' : responder !== undefined ? 'answer' : 'other';
+  const message = hash === undefined ? undefined : messageKeyOf(hash);
+  return { atMs, node, role: 'peer', kind, other: sender ?? responder, message };
 }
 
-/** The same for the start of a line that is too long to read. */
+/** Reads the start of a line that is too long to be read whole. */
 export function eventOfCutLine(start: string): NetworkEvent | undefined {
   const [, time = '', role, node = '', event = ''] = headPattern.exec(start) ?? [];
   const atMs = Date.parse(time);
@@ -60,18 +53,31 @@ export function eventOfCutLine(start: string): NetworkEvent | undefined {
 function parseEvent(line: string): NetworkEvent | undefined {
   const entry = parseLogLine(line);
   if (!entry.ok) return entry.error.code === 'unknown-event' ? eventOfCutLine(line) : undefined;
-  const { wallMs: atMs, address: node, role } = entry.value;
-  const event = { atMs, node, role, ...meaningOf(entry.value, role) };
-  const names = [node, event.other ?? '', ...(event.peers ?? [])];
-  return names.some(({ length }) => length > nameCharactersMax) ? undefined : event;
+  const event = eventOfEntry(entry.value);
+  const names = [event.node, event.other ?? '', ...(event.peers ?? []), ...(event.struck ?? [])];
+  const isTooLong = ({ length }: string) => length > nameCharactersMax;
+  return names.some(isTooLong) || event.seeds?.some(isTooLong) ? undefined : event;
 }
 
-function meaningOf({ record }: LogEntry, role: NodeRole): Meaning {
+export function eventOfEntry({ wallMs, address, role, record }: LogEntry): NetworkEvent {
+  return { atMs: wallMs, node: address, role, ...meaningOf(record, role) };
+}
+
+function meaningOf(record: LogRecord, role: NodeRole): Meaning {
   switch (record.event) {
     case 'seed-started':
-      return { kind: 'start', count: record.process, isVoting: record.decide === 'majority' };
     case 'peer-started':
-      return { kind: 'start', count: record.process, durationMs: record.livenessIntervalMs };
+      return {
+        kind: 'start',
+        process: record.process,
+        durationMs: record.event === 'peer-started' ? record.livenessIntervalMs : undefined,
+        isVoting: record.event === 'seed-started' && record.decide === 'majority',
+        isEncrypted: record.transport === 'tls',
+      };
+    case 'majority-reached':
+      return { kind: 'other', hasTriedSeeds: true };
+    case 'majority-lacking':
+      return { kind: 'note', hasTriedSeeds: true };
     case 'left':
       return { kind: 'leave' };
     case 'stopped':
@@ -87,29 +93,32 @@ function meaningOf({ record }: LogEntry, role: NodeRole): Meaning {
       return { kind: 'register', other: record.peer ?? record.seed };
     case 'listed':
       return { kind: 'add', other: record.peer };
-    case 'removed':
-      return {
-        kind: 'remove',
-        other: record.peer,
-        reason: record.reason,
-        reporter: record.reporter,
-      };
+    case 'removed': {
+      const { peer: other, reason, reporter } = record;
+      return { kind: 'remove', other, reason, reporter };
+    }
     case 'report-refused': {
       const { peer: other, reason, reporter, from } = record;
       return { kind: 'refusal', other, reason, reporter, from };
     }
     case 'dead-reported':
       return meaningOfReport(record, role);
-    case 'seed-status':
-      return { kind: 'status', peers: record.peers, count: record.listed };
-    case 'peer-status':
-      return { kind: 'status', peers: record.neighbors, struck: record.struck };
+    case 'seed-status': {
+      const { peers, listed: count, registrations, reports, refused, removals } = record;
+      const counters = { registrations, reports, refused, removals };
+      return { kind: 'status', peers, count, counters };
+    }
+    case 'peer-status': {
+      const { neighbors: peers, struck, seeds, made, received, duplicates, ml, reports } = record;
+      const counters = { made, received, duplicates, messageList: ml, reports };
+      return { kind: 'status', peers, struck, seeds, counters };
+    }
     case 'neighbor':
       return { kind: 'link', other: record.neighbor };
     case 'neighbor-lost':
-      return { kind: 'unlink', other: record.neighbor };
+      return { kind: 'unlink', other: record.neighbor, reason: record.reason };
     case 'ping':
-      return { kind: 'answer', other: record.neighbor };
+      return { kind: 'answer', other: record.neighbor, durationMs: record.ms };
     case 'liveness-received':
       return /^ *Liveness +Reply/.test(record.message)
         ? { kind: 'answer', other: record.from }
@@ -143,7 +152,7 @@ function isNews(event: string): boolean {
   );
 }
 
-/** 52 bits of the hash, since a number takes less memory than a text. */
+/** Takes 52 bits of the hash, since a number takes less memory than a text. */
 function messageKeyOf(hash: string): number {
   return Number.parseInt(hash.slice(0, 13), 16);
 }

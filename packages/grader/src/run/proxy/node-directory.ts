@@ -3,7 +3,7 @@
  * so a port identifies a node whatever IP a program uses for this machine.
  */
 
-import { labIp } from '@hearsay/cluster/ports/port-plan';
+import { labIp } from '@hearsay/cluster/ports/run-ports';
 import { type Address, formatEndpoint, isWildcardIp, type NodeRole } from '@hearsay/common/address';
 import type { NodeName, WireMessage } from '../../history/run-event.js';
 import { changeTexts } from '../../program/adapters/envelope.js';

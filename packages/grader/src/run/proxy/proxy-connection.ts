@@ -8,7 +8,7 @@
 import type { Socket } from 'node:net';
 import { connect } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
-import { labIp } from '@hearsay/cluster/ports/port-plan';
+import { labIp } from '@hearsay/cluster/ports/run-ports';
 import { type Address, formatEndpoint } from '@hearsay/common/address';
 import type { NodeName, WireEvent } from '../../history/run-event.js';
 import { changeTexts } from '../../program/adapters/envelope.js';

@@ -13,8 +13,8 @@
 import type { Socket } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as elapsed } from 'node:timers/promises';
-import { labIp } from '@hearsay/cluster/ports/port-plan';
 import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
+import { labIp } from '@hearsay/cluster/ports/run-ports';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
 import { openFilesMax } from '@hearsay/runtime/sockets/connection-limits';

@@ -6,10 +6,10 @@ import {
   blocksFrom,
   lockPort,
   portRanges,
+  RunPorts,
   slotsFor,
   slotsIn,
-} from '@hearsay/cluster/ports/port-plan';
-import { RunPorts } from '@hearsay/cluster/ports/run-ports';
+} from '@hearsay/cluster/ports/run-ports';
 import { Random } from '@hearsay/common/random';
 import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { formatSummary as describeSummary, summarizeNetwork } from '../../src/start/summary.js';
-import { addressAt, LoggedNetwork, startMs } from './logged-network.js';
+import { addressAt, LoggedNetwork, startMs } from '../logged-network.js';
 
 function formedNetwork(): LoggedNetwork {
   const logged = new LoggedNetwork([], [6001, 6002, 6003]);
@@ -89,5 +89,5 @@ test('a neighbor lost because it has moved does not count as dead', () => {
   const logged = formedNetwork();
   logged.loseNeighbor(2_000, 6001, 6003, 'moved');
   expect(stateOf(logged, 6003)).toBe('running');
-  expect(logged.network.deaths.all).toEqual([]);
+  expect(logged.network.deaths).toEqual([]);
 });

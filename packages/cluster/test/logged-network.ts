@@ -3,14 +3,17 @@
  * their ports; times are milliseconds since the start.
  */
 
+import { createHash } from 'node:crypto';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { LogRecord, RecordOf } from '@hearsay/common/log/records';
 import type { NeighborLoss } from '@hearsay/common/reasons';
-import { NetworkState } from '../../src/start/network-state.js';
-import { type Notice, noticeFor } from '../../src/start/notice.js';
+import { type Notice, noticeFor } from '../src/start/notice.js';
+import { NetworkState } from '../src/state/network-state.js';
 
 /** When every test network starts. */
 export const startMs = Date.parse('2026-02-01T09:30:00Z');
+
+const hashOf = (message: string) => createHash('sha256').update(message).digest('hex');
 
 export function addressAt(port: number): string {
   return `127.0.0.1:${port}`;
@@ -91,12 +94,13 @@ export class LoggedNetwork {
     this.write(ms, port, { event: 'neighbor-lost', neighbor: addressAt(other), reason });
   }
 
-  makeMessage(ms: number, port: number, hash: string): void {
-    this.write(ms, port, { event: 'gossip-made', message: hash, hash, neighbors: 1 });
+  makeMessage(ms: number, port: number, message: string): void {
+    this.write(ms, port, { event: 'gossip-made', message, hash: hashOf(message), neighbors: 1 });
   }
 
-  receiveMessage(ms: number, port: number, hash: string): void {
-    this.write(ms, port, { event: 'gossip-received', message: hash, hash, from: addressAt(1) });
+  receiveMessage(ms: number, port: number, message: string): void {
+    const hash = hashOf(message);
+    this.write(ms, port, { event: 'gossip-received', message, hash, from: addressAt(1) });
   }
 
   writeStatus(ms: number, port: number, changes: Partial<LogRecord> = {}): void {

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { addressAt, LoggedNetwork, startMs } from './logged-network.js';
+import { addressAt, LoggedNetwork, startMs } from '../logged-network.js';
 
 const seeds = [5001, 5002];
 const peers = [6001, 6002, 6003];
@@ -24,12 +24,9 @@ test('a network has formed when all peers are registered, listed and connected',
 
 test.each([
   ['a peer is missing', (logged: LoggedNetwork) => logged.network.peers.delete(addressAt(6003))],
-  [
-    'one is not listed',
-    (logged: LoggedNetwork) => logged.network.seeds.get(addressAt(5001))?.peers.clear(),
-  ],
+  ['one is not listed', unlistPeers],
   ['one has no neighbor', (logged: LoggedNetwork) => isolatePeer(logged, 6003)],
-  ['one lacks its seeds', (logged: LoggedNetwork) => unregisterPeer(logged, 6003)],
+  ['one lacks its seeds', (logged: LoggedNetwork) => restartUnregistered(logged, 6003)],
 ])('a network has not formed while %s', (_, change) => {
   const logged = formedNetwork();
   logged.network.formedMs = undefined;
@@ -38,22 +35,40 @@ test.each([
   expect(logged.network.formedMs).toBeUndefined();
 });
 
-function isolatePeer(logged: LoggedNetwork, port: number): void {
-  logged.network.peers.get(addressAt(port))?.neighbors.clear();
-  for (const peer of logged.network.peers.values()) peer.neighbors.delete(addressAt(port));
+function unlistPeers(logged: LoggedNetwork): void {
+  logged.network.seeds.get(addressAt(5001))?.open.listed.clear();
 }
 
-function unregisterPeer(logged: LoggedNetwork, port: number): void {
-  const peer = logged.network.peers.get(addressAt(port));
-  if (peer !== undefined) peer.majority = undefined;
+function isolatePeer(logged: LoggedNetwork, port: number): void {
+  for (const other of peers) {
+    logged.loseNeighbor(1_500, port, other);
+    logged.loseNeighbor(1_500, other, port);
+  }
 }
+
+function restartUnregistered(logged: LoggedNetwork, port: number): void {
+  logged.startPeer(port, { process: 1 });
+  logged.connect(1_500, port, 6001);
+}
+
+test('a peer that begins a new log file has not restarted', () => {
+  const logged = formedNetwork();
+  logged.startPeer(6003);
+  expect([stateOf(logged, 6003), logged.network.isComplete]).toEqual(['running', true]);
+});
+
+test('a seed that has stopped keeps its last list', () => {
+  const logged = formedNetwork();
+  logged.write(2_000, 5001, { event: 'stopped', reason: 'SIGTERM' });
+  expect(logged.network.seeds.get(addressAt(5001))?.open.listed.size).toBe(3);
+});
 
 test('status records set the counters, and later events increase them', () => {
   const logged = formedNetwork();
   logged.writeStatus(1_500, 6001, { made: 10, received: 20, duplicates: 30, ml: 30 });
   logged.makeMessage(1_600, 6001, 'a');
   logged.receiveMessage(1_600, 6001, 'b');
-  expect(logged.network.peers.get(addressAt(6001))).toMatchObject({
+  expect(logged.network.peers.get(addressAt(6001))?.counters).toMatchObject({
     made: 11,
     received: 21,
     duplicates: 30,
@@ -78,7 +93,7 @@ test('a killed peer is shown as killed, then reported, then removed', () => {
   expect(stateOf(logged, 6003)).toBe('reported');
   logged.write(5_200, 5002, removed);
   expect(stateOf(logged, 6003)).toBe('removed');
-  const [death] = logged.network.deaths.all;
+  const [death] = logged.network.deaths;
   expect(death && logged.network.removedMs(death)).toBe(startMs + 5_200);
   expect(death?.reportedMs).toBe(startMs + 5_000);
 });
@@ -100,7 +115,9 @@ test('a suspended peer is silent, and running again when it answers', () => {
   const logged = formedNetwork();
   logged.write(2_000, 6001, { event: 'strike', neighbor: addressAt(6003), strikes: 2 });
   expect(stateOf(logged, 6003)).toBe('silent');
-  expect(logged.network.peers.get(addressAt(6001))?.strikes.get(addressAt(6003))).toBe(2);
+  expect(logged.network.peers.get(addressAt(6001))?.open.strike.get(addressAt(6003))?.count).toBe(
+    2,
+  );
   logged.writeStatus(2_500, 6001, { struck: [addressAt(6003)] });
   expect(stateOf(logged, 6003)).toBe('silent');
   logged.writeStatus(3_000, 6001);
@@ -120,7 +137,7 @@ test('a peer removed while suspended is back after its next log line', () => {
   expect(stateOf(logged, 6003)).toBe('removed');
   logged.write(9_000, 6003, { event: 'woke-late', lateMs: 7_000 });
   expect(stateOf(logged, 6003)).toBe('running');
-  expect(logged.network.deaths.all[0]?.returnedMs).toBe(startMs + 9_000);
+  expect(logged.network.deaths[0]?.returnedMs).toBe(startMs + 9_000);
 });
 
 test('delivery is counted in any order of the log lines', () => {
@@ -207,4 +224,57 @@ test('a network has settled when it has formed and every peer has sent a message
   expect(logged.network.isSettled).toBe(true);
   logged.network.formedMs = undefined;
   expect(logged.network.isSettled).toBe(false);
+});
+
+test('a death keeps each report and removal at each seed, and when the last neighbor noticed', () => {
+  const logged = formedNetwork();
+  const { network } = logged;
+  const [peer, other] = [addressAt(6003), addressAt(6002)];
+  const death = network.recordDeath(peer, 'stopped', startMs + 2_000);
+  for (const port of [6001, 6002]) {
+    logged.loseNeighbor(port - 3_000, port, 6003);
+    const message = `Dead Node:${peer}:1770000000.5:${addressAt(port)}`;
+    logged.write(3_010, 5001, { event: 'dead-reported', peer, message });
+    logged.write(port - 2_900, 5001, { event: 'removed', peer, reason: 'reported', listed: 2 });
+  }
+  logged.write(4_000, 5002, { event: 'removed', peer: other, reason: 'silent', listed: 2 });
+  expect(death).toMatchObject({
+    droppedMs: startMs + 3_002,
+    reportCounts: new Map([[addressAt(5001), 2]]),
+    removals: new Map([[addressAt(5001), [startMs + 3_101, startMs + 3_102]]]),
+  });
+  expect(network.removedPeers()).toEqual([peer, other]);
+  expect(network.removedPeers(startMs + 3_500)).toEqual([other]);
+});
+
+/** Counts the objects that can be reached from a value, and the entries of their collections. */
+function sizeOf(value: unknown, seen = new Set<unknown>()): number {
+  if (typeof value !== 'object' || value === null || seen.has(value)) return 1;
+  seen.add(value);
+  const parts = value instanceof Map || value instanceof Set ? [...value] : Object.values(value);
+  return parts.reduce((sum: number, part) => sum + sizeOf(part, seen), 1);
+}
+
+test('the state stops growing while peers keep joining, gossiping and dying', () => {
+  const logged = formedNetwork();
+  const sizes: number[] = [];
+  for (let round = 1; round <= 2_200; round += 1) {
+    const [port, ms] = [7_000 + round, 1_000 * round];
+    const peer = addressAt(port);
+    logged.startPeer(port);
+    logged.join(port);
+    logged.connect(ms, 6001, port);
+    logged.write(ms, 6001, { event: 'ping', neighbor: peer, ms: 1 });
+    logged.makeMessage(ms, port, `${round}`);
+    logged.receiveMessage(ms, 6001, `${round}`);
+    logged.network.recordExit(peer, 'killed', startMs + ms);
+    logged.write(ms, 6001, { event: 'strike', neighbor: peer, strikes: 1 });
+    logged.loseNeighbor(ms, 6001, port);
+    for (const seed of seeds)
+      logged.write(ms, seed, { event: 'removed', peer, reason: 'reported', listed: 3 });
+    logged.network.tick(startMs + ms);
+    if (round % 1_100 === 0) sizes.push(sizeOf(logged.network));
+  }
+  expect(logged.network.totals().made).toBe(2_200);
+  expect(sizes[1]).toBe(sizes[0]);
 });

@@ -18,8 +18,7 @@ import {
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { BaseNode } from '@hearsay/common/node/base-node';
-import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
-import type { NodeContext } from '@hearsay/common/node/node-context';
+import type { Connection } from '@hearsay/common/node/connections';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { StartFacts } from '@hearsay/common/options/node-options';
@@ -30,17 +29,16 @@ import {
   majorityExtension,
 } from '@hearsay/common/protocol/message';
 import { isNumberedRegistration, toNumberedList } from '@hearsay/common/protocol/spellings';
+import { isGreeting } from '@hearsay/common/protocol/voting-message';
 import type { Random } from '@hearsay/common/random';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import { examineReport } from './dead-reports.js';
-import { keyRefusal } from './key-refusal.js';
-import { Membership, type MembershipEvents } from './membership.js';
-import { classicListText, matchesKey, type RegisteredPeer } from './peer-list.js';
-import { ReportForwarder } from './report-forwarder.js';
+import { Membership, type SeedContext } from './membership/membership.js';
+import { classicListText } from './membership/peer-list.js';
+import type { RegisteredPeer } from './membership/registered-peer.js';
 import { type SeedSettings, seedDefaults } from './settings.js';
 import { type SeedStore, StoreWriter } from './store/store-writer.js';
 import { MajorityMembership } from './voting/majority-membership.js';
-import { isGreeting } from './voting/messages.js';
+import { keyRefusal } from './voting/voter-link.js';
 import type { VotingOptions } from './voting/voters.js';
 import type { Voting } from './voting/voting.js';
 
@@ -82,23 +80,20 @@ export function startSeed(options: SeedOptions, started: StartFacts<'seed-starte
   return new Seed(options);
 }
 
-interface RegisteredConnection {
+/** What a seed remembers about a connection over which a peer has registered. */
+interface Registration {
   readonly peer: RegisteredPeer;
-  /** Limits requests for the list. */
+  /** Limits further requests for the list, because a short request has a long answer. */
   readonly listRate: TokenBucket;
-  /** The text of the registration. */
-  readonly message: string;
 }
 
 export class Seed extends BaseNode {
-  private readonly registeredConnections = new Map<Connection, RegisteredConnection>();
   readonly voting: Voting | undefined;
   private readonly settings: SeedSettings;
   private readonly membership: Membership;
   private readonly store: StoreWriter | undefined;
-  private readonly forwarders: readonly ReportForwarder[];
   private readonly statusTimer: Timer;
-  /** Each peer retries for ever, and one record a minute says enough. */
+  /** Peers that refuse this seed's key retry for ever, so only one refusal a minute is logged. */
   private readonly keyRefusalRate = new TokenBucket(1, 1 / 60);
   private registrations = 0;
   private reports = 0;
@@ -109,30 +104,20 @@ export class Seed extends BaseNode {
     const { runtime, random, self, seeds, majority } = options;
     this.settings = { ...seedDefaults, ...options.settings };
     const { timers, connections, log } = this;
-    const context: NodeContext = { runtime, timers, connections, log, random, limits, self };
-    this.store = options.store && new StoreWriter(context, options.store);
-    const events: MembershipEvents = {
-      samplingSecret: options.secret ?? String(random.fraction()),
-      keyIdentified: (peer) => this.rejectOtherKeys(peer),
-      listed: (peer) => this.keepConnectionsOf(peer),
-      removed: (peer) => {
-        this.store?.delete('peer', peer.id);
-        this.closeConnectionsOf(peer);
-      },
-      reportAccepted: (report) => {
-        for (const forwarder of this.forwarders) forwarder.forward(report);
-      },
+    const node = { runtime, timers, connections, log, random, limits, self };
+    this.store = options.store && new StoreWriter(node, options.store);
+    const otherSeeds = seeds.filter((seed) => !sameAddress(seed, self));
+    const context: SeedContext = {
+      ...node,
+      otherSeeds,
+      store: this.store,
+      settings: this.settings,
     };
-    const { probeIntervalMs } = this.settings;
-    const voter =
-      majority &&
-      new MajorityMembership(context, probeIntervalMs, events, seeds, majority, this.store);
-    this.membership = voter ?? new Membership(context, probeIntervalMs, events);
+    const secret = options.secret ?? String(random.fraction());
+    const voter = majority && new MajorityMembership(context, secret, majority);
+    this.membership = voter ?? new Membership(context, secret);
     this.voting = voter?.voting;
-    this.statusTimer = this.timers.create((nowMs) => this.writeStatus(nowMs));
-    this.forwarders = seeds
-      .filter((seed) => !sameAddress(seed, self))
-      .map((seed) => new ReportForwarder(context, seed));
+    this.statusTimer = timers.create(() => this.writeStatus());
   }
 
   /** In order of registration. */
@@ -145,7 +130,7 @@ export class Seed extends BaseNode {
     for (const { address, kind } of this.store?.data.peers ?? [])
       this.membership.admit(address, kind).isRestored = true;
     for (const address of this.options.peers ?? []) this.membership.admit(address, 'hearsay');
-    this.writeStatus(this.runtime.monotonicMs());
+    this.writeStatus();
   }
 
   protected resetAfterPause(): void {
@@ -164,35 +149,30 @@ export class Seed extends BaseNode {
     this.runtime.exit();
   }
 
-  protected onMessage(connection: Connection, text: string): void {
+  protected onMessage(connection: Connection, text: string, registration?: Registration): void {
     const decoded = decode(text);
     if (!decoded.ok) {
       this.log.recordDropped(decoded.error.reason, text, connection.from);
       // A classic program would wait minutes for an answer.
-      if (!connection.isLineFramed && !this.registeredConnections.has(connection))
-        this.connections.close(connection);
+      if (!connection.isLineFramed && !registration) this.connections.close(connection);
       return;
     }
-    this.handleMessage(connection, decoded.value, text);
-  }
-
-  private handleMessage(connection: Connection, message: Message, text: string): void {
+    const message = decoded.value;
     switch (message.kind) {
       case 'register':
-        return this.register(connection, message, text);
+        return this.register(connection, message, text, registration);
       case 'dead-node':
         if (this.voting && isGreeting(message)) return this.voting.accept(connection, message);
         return this.handleReport(connection, message, text);
       case 'liveness-request':
         return this.replyToLivenessRequest(connection, message, this.options.self);
       case 'extensions':
-        return; // Version 1 has none.
+        return; // A seed uses none of the extensions that other nodes offer.
     }
     // A peer that knows this address by another key says so before it closes the connection.
     if (message.kind === 'connect-refused' && connection.fingerprint !== undefined)
       return this.recordKeyRefusal(connection.from);
-    const reason = `${message.kind} at a seed`;
-    this.log.recordDropped(reason, text, connection.from);
+    this.log.recordDropped(`${message.kind} at a seed`, text, connection.from);
   }
 
   private recordKeyRefusal(by: string): void {
@@ -203,154 +183,67 @@ export class Seed extends BaseNode {
 
   // Registration
 
-  /** Handles connections over which a peer has registered. */
-  private readonly registeredHandler: ConnectionHandler = {
-    messageReceived: (connection, text) => this.onMessage(connection, text),
-    ended: (connection) => {
-      // The answer may still wait for the disk.
-      this.store?.sync();
-      this.detachConnection(connection);
-      this.connections.close(connection);
-    },
-    closed: (connection) => this.detachConnection(connection),
-  };
-
-  private register(connection: Connection, message: RegisterMessage, text: string): void {
-    const existing = this.registeredConnections.get(connection);
-    if (existing?.listRate.take(this.runtime.monotonicMs()) === false) {
-      // A short request has a long answer.
-      return this.log.recordDropped('too many requests', text, connection.from);
-    }
-    // A Hearsay peer, or a user with `nc`, announces its own address.
-    const address = connection.isLineFramed
-      ? announcedAddress(connection, message)
-      : addressFromSocket(connection, message);
+  /** @param existing is given if a peer has already registered over this connection. */
+  private register(
+    connection: Connection,
+    message: RegisterMessage,
+    text: string,
+    existing?: Registration,
+  ): void {
+    const { from, fingerprint } = connection;
+    if (existing?.listRate.take(this.runtime.monotonicMs()) === false)
+      return this.log.recordDropped('too many requests', text, from);
+    const address = addressOfSender(connection, message.peer);
     const id = formatAddress(address);
-    if (existing !== undefined && existing.peer.id !== id) {
-      return this.refuseRegistration(
-        connection,
-        id,
-        `this connection belongs to ${existing.peer.id}`,
-        text,
-      );
-    }
+    // All registrations are logged (A13), including refused ones.
+    const refuse = (reason: string) =>
+      this.log.writeRequired({ event: 'register-refused', peer: id, reason, message: text, from });
+    // After this refusal the peer turns to another seed, and tries this one again later.
+    const refuseUnsaved = (peer: RegisteredPeer | undefined) => {
+      refuse('the data file cannot be written');
+      peer?.connections.delete(connection);
+      this.connections.close(connection);
+    };
+    if (existing !== undefined && existing.peer.id !== id)
+      return refuse(`this connection belongs to ${existing.peer.id}`);
     const { self, seeds } = this.options;
-    if ([self, ...seeds].some((seed) => sameAddress(seed, address))) {
-      return this.refuseRegistration(connection, id, 'the address of a seed', text);
-    }
+    if ([self, ...seeds].some((seed) => sameAddress(seed, address)))
+      return refuse('the address of a seed');
     if (this.store?.isFailing && this.store.data.get('peer', id) === undefined)
-      return this.refuseUnsaved(connection, id, text);
-    const peer = this.membership.admit(address, connection.kind, connection.fingerprint);
-    // It may have been evicted to make room for the probe.
+      return refuseUnsaved(existing?.peer);
+    const peer = this.membership.admit(address, connection.kind, fingerprint);
+    // The connection may have been evicted to make room for the probe.
     if (!this.connections.isOpen(connection)) return;
-    if (!matchesKey(peer, connection.fingerprint)) return this.rejectKey(connection, peer, text);
-    if (existing === undefined) this.attachConnection(connection, peer, text);
+    if (!peer.matchesKey(fingerprint)) return peer.rejectKey(connection, text);
+    if (existing === undefined) this.attach(connection, peer, text);
     if (existing === undefined && this.voting && message.isTagged)
       this.connections.send(connection, encode({ kind: 'extensions', names: [majorityExtension] }));
     if (this.store === undefined) return this.sendList(connection, peer, text);
     this.store.save('peer', id, peer.kind);
     this.store.whenSynced('peer', id, (isSaved) => {
       if (isSaved) this.sendList(connection, peer, text);
-      else this.refuseUnsaved(connection, id, text);
+      else refuseUnsaved(peer);
     });
   }
 
-  /** The peer then turns to another seed, and tries this one again later. */
-  private refuseUnsaved(connection: Connection, peer: NodeId, message: string): void {
-    this.refuseRegistration(connection, peer, 'the data file cannot be written', message);
-    this.detachConnection(connection);
-    this.connections.close(connection);
-  }
-
-  private refuseRegistration(
-    connection: Connection,
-    peer: string,
-    reason: string,
-    message: string,
-  ): void {
-    // All registrations are logged (A13), including refused ones.
-    const { from } = connection;
-    this.log.writeRequired({ event: 'register-refused', peer, reason, message, from });
-  }
-
-  /** Another key answers at the announced address. */
-  private rejectKey(
-    connection: Connection,
-    { id, fingerprint }: RegisteredPeer,
-    message: string,
-  ): void {
-    this.log.writeRequired({
-      event: 'register-refused',
-      peer: id,
-      reason: 'a different key answers there',
-      message,
-      fingerprint: connection.fingerprint ?? '-',
-      answeredBy: fingerprint ?? '-',
-      from: connection.from,
-    });
-    this.detachConnection(connection);
-    this.connections.close(connection);
-  }
-
-  /** @returns whether a connection with the right key remains. */
-  private rejectOtherKeys(peer: RegisteredPeer): boolean {
-    for (const connection of [...peer.connections]) {
-      const { message = '' } = this.registeredConnections.get(connection) ?? {};
-      if (!matchesKey(peer, connection.fingerprint)) this.rejectKey(connection, peer, message);
-    }
-    return peer.connections.size > 0;
-  }
-
-  private attachConnection(connection: Connection, peer: RegisteredPeer, message: string): void {
-    const { listsAtOnceMax, listsPerSecondMax, linksPerPeerMax } = this.limits;
-    const listRate = new TokenBucket(listsAtOnceMax, listsPerSecondMax);
-    peer.connections.add(connection);
-    this.registeredConnections.set(connection, { peer, listRate, message });
-    connection.handler = this.registeredHandler;
-    if (peer.isListed) this.connections.retain(connection);
+  /** Logs the first registration over a connection, which from now on belongs to the peer. */
+  private attach(connection: Connection, peer: RegisteredPeer, message: string): void {
+    const listRate = new TokenBucket(this.limits.listsAtOnceMax, this.limits.listsPerSecondMax);
+    connection.handler = {
+      messageReceived: (_, text) => this.onMessage(connection, text, { peer, listRate }),
+      ended: () => {
+        // The answer may still wait for the disk.
+        this.store?.sync();
+        peer.close(connection);
+      },
+      closed: () => peer.connections.delete(connection),
+    };
     this.registrations += 1;
-    this.recordRegistration(connection, peer, message);
-    if (peer.connections.size > linksPerPeerMax) this.evictConnectionOf(peer);
-  }
-
-  private recordRegistration(
-    { kind, from }: Connection,
-    peer: RegisteredPeer,
-    message: string,
-  ): void {
+    const { kind, from } = connection;
     const listed = this.membership.list.listedCount;
     const record = { event: 'registered', peer: peer.id, kind, message, listed, from } as const;
     this.log.writeRequired(record, peer.logBudget);
-  }
-
-  /**
-   * Closes the second-oldest connection. The oldest may be that of the peer itself, because anyone
-   * can announce its address later. The newest may be that of the restarted peer.
-   */
-  private evictConnectionOf({ connections }: RegisteredPeer): void {
-    const [, secondOldest] = connections;
-    if (secondOldest === undefined) return;
-    this.log.write({ event: 'evicted', bound: 'linksPerPeerMax', from: secondOldest.from });
-    this.detachConnection(secondOldest);
-    this.connections.close(secondOldest);
-  }
-
-  /** Connections of listed peers are evicted last. */
-  private keepConnectionsOf(peer: RegisteredPeer): void {
-    for (const connection of peer.connections) this.connections.retain(connection);
-  }
-
-  private detachConnection(connection: Connection): void {
-    this.registeredConnections.get(connection)?.peer.connections.delete(connection);
-    this.registeredConnections.delete(connection);
-  }
-
-  /** If the peer is alive, it notices this and registers again. */
-  private closeConnectionsOf(peer: RegisteredPeer): void {
-    for (const connection of peer.connections) {
-      this.registeredConnections.delete(connection);
-      this.connections.close(connection);
-    }
+    peer.attach(connection, message);
   }
 
   private sendList(connection: Connection, requester: RegisteredPeer, request: string): void {
@@ -370,16 +263,16 @@ export class Seed extends BaseNode {
 
   private handleReport(connection: Connection, report: DeadNodeMessage, text: string): void {
     this.reports += 1;
-    // The other seed does not know yet that this is a Hearsay seed. A line tells it.
+    // A seed that tags its report does not know yet that this is a Hearsay seed. Any line shows that.
     if (report.isTagged)
       this.connections.send(connection, encode({ kind: 'extensions', names: [] }));
     const peer = formatEndpoint(report.ip, report.port);
     this.log.writeRequired({ event: 'dead-reported', peer, message: text, from: connection.from });
-    examineReport(this.membership, report, connection.from, this.settings.trustReports);
+    this.membership.examineReport(report, connection.from);
   }
 
-  private writeStatus(nowMs: number): void {
-    this.statusTimer.set(nowMs + this.settings.statusIntervalMs);
+  private writeStatus(): void {
+    this.statusTimer.after(this.settings.statusIntervalMs);
     this.recordStatus(this.status());
   }
 
@@ -390,7 +283,7 @@ export class Seed extends BaseNode {
       event: 'seed-status',
       peers,
       ...(peers.length < list.listedCount ? { listed: list.listedCount } : {}),
-      unlisted: list.unlistedIds(this.limits.unlistedPeersShownMax),
+      unlisted: list.firstUnlistedIds,
       unlistedCount: list.unlistedCount,
       registrations: this.registrations,
       reports: this.reports,
@@ -405,11 +298,11 @@ export class Seed extends BaseNode {
 
 type RegisterMessage = Message & { kind: 'register' };
 
-/** A classic program does not know its own IP. */
-function addressFromSocket(connection: Connection, { peer }: RegisterMessage): Address {
-  return { ip: connection.remote?.ip ?? peer.ip, port: peer.port };
-}
-
-function announcedAddress(connection: Connection, message: RegisterMessage): Address {
-  return isWildcardIp(message.peer.ip) ? addressFromSocket(connection, message) : message.peer;
+/**
+ * A Hearsay peer, or a user with `nc`, announces its own address. A classic program does not know
+ * its own IP, so the seed takes that of the socket, as it does for a wildcard.
+ */
+function addressOfSender({ isLineFramed, remote }: Connection, announced: Address): Address {
+  if (isLineFramed && !isWildcardIp(announced.ip)) return announced;
+  return { ip: remote?.ip ?? announced.ip, port: announced.port };
 }

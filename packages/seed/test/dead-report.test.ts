@@ -149,7 +149,7 @@ describe('A15: a false report removes no peer', () => {
   });
 
   test.each([
-    ['a stranger', '127.0.0.1:6055'],
+    ['an unknown node', '127.0.0.1:6055'],
     ['the seed itself', '127.0.0.1:5001'],
     ['an IP without peers', '10.1.2.3'],
   ])('about %s: refused without a probe', (_, accused) => {

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { livenessAnswer, ScriptedPeer, SeedHarness } from './seed-harness.js';
 
 const one = '127.0.0.1:6001';
-const [itsKey, newKey, attackersKey] = ['its', 'new', 'a stranger`s'].map((name) =>
+const [itsKey, newKey, attackersKey] = ['its', 'new', 'an attacker`s'].map((name) =>
   fingerprintOf(Buffer.from(name)),
 ) as [string, string, string];
 

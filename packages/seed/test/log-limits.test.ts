@@ -4,7 +4,7 @@ import { SeedHarness } from './seed-harness.js';
 
 const one = '127.0.0.1:6001';
 
-describe('A13: log records that strangers can cause are limited, and the rest is counted', () => {
+describe('A13: log records that unknown nodes can cause are limited, and the rest is counted', () => {
   const limits = { wantedRecordsMax: 100, wantedRecordsPerSecondMax: 10 };
   const reported = 'Dead Node:127.0.0.1:6055:1700000000.5:127.0.0.1:6099\n';
 

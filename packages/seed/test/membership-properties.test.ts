@@ -64,7 +64,7 @@ class RandomRun {
     this.registerAgain();
   }
 
-  /** Waits until the slow sweep has found all dead peers, and no probe is pending. */
+  /** Waits until the periodic probes have found all dead peers, and no probe is pending. */
   settle(): void {
     for (const id of this.stopped) this.peers.get(id)?.resume();
     for (const id of this.stopped) this.startLifetime(id);

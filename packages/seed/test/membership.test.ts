@@ -34,7 +34,7 @@ describe('Membership: a closed connection removes no peer', () => {
   });
 });
 
-describe('Membership: the slow sweep', () => {
+describe('Membership: periodic probes', () => {
   const settings = { probeIntervalMs: 10_000 };
 
   test('a listed peer that is silent for probeIntervalMs is probed, and stays if it answers', () => {
@@ -148,7 +148,7 @@ describe('Membership: the slow sweep', () => {
 });
 
 describe('a paused seed counts no missed answers against peers', () => {
-  test('for ten seconds, with reports, dial-backs and sweeps in progress', () => {
+  test('for ten seconds, with reports, dial-backs and periodic probes in progress', () => {
     const harness = new SeedHarness({ settings: { probeIntervalMs: 5_000 } });
     const peers = [one, two].map((address) => harness.join(address));
     harness.join('127.0.0.1:6003', 'bare');

@@ -1,7 +1,7 @@
 import { Random } from '@hearsay/common/random';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { classicListText, joinWithCommas, listText } from '../src/peer-list.js';
+import { classicListText, joinWithCommas, listText } from '../src/membership/peer-list.js';
 
 /** `count` addresses of 15 bytes, or 16 with a comma. */
 function addresses(count: number): string[] {

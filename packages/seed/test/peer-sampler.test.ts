@@ -1,7 +1,7 @@
 /** Which peers a seed names, if the list is too long to name all. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { PeerSampler } from '../src/peer-sampler.js';
+import { PeerSampler } from '../src/membership/peer-sampler.js';
 import { SeedHarness } from './seed-harness.js';
 
 const idOf = (n: number) => `10.0.${n >> 8}.${n & 255}:6001`;

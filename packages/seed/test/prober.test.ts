@@ -1,6 +1,6 @@
-import { LifoQueue } from '@hearsay/seed/prober';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { LifoQueue } from '../src/membership/prober.js';
 import { SeedHarness } from './seed-harness.js';
 
 test('the newest comes first, and a repeated one is the newest again', () => {

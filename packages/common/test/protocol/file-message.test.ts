@@ -164,7 +164,8 @@ describe('invalid datagrams', () => {
 
   test('a list with a declared length of four billion is refused quickly', () => {
     expect(decodeFileMessage(Uint8Array.of(0xdd, 0xff, 0xff, 0xff, 0xff))).toEqual({
-      ...{ ok: false, error: 'not msgpack' },
+      ok: false,
+      error: 'not msgpack',
     });
   });
 });

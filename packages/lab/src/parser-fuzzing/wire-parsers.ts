@@ -11,14 +11,14 @@ import {
 } from '@hearsay/common/protocol/file-message';
 import { FrameDecoder } from '@hearsay/common/protocol/framing';
 import { isLocalTime, localTimeLength, parseLocalTime } from '@hearsay/common/protocol/local-time';
-import { readSigned } from '@hearsay/common/signatures';
-import { FileMessageReader } from '@hearsay/grader/run/proxy/datagram-proxy';
 import {
   decodeAnswer,
   decodeRequest,
   digestBuckets,
   statementText,
-} from '@hearsay/seed/voting/messages';
+} from '@hearsay/common/protocol/voting-message';
+import { readSigned } from '@hearsay/common/signatures';
+import { FileMessageReader } from '@hearsay/grader/run/proxy/datagram-proxy';
 import { bytesOf, fingerprint, halvesOf, type Parser, sign, stamp, textOf } from './parser.js';
 
 const messages = [

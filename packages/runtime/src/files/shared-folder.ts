@@ -6,6 +6,7 @@
 import { accessSync, closeSync, constants, readSync, realpathSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { FileList, FileStore, SharedFile } from '@hearsay/common/node/file-store';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { FileDigest } from './file-digest.js';
@@ -44,7 +45,9 @@ export function openSharedFolder(
 }
 
 class SharedFolder implements FileStore {
-  private readonly openFiles = new Map<string, OpenFile>();
+  private readonly openFiles = new BoundedMap<string, OpenFile>(cachedFilesMax, (file) =>
+    closeSync(file.descriptor),
+  );
   private readonly digests: DigestCache;
   private readonly reportedCodes = new Set<string>();
   /** Reused for every block, since allocating one takes longer than reading it. */
@@ -90,8 +93,6 @@ class SharedFolder implements FileStore {
     }
     const file = openWithin(this.root, name);
     if (file === undefined) return undefined;
-    const [oldest] = this.openFiles;
-    if (this.openFiles.size >= cachedFilesMax && oldest !== undefined) this.close(...oldest);
     this.openFiles.set(name, file);
     setTimeout(() => this.close(name, file), cacheMs).unref();
     return file;
@@ -147,7 +148,7 @@ interface WaitingFile {
 
 /** The SHA-256 of each file version, computed in the background on first request. */
 class DigestCache {
-  private readonly digests = new Map<string, string>();
+  private readonly digests = new BoundedMap<string, string>(digestsMax);
   private readonly waiting = new Map<string, WaitingFile>();
   /** Whether the queues of large (true) and small files are being processed. */
   private readonly runningQueues = new Set<boolean>();
@@ -175,7 +176,7 @@ class DigestCache {
       if (remainingMs > 0) await elapsed(remainingMs, undefined, { ref: false });
       const digest = await this.compute(name, version);
       this.waiting.delete(version);
-      if (digest !== undefined) this.save(version, digest);
+      if (digest !== undefined) this.digests.set(version, digest);
     }
     this.runningQueues.delete(areLarge);
   }
@@ -195,11 +196,5 @@ class DigestCache {
     } finally {
       if (file !== undefined) closeSync(file.descriptor);
     }
-  }
-
-  private save(version: string, digest: string): void {
-    this.digests.set(version, digest);
-    const [oldest] = this.digests.keys();
-    if (this.digests.size > digestsMax && oldest !== undefined) this.digests.delete(oldest);
   }
 }

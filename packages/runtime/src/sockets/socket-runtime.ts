@@ -4,9 +4,11 @@
  *
  * Exceptions of the node are not caught: they are bugs, and the process must end.
  */
+
 import type { Server, Socket } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { type Address, sameAddress } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ConnectionId, ConnectionInfo, Node, Runtime } from '@hearsay/common/node/runtime';
@@ -62,7 +64,7 @@ export class SocketRuntime implements Runtime {
   private readonly connections = new Map<ConnectionId, TcpConnection>();
   private lastConnectionId = 0;
   /** Connections that the node has closed, the oldest first. */
-  private readonly lingering = new Set<TcpConnection>();
+  private readonly lingering: BoundedMap<TcpConnection, true>;
   /** Connections with unsent bytes of this turn of the event loop. */
   private unflushed: TcpConnection[] = [];
   private readonly reader = new FairReader(() => this.monotonicMs());
@@ -85,6 +87,7 @@ export class SocketRuntime implements Runtime {
     this.datagramPort = listening.datagrams?.port;
     this.listenAddress = listening.listenAddress;
     this.limits = { ...LIMITS, ...options.limits };
+    this.lingering = new BoundedMap(this.limits.lingeringLinksMax, (_, oldest) => oldest.destroy());
     const { credentials } = options;
     this.transport =
       credentials === undefined ? plainTransport : new TlsTransport(credentials, this.limits);
@@ -137,11 +140,7 @@ export class SocketRuntime implements Runtime {
     const connection = this.connections.get(id);
     if (connection === undefined) return;
     connection.close(this.limits.lingerMs);
-    this.lingering.add(connection);
-    const [oldest] = this.lingering;
-    if (oldest === undefined || this.lingering.size <= this.limits.lingeringLinksMax) return;
-    this.lingering.delete(oldest);
-    oldest.destroy();
+    this.lingering.set(connection, true);
   }
 
   sendDatagram(to: Address, bytes: Uint8Array): void {

@@ -6,13 +6,13 @@ import { type Address, addressOf } from '@hearsay/common/address';
 import { isFingerprint } from '@hearsay/common/fingerprint';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LineProblem } from '@hearsay/common/node/journal';
-import { failure, type Result, success } from '@hearsay/common/result';
 import {
   decodeRequest,
   isNodeId,
   type PeerKind,
   type SignedStatement,
-} from '../voting/messages.js';
+} from '@hearsay/common/protocol/voting-message';
+import { failure, type Result, success } from '@hearsay/common/result';
 
 const formatVersion = 1;
 const headerPattern = /^# Hearsay seed data, format (\d+)$/;
@@ -44,7 +44,7 @@ const sections = {
 export type Section = keyof typeof sections;
 
 export class SeedData {
-  /** By `section name`, the oldest change first. */
+  /** The keys are `section name`, and the entry that changed longest ago comes first. */
   private readonly entries = new Map<string, string>();
 
   get size(): number {
@@ -55,7 +55,7 @@ export class SeedData {
     return this.entries.get(`${section} ${name}`);
   }
 
-  /** @returns the line that says so. */
+  /** Sets or deletes an entry. @returns the line to append to the file. */
   set(section: Section, name: string, value: string): string {
     const key = `${section} ${name}`;
     this.entries.delete(key);
@@ -97,7 +97,7 @@ export interface ParsedSeedData {
   readonly tornLine?: number;
 }
 
-/** Never throws. */
+/** Reads the text of a data file. Never throws. */
 export function parseSeedData(text: string): Result<ParsedSeedData, LineProblem> {
   const data = new SeedData();
   const lines = text.split(/\r\n?|\n/).map((line) => line.trim());
@@ -120,13 +120,13 @@ export function parseSeedData(text: string): Result<ParsedSeedData, LineProblem>
   return success({ data });
 }
 
-/** False if the line is invalid. */
+/** Stores the entry of a line. Returns false if the line is invalid. */
 function readLine(line: string, data: SeedData): boolean {
   const [section = '', name = '', ...words] = line.split(/\s+/);
   const value = words.join(' ');
   if (!Object.hasOwn(sections, section)) return false;
   if (value !== deleted && !sections[section as Section](name, value)) return false;
-  // A floor that was cut off is too low.
+  // The floor never goes down. A lower one is the beginning of a line that a crash has cut off.
   if (section !== 'own' || name !== 'floor' || Number(value) > data.floor)
     data.set(section as Section, name, value);
   return true;

@@ -16,7 +16,7 @@ export interface SeedStore {
   readonly file: Journal;
 }
 
-/** Outdated lines that are not worth a rewrite. */
+/** The file is not rewritten for fewer outdated lines than this. */
 const outdatedLinesMin = 1_000;
 
 export class StoreWriter {
@@ -33,7 +33,7 @@ export class StoreWriter {
   private readonly retryTimer: Timer;
 
   constructor(
-    private readonly context: NodeContext,
+    private readonly context: Pick<NodeContext, 'runtime' | 'timers' | 'limits'>,
     { data, file }: SeedStore,
   ) {
     this.data = data;
@@ -78,11 +78,10 @@ export class StoreWriter {
   }
 
   private finish(isSaved: boolean): void {
-    const { runtime, limits } = this.context;
     this.isFailing = !isSaved;
     this.needsSync = false;
     if (isSaved) this.unsynced.clear();
-    else this.retryTimer.set(runtime.monotonicMs() + limits.saveAgainMs);
+    else this.retryTimer.after(this.context.limits.saveAgainMs);
     for (const done of this.waiting.splice(0)) done(isSaved);
   }
 }

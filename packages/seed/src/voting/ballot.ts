@@ -6,23 +6,25 @@
  * does not depend on the seed that opened it.
  *
  * The seed opens a new round, after growing pauses, until the certified step agrees with what it
- * finds and is not below a step that it has signed. So a vote that it no longer stands by is
- * overtaken, and a lying seed cannot keep it for later.
+ * finds and is not below a step that it has signed. So if the seed changes its mind, a higher step
+ * overtakes its earlier vote, and a lying seed cannot use that vote later.
  */
 import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
+import { Backoff } from '@hearsay/common/backoff';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
+import type { RecordOf } from '@hearsay/common/log/records';
 import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { ProbeOutcome, Prober, ProbeTarget } from '../prober.js';
-import type { Certificates } from './certificates.js';
-import type { HealthCheck } from './health-check.js';
 import {
   isListing,
   type PeerKind,
   type SignedStatement,
   type Statement,
   statementText,
-} from './messages.js';
+} from '@hearsay/common/protocol/voting-message';
+import type { ProbeOutcome, Prober, ProbeTarget } from '../membership/prober.js';
+import type { Certificates } from './certificates.js';
+import type { HealthCheck } from './health-check.js';
 import type { Voters } from './voters.js';
 
 export interface BallotContext extends NodeContext {
@@ -44,10 +46,40 @@ interface Vote {
   isPending: boolean;
 }
 
+/**
+ * What this seed may do with the result of a probe:
+ *
+ * - `ready`: It joins the rounds of other seeds, and it may open a round itself.
+ * - `resting`: It joins the rounds of other seeds, but opens none before the pause has ended.
+ * - `awaiting health`: Its probe has timed out, and it signs nothing until the {@link HealthCheck}
+ *   has shown whether its own network works. A rest can begin or end meanwhile, so this phase also
+ *   exists in a resting form.
+ */
+type Phase = 'ready' | 'resting' | 'awaiting health' | 'resting, awaiting health';
+
+type Trigger =
+  /** The seed has opened a round, or a certificate contradicts its last probe. */
+  | 'rest'
+  /** The pause has ended, or a registration or a report has led to a new probe. */
+  | 'resume'
+  /** A vote against the peer would rest only on a timeout. */
+  | 'doubt'
+  /** The health check has a result. */
+  | 'checked';
+
+/** A trigger that a phase does not list leaves the phase as it is. */
+const transitions: Record<Phase, Partial<Record<Trigger, Phase>>> = {
+  ready: { rest: 'resting', doubt: 'awaiting health' },
+  resting: { resume: 'ready', doubt: 'resting, awaiting health' },
+  'awaiting health': { rest: 'resting, awaiting health', checked: 'ready' },
+  'resting, awaiting health': { resume: 'awaiting health', checked: 'resting' },
+};
+
 export class Ballot implements ProbeTarget {
   readonly address: Address;
   readonly accusations = [];
   readonly answeredAtMs = 0;
+  private phase: Phase = 'ready';
   private votes: Vote[] = [];
   /** The result of the last probe, and its monotonic time. */
   private outcome: ProbeOutcome = 'unknown';
@@ -57,15 +89,14 @@ export class Ballot implements ProbeTarget {
   private signedStep = 0;
   /** The last vote of this seed that would change the step. */
   private ownVote: Vote | undefined;
+  /** Whether another seed waits for a new round of the certified step. */
   private isRenewalRequested = false;
-  /** Whether the seed may open a round. It may once per pause. */
-  private mayOpenRound = true;
-  private isAwaitingHealth = false;
-  private pauseMs: number;
+  private readonly pauses: Backoff;
   /** A peer that is not listed is probed until this monotonic time. */
   private recheckUntilMs = 0;
-  private lastNote = '';
-  private readonly timer: Timer;
+  /** Rounds can repeat for hours, so a record is written only if it adds to this one. */
+  private lastRecord: RecordOf<'voted' | 'votes-missing' | 'abstained'> | undefined;
+  private readonly pauseTimer: Timer;
   private readonly probeTimer: Timer;
 
   constructor(
@@ -74,8 +105,8 @@ export class Ballot implements ProbeTarget {
     public kind: PeerKind,
   ) {
     this.address = addressOf(id);
-    this.pauseMs = context.limits.roundPauseMs;
-    this.timer = context.timers.create((nowMs) => this.repeat(nowMs));
+    this.pauses = new Backoff(context.limits.roundPauseMs, context.limits.roundPauseMsMax);
+    this.pauseTimer = context.timers.create((nowMs) => this.repeat(nowMs));
     this.probeTimer = context.timers.create(() => context.prober.probe(this));
   }
 
@@ -87,13 +118,13 @@ export class Ballot implements ProbeTarget {
     return this.votes.some((vote) => vote.text === text && vote.voter === voter);
   }
 
-  /** Counts a vote of another seed, whose signature is checked, and votes too if it is true. */
+  /** Counts a verified vote of another seed. This seed joins it if its own probe finds the same. */
   addVote(statement: Statement, voter: Fingerprint, signature: string): void {
     this.count({ statement, text: statementText(statement), voter, signature, isPending: true });
     this.check();
   }
 
-  /** Another seed cannot check the certificate, because it lacks a key. It needs a new round. */
+  /** Opens a new round for a seed that cannot check the certificate because it lacks a key. */
   renew(): void {
     this.isRenewalRequested = true;
     this.check();
@@ -113,13 +144,13 @@ export class Ballot implements ProbeTarget {
     else this.decide();
   }
 
-  /** Takes the result of a probe after a registration or a report, which need not wait. */
+  /** Takes the result of a probe after a registration or a report, and votes without a pause. */
   propose(outcome: ProbeOutcome): void {
-    this.mayOpenRound ||= this.signedStep <= this.step;
+    if (this.signedStep <= this.step) this.advance('resume');
     this.found(outcome);
   }
 
-  /** Takes the result of its own probe. Without a report, one timeout may be a lost packet. */
+  /** Takes the result of the ballot's own probe. A few timeouts are retried, as packets get lost. */
   probed(outcome: ProbeOutcome): void {
     const { limits, prober } = this.context;
     this.timeouts = outcome === 'silent' && this.isListed ? this.timeouts + 1 : 0;
@@ -129,21 +160,20 @@ export class Ballot implements ProbeTarget {
 
   private found(outcome: ProbeOutcome): void {
     const { runtime, limits } = this.context;
-    const nowMs = runtime.monotonicMs();
-    if (outcome === 'unknown') return this.timer.set(nowMs + limits.probeAgainMs);
+    if (outcome === 'unknown') return this.pauseTimer.after(limits.probeAgainMs);
     this.probeTimer.clear();
     this.outcome = outcome;
-    this.foundAtMs = nowMs;
+    this.foundAtMs = runtime.monotonicMs();
     this.decide();
   }
 
-  /** The peer was listed or removed. */
+  /** Called when a certificate has listed or removed the peer. */
   decided(wasListed: boolean): void {
     const { runtime, limits } = this.context;
     const isRemoved = wasListed && !this.isListed;
     this.recheckUntilMs = isRemoved ? runtime.monotonicMs() + limits.recheckMs : 0;
     // The last probe may be older than the decision, so it must not open a round against it.
-    if (!this.agrees(this.step)) this.mayOpenRound = false;
+    if (!this.agrees(this.step)) this.advance('rest');
     this.restartPauses(limits.roundPauseMs);
   }
 
@@ -153,10 +183,18 @@ export class Ballot implements ProbeTarget {
   }
 
   close(): void {
-    this.timer.clear();
+    this.pauseTimer.clear();
     this.probeTimer.clear();
     this.context.prober.cancel(this);
     this.context.closed(this);
+  }
+
+  private advance(trigger: Trigger): void {
+    this.phase = transitions[this.phase][trigger] ?? this.phase;
+  }
+
+  private get isAwaitingHealth(): boolean {
+    return this.phase === 'awaiting health' || this.phase === 'resting, awaiting health';
   }
 
   private get step(): number {
@@ -175,21 +213,20 @@ export class Ballot implements ProbeTarget {
   }
 
   private restartPauses(firstMs: number): void {
-    this.pauseMs = this.context.limits.roundPauseMs;
-    this.timer.set(this.context.runtime.monotonicMs() + firstMs);
+    this.pauses.reset();
+    this.pauseTimer.after(firstMs);
   }
 
   private decide(): void {
     const { runtime, random, health, limits, prober } = this.context;
-    if (this.timer.atMs === undefined)
-      this.timer.set(runtime.monotonicMs() + random.jitter(this.pauseMs));
+    if (!this.pauseTimer.isSet) this.pauseTimer.after(random.jitter(this.pauses.pauseMs));
     if (this.isAwaitingHealth) return;
     const isAsked = this.votes.some(({ isPending }) => isPending) || this.isRenewalRequested;
     const isUnsure = this.outcome === 'silent' && (isAsked || this.wantedStep > this.step);
     if (!isUnsure) return this.vote();
-    this.isAwaitingHealth = true;
+    this.advance('doubt');
     health.check((isHealthy) => {
-      this.isAwaitingHealth = false;
+      this.advance('checked');
       // No probe takes this long, so the process was paused meanwhile.
       if (runtime.monotonicMs() > this.foundAtMs + 2 * limits.slowAnswerMs) prober.probe(this);
       else if (isHealthy || this.outcome !== 'silent') this.vote();
@@ -207,20 +244,19 @@ export class Ballot implements ProbeTarget {
         joinedStep = Math.max(joinedStep, statement.step);
     }
     const step = this.wantedStep;
-    const isChange = this.mayOpenRound && step > this.step;
+    const isChange = this.phase === 'ready' && step > this.step;
     if ((isChange || this.isRenewalRequested) && joinedStep !== step) {
       const round = Math.floor(runtime.wallMs() / 1_000);
       this.sign({ peer: this.id, peerKind: this.kind, step, round }, true);
     }
-    if (isChange) this.mayOpenRound = false;
+    if (isChange) this.advance('rest');
     this.isRenewalRequested = false;
   }
 
   private abstain(): void {
     this.takePending();
     this.isRenewalRequested = false;
-    if (this.isNewNote('abstained'))
-      this.context.log.writeRequired({ event: 'abstained', peer: this.id });
+    if (this.lastRecord?.event !== 'abstained') this.record({ event: 'abstained', peer: this.id });
   }
 
   private takePending(): Vote[] {
@@ -231,7 +267,7 @@ export class Ballot implements ProbeTarget {
 
   /** @param isRepeated whether to send a vote again. @returns whether it was sent. */
   private sign(statement: Statement, isRepeated = false): boolean {
-    const { voters, certificates, log } = this.context;
+    const { voters, certificates } = this.context;
     const { signer } = voters;
     const { step, round } = statement;
     const text = statementText(statement);
@@ -240,13 +276,15 @@ export class Ballot implements ProbeTarget {
     if (!isRepeated && (!isNew || (held && statementText(held) === text))) return false;
     const signature = signer.sign(text);
     const vote = { statement, text, voter: signer.fingerprint, signature, isPending: false };
-    // A far step is not followed up: the other seeds might refuse the one after it.
+    // The seed repeats and later overtakes only a step that it would have proposed itself. If it
+    // joins a round far ahead, the other seeds might refuse the step after that one as too far.
     if (step > this.step && step <= this.wantedStep) {
       this.signedStep = step;
       this.ownVote = vote;
       const found = isListing(step) ? 'alive' : 'silent';
-      if (this.isNewNote(`voted ${step}`, `missing ${step} `))
-        log.writeRequired({ event: 'voted', peer: this.id, found, step, round });
+      const last = this.lastRecord;
+      if (last === undefined || last.event === 'abstained' || last.step !== step)
+        this.record({ event: 'voted', peer: this.id, found, step, round });
     }
     voters.broadcast(text + signature);
     if (isNew) this.count(vote);
@@ -268,34 +306,38 @@ export class Ballot implements ProbeTarget {
     this.context.certified({ peer, peerKind, step, round, signatures });
   }
 
+  /** Ends a pause: closes the ballot if nothing is left to decide, and otherwise probes again. */
   private repeat(nowMs: number): void {
-    const { limits, prober } = this.context;
+    const { prober } = this.context;
     const isSettled = this.outcome !== 'unknown' && this.wantedStep === this.step;
     const isOver = this.isListed ? isSettled : nowMs >= this.recheckUntilMs;
     const isBusy = this.isAwaitingHealth || this.votes.some(({ isPending }) => isPending);
     if (isOver && !isBusy && !prober.isPending(this)) return this.close();
     this.recordMissingVotes();
-    this.mayOpenRound = true;
-    this.pauseMs = Math.min(2 * this.pauseMs, limits.roundPauseMsMax);
+    this.advance('resume');
+    this.pauses.grow();
     prober.probe(this);
   }
 
   private recordMissingVotes(): void {
-    const { voters, log } = this.context;
+    const { voters } = this.context;
     const { ownVote } = this;
     if (ownVote === undefined || this.signedStep <= this.step) return;
     const keys = this.votes.filter(({ text }) => text === ownVote.text).map(({ voter }) => voter);
     const { among, missing } = voters.split(new Set(keys));
     const { step } = ownVote.statement;
-    if (!this.isNewNote(`missing ${step} ${missing}`)) return;
+    const last = this.lastRecord;
+    // If seeds have only dropped off the end of the logged list, that is not worth another record.
+    const isLogged =
+      last?.event === 'votes-missing' &&
+      last.step === step &&
+      missing.every((seed, index) => seed === last.missing[index]);
     const count = { votes: among.length, needed: voters.needed };
-    log.writeRequired({ event: 'votes-missing', peer: this.id, step, ...count, missing });
+    if (!isLogged) this.record({ event: 'votes-missing', peer: this.id, step, ...count, missing });
   }
 
-  /** Rounds can repeat for hours, so only changes are logged. */
-  private isNewNote(note: string, laterNote = note): boolean {
-    if (this.lastNote === note || this.lastNote.startsWith(laterNote)) return false;
-    this.lastNote = note;
-    return true;
+  private record(record: NonNullable<Ballot['lastRecord']>): void {
+    this.lastRecord = record;
+    this.context.log.writeRequired(record);
   }
 }

@@ -9,30 +9,34 @@
  */
 import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
-import type { NodeContext } from '@hearsay/common/node/node-context';
-import type { StoreWriter } from '../store/store-writer.js';
-import { certificateText, digestBuckets, isListing, type SignedStatement } from './messages.js';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import {
+  certificateText,
+  digestBuckets,
+  isListing,
+  type SignedStatement,
+} from '@hearsay/common/protocol/voting-message';
+import type { SeedContext } from '../membership/membership.js';
 
 interface Removal {
   /** The other seeds that have confirmed it. */
   readonly holders: Set<NodeId>;
-  /** Monotonic time. */
+  /** The monotonic time at which this seed stored it. */
   readonly atMs: number;
 }
 
 export class Certificates {
   /** The oldest decision comes first. */
   private readonly byPeer = new Map<NodeId, SignedStatement>();
-  private readonly removals = new Map<NodeId, Removal>();
+  private readonly removals: BoundedMap<NodeId, Removal>;
   /** For each bucket, the XOR of the hashes of its listings. */
   private readonly sums = new Uint32Array(digestBuckets);
   private floor: number;
   highestStep: number;
 
-  constructor(
-    private readonly context: NodeContext,
-    private readonly store: StoreWriter | undefined,
-  ) {
+  constructor(private readonly context: SeedContext) {
+    const { store, limits } = context;
+    this.removals = new BoundedMap(limits.removalsMax, (_, peer) => this.forget(peer));
     this.floor = store?.data.floor ?? 0;
     this.highestStep = this.floor;
     for (const certificate of store?.data.certificates ?? []) this.hold(certificate);
@@ -57,14 +61,11 @@ export class Certificates {
   /** @param certificate checked by the caller. @returns whether it is news and was stored. */
   add(certificate: SignedStatement): boolean {
     const { peer, step } = certificate;
-    const { peersMax, removalsMax } = this.context.limits;
     const before = this.stepOf(peer);
-    const isFull = this.byPeer.size - this.removals.size >= peersMax;
+    const isFull = this.byPeer.size - this.removals.size >= this.context.limits.peersMax;
     if (step <= before || (isFull && isListing(step) && !isListing(before))) return false;
     this.hold(certificate);
-    this.store?.save('certificate', peer, certificateText(certificate));
-    const [oldest] = this.removals.size > removalsMax ? this.removals.keys() : [];
-    if (oldest !== undefined) this.forget(oldest);
+    this.context.store?.save('certificate', peer, certificateText(certificate));
     return true;
   }
 
@@ -91,7 +92,7 @@ export class Certificates {
     for (const { holders } of this.removals.values()) holders.delete(seed);
   }
 
-  /** Forgets the removals that all other seeds hold, once their addresses are probed no more. */
+  /** Forgets the removals that all other seeds hold, once the seed has stopped probing their peers. */
   forgetConfirmed(otherSeedCount: number): void {
     const { runtime, limits } = this.context;
     for (const [peer, { holders, atMs }] of this.removals) {
@@ -116,8 +117,8 @@ export class Certificates {
     this.floor = Math.max(this.floor, this.stepOf(peer));
     this.byPeer.delete(peer);
     this.removals.delete(peer);
-    this.store?.save('own', 'floor', String(this.floor));
-    this.store?.delete('certificate', peer);
+    this.context.store?.save('own', 'floor', String(this.floor));
+    this.context.store?.delete('certificate', peer);
   }
 
   private toggleSum(peer: NodeId): void {

@@ -4,10 +4,10 @@
  * "Lifeguard", DSN-W 2018). A refused connection shows that the network works.
  */
 import type { NodeContext } from '@hearsay/common/node/node-context';
-import type { PeerList } from '../peer-list.js';
-import { type ProbeOutcome, Prober, type ProbeTarget } from '../prober.js';
+import type { PeerList } from '../membership/peer-list.js';
+import { type ProbeOutcome, Prober, type ProbeTarget } from '../membership/prober.js';
 
-/** With fewer listed peers, "most" would mean the suspect itself. */
+/** With fewer listed peers the check is skipped, since the suspect alone could be "most peers". */
 const listedPeersMin = 3;
 
 export class HealthCheck {
@@ -28,7 +28,7 @@ export class HealthCheck {
     this.prober = new Prober(context, (_, outcome) => this.count(outcome));
   }
 
-  /** Calls back at once if the result is known. */
+  /** Probes some listed peers, or calls back at once if a recent result is known. */
   check(done: (isHealthy: boolean) => void): void {
     const { runtime, limits, random } = this.context;
     if (this.list.listedCount < listedPeersMin) return done(true);
@@ -60,7 +60,8 @@ export class HealthCheck {
     const { runtime, limits } = this.context;
     const nowMs = runtime.monotonicMs();
     for (const control of this.controls.splice(0)) this.prober.cancel(control);
-    // An abstaining seed checks again after each pause. A longer gap begins a new row.
+    // An abstaining seed checks again after each pause between rounds. After a longer gap, the time
+    // for which most peers have been silent is counted anew.
     if (nowMs > this.checkedAtMs + 2 * limits.roundPauseMsMax) this.silentSinceMs = undefined;
     this.silentSinceMs = isMostSilent ? (this.silentSinceMs ?? nowMs) : undefined;
     this.isHealthy =

@@ -4,28 +4,23 @@
  */
 import { type Address, addressOf } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import type { NodeContext } from '@hearsay/common/node/node-context';
-import { Membership, type MembershipEvents } from '../membership.js';
-import type { Accusation, RegisteredPeer } from '../peer-list.js';
-import type { ProbeOutcome } from '../prober.js';
-import type { StoreWriter } from '../store/store-writer.js';
-import { isListing, type PeerKind, type SignedStatement } from './messages.js';
+import {
+  isListing,
+  type PeerKind,
+  type SignedStatement,
+} from '@hearsay/common/protocol/voting-message';
+import { Membership, type SeedContext } from '../membership/membership.js';
+import type { ProbeOutcome } from '../membership/prober.js';
+import type { Accusation, RegisteredPeer } from '../membership/registered-peer.js';
 import type { VotingOptions } from './voters.js';
 import { type CertifiedList, Voting } from './voting.js';
 
 export class MajorityMembership extends Membership implements CertifiedList {
   readonly voting: Voting;
 
-  constructor(
-    context: NodeContext,
-    probeIntervalMs: number,
-    events: MembershipEvents,
-    seeds: readonly Address[],
-    options: VotingOptions,
-    store: StoreWriter | undefined,
-  ) {
-    super(context, probeIntervalMs, events);
-    this.voting = new Voting(context, seeds, options, store, this);
+  constructor(context: SeedContext, secret: string, options: VotingOptions) {
+    super(context, secret);
+    this.voting = new Voting(context, options, this);
   }
 
   apply({ peer: id, peerKind, step }: SignedStatement): void {
@@ -46,7 +41,7 @@ export class MajorityMembership extends Membership implements CertifiedList {
 
   override admit(address: Address, kind: PeerKind, fingerprint?: Fingerprint): RegisteredPeer {
     const peer = super.admit(address, kind, fingerprint);
-    // The peer may be known by its certificate only.
+    // If the seed knows the peer only from a certificate, a probe has to find its key.
     if (peer.isListed && peer.fingerprint === undefined && fingerprint !== undefined)
       this.probe(peer);
     return peer;
@@ -57,11 +52,10 @@ export class MajorityMembership extends Membership implements CertifiedList {
     this.voting.restartProbes();
   }
 
-  /** A certificate names an address. Which key answers there, each seed finds out itself. */
+  /** A certificate names only an address, so each seed finds out itself which key answers there. */
   protected override identifyKey(peer: RegisteredPeer, fingerprint?: Fingerprint): boolean {
     if (!peer.isListed) return super.identifyKey(peer, fingerprint);
-    peer.fingerprint = fingerprint;
-    this.events.keyIdentified(peer);
+    peer.setKey(fingerprint);
     return true;
   }
 
@@ -83,8 +77,6 @@ export class MajorityMembership extends Membership implements CertifiedList {
   private removeCertified(peer: RegisteredPeer | undefined): void {
     if (peer?.isListed !== true) return;
     const bulkAccusation = this.bulkProbes.accusationAgainst(peer);
-    const accusations = [...(bulkAccusation ? [bulkAccusation] : []), ...peer.accusations];
-    if (accusations.length > 0) this.removeReported(peer, accusations);
-    else this.remove(peer, 'silent');
+    this.removeDead(peer, [...(bulkAccusation ? [bulkAccusation] : []), ...peer.accusations]);
   }
 }

@@ -4,14 +4,11 @@
  * seeds loop on a closed one.
  */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
+import { Backoff } from '@hearsay/common/backoff';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
+import type { RecordOf } from '@hearsay/common/log/records';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
-import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { CloseReason } from '@hearsay/common/reasons';
-import { TokenBucket } from '@hearsay/common/token-bucket';
-import { keyRefusal } from '../key-refusal.js';
-import type { Certificates } from './certificates.js';
 import {
   certificateText,
   decodeAnswer,
@@ -19,7 +16,11 @@ import {
   greetingText,
   type SignedStatement,
   type VotingAnswer,
-} from './messages.js';
+} from '@hearsay/common/protocol/voting-message';
+import type { CloseReason } from '@hearsay/common/reasons';
+import { TokenBucket } from '@hearsay/common/token-bucket';
+import type { SeedContext } from '../membership/membership.js';
+import type { Certificates } from './certificates.js';
 
 export interface VoterLinkEvents {
   /** @param absence why the seed does not vote; undefined if it does. */
@@ -36,14 +37,24 @@ const absences = {
     'the `voter` line for it in the data file',
 };
 
+/**
+ * What a seed logs when another node knows it by another key, as after the loss of its data file.
+ * @param ifLost how the refusing node can be made to accept the new key.
+ */
+export function keyRefusal(by: string, ifLost: string): RecordOf<'own-key-refused'> {
+  const restore = "restore this seed's data file, or give its old key with --key and --cert";
+  return { event: 'own-key-refused', by, remedy: `${restore}. If the key is lost, ${ifLost}` };
+}
+
 export class VoterLink implements ConnectionHandler {
   readonly id: NodeId;
-  /** Limits the probes that this seed causes. */
+  /** Limits the probes that the other seed's votes and requests cause. */
   readonly probeRate: TokenBucket;
+  key: Fingerprint | undefined;
   isVoting = false;
   private connection: Connection | undefined;
   private absence: string | undefined;
-  private pauseMs: number;
+  private readonly dialPauses: Backoff;
   private isDigestPending = false;
   /** The certificates that the seed lacks and that are not sent yet. */
   private backlog: Iterator<SignedStatement> | undefined;
@@ -52,18 +63,17 @@ export class VoterLink implements ConnectionHandler {
   private readonly digestTimer: Timer;
   private readonly backlogTimer: Timer;
 
-  /** @param key as saved by an earlier run. */
   constructor(
-    private readonly context: NodeContext,
+    private readonly context: SeedContext,
     private readonly address: Address,
-    public key: Fingerprint | undefined,
     private readonly certificates: Certificates,
     private readonly events: VoterLinkEvents,
   ) {
     const { timers, limits } = context;
     this.id = formatAddress(address);
+    this.key = context.store?.data.get('voter', this.id);
     this.probeRate = new TokenBucket(limits.voterProbesMax, limits.voterProbesPerSecondMax);
-    this.pauseMs = limits.seedPauseMs;
+    this.dialPauses = new Backoff(limits.seedPauseMs, limits.seedPauseMsMax);
     this.dialTimer = timers.create(() => this.dial());
     this.greetingTimer = timers.create(() => this.markAbsent(absences.classic));
     this.digestTimer = timers.create(() => {
@@ -88,14 +98,16 @@ export class VoterLink implements ConnectionHandler {
     else if (this.isVoting) this.sendDigest();
   }
 
-  /** The seed says that it votes. If no answer shows that soon, the connection is half open. */
+  /**
+   * The other seed has greeted this one, so it votes. If it does not answer over our connection soon,
+   * that connection is half open, and is replaced.
+   */
   greeted(): void {
-    const { runtime, limits } = this.context;
-    if (this.isVoting || this.dialTimer.atMs !== undefined) return;
-    this.dialTimer.set(runtime.monotonicMs() + limits.registerAnswerMs);
+    if (this.isVoting || this.dialTimer.isSet) return;
+    this.dialTimer.after(this.context.limits.registerAnswerMs);
   }
 
-  /** Dropped if the seed does not vote. The next comparison or round repeats what matters. */
+  /** Drops the text if the seed does not vote. The next comparison or round repeats what matters. */
   send(text: string): void {
     if (this.isVoting && this.connection) this.context.connections.send(this.connection, text);
   }
@@ -103,7 +115,7 @@ export class VoterLink implements ConnectionHandler {
   opened(connection: Connection): void {
     const { runtime, limits, connections, self } = this.context;
     connections.send(connection, greetingText(self, runtime.wallMs()));
-    this.greetingTimer.set(runtime.monotonicMs() + limits.seedAnswerMs);
+    this.greetingTimer.after(limits.seedAnswerMs);
   }
 
   messageReceived(connection: Connection, text: string): void {
@@ -164,7 +176,7 @@ export class VoterLink implements ConnectionHandler {
       case 'differences':
         if (!this.isDigestPending) return;
         this.isDigestPending = false;
-        this.pauseMs = this.context.limits.seedPauseMs;
+        this.dialPauses.reset();
         if (this.backlog !== undefined) return;
         this.backlog = this.certificates.missingAt(this.id, new Set(answer.buckets));
         this.sendBacklog();
@@ -172,15 +184,14 @@ export class VoterLink implements ConnectionHandler {
   }
 
   private sendDigest(): void {
-    const { runtime, limits } = this.context;
     this.send(digestText(this.certificates.digest()));
     if (this.isDigestPending) return;
     this.isDigestPending = true;
-    this.digestTimer.set(runtime.monotonicMs() + limits.digestIntervalMs);
+    this.digestTimer.after(this.context.limits.digestIntervalMs);
   }
 
   private sendBacklog(): void {
-    const { runtime, limits } = this.context;
+    const { limits } = this.context;
     for (let sent = 0; sent < limits.certificatesAtOnceMax; sent += 1) {
       const next = this.backlog?.next();
       if (next === undefined || next.done === true) {
@@ -189,19 +200,18 @@ export class VoterLink implements ConnectionHandler {
       }
       this.send(certificateText(next.value));
     }
-    this.backlogTimer.set(runtime.monotonicMs() + limits.certificatePauseMs);
+    this.backlogTimer.after(limits.certificatePauseMs);
   }
 
   private disconnect(reason: string): void {
-    const { runtime, random, limits, connections } = this.context;
+    const { random, connections } = this.context;
     if (this.connection !== undefined) connections.close(this.connection);
     this.connection = undefined;
     this.isDigestPending = false;
     this.backlog = undefined;
     this.digestTimer.clear();
     this.markAbsent(reason);
-    this.dialTimer.set(runtime.monotonicMs() + random.jitter(this.pauseMs));
-    this.pauseMs = Math.min(2 * this.pauseMs, limits.seedPauseMsMax);
+    this.dialTimer.after(random.jitter(this.dialPauses.next()));
   }
 
   private markAbsent(reason: string): void {

@@ -1,20 +1,19 @@
 /** The seeds of config.txt as voters: their keys, their connections, and what a majority is. */
-import { type Address, formatAddress, type NodeId, sameAddress } from '@hearsay/common/address';
+import { formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { SignedText, Signer } from '@hearsay/common/signatures';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import type { StoreWriter } from '../store/store-writer.js';
+import type { SeedContext } from '../membership/membership.js';
 import type { Certificates } from './certificates.js';
 import { VoterLink, type VoterLinkEvents } from './voter-link.js';
 
 export interface VotingOptions {
-  /** With TLS, the key of the node. */
+  /** Signs this seed's votes. With TLS, it uses the key of the node. */
   readonly signer: Signer;
-  /** Seeds in the config, with this one and those whose host name is unknown. */
+  /** The number of seeds in the config, including this one and those whose host name is unknown. */
   readonly seedCount: number;
-  /** The simulator checks each signature once for all seeds. */
+  /** The simulator replaces this, so that it checks each signature only once for all seeds. */
   readonly readSigned?: (text: string) => SignedText | undefined;
 }
 
@@ -26,35 +25,30 @@ export interface VotersEvents {
 
 export class Voters {
   readonly signer: Signer;
-  /** ⌊n/2⌋+1 */
+  /** The number of seeds that are a majority: ⌊n/2⌋+1. */
   readonly needed: number;
   private readonly links: readonly VoterLink[];
   private readonly selfId: NodeId;
   private readonly refreshTimer: Timer;
-  /** Any client can send a greeting. */
+  /** Any client can send a greeting, so the refreshes that greetings cause are limited. */
   private readonly refreshRate: TokenBucket;
 
   constructor(
-    private readonly context: NodeContext,
-    seeds: readonly Address[],
+    private readonly context: SeedContext,
     { signer, seedCount }: VotingOptions,
     certificates: Certificates,
-    private readonly store: StoreWriter | undefined,
     private readonly events: VotersEvents,
   ) {
     this.signer = signer;
     this.needed = Math.floor(seedCount / 2) + 1;
     this.selfId = formatAddress(context.self);
-    const linkEvents: VoterLinkEvents = {
-      stateChanged: (link, absence) => this.handleChange(link, absence),
-      renewalRequested: events.renewalRequested,
-    };
-    this.links = seeds
-      .filter((seed) => !sameAddress(seed, context.self))
-      .map((seed) => {
-        const key = store?.data.get('voter', formatAddress(seed));
-        return new VoterLink(context, seed, key, certificates, linkEvents);
-      });
+    this.links = context.otherSeeds.map(
+      (seed) =>
+        new VoterLink(context, seed, certificates, {
+          stateChanged: (link, absence) => this.handleChange(link, absence),
+          renewalRequested: events.renewalRequested,
+        }),
+    );
     this.refreshRate = new TokenBucket(2 * seedCount, 1);
     this.refreshTimer = context.timers.create((nowMs) => {
       this.refreshRate.take(nowMs);
@@ -62,10 +56,10 @@ export class Voters {
     });
   }
 
-  /** Called at the start, and when a seed greets this one. @param greeter as it calls itself. */
+  /** Dials or compares with all seeds. @param greeter the address that a greeting seed has given. */
   refreshSoon(greeter?: string): void {
     this.links.find(({ id }) => id === greeter)?.greeted();
-    if (this.refreshTimer.atMs !== undefined) return;
+    if (this.refreshTimer.isSet) return;
     this.refreshTimer.set(this.refreshRate.readyAtMs(this.context.runtime.monotonicMs()));
   }
 
@@ -102,13 +96,13 @@ export class Voters {
 
   private handleChange(link: VoterLink, absence: string | undefined): void {
     const { id: seed, key = '' } = link;
-    const { log } = this.context;
+    const { log, store } = this.context;
     const voters = 1 + this.links.filter(({ isVoting }) => isVoting).length;
     const count = { voters, needed: this.needed };
     if (absence !== undefined)
       return log.writeRequired({ event: 'voter-absent', seed, reason: absence, ...count });
     // A key that came over plain TCP must not be trusted later, when the network uses TLS.
-    if (link.isEncrypted) this.store?.save('voter', seed, key);
+    if (link.isEncrypted) store?.save('voter', seed, key);
     log.writeRequired({ event: 'voter-present', seed, key, ...count });
     this.events.seedReturned();
   }

@@ -4,19 +4,11 @@
  *
  * Votes and certificates prove themselves, so it does not matter which connection brings them.
  */
-import { type Address, formatEndpoint, type NodeId } from '@hearsay/common/address';
+import { formatEndpoint, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
-import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
-import { readSigned } from '@hearsay/common/signatures';
-import type { PeerList, RegisteredPeer } from '../peer-list.js';
-import { type ProbeOutcome, Prober } from '../prober.js';
-import type { StoreWriter } from '../store/store-writer.js';
-import { Ballot, type BallotContext } from './ballot.js';
-import { Certificates } from './certificates.js';
-import { HealthCheck } from './health-check.js';
 import {
   certificateText,
   decodeRequest,
@@ -27,7 +19,15 @@ import {
   signaturesBytesMax,
   statementText,
   type VotingAnswer,
-} from './messages.js';
+} from '@hearsay/common/protocol/voting-message';
+import { readSigned } from '@hearsay/common/signatures';
+import type { SeedContext } from '../membership/membership.js';
+import type { PeerList } from '../membership/peer-list.js';
+import { type ProbeOutcome, Prober } from '../membership/prober.js';
+import type { RegisteredPeer } from '../membership/registered-peer.js';
+import { Ballot, type BallotContext } from './ballot.js';
+import { Certificates } from './certificates.js';
+import { HealthCheck } from './health-check.js';
 import { Voters, type VotingOptions } from './voters.js';
 
 /** The list that the certificates decide. */
@@ -46,16 +46,16 @@ export class Voting {
   private readonly readSigned: typeof readSigned;
 
   constructor(
-    private readonly context: NodeContext,
-    seeds: readonly Address[],
+    private readonly context: SeedContext,
     private readonly options: VotingOptions,
-    store: StoreWriter | undefined,
     private readonly members: CertifiedList,
   ) {
     this.readSigned = options.readSigned ?? readSigned;
-    this.certificates = new Certificates(context, store);
-    this.voters = new Voters(context, seeds, options, this.certificates, store, {
-      seedReturned: () => this.repeatRounds(),
+    this.certificates = new Certificates(context);
+    this.voters = new Voters(context, options, this.certificates, {
+      seedReturned: () => {
+        for (const ballot of this.ballots.values()) ballot.repeatSoon();
+      },
       renewalRequested: ({ probeRate }, peer) => {
         const held = this.certificates.get(peer);
         if (held !== undefined && probeRate.take(context.runtime.monotonicMs()))
@@ -77,8 +77,8 @@ export class Voting {
         if (this.ballots.get(ballot.id) === ballot) this.ballots.delete(ballot.id);
       },
     };
-    this.forgetTimer = context.timers.create((nowMs) => {
-      this.forgetTimer.set(nowMs + context.limits.digestIntervalMs);
+    this.forgetTimer = context.timers.create(() => {
+      this.forgetTimer.after(context.limits.digestIntervalMs);
       this.certificates.forgetConfirmed(options.seedCount - 1);
     });
   }
@@ -92,7 +92,7 @@ export class Voting {
       else ballot.decided(true);
     }
     this.voters.refreshSoon();
-    this.forgetTimer.set(this.context.runtime.monotonicMs());
+    this.forgetTimer.after(0);
   }
 
   get ballotCount(): number {
@@ -127,8 +127,7 @@ export class Voting {
   private readonly handler: ConnectionHandler = {
     messageReceived: (connection, text) => {
       const problem = this.handleRequest(connection, text);
-      if (problem === undefined) return;
-      this.context.log.recordDropped(problem, text, connection.from);
+      if (problem !== undefined) this.context.log.recordDropped(problem, text, connection.from);
     },
     closed: () => {},
   };
@@ -154,12 +153,8 @@ export class Voting {
 
   private handleVote(vote: SignedStatement): string | undefined {
     const { runtime, limits } = this.context;
-    const {
-      peer,
-      step,
-      round,
-      signatures: [signature = ''],
-    } = vote;
+    const { peer, step, round } = vote;
+    const [signature = ''] = vote.signatures;
     const text = statementText(vote);
     const held = this.certificates.get(peer);
     if (held !== undefined && statementText(held) === text) return undefined;
@@ -170,10 +165,11 @@ export class Voting {
     if (ballot?.hasVote(text, signed.signer)) return undefined;
     if (Math.abs(runtime.wallMs() - 1_000 * round) > limits.clockSkewMs)
       return 'vote of an old round, or the clocks of the seeds differ';
-    // A seed without its data must be able to catch up, and a liar must not use up the integers.
+    // Steps may jump, so that a seed that has lost its data can catch up. But they must not jump so
+    // far that a lying seed could use up the safe integers.
     const stepMax = Math.max(runtime.wallMs(), this.certificates.highestStep + limits.jumpStepsMax);
     if (step > stepMax) return 'vote for a far step';
-    // Seeds answer probes too.
+    // Seeds answer probes too, so a lying seed could otherwise get a seed listed as a peer.
     if (this.voters.isSeed(peer)) return 'vote about a seed';
     if (!signed.isGenuine()) return 'vote with a wrong signature';
     // The next step of an open ballot is never limited, so a flood cannot block a decision.
@@ -191,7 +187,8 @@ export class Voting {
   ): string | undefined {
     const { peer, peerKind, step } = certificate;
     const isNews = step > this.certificates.stepOf(peer);
-    // The floor hides the listing of a peer that this seed has missed. A new round brings it back.
+    // If this seed has missed a listing, its floor may have risen above that listing's step. Then
+    // only a new round can list the peer here.
     const isBelowFloor = !isNews && isListing(step) && this.certificates.get(peer) === undefined;
     if (isNews || isBelowFloor) {
       const signers = this.signersOf(certificate);
@@ -233,7 +230,7 @@ export class Voting {
     if (wasListed || isListing(step)) this.ballotFor(peer, peerKind).decided(wasListed);
   }
 
-  /** @param kind used if this seed does not know the peer. */
+  /** Finds or creates the peer's ballot. @param kind is used if this seed does not know the peer. */
   private ballotFor(peer: NodeId, kind: PeerKind): Ballot {
     const known = this.ballots.get(peer);
     if (known !== undefined) return known;
@@ -250,10 +247,6 @@ export class Voting {
       this.context.log.write({ event: 'evicted', bound: 'ballotsMax', from: ballot.id });
       return ballot.close();
     }
-  }
-
-  private repeatRounds(): void {
-    for (const ballot of this.ballots.values()) ballot.repeatSoon();
   }
 
   private answer(connection: Connection, answer: VotingAnswer): void {

@@ -157,7 +157,11 @@ describe('a minority', () => {
     expect(net.records(1, 'votes-missing')).toEqual([
       {
         event: 'votes-missing',
-        ...{ peer: second, step: 1, votes: 1, needed: 2, missing: [seedId(2), seedId(3)] },
+        peer: second,
+        step: 1,
+        votes: 1,
+        needed: 2,
+        missing: [seedId(2), seedId(3)],
       },
     ]);
     net.start(3);

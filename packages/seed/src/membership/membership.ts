@@ -1,32 +1,33 @@
 /**
  * Decides which peers are listed. The seed trusts only answers to its own liveness requests. A new
  * peer is listed after the first answer (dial-back), and a reported peer stays if it answers. All
- * others are probed now and then, because a peer can die together with its neighbors; slowly, so
- * that reports come first (A11). Messages in a peer's name do not delay these probes: they may be
- * forged.
+ * others get periodic probes, because a peer can die together with its neighbors. These probes are
+ * rare, so that a report usually comes first (A11). Messages in a peer's name do not delay them,
+ * since such messages may be forged.
  *
  * With TLS, a peer is identified by the key that answers at its address. A registration with
  * another key is rejected, and the address is probed at once, because the peer may have a new key.
  */
 
-import { type Address, formatAddress, formatIp } from '@hearsay/common/address';
+import { type Address, formatAddress, formatEndpoint, formatIp } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
+import type { PeerKind } from '@hearsay/common/protocol/voting-message';
 import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';
-import { TokenBucket } from '@hearsay/common/token-bucket';
-import { type Accusation, matchesKey, PeerList, type RegisteredPeer } from './peer-list.js';
+import type { SeedSettings } from '../settings.js';
+import type { StoreWriter } from '../store/store-writer.js';
+import { PeerList } from './peer-list.js';
 import { BulkProbes, type ProbeOutcome, Prober } from './prober.js';
+import { type Accusation, RegisteredPeer } from './registered-peer.js';
+import { ReportForwarder } from './report-forwarder.js';
 
-export interface MembershipEvents {
-  /** Random text for the {@link PeerSampler}. */
-  readonly samplingSecret: string;
-  /** The key of a peer is known now. @returns whether a connection with that key has registered. */
-  keyIdentified(peer: RegisteredPeer): boolean;
-  listed(peer: RegisteredPeer): void;
-  removed(peer: RegisteredPeer): void;
-  /** Called when a peer is removed, with the first report that no other seed has forwarded. */
-  reportAccepted(report: DeadNodeMessage): void;
+/** What the parts of one seed share. */
+export interface SeedContext extends NodeContext {
+  /** The seeds of config.txt, without this one. */
+  readonly otherSeeds: readonly Address[];
+  readonly store: StoreWriter | undefined;
+  readonly settings: SeedSettings;
 }
 
 export class Membership {
@@ -35,19 +36,15 @@ export class Membership {
   refusals = 0;
   private readonly prober: Prober<RegisteredPeer>;
   protected readonly bulkProbes: BulkProbes;
+  private readonly forwarders: readonly ReportForwarder[];
 
+  /** @param secret random text for the samples of a long list. */
   constructor(
-    protected readonly context: NodeContext,
-    private readonly probeIntervalMs: number,
-    protected readonly events: MembershipEvents,
+    protected readonly context: SeedContext,
+    secret: string,
   ) {
-    const { namedPeersMax, sampledPeersMax, removedPeersMax } = context.limits;
-    this.list = new PeerList(
-      namedPeersMax,
-      sampledPeersMax,
-      events.samplingSecret,
-      removedPeersMax,
-    );
+    this.list = new PeerList(context.limits, secret);
+    this.forwarders = context.otherSeeds.map((seed) => new ReportForwarder(context, seed));
     this.prober = new Prober<RegisteredPeer>(
       context,
       (peer, outcome, fingerprint) => this.handleProbeOutcome(peer, outcome, fingerprint),
@@ -60,9 +57,9 @@ export class Membership {
   }
 
   /** Finds or adds a peer that has registered. An unlisted peer is probed until it answers. */
-  admit(address: Address, kind: 'hearsay' | 'classic', fingerprint?: Fingerprint): RegisteredPeer {
+  admit(address: Address, kind: PeerKind, fingerprint?: Fingerprint): RegisteredPeer {
     const peer = this.list.get(formatAddress(address)) ?? this.addUnlisted(address);
-    if (peer.isListed && !matchesKey(peer, fingerprint)) {
+    if (peer.isListed && !peer.matchesKey(fingerprint)) {
       if (!this.prober.isPending(peer)) this.probeUnlessJustAnswered(peer);
       return peer;
     }
@@ -74,8 +71,30 @@ export class Membership {
     return peer;
   }
 
-  /** Handles a dead report: the reported peer is probed. */
-  accuse(peer: RegisteredPeer, accusation: Accusation): void {
+  /** Finds the peers that a dead report (A12) accuses. @param from the connection that brought it. */
+  examineReport(report: DeadNodeMessage, from: string): void {
+    const { trustReports } = this.context.settings;
+    const id = formatEndpoint(report.ip, report.port);
+    const reporter = formatEndpoint(report.reporterIp, report.reporterPort);
+    const accusation: Accusation = { reporter, from, report, isPassedOn: false };
+    const [first, second] =
+      report.port === undefined ? this.list.listedAt(report.ip) : [this.list.get(id)];
+    if (first === undefined) {
+      // All neighbors of a dead peer report it, so most reports come after its removal.
+      const reason = this.list.wasListed(id) ? 'already removed' : 'not on the list';
+      this.rejectReport(id, reason, accusation);
+    } else if (second === undefined) {
+      if (trustReports) this.removeDead(first, [accusation]);
+      else this.accuse(first, accusation);
+    } else if (trustReports) {
+      this.rejectReport(id, 'several peers at this IP', accusation);
+    } else {
+      this.accuseAllAt(report.ip, accusation);
+    }
+  }
+
+  /** Probes a reported peer. */
+  private accuse(peer: RegisteredPeer, accusation: Accusation): void {
     // A classic peer registers before it listens, so its neighbors may take it for dead. Until it
     // is listed, only the dial-back decides.
     if (!peer.isListed) return this.rejectReport(peer.id, 'not listed yet', accusation);
@@ -89,7 +108,7 @@ export class Membership {
   }
 
   /** Handles a dead report without a port: all listed peers at the IP are probed. */
-  accuseAllAt(ip: string, accusation: Accusation): void {
+  private accuseAllAt(ip: string, accusation: Accusation): void {
     const peers = this.list.listedAt(ip);
     if (!this.bulkProbes.start(ip, peers, accusation)) {
       return this.rejectReport(formatIp(ip), 'the peers at this IP were just probed', accusation);
@@ -98,19 +117,19 @@ export class Membership {
       if (!this.prober.isPending(peer)) this.probeUnlessJustAnswered(peer);
   }
 
-  /** Removes a peer because of the first report. The others are logged as refused. */
-  removeReported(peer: RegisteredPeer, accusations: readonly Accusation[]): void {
+  /** Removes a dead peer. If it was reported, the first report counts and the others are refused. */
+  protected removeDead(peer: RegisteredPeer, accusations: readonly Accusation[]): void {
     const [first, ...others] = accusations;
-    this.remove(peer, 'reported', first?.reporter);
+    this.remove(peer, first === undefined ? 'silent' : 'reported', first?.reporter);
     for (const accusation of others) this.rejectReport(peer.id, 'already removed', accusation);
     // Reports that another seed forwarded are not forwarded again.
     const firsthand = accusations.find(({ report }) => !report.isForwarded && !report.isTagged);
     if (firsthand === undefined || firsthand.isPassedOn) return;
     firsthand.isPassedOn = true;
-    this.events.reportAccepted(firsthand.report);
+    for (const forwarder of this.forwarders) forwarder.forward(firsthand.report);
   }
 
-  rejectReport(peer: string, reason: ReportRefusal, { reporter, from }: Accusation): void {
+  private rejectReport(peer: string, reason: ReportRefusal, { reporter, from }: Accusation): void {
     this.refusals += 1;
     this.context.log.writeRequired({ event: 'report-refused', peer, reason, reporter, from });
   }
@@ -121,26 +140,10 @@ export class Membership {
   }
 
   protected addUnlisted(address: Address): RegisteredPeer {
-    const { timers, limits } = this.context;
-    if (this.list.unlistedCount >= limits.unlistedPeersMax) {
+    if (this.list.unlistedCount >= this.context.limits.unlistedPeersMax) {
       this.evict(this.list.oldestUnlisted, 'unlistedPeersMax');
     }
-    const peer: RegisteredPeer = {
-      id: formatAddress(address),
-      address,
-      kind: 'classic',
-      fingerprint: undefined,
-      isListed: false,
-      isRestored: false,
-      connections: new Set(),
-      logBudget: new TokenBucket(limits.linksPerPeerMax, limits.registeredRecordsPerSecondMax),
-      answeredAtMs: Number.NEGATIVE_INFINITY,
-      missedProbes: 0,
-      accusations: [],
-      probeTimer: timers.create(() => this.probe(peer)),
-      dialBackPauseMs: 0,
-      dialBackUntilMs: 0,
-    };
+    const peer: RegisteredPeer = new RegisteredPeer(this.context, address, () => this.probe(peer));
     this.list.add(peer);
     return peer;
   }
@@ -155,13 +158,13 @@ export class Membership {
     const { runtime, limits } = this.context;
     const nowMs = runtime.monotonicMs();
     this.list.refresh(peer);
-    peer.dialBackPauseMs = limits.dialBackPauseMs;
+    peer.dialBackPauses.reset();
     peer.dialBackUntilMs = nowMs + limits.dialBackMs;
     if (this.prober.isPending(peer)) return this.prober.probe(peer);
     // Registering again must not lead to more probes.
     const dueMs = peer.probeTimer.atMs;
     if (dueMs === undefined) this.probe(peer);
-    else peer.probeTimer.set(Math.min(dueMs, nowMs + peer.dialBackPauseMs));
+    else peer.probeTimer.set(Math.min(dueMs, nowMs + limits.dialBackPauseMs));
   }
 
   /** Reports in a row share one probe, so that a seed cannot be used to flood a peer. */
@@ -173,8 +176,8 @@ export class Membership {
   }
 
   protected probeLater(peer: RegisteredPeer): void {
-    const { runtime, random } = this.context;
-    peer.probeTimer.set(runtime.monotonicMs() + random.jitter(this.probeIntervalMs));
+    const { random, settings } = this.context;
+    peer.probeTimer.after(random.jitter(settings.probeIntervalMs));
   }
 
   protected probe(peer: RegisteredPeer): void {
@@ -188,14 +191,12 @@ export class Membership {
     fingerprint?: Fingerprint,
   ): void {
     const { runtime, random, limits } = this.context;
-    const nowMs = runtime.monotonicMs();
     // This says nothing about the peer: the seed had no resources, or was paused.
-    if (outcome === 'unknown') return peer.probeTimer.set(nowMs + limits.probeAgainMs);
+    if (outcome === 'unknown') return peer.probeTimer.after(limits.probeAgainMs);
     const accusations = peer.accusations;
     peer.accusations = [];
     const isAlive = outcome === 'alive';
-    if (isAlive && this.identifyKey(peer, fingerprint))
-      return this.confirmAlive(peer, accusations, nowMs);
+    if (isAlive && this.identifyKey(peer, fingerprint)) return this.confirmAlive(peer, accusations);
     const bulkAccusation = this.bulkProbes.accusationAgainst(peer);
     if (bulkAccusation !== undefined) accusations.unshift(bulkAccusation);
     if (accusations.length > 0) {
@@ -206,37 +207,27 @@ export class Membership {
       peer.missedProbes += 1;
       if (peer.missedProbes >= limits.sweepStrikesMax) this.foundDead(peer, outcome, []);
       else this.probeLater(peer);
-    } else if (nowMs >= peer.dialBackUntilMs) {
+    } else if (runtime.monotonicMs() >= peer.dialBackUntilMs) {
       this.remove(peer, 'never answered');
     } else {
-      peer.probeTimer.set(nowMs + random.jitter(peer.dialBackPauseMs));
-      peer.dialBackPauseMs = Math.min(2 * peer.dialBackPauseMs, limits.dialBackPauseMsMax);
+      peer.probeTimer.after(random.jitter(peer.dialBackPauses.next()));
     }
   }
 
-  /**
-   * Stores the key of a new peer, and rejects connections with other keys. @returns whether the
-   * right key answered.
-   */
+  /** Stores the key of a new peer. @returns whether the key that registered is the one that answered. */
   protected identifyKey(peer: RegisteredPeer, fingerprint: Fingerprint | undefined): boolean {
     if (peer.isListed || fingerprint === undefined) return peer.fingerprint === fingerprint;
-    peer.fingerprint = fingerprint;
-    return this.events.keyIdentified(peer) || peer.isRestored;
+    peer.setKey(fingerprint);
+    return peer.connections.size > 0 || peer.isRestored;
   }
 
-  private confirmAlive(
-    peer: RegisteredPeer,
-    accusations: readonly Accusation[],
-    nowMs: number,
-  ): void {
-    peer.answeredAtMs = nowMs;
+  private confirmAlive(peer: RegisteredPeer, accusations: readonly Accusation[]): void {
+    const { runtime, random, settings } = this.context;
+    peer.answeredAtMs = runtime.monotonicMs();
     peer.missedProbes = 0;
-    // One probe interval, or up to a fifth more.
-    const pauseMs = Math.max(
-      this.probeIntervalMs,
-      this.context.random.jitter(this.probeIntervalMs),
-    );
-    peer.probeTimer.set(nowMs + pauseMs);
+    // The next periodic probe follows after one interval, or up to a fifth later.
+    const { probeIntervalMs } = settings;
+    peer.probeTimer.after(Math.max(probeIntervalMs, random.jitter(probeIntervalMs)));
     for (const accusation of accusations) this.rejectReport(peer.id, 'it answers', accusation);
     this.bulkProbes.recordOutcome(peer, true);
     if (peer.isListed) this.list.refresh(peer);
@@ -250,8 +241,7 @@ export class Membership {
 
   /** A listed peer is silent after a report, or several times in a row. */
   protected foundDead(peer: RegisteredPeer, _: ProbeOutcome, accusations: Accusation[]): void {
-    if (accusations.length > 0) this.removeReported(peer, accusations);
-    else this.remove(peer, 'silent');
+    this.removeDead(peer, accusations);
   }
 
   protected markListed(peer: RegisteredPeer): void {
@@ -259,21 +249,29 @@ export class Membership {
     if (list.listedCount >= context.limits.peersMax) this.evict(list.longestSilent, 'peersMax');
     list.markListed(peer);
     context.log.writeRequired({ event: 'listed', peer: peer.id });
-    this.events.listed(peer);
+    // The connections of listed peers are evicted last.
+    for (const connection of peer.connections.keys()) context.connections.retain(connection);
   }
 
-  protected remove(peer: RegisteredPeer, reason: RemovalReason, reporter?: string): void {
+  private remove(peer: RegisteredPeer, reason: RemovalReason, reporter?: string): void {
     peer.probeTimer.clear();
     this.prober.cancel(peer);
     this.list.delete(peer);
     this.removals += 1;
     const listed = this.list.listedCount;
-    const reporterField = reporter === undefined ? {} : { reporter };
-    const record = { event: 'removed', peer: peer.id, reason, listed, ...reporterField } as const;
-    // Removals of unlisted peers are rate-limited: there can be very many.
+    const record = {
+      event: 'removed',
+      peer: peer.id,
+      reason,
+      listed,
+      ...(reporter && { reporter }),
+    } as const;
+    // There can be very many removals of unlisted peers, so their records have the lower limit.
     if (peer.isListed) this.context.log.writeRequired(record);
     else this.context.log.write(record);
     this.bulkProbes.recordOutcome(peer, false);
-    this.events.removed(peer);
+    this.context.store?.delete('peer', peer.id);
+    // If the peer is alive, it notices the closed connection and registers again.
+    for (const connection of peer.connections.keys()) peer.close(connection);
   }
 }

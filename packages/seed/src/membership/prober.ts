@@ -3,17 +3,15 @@
  * registrations: some places are reserved for the newest unlisted peers; then come reported peers,
  * other listed peers, other unlisted peers, and last those that timed out before.
  */
-
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { NodeContext } from '@hearsay/common/node/node-context';
 import { OneShotRequest, type OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
-import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
 import type { ReportRefusal } from '@hearsay/common/reasons';
-import type { Accusation, RegisteredPeer } from './peer-list.js';
+import type { Accusation, RegisteredPeer } from './registered-peer.js';
 
-/** `unknown`: the seed had no resources for the probe. */
+/** The outcome is `unknown` if the seed had no resources for the probe, or was paused. */
 export type ProbeOutcome = 'alive' | 'refused' | 'silent' | 'unknown';
 
 export type ProbeTarget = Readonly<
@@ -126,15 +124,12 @@ export class Prober<T extends ProbeTarget> {
         to: peer.address,
         text: encode({ kind: 'liveness-request', timestamp, ...self }),
         isLineFramed: peer.kind === 'hearsay',
-        // A lost first packet is sent again after a second.
+        // A listed peer gets time for a lost first packet, which TCP sends again after a second.
         connectTimeoutMs: peer.isListed ? limits.dialMs : limits.probeMs,
         answerTimeoutMs: isUrgent ? urgentMs : limits.sweepAnswerMs,
         isAnswer: (text) => isReply(text, timestamp, peer.address.port),
       },
-      (outcome) => {
-        const fingerprint = outcome.kind === 'answered' ? outcome.fingerprint : undefined;
-        this.finish(peer, probeOutcomeOf(outcome), fingerprint);
-      },
+      (outcome) => this.finish(peer, ...findingOf(outcome)),
     );
     this.running.set(peer, request);
   }
@@ -155,11 +150,11 @@ function takeFirst<T>(queue: Set<T>): T | undefined {
 }
 
 /** A lack of resources on this side says nothing about the peer. */
-function probeOutcomeOf(outcome: OneShotRequestOutcome): ProbeOutcome {
-  if (outcome.kind === 'answered') return 'alive';
+function findingOf(outcome: OneShotRequestOutcome): [ProbeOutcome, (Fingerprint | undefined)?] {
+  if (outcome.kind === 'answered') return ['alive', outcome.fingerprint];
   const reason = outcome.kind === 'failed' ? outcome.reason : undefined;
-  if (reason === 'no-resources' || reason === 'evicted') return 'unknown';
-  return reason === 'refused' ? 'refused' : 'silent';
+  if (reason === 'no-resources' || reason === 'evicted') return ['unknown'];
+  return [reason === 'refused' ? 'refused' : 'silent'];
 }
 
 function isReply(text: string, timestamp: string, port: number): boolean {
@@ -174,8 +169,6 @@ interface BulkProbe {
   readonly unanswered: Set<RegisteredPeer>;
   readonly probedCount: number;
   answeredCount: number;
-  /** Until it fires, further reports on the IP are rejected. */
-  readonly cooldownTimer: Timer;
 }
 
 /**
@@ -195,18 +188,11 @@ export class BulkProbes {
     ) => void,
   ) {}
 
-  /** False if the peers at that IP were probed just now. */
+  /** Returns false if the peers at that IP were probed just now. */
   start(ip: string, peers: Iterable<RegisteredPeer>, accusation: Accusation): boolean {
     if (this.byIp.has(ip)) return false;
     const unanswered = new Set(peers);
-    const cooldownTimer = this.context.timers.create(() => this.byIp.delete(ip));
-    this.byIp.set(ip, {
-      accusation,
-      unanswered,
-      probedCount: unanswered.size,
-      answeredCount: 0,
-      cooldownTimer,
-    });
+    this.byIp.set(ip, { accusation, unanswered, probedCount: unanswered.size, answeredCount: 0 });
     return true;
   }
 
@@ -223,16 +209,10 @@ export class BulkProbes {
     if (hasAnswered) bulkProbe.answeredCount += 1;
     if (bulkProbe.unanswered.size > 0) return;
     const { accusation, probedCount, answeredCount } = bulkProbe;
-    if (answeredCount > 0) {
-      this.rejectReport(
-        ip,
-        `${answeredCount} of ${probedCount} peers at this IP answered`,
-        accusation,
-      );
-    }
-    bulkProbe.cooldownTimer.set(
-      this.context.runtime.monotonicMs() + this.context.limits.inquiryRestMs,
-    );
+    const reason = `${answeredCount} of ${probedCount} peers at this IP answered` as const;
+    if (answeredCount > 0) this.rejectReport(ip, reason, accusation);
+    const { timers, limits } = this.context;
+    timers.create(() => this.byIp.delete(ip)).after(limits.inquiryRestMs);
   }
 }
 
@@ -275,5 +255,5 @@ export class LifoQueue<T> {
   }
 }
 
-/** Avoids compacting short arrays all the time. */
+/** This many gaps are always tolerated, so that short arrays are not compacted all the time. */
 const gapsMin = 64;

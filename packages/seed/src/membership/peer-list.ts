@@ -2,53 +2,12 @@
  * The peer list of a seed (A2), in order of registration. A peer is *listed*, which means sent to
  * others, once it has answered a liveness request of the seed.
  */
-import { type Address, formatIp, type NodeId } from '@hearsay/common/address';
-import type { Fingerprint } from '@hearsay/common/fingerprint';
-import type { Connection } from '@hearsay/common/node/connections';
-import type { Timer } from '@hearsay/common/node/timers';
-import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
+import { formatIp, type NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import type { Limits } from '@hearsay/common/limits';
 import type { Random } from '@hearsay/common/random';
-import type { TokenBucket } from '@hearsay/common/token-bucket';
 import { PeerSampler } from './peer-sampler.js';
-
-/** A dead report against one peer, or against all peers at an IP. */
-export interface Accusation {
-  readonly reporter: string;
-  readonly from: string;
-  readonly report: DeadNodeMessage;
-  isPassedOn: boolean;
-}
-
-export interface RegisteredPeer {
-  readonly id: NodeId;
-  readonly address: Address;
-  kind: 'hearsay' | 'classic';
-  /**
-   * Fingerprint of the key that answered at the address. Undefined before that, and without TLS.
-   */
-  fingerprint: Fingerprint | undefined;
-  isListed: boolean;
-  /** Whether it registered with an earlier run of the seed, so that it has no connection. */
-  isRestored: boolean;
-  /** Open connections over which it registered, oldest first. */
-  readonly connections: Set<Connection>;
-  /** Limits its `registered` records. */
-  readonly logBudget: TokenBucket;
-  /** Monotonic time of its last answer. */
-  answeredAtMs: number;
-  /** Unanswered probes in a row, without a report. */
-  missedProbes: number;
-  /** Reports that wait for the result of a probe. */
-  accusations: Accusation[];
-  readonly probeTimer: Timer;
-  dialBackPauseMs: number;
-  dialBackUntilMs: number;
-}
-
-/** Whether a key may belong to the peer. */
-export function matchesKey(peer: RegisteredPeer, fingerprint: Fingerprint | undefined): boolean {
-  return peer.fingerprint === undefined || peer.fingerprint === fingerprint;
-}
+import type { RegisteredPeer } from './registered-peer.js';
 
 interface ListSnapshot {
   readonly ids: readonly NodeId[];
@@ -62,23 +21,19 @@ export class PeerList {
   /** The peer with the oldest registration comes first. */
   private readonly unlisted = new Set<RegisteredPeer>();
   private readonly listedByIp = new Map<string, Set<RegisteredPeer>>();
-  /** Cached: the list is requested more often than it changes. */
+  /** The list is cached, because it is requested more often than it changes. */
   private snapshot: ListSnapshot | undefined;
   private readonly sampler: PeerSampler;
-  /** Addresses and IPs of removed peers, oldest first. */
-  private readonly removed = new Set<string>();
+  /** The addresses and the IPs of removed peers. */
+  private readonly removed: BoundedMap<string, true>;
 
-  /**
-   * @param namedMax peers in a list. @param sampledMax peers in a sample, if there are more. @param
-   * removedMax removed peers that are remembered.
-   */
+  /** @param secret random text for the {@link PeerSampler}. */
   constructor(
-    private readonly namedMax: number,
-    sampledMax: number,
+    private readonly limits: Limits,
     secret: string,
-    private readonly removedMax: number,
   ) {
-    this.sampler = new PeerSampler(sampledMax, secret);
+    this.sampler = new PeerSampler(limits.sampledPeersMax, secret);
+    this.removed = new BoundedMap(2 * limits.removedPeersMax);
   }
 
   get(id: NodeId): RegisteredPeer | undefined {
@@ -117,21 +72,13 @@ export class PeerList {
     if (peersAtIp.size === 0) this.listedByIp.delete(ip);
     this.sampler.delete(peer.id);
     this.snapshot = undefined;
-    this.rememberRemoved(peer.id);
-    this.rememberRemoved(formatIp(ip));
+    this.removed.setNewest(peer.id, true);
+    this.removed.setNewest(formatIp(ip), true);
   }
 
   /** @param endpoint an address or IP, as in a dead report. */
   wasListed(endpoint: string): boolean {
     return this.removed.has(endpoint);
-  }
-
-  private rememberRemoved(endpoint: string): void {
-    this.removed.delete(endpoint);
-    this.removed.add(endpoint);
-    if (this.removed.size <= 2 * this.removedMax) return;
-    const [oldest = ''] = this.removed;
-    this.removed.delete(oldest);
   }
 
   get listedCount(): number {
@@ -142,51 +89,44 @@ export class PeerList {
     return this.unlisted.size;
   }
 
-  /** In order of registration. */
+  /** The listed peers, in order of registration. */
   get listedIds(): readonly NodeId[] {
     return this.currentSnapshot.ids;
   }
 
-  /** As many as fit into one list. */
+  /** The oldest listed peers, as many as fit into one list. */
   get firstIds(): readonly NodeId[] {
-    if (this.listed.size <= this.namedMax) return this.listedIds;
-    const ids: NodeId[] = [];
-    for (const { id, isListed } of this.peers.values()) {
-      if (ids.length === this.namedMax) break;
-      if (isListed) ids.push(id);
-    }
-    return ids;
+    return firstIdsOf(this.peers.values(), true, this.limits.namedPeersMax);
   }
 
   /**
-   * The list for a Hearsay peer or a user, with the requester at the end. A sample if the list is
-   * too long.
+   * The list for a Hearsay peer or a user, with the requester at the end. If too many peers are
+   * listed, the requester gets a sample of them.
    */
   listTextFor(requester: NodeId): string {
-    if (this.listed.size <= this.namedMax) return listText(this.currentSnapshot.text, requester);
-    return listText(joinWithCommas(this.sampler.sampleFor(requester)), requester);
+    const fits = this.listed.size <= this.limits.namedPeersMax;
+    const text = fits
+      ? this.currentSnapshot.text
+      : joinWithCommas(this.sampler.sampleFor(requester));
+    return listText(text, requester);
   }
 
-  unlistedIds(countMax: number): NodeId[] {
-    const ids: NodeId[] = [];
-    for (const { id } of this.unlisted) {
-      if (ids.length >= countMax) break;
-      ids.push(id);
-    }
-    return ids;
+  /** The oldest unlisted peers, as many as a status record shows. */
+  get firstUnlistedIds(): readonly NodeId[] {
+    return firstIdsOf(this.unlisted, false, this.limits.unlistedPeersShownMax);
   }
 
   listedAt(ip: string): Set<RegisteredPeer> {
     return this.listedByIp.get(ip) ?? new Set();
   }
 
-  /** Evicted first if the list is full. */
+  /** The peer that is evicted if the list is full. */
   get longestSilent(): RegisteredPeer | undefined {
     const [silent] = this.listed;
     return silent;
   }
 
-  /** Evicted first if there are too many unlisted peers. */
+  /** The peer that is evicted if there are too many unlisted peers. */
   get oldestUnlisted(): RegisteredPeer | undefined {
     const [oldest] = this.unlisted;
     return oldest;
@@ -194,22 +134,30 @@ export class PeerList {
 
   private get currentSnapshot(): ListSnapshot {
     if (this.snapshot === undefined) {
-      const ids: NodeId[] = [];
-      for (const { id, isListed } of this.peers.values()) if (isListed) ids.push(id);
+      const ids = firstIdsOf(this.peers.values(), true, this.listed.size);
       this.snapshot = { ids, text: joinWithCommas(ids) };
     }
     return this.snapshot;
   }
 }
 
-/** `,a:1,b:2,`; a single comma if there are none. */
+function firstIdsOf(peers: Iterable<RegisteredPeer>, isListed: boolean, count: number): NodeId[] {
+  const ids: NodeId[] = [];
+  for (const peer of peers) {
+    if (ids.length >= count) break;
+    if (peer.isListed === isListed) ids.push(peer.id);
+  }
+  return ids;
+}
+
+/** Returns `,a:1,b:2,`, or a single comma if there are no addresses. */
 export function joinWithCommas(ids: readonly NodeId[]): string {
   return ids.length === 0 ? ',' : `,${ids.join(',')},`;
 }
 
 /**
- * @param listed the addresses as {@link joinWithCommas} returns them: searching one long text is
- * quick.
+ * Moves or adds the requester to the end of a list.
+ * @param listed the result of {@link joinWithCommas}, since one long text is quick to search.
  */
 export function listText(listed: string, requester: NodeId): string {
   const item = `,${requester},`;
@@ -237,7 +185,7 @@ export function classicListText(
   return [...items, items.at(-1) ?? requester, requester].join(',');
 }
 
-/** Keeps the order. All addresses together must be too long. */
+/** Picks addresses that fit into `roomBytes`, in their order. It never ends if all of them fit. */
 function randomSubset(ids: readonly NodeId[], roomBytes: number, random: Random): NodeId[] {
   const indexes = new Set<number>();
   for (let leftBytes = roomBytes; ; ) {
@@ -250,5 +198,5 @@ function randomSubset(ids: readonly NodeId[], roomBytes: number, random: Random)
   }
 }
 
-/** `[ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff]:65535` */
+/** The length of the longest address, `[ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff]:65535`. */
 const itemBytesMax = 47;

@@ -3,10 +3,10 @@
  * votes, certificates and digests over that connection, and gets the answers there. So unsigned
  * messages that need trust come only from an address of config.txt.
  */
-import { type Address, formatAddress, type NodeId, parseAddress } from '@hearsay/common/address';
-import { type Fingerprint, isFingerprint } from '@hearsay/common/fingerprint';
-import { encode } from '@hearsay/common/protocol/codec';
-import { type DeadNodeMessage, formatTimestamp } from '@hearsay/common/protocol/message';
+import { type Address, formatAddress, type NodeId, parseAddress } from '../address.js';
+import { type Fingerprint, isFingerprint } from '../fingerprint.js';
+import { encode } from './codec.js';
+import { type DeadNodeMessage, formatTimestamp } from './message.js';
 
 export type PeerKind = 'hearsay' | 'classic';
 

@@ -27,21 +27,20 @@ export class ReportForwarder implements ConnectionHandler {
     this.sendTimer = context.timers.create(() => this.sendNext());
   }
 
-  /** If the seed is down, the report is dropped: it will start with an empty list. */
+  /** If the seed is down, the report is dropped, since that seed will start with an empty list. */
   forward(report: DeadNodeMessage): void {
     if (this.pending.length >= this.context.limits.forwardsMax) return;
     this.pending.push(report);
     if (this.connection === undefined)
       this.connection = this.context.connections.dial(this.address, this);
-    else if (this.kind !== 'unknown' && this.sendTimer.atMs === undefined) this.sendNext();
+    else if (this.kind !== 'unknown' && !this.sendTimer.isSet) this.sendNext();
   }
 
   opened(): void {
-    const { runtime, limits } = this.context;
     const first = this.pending.shift();
     if (first === undefined) return;
     this.send({ ...first, isForwarded: false, isTagged: true });
-    this.sendTimer.set(runtime.monotonicMs() + limits.seedAnswerMs);
+    this.sendTimer.after(this.context.limits.seedAnswerMs);
   }
 
   messageReceived(connection: Connection): void {
@@ -58,15 +57,12 @@ export class ReportForwarder implements ConnectionHandler {
   }
 
   private sendNext(): void {
-    const { runtime, limits } = this.context;
     this.sendTimer.clear();
     if (this.kind === 'unknown') this.kind = 'classic';
     const isClassic = this.kind === 'classic';
     for (let report = this.pending.shift(); report; report = this.pending.shift()) {
       this.send({ ...report, isForwarded: !isClassic, isTagged: isClassic });
-      if (!isClassic) continue;
-      this.sendTimer.set(runtime.monotonicMs() + limits.classicSpacingMs);
-      return;
+      if (isClassic) return this.sendTimer.after(this.context.limits.classicSpacingMs);
     }
   }
 

@@ -2,13 +2,7 @@
  * A peer: connects its parts, starts and ends them, and gives each text that it receives to the part
  * that handles it. It has no clock, sockets or randomness of its own: these come from the runtime.
  */
-import {
-  type Address,
-  addressOf,
-  formatAddress,
-  formatEndpoint,
-  type NodeId,
-} from '@hearsay/common/address';
+import { type Address, formatAddress, formatEndpoint, type NodeId } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { BaseNode } from '@hearsay/common/node/base-node';
@@ -37,7 +31,7 @@ import { LivenessLog } from './liveness/liveness-log.js';
 import { SelfCheck } from './liveness/self-check.js';
 import type { Discovery, DiscoveryFactory } from './neighbors/discovery.js';
 import type { Neighbor, NeighborSource, ProtocolExtension } from './neighbors/neighbor.js';
-import { ConfirmedFirstSelector, type NeighborSelector } from './neighbors/neighbor-selector.js';
+import type { NeighborSelector } from './neighbors/neighbor-selector.js';
 import { Neighbors } from './neighbors/neighbors.js';
 import { AddressVerifier } from './neighbors/probe.js';
 import type { PeerSettings } from './settings/options.js';
@@ -107,7 +101,7 @@ export class Peer extends BaseNode {
       peerStore,
       neighborWithKey: (fingerprint) => this.neighbors.neighborWithKey(fingerprint),
       moved: (from, to) => this.peerMoved(from, to),
-      addressDisputed: (id) => addressVerifier.verify(addressOf(id)),
+      addressDisputed: (id) => addressVerifier.verify(id),
     });
     const base = { runtime, timers, connections, log, random, limits, settings, self, selfId };
     const context = { ...base, banList, knownKeys, peerStore };
@@ -119,13 +113,12 @@ export class Peer extends BaseNode {
     const discovery: Discovery = parts.discovery(context, {
       knownPeersChanged: () => neighbors.knownPeersChanged(),
       neighborIds: () => neighbors.ids(),
-      verifyAddress: (id) => addressVerifier.verify(addressOf(id)),
+      verifyAddress: (id) => addressVerifier.verify(id),
       foundAfterPartition: (peers) => neighbors.foundAfterPartition(peers),
       namedByNeighbor: (peers) => neighbors.namedByNeighbor(peers),
-      majorityOffered: () => this.liveness.indirectProbes.turnOn(neighbors.list()),
+      majorityOffered: () => this.liveness.suspicions?.turnOn(neighbors.list()),
     });
-    const selector = new ConfirmedFirstSelector(parts.neighborSelector, discovery);
-    const neighbors: Neighbors = new Neighbors(context, selector, discovery, {
+    const neighbors: Neighbors = new Neighbors(context, parts.neighborSelector, discovery, {
       received: (text, source) => this.receive(text, source),
       added: (neighbor) => this.neighborAdded(neighbor),
       removed: (neighbor) => this.neighborRemoved(neighbor),
@@ -158,7 +151,8 @@ export class Peer extends BaseNode {
     this.selfCheck = new SelfCheck(context, discovery, neighbors);
     const { gossip, liveness } = this;
     const agent = new AgentExtension(context, agentParts, parts);
-    const offered = [udpGossip, liveness.indirectProbes, repair, discovery.extension, files, agent];
+    const indirectProbes = liveness.suspicions ?? liveness.udpWitnesses;
+    const offered = [udpGossip, indirectProbes, repair, discovery.extension, files, agent];
     this.agentExtension = agent;
     this.extensions = offered.filter((one) => one !== undefined);
     const sending = { messages, gossip, repair, udpGossip };
@@ -166,26 +160,25 @@ export class Peer extends BaseNode {
     const leave = () => this.leave();
     this.agent = new Agent(all, agent, leave, () => this.scheduleWake());
     this.console = new PeerConsole(all, this.agent, parts, () => this.stopping('quit'));
-    this.statusTimer = timers.create((nowMs) => this.writeStatus(nowMs));
+    this.statusTimer = timers.create(() => this.writeStatus());
     this.intervalTimer = timers.create((nowMs) => this.runIntervalTasks(nowMs));
     this.leaveTimer = timers.create(() => this.finishLeaving());
   }
 
   protected onStart(): void {
-    const nowMs = this.runtime.monotonicMs();
     this.discovery.start();
     this.udpGossip?.start();
     this.files?.start();
     this.agentExtension.start();
-    this.intervalTimer.set(nowMs + this.context.settings.livenessIntervalMs);
-    this.writeStatus(nowMs);
+    this.intervalTimer.after(this.context.settings.livenessIntervalMs);
+    this.writeStatus();
   }
 
-  protected resetAfterPause(nowMs: number): void {
+  protected resetAfterPause(): void {
     this.liveness.resetAfterPause();
     this.selfCheck.resetAfterPause();
     this.agentExtension.members.list.resetAfterPause();
-    this.discovery.resetAfterPause?.(nowMs);
+    this.discovery.resetAfterPause?.();
   }
 
   protected onStop(reason: string): void {
@@ -235,13 +228,13 @@ export class Peer extends BaseNode {
     if (source.connection !== undefined && this.agentExtension.receive(text, source)) return;
     const decoded = decode(text);
     if (!decoded.ok) {
-      this.drop(decoded.error.reason, text, source.from);
+      this.log.recordDropped(decoded.error.reason, text, source.from);
       return this.handleInvalid(source);
     }
     const message = decoded.value;
     if (this.gossip.receive(text, message, source)) return;
     if (source.connection === undefined) {
-      this.drop(`${message.kind} in a datagram`, text, source.from, source.bytes);
+      this.log.recordDropped(`${message.kind} in a datagram`, text, source.from, source.bytes);
       return this.handleInvalid(source);
     }
     const isHandled =
@@ -250,7 +243,7 @@ export class Peer extends BaseNode {
         : this.handleNeighborMessage(source.neighbor, message);
     if (isHandled || message.kind === 'extensions') return;
     if (message.kind !== 'liveness-request') {
-      return this.drop(`${message.kind} at a peer`, text, source.from);
+      return this.log.recordDropped(`${message.kind} at a peer`, text, source.from);
     }
     this.selfCheck.livenessRequested(formatEndpoint(message.ip, message.port), message);
     if (source.neighbor === undefined) this.agent.probesAnswered += 1;
@@ -263,9 +256,8 @@ export class Peer extends BaseNode {
       this.neighbors.handleRequest(connection, message);
     } else if (message.kind === 'connect-refused') {
       // The other end knows this address by another key, and says so before it closes.
-      const { from: by } = connection;
-      const { reason } = message;
-      this.log.write({ event: 'neighbor-refused', neighbor: by, reason, by });
+      const by = connection.from;
+      this.log.write({ event: 'neighbor-refused', neighbor: by, reason: message.reason, by });
     } else if (message.kind === 'register') {
       this.neighborLists.answer(connection, message.peer);
     } else {
@@ -303,15 +295,9 @@ export class Peer extends BaseNode {
     else if (neighbor === undefined && !connection.isLineFramed) this.connections.close(connection);
   }
 
-  private drop(reason: string, text: string, from: string, bytes = Buffer.byteLength(text)): void {
-    this.log.recordDropped(reason, text, from, bytes);
-  }
-
   private withheldFrom(neighbor: Neighbor): WithheldFilter {
-    const [first, second] = [
-      this.gossip.withheldFrom(neighbor),
-      this.agentExtension.withheldFrom(neighbor),
-    ];
+    const first = this.gossip.withheldFrom(neighbor);
+    const second = this.agentExtension.withheldFrom(neighbor);
     return first && second ? (text) => first(text) || second(text) : (first ?? second);
   }
 
@@ -321,7 +307,8 @@ export class Peer extends BaseNode {
     this.liveness.watch(neighbor);
     this.startGossip();
     if (this.context.settings.startsEarly !== true || this.neighbors.isConnecting) return;
-    // A classic program answers before it is ready, and a peer that dialed may be one of many.
+    // The first message still waits if a neighbor is a classic program, which answers before it is
+    // ready, or has dialed this peer, as more such peers may follow.
     const isReady = ({ kind, isDialedByUs }: Neighbor) => kind === 'hearsay' && isDialedByUs;
     if ([...this.neighbors.list()].every(isReady)) this.gossip.skipFirstWait();
   }
@@ -355,7 +342,7 @@ export class Peer extends BaseNode {
   }
 
   private runIntervalTasks(nowMs: number): void {
-    this.intervalTimer.set(nowMs + this.context.settings.livenessIntervalMs);
+    this.intervalTimer.after(this.context.settings.livenessIntervalMs);
     this.neighbors.retryLost();
     this.selfCheck.runChecks(nowMs);
   }
@@ -364,14 +351,14 @@ export class Peer extends BaseNode {
 
   /** `/leave`: tells the seeds, closes all connections, and ends. */
   private leave(): void {
-    if (this.leaveTimer.atMs !== undefined) return;
+    if (this.leaveTimer.isSet) return;
     this.gossip.flush();
     this.runtime.stopListening();
     this.runtime.record({ event: 'left', seeds: this.discovery.registeredSeeds });
     this.discovery.leave();
     this.agentExtension.leave();
     this.neighbors.leave();
-    this.leaveTimer.set(this.runtime.monotonicMs() + this.limits.leaveMs);
+    this.leaveTimer.after(this.limits.leaveMs);
   }
 
   private finishLeaving(): void {
@@ -390,8 +377,8 @@ export class Peer extends BaseNode {
     return this.neighbors.ids();
   }
 
-  private writeStatus(nowMs: number): void {
-    this.statusTimer.set(nowMs + this.context.settings.statusIntervalMs);
+  private writeStatus(): void {
+    this.statusTimer.after(this.context.settings.statusIntervalMs);
     this.recordStatus(this.status());
   }
 

@@ -18,7 +18,6 @@ export class MemberDiscovery implements Discovery {
   /** Peers that the user named. */
   private readonly permanentIds: ReadonlySet<NodeId>;
   private readonly known: Set<NodeId>;
-  private ids: readonly NodeId[];
   private readonly retryTimer: Timer;
   private readonly earlyRetryTimer: Timer;
   private askedAtMs = Number.NEGATIVE_INFINITY;
@@ -39,19 +38,18 @@ export class MemberDiscovery implements Discovery {
     // A member must first be asked for its neighbors. Otherwise all new peers would connect to it
     // alone.
     this.known = new Set(fixedNeighbors.map(formatAddress));
-    this.ids = [...this.known];
-    this.fixedIds = this.ids;
-    this.permanentIds = new Set([...this.ids, ...this.members]);
-    this.retryTimer = timers.create((nowMs) => this.retry(nowMs));
+    this.fixedIds = [...this.known];
+    this.permanentIds = new Set([...this.known, ...this.members]);
+    this.retryTimer = timers.create(() => this.retry());
     this.earlyRetryTimer = timers.create(() => this.requestPeers());
   }
 
   start(): void {
-    this.retry(this.context.runtime.monotonicMs());
+    this.retry();
   }
 
   get knownPeers(): readonly NodeId[] {
-    return this.ids;
+    return [...this.known];
   }
 
   get isJoining(): boolean {
@@ -71,20 +69,19 @@ export class MemberDiscovery implements Discovery {
   setNeedsPeers(needsPeers: boolean): void {
     if (needsPeers === this.needsPeers) return;
     this.needsPeers = needsPeers;
-    this.schedule(this.context.runtime.monotonicMs());
+    this.schedule();
   }
 
-  /** Others can cause this, so it is limited to the usual rate. */
+  /** Other peers can trigger a refresh, so it comes no sooner than a regular one could. */
   refreshSoon(): void {
     const { runtime, limits } = this.context;
     const soonMs = Math.max(runtime.monotonicMs(), this.askedAtMs + limits.refreshFewMs);
-    if (this.earlyRetryTimer.atMs === undefined) this.earlyRetryTimer.set(soonMs);
+    if (!this.earlyRetryTimer.isSet) this.earlyRetryTimer.set(soonMs);
   }
 
   /** There are no seeds to notify; the peer is only removed from the list. */
   reportDead(deadPeer: NodeId): void {
-    if (this.permanentIds.has(deadPeer) || !this.known.delete(deadPeer)) return;
-    this.ids = [...this.known];
+    if (!this.permanentIds.has(deadPeer)) this.known.delete(deadPeer);
   }
 
   leave(): void {
@@ -100,28 +97,23 @@ export class MemberDiscovery implements Discovery {
     const isFirst = this.members.every((id) => !this.known.has(id));
     const [chosen] = random.shuffle(isFirst ? this.members : [...this.members, ...this.known]);
     const id = chosen as NodeId;
-    let answer = '';
-    const isAnswer = (text: string) => {
-      answer = text;
-      return decodePeerList(text).ok;
-    };
-    const text = encode({ kind: 'register', peer: self, isTagged: true });
-    const options = {
+    const request = {
       to: addressOf(id),
-      text,
+      text: encode({ kind: 'register', peer: self, isTagged: true }),
       isLineFramed: false,
       answerTimeoutMs: limits.registerAnswerMs,
+      isAnswer: (text: string) => decodePeerList(text).ok,
     };
-    this.request = new OneShotRequest(this.context, { ...options, isAnswer }, (outcome) => {
+    this.request = new OneShotRequest(this.context, request, (outcome) => {
       this.request = undefined;
-      this.handleAnswer(id, outcome, answer);
+      this.handleAnswer(id, outcome);
     });
   }
 
-  private handleAnswer(from: NodeId, outcome: OneShotRequestOutcome, text: string): void {
+  private handleAnswer(from: NodeId, outcome: OneShotRequestOutcome): void {
     const { selfId, log, runtime } = this.context;
-    const list = decodePeerList(text);
-    if (outcome.kind !== 'answered' || !list.ok) {
+    const list = outcome.kind === 'answered' ? decodePeerList(outcome.text) : undefined;
+    if (!list?.ok) {
       const reason = outcome.kind === 'failed' ? outcome.reason : 'unanswered';
       if (!this.wasUnanswered) log.write({ event: 'connect-failed', neighbor: from, reason });
       this.wasUnanswered = true;
@@ -140,26 +132,25 @@ export class MemberDiscovery implements Discovery {
   private addPeers(ids: readonly NodeId[]): void {
     for (const id of ids) this.known.add(id);
     this.forgetOldest(this.known.size - this.context.limits.namedPeersMax);
-    this.ids = [...this.known];
     this.events.knownPeersChanged();
   }
 
-  /** Most peers that were named long ago are gone. */
+  /** Forgets the peers that were named first, because these are the most likely to be gone. */
   private forgetOldest(count: number): void {
     const neighbors = new Set(this.events.neighborIds());
     const others = [...this.known].filter((id) => !this.permanentIds.has(id) && !neighbors.has(id));
     for (const id of others.slice(0, Math.max(0, count))) this.known.delete(id);
   }
 
-  private retry(nowMs: number): void {
+  private retry(): void {
     if (this.needsPeers) this.requestPeers();
-    this.schedule(nowMs);
+    this.schedule();
     this.events.knownPeersChanged();
   }
 
-  private schedule(nowMs: number): void {
+  private schedule(): void {
     const { limits, settings, random } = this.context;
     const pauseMs = this.needsPeers ? limits.refreshFewMs : settings.livenessIntervalMs;
-    this.retryTimer.set(nowMs + random.jitter(pauseMs));
+    this.retryTimer.after(random.jitter(pauseMs));
   }
 }

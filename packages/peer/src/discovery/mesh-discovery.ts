@@ -7,6 +7,7 @@
  * are removed after a while, because anyone can name peers that do not exist.
  */
 import { type Address, addressOf, formatAddress, type NodeId } from '@hearsay/common/address';
+import { Backoff } from '@hearsay/common/backoff';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { Message } from '@hearsay/common/protocol/message';
@@ -35,14 +36,10 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   readonly registeredSeeds: readonly NodeId[] = [];
   /** Oldest first. */
   private readonly known = new Map<NodeId, KnownMember>();
-  private ids: readonly NodeId[] = [];
   private readonly listRates = new Map<Neighbor, PeerListRates>();
   private readonly retryTimer: Timer;
-  /**
-   * Time until the next refresh. Short at first: peers that join together do not know each other
-   * yet.
-   */
-  private pauseMs: number;
+  /** Refreshes are frequent at first, because peers that join together do not know each other. */
+  private readonly backoff: Backoff;
 
   /** @param members the peers to join through; none for the first peer. */
   constructor(
@@ -50,7 +47,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     private readonly events: DiscoveryEvents,
     private readonly members: readonly Address[],
   ) {
-    this.pauseMs = context.limits.refreshFirstMs;
+    this.backoff = new Backoff(context.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
     this.retryTimer = context.timers.create((nowMs) => this.refresh(nowMs));
     const found = context.knownKeys.ids;
     for (const id of [...members.map(formatAddress), ...found]) this.addMember(id, true);
@@ -61,7 +58,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   }
 
   get knownPeers(): readonly NodeId[] {
-    return this.ids;
+    return [...this.known.keys()];
   }
 
   /** A mesh accepts every peer that can be reached at its address. */
@@ -90,7 +87,6 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
 
   forgetAddress(id: NodeId): void {
     this.known.delete(id);
-    this.ids = [...this.known.keys()];
   }
 
   extensionNameFor(): string {
@@ -161,7 +157,6 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     if (id === selfId || (this.known.size >= limits.namedPeersMax && !this.evictMember()))
       return false;
     this.known.set(id, { isPermanent, namedAtMs });
-    this.ids = [...this.known.keys()];
     return true;
   }
 
@@ -178,9 +173,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     const { settings, random, limits } = this.context;
     const [neighbor] = this.events.neighborIds();
     const longestMs = neighbor === undefined ? limits.refreshFewMs : settings.livenessIntervalMs;
-    this.pauseMs = Math.min(this.pauseMs, longestMs);
-    this.retryTimer.set(nowMs + random.jitter(this.pauseMs));
-    this.pauseMs *= 2;
+    this.retryTimer.set(nowMs + random.jitter(this.backoff.next(longestMs)));
     const [one] = random.shuffle([...this.listRates.keys()]);
     if (one !== undefined) this.requestPeers(one);
     for (const [id, { isPermanent, namedAtMs }] of this.known) {

@@ -30,7 +30,7 @@ export class NeighborLists {
     // peer with neither seeds nor a mesh may stand in for a seed.
     const isNoSeed = this.discovery.usesSeeds === true || settings.isFullMesh === true;
     if (isNoSeed) {
-      // A classic program could not be told.
+      // A classic program would not understand that this is no seed, so it gets no list.
       if (!connection.isLineFramed) return connections.close(connection);
       connections.send(connection, encode({ kind: 'extensions', names: [noSeedExtension] }));
     }
@@ -44,7 +44,7 @@ export class NeighborLists {
     while (textOf(count).length >= limits.messageBytesMax) count = Math.floor(0.9 * count);
     // A trailing comma marks a list of one address.
     connections.send(connection, count > 0 ? textOf(count) : `${textOf(0)},`);
-    // Older peers ignore the extension, but notice this.
+    // Older peers ignore the extension, but the closed connection ends their registration.
     if (isNoSeed) connections.close(connection);
   }
 }

@@ -10,15 +10,15 @@ import type { PeerContext } from '../context.js';
  * possibly in several pieces.
  */
 export class ReceivedPeerList {
-  /** Without duplicates. The same array as before if the list has not changed. */
+  /** The addresses without duplicates. This stays the same array while the list does not change. */
   ids: readonly NodeId[] = [];
-  /** As received. */
+  /** The addresses as they were received. */
   private rawIds: readonly NodeId[] = [];
   /** The text of the list, unless it came in pieces. */
   private text: string | undefined;
   private startedAtMs = 0;
   private pieces = 0;
-  private readonly log: PeerListLog;
+  readonly log: PeerListLog;
 
   constructor(
     private readonly context: PeerContext,
@@ -67,10 +67,6 @@ export class ReceivedPeerList {
     else this.log.update(this.rawIds);
   }
 
-  flush(): void {
-    this.log.flush();
-  }
-
   private store(rawIds: readonly NodeId[]): void {
     const ids = new Set(rawIds);
     this.rawIds = rawIds;
@@ -91,7 +87,7 @@ export class ReceivedPeerList {
   }
 }
 
-/** Reads only the beginning of the text. */
+/** Judges a text by its beginning, since it may be very long. */
 export function looksLikeList(text: string): boolean {
   return listBeginning(text) !== undefined;
 }
@@ -124,7 +120,7 @@ export class MergedPeerList {
     private readonly idsMax: number,
   ) {}
 
-  /** Rarely called, and a Set would use more memory than the rest of the peer. */
+  /** This is rarely called, and a Set would use more memory than the rest of the peer. */
   has(id: NodeId): boolean {
     return this.ids.includes(id);
   }
@@ -196,6 +192,6 @@ export class PeerListLog {
   }
 
   flush(): void {
-    if (this.writeTimer.atMs !== undefined) this.write(this.lastList);
+    if (this.writeTimer.isSet) this.write(this.lastList);
   }
 }

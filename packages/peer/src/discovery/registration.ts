@@ -7,6 +7,7 @@
  * Lists are accepted only as answers to a request.
  */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
+import { Backoff } from '@hearsay/common/backoff';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
@@ -32,9 +33,10 @@ export class Registration implements ConnectionHandler {
   readonly seed: NodeId;
   state: RegistrationState = 'unused';
   kind: 'hearsay' | 'classic' | 'unknown' = 'unknown';
-  private readonly peerList: ReceivedPeerList;
+  /** The seed's last list. */
+  readonly peerList: ReceivedPeerList;
   private connection: Connection | undefined;
-  private retryPauseMs: number;
+  private readonly backoff: Backoff;
   /** Whether the registration was lost, and no list has arrived since. */
   private hasFailed = false;
   /** Times that the seed closed the connection because of the text. */
@@ -52,30 +54,21 @@ export class Registration implements ConnectionHandler {
     private readonly events: RegistrationEvents,
   ) {
     this.seed = formatAddress(address);
-    this.retryPauseMs = context.limits.seedPauseMs;
+    this.backoff = new Backoff(context.limits.seedPauseMs, context.limits.seedPauseMsMax);
     this.answerTimer = context.timers.create(() => this.handleLoss('unanswered'));
     this.retryTimer = context.timers.create(() => this.dial());
     this.sendTimer = context.timers.create(() => this.sendPending());
     this.peerList = new ReceivedPeerList(context, this.seed);
   }
 
-  /** The last list of the seed. The same array as before if it has not changed. */
-  get list(): readonly NodeId[] {
-    return this.peerList.ids;
-  }
-
-  /** Registered, or connecting for the first time. */
+  /** Whether the peer is registered here, or is registering and has not failed before. */
   get countsAsActive(): boolean {
     const isInProgress = this.state === 'connecting' || this.state === 'registering';
     return this.state === 'registered' || (isInProgress && !this.hasFailed);
   }
 
   get isRefreshing(): boolean {
-    return this.state === 'registered' && this.answerTimer.atMs !== undefined;
-  }
-
-  flush(): void {
-    this.peerList.flush();
+    return this.state === 'registered' && this.answerTimer.isSet;
   }
 
   start(): void {
@@ -86,16 +79,16 @@ export class Registration implements ConnectionHandler {
   retrySoon(): void {
     if (this.state !== 'retrying') return;
     const { runtime, random, limits } = this.context;
-    this.retryPauseMs = limits.seedPauseMs;
+    this.backoff.reset();
     const soonMs = runtime.monotonicMs() + random.jitter(limits.seedPauseMs);
     this.retryTimer.set(Math.min(this.retryTimer.atMs ?? soonMs, soonMs));
   }
 
   /** Requests a new list from a Hearsay seed. */
   refresh(): void {
-    const { runtime, connections, limits } = this.context;
+    const { connections, limits } = this.context;
     if (this.state !== 'registered' || this.kind !== 'hearsay') return;
-    this.answerTimer.set(runtime.monotonicMs() + limits.registerAnswerMs);
+    this.answerTimer.after(limits.registerAnswerMs);
     if (this.connection !== undefined) connections.send(this.connection, this.context.selfId);
   }
 
@@ -103,13 +96,12 @@ export class Registration implements ConnectionHandler {
   send(text: string): void {
     if (this.pendingReports.length >= this.context.limits.reportsPendingMax) return;
     this.pendingReports.push(text);
-    if (this.sendTimer.atMs === undefined) this.sendPending();
+    if (!this.sendTimer.isSet) this.sendPending();
   }
 
   /** The process was paused, so the answer may have been missed. */
-  resetAfterPause(nowMs: number): void {
-    if (this.answerTimer.atMs === undefined) return;
-    this.answerTimer.set(nowMs + this.context.limits.registerAnswerMs);
+  resetAfterPause(): void {
+    if (this.answerTimer.isSet) this.answerTimer.after(this.context.limits.registerAnswerMs);
   }
 
   opened(connection: Connection): void {
@@ -127,11 +119,11 @@ export class Registration implements ConnectionHandler {
   }
 
   messageReceived(connection: Connection, text: string): void {
-    const isAnswer = this.answerTimer.atMs !== undefined;
+    const isAnswer = this.answerTimer.isSet;
     // A classic seed may send its list in pieces.
     const isRest = !isAnswer && this.kind === 'classic' && this.peerList.isExtensible;
     if (!isAnswer && !isRest && looksLikeList(text)) {
-      return this.drop('unrequested peer list', text, connection);
+      return this.context.log.recordDropped('unrequested peer list', text, connection.from);
     }
     const isAccepted =
       (isAnswer && this.peerList.replace(text)) || (isRest && this.peerList.extend(text));
@@ -165,7 +157,7 @@ export class Registration implements ConnectionHandler {
     const { seed, kind } = this;
     const message = this.registerText(connection);
     runtime.record({ event: 'registered', seed, kind, message, from: seed });
-    // Another program may run there next time.
+    // Another program may run at this address next time, so the tagged form is tried first again.
     this.hangUps = 0;
   }
 
@@ -190,10 +182,6 @@ export class Registration implements ConnectionHandler {
       return;
     }
     const reason = message.ok ? `${message.value.kind} from a seed` : message.error.reason;
-    this.drop(reason, text, connection);
-  }
-
-  private drop(reason: string, text: string, connection: Connection): void {
     this.context.log.recordDropped(reason, text, connection.from);
   }
 
@@ -214,12 +202,11 @@ export class Registration implements ConnectionHandler {
     this.connection = undefined;
     this.answerTimer.clear();
     this.sendTimer.clear();
-    // Pending reports are kept. After a long registration, retry soon.
+    // Pending reports are kept for the next connection. If this one held long, the pause is short.
     const hasHeld =
       this.state === 'registered' && nowMs - this.registeredAtMs > limits.seedPauseMsMax;
-    if (hasHeld) this.retryPauseMs = limits.seedPauseMs;
-    const retryMs = Math.round(random.jitter(this.retryPauseMs));
-    this.retryPauseMs = Math.min(2 * this.retryPauseMs, limits.seedPauseMsMax);
+    if (hasHeld) this.backoff.reset();
+    const retryMs = Math.round(random.jitter(this.backoff.next()));
     this.state = 'retrying';
     this.hasFailed = true;
     this.retryTimer.set(nowMs + retryMs);

@@ -4,15 +4,15 @@
  * seeds are the known peers (A4).
  */
 import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
+import { Backoff } from '@hearsay/common/backoff';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
 import type { SeedLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
-import type { Discovery, DiscoveryEvents } from '../neighbors/discovery.js';
-import { confirmedIds } from '../neighbors/neighbor-selector.js';
+import { confirmedIds, type Discovery, type DiscoveryEvents } from '../neighbors/discovery.js';
 import { MergedPeerList, PeerListLog } from './peer-lists.js';
-import { Registration, type RegistrationEvents } from './registration.js';
+import { Registration, type RegistrationEvents, type RegistrationState } from './registration.js';
 
 export class SeedDiscovery implements Discovery, RegistrationEvents {
   readonly usesSeeds = true;
@@ -34,7 +34,8 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
   private comparesLists = false;
   private hasLeft = false;
   private needsPeers = false;
-  private refreshPauseMs: number;
+  /** The pause between refreshes while the peer needs more neighbors. */
+  private readonly backoff: Backoff;
   /** Dead peers found while no seed was reachable. */
   private unreportedDead: NodeId[] = [];
 
@@ -49,7 +50,7 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
     this.registrations = context.random
       .shuffle(seeds)
       .map((seed) => new Registration(context, seed, this));
-    this.refreshPauseMs = context.limits.refreshFirstMs;
+    this.backoff = new Backoff(context.limits.refreshFirstMs, context.limits.refreshFewMs);
     this.refreshTimer = context.timers.create((nowMs) => this.refreshAll(nowMs));
     this.earlyRefreshTimer = context.timers.create((nowMs) => this.refreshAll(nowMs));
     this.mergedList = new MergedPeerList(context.selfId, context.limits.peersMax);
@@ -86,9 +87,9 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
   }
 
   describe(): string[] {
-    const lines = this.registrations.map(({ seed, state, kind, list }) => {
+    const lines = this.registrations.map(({ seed, state, kind, peerList }) => {
       if (state !== 'registered') return `${seed}  ${state}`;
-      const others = list.filter((id) => id !== this.context.selfId);
+      const others = peerList.ids.filter((id) => id !== this.context.selfId);
       return `${seed}  registered  ${kind}  lists ${others.length}`;
     });
     return [`${this.registeredSeeds.length} registered, ${this.needed} needed`, ...lines];
@@ -97,15 +98,15 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
   setNeedsPeers(needsPeers: boolean): void {
     if (needsPeers === this.needsPeers) return;
     this.needsPeers = needsPeers;
-    this.refreshPauseMs = this.context.limits.refreshFirstMs;
+    this.backoff.reset();
     this.scheduleRefresh();
   }
 
   refreshSoon(): void {
-    if (this.earlyRefreshTimer.atMs !== undefined) return;
+    if (this.earlyRefreshTimer.isSet) return;
     const { runtime, random, limits } = this.context;
     const soonMs = runtime.monotonicMs() + random.jitter(limits.refreshFirstMs);
-    // Others can cause this, so it is limited to the usual rate.
+    // Other peers can trigger a refresh, so it comes no sooner than a regular one could.
     this.earlyRefreshTimer.set(Math.max(soonMs, this.refreshedAtMs + limits.refreshFewMs));
   }
 
@@ -123,13 +124,13 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
   }
 
   stop(): void {
-    for (const registration of this.registrations) registration.flush();
+    for (const { peerList } of this.registrations) peerList.log.flush();
     if (!this.hasLeft) this.mergeFinalLists();
     this.unionLog.flush();
   }
 
-  resetAfterPause(nowMs: number): void {
-    for (const registration of this.registrations) registration.resetAfterPause(nowMs);
+  resetAfterPause(): void {
+    for (const registration of this.registrations) registration.resetAfterPause();
   }
 
   listReceived(isFirst: boolean): void {
@@ -138,7 +139,7 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
     this.checkMajority();
     for (const deadPeer of this.unreportedDead.splice(0)) this.sendDeadReport(deadPeer);
     this.mergeLists();
-    if (this.refreshTimer.atMs === undefined) this.scheduleRefresh();
+    if (!this.refreshTimer.isSet) this.scheduleRefresh();
   }
 
   majorityOffered(): void {
@@ -156,7 +157,7 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
     this.mergeLists();
   }
 
-  private inState(...states: readonly string[]): Registration[] {
+  private inState(...states: readonly RegistrationState[]): Registration[] {
     return this.registrations.filter(({ state }) => states.includes(state));
   }
 
@@ -211,7 +212,7 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
     const registered = this.inState('registered');
     // Without any seed, use the last lists.
     const sources = registered.length > 0 ? registered : this.registrations;
-    const isNew = this.mergedList.merge(sources.map(({ list }) => list));
+    const isNew = this.mergedList.merge(sources.map(({ peerList }) => peerList.ids));
     if (!isNew && this.hasMerged) return false;
     this.unionLog.update(this.knownPeers);
     this.hasMerged = true;
@@ -223,11 +224,11 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
   }
 
   private scheduleRefresh(): void {
-    const { runtime, random, limits, settings } = this.context;
+    const { random, limits, settings } = this.context;
     const pauseMs = this.needsPeers
-      ? this.refreshPauseMs
+      ? this.backoff.pauseMs
       : limits.refreshIntervals * settings.livenessIntervalMs;
-    this.refreshTimer.set(runtime.monotonicMs() + random.jitter(pauseMs));
+    this.refreshTimer.after(random.jitter(pauseMs));
   }
 
   private refreshAll(nowMs: number): void {
@@ -239,7 +240,7 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
       this.refreshedAtMs = nowMs;
       for (const registration of this.registrations) registration.refresh();
     }
-    this.refreshPauseMs = Math.min(2 * this.refreshPauseMs, this.context.limits.refreshFewMs);
+    this.backoff.grow();
     this.scheduleRefresh();
     // Even without a new list, failed candidates may be back.
     this.events.knownPeersChanged();

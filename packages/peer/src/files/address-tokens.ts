@@ -54,8 +54,7 @@ export class AddressTokens {
     if (this.mayAnswer(to)) return answer();
     if (this.waitingAnswers.length >= this.context.limits.waitingRepliesMax) return;
     this.waitingAnswers.push({ to, answer });
-    if (this.answerTimer.atMs === undefined)
-      this.answerTimer.after(this.context.limits.fileCheckMs);
+    if (!this.answerTimer.isSet) this.answerTimer.after(this.context.limits.fileCheckMs);
   }
 
   private answerWaiting(): void {

@@ -81,14 +81,14 @@ export class Gossip {
   /** Called with each new neighbor; only the first call starts the timer. */
   startAutomaticMessages(): void {
     const { runtime, limits } = this.context;
-    if (this.sendTimer.atMs !== undefined || this.isFinished()) return;
+    if (this.sendTimer.isSet || this.isFinished()) return;
     this.nextSendMs = runtime.monotonicMs() + limits.gossipSettleMs;
     this.sendTimer.set(this.nextSendMs);
   }
 
   /** No more neighbors are expected, so the first automatic message need not wait for them. */
   skipFirstWait(): void {
-    if (this.sendTimer.atMs === undefined || this.automaticCount > 0) return;
+    if (!this.sendTimer.isSet || this.automaticCount > 0) return;
     this.nextSendMs = this.context.runtime.monotonicMs();
     this.sendTimer.set(this.nextSendMs);
   }

@@ -8,13 +8,15 @@
  * its own address: the connection may be broken, or belong to an impostor. If it answers there, it
  * is removed but not reported.
  *
- * With `--detect fast`, a closed connection also starts a {@link FastProbe}.
+ * With `--detect fast`, a neighbor whose connection closes is probed at its address at once. If its
+ * process has ended, the connection is refused, which counts as a strike without waiting for an
+ * interval. Only a refusal counts: a busy, stopped or restarted process is left to the intervals.
  *
- * With {@link IndirectProbes}, the last strike only makes the neighbor a suspect. It is dead when
+ * With {@link Suspicions}, the last strike only makes the neighbor a suspect. It is dead when
  * most witnesses find it silent, and `suspicionIntervals` later whatever they say.
  */
 import type { NodeId } from '@hearsay/common/address';
-import type { OneShotRequest, OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
+import type { OneShotRequest } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
@@ -26,7 +28,7 @@ import {
   livenessRequest,
   probeAddress,
 } from '../neighbors/probe.js';
-import { IndirectProbes } from './indirect-probes.js';
+import { Suspicions, UdpWitnesses } from './indirect-probes.js';
 
 export interface LivenessEvents {
   struck(neighbor: Neighbor): void;
@@ -43,12 +45,15 @@ interface Watch {
   /** With `--transport udp`: a witness could reach it, so this interval counts no strike. */
   isConfirmedByOthers: boolean;
   addressProbe: OneShotRequest | undefined;
-  fastProbe: FastProbe | undefined;
+  /** Ends the fast probe that is running or waits for its next attempt. */
+  cancelFastProbe: (() => void) | undefined;
   readonly intervalTimer: Timer;
 }
 
 export class Liveness {
-  readonly indirectProbes: IndirectProbes;
+  /** A peer uses at most one of the two kinds of indirect probes, depending on its transport. */
+  readonly suspicions: Suspicions | undefined;
+  readonly udpWitnesses: UdpWitnesses | undefined;
   private readonly watches = new Map<NodeId, Watch>();
   private readonly fastProbeRate: TokenBucket;
 
@@ -61,14 +66,14 @@ export class Liveness {
   ) {
     const { quickLooksMax, quickLooksPerSecondMax } = context.limits;
     this.fastProbeRate = new TokenBucket(quickLooksMax, quickLooksPerSecondMax);
-    this.indirectProbes = new IndirectProbes(context, isUdp, {
-      hasStrikes: (neighbor) => this.strikesOf(neighbor) > 0,
-      foundAlive: ({ id }) => {
+    if (!isUdp) {
+      this.suspicions = new Suspicions(context, (one) => this.strikesOf(one) > 0, events.dead);
+    } else if (context.settings.indirectProbes !== 'off') {
+      this.udpWitnesses = new UdpWitnesses(context, ({ id }) => {
         const watch = this.watches.get(id);
         if (watch !== undefined) watch.isConfirmedByOthers = true;
-      },
-      foundSilent: (neighbor) => events.dead(neighbor),
-    });
+      });
+    }
   }
 
   /**
@@ -86,27 +91,46 @@ export class Liveness {
       answeredAtAddress: false,
       isConfirmedByOthers: false,
       addressProbe: undefined,
-      fastProbe: undefined,
+      cancelFastProbe: undefined,
       intervalTimer: timers.create((nowMs) => this.tick(watch, nowMs)),
     };
     const isHearsay = neighbor.kind === 'hearsay';
     const firstFraction = isHearsay ? random.fraction() : 1;
-    watch.intervalTimer.set(runtime.monotonicMs() + firstFraction * settings.livenessIntervalMs);
+    watch.intervalTimer.after(firstFraction * settings.livenessIntervalMs);
     this.watches.set(neighbor.id, watch);
     // This first request counts no strike.
     if (isHearsay) neighbor.send(livenessRequest(this.context));
   }
 
-  /** Without fast detection the next request is early enough. */
+  /** Starts a fast probe with `--detect fast`. Otherwise the next request notices the loss. */
   disconnected(neighbor: Neighbor): void {
     const { runtime, settings } = this.context;
     const watch = this.watches.get(neighbor.id);
     if (watch === undefined || settings.detectsFast !== true) return;
     if (!this.fastProbeRate.take(runtime.monotonicMs())) return;
-    watch.fastProbe = new FastProbe(this.context, neighbor, () => {
-      // If the witnesses disagree, it is left to the intervals.
-      if (!this.indirectProbes.ask(neighbor)) this.events.dead(neighbor);
+    // One attempt is added, because a process that is ending may still accept the first connection.
+    this.probeFast(watch, 0, settings.strikesMax + 1);
+  }
+
+  /** @param refusals the strikes of this fast probe, which do not add to those of the intervals. */
+  private probeFast(watch: Watch, refusals: number, attemptsLeft: number): void {
+    const { runtime, timers, settings, limits } = this.context;
+    const { neighbor } = watch;
+    const request = probeAddress(this.context, neighbor.address, (outcome) => {
+      const reason = outcome.kind === 'failed' ? outcome.reason : undefined;
+      if (reason !== 'refused' && reason !== 'closed') return;
+      const strikes = reason === 'refused' ? refusals + 1 : refusals;
+      if (strikes > refusals) runtime.record({ event: 'strike', neighbor: neighbor.id, strikes });
+      if (strikes >= settings.strikesMax) {
+        // If the witnesses do not find it silent, the intervals decide.
+        if (!this.suspicions?.ask(neighbor)) this.events.dead(neighbor);
+      } else if (attemptsLeft > 1) {
+        const retryTimer = timers.create(() => this.probeFast(watch, strikes, attemptsLeft - 1));
+        retryTimer.after(limits.quickLookPauseMs);
+        watch.cancelFastProbe = () => retryTimer.clear();
+      }
     });
+    watch.cancelFastProbe = () => request.cancel();
   }
 
   /**
@@ -116,8 +140,8 @@ export class Liveness {
   reconnected(neighbor: Neighbor): void {
     const watch = this.watches.get(neighbor.id);
     if (watch === undefined) return;
-    watch.fastProbe?.cancel();
-    this.indirectProbes.cancel(neighbor);
+    watch.cancelFastProbe?.();
+    this.suspicions?.cancel(neighbor);
     watch.requestedAtMs = this.context.runtime.monotonicMs();
     neighbor.send(livenessRequest(this.context));
   }
@@ -126,7 +150,7 @@ export class Liveness {
     const watch = this.watches.get(neighbor.id);
     watch?.intervalTimer.clear();
     watch?.addressProbe?.cancel();
-    watch?.fastProbe?.cancel();
+    watch?.cancelFastProbe?.();
     this.watches.delete(neighbor.id);
   }
 
@@ -142,9 +166,9 @@ export class Liveness {
     watch.strikes = 0;
     watch.isAnswerPending = false;
     watch.answeredAtAddress = false;
-    this.indirectProbes.cancel(neighbor);
+    this.suspicions?.cancel(neighbor);
     this.neighbors.answered(neighbor);
-    this.addressVerifier.verify(neighbor.address);
+    this.addressVerifier.verify(neighbor.id);
   }
 
   /** The process was paused, so answers may have been missed. */
@@ -174,17 +198,13 @@ export class Liveness {
     }
     if (watch.strikes >= settings.strikesMax) {
       const mayWait = watch.strikes < settings.strikesMax + limits.suspicionIntervals;
-      if (!mayWait || !this.indirectProbes.ask(neighbor)) return this.events.dead(neighbor);
+      if (!mayWait || !this.suspicions?.ask(neighbor)) return this.events.dead(neighbor);
     }
     watch.intervalTimer.set(nowMs + settings.livenessIntervalMs);
-    this.startRequest(watch);
-  }
-
-  private startRequest(watch: Watch): void {
     watch.isAnswerPending = true;
     watch.answeredAtAddress = false;
     watch.isConfirmedByOthers = false;
-    watch.requestedAtMs = this.context.runtime.monotonicMs();
+    watch.requestedAtMs = runtime.monotonicMs();
     this.probe(watch);
   }
 
@@ -194,15 +214,16 @@ export class Liveness {
     const request = livenessRequest(this.context);
     if (neighbor.classicSender !== undefined) {
       // Slow classic programs are alive too: accept a late answer.
-      const withinMs = settings.strikesMax * settings.livenessIntervalMs;
-      neighbor.classicSender.sendRequest(request, withinMs, isLivenessReply, (isAnswered) => {
+      const answerTimeoutMs = settings.strikesMax * settings.livenessIntervalMs;
+      const options = { text: request, answerTimeoutMs, isAnswer: isLivenessReply };
+      neighbor.classicSender.request(options, (isAnswered) => {
         if (isAnswered) this.answered(neighbor);
       });
       return;
     }
     const isLinked = neighbor.connection !== undefined;
     const isLast = watch.strikes >= settings.strikesMax - 1;
-    if (isLast) this.indirectProbes.lastRequestSent(neighbor);
+    if (isLast) this.udpWitnesses?.ask(neighbor);
     if (isLinked) neighbor.send(request);
     // Only the end that dialed restores a connection. Otherwise both would open one.
     else if (neighbor.isDialedByUs) return this.neighbors.redial(neighbor);
@@ -216,54 +237,5 @@ export class Liveness {
       watch.addressProbe = undefined;
       watch.answeredAtAddress ||= outcome.kind === 'answered';
     });
-  }
-}
-
-/**
- * Fast detection (`--detect fast`): when a connection closes, the neighbor is probed at its address
- * at once. If its process has ended, the connection is refused, which counts as a strike without
- * waiting for an interval. Only a refusal counts: a busy, stopped or restarted process is left to
- * the normal intervals.
- */
-class FastProbe {
-  private strikes = 0;
-  /** One more than strikes: a process that is ending may still accept the first connection. */
-  private attemptsLeft: number;
-  private request: OneShotRequest | undefined;
-  private readonly retryTimer: Timer;
-
-  /** @param dead called if the neighbor is dead. Other outcomes are ignored. */
-  constructor(
-    private readonly context: PeerContext,
-    private readonly neighbor: Neighbor,
-    private readonly dead: () => void,
-  ) {
-    this.attemptsLeft = context.settings.strikesMax + 1;
-    this.retryTimer = context.timers.create(() => this.sendProbe());
-    this.sendProbe();
-  }
-
-  cancel(): void {
-    this.retryTimer.clear();
-    this.request?.cancel();
-  }
-
-  private sendProbe(): void {
-    this.attemptsLeft -= 1;
-    this.request = probeAddress(this.context, this.neighbor.address, (outcome) =>
-      this.handleOutcome(outcome),
-    );
-  }
-
-  private handleOutcome(outcome: OneShotRequestOutcome): void {
-    const { runtime, settings, limits } = this.context;
-    const reason = outcome.kind === 'failed' ? outcome.reason : undefined;
-    if (reason !== 'refused' && reason !== 'closed') return;
-    if (reason === 'refused') {
-      this.strikes += 1;
-      runtime.record({ event: 'strike', neighbor: this.neighbor.id, strikes: this.strikes });
-    }
-    if (this.strikes >= settings.strikesMax) return this.dead();
-    if (this.attemptsLeft > 0) this.retryTimer.set(runtime.monotonicMs() + limits.quickLookPauseMs);
   }
 }

@@ -30,14 +30,10 @@ export class SelfCheck {
   /** Called once an interval. */
   runChecks(nowMs: number): void {
     this.compareClocks();
-    if (
-      this.addressCheckAtMs !== undefined &&
-      nowMs >= this.addressCheckAtMs &&
-      this.seeds.length > 0
-    ) {
-      this.addressCheckAtMs = undefined;
-      this.checkAddress(this.context.settings.strikesMax);
-    }
+    const isDue = this.addressCheckAtMs !== undefined && nowMs >= this.addressCheckAtMs;
+    if (!isDue || this.seeds.length === 0) return;
+    this.addressCheckAtMs = undefined;
+    this.checkAddress(this.context.settings.strikesMax);
   }
 
   livenessRequested(requester: NodeId, { timestamp }: LivenessRequest): void {
@@ -66,7 +62,7 @@ export class SelfCheck {
     }
     const sorted = [...this.clockAheadMs.values()].sort((a, b) => a - b);
     if (sorted.length < 2) return;
-    // A majority must agree; of two, both.
+    // The clock counts as wrong only if more than half of the others differ from it.
     const atLeastMs = sorted[(sorted.length - 1) >> 1] as number;
     const atMostMs = sorted[sorted.length >> 1] as number;
     const isAhead = atLeastMs > limits.clockSkewMs;

@@ -1,31 +1,36 @@
 /**
  * Decides which peers to try next, and when:
  * - after a refusal or failure a peer is left alone for a while, twice as long each time in a row;
+ * - an address that only one seed names is tried last, since that seed may lie (A16);
  * - attempts have a rate limit, so that a list of dead addresses costs little;
  * - dead neighbors are tried again in turn, regardless of backoff: a partition may separate them.
  */
 import { addressOf, type NodeId } from '@hearsay/common/address';
+import { backoffMs } from '@hearsay/common/backoff';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { ConnectRefusal, RequestFailure } from '@hearsay/common/reasons';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
+import { confirmedIds, type Discovery } from './discovery.js';
 import type { Neighbor } from './neighbor.js';
 import type { NeighborSelector } from './neighbor-selector.js';
 import { checkHangUp } from './probe.js';
 
-interface Backoff {
+/** What the pool remembers of a peer that it leaves alone for a while. */
+interface Rest {
   readonly sinceMs: number;
-  readonly untilMs: number;
+  untilMs: number;
   /** Failures in a row. */
   readonly failures: number;
-  /** Times that it closed the connection without an answer. */
-  readonly hangUps: number;
+  /** Times that the peer closed the connection without an answer. */
+  hangUps: number;
 }
 
 export class CandidatePool {
-  private readonly backoffs = new Map<NodeId, Backoff>();
-  private readonly reconnectQueue: ReconnectQueue;
+  readonly lost: ReconnectQueue;
+  private readonly rests: BoundedMap<NodeId, Rest>;
   private readonly requestRate: TokenBucket;
   private readonly retryTimer: Timer;
   /** Set when backoffs were shortened. */
@@ -35,79 +40,87 @@ export class CandidatePool {
   constructor(
     private readonly context: PeerContext,
     private readonly selector: NeighborSelector,
+    private readonly discovery: Discovery,
     retry: () => void,
   ) {
-    const { limits, timers } = context;
-    this.reconnectQueue = new ReconnectQueue(limits);
-    this.requestRate = new TokenBucket(
-      limits.connectRequestsMax,
-      limits.connectRequestsPerSecondMax,
-    );
-    this.retryTimer = timers.create(retry);
-    this.earlyRetryTimer = timers.create(retry);
+    const { connectRequestsMax, connectRequestsPerSecondMax } = context.limits;
+    this.lost = new ReconnectQueue(context.limits);
+    this.rests = new BoundedMap(context.limits.candidatesRestingMax);
+    this.requestRate = new TokenBucket(connectRequestsMax, connectRequestsPerSecondMax);
+    this.retryTimer = context.timers.create(retry);
+    this.earlyRetryTimer = context.timers.create(retry);
   }
 
-  /** Returns fewer than `count` if there are no more, or the rate limit is reached. */
-  pick(
-    knownPeers: readonly NodeId[],
-    isEligible: (id: NodeId) => boolean,
-    count: number,
-  ): NodeId[] {
+  /** Returns fewer than `count` peers if there are no more, or the rate limit is reached. */
+  pick(isEligible: (id: NodeId) => boolean, count: number): NodeId[] {
     if (count <= 0) return [];
-    const { runtime, random } = this.context;
-    const nowMs = runtime.monotonicMs();
+    const nowMs = this.context.runtime.monotonicMs();
     const isReady = () => this.requestRate.readyAtMs(nowMs) <= nowMs;
-    const isAvailable = (id: NodeId) => isEligible(id) && !this.isBackingOff(id, nowMs);
-    const drawn = isReady() ? this.selector.pick(knownPeers, isAvailable, count, random) : [];
+    const isAvailable = (id: NodeId) =>
+      isEligible(id) && (this.rests.get(id)?.untilMs ?? 0) <= nowMs;
+    const drawn = isReady() ? this.draw(isAvailable, count) : [];
     const picks = drawn.filter(() => this.requestRate.take(nowMs));
     if (picks.length < count && !isReady()) this.retryTimer.set(this.requestRate.readyAtMs(nowMs));
     return picks;
   }
 
-  nextLost(isEligible: (id: NodeId) => boolean): NodeId | undefined {
-    return this.reconnectQueue.next(this.context.runtime.monotonicMs(), isEligible);
+  /**
+   * Draws the addresses that several seeds name first. The others are taken from each seed's list
+   * in turn, so that a long list gets no more attempts than a short one.
+   */
+  private draw(isAvailable: (id: NodeId) => boolean, count: number): NodeId[] {
+    const { random } = this.context;
+    const { knownPeers, listsToCompare: lists = [] } = this.discovery;
+    if (lists.length < 2) return this.selector.pick(knownPeers, isAvailable, count, random);
+    const picks: NodeId[] = [];
+    const pickFrom = (ids: ReadonlySet<NodeId>, wanted: number): boolean => {
+      const isCandidate = (id: NodeId) => ids.has(id) && !picks.includes(id) && isAvailable(id);
+      const drawn = this.selector.pick(knownPeers, isCandidate, wanted, random);
+      picks.push(...drawn);
+      return drawn.length > 0;
+    };
+    pickFrom(confirmedIds(lists), count);
+    let turns = random.shuffle(lists).map((list) => new Set(list));
+    while (turns.length > 0)
+      turns = turns.filter((ids) => picks.length < count && pickFrom(ids, 1));
+    return picks;
   }
 
-  isLost(id: NodeId): boolean {
-    return this.reconnectQueue.has(id);
-  }
-
-  /** A short pause that does not count as a failure. */
+  /** Leaves a peer alone for a short time, without counting a failure. */
   pause(id: NodeId): void {
-    this.setBackoff(id, this.context.limits.candidateRestMs, this.failuresOf(id));
+    this.startRest(id, this.context.limits.candidateRestMs, this.failuresOf(id));
   }
 
   recordRefusal(id: NodeId, reason: ConnectRefusal): void {
-    this.context.log.write({ event: 'neighbor-refused', neighbor: id, reason, by: id });
+    const { log, limits } = this.context;
+    log.write({ event: 'neighbor-refused', neighbor: id, reason, by: id });
     if (reason === 'duplicate') return this.pause(id);
-    const { refreshFewMs, candidateRestMs, candidateRestMsMax } = this.context.limits;
-    // By then a full peer has asked its seeds whether this peer is listed.
-    const firstMs = reason === 'full' ? refreshFewMs : candidateRestMs;
-    this.backOffLonger(id, candidateRestMsMax, firstMs);
+    // A full peer may accept soon, once it has asked its seeds whether this peer is listed.
+    this.backOff(id, reason === 'full' ? limits.refreshFewMs : limits.candidateRestMs);
   }
 
-  /** @param isAlone whether this peer has no neighbors: then others may have started with it. */
+  /** @param isAlone whether this peer has no neighbors: the other peer may still be starting. */
   recordFailure(id: NodeId, reason: RequestFailure | 'classic', isAlone = false): void {
-    if (this.reconnectQueue.has(id)) return this.pause(id);
+    const { log, limits, settings } = this.context;
+    if (this.lost.has(id)) return this.pause(id);
     // Where classic peers are refused, one is dialed again and again: log only the first time.
-    const isNews = this.failuresOf(id) === 0 || this.context.settings.refusesClassic !== true;
-    if (isNews) this.context.log.write({ event: 'connect-failed', neighbor: id, reason });
-    // This was a problem of this machine.
+    const isNews = this.failuresOf(id) === 0 || !settings.refusesClassic;
+    if (isNews) log.write({ event: 'connect-failed', neighbor: id, reason });
+    // The other peer is not to blame if this machine has run out of sockets.
     if (reason === 'no-resources') return this.pause(id);
-    const { refreshFewMs, candidateRestMs, candidateRestMsMax } = this.context.limits;
-    this.backOffLonger(id, candidateRestMsMax, isAlone ? refreshFewMs : candidateRestMs);
+    this.backOff(id, isAlone ? limits.refreshFewMs : limits.candidateRestMs);
     if (reason === 'closed') this.recordHangUp(id);
   }
 
   /** After the second hang-up the tag is omitted, so make sure that the tag is the reason. */
   private recordHangUp(id: NodeId): void {
-    const hangUps = this.backoffs.get(id)?.hangUps ?? 0;
+    const hangUps = this.rests.get(id)?.hangUps ?? 0;
     const count = (): void => {
-      const backoff = this.backoffs.get(id);
-      if (backoff) this.backoffs.set(id, { ...backoff, hangUps: hangUps + 1 });
+      const rest = this.rests.get(id);
+      if (rest !== undefined) rest.hangUps = hangUps + 1;
     };
     if (hangUps % 3 !== 1) return count();
-    // The check opens another connection.
+    // The check opens another connection, so it counts against the rate limit.
     const mayConnect = this.requestRate.take(this.context.runtime.monotonicMs());
     if (mayConnect) checkHangUp(this.context, addressOf(id), count);
   }
@@ -117,109 +130,72 @@ export class CandidatePool {
    * the connection otherwise. After two hang-ups, every third request omits the tag.
    */
   omitsTag(id: NodeId): boolean {
-    return (this.backoffs.get(id)?.hangUps ?? 0) % 3 === 2;
+    return (this.rests.get(id)?.hangUps ?? 0) % 3 === 2;
   }
 
-  /** These peers are alive, so the first, short backoff is enough. */
+  /** These peers are known to be alive, so the first, short backoff is enough for them. */
   shortenBackoffs(ids: readonly NodeId[]): void {
     const { runtime, limits } = this.context;
-    const nowMs = runtime.monotonicMs();
-    let lastMs = nowMs;
-    for (const id of ids) {
-      const backoff = this.backoffs.get(id);
-      if (backoff === undefined) continue;
-      const untilMs = Math.min(backoff.untilMs, backoff.sinceMs + limits.candidateRestMs);
-      this.backoffs.set(id, { ...backoff, untilMs });
-      lastMs = Math.max(lastMs, untilMs);
-    }
-    if (lastMs > nowMs) this.earlyRetryTimer.set(lastMs);
-  }
-
-  recordAccepted(id: NodeId): void {
-    this.reconnectQueue.delete(id);
+    const rests = ids.flatMap((id) => this.rests.get(id) ?? []);
+    for (const rest of rests)
+      rest.untilMs = Math.min(rest.untilMs, rest.sinceMs + limits.candidateRestMs);
+    const lastMs = Math.max(...rests.map(({ untilMs }) => untilMs));
+    if (lastMs > runtime.monotonicMs()) this.earlyRetryTimer.set(lastMs);
   }
 
   /** The next backoff starts short again. */
   clearBackoff(id: NodeId): void {
-    this.backoffs.delete(id);
+    this.rests.delete(id);
   }
 
-  /** A neighbor that never proved itself only took a place from others. */
+  /** A neighbor that never proved itself has only blocked a place, so it is left alone longer. */
   recordLeft({ id, isProven }: Neighbor): void {
+    const { candidateRestMs, unprovenRestMsMax } = this.context.limits;
     if (isProven) this.pause(id);
-    else this.backOffLonger(id, this.context.limits.unprovenRestMsMax);
+    else this.backOff(id, candidateRestMs, unprovenRestMsMax);
   }
 
-  /** Retried only if it was reachable before: only then can a partition have cut it off. */
+  /** A dead neighbor is retried if it was reachable before, as a partition may have cut it off. */
   recordDead({ id, isProven, hasAnswered }: Neighbor): void {
     const wasThere = isProven || (hasAnswered && this.failuresOf(id) === 0);
-    if (wasThere) this.queueReconnect(id);
-  }
-
-  queueReconnect(id: NodeId): void {
-    this.reconnectQueue.add(id, this.context.runtime.monotonicMs());
-  }
-
-  private isBackingOff(id: NodeId, nowMs: number): boolean {
-    return (this.backoffs.get(id)?.untilMs ?? 0) > nowMs;
+    if (wasThere) this.lost.add(id, this.context.runtime.monotonicMs());
   }
 
   private failuresOf(id: NodeId): number {
-    return this.backoffs.get(id)?.failures ?? 0;
+    return this.rests.get(id)?.failures ?? 0;
   }
 
-  /** Doubles the backoff, up to `longestMs`. */
-  private backOffLonger(
-    id: NodeId,
-    longestMs: number,
-    firstMs = this.context.limits.candidateRestMs,
-  ): void {
+  /** Counts a failure, which doubles the pause. */
+  private backOff(id: NodeId, firstMs: number, maxMs = this.context.limits.candidateRestMsMax) {
     const failures = this.failuresOf(id);
-    this.setBackoff(id, Math.min(firstMs * 2 ** failures, longestMs), failures + 1);
+    this.startRest(id, backoffMs(firstMs, failures, maxMs), failures + 1);
   }
 
-  private setBackoff(id: NodeId, pauseMs: number, failures: number): void {
-    const { runtime, limits, random } = this.context;
-    const { untilMs: beforeMs = 0, hangUps = 0 } = this.backoffs.get(id) ?? {};
+  private startRest(id: NodeId, pauseMs: number, failures: number): void {
+    const { runtime, random } = this.context;
+    const { untilMs: beforeMs = 0, hangUps = 0 } = this.rests.get(id) ?? {};
     const sinceMs = runtime.monotonicMs();
     const untilMs = Math.max(beforeMs, sinceMs + random.jitter(pauseMs));
-    this.backoffs.delete(id);
-    if (this.backoffs.size >= limits.candidatesRestingMax) {
-      const [oldest] = this.backoffs.keys();
-      this.backoffs.delete(oldest as NodeId);
-    }
-    this.backoffs.set(id, { sinceMs, untilMs, failures, hangUps });
+    this.rests.setNewest(id, { sinceMs, untilMs, failures, hangUps });
   }
 }
 
-/** Lost neighbors, tried in turn for an hour each. This heals partitions. */
-export class ReconnectQueue {
-  private readonly lostAtMs = new Map<NodeId, number>();
-
-  constructor(private readonly limits: Limits) {}
+/** Lost neighbors with the time of their loss. They are tried in turn, which heals partitions. */
+export class ReconnectQueue extends BoundedMap<NodeId, number> {
+  constructor(private readonly limits: Limits) {
+    super(limits.lostNeighborsMax);
+  }
 
   add(id: NodeId, nowMs: number): void {
-    this.lostAtMs.delete(id);
-    this.lostAtMs.set(id, nowMs);
-    if (this.lostAtMs.size <= this.limits.lostNeighborsMax) return;
-    const [first] = this.lostAtMs.keys();
-    this.lostAtMs.delete(first as NodeId);
+    this.setNewest(id, nowMs);
   }
 
-  has(id: NodeId): boolean {
-    return this.lostAtMs.has(id);
-  }
-
-  delete(id: NodeId): void {
-    this.lostAtMs.delete(id);
-  }
-
-  /** The next eligible peer. Entries that are too old are removed. */
+  /** The next eligible peer. Peers that were lost too long ago are forgotten. */
   next(nowMs: number, isEligible: (id: NodeId) => boolean): NodeId | undefined {
-    for (const [id, atMs] of [...this.lostAtMs]) {
-      this.lostAtMs.delete(id);
+    for (const [id, atMs] of [...this]) {
+      this.delete(id);
       if (nowMs - atMs > this.limits.lostNeighborMs) continue;
-      this.lostAtMs.set(id, atMs); // Move it to the end.
+      this.set(id, atMs); // This moves it to the end of the queue.
       if (isEligible(id)) return id;
     }
     return undefined;

@@ -3,11 +3,11 @@
  * message gets its own; a few connections are open at a time.
  */
 import type { Address } from '@hearsay/common/address';
-import { OneShotRequest, type OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
+import { OneShotRequest, type OneShotRequestOptions } from '@hearsay/common/node/one-shot-request';
 import type { PeerContext } from '../context.js';
 
 export class ClassicSender {
-  /** Own messages are sent first. */
+  /** The peer's own messages are sent before forwarded ones, and dropped after them. */
   private readonly ownMessages: string[] = [];
   private readonly forwardedMessages: string[] = [];
   private inFlight = 0;
@@ -18,30 +18,28 @@ export class ClassicSender {
     private readonly to: Address,
   ) {}
 
-  /** False if the queue is full. */
-  send(text: string): boolean {
-    return this.enqueue(text, this.ownMessages, this.context.limits.errandsPerNeighborMax);
+  /** Queues a message, and returns false if the queue is full. */
+  send(text: string, isOwn: boolean): boolean {
+    const { errandsPerNeighborMax, errandsRelayedPerNeighborMax } = this.context.limits;
+    const forwarded = this.forwardedMessages.length;
+    if (this.ownMessages.length + forwarded >= errandsPerNeighborMax) return false;
+    if (!isOwn && forwarded >= errandsRelayedPerNeighborMax) return false;
+    (isOwn ? this.ownMessages : this.forwardedMessages).push(text);
+    this.sendNext();
+    return true;
   }
 
-  /** Sends a message of another peer: after own messages, and dropped before them. */
-  forward(text: string): boolean {
-    return this.enqueue(
-      text,
-      this.forwardedMessages,
-      this.context.limits.errandsRelayedPerNeighborMax,
-    );
-  }
-
-  /** Sends a request at once, beside the queue. */
-  sendRequest(
-    text: string,
-    answerTimeoutMs: number,
-    isAnswer: (text: string) => boolean,
+  /** Sends a text at once, without waiting for the queue. */
+  request(
+    options: Pick<OneShotRequestOptions, 'text' | 'answerTimeoutMs' | 'isAnswer'>,
     done: (isAnswered: boolean) => void,
   ): void {
-    this.startRequest(text, { answerTimeoutMs, isAnswer }, (outcome) =>
-      done(outcome.kind === 'answered'),
-    );
+    const toNeighbor = { to: this.to, isLineFramed: false, ...options };
+    const request = new OneShotRequest(this.context, toNeighbor, ({ kind }) => {
+      this.requests.delete(request);
+      done(kind === 'answered');
+    });
+    this.requests.add(request);
   }
 
   /** Drops the queue and cancels what is in flight. */
@@ -52,39 +50,14 @@ export class ClassicSender {
     this.requests.clear();
   }
 
-  private enqueue(text: string, queue: string[], queueMax: number): boolean {
-    const queuedCount = this.ownMessages.length + this.forwardedMessages.length;
-    if (queue.length >= queueMax || queuedCount >= this.context.limits.errandsPerNeighborMax)
-      return false;
-    queue.push(text);
-    this.sendNext();
-    return true;
-  }
-
   private sendNext(): void {
     if (this.inFlight >= this.context.limits.errandsAtOnceMax) return;
     const text = this.ownMessages.shift() ?? this.forwardedMessages.shift();
     if (text === undefined) return;
     this.inFlight += 1;
-    this.startRequest(text, { answerTimeoutMs: this.context.limits.dialMs }, () => {
+    this.request({ text, answerTimeoutMs: this.context.limits.dialMs }, () => {
       this.inFlight -= 1;
       this.sendNext();
     });
-  }
-
-  private startRequest(
-    text: string,
-    options: { readonly answerTimeoutMs: number; readonly isAnswer?: (text: string) => boolean },
-    done: (outcome: OneShotRequestOutcome) => void,
-  ): void {
-    const request = new OneShotRequest(
-      this.context,
-      { to: this.to, text, isLineFramed: false, ...options },
-      (outcome) => {
-        this.requests.delete(request);
-        done(outcome);
-      },
-    );
-    this.requests.add(request);
   }
 }

@@ -4,7 +4,7 @@
  * classic peer answers without a line end, and expects the next message over another connection. A
  * full classic peer does not answer at all.
  */
-import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
+import type { Address } from '@hearsay/common/address';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
@@ -12,16 +12,14 @@ import type { CloseReason, ConnectRefusal } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 
 export type ConnectOutcome =
-  | { readonly kind: 'hearsay'; readonly connection: Connection }
-  /** It accepted, and takes each message over a connection of its own. */
-  | { readonly kind: 'classic' }
+  /** It has accepted. A classic peer does not keep the connection, so there is none. */
+  | { readonly kind: 'accepted'; readonly connection?: Connection }
   /** It is alive but refused. `duplicate`: there is already a connection. */
   | { readonly kind: 'refused'; readonly reason: ConnectRefusal }
   /** It could not be reached, or did not answer in time. */
   | { readonly kind: 'failed'; readonly reason: CloseReason | 'unanswered' };
 
 export class ConnectAttempt implements ConnectionHandler {
-  readonly id: NodeId;
   private readonly connection: Connection;
   private readonly answerTimer: Timer;
 
@@ -32,17 +30,16 @@ export class ConnectAttempt implements ConnectionHandler {
    */
   constructor(
     private readonly context: PeerContext,
-    readonly address: Address,
+    address: Address,
     private readonly isTagged: boolean,
     private readonly done: (outcome: ConnectOutcome) => void,
   ) {
-    this.id = formatAddress(address);
     this.connection = context.connections.dial(address, this);
     this.answerTimer = context.timers.create(() => {
       this.cancel();
       this.done({ kind: 'failed', reason: 'unanswered' });
     });
-    this.answerTimer.set(context.runtime.monotonicMs() + context.limits.connectAnswerMs);
+    this.answerTimer.after(context.limits.connectAnswerMs);
   }
 
   opened(connection: Connection): void {
@@ -56,15 +53,15 @@ export class ConnectAttempt implements ConnectionHandler {
     const message = decode(text);
     if (message.ok && message.value.kind === 'connect-accepted') {
       this.answerTimer.clear();
-      if (connection.isLineFramed) return this.done({ kind: 'hearsay', connection });
+      if (connection.isLineFramed) return this.done({ kind: 'accepted', connection });
       this.context.connections.close(connection);
-      return this.done({ kind: 'classic' });
+      return this.done({ kind: 'accepted' });
     }
     if (message.ok && message.value.kind === 'connect-refused') {
       this.cancel();
       return this.done({ kind: 'refused', reason: message.value.reason });
     }
-    this.context.log.recordDropped('unexpected answer to a connect request', text, this.id);
+    this.context.log.recordDropped('unexpected answer to a connect request', text, connection.from);
   }
 
   closed(_connection: Connection, reason: CloseReason): void {

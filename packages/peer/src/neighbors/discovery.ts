@@ -8,7 +8,7 @@ import type { ProtocolExtension } from './neighbor.js';
 
 export interface Discovery {
   start(): void;
-  /** Oldest first, without this peer. */
+  /** The other peers that are known, oldest first. */
   readonly knownPeers: readonly NodeId[];
   knows(id: NodeId): boolean;
   /** The neighbors that the user has named. */
@@ -33,7 +33,7 @@ export interface Discovery {
   /** Called before the process ends. */
   stop?(): void;
   /** The process was paused, so answers may have been missed. */
-  resetAfterPause?(nowMs: number): void;
+  resetAfterPause?(): void;
   /** Given if neighbors tell each other about peers. */
   readonly extension?: ProtocolExtension;
   /** A peer that connected can be reached at its address. */
@@ -45,18 +45,23 @@ export interface Discovery {
 export type DiscoveryFactory = (context: PeerContext, events: DiscoveryEvents) => Discovery;
 
 export interface DiscoveryEvents {
-  /** Also called when it is time to try failed candidates again. */
+  /** The known peers have changed, or it is time to try failed candidates again. */
   knownPeersChanged(): void;
   neighborIds(): Iterable<NodeId>;
   /** Checks whether a peer can be reached at its address. If so, `addressVerified` is called. */
   verifyAddress(id: NodeId): void;
-  /**
-   * Peers that became known only after most seeds were reachable again: a partition may have
-   * separated them.
-   */
+  /** These peers became known when most seeds answered again, so a partition may have hidden them. */
   foundAfterPartition(peers: readonly NodeId[]): void;
   /** These peers are neighbors of a neighbor, so they are alive. */
   namedByNeighbor(peers: readonly NodeId[]): void;
   /** A seed has said that the seeds decide by majority (A16). */
   majorityOffered(): void;
+}
+
+/** The addresses that at least two lists name. @param lists each without duplicates. */
+export function confirmedIds(lists: readonly (readonly NodeId[])[]): Set<NodeId> {
+  const seen = new Set<NodeId>();
+  const confirmed = new Set<NodeId>();
+  for (const id of lists.flat()) (seen.has(id) ? confirmed : seen).add(id);
+  return confirmed;
 }

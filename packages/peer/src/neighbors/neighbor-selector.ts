@@ -6,7 +6,6 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
-import type { Discovery } from './discovery.js';
 
 export interface NeighborSelector {
   /** Selects up to `count` different peers. @param knownPeers oldest first. */
@@ -43,45 +42,4 @@ export class RankedSelector implements NeighborSelector {
     });
     return smallest.map(({ id }) => id);
   }
-}
-
-/**
- * Tries an address last if only one seed names it, since that seed may lie (A16). Such addresses
- * are taken from each list in turn, so that a long list gets no more attempts than a short one.
- */
-export class ConfirmedFirstSelector implements NeighborSelector {
-  constructor(
-    private readonly selector: NeighborSelector,
-    private readonly discovery: Pick<Discovery, 'listsToCompare'>,
-  ) {}
-
-  pick(
-    knownPeers: readonly NodeId[],
-    isEligible: (id: NodeId) => boolean,
-    count: number,
-    random: Random,
-  ): NodeId[] {
-    const lists = this.discovery.listsToCompare ?? [];
-    if (lists.length < 2) return this.selector.pick(knownPeers, isEligible, count, random);
-    const picks: NodeId[] = [];
-    const pickFrom = (ids: ReadonlySet<NodeId>, wanted: number): boolean => {
-      const isCandidate = (id: NodeId) => ids.has(id) && !picks.includes(id) && isEligible(id);
-      const drawn = this.selector.pick(knownPeers, isCandidate, wanted, random);
-      picks.push(...drawn);
-      return drawn.length > 0;
-    };
-    pickFrom(confirmedIds(lists), count);
-    let turns = random.shuffle(lists).map((list) => new Set(list));
-    while (turns.length > 0)
-      turns = turns.filter((ids) => picks.length < count && pickFrom(ids, 1));
-    return picks;
-  }
-}
-
-/** The addresses that at least two lists name. @param lists each without duplicates. */
-export function confirmedIds(lists: readonly (readonly NodeId[])[]): Set<NodeId> {
-  const seen = new Set<NodeId>();
-  const confirmed = new Set<NodeId>();
-  for (const id of lists.flat()) (seen.has(id) ? confirmed : seen).add(id);
-  return confirmed;
 }

@@ -5,7 +5,7 @@
  */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
+import type { Connection } from '@hearsay/common/node/connections';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { Message } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
@@ -45,9 +45,7 @@ export class Neighbor {
   hasAnswered = false;
   /** Whether it answered over a connection that was open for an interval. */
   isProven = false;
-  /**
-   * Whether it connected to this peer and no seed has listed it yet. Once false, it stays false.
-   */
+  /** Whether it connected to this peer and no seed has ever listed it. */
   isUnlisted = true;
   /** Connections in a row that closed within an interval. */
   shortConnections = 0;
@@ -70,7 +68,7 @@ export class Neighbor {
     this.lastSeenMs = this.connectedAtMs;
   }
 
-  /** A node that connects can announce any address, but its IP is known. */
+  /** A node that connects can announce any address, so a ban applies to its socket's IP. */
   get banKey(): string {
     const ip = this.isDialedByUs ? this.address.ip : this.connection?.remote?.ip;
     return banKeyOf(ip, this.id, this.fingerprint);
@@ -78,7 +76,7 @@ export class Neighbor {
 
   /** False if it cannot be reached now. */
   send(text: string): boolean {
-    if (this.classicSender !== undefined) return this.classicSender.send(text);
+    if (this.classicSender !== undefined) return this.classicSender.send(text, true);
     return this.connection !== undefined && this.context.connections.send(this.connection, text);
   }
 
@@ -99,7 +97,7 @@ export class Neighbor {
 
   /**
    * Sends a message behind this peer's own, over TCP even with `--transport udp` unless it has a
-   * line break. For repair; new messages go through `sendGossip`.
+   * line break. Repair uses this method; new messages go through `sendGossip`.
    */
   forward(text: string): boolean {
     // A text with a line break would arrive as two messages over TCP.
@@ -107,18 +105,14 @@ export class Neighbor {
       this.sendDatagram(text, undefined);
       return true;
     }
-    if (this.classicSender !== undefined) return this.classicSender.forward(text);
+    if (this.classicSender !== undefined) return this.classicSender.send(text, false);
     return this.forwardByConnection(text);
   }
 
   /** False if there is no connection, or the text is more than one line. */
   forwardByConnection(text: string): boolean {
-    const isLine = this.sendDatagram === undefined || !lineEndPattern.test(text);
-    return (
-      isLine &&
-      this.connection !== undefined &&
-      this.context.connections.forward(this.connection, text)
-    );
+    if (this.sendDatagram !== undefined && lineEndPattern.test(text)) return false;
+    return this.connection !== undefined && this.context.connections.forward(this.connection, text);
   }
 
   connected(connection: Connection): void {
@@ -126,18 +120,14 @@ export class Neighbor {
       this.context.connections.close(this.connection);
     this.connection = connection;
     this.offered = [];
-    connection.handler = this.handlerFor(connection);
-    this.fingerprint = connection.fingerprint;
-    this.connectedAtMs = this.context.runtime.monotonicMs();
-  }
-
-  private handlerFor(connection: Connection): ConnectionHandler {
     const source = { from: this.id, neighbor: this, connection };
-    return {
+    connection.handler = {
       nodeId: this.id,
       messageReceived: (_, text) => this.events.received(text, source),
       closed: () => this.events.connectionClosed(source),
     };
+    this.fingerprint = connection.fingerprint;
+    this.connectedAtMs = this.context.runtime.monotonicMs();
   }
 
   /** Returns whether the connection was open for a liveness interval. */

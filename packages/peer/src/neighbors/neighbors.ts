@@ -8,7 +8,11 @@
  * - once a liveness interval, for an hour, a peer tries a lost neighbor again, which heals
  *   partitions. If it was replaced meanwhile, the peer closes another connection;
  * - a neighbor whose connection closes before it answers a liveness request, or several times soon
- *   after it opened, is removed.
+ *   after it opened, is removed;
+ * - unlisted peers connected to this peer, and no seed lists them, so an attacker can create any
+ *   number of them. They get at most half of the places, and lose these to listed peers and to
+ *   those that this peer picks. A peer that was listed once counts as listed from then on, because
+ *   a restarted seed has a short list at first.
  */
 import {
   type Address,
@@ -25,10 +29,8 @@ import type { Message } from '@hearsay/common/protocol/message';
 import type { ConnectRefusal, NeighborLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import { banKeyOf } from '../trust/ban-list.js';
-import { AdmissionPolicy } from './admission-policy.js';
 import { CandidatePool } from './candidate-pool.js';
 import { ConnectAttempt, type ConnectOutcome } from './connect-attempt.js';
-import { type DegreePolicy, FullMeshDegree, StableDegree } from './degree-policy.js';
 import type { Discovery } from './discovery.js';
 import { Neighbor, type NeighborConnectionEvents, type NeighborSource } from './neighbor.js';
 import type { NeighborSelector } from './neighbor-selector.js';
@@ -51,8 +53,12 @@ export class Neighbors {
   private readonly all = new Map<NodeId, Neighbor>();
   private readonly attempts = new Map<NodeId, ConnectAttempt>();
   private readonly candidates: CandidatePool;
-  private readonly admission: AdmissionPolicy;
-  private readonly degreePolicy: DegreePolicy;
+  /**
+   * The connections that this peer still has to open: those that it picks when it joins, and one
+   * for each that it opened and lost. So the number of connections in the network stays the same.
+   */
+  private owed = 0;
+  private hasPicked = false;
   private readonly connectionEvents: NeighborConnectionEvents;
   /** Whether this peer is leaving the network. */
   hasLeft = false;
@@ -63,14 +69,11 @@ export class Neighbors {
     private readonly discovery: Discovery,
     private readonly events: NeighborEvents,
   ) {
-    this.candidates = new CandidatePool(context, selector, () => this.connectMore());
-    this.admission = new AdmissionPolicy(context, discovery, this.all, this.attempts);
+    this.candidates = new CandidatePool(context, selector, discovery, () => this.connectMore());
     this.connectionEvents = {
       received: events.received,
       connectionClosed: (source) => this.connectionClosed(source),
     };
-    const { isFullMesh, neighborsMin } = context.settings;
-    this.degreePolicy = isFullMesh === true ? new FullMeshDegree() : new StableDegree(neighborsMin);
   }
 
   get size(): number {
@@ -108,17 +111,18 @@ export class Neighbors {
     return undefined;
   }
 
-  /** Also called when it is time to try failed candidates again. */
+  /** The known peers have changed, or it is time to try failed candidates again. */
   knownPeersChanged(): void {
-    for (const neighbor of this.all.values()) this.admission.updateListed(neighbor);
+    for (const neighbor of this.all.values())
+      neighbor.isUnlisted &&= !this.discovery.knows(neighbor.id);
     this.connectMore();
   }
 
   /** Tries some of these peers in turn, as if they were neighbors that a partition cut off. */
   foundAfterPartition(peers: readonly NodeId[]): void {
-    const { random, settings } = this.context;
+    const { runtime, random, settings } = this.context;
     for (const id of random.shuffle(peers).slice(0, settings.neighborsMin))
-      this.candidates.queueReconnect(id);
+      this.candidates.lost.add(id, runtime.monotonicMs());
   }
 
   /** These peers are connected to a neighbor, so they are alive. */
@@ -130,17 +134,43 @@ export class Neighbors {
   /** Dials as many candidates as neighbors are missing. */
   connectMore(): void {
     if (this.hasLeft) return;
+    const { isFullMesh, neighborsMin } = this.context.settings;
     const { knownPeers } = this.discovery;
-    this.degreePolicy.updateKnownPeers(knownPeers, (id) => this.all.has(id));
+    if (!this.hasPicked && knownPeers.length > 0) {
+      this.hasPicked = true;
+      this.owed = Math.min(neighborsMin, knownPeers.length);
+    }
+    const missing = this.missingCount();
     const wanted = Math.min(
-      this.degreePolicy.missingCount(this.size),
-      this.admission.ownCapacity(),
+      isFullMesh ? missing : Math.max(missing, this.owed),
+      this.ownCapacity(),
     );
     const isEligible = (id: NodeId) => !this.isNeighborOrPending(id) && !this.isBanned(id);
-    const count = wanted - this.admission.pendingCount();
-    for (const id of this.candidates.pick(knownPeers, isEligible, count)) this.startAttempt(id);
+    const count = wanted - this.pendingCount();
+    for (const id of this.candidates.pick(isEligible, count)) this.startAttempt(id);
     const isStuck = wanted > 0 && this.attempts.size === 0;
-    this.discovery.setNeedsPeers?.(this.degreePolicy.needsPeers(this.size) || isStuck);
+    this.discovery.setNeedsPeers?.(missing > 0 || isStuck);
+  }
+
+  /** How far the peer is below its minimum, which in a full mesh is every known peer. */
+  private missingCount(): number {
+    const { isFullMesh, neighborsMin } = this.context.settings;
+    if (!isFullMesh) return neighborsMin - this.size;
+    return this.discovery.knownPeers.filter((id) => !this.all.has(id)).length;
+  }
+
+  /** The places for neighbors that this peer picks: free ones, and those of unlisted neighbors. */
+  private ownCapacity(): number {
+    return this.context.settings.neighborsMax - this.size + this.unlistedNeighbors().length;
+  }
+
+  /** The places that are reserved for attempts. An attempt to reconnect needs none. */
+  private pendingCount(): number {
+    return [...this.attempts.keys()].filter((id) => !this.all.has(id)).length;
+  }
+
+  private unlistedNeighbors(): Neighbor[] {
+    return [...this.all.values()].filter(({ isUnlisted }) => isUnlisted);
   }
 
   /**
@@ -148,10 +178,9 @@ export class Neighbors {
    * Called once a liveness interval.
    */
   retryLost(): void {
-    if (this.hasLeft) return;
-    // Places are reserved for pending attempts.
-    if (this.admission.ownCapacity() <= this.admission.pendingCount()) return;
-    const id = this.candidates.nextLost((lost) => !this.isNeighborOrPending(lost));
+    if (this.hasLeft || this.ownCapacity() <= this.pendingCount()) return;
+    const nowMs = this.context.runtime.monotonicMs();
+    const id = this.candidates.lost.next(nowMs, (lost) => !this.isNeighborOrPending(lost));
     if (id !== undefined) this.startAttempt(id);
   }
 
@@ -169,7 +198,7 @@ export class Neighbors {
   /** Removes a neighbor, and replaces it if this end dialed it. */
   remove(neighbor: Neighbor, reason: NeighborLoss): void {
     if (this.all.get(neighbor.id) !== neighbor) return;
-    if (neighbor.isDialedByUs) this.degreePolicy.connectionLost();
+    if (neighbor.isDialedByUs) this.owed += 1;
     // Unlisted peers are never picked, so there is nothing to remember.
     if (!neighbor.isUnlisted) this.candidates.recordLeft(neighbor);
     this.close(neighbor, reason);
@@ -196,8 +225,7 @@ export class Neighbors {
   private close(neighbor: Neighbor, reason: NeighborLoss): void {
     const { id } = neighbor;
     this.all.delete(id);
-    this.attempts.get(id)?.cancel();
-    this.attempts.delete(id);
+    this.cancelAttempt(id);
     neighbor.end();
     this.logChange(neighbor, { event: 'neighbor-lost', neighbor: id, reason });
     this.events.removed(neighbor);
@@ -220,26 +248,24 @@ export class Neighbors {
     if (chosen !== undefined) this.releaseSurplus(chosen);
   }
 
-  /** Removes a neighbor for want of a place. The other end replaces it if it dialed. */
+  /** Removes a neighbor to free its place. The other end replaces the connection if it dialed. */
   private releaseSurplus(surplus: Neighbor): void {
-    const { connection } = surplus;
-    const text = encode({ kind: 'connect-refused', reason: 'surplus' });
-    if (connection !== undefined) this.context.connections.send(connection, text);
+    this.refuse(surplus.connection, 'surplus');
     if (!surplus.isUnlisted) this.candidates.pause(surplus.id);
     this.close(surplus, 'surplus');
   }
 
-  /** This peer's last place was taken while it waited for the answer to its own request. */
-  private refuseFull(connection: Connection | undefined): void {
+  /** Tells a Hearsay peer why its connection ends, and closes it. */
+  private refuse(connection: Connection | undefined, reason: ConnectRefusal): void {
     if (connection === undefined) return;
-    this.context.connections.send(connection, encode({ kind: 'connect-refused', reason: 'full' }));
+    this.context.connections.send(connection, encode({ kind: 'connect-refused', reason }));
     this.context.connections.close(connection);
   }
 
   /** Removes an unlisted neighbor if all places are taken. @returns whether there is a place. */
   private makeRoom(): boolean {
     if (this.size < this.context.settings.neighborsMax) return true;
-    const [unlisted] = this.admission.unlistedNeighbors();
+    const [unlisted] = this.unlistedNeighbors();
     if (unlisted !== undefined) this.releaseSurplus(unlisted);
     return unlisted !== undefined;
   }
@@ -247,16 +273,11 @@ export class Neighbors {
   /** Says goodbye to all neighbors, and replaces none. Without that they would report a death. */
   leave(): void {
     this.hasLeft = true;
-    for (const attempt of this.attempts.values()) attempt.cancel();
-    this.attempts.clear();
+    for (const id of this.attempts.keys()) this.cancelAttempt(id);
     const neighbors = [...this.all.values()];
     this.all.clear();
-    const goodbye = encode({ kind: 'connect-refused', reason: 'leaving' });
     for (const neighbor of neighbors) {
-      if (neighbor.connection !== undefined) {
-        this.context.connections.send(neighbor.connection, goodbye);
-        this.context.connections.close(neighbor.connection);
-      }
+      this.refuse(neighbor.connection, 'leaving');
       this.events.removed(neighbor);
     }
   }
@@ -273,28 +294,51 @@ export class Neighbors {
     const id = formatAddress(address);
     const isBanned = banList.isBanned(banKeyOf(socketIp, id, fingerprint));
     knownKeys.recordClaim(id, fingerprint);
-    const refusal = this.hasLeft
-      ? 'leaving'
-      : isBanned
-        ? 'shut out'
-        : (knownKeys.refusalReason(id, fingerprint) ?? this.admission.refusalReason(id, kind));
-    if (refusal !== undefined) return this.refuseRequest(connection, id, kind, refusal);
+    const refusal = this.refusalReason(id, connection, isBanned);
+    if (refusal !== undefined) return this.refuseRequest(connection, id, refusal);
     connections.send(connection, encode({ kind: 'connect-accepted' }));
-    const own = kind === 'hearsay' ? connection : undefined;
-    this.addOrReconnect(address, kind, false, own, connection.from);
+    this.addOrReconnect(
+      address,
+      false,
+      kind === 'hearsay' ? connection : undefined,
+      connection.from,
+    );
     this.connectMore();
   }
 
-  private refuseRequest(
-    connection: Connection,
-    id: NodeId,
-    kind: Neighbor['kind'],
-    reason: ConnectRefusal,
-  ): void {
+  /** Undefined if the request is accepted. */
+  private refusalReason(id: NodeId, { kind, fingerprint }: Connection, isBanned: boolean) {
+    const { selfId, settings, knownKeys } = this.context;
+    if (this.hasLeft) return 'leaving';
+    if (isBanned) return 'shut out';
+    const keyRefusal = knownKeys.refusalReason(id, fingerprint);
+    if (keyRefusal !== undefined) return keyRefusal;
+    if (id === selfId) return 'self';
+    if (kind === 'classic' && settings.refusesClassic) return 'classic';
+    const neighbor = this.all.get(id);
+    if (neighbor?.connection !== undefined) return 'duplicate';
+    // Within an interval, a neighbor cannot be replaced by a peer of the other kind.
+    if (neighbor !== undefined && neighbor.kind !== kind && neighbor.isAlive) return 'duplicate';
+    // If both ends have dialed, the connection of the smaller address stays.
+    if (this.attempts.has(id) && selfId < id) return 'duplicate';
+    return neighbor !== undefined || this.hasRoomFor(id) ? undefined : 'full';
+  }
+
+  private hasRoomFor(id: NodeId): boolean {
+    const reserved = this.pendingCount() - (this.attempts.has(id) ? 1 : 0);
+    if (this.discovery.knows(id)) return this.ownCapacity() > reserved;
+    const { neighborsMax } = this.context.settings;
+    if (this.size + reserved >= neighborsMax) return false;
+    // Without a current list, this peer cannot tell which peers are unlisted.
+    const canJudge = this.discovery.knownPeers.length > 0 && this.discovery.canRefresh;
+    return !canJudge || this.unlistedNeighbors().length < Math.ceil(neighborsMax / 2);
+  }
+
+  private refuseRequest(connection: Connection, id: NodeId, reason: ConnectRefusal): void {
     const { connections, log, knownKeys } = this.context;
-    if (kind === 'hearsay')
-      connections.send(connection, encode({ kind: 'connect-refused', reason }));
-    connections.close(connection);
+    const { kind } = connection;
+    if (kind === 'hearsay') this.refuse(connection, reason);
+    else connections.close(connection);
     log.write({ event: 'neighbor-refused', neighbor: id, reason, by: 'us' });
     // Another key is known for that address, so the requester is not the node there.
     const known = knownKeys.keyAt(id);
@@ -322,29 +366,33 @@ export class Neighbors {
     const hasTag = !this.candidates.omitsTag(id);
     const attempt = new ConnectAttempt(this.context, addressOf(id), hasTag, (outcome) => {
       this.attempts.delete(id);
-      this.handleOutcome(attempt, outcome);
+      this.handleOutcome(id, outcome);
       this.connectMore();
     });
     this.attempts.set(id, attempt);
   }
 
-  private handleOutcome({ id, address }: ConnectAttempt, outcome: ConnectOutcome): void {
+  private cancelAttempt(id: NodeId): void {
+    this.attempts.get(id)?.cancel();
+    this.attempts.delete(id);
+  }
+
+  private handleOutcome(id: NodeId, outcome: ConnectOutcome): void {
     const known = this.all.get(id);
     switch (outcome.kind) {
-      case 'hearsay':
-        return this.addOrReconnect(address, 'hearsay', true, outcome.connection, id);
-      case 'classic':
-        // This was only an identity check.
-        if (known?.kind === 'classic') return;
-        if (this.context.settings.refusesClassic)
+      case 'accepted': {
+        const isClassic = outcome.connection === undefined;
+        // A classic neighbor is dialed again only to check whether it is still a classic program.
+        if (isClassic && known?.kind === 'classic') return;
+        if (isClassic && this.context.settings.refusesClassic)
           return this.candidates.recordFailure(id, 'classic');
-        return this.addOrReconnect(address, 'classic', true, undefined, id);
+        return this.addOrReconnect(addressOf(id), true, outcome.connection, id);
+      }
       case 'refused':
         if (outcome.reason !== 'duplicate' && known !== undefined)
           return this.remove(known, `refused: ${outcome.reason}`);
-        // Both ends dialed: the other connection stays.
-        if (outcome.reason === 'duplicate' && known === undefined)
-          this.degreePolicy.connectionReplaced();
+        // Both ends have dialed, and the other end's connection stays in place of this one.
+        if (outcome.reason === 'duplicate' && known === undefined) this.repay();
         return this.candidates.recordRefusal(id, outcome.reason);
       case 'failed':
         // Whether a neighbor is dead is for `Liveness` to find out.
@@ -352,49 +400,55 @@ export class Neighbors {
     }
   }
 
-  /** Both ends have agreed: adds a neighbor, or gives a known one its new connection. */
+  /** Counts a new connection against those that this peer owes; false if it owed none. */
+  private repay(): boolean {
+    if (this.owed === 0) return false;
+    this.owed -= 1;
+    return true;
+  }
+
+  /**
+   * Both ends have agreed: adds a neighbor, or gives a known one its new connection.
+   * @param connection undefined for a classic peer.
+   */
   private addOrReconnect(
     address: Address,
-    kind: 'hearsay' | 'classic',
     isDialedByUs: boolean,
     connection: Connection | undefined,
     from: string,
   ): void {
     const id = formatAddress(address);
+    const kind = connection === undefined ? 'classic' : 'hearsay';
     const before = this.all.get(id);
     // If both ends dialed, this is the connection of the smaller address, which stays.
-    this.attempts.get(id)?.cancel();
-    this.attempts.delete(id);
-    if (before === undefined && !this.makeRoom()) return this.refuseFull(connection);
+    this.cancelAttempt(id);
+    // The last place may have been taken while this peer waited for the answer to its request.
+    if (before === undefined && !this.makeRoom()) return this.refuse(connection, 'full');
     const wasDialedByUs = before?.isDialedByUs === true;
     // From now on the other end replaces this connection, so this end needs another.
-    if (wasDialedByUs && !isDialedByUs) this.degreePolicy.connectionLost();
+    if (wasDialedByUs && !isDialedByUs) this.owed += 1;
     const isSame = before?.kind === kind && before.fingerprint === connection?.fingerprint;
     const neighbor = isSame
       ? before
       : new Neighbor(this.context, address, kind, isDialedByUs, this.connectionEvents);
     if (neighbor !== before) before?.end();
     neighbor.isDialedByUs = isDialedByUs;
-    neighbor.isUnlisted = before?.isUnlisted !== false;
-    this.admission.updateListed(neighbor);
+    neighbor.isUnlisted =
+      before?.isUnlisted !== false && !isDialedByUs && !this.discovery.knows(id);
     this.all.set(id, neighbor);
-    const wasLost = this.candidates.isLost(id);
-    this.candidates.recordAccepted(id);
-    if (connection !== undefined) this.attachConnection(connection, neighbor);
+    const wasLost = this.candidates.lost.delete(id);
+    if (connection !== undefined) {
+      neighbor.connected(connection);
+      this.context.connections.retain(connection);
+      neighbor.offer(this.events.extensionsFor(neighbor));
+    }
     if (neighbor === before) return this.events.reconnected(neighbor);
-    if (isDialedByUs && !wasDialedByUs && !this.degreePolicy.connectionReplaced() && wasLost)
-      this.trimConnections(neighbor);
+    if (isDialedByUs && !wasDialedByUs && !this.repay() && wasLost) this.trimConnections(neighbor);
     const dialedBy = isDialedByUs ? 'us' : 'it';
     this.logChange(neighbor, { event: 'neighbor', neighbor: id, kind, dialedBy, from });
     if (before !== undefined) this.events.removed(before);
     this.events.added(neighbor);
-    this.discovery.setNeedsPeers?.(this.degreePolicy.needsPeers(this.size));
-  }
-
-  private attachConnection(connection: Connection, neighbor: Neighbor): void {
-    neighbor.connected(connection);
-    this.context.connections.retain(connection);
-    neighbor.offer(this.events.extensionsFor(neighbor));
+    this.discovery.setNeedsPeers?.(this.missingCount() > 0);
   }
 
   /** A closed connection does not mean a dead neighbor (A11): it is dialed again. */

@@ -1,5 +1,5 @@
 /** Probes of a node over a separate connection to its address. */
-import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
+import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
 import {
   OneShotRequest,
   type OneShotRequestOptions,
@@ -7,8 +7,7 @@ import {
 } from '@hearsay/common/node/one-shot-request';
 import { encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
-import { TokenBucket } from '@hearsay/common/token-bucket';
-import { getOrCreate } from '../bounded-map.js';
+import { RateLimiter, TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 
 export function livenessRequest({ runtime, self }: PeerContext): string {
@@ -21,15 +20,14 @@ export function isLivenessReply(text: string): boolean {
   return text.startsWith('Liveness Reply');
 }
 
+export type ProbeOptions = Partial<Pick<OneShotRequestOptions, 'answerTimeoutMs' | 'isLineFramed'>>;
+
 /** Sends a liveness request: by default as to a Hearsay peer, with a timeout of one interval. */
 export function probeAddress(
   context: PeerContext,
   to: Address,
   done: (outcome: OneShotRequestOutcome) => void,
-  {
-    answerTimeoutMs = context.settings.livenessIntervalMs,
-    isLineFramed = true,
-  }: Partial<Pick<OneShotRequestOptions, 'answerTimeoutMs' | 'isLineFramed'>> = {},
+  { answerTimeoutMs = context.settings.livenessIntervalMs, isLineFramed = true }: ProbeOptions = {},
 ): OneShotRequest {
   const text = livenessRequest(context);
   const options = { to, text, isLineFramed, answerTimeoutMs, isAnswer: isLivenessReply };
@@ -52,32 +50,30 @@ export function checkHangUp(context: PeerContext, to: Address, textRejected: () 
   });
 }
 
+/** With TLS, learns the key at an address that a peer has only announced, by dialing it. */
 export class AddressVerifier {
   private readonly probeRate: TokenBucket;
-  private readonly rateByAddress = new Map<NodeId, TokenBucket>();
+  private readonly addressRates: RateLimiter;
 
   /** @param verified called when the key at an address is known. */
   constructor(
     private readonly context: PeerContext,
     private readonly verified: (id: NodeId) => void,
   ) {
-    const { connectRequestsMax, connectRequestsPerSecondMax } = context.limits;
+    const { connectRequestsMax, connectRequestsPerSecondMax, rememberedPeersMax } = context.limits;
+    const perSecond = 1_000 / context.settings.livenessIntervalMs;
     this.probeRate = new TokenBucket(connectRequestsMax, connectRequestsPerSecondMax);
+    this.addressRates = new RateLimiter(1, perSecond, rememberedPeersMax);
   }
 
   /** Probes an address, at most once an interval. */
-  verify(address: Address): void {
-    const { knownKeys, runtime, settings, limits } = this.context;
-    const id = formatAddress(address);
+  verify(id: NodeId): void {
+    const { knownKeys, runtime } = this.context;
     if (knownKeys.isVerified(id)) return;
     const nowMs = runtime.monotonicMs();
-    const perSecond = 1_000 / settings.livenessIntervalMs;
-    const addressRate = getOrCreate(this.rateByAddress, id, limits.rememberedPeersMax, () => {
-      return new TokenBucket(1, perSecond);
-    });
-    if (!addressRate.take(nowMs) || !this.probeRate.take(nowMs)) return;
+    if (!this.addressRates.take(id, nowMs) || !this.probeRate.take(nowMs)) return;
     // The answer does not matter: the key was checked when the connection opened.
-    probeAddress(this.context, address, () => {
+    probeAddress(this.context, addressOf(id), () => {
       if (knownKeys.isVerified(id)) this.verified(id);
     });
   }

@@ -76,7 +76,7 @@ export class Acknowledgements {
     if (this.clearResend(neighbor, id)) return;
     toAcknowledge.add(id);
     if (toAcknowledge.size >= limits.namedMessagesMax) this.acknowledge(neighbor);
-    else if (this.sendTimer.atMs === undefined) this.sendTimer.after(limits.acknowledgeMs);
+    else if (!this.sendTimer.isSet) this.sendTimer.after(limits.acknowledgeMs);
   }
 
   acknowledged(neighbor: Neighbor, ids: readonly MessageId[]): void {

@@ -3,19 +3,21 @@
  * about 100 µs; with this cache one check serves all peers.
  */
 
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import { readSigned, type SignedText } from '@hearsay/common/signatures';
-import { getOrCreate } from '@hearsay/peer/bounded-map';
 
 export class SignatureCache {
   /** In the order of their first use. */
-  private readonly texts = new Map<string, SignedText | undefined>();
+  private readonly texts: BoundedMap<string, SignedText | undefined>;
 
   /** @param textsMax maximum number of cached texts. */
-  constructor(private readonly textsMax: number) {}
+  constructor(textsMax: number) {
+    this.texts = new BoundedMap(textsMax);
+  }
 
   /** Works like {@link readSigned}. */
   read(whole: string): SignedText | undefined {
-    return getOrCreate(this.texts, whole, this.textsMax, () => withCachedCheck(readSigned(whole)));
+    return this.texts.getOrCreate(whole, () => withCachedCheck(readSigned(whole)));
   }
 }
 

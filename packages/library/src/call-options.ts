@@ -36,12 +36,14 @@ export function orThrow<T>(result: Result<T, agent.AgentError>): T {
   throw errorOf(result.error);
 }
 
+/** The control socket does not pass `waitsForTurn` on, so only an embedded peer waits. */
 export function readPublishOptions(given: PublishOptions, on: Environment): agent.PublishOptions {
   // `texts.map(peer.publish, peer)` passes an index.
-  if (typeof given === 'number') return {};
+  if (typeof given === 'number') return { waitsForTurn: true };
   checkNames(given, ['topic', 'timeout', 'onProgress']);
   const { topic, timeout, onProgress } = given;
-  return { topic, timeoutMs: msOf(timeout), onProgress: deferred('onProgress', onProgress, on) };
+  const report = deferred('onProgress', onProgress, on);
+  return { topic, timeoutMs: msOf(timeout), onProgress: report, waitsForTurn: true };
 }
 
 export function readAskOptions(given: AskOptions, on: Environment): agent.QueryOptions {

@@ -56,7 +56,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   // Calls
 
   async publish(content: string | Uint8Array, given: api.PublishOptions = {}) {
-    const options = { ...readPublishOptions(given, this.environment), waitsForTurn: true };
+    const options = readPublishOptions(given, this.environment);
     if (this.closed) throw errorOf(closedError('publish()'));
     return this.#call<api.PublishResult>(
       (done) => this.node.agent.publish(content, options, done),

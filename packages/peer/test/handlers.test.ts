@@ -9,8 +9,7 @@ import { Simulator } from '@hearsay/simulator/simulator';
 import { addressAt } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { createPeer } from '../src/create-peer.js';
-import { HANDLER_LIMITS } from '../src/handlers/handler.js';
-import { attachHandlers } from '../src/handlers/handlers.js';
+import { HANDLER_LIMITS, Handlers } from '../src/handlers/handlers.js';
 import { parseHandler } from '../src/settings/handler.js';
 import { peerOptions } from '../src/settings/options.js';
 
@@ -57,7 +56,8 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4, hasProfile
           profile: { version: '1', ...(hasProfiles && { name, tags, topics: { a: {}, b: {} } }) },
         });
         const parts = { runtime, shell: { start, after }, handlers, timeoutMs, concurrency };
-        if (port === 6001) attachHandlers(peer, parts);
+        const running = port === 6001 ? new Handlers(peer.agent, parts) : undefined;
+        peer.onStopping = () => running?.stop();
         return peer;
       },
       'peer',

@@ -17,7 +17,7 @@ import { type NodeSetup, processFacts } from '@hearsay/runtime/node-setup';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
 import { version } from '@hearsay/runtime/version';
 import { startPeer } from '../create-peer.js';
-import { attachHandlers } from '../handlers/handlers.js';
+import { Handlers } from '../handlers/handlers.js';
 import type { Peer } from '../peer.js';
 import { conflictIn, type PeerValues, usesSeeds } from '../settings/options.js';
 import { mergeTags, mergeTopics, profileProblem } from '../settings/profile.js';
@@ -93,7 +93,9 @@ export async function setUpPeer(
       peer.agent.limitRate(values);
       if (values.on.length > 0 && machine.shell !== undefined) {
         const { on: handlers, handlerTimeoutMs: timeoutMs, handlersMax: concurrency } = values;
-        attachHandlers(peer, { runtime, shell: machine.shell, handlers, timeoutMs, concurrency });
+        const parts = { runtime, shell: machine.shell, handlers, timeoutMs, concurrency };
+        const running = new Handlers(peer.agent, parts);
+        peer.onStopping = () => running.stop();
       }
       return peer;
     },

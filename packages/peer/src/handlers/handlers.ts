@@ -1,21 +1,30 @@
 /**
  * Runs the commands of `--on`. A handler gets its events one at a time and in order. Only queries
- * run side by side, and within a limit of their own, so that a slow deployment delays no answer.
+ * run side by side. They have a limit of their own, so that a slow deployment delays no answer.
  */
-
-import type { NamedMember, Query } from '@hearsay/common/api';
+import type { NamedMember, Query, Tags } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
-import type { OutputStream, Shell, ShellProcess } from '@hearsay/common/node/shell';
+import type { OutputStream, Shell, ShellCommand } from '@hearsay/common/node/shell';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent/agent.js';
 import type { AgentEvent, Reply } from '../agent/types.js';
-import type { Peer } from '../peer.js';
+import { eventToJson } from '../control/protocol.js';
 import type { Handler } from '../settings/handler.js';
-import { HANDLER_LIMITS } from './handler.js';
-import { commandFor } from './handler-input.js';
-import { HandlerOutput } from './handler-output.js';
+
+export const HANDLER_LIMITS = {
+  /** Events that wait for one handler: a `join` for each member of the largest network. */
+  waitingEventsMax: 4_096,
+  /** Bytes of the messages that wait for one handler: two of the largest. */
+  waitingBytesMax: 33_554_432,
+  /** Bytes of a variable. Windows allows 32,767 characters, and Linux 128 kB. */
+  variableBytesMax: 16_384,
+  /** What is logged of one run, for each of its two streams. */
+  outputBytesMax: 65_536,
+  outputLinesMax: 200,
+  lineCharactersMax: 1_000,
+} as const;
 
 interface HandlerParts {
   readonly runtime: Pick<Runtime, 'monotonicMs' | 'record'>;
@@ -32,34 +41,21 @@ interface Job {
   readonly reply: ((reply: Reply) => void) | undefined;
 }
 
-/** Each handler has its own, so that one that hangs costs the others no event. */
+/** Each handler has its own queue, so that one that hangs costs the others no event. */
 interface Queue {
   readonly handler: Handler;
   readonly jobs: Job[];
   bytes: number;
-  /** Events that were dropped without a record, since the last record. */
+  /** This counts the events that were dropped since the last record about one. */
   unlogged: number;
 }
 
 interface Run {
   readonly queue: Queue;
-  readonly job: Job;
-  readonly number: number;
-  readonly startMs: number;
-  readonly output: Record<OutputStream, HandlerOutput>;
-  readonly process: ShellProcess;
-  readonly cancelTimeout: () => void;
-  /** The limit at which it is being ended. */
-  problem?: string;
+  abandon(): void;
 }
 
-/** Runs handlers for a peer's events, and ends them before its last record. */
-export function attachHandlers(peer: Peer, parts: HandlerParts): void {
-  const handlers = new Handlers(peer.agent, parts);
-  peer.onStopping = () => handlers.stop();
-}
-
-class Handlers {
+export class Handlers {
   private readonly self: NamedMember;
   private readonly queues: readonly Queue[];
   private readonly runs = new Set<Run>();
@@ -81,13 +77,10 @@ class Handlers {
     }
   }
 
-  /** The peer ends now. */
+  /** Ends all commands. The peer calls this before it writes its last record. */
   stop(): void {
     this.isStopped = true;
-    for (const run of this.runs) {
-      run.process.abandon();
-      this.finish(run, 'ended with the peer');
-    }
+    for (const run of this.runs) run.abandon();
     for (const queue of this.queues) {
       queue.unlogged += Math.max(0, queue.jobs.length - 1);
       const last = queue.jobs.splice(0).at(-1);
@@ -104,7 +97,7 @@ class Handlers {
     }
   }
 
-  /** One handler answers: that of the first word, or else the one without a word. */
+  /** The handler for the query's first word answers, or else the handler without a word. */
   private answer(query: Query, reply: (reply: Reply) => void): boolean {
     const queueFor = (word: string | undefined) =>
       this.queues.find(({ handler }) => handler.event === 'query' && handler.filter === word);
@@ -113,7 +106,7 @@ class Handlers {
     return queue !== undefined;
   }
 
-  /** Of too many events the oldest is dropped: the newest configuration is the one that counts. */
+  /** A full queue drops its oldest event, because the newest configuration is what counts. */
   private add(queue: Queue, event: AgentEvent, reply?: Job['reply']): void {
     if (this.isStopped) return;
     const content = event.event === 'message' ? (event.message.data ?? event.message.text) : '';
@@ -139,7 +132,7 @@ class Handlers {
     }
   }
 
-  /** Of the handlers that may start, the one whose event has waited longest. */
+  /** Among the handlers that may start, this finds the one whose event has waited longest. */
   private nextQueue(): Queue | undefined {
     const isForQueries = ({ handler }: Queue) => handler.event === 'query';
     const ready = this.queues.filter((queue) => {
@@ -157,60 +150,55 @@ class Handlers {
     const { shell, runtime, timeoutMs } = this.parts;
     const { on, command } = queue.handler;
     this.lastNumber += 1;
-    const number = this.lastNumber;
+    const [number, startMs] = [this.lastNumber, runtime.monotonicMs()];
     const outputOf = (stream: OutputStream) =>
       new HandlerOutput((text) =>
         runtime.record({ event: 'handler-output', on, run: number, stream, text }),
       );
-    const end = (problem: string) => {
-      if (run.problem !== undefined) return;
-      run.problem = problem;
+    const output = { stdout: outputOf('stdout'), stderr: outputOf('stderr') };
+    const answer = (error: string | undefined) =>
+      job.reply?.({ text: output.stdout.text.trimEnd(), ...(error && { error }) });
+    let exceededLimit: string | undefined;
+    const endAtLimit = (problem: string) => {
+      if (exceededLimit !== undefined) return;
+      exceededLimit = problem;
       // The asking peer need not wait until the last process has ended.
-      sendAnswer(run, problem);
-      run.process.end();
+      answer(problem);
+      child.end();
     };
-    const run: Run = {
-      queue,
-      job,
-      number,
-      startMs: runtime.monotonicMs(),
-      output: { stdout: outputOf('stdout'), stderr: outputOf('stderr') },
-      cancelTimeout: shell.after(timeoutMs, () =>
-        end(`timed out after ${timeoutMs / 1_000} s (--handler-timeout)`),
-      ),
-      process: shell.start(commandFor(command, job.event, this.self), {
-        output: (stream, bytes) => {
-          const wantsMore = run.output[stream].add(bytes);
-          if (job.reply !== undefined && run.output.stdout.bytes > LIMITS.answerBytesMax) {
-            end(`ended after an answer of more than ${LIMITS.answerBytesMax} bytes`);
-          }
-          return wantsMore;
-        },
-        ended: (problem) => {
-          this.finish(run, run.problem ?? problem);
-          this.startWaiting();
-        },
-      }),
+    const finish = (reason: string | undefined) => {
+      this.runs.delete(run);
+      cancelTimeout();
+      output.stdout.end();
+      output.stderr.end();
+      const fields = { on, run: number, command, about: subjectOf(job.event) };
+      const ms = Math.round(runtime.monotonicMs() - startMs);
+      if (reason === undefined) runtime.record({ event: 'handler-ended', ...fields, ms });
+      else runtime.record({ event: 'handler-failed', ...fields, reason });
+      if (exceededLimit === undefined) answer(reason);
     };
-    this.runs.add(run);
-  }
-
-  private finish(run: Run, problem: string | undefined): void {
-    const { runtime } = this.parts;
-    const { queue, job, output } = run;
-    this.runs.delete(run);
-    run.cancelTimeout();
-    output.stdout.end();
-    output.stderr.end();
-    const { on, command } = queue.handler;
-    const fields = { on, run: run.number, command, about: subjectOf(job.event) };
-    const ms = Math.round(runtime.monotonicMs() - run.startMs);
-    runtime.record(
-      problem === undefined
-        ? { event: 'handler-ended', ...fields, ms }
-        : { event: 'handler-failed', ...fields, reason: problem },
+    const cancelTimeout = shell.after(timeoutMs, () =>
+      endAtLimit(`timed out after ${timeoutMs / 1_000} s (--handler-timeout)`),
     );
-    if (run.problem === undefined) sendAnswer(run, problem);
+    const child = shell.start(commandFor(command, job.event, this.self), {
+      output: (stream, bytes) => {
+        const wantsMore = output[stream].add(bytes);
+        if (job.reply !== undefined && output.stdout.bytes > LIMITS.answerBytesMax) {
+          endAtLimit(`ended after an answer of more than ${LIMITS.answerBytesMax} bytes`);
+        }
+        return wantsMore;
+      },
+      ended: (problem) => {
+        finish(exceededLimit ?? problem);
+        this.startWaiting();
+      },
+    });
+    const abandon = () => {
+      child.abandon();
+      finish('ended with the peer');
+    };
+    const run = { queue, abandon };
+    this.runs.add(run);
   }
 
   private drop(queue: Queue, job: Job, reason: string): void {
@@ -229,8 +217,89 @@ class Handlers {
   }
 }
 
-function sendAnswer({ job, output }: Run, error: string | undefined): void {
-  job.reply?.({ text: output.stdout.text.trimEnd(), ...(error && { error }) });
+/** Keeps the first bytes of one output stream of a command, and logs them line by line. */
+class HandlerOutput {
+  /** This is all that has arrived, up to the limit. */
+  text = '';
+  bytes = 0;
+  private readonly decoder = new TextDecoder();
+  private lineStart = 0;
+  private lines = 0;
+  private isCut = false;
+
+  constructor(private readonly log: (line: string) => void) {}
+
+  /** @returns whether more is wanted. */
+  add(chunk: Uint8Array): boolean {
+    const { outputBytesMax } = HANDLER_LIMITS;
+    if (this.bytes > outputBytesMax) return false;
+    const kept = chunk.subarray(0, outputBytesMax - this.bytes);
+    this.text += this.decoder.decode(kept, { stream: true });
+    this.bytes += chunk.length;
+    this.logUpTo(this.text.lastIndexOf('\n') + 1);
+    if (this.bytes <= outputBytesMax) return true;
+    this.end();
+    this.logCut();
+    return false;
+  }
+
+  /** Logs a last line without a line end. */
+  end(): void {
+    this.logUpTo(this.text.length);
+  }
+
+  private logUpTo(end: number): void {
+    const { outputLinesMax, lineCharactersMax } = HANDLER_LIMITS;
+    if (end <= this.lineStart) return;
+    const lines = this.text.slice(this.lineStart, end).split(/\r?\n/);
+    this.lineStart = end;
+    for (const line of lines.filter((one) => one !== '')) {
+      if (this.lines === outputLinesMax) return this.logCut();
+      this.lines += 1;
+      this.log(line.length > lineCharactersMax ? `${line.slice(0, lineCharactersMax)}…` : line);
+    }
+  }
+
+  private logCut(): void {
+    if (this.isCut) return;
+    this.isCut = true;
+    this.log('(further output is not logged: redirect it to a file)');
+  }
+}
+
+/**
+ * A handler gets the event as `hearsay monitor` prints it in JSON, and each of its fields in a
+ * variable. The topic of a message is HEARSAY_MESSAGE_TOPIC, since HEARSAY_TOPIC is an option.
+ */
+function commandFor(text: string, event: AgentEvent, self: NamedMember): ShellCommand {
+  const json = eventToJson(event);
+  const { event: name, ...subjects } = json;
+  // `hearsay publish` and the like take HEARSAY_PEER for `--peer`.
+  const all = { event: name, peer: self.address, peerName: self.name, ...subjects };
+  const message = event.event === 'message' ? event.message : undefined;
+  const content = message && (message.data ?? Buffer.from(message.text));
+  return {
+    text,
+    variables: Object.fromEntries(variablesOf('HEARSAY', all)),
+    input: `${JSON.stringify(json)}\n`,
+    file: content && { variable: 'HEARSAY_MESSAGE_FILE', content },
+  };
+}
+
+/** `{ member: { rttMs, tags: { role } } }` gives …_MEMBER_RTT_MS and …_MEMBER_TAG_ROLE. */
+function variablesOf(prefix: string, fields: object): [string, string][] {
+  return Object.entries(fields).flatMap(([key, value]): [string, string][] => {
+    if (key === 'tags') {
+      const nameOf = (tag: string) => `${prefix}_TAG_${tag.replace(/\W/g, '_').toUpperCase()}`;
+      return Object.entries(value as Tags).map(([tag, text]) => [nameOf(tag), text]);
+    }
+    const name = `${prefix}_${key.replace(/[A-Z]/g, '_$&').toUpperCase()}`;
+    if (typeof value === 'object') return variablesOf(name, value);
+    // A value that does not fit is left out, since half a text would be worse than none.
+    const text = `${value}`;
+    const fits = Buffer.byteLength(text) <= HANDLER_LIMITS.variableBytesMax && !text.includes('\0');
+    return value !== undefined && fits ? [[name, text]] : [];
+  });
 }
 
 function takeOldest(queue: Queue): Job {

@@ -49,7 +49,10 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4, hasProfile
       addressAt(port),
       (runtime) => {
         const peer = createPeer({
-          ...{ runtime, random: new Random(port), self: addressAt(port), isQuiet: true },
+          runtime,
+          random: new Random(port),
+          self: addressAt(port),
+          isQuiet: true,
           connect: port === 6001 ? [] : [addressAt(6001)],
           overlay: 'mesh',
           settings: { forwardsOnly: true, livenessIntervalMs: 1_000 },

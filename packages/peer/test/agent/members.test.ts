@@ -204,7 +204,7 @@ describe('the lists of two neighbors', () => {
     expect(cluster.wait(2 * LIMITS.repairIntervalMs).memberAt(1, 2)?.tags.n).toBe('4');
   });
 
-  test('are not sent more than twice at once, and bring no dead stranger', () => {
+  test('are not sent more than twice at once, and bring no dead member that was unknown', () => {
     const cluster = new AgentCluster().line(web);
     const neighbor = cluster.script(9, 1);
     neighbor.sendLine(claimOf(8, 1, {}, 'dead') + '\nMembers:00000000'.repeat(50));

@@ -35,6 +35,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   readonly #values: EmbeddedPeerValues;
   readonly #queue: MessageQueue;
   readonly #pendingCalls = new Set<Done<never>>();
+  readonly #isIdle = () => this.#pendingCalls.size === 0;
   readonly #validators = new Map<string, api.Validator>();
   #removeResponder: (() => void) | undefined;
   #controlSocket: { close(): void } | undefined;
@@ -107,7 +108,6 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
    * @param isQuick whether a result that is known at once may skip that turn of the event loop.
    */
   #call<T>(start: (done: Done<T>) => void, isQuick = false): Promise<T> {
-    const pending = this.#pendingCalls;
     return new Promise((resolve, reject) => {
       let state: 'starting' | 'pending' | 'done' = 'starting';
       const done: Done<T> = (result) => {
@@ -115,12 +115,13 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
         if (state === 'starting' && isQuick) settle();
         else this.environment.defer(settle);
         state = 'done';
-        pending.delete(done);
+        this.#pendingCalls.delete(done);
       };
       start(done);
       if (state !== 'starting') return;
       state = 'pending';
-      if (pending.add(done).size === 1) this.environment.passTimeUntil?.(() => pending.size === 0);
+      this.#pendingCalls.add(done);
+      this.environment.passTimeUntil?.(this.#isIdle);
     });
   }
 

@@ -16,9 +16,9 @@ export interface Environment {
   wallMs(): number;
   /** Resolves when the condition holds (true) or the time is over (false). */
   waitUntil(condition: () => boolean, withinMs: number): Promise<boolean>;
-  /** Runs a virtual clock until the condition holds. A real one needs no help. */
+  /** Runs a virtual clock until the condition holds. Giving the same function again is free. */
   passTimeUntil?(condition: () => boolean): void;
-  /** A virtual clock stands still meanwhile. */
+  /** A virtual clock stands still until the work is done. */
   waitForDisk<T>(work: Promise<T>): Promise<T>;
   /**
    * Runs code of the user soon and in order, outside of the node's own calls. So a listener can
@@ -28,7 +28,7 @@ export interface Environment {
 }
 
 export interface NodeListener {
-  /** Called before the first record. May throw, which ends the start. */
+  /** This is called before the first record. If it throws, the start fails. */
   listening(ownAddress: Address, port: number): void;
   record(record: LogRecord): void;
   /** A test has killed the simulated process. */

@@ -32,7 +32,8 @@ export class Scheduler {
   }
 
   passTimeUntil(condition: () => boolean): void {
-    void this.waitUntil(condition, Number.POSITIVE_INFINITY);
+    const isAwaited = [...this.waiters].some((waiter) => waiter.condition === condition);
+    if (!isAwaited) void this.waitUntil(condition, Number.POSITIVE_INFINITY);
   }
 
   defer(callback: () => void): void {

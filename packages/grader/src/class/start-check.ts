@@ -2,11 +2,13 @@
  * Checks before grading that a submission's nodes start and listen. Most that fail have a wrong
  * adapter, and staff can correct it before hours of grading.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { truncate } from '../report/event-text.js';
+import { nodesWith } from '../run/outcome.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { scenarioSchema } from '../run/scenario/scenario.js';
 import { sharesFiles } from '../run/startup-addresses.js';
@@ -53,10 +55,8 @@ export async function checkStart(
     callbacks: {},
   });
   if (report === undefined) return undefined;
-  const nodesOf = (kind: string): string[] =>
-    report.events.flatMap((event) => ('node' in event && event.kind === kind ? event.node : []));
-  const listening = nodesOf('listening');
-  const silent = nodesOf('started').find((node) => !listening.includes(node));
+  const listening = nodesWith(report, 'listening');
+  const silent = nodesWith(report, 'started').find((node) => !listening.includes(node));
   const [why, ...more] = report.notes.flatMap((note) => note.split('\n'));
   if (why === undefined) return undefined;
   const printed = silent === undefined ? more : firstLines(report.folder, silent);

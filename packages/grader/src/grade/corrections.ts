@@ -2,13 +2,14 @@
  * Reads decisions of staff that override the lab's. They are in a file of their own, so that they
  * survive another grading: for a submission and an item of the rubric, the points and the reason.
  */
+
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { failure, success } from '@hearsay/common/result';
 import { closest } from 'fastest-levenshtein';
 import { z } from 'zod';
-import type { Problem } from '../yaml/problem.js';
+import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 import type { Correction } from './grade.js';
 import { roundPoints } from './grade.js';
@@ -62,7 +63,7 @@ export function loadCorrections(
   file: string | undefined,
   { items }: Rubric,
   { submissions, areAll, firstMarks = [] }: CorrectableSubmissions,
-): Result<LoadedCorrections, readonly Problem[]> {
+): Checked<LoadedCorrections> {
   const found = new Map<string, Map<string, Correction>>();
   const warnings: Problem[] = [];
   const loaded = success({ corrections: found, warnings });

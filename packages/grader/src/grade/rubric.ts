@@ -3,15 +3,16 @@
  * rubrics can weigh the same scenarios differently. This schema defines `rubrics/*.yaml`, and its
  * descriptions are the reference in docs/GRADING.md.
  */
+
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { failure, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { z } from 'zod';
 import { loadScenario, type NamedScenario } from '../run/scenario/load-scenarios.js';
 import { pointsMax } from '../run/scenario/scenario.js';
-import type { Problem } from '../yaml/problem.js';
+import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 import { normalizeName } from './student-lookup.js';
 
@@ -75,7 +76,7 @@ export interface Rubric {
 }
 
 /** Reads a rubric and its scenarios. */
-export function loadRubric(file: string): Result<Rubric, readonly Problem[]> {
+export function loadRubric(file: string): Checked<Rubric> {
   const document = readYamlFile(file, rubricSchema);
   if (!document.ok) return document;
   const { value, problemAt } = document.value;

@@ -2,6 +2,7 @@
  * Distinguishes a program that never started from a bad one. Its adapter may name a wrong path, so
  * it gets no grade, and staff sees which commands were tried and which files the folder contains.
  */
+
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
@@ -9,8 +10,10 @@ import type { Adapter } from '../program/adapters/adapter.js';
 import { adapterMisfit } from '../program/submission/program-folder.js';
 import { isSystemName } from '../program/submission/submission-files.js';
 import type { ScenarioReport } from '../run/outcome.js';
+import { nodesWith } from '../run/outcome.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { nodeNamesOf } from '../run/scenario/node-selection.js';
+import { nodeCountsOf } from '../run/scenario/scenario.js';
 
 /** How a submission was run. */
 export interface GradedProgram {
@@ -71,19 +74,16 @@ interface NodeStart {
  */
 function nodeStartsOf(report: ScenarioReport, scenarios: readonly NamedScenario[]): NodeStart[] {
   const { network } = scenarios.find(({ id }) => id === report.id)?.scenario ?? {};
-  const nodeCounts = { seed: 0, peer: network?.peers ?? 0, guest: 0 };
-  const labNodes = new Set(nodeNamesOf(network?.classic ?? [], nodeCounts));
-  const nodesOf = (wanted: 'started' | 'listening') =>
-    report.events.flatMap((event) =>
-      event.kind === wanted && !labNodes.has(event.node) ? event.node : [],
-    );
+  const labNodes = new Set(network?.classic && nodeNamesOf(network.classic, nodeCountsOf(network)));
   // Seeds that the lab plays listen too, but were never started.
-  const listening = new Set(nodesOf('listening'));
-  return nodesOf('started').map((node) => ({
-    role: node.startsWith('seed') ? 'seed' : 'peer',
-    listens: listening.has(node),
-    report,
-  }));
+  const listening = new Set(nodesWith(report, 'listening'));
+  return nodesWith(report, 'started')
+    .filter((node) => !labNodes.has(node))
+    .map((node) => ({
+      role: node.startsWith('seed') ? 'seed' : 'peer',
+      listens: listening.has(node),
+      report,
+    }));
 }
 
 /** The names of the first files, which show if a path is wrong. */

@@ -136,7 +136,10 @@ export type WireEvent = {
     }
 );
 
-/** Events that an adapter's templates can find in the output of a node. */
+/**
+ * Events that an adapter's templates can find in the output of a node. Each description begins with
+ * the role that logs the event.
+ */
 export const logEvents = {
   registered: 'seed: a peer has registered',
   removed: 'seed: a peer was removed from the list',

@@ -2,6 +2,7 @@
  * What grading one submission and grading a class have in common: reading the rubric, the
  * corrections and the adapter first, and weighing and writing the reports at the end.
  */
+
 import { join } from 'node:path';
 import { type Result, success } from '@hearsay/common/result';
 import {
@@ -15,7 +16,7 @@ import { loadRubric, type Rubric } from '../grade/rubric.js';
 import { type GradedProgram, startProblem } from '../grade/start-problem.js';
 import { findFolderWith } from '../program/submission/program-folder.js';
 import type { ScenarioReport } from '../run/outcome.js';
-import type { Problem } from '../yaml/problem.js';
+import type { Checked } from '../yaml/problem.js';
 import type { PlayedProgram } from './page-replay.js';
 import { writeGrade } from './write-report.js';
 
@@ -30,7 +31,7 @@ export function loadGradingSetup(
   rubricFile: string,
   correctionsFile: string | undefined,
   submissions: CorrectableSubmissions,
-): Result<GradingSetup & LoadedCorrections, readonly Problem[]> {
+): Checked<GradingSetup & LoadedCorrections> {
   const rubric = loadRubric(rubricFile);
   if (!rubric.ok) return rubric;
   const corrections = loadCorrections(correctionsFile, rubric.value, submissions);

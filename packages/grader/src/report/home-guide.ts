@@ -8,22 +8,28 @@
 
 import { ownIpsFor } from '@hearsay/cluster/ports/run-ports';
 import type { Address } from '@hearsay/common/address';
+import { formatAddress } from '@hearsay/common/address';
 import { formatSeconds } from '@hearsay/common/number-format';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { failure, type Result } from '@hearsay/common/result';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import type { NodeName } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import type { Adapter, ProgramConfig } from '../program/adapters/adapter.js';
 import {
+  commandWords,
   createInvocation,
-  fillCommand,
   fillPlaceholders,
   type PlaceholderValues,
+  SetupError,
+  trySetup,
   usesPlaceholder,
 } from '../program/adapters/placeholders.js';
+import { seedListLines } from '../program/submission/node-folders.js';
 import { nodeNamesOf } from '../run/scenario/node-selection.js';
 import type { Scenario, Step } from '../run/scenario/scenario.js';
-import { nodeCountsOf, type PlayedStep } from './played-steps.js';
+import { linksOf, nodeCountsOf } from '../run/scenario/scenario.js';
+import { KnownNodes, neighborPlaceholders, nodePlaceholders } from '../run/startup-addresses.js';
+import type { PlayedStep } from './played-steps.js';
 
 /** Something to type. */
 export interface HomeStep {
@@ -32,7 +38,7 @@ export interface HomeStep {
   /** Whole lines for a shell, or for the program if that is what the terminal runs. */
   readonly lines: readonly string[];
   /** What the program then asks for, and what to type. */
-  readonly answers: readonly { readonly after: string; readonly type: string }[];
+  readonly answers: Readonly<ProgramConfig['answers']>;
 }
 
 /** A text that the lab changes in a copy of the program. */
@@ -71,9 +77,11 @@ const labActions = ['cut', 'slow', 'lossy', 'heal', 'invite', 'send'] as const;
 const perNodePattern = /\{(ip|port|neighbors|neighbor-ports|advertised|shared)\}/;
 
 /**
- * The guide; the error says what takes the lab, such as `it plays a guest among the peers`.
+ * Returns the guide, or why only the lab can repeat the scenario, such as `it plays a guest among
+ * the peers`.
  *
- * @param played the steps to repeat. @param timing the intervals that the program was given.
+ * @param played the steps to repeat.
+ * @param timing the intervals that the program was given.
  */
 export function homeGuideFor(
   played: readonly PlayedStep[],
@@ -89,28 +97,17 @@ export function homeGuideFor(
   const terminals = new Set(played.flatMap(({ nodes }) => nodes)).size;
   if (terminals > terminalsMax) return failure(`it starts ${terminals} nodes`);
   const home = new HomeNetwork(scenario, adapter, timing);
-  try {
+  const guide = trySetup(() => {
     const steps = [...home.preparations(), ...played.flatMap(stepsOf(home))];
-    return success({ changes: home.changes(), steps, logs: home.logs() });
-  } catch (error) {
-    if (error instanceof NoCommand) return failure(error.message);
-    throw error;
-  }
+    return { changes: home.changes(), steps, logs: home.logs() };
+  });
+  return guide.ok ? guide : failure(guide.error.fix);
 }
 
 function labReasonOf({ invite, send }: Step): string {
   return invite !== undefined || send !== undefined
     ? 'it plays a guest among the peers'
     : 'it interferes with the connections between the nodes';
-}
-
-/** The adapter gives no command, so the lab could not have run the program either. */
-class NoCommand extends Error {}
-
-function contentOf<T>(result: Result<T, string | { readonly fix: string }>): T {
-  if (result.ok) return result.value;
-  const { error } = result;
-  throw new NoCommand(typeof error === 'string' ? error : error.fix);
 }
 
 /** Turns each played step into what a person types, with the time since the step before it. */
@@ -148,7 +145,7 @@ function stepsOf(home: HomeNetwork): (played: PlayedStep) => HomeStep[] {
 class HomeNetwork {
   readonly counts;
   private readonly addresses = new Map<NodeName, Address>();
-  private readonly known = new Map<NodeName, readonly NodeName[]>();
+  private readonly known: KnownNodes;
   private readonly writers = new Map<string, Set<NodeName>>();
 
   constructor(
@@ -165,18 +162,15 @@ class HomeNetwork {
       const port = firstPorts[role] + Number(number) - 1;
       this.addresses.set(name, { ip: ips.get(name) ?? homeIp, port });
     }
-    for (const [one, other] of network.links) {
-      this.introduce(`peer ${one}`, [`peer ${other}`]);
-      this.introduce(`peer ${other}`, [`peer ${one}`]);
-    }
+    this.known = new KnownNodes(linksOf(network));
   }
 
   /** What is typed once, before any node starts. */
   preparations(): HomeStep[] {
     const { build } = this.adapter;
     const lines = [
-      ...(build === undefined ? [] : [lineOf(contentOf(fillCommand(build, folderValues)))]),
-      ...this.seedListLines(),
+      ...(build === undefined ? [] : [lineOf(commandWords(build, folderValues))]),
+      ...this.seedListCommands(),
       ...this.fileLines(),
     ];
     return lines.length === 0 ? [] : [{ where: 'first', lines, answers: [] }];
@@ -187,7 +181,7 @@ class HomeNetwork {
     const values = this.valuesFor('peer 1');
     return this.adapter.replace.map((change) => ({
       ...change,
-      with: contentOf(fillPlaceholders(change.with, values)),
+      with: fillPlaceholders(change.with, values),
       isPerNode: this.hasOwnFolders && perNodePattern.test(change.with),
     }));
   }
@@ -204,10 +198,8 @@ class HomeNetwork {
   /** Starts nodes in terminals of their own, or again in those where they ran before. */
   start(names: readonly NodeName[], known: readonly NodeName[], isAgain = false): HomeStep[] {
     const { seed, peer, 'one-process-for-all-seeds': isOneProcess } = this.adapter;
-    for (const name of names) {
-      this.introduce(name, known);
-      this.noteLogs(name);
-    }
+    this.known.add(names, known);
+    for (const name of names) this.noteLogs(name);
     const started = names.filter((name) => !isOneProcess || !/^seed (?!1$)/.test(name));
     return started.map((name) => {
       const isSeed = name.startsWith('seed');
@@ -231,7 +223,7 @@ class HomeNetwork {
     const values = { ...this.valuesFor(name), ...(choosesPorts && !isSeed && { port: '*' }) };
     const folder = this.hasOwnFolders ? `${ownFolderOf(name)}/` : '';
     for (const one of log) {
-      const path = contentOf(fillPlaceholders(one, values));
+      const path = fillPlaceholders(one, values);
       const file = one === 'stdout' ? one : `${folder}${path}`;
       this.writers.set(file, (this.writers.get(file) ?? new Set()).add(name));
     }
@@ -243,10 +235,7 @@ class HomeNetwork {
     if (!this.hasOwnFolders) return [];
     const folder = ownFolderOf(name);
     const copy = `cp -r . ${folder} && cd ${folder}`;
-    return [
-      copy,
-      ...(prepare === undefined ? [] : [lineOf(contentOf(fillCommand(prepare, values)))]),
-    ];
+    return [copy, ...(prepare === undefined ? [] : [lineOf(commandWords(prepare, values))])];
   }
 
   /** At their next start, these nodes have new ports. */
@@ -269,12 +258,7 @@ class HomeNetwork {
 
   fetchLine(file: string): string {
     const { fetching = '' } = this.adapter.peer;
-    return contentOf(fillPlaceholders(fetching, { file }));
-  }
-
-  private introduce(name: NodeName, others: readonly NodeName[]): void {
-    const more = others.filter((other) => other !== name);
-    this.known.set(name, [...(this.known.get(name) ?? []), ...more]);
+    return fillPlaceholders(fetching, { file });
   }
 
   private addressOf(name: NodeName): Address {
@@ -282,49 +266,35 @@ class HomeNetwork {
   }
 
   private commandOf(program: ProgramConfig, values: PlaceholderValues) {
-    const { command, answers, environment } = contentOf(
-      createInvocation(program, this.adapter, values),
+    const invocation = createInvocation(program, this.adapter, values);
+    if (!invocation.ok) throw new SetupError(invocation.error);
+    const { command, answers, environment } = invocation.value;
+    const variables = Object.entries(environment).map(
+      ([name, text]) => `${name}=${shellWord(text)}`,
     );
-    const variables = Object.entries(environment).map(([name, value]) => {
-      return `${name}=${shellWord(value)}`;
-    });
     return { line: [...variables, lineOf(command)].join(' '), answers };
   }
 
   private valuesFor(name: NodeName): PlaceholderValues {
-    const { timing, adapter, scenario } = this;
-    const { ip, port } = this.addressOf(name);
-    const neighbors = (this.known.get(name) ?? []).map((other) => this.addressOf(other));
+    const address = this.addressOf(name);
     return {
       ...folderValues,
-      ip,
-      port: String(port),
-      advertised: `${ip}:${port}`,
+      ...nodePlaceholders(address, this.timing, this.scenario.network.seeds),
+      ...neighborPlaceholders(this.known.of(name).map((other) => this.addressOf(other))),
+      advertised: formatAddress(address),
       shared: sharedFolderOf(name),
-      'config-file': adapter.config.file,
-      'seeds-count': String(scenario.network.seeds),
-      'gossip-seconds': String(timing.gossipMs / 1_000),
-      'gossip-count': String(timing.gossipCount),
-      'liveness-seconds': String(timing.livenessMs / 1_000),
-      strikes: String(timing.strikes),
-      ...(neighbors.length > 0 && {
-        neighbors: neighbors.map((one) => `${one.ip}:${one.port}`).join(','),
-        'neighbor-ports': neighbors.map((one) => one.port).join(','),
-      }),
+      'config-file': this.adapter.config.file,
     };
   }
 
   /** Writes the file that lists the seeds. */
-  private seedListLines(): string[] {
-    const { file, line, first, 'last-newline': endsWithNewline } = this.adapter.config;
+  private seedListCommands(): string[] {
+    const { config } = this.adapter;
     const seeds = nodeNamesOf([{ role: 'seed' }], this.counts).map((name) => this.addressOf(name));
     if (seeds.length === 0) return [];
-    const lines = seeds.map(({ ip, port }) =>
-      contentOf(fillPlaceholders(line, { ip, port: String(port) })),
-    );
-    const words = [...(first === undefined ? [] : [first]), ...lines].map(shellWord);
-    const name = shellWord(contentOf(fillPlaceholders(file, folderValues)));
-    if (endsWithNewline) return [`printf '%s\\n' ${words.join(' ')} > ${name}`];
+    const words = seedListLines(config, seeds).map(shellWord);
+    const name = shellWord(fillPlaceholders(config.file, folderValues));
+    if (config['last-newline']) return [`printf '%s\\n' ${words.join(' ')} > ${name}`];
     const format = words.map(() => '%s').join('\\n');
     return [`printf '${format}' ${words.join(' ')} > ${name}`];
   }

@@ -13,11 +13,14 @@ import { checks } from '../judge/check-registry.js';
 import { durationMs } from '../program/adapters/duration.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import {
+  firstGuest,
+  firstPeer,
   type NodeCounts,
   type NodeSelection,
   nodeNamesOf,
 } from '../run/scenario/node-selection.js';
 import type { Action, Scenario, Step } from '../run/scenario/scenario.js';
+import { actionNames, nodeCountsOf } from '../run/scenario/scenario.js';
 
 /** An action of a scenario that was carried out. */
 export interface PlayedStep {
@@ -52,17 +55,13 @@ export function playedStepsFor(
   const end = Math.max(...outcomes.map((outcome) => judgedAfter(outcome, steps)));
   let sinceMs = 0;
   const played = steps.slice(0, end).flatMap((step): PlayedStep[] => {
-    const action = actionOf(step);
+    const action = actionNames.find((name) => step[name] !== undefined);
     if (action === undefined || observations.includes(action)) return [];
-    const nodes = nodesOf(step, action, counts);
-    const times = report.events.flatMap((event) =>
-      'node' in event &&
-      event.atMs >= sinceMs &&
-      traces[action]?.includes(event.kind) === true &&
-      nodes.includes(event.node)
-        ? { node: event.node, kind: event.kind, atMs: event.atMs }
-        : [],
-    );
+    const nodes = nodesOf(step, counts);
+    const times = report.events.flatMap((event) => {
+      const isTrace = event.atMs >= sinceMs && traces[action]?.includes(event.kind);
+      return isTrace && 'node' in event && nodes.includes(event.node) ? event : [];
+    });
     // A node can be started or killed again later.
     const first = times.filter(
       ({ node, kind }, index) =>
@@ -84,48 +83,18 @@ export function playedStepsFor(
 
 /** Number of steps before a verdict: all of them if the expectation must hold until the end. */
 function judgedAfter({ name, check }: Outcome, steps: readonly Step[]): number {
-  const at = steps.findIndex((step) => step.expect !== undefined && nameOf(step) === name);
+  const at = steps.findIndex(
+    (step) => step.expect !== undefined && (step.name ?? step.expect) === name,
+  );
   const isAwaited = checks[check].holds === 'once';
   return isAwaited && at >= 0 ? at : steps.length;
 }
 
-function nameOf({ name, expect }: Step): string | undefined {
-  return name ?? expect;
-}
-
-/** Number of nodes in a network; guests have no number until they are invited. */
-export function nodeCountsOf({ seeds, peers }: Scenario['network']): NodeCounts {
-  return { seed: seeds, peer: peers, guest: 0 };
-}
-
-/** The action of a step. */
-function actionOf(step: Step): Action | undefined {
-  const actions = [...observations, ...otherActions] as Action[];
-  return actions.find((action) => step[action] !== undefined);
-}
-
-const otherActions = [
-  ...(['start', 'say', 'fetch', 'kill', 'stop', 'continue', 'restart'] as const),
-  ...(['cut', 'slow', 'lossy', 'heal', 'invite', 'send'] as const),
-] satisfies Action[];
-
-const firstPeer: NodeSelection = [{ role: 'peer', from: 1, to: 1 }];
-const firstGuest: NodeSelection = [{ role: 'guest', from: 1, to: 1 }];
-
-function nodesOf(step: Step, action: Action, counts: NodeCounts): NodeName[] {
-  const typedAt = step.at ?? firstPeer;
-  const selections: Partial<Record<Action, NodeSelection | undefined>> = {
-    start: step.start,
-    restart: step.restart,
-    kill: step.kill,
-    stop: step.stop,
-    continue: step.continue,
-    invite: step.invite,
-    say: typedAt,
-    fetch: typedAt,
-    send: step.by ?? firstGuest,
-  };
-  return nodeNamesOf(selections[action] ?? [], counts);
+/** The nodes that an action is about; none for one that changes links. */
+function nodesOf(step: Step, counts: NodeCounts): NodeName[] {
+  const { start, restart, kill, stop, invite, at = firstPeer, by = firstGuest } = step;
+  const actor = step.send ? by : step.say || step.fetch ? at : [];
+  return nodeNamesOf(start ?? restart ?? kill ?? stop ?? step.continue ?? invite ?? actor, counts);
 }
 
 /** All steps as one text, without a full stop. */
@@ -149,8 +118,9 @@ export function describeSteps(
 }
 
 /** What a network has besides its nodes. */
-function settingOf({ links, files, classic, seeds, ...network }: Scenario['network']): string[] {
-  const counts = { seed: seeds, peer: network.peers, guest: 0 };
+function settingOf(network: Scenario['network']): string[] {
+  const { links, files, classic, seeds } = network;
+  const counts = nodeCountsOf(network);
   const namesOf = (selection: NodeSelection) => formatNames(nodeNamesOf(selection, counts));
   const pairs = links.map((pair) => pair.join('-')).join(', ');
   return [

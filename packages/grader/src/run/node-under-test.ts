@@ -2,6 +2,7 @@
  * A program of the submission, across restarts, with its log files. It runs one seed or peer, or
  * all seeds at once.
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
@@ -10,20 +11,24 @@ import type { Address, NodeRole } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { EventRecorder } from '../history/event-recorder.js';
 import type { CpuLoad, NodeName } from '../history/run-event.js';
-import type { Adapter, ProgramConfig } from '../program/adapters/adapter.js';
+import type { ProgramConfig } from '../program/adapters/adapter.js';
 import type { LogReader } from '../program/adapters/log-reader.js';
 import { excerptOf } from '../program/adapters/message-splitter.js';
 import type { PlaceholderValues } from '../program/adapters/placeholders.js';
-import { createInvocation, type Invocation } from '../program/adapters/placeholders.js';
+import {
+  createInvocation,
+  type Invocation,
+  SetupError,
+  setupFailure,
+} from '../program/adapters/placeholders.js';
 import { programEnvironment, resolveInterpreter } from '../program/sandbox/environment.js';
 import { callerVariable } from '../program/sandbox/fake-ping.js';
 import { type Readiness, waitUntilListening } from '../program/sandbox/listening-ports.js';
 import { LogFollower } from '../program/sandbox/log-follower.js';
 import { machineFaultIn, memoryKills, reportsPortInUse } from '../program/sandbox/machine-fault.js';
-import type { OutputLine } from '../program/sandbox/output-line.js';
-import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import type { OutputLine } from '../program/sandbox/output-recorder.js';
 import { SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
-import type { NodeFolders } from '../program/submission/node-folders.js';
+import type { NodeFolders, ProgramRun } from '../program/submission/node-folders.js';
 import type { SharedFiles } from './guests/shared-files.js';
 import { runnablePerCpu } from './host-load.js';
 import { sharesFiles } from './startup-addresses.js';
@@ -34,16 +39,11 @@ const assumedStartShare = 0.2;
 /** Limit for extending the start timeout on a busy machine. */
 const startTimeoutFactorMax = 3;
 
-/** Shared by all nodes of a run. */
-export interface RunContext {
-  readonly adapter: Adapter;
+/** What all nodes of a run share. */
+export interface RunContext extends ProgramRun {
   readonly nodeFolders: NodeFolders;
-  readonly submission: string;
-  /** The folder of the run. */
-  readonly folder: string;
   /** First entries of the programs' PATH. */
   readonly paths: readonly string[];
-  readonly supervisor: ProcessSupervisor;
   readonly recorder: EventRecorder;
   readonly logReader: LogReader;
   readonly files: SharedFiles;
@@ -57,13 +57,13 @@ export interface NodeSpec {
   readonly names: readonly NodeName[];
   readonly role: NodeRole;
   readonly program: ProgramConfig;
-  readonly values: PlaceholderValues;
+
   /** Empty if the program chooses its port. */
   readonly ports: readonly number[];
   /** The seeds as this node is to know them. */
   readonly seeds: () => Promise<readonly Address[]>;
-  /** Placeholders with its own and other nodes' addresses, for the next start. */
-  readonly startupAddresses: () => Promise<PlaceholderValues>;
+  /** The values of its placeholders at the next start. */
+  readonly values: () => Promise<PlaceholderValues>;
   /** Called when the program listens, and with undefined when it has exited. */
   readonly onListening: (at: readonly Address[] | undefined) => Promise<void>;
 }
@@ -109,8 +109,7 @@ export class NodeUnderTest {
 
   /** Builds the program with the values of this node. `start` reports errors. */
   async build(): Promise<void> {
-    const { values, startupAddresses } = this.spec;
-    await this.context.nodeFolders.build({ ...values, ...(await startupAddresses()) });
+    await this.context.nodeFolders.build(await this.spec.values());
   }
 
   /** Resolves when the program listens. The error says why it does not. */
@@ -118,8 +117,8 @@ export class NodeUnderTest {
     const { name, onListening } = this.spec;
     const { adapter } = this.context;
     if (this.isRunning) return failure(`${name} is already running`);
-    const program = await this.launch();
-    if (!program.ok) return failure(`${name} could not be started: ${program.error}`);
+    const program = await this.launch().then(success, setupFailure);
+    if (!program.ok) return failure(`${name} could not be started: ${program.error.fix}`);
     this.program = program.value;
     this.wasEndedByLab = false;
     this.recordEvent('started');
@@ -242,26 +241,23 @@ export class NodeUnderTest {
     return `${name} should listen ${expected}, but listens ${where}`;
   }
 
-  private async launch(): Promise<Result<SandboxedProgram, string>> {
+  /** Throws a `SetupError` if the adapter does not fit the submission. */
+  private async launch(): Promise<SandboxedProgram> {
     const { adapter, supervisor, nodeFolders, paths } = this.context;
-    const values = await nodeFolders.prepare({
-      ...this.spec,
-      values: { ...this.spec.values, ...(await this.spec.startupAddresses()) },
-    });
-    if (!values.ok) return values;
-    const { shared } = values.value;
+    const values = await nodeFolders.prepare({ ...this.spec, values: await this.spec.values() });
+    const { shared } = values;
     if (shared !== undefined && sharesFiles(adapter)) {
       await this.context.files.copyTo(this.spec.name, shared);
     }
-    const invocation = createInvocation(this.spec.program, adapter, values.value);
-    if (!invocation.ok) return invocation;
+    const invocation = createInvocation(this.spec.program, adapter, values);
+    if (!invocation.ok) throw new SetupError(invocation.error);
     const { answers, environment } = invocation.value;
     const [word = '', ...words] = invocation.value.command;
     const command = [
       await resolveInterpreter(word, this.context.submission, environment),
       ...words,
     ];
-    if (this.isOver) return failure('the scenario is over');
+    if (this.isOver) throw new SetupError('the scenario is over');
     const { folder } = this;
     this.followLogs(invocation.value, folder);
     this.startCount += 1;
@@ -280,9 +276,7 @@ export class NodeUnderTest {
       output: join(this.context.folder, output),
       environment: programEnvironment({ ...caller, ...environment }, paths),
     };
-    return success(
-      new SandboxedProgram(options, supervisor, this.callbacksFor(invocation.value, output)),
-    );
+    return new SandboxedProgram(options, supervisor, this.callbacksFor(invocation.value, output));
   }
 
   private callbacksFor({ logsToStdout }: Invocation, output: string) {

@@ -1,5 +1,6 @@
 /** The result of a scenario: a verdict for each expectation, with its evidence. */
-import type { RunEvent } from '../history/run-event.js';
+
+import type { NodeName, RunEvent } from '../history/run-event.js';
 import type { Check, CheckResult, Rule, Verdict } from '../judge/check.js';
 import { type CheckName, checks } from '../judge/check-registry.js';
 import type { HostLoad } from './host-load.js';
@@ -71,4 +72,9 @@ export function verdictOfAll(verdicts: readonly Verdict[]): Verdict {
 
 export function exitCodeOf(verdict: Verdict): number {
   return { pass: 0, fail: 1, unknown: 2 }[verdict];
+}
+
+/** The nodes that were started in a scenario, or that began to listen. */
+export function nodesWith({ events }: ScenarioReport, kind: 'started' | 'listening'): NodeName[] {
+  return events.flatMap((event) => (event.kind === kind ? event.node : []));
 }

@@ -12,18 +12,16 @@ import {
 } from '../program/adapters/placeholders.js';
 import type { Scenario } from './scenario/scenario.js';
 
-const intervalPlaceholders: readonly Placeholder[] = [
-  ...(['gossip-seconds', 'gossip-count', 'liveness-seconds', 'strikes'] as const),
-];
+const intervals = new Set(['gossip-seconds', 'gossip-count', 'liveness-seconds', 'strikes']);
 const allPlaceholders = Object.keys(placeholders) as Placeholder[];
 
-/** Long enough for ten processes on a busy processor. */
+/** The shortened intervals, which are still long enough for ten processes on a busy processor. */
 export const quickTiming: Timing = { gossipMs: 400, gossipCount: 0, livenessMs: 800, strikes: 3 };
 
 /**
- * The intervals that the lab may shorten, because all that belongs to them shrinks too. With its
- * own count of messages, a program would fall silent within seconds; with its own time-out, it
- * would still wait for one answer when the next request is due.
+ * The lab may shorten an interval only if the values that depend on it change too. A program that
+ * keeps its own message count would fall silent within seconds. One that keeps its own timeout
+ * would still wait for an answer when the next request is due.
  */
 export function shortenableIntervals(adapter: Adapter): Record<'gossip' | 'liveness', boolean> {
   const { 'gossip-count': count, 'reply-timeout': timeoutMs } = adapter.timing;
@@ -42,7 +40,7 @@ export function shortenableIntervals(adapter: Adapter): Record<'gossip' | 'liven
 export function withOwnIntervals(adapter: Adapter): Adapter {
   const replace = adapter.replace.filter(({ with: text }) => {
     const used = allPlaceholders.filter((name) => hasPlaceholder(text, name));
-    return used.length === 0 || !used.every((name) => intervalPlaceholders.includes(name));
+    return used.length === 0 || !used.every((name) => intervals.has(name));
   });
   return { ...adapter, replace };
 }

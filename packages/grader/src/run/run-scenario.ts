@@ -1,10 +1,10 @@
 /** Runs one scenario against one implementation. When it resolves, no process is left. */
+
 import { join, relative } from 'node:path';
 import { Random } from '@hearsay/common/random';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { EventRecorder } from '../history/event-recorder.js';
-import type { NodeName } from '../history/run-event.js';
 import {
   assignmentTiming,
   type HistoryNode,
@@ -15,36 +15,29 @@ import { checks } from '../judge/check-registry.js';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { knownLogEvents } from '../program/adapters/log-reader.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
-import { usesPlaceholder } from '../program/adapters/placeholders.js';
-import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
-import type { ProgramBuilds } from '../program/submission/build.js';
+import { type Placeholder, usesPlaceholder } from '../program/adapters/placeholders.js';
+import type { ProgramRun } from '../program/submission/node-folders.js';
 import { labName } from './guests/guest-nodes.js';
 import { HostLoadMeter } from './host-load.js';
 import type { Outcome, ScenarioReport } from './outcome.js';
 import { quickTiming, shortenableIntervals } from './own-intervals.js';
 import type { NamedScenario } from './scenario/load-scenarios.js';
-import { type NodeCounts, type NodeSelection, nodeNamesOf } from './scenario/node-selection.js';
+import { firstGuest, nodeNamesOf } from './scenario/node-selection.js';
 import type { Scenario } from './scenario/scenario.js';
+import { linksOf, nodeCountsOf } from './scenario/scenario.js';
 import { ScenarioNetwork } from './scenario-network.js';
 import { sharesFiles } from './startup-addresses.js';
 import { type StepResults, StepRunner } from './step-runner.js';
 
 /**
- * Half a kilobyte each. A typical scenario has a few thousand; a flooding program reaches the
- * limit.
+ * A report keeps this many events, of half a kilobyte each. A typical scenario has a few thousand,
+ * but a flooding program reaches the limit.
  */
 const reportedEventsMax = 50_000;
 
-export interface ScenarioRunOptions extends NamedScenario {
-  readonly adapter: Adapter;
-  readonly submission: string;
+export interface ScenarioRunOptions extends NamedScenario, ProgramRun {
   /** See {@link RunHistory}. */
   readonly mayPing: boolean;
-  /** Undefined if there is nothing to build. */
-  readonly builds?: ProgramBuilds | undefined;
-  /** A new folder, in which the programs run and leave their logs. */
-  readonly folder: string;
-  readonly supervisor: ProcessSupervisor;
   /** Ends the run early. */
   readonly signal: AbortSignal;
   /** Random seed of the lab. */
@@ -69,17 +62,12 @@ export function timingOf(
     livenessMs: isQuick && canShorten.liveness ? quickTiming.livenessMs : liveness,
     strikes: isQuick ? quickTiming.strikes : strikes,
   };
-  const isConfigurable = {
-    gossipMs: usesPlaceholder(adapter, 'gossip-seconds'),
-    gossipCount: usesPlaceholder(adapter, 'gossip-count'),
-    livenessMs: usesPlaceholder(adapter, 'liveness-seconds'),
-    strikes: usesPlaceholder(adapter, 'strikes'),
-  };
-  const chosenOr = (own: Timing): Timing => ({
-    gossipMs: isConfigurable.gossipMs ? chosen.gossipMs : own.gossipMs,
-    gossipCount: isConfigurable.gossipCount ? chosen.gossipCount : own.gossipCount,
-    livenessMs: isConfigurable.livenessMs ? chosen.livenessMs : own.livenessMs,
-    strikes: isConfigurable.strikes ? chosen.strikes : own.strikes,
+  const isTold = (placeholder: Placeholder): boolean => usesPlaceholder(adapter, placeholder);
+  const chosenOr = (fixed: Timing): Timing => ({
+    gossipMs: isTold('gossip-seconds') ? chosen.gossipMs : fixed.gossipMs,
+    gossipCount: isTold('gossip-count') ? chosen.gossipCount : fixed.gossipCount,
+    livenessMs: isTold('liveness-seconds') ? chosen.livenessMs : fixed.livenessMs,
+    strikes: isTold('strikes') ? chosen.strikes : fixed.strikes,
   });
   return { timing: chosenOr(own), expectedTiming: chosenOr(assignmentTiming) };
 }
@@ -94,15 +82,11 @@ export async function runScenario(
   if (incompatibility !== undefined) return failure(incompatibility);
   const { timing, expectedTiming } = timingOf(adapter, scenario);
   const guestSeeds = network['guest-seeds'];
-  const guestCount = guestCountOf(scenario);
-  const nodeCounts: NodeCounts = {
-    seed: network.seeds,
-    peer: network.peers,
-    guest: guestSeeds ? Math.max(network.seeds, guestCount) : guestCount,
-  };
-  const seeds = nodeNames('seed', nodeCounts.seed);
-  const peers = nodeNames('peer', nodeCounts.peer);
-  const guests = nodeNames('guest', nodeCounts.guest);
+  const guestCount = Math.max(guestSeeds ? network.seeds : 0, guestCountOf(scenario));
+  const nodeCounts = { ...nodeCountsOf(network), guest: guestCount };
+  const seeds = nodeNamesOf([{ role: 'seed' }], nodeCounts);
+  const peers = nodeNamesOf([{ role: 'peer' }], nodeCounts);
+  const guests = nodeNamesOf([{ role: 'guest' }], nodeCounts);
   const classic = nodeNamesOf(network.classic ?? [], nodeCounts);
   const nodes: HistoryNode[] = [
     ...seeds.map((name): HistoryNode => ({ name, role: 'seed', isGuest: guestSeeds })),
@@ -119,20 +103,17 @@ export async function runScenario(
     canRefuse: codec.has('refused'),
   });
   const opened = await ScenarioNetwork.open({
-    adapter,
-    folder,
+    ...options,
     seeds,
     peers,
     guests,
     guestSeeds,
-    links: network.links.map(([one, other]) => [`peer ${one}`, `peer ${other}`]),
+    links: linksOf(network),
     classic,
     files: network.files.map((file) => ({ ...file, at: nodeNamesOf(file.at, nodeCounts) })),
     timing,
     recorder,
-    submission: options.submission,
-    builds: options.builds,
-    supervisor: options.supervisor,
+
     codec,
     random: new Random(options.rng),
   });
@@ -206,7 +187,7 @@ function incompatibilityOf(adapter: Adapter, { network }: Scenario): string | un
   return undefined;
 }
 
-/** Of `adapters/hearsay.yaml`, which `lab run` uses by default. */
+/** The name in `adapters/hearsay.yaml`, which `lab run` uses by default. */
 const defaultAdapterName = 'Hearsay';
 
 /** The adapter for Hearsay in such a network, from the folder where the command was typed. */
@@ -215,19 +196,11 @@ function adapterWithoutSeeds({ files, links }: Scenario['network']): string {
   return relative('', join(projectFolder, `adapters/hearsay-${kind}.yaml`));
 }
 
-function nodeNames(role: string, count: number): NodeName[] {
-  return Array.from({ length: count }, (_, index) => `${role} ${index + 1}`);
-}
-
 /** The highest guest in the steps; `send` uses the first unless one is named. */
 function guestCountOf({ steps }: Scenario): number {
-  const selections = steps.flatMap(({ invite, send, by }): NodeSelection[] => {
-    return [invite ?? [], by ?? (send === undefined ? [] : [{ role: 'guest', from: 1, to: 1 }])];
-  });
-  return Math.max(
-    0,
-    ...selections.flatMap((selection) =>
-      selection.flatMap(({ role, to = 1 }) => (role === 'guest' ? [to] : [])),
-    ),
-  );
+  const groups = steps.flatMap(({ invite = [], send, by = send ? firstGuest : [] }) => [
+    ...invite,
+    ...by,
+  ]);
+  return Math.max(0, ...groups.map(({ role, to = 1 }) => (role === 'guest' ? to : 0)));
 }

@@ -10,20 +10,25 @@ import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Address, NodeRole } from '@hearsay/common/address';
+import { formatAddress } from '@hearsay/common/address';
 import { Random } from '@hearsay/common/random';
 import { type Result, success } from '@hearsay/common/result';
 import type { EventRecorder } from '../history/event-recorder.js';
-import type { NodeName } from '../history/run-event.js';
+import type { NodeName, WireEvent } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import { formatNames } from '../judge/check-helpers.js';
 import type { ProgramConfig } from '../program/adapters/adapter.js';
 import { classicProgram } from '../program/adapters/load-adapter.js';
 import { LogReader } from '../program/adapters/log-reader.js';
 import type { MessageCodec } from '../program/adapters/message-codec.js';
-import { fillPlaceholders } from '../program/adapters/placeholders.js';
+import {
+  fillPlaceholders,
+  type PlaceholderValues,
+  setupFailure,
+  trySetup,
+} from '../program/adapters/placeholders.js';
 import { FakePing } from '../program/sandbox/fake-ping.js';
-import type { ProgramBuilds } from '../program/submission/build.js';
-import { NodeFolders } from '../program/submission/node-folders.js';
+import { NodeFolders, type ProgramRun } from '../program/submission/node-folders.js';
 import { GuestNodes, labName, type SendRequest } from './guests/guest-nodes.js';
 import type { GuestBehavior } from './guests/guest-peer.js';
 import { type ScenarioFile, SharedFiles } from './guests/shared-files.js';
@@ -36,17 +41,15 @@ import {
   connectsSeedsDirectly,
   inSeedOrder,
   isUnreadable,
+  KnownNodes,
+  neighborPlaceholders,
   nodePlaceholders,
-  StartupAddresses,
   sharesFiles,
   usesCommonAddresses,
 } from './startup-addresses.js';
 
-export interface ScenarioNetworkOptions
-  extends Pick<RunContext, 'adapter' | 'folder' | 'supervisor' | 'recorder'> {
-  readonly submission: string;
-  /** Undefined if there is nothing to build. */
-  readonly builds?: ProgramBuilds | undefined;
+export interface ScenarioNetworkOptions extends ProgramRun {
+  readonly recorder: EventRecorder;
   readonly seeds: readonly NodeName[];
   readonly peers: readonly NodeName[];
   readonly guests: readonly NodeName[];
@@ -68,8 +71,9 @@ export interface ScenarioNetworkOptions
 const randomSeedMax = 2 ** 31 - 1;
 
 /**
- * Seeds that decide together find each other some seconds after they have started, and refuse peers
- * before. People are slower, so peers are too, unless the intervals of a program are shortened.
+ * Seeds that decide together need some seconds to find each other, and refuse peers until then. A
+ * person would start the peers later anyway, so the lab waits this long, unless the intervals of
+ * the program are shortened.
  */
 const seedSettleMs = 3_000;
 const unhurriedLivenessMs = 5_000;
@@ -82,8 +86,9 @@ export class ScenarioNetwork {
   readonly guests: GuestNodes;
   private readonly files: SharedFiles;
   private readonly fakePing: FakePing;
-  private readonly startupAddresses: StartupAddresses;
-  readonly links: ScenarioLinks;
+  private readonly knownNodes: KnownNodes;
+  /** The pairs of nodes whose link is cut. */
+  private cuts: (readonly [NodeName, NodeName])[] = [];
   /** Resolves when peers may join. */
   private seedsSettled: Promise<void> = Promise.resolve();
   private isClosing = false;
@@ -97,24 +102,19 @@ export class ScenarioNetwork {
     const { seeds, peers, guestSeeds, codec, adapter, folder } = options;
     const files = new SharedFiles(options.files, options.recorder);
     this.files = files;
-    this.links = new ScenarioLinks(
-      adapter.relayed ? proxy : undefined,
-      options.recorder,
-      connectsSeedsDirectly(adapter) ? seeds : [],
-    );
     this.guests = new GuestNodes({ ...options, examples: adapter.examples, ports, proxy, files });
-    this.startupAddresses = new StartupAddresses(adapter, ports, proxy, options.links);
+    this.knownNodes = new KnownNodes(options.links);
     this.fakePing = new FakePing(join(folder, 'lent'), ({ ip, answered, caller: node }) => {
       const target = proxy.nameOf({ ip, port: undefined }) ?? ip;
       if (node !== undefined)
         options.recorder.add({ kind: 'pinged', node, whom: target, answered });
     });
-    type Program = Pick<ScenarioNetworkOptions, 'adapter' | 'submission' | 'builds'>;
-    const contextFor = ({ adapter, submission, builds }: Program): RunContext => ({
-      ...options,
-      ...{ adapter, submission, files },
-      nodeFolders: new NodeFolders(adapter, submission, folder, options.supervisor, builds),
-      logReader: new LogReader(adapter, codec, proxy),
+    const contextFor = (run: ProgramRun): RunContext => ({
+      ...run,
+      files,
+      recorder: options.recorder,
+      nodeFolders: new NodeFolders(run),
+      logReader: new LogReader(run.adapter, codec, proxy),
       sharedLogs: new Set(),
       paths: [this.fakePing.folder],
     });
@@ -123,9 +123,12 @@ export class ScenarioNetwork {
     if (adapter.seed !== undefined && !guestSeeds) {
       for (const names of programs) this.addNode(context, names, 'seed', adapter.seed);
     }
-    const classic = options.classic.length > 0 ? contextFor(classicProgram()) : undefined;
+    const classic =
+      options.classic.length > 0
+        ? contextFor({ ...options, ...classicProgram(), builds: undefined })
+        : context;
     for (const name of peers) {
-      const own = (options.classic.includes(name) ? classic : undefined) ?? context;
+      const own = options.classic.includes(name) ? classic : context;
       this.addNode(own, [name], 'peer', own.adapter.peer);
     }
   }
@@ -141,13 +144,8 @@ export class ScenarioNetwork {
     const portRandom = new Random(randomInt(randomSeedMax));
     const ports = await RunPorts.claim(names, portRandom, { ownIps, digits });
     if (!ports.ok) return ports;
-    const proxy = new ProxyNetwork(
-      ports.value,
-      codec,
-      random,
-      (event) => recorder.add(event),
-      options.onPiece,
-    );
+    const report = (event: WireEvent): void => recorder.add(event);
+    const proxy = new ProxyNetwork(ports.value, codec, random, report, options.onPiece);
     let network: ScenarioNetwork | undefined;
     try {
       network = new ScenarioNetwork(options, ports.value, proxy);
@@ -202,7 +200,7 @@ export class ScenarioNetwork {
    */
   async start(names: NodeNameList, knownNodes: NodeNameList = []): Promise<void> {
     const all = this.nodesNamed(names);
-    this.startupAddresses.addKnownNodes(names, knownNodes);
+    this.knownNodes.add(names, knownNodes);
     const seeds = all.filter(({ spec }) => spec.role === 'seed');
     const problems = new Map<NodeUnderTest, string>();
     const start = async (node: NodeUnderTest): Promise<void> => {
@@ -235,7 +233,7 @@ export class ScenarioNetwork {
     throw new StepError(hasNetwork ? 'few' : 'program', joinProblems(reasons));
   }
 
-  /** @param renewed what the nodes get anew. */
+  /** Starts nodes again, with a new address or an empty folder if `renewed` says so. */
   async restart(names: NodeNameList, renewed: Step['new']): Promise<void> {
     const all = this.nodesNamed(names);
     if (renewed === 'folder') for (const node of all) node.replaceFolder();
@@ -265,10 +263,46 @@ export class ScenarioNetwork {
   /** Types the adapter's command for fetching a file. */
   async fetch(names: NodeNameList, file: string): Promise<void> {
     const { fetching } = this.options.adapter.peer;
-    const line = fetching === undefined ? undefined : fillPlaceholders(fetching, { file });
+    const line =
+      fetching === undefined ? undefined : trySetup(() => fillPlaceholders(fetching, { file }));
     if (!line?.ok) throw new StepError('lab', 'the adapter does not say how a file is fetched');
     for (const name of names) this.files.expectFile(name, file);
     await this.typeLine(names, line.value);
+  }
+
+  /** Resets all connections between two groups, and refuses new ones. */
+  async cut(one: NodeNameList, other: NodeNameList): Promise<void> {
+    const { links } = this;
+    const { adapter, seeds, recorder } = this.options;
+    const isSomeSeeds = (group: NodeNameList): boolean =>
+      group.length < seeds.length && group.every((name) => seeds.includes(name));
+    if (connectsSeedsDirectly(adapter) && [one, other].some(isSomeSeeds)) {
+      const reason = 'the seeds share a folder or a process, so the lab cannot cut off one of them';
+      throw new StepError('lab', reason);
+    }
+    const pairs = one.flatMap((a) => other.map((b) => [a, b] as const));
+    this.cuts.push(...pairs);
+    for (const between of pairs) recorder.add({ kind: 'cut', between });
+    await links.changeLinks(one, other, { cut: true });
+  }
+
+  /** Restores all links, or those between two groups. */
+  async heal(groups?: readonly [NodeNameList, NodeNameList]): Promise<void> {
+    await (groups === undefined
+      ? this.links.heal()
+      : this.links.changeLinks(...groups, { healed: true }));
+    const joins = (a: NodeName, b: NodeName) =>
+      !groups || (groups[0].includes(a) && groups[1].includes(b));
+    const healed = this.cuts.filter(([a, b]) => joins(a, b) || joins(b, a));
+    for (const between of healed) this.options.recorder.add({ kind: 'healed', between });
+    this.cuts = this.cuts.filter((pair) => !healed.includes(pair));
+  }
+
+  /** The proxy, for steps that change links. Throws if the programs do not connect through it. */
+  get links(): ProxyNetwork {
+    if (this.options.adapter.relayed) return this.proxy;
+    const reason = 'the programs connect directly, so the lab cannot change their links';
+    throw new StepError('lab', reason);
   }
 
   /** Guests join the running nodes. */
@@ -336,25 +370,39 @@ export class ScenarioNetwork {
       names,
       role,
       program,
-      values: nodePlaceholders(this.ports.addressOf(name), this.options),
+
       ports: chooses ? [] : own.map(({ port }) => port),
       seeds: () => this.seedAddressesFor(role, name, names),
-      startupAddresses: () => this.startupAddresses.valuesFor(name),
+      values: () => this.valuesFor(name),
       onListening: async (at) => {
         const [first] = at ?? [];
         if (chooses && first !== undefined) this.proxy.add(name, role, first);
         for (const one of names) await this.proxy.setListening(one, at !== undefined);
         this.updatePing();
-        const isRead = adapter.folder === 'shared' && role === 'seed' && at !== undefined;
-        if (isRead)
-          await context.nodeFolders.rewriteSeedList({
-            ...spec,
-            seeds: () => this.seedAddressesFor('peer', name, []),
-          });
+        if (adapter.folder !== 'shared' || role !== 'seed' || at === undefined) return;
+        // The seed has read the shared list, so it can now name the addresses that peers dial.
+        const seeds = () => this.seedAddressesFor('peer', name, []);
+        const request = { name, seeds, values: await spec.values() };
+        await context.nodeFolders.rewriteSeedList(request).catch(setupFailure);
       },
     };
     const node = new NodeUnderTest(context, spec);
     for (const one of names) this.nodes.set(one, node);
+  }
+
+  /** What a node is told when it starts. */
+  private async valuesFor(name: NodeName): Promise<PlaceholderValues> {
+    const { proxy, ports } = this;
+    const { adapter, timing, seeds } = this.options;
+    const addressOf = (other: NodeName) =>
+      adapter.relayed ? proxy.endpointFor(name, other) : ports.addressOf(other);
+    const neighbors = await Promise.all(this.knownNodes.of(name).map(addressOf));
+    const advertised = usesCommonAddresses(adapter) && (await proxy.advertisedAddressOf(name));
+    return {
+      ...nodePlaceholders(ports.addressOf(name), timing, seeds.length),
+      ...neighborPlaceholders(neighbors),
+      ...(advertised && { advertised: formatAddress(advertised) }),
+    };
   }
 
   /**
@@ -399,65 +447,4 @@ export function joinProblems(problems: readonly (readonly [NodeName, string])[])
     others.length === 0 ? problem : `${problem}; the same happened to ${formatNames(others)}`,
   );
   return sentences.join('; ');
-}
-
-export class ScenarioLinks {
-  private cuts: (readonly [NodeName, NodeName])[] = [];
-
-  /**
-   * @param proxy undefined if the programs connect directly.
-   * @param directSeeds seeds that reach each other past the proxy, and so share their endpoints.
-   */
-  constructor(
-    private readonly proxy: ProxyNetwork | undefined,
-    private readonly recorder: EventRecorder,
-    private readonly directSeeds: NodeNameList,
-  ) {}
-
-  /** Resets all connections between two groups, and refuses new ones. */
-  async cut(one: NodeNameList, other: NodeNameList): Promise<void> {
-    const { changeable, recorder } = this;
-    const isSomeSeeds = (group: NodeNameList): boolean =>
-      group.length < this.directSeeds.length &&
-      group.every((name) => this.directSeeds.includes(name));
-    if (isSomeSeeds(one) || isSomeSeeds(other)) {
-      const reason = 'the seeds share a folder or a process, so the lab cannot cut off one of them';
-      throw new StepError('lab', reason);
-    }
-    const pairs = one.flatMap((a) => other.map((b): [NodeName, NodeName] => [a, b]));
-    this.cuts.push(...pairs);
-    for (const between of pairs) recorder.add({ kind: 'cut', between });
-    await changeable.cut(one, other);
-  }
-
-  /** Restores all links, or those between two groups. */
-  async heal(between?: readonly [NodeNameList, NodeNameList]): Promise<void> {
-    await this.changeable.heal(between);
-    const [one, other] = (between ?? []).map((group) => new Set(group));
-    const isHealed = ([a, b]: readonly [NodeName, NodeName]): boolean =>
-      one === undefined ||
-      other === undefined ||
-      (one.has(a) && other.has(b)) ||
-      (one.has(b) && other.has(a));
-    for (const pair of this.cuts.filter(isHealed)) {
-      this.recorder.add({ kind: 'healed', between: pair });
-    }
-    this.cuts = this.cuts.filter((pair) => !isHealed(pair));
-  }
-
-  async slow(one: NodeNameList, other: NodeNameList, delayMs: number): Promise<void> {
-    this.changeable.slow(one, other, delayMs);
-  }
-
-  async lossy(one: NodeNameList, other: NodeNameList, share: number): Promise<void> {
-    this.changeable.lossy(one, other, share);
-  }
-
-  private get changeable(): ProxyNetwork {
-    if (this.proxy !== undefined) return this.proxy;
-    throw new StepError(
-      'lab',
-      'the programs connect directly, so the lab cannot change their links',
-    );
-  }
 }

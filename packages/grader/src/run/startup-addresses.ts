@@ -3,14 +3,12 @@
  * addresses of its given neighbors, or of the members it joins through.
  */
 
-import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import { type Address, formatAddress } from '@hearsay/common/address';
 import type { NodeName } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import type { Adapter } from '../program/adapters/adapter.js';
 import type { PlaceholderValues } from '../program/adapters/placeholders.js';
 import { usesPlaceholder } from '../program/adapters/placeholders.js';
-import type { ProxyNetwork } from './proxy/proxy-network.js';
 
 /**
  * Whether every node has one address for all others. This is necessary if the lab cannot translate
@@ -34,45 +32,27 @@ export function sharesFiles(adapter: Adapter): boolean {
   return usesPlaceholder(adapter, 'shared');
 }
 
-export class StartupAddresses {
-  private readonly knownNodes = new Map<NodeName, readonly NodeName[]>();
+/** The nodes whose addresses each node is given at its start, if there are no seeds. */
+export class KnownNodes {
+  private readonly known = new Map<NodeName, readonly NodeName[]>();
 
-  /** @param links initial neighbors. */
-  constructor(
-    private readonly adapter: Adapter,
-    private readonly ports: RunPorts,
-    private readonly proxy: ProxyNetwork,
-    links: readonly (readonly [NodeName, NodeName])[],
-  ) {
-    for (const [one, other] of links) {
-      this.addKnownNodes([one], [other]);
-      this.addKnownNodes([other], [one]);
-    }
+  /** @param links the initial neighbors. */
+  constructor(links: readonly (readonly [NodeName, NodeName])[]) {
+    for (const link of links) this.add(link, link);
   }
 
-  /** Passes additional addresses to these nodes when they start next. */
-  addKnownNodes(names: readonly NodeName[], others: readonly NodeName[]): void {
-    for (const name of names) {
-      const more = others.filter((other) => other !== name);
-      this.knownNodes.set(name, [...(this.knownNodes.get(name) ?? []), ...more]);
-    }
+  /** These nodes are also given the addresses of the others, from their next start on. */
+  add(names: readonly NodeName[], others: readonly NodeName[]): void {
+    for (const name of names)
+      this.known.set(name, [...this.of(name), ...others.filter((other) => other !== name)]);
   }
 
-  async valuesFor(name: NodeName): Promise<PlaceholderValues> {
-    const { adapter, proxy, ports } = this;
-    const neighbors = (this.knownNodes.get(name) ?? []).map((other) =>
-      adapter.relayed ? proxy.endpointFor(name, other) : ports.addressOf(other),
-    );
-    return {
-      ...neighborPlaceholders(await Promise.all(neighbors)),
-      ...(usesCommonAddresses(adapter)
-        ? { advertised: formatAddress(await proxy.endpointFor(undefined, name)) }
-        : {}),
-    };
+  of(name: NodeName): readonly NodeName[] {
+    return this.known.get(name) ?? [];
   }
 }
 
-function neighborPlaceholders(neighbors: readonly Address[]): PlaceholderValues {
+export function neighborPlaceholders(neighbors: readonly Address[]): PlaceholderValues {
   if (neighbors.length === 0) return {};
   return {
     neighbors: neighbors.map(formatAddress).join(','),
@@ -83,12 +63,13 @@ function neighborPlaceholders(neighbors: readonly Address[]): PlaceholderValues 
 /** What each node is told: its own address, the number of seeds, and its intervals. */
 export function nodePlaceholders(
   { ip, port }: Address,
-  { timing, seeds }: { readonly timing: Timing; readonly seeds: readonly NodeName[] },
+  timing: Timing,
+  seedCount: number,
 ): PlaceholderValues {
   return {
     ip,
     port: String(port),
-    'seeds-count': String(seeds.length),
+    'seeds-count': String(seedCount),
     'gossip-seconds': String(timing.gossipMs / 1_000),
     'gossip-count': String(timing.gossipCount),
     'liveness-seconds': String(timing.livenessMs / 1_000),

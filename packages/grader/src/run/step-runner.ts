@@ -5,6 +5,7 @@
  * always hold are judged at the end. The scenario ends at its time limit; expectations not reached
  * by then are `unknown`, never failed.
  */
+
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { EventRecorder } from '../history/event-recorder.js';
 import type { NodeName } from '../history/run-event.js';
@@ -13,11 +14,13 @@ import type { Check, CheckParameters, CheckResult } from '../judge/check.js';
 import { type CheckName, checks } from '../judge/check-registry.js';
 import { defaultDeadline, durationMs } from '../program/adapters/duration.js';
 import { type Outcome, outcomeOf, type ScenarioReport } from './outcome.js';
+import type { LinkChange } from './proxy/link-conditions.js';
 import {
+  firstGuest,
+  firstPeer,
   type NodeCounts,
   type NodeSelection,
   nodeNamesOf,
-  parseNodeSelection,
 } from './scenario/node-selection.js';
 import type { Scenario, Step } from './scenario/scenario.js';
 import { StepError } from './scenario/scenario.js';
@@ -25,15 +28,11 @@ import type { ScenarioNetwork } from './scenario-network.js';
 
 const pollIntervalMs = 100;
 
-const allNodes = selectNodes('everything, guests');
-
-function selectNodes(text: string): NodeSelection {
-  return parseNodeSelection(text) ?? [];
-}
+const allNodes: NodeSelection = [{ role: 'seed' }, { role: 'peer' }, { role: 'guest' }];
 
 interface PendingExpectation {
   readonly index: number;
-  readonly step: Step & { readonly expect: CheckName };
+
   readonly check: Check;
   readonly question: CheckParameters;
   readonly deadlineMs: number;
@@ -77,7 +76,8 @@ export class StepRunner {
     }
     const wasCutShort = this.recorder.nowMs >= this.endMs;
     if (wasCutShort) {
-      this.notes.push(`the scenario reached its time limit of ${formatWholeSeconds(this.limitMs)}`);
+      const seconds = Math.round(this.limitMs / 1_000);
+      this.notes.push(`the scenario reached its time limit of ${seconds} s`);
     }
     if (this.stepError === undefined) await this.judgePermanentExpectations();
     return { outcomes: this.outcomes(), notes: this.notes, wasCutShort };
@@ -93,21 +93,16 @@ export class StepRunner {
     const group: PendingExpectation[] = [];
     for (const [offset, step] of this.scenario.steps.slice(start).entries()) {
       if (step.expect === undefined) break;
-      group.push(this.expectationAt(start + offset, { ...step, expect: step.expect }));
+      group.push({ index: start + offset, ...this.expectationOf(step, step.expect) });
     }
     return group;
   }
 
-  private expectationAt(index: number, step: PendingExpectation['step']): PendingExpectation {
-    const withinMs = durationMs(step.within ?? defaultDeadline, this.timing);
-    const question = this.questionOf(step);
-    const deadlineMs = this.lastActionMs + withinMs;
-    return { index, step, check: checks[step.expect], question, deadlineMs };
-  }
-
-  private questionOf(step: Step): CheckParameters {
-    const { about, count, text } = step;
-    return { about: about && this.names(about), sinceMs: this.lastActionMs, count, text };
+  private expectationOf(step: Step, name: CheckName): Omit<PendingExpectation, 'index'> {
+    const { about, count, text, within = defaultDeadline } = step;
+    const sinceMs = this.lastActionMs;
+    const question = { about: about && this.names(about), sinceMs, count, text };
+    return { check: checks[name], question, deadlineMs: sinceMs + durationMs(within, this.timing) };
   }
 
   private names(selection: NodeSelection): NodeName[] {
@@ -188,19 +183,20 @@ export class StepRunner {
     if (step.wait) return this.pause(durationMs(step.wait, timing));
     if (step['wait-for']) return this.waitFor(step, step['wait-for']);
     if (step.ask) return this.askSeeds(names(step.ask));
-    if (step.say) return network.typeLine(this.names(step.at ?? selectNodes('peer 1')), step.say);
-    if (step.fetch) return network.fetch(this.names(step.at ?? selectNodes('peer 1')), step.fetch);
+    if (step.say) return network.typeLine(this.names(step.at ?? firstPeer), step.say);
+    if (step.fetch) return network.fetch(this.names(step.at ?? firstPeer), step.fetch);
     if (step.kill) return network.signal(names(step.kill), 'kill');
     if (step.stop) return network.signal(names(step.stop), 'suspend');
     if (step.continue) return network.signal(names(step.continue), 'resume');
-    if (step.cut) return network.links.cut(names(step.cut[0]), names(step.cut[1]));
+    if (step.cut) return network.cut(names(step.cut[0]), names(step.cut[1]));
     const [one, other] = [names(step.between?.[0]), names(step.between?.[1])];
-    if (step.heal) return network.links.heal(step.between && [one, other]);
-    if (step.slow) return network.links.slow(one, other, durationMs(step.slow, timing));
-    if (step.lossy) return network.links.lossy(one, other, step.lossy);
+    if (step.heal) return network.heal(step.between && [one, other]);
+    const change = (how: LinkChange) => network.links.changeLinks(one, other, how);
+    if (step.slow) return change({ delayMs: durationMs(step.slow, timing) });
+    if (step.lossy) return change({ lossRate: step.lossy });
     if (step.invite) return network.invite(names(step.invite), step.manner ?? 'good');
     if (step.send === undefined) return;
-    return network.send(this.names(step.by ?? selectNodes('guest 1')), {
+    return network.send(this.names(step.by ?? firstGuest), {
       what: step.send,
       count: step.count ?? 1,
       to: step.to && this.names(step.to),
@@ -210,9 +206,7 @@ export class StepRunner {
   }
 
   private async waitFor(step: Step, name: CheckName): Promise<void> {
-    const check: Check = checks[name];
-    const question = this.questionOf(step);
-    const deadlineMs = this.lastActionMs + durationMs(step.within ?? defaultDeadline, this.timing);
+    const { check, question, deadlineMs } = this.expectationOf(step, name);
     let judgement = check.judge(this.recorder.history(), question);
     let askedMs = this.recorder.nowMs;
     while (judgement.verdict !== 'pass' && this.recorder.nowMs < deadlineMs && !this.isOver) {
@@ -245,8 +239,4 @@ export class StepRunner {
     const { signal } = this;
     await elapsed(Math.min(durationMs, leftMs), undefined, { signal }).catch(() => undefined);
   }
-}
-
-function formatWholeSeconds(ms: number): string {
-  return `${Math.round(ms / 1_000)} s`;
 }

@@ -109,7 +109,8 @@ export async function createJobs(
           if (isConfirmation && isFirstConfirmation) await builds?.forgetFailures();
           isFirstConfirmation &&= !isConfirmation;
           const built = await buildUnchanged();
-          if (built?.ok === false) return reportWithoutRun(named, 'fail', built.error, runFolder);
+          if (built?.ok === false)
+            return reportWithoutRun(named, 'fail', built.error.fix, runFolder);
           const run = () =>
             runScenario({
               ...named,

@@ -17,7 +17,7 @@ import type { ScenarioReport } from '../run/outcome.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { type Job, runSchedule, type ScheduleCallbacks } from '../run/schedule.js';
 import { createJobs } from '../run/suite-run.js';
-import type { Problem } from '../yaml/problem.js';
+import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 
 /** The files and settings of a self-test. */
@@ -170,10 +170,7 @@ export interface Variation {
 }
 
 /** Reads the variations; the first is the reference itself. */
-export function loadVariations(
-  file: string,
-  usualRubric: Rubric,
-): Result<Variation[], readonly Problem[]> {
+export function loadVariations(file: string, usualRubric: Rubric): Checked<Variation[]> {
   const document = readYamlFile(file, variationsSchema);
   if (!document.ok) return document;
   const { value, problemAt } = document.value;

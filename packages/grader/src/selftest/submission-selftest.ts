@@ -2,6 +2,7 @@
  * Grades programs in the manner of real students, whose defects are known, with adapters that the
  * lab drafts itself. This shows how fair a grade is for a program that the lab has never seen.
  */
+
 import { readdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { basename, dirname, join } from 'node:path';
@@ -17,7 +18,7 @@ import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import { type Job, runSchedule, type ScheduleCallbacks } from '../run/schedule.js';
 import { createJobs, processLimitFor } from '../run/suite-run.js';
-import { formatProblem, type Problem } from '../yaml/problem.js';
+import { type Checked, formatProblem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 
 const text = z.string().min(1);
@@ -64,9 +65,7 @@ export interface SubmissionSelftestOptions {
 }
 
 /** Reads the truth about all submissions in a folder. */
-export function loadKnownSubmissions(
-  folder: string,
-): Result<KnownSubmission[], readonly Problem[]> {
+export function loadKnownSubmissions(folder: string): Checked<KnownSubmission[]> {
   const found: KnownSubmission[] = [];
   for (const file of readdirSync(folder).filter((name) => name.endsWith('.yaml'))) {
     const truth = readYamlFile(join(folder, file), truthSchema);

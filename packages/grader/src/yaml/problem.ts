@@ -2,6 +2,7 @@
  * A problem in a file that a person has written, as one line that editors and terminals turn into a
  * link: `FILE:LINE:COLUMN: what to do`.
  */
+import type { Result } from '@hearsay/common/result';
 
 /** One problem. Lines and columns count from 1; line 0 means the whole file. */
 export interface Problem {
@@ -21,3 +22,6 @@ export function wholeFileProblem(file: string, fix: string): Problem {
 export function formatProblem({ file, line, column, fix }: Problem): string {
   return line === 0 ? `${file}: ${fix}` : `${file}:${line}:${column}: ${fix}`;
 }
+
+/** The content of a file, or all problems that were found in it. */
+export type Checked<T> = Result<T, readonly Problem[]>;

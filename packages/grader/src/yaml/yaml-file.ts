@@ -3,9 +3,10 @@
  * problems at once, each with its line and its fix. The schema knows paths and the parser knows
  * positions; this file combines the two.
  */
+
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { failure, success } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
 import {
   type DecodedText,
@@ -15,7 +16,7 @@ import {
 } from '@hearsay/runtime/files/text-file';
 import { type Document, isMap, isScalar, visit } from 'yaml';
 import type { z } from 'zod';
-import { type Problem, wholeFileProblem } from './problem.js';
+import { type Checked, type Problem, wholeFileProblem } from './problem.js';
 import { schemaProblems } from './schema-problems.js';
 import {
   correctSyntax,
@@ -57,7 +58,7 @@ export function readYamlFile<S extends z.ZodType>(
   schema: S,
   charactersMax = fileCharactersMax,
   comments: CommentStyle = 'behind texts',
-): Result<YamlFile<z.output<S>>, readonly Problem[]> {
+): Checked<YamlFile<z.output<S>>> {
   let decoded: DecodedText;
   try {
     decoded = decodeText(readUpTo(file, bytesPerCharacter * charactersMax));
@@ -93,7 +94,7 @@ export function parseYaml<S extends z.ZodType>(
   schema: S,
   charactersMax = fileCharactersMax,
   comments: CommentStyle = 'behind texts',
-): Result<YamlFile<z.output<S>>, readonly Problem[]> {
+): Checked<YamlFile<z.output<S>>> {
   if (source.length > charactersMax) {
     return failure([wholeFileProblem(file, 'is too long for such a file')]);
   }
@@ -123,7 +124,7 @@ function checkDocument<S extends z.ZodType>(
   { text, document, positionOf }: YamlSyntax,
   schema: S,
   comments: CommentStyle,
-): Result<YamlFile<z.output<S>>, readonly Problem[]> {
+): Checked<YamlFile<z.output<S>>> {
   const at = (offset: number, fix: string): Problem => ({ file, ...positionOf(offset), fix });
   keepKeysAsText(document);
   const problemAt = (path: readonly PropertyKey[], fix: string): Problem =>

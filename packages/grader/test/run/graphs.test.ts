@@ -86,16 +86,13 @@ test('neighbors cannot be written into a program that all nodes share', async ()
     replace: [{ in: 'node.js', find: '5010', with: '{neighbor-ports}' }],
     dialect: {},
   });
-  const nodeFolders = new NodeFolders(
+  const nodeFolders = new NodeFolders({
     adapter,
     submission,
-    join(runner.folder, 'homes'),
-    runner.supervisor,
-  );
-  const values = { ip: '127.0.0.1', port: '5000', 'neighbor-ports': '5020,5030' };
-  const prepared = await nodeFolders.prepare({ name: 'peer 1', values, seeds: async () => [] });
-  expect(prepared).toEqual({
-    ok: false,
-    error: expect.stringContaining('{neighbor-ports} has no value here'),
+    folder: join(runner.folder, 'homes'),
+    supervisor: runner.supervisor,
   });
+  const values = { ip: '127.0.0.1', port: '5000', 'neighbor-ports': '5020,5030' };
+  const prepared = nodeFolders.prepare({ name: 'peer 1', values, seeds: async () => [] });
+  await expect(prepared).rejects.toThrow('{neighbor-ports} has no value here');
 });

@@ -6,8 +6,10 @@
  * Texts with `{fields}` are templates, which the lab fills in or reads back (`template.ts`).
  * Command lines use the {@link placeholders}.
  */
+
+import type { NodeRole } from '@hearsay/common/address';
 import { z } from 'zod';
-import { logEvents } from '../../history/run-event.js';
+import { type LogEventName, logEvents } from '../../history/run-event.js';
 import { dialectSchema, messageKinds } from './dialect.js';
 import { fixedDurationText } from './duration.js';
 
@@ -61,20 +63,13 @@ const program = z.strictObject({
 });
 
 const lineTemplates = z.union([z.literal('never'), texts]);
-const eventTemplates = (events: readonly (keyof typeof logEvents)[]) =>
-  z
-    .strictObject(
-      Object.fromEntries(
-        events.map((event) => [event, lineTemplates.optional().describe(logEvents[event])]),
-      ) as Record<(typeof events)[number], z.ZodOptional<typeof lineTemplates>>,
-    )
-    .prefault({});
-
-const seedEvents = ['registered', 'removed', 'dead-heard'] as const;
-const peerEvents = [
-  ...(['list', 'union', 'neighbor', 'lost', 'made', 'received', 'ml-entry'] as const),
-  ...(['reported', 'cut-off', 'stranger', 'moved'] as const),
-];
+/** The templates of all events that nodes of this role log. */
+function eventTemplates(role: NodeRole) {
+  const events = Object.entries(logEvents).filter(([, meaning]) => meaning.startsWith(role));
+  const shape = events.map(([name, meaning]) => [name, lineTemplates.optional().describe(meaning)]);
+  type Shape = Record<LogEventName, z.ZodOptional<typeof lineTemplates>>;
+  return z.strictObject(Object.fromEntries(shape) as Shape).prefault({});
+}
 
 export const adapterSchema = z.strictObject({
   name: text.describe('name of the program in reports'),
@@ -221,7 +216,7 @@ export const adapterSchema = z.strictObject({
         'values when it plays a node',
     ),
   lines: z
-    .strictObject({ seed: eventTemplates(seedEvents), peer: eventTemplates(peerEvents) })
+    .strictObject({ seed: eventTemplates('seed'), peer: eventTemplates('peer') })
     .prefault({})
     .describe(
       'templates that find events in its log lines; `never`: the program does not log this ' +

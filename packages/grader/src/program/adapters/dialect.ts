@@ -75,8 +75,20 @@ export type Dialect = z.output<typeof dialectSchema>;
 
 /** All messages of a network, by their keys in the dialect. */
 export const messageKinds = [
-  ...(['register', 'registered', 'list-request', 'list', 'connect', 'accepted'] as const),
-  ...(['refused', 'liveness-request', 'liveness-reply', 'gossip', 'dead-node'] as const),
+  'register',
+  'registered',
+  'list-request',
+  'list',
+  'connect',
+  'accepted',
+  'refused',
+  'liveness-request',
+  'liveness-reply',
+  'gossip',
+  'dead-node',
 ] as const;
 
 export type MessageKind = (typeof messageKinds)[number];
+
+/** All kinds but the list, which is made of several templates. */
+export type SingleKind = Exclude<MessageKind, 'list'>;

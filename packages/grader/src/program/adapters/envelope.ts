@@ -11,16 +11,16 @@ export interface EnvelopedMessage {
   readonly text: string;
 }
 
-/** More would be a flood, which is handled elsewhere. */
+/** Data with more messages is a flood, and is not unwrapped. */
 const envelopesMax = 4_096;
-/** A list of a thousand peers; a larger length is probably none. */
+/** This is enough for a list of a thousand peers. A larger number is probably no length. */
 const frameBytesMax = 65_536;
 
 /** A way to put a message's length before it. */
 interface Framing {
   /** Where the message starts, and its length. */
   read(text: string): readonly [start: number, length: number] | undefined;
-  /** @param header the one that is replaced. */
+  /** @param header the header that the new one replaces. */
   write(length: number, header: string): string;
 }
 
@@ -121,4 +121,9 @@ function splitByLength(piece: string, { read }: Framing): Frame[] | undefined {
 
 function bytesOf(text: string): Buffer {
   return Buffer.from(text.slice(0, 4), 'latin1');
+}
+
+/** The readable text of one message, whether it has an envelope or not. */
+export function unwrapMessage(raw: string): string {
+  return unwrapMessages(raw)?.[0]?.text ?? raw;
 }

@@ -5,112 +5,85 @@
 import { join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import type { Problem } from '../../yaml/problem.js';
+import type { Checked, Problem } from '../../yaml/problem.js';
 import { parseYaml, readYamlFile, type YamlFile } from '../../yaml/yaml-file.js';
 import { type Adapter, adapterSchema, placeholders } from './adapter.js';
-import { fillPlaceholders } from './placeholders.js';
+import { messageKinds } from './dialect.js';
+import { fillPlaceholders, trySetup } from './placeholders.js';
 import { splitShellWords } from './shell-words.js';
 import { compileTemplate } from './template.js';
 
-/** Ten times a long adapter; parsed within a tenth of a second. */
+/** This is ten times the length of a long adapter, and is parsed within a tenth of a second. */
 const charactersMax = 32_768;
 
-/** A text of the adapter and its path in the file. */
-type TextAtPath = readonly [path: readonly (string | number)[], text: string];
+const roles = ['seed', 'peer'] as const;
 
-const messageKeys = [
-  ...(['register', 'registered', 'list-request', 'connect', 'accepted', 'refused'] as const),
-  ...(['liveness-request', 'liveness-reply', 'gossip', 'dead-node'] as const),
-];
+/** A text of the adapter, if it is given, and its path in the file. */
+type TextAtPath = readonly [path: readonly PropertyKey[], text: string | undefined];
 
-export function loadAdapter(file: string): Result<Adapter, readonly Problem[]> {
+export function loadAdapter(file: string): Checked<Adapter> {
   return checkAdapter(readYamlFile(file, adapterSchema, charactersMax));
 }
 
 /** `file` is only used in error messages. */
-export function parseAdapter(file: string, text: string): Result<Adapter, readonly Problem[]> {
+export function parseAdapter(file: string, text: string): Checked<Adapter> {
   return checkAdapter(parseYaml(file, text, adapterSchema, charactersMax));
 }
 
-function checkAdapter(
-  document: Result<YamlFile<Adapter>, readonly Problem[]>,
-): Result<Adapter, readonly Problem[]> {
+function checkAdapter(document: Checked<YamlFile<Adapter>>): Checked<Adapter> {
   if (!document.ok) return document;
   const { value: adapter, problemAt } = document.value;
-  const problems = [
-    ...messageTemplates(adapter).map(
-      ([path, text]) => [path, templateProblem(text, 'whole')] as const,
-    ),
-    ...lineTemplates(adapter).map(
-      ([path, text]) => [path, templateProblem(text, 'within')] as const,
-    ),
-    ...commandTexts(adapter).map(([path, text]) => [path, placeholderProblem(text)] as const),
-    ...commandLines(adapter).map(([path, text]) => {
-      const words = splitShellWords(text);
-      return [path, words.ok ? undefined : words.error.fix] as const;
-    }),
-  ].flatMap(([path, fix]) => (fix === undefined ? [] : [problemAt(path, fix)]));
+  const problems: Problem[] = [];
+  const check = (texts: Iterable<TextAtPath>, read: (text: string) => Result<unknown, string>) => {
+    for (const [path, text] of texts) {
+      const result = text === undefined ? undefined : read(text);
+      if (result?.ok === false) problems.push(problemAt(path, result.error));
+    }
+  };
+  check(messageTemplates(adapter), (text) => compileTemplate(text, 'whole'));
+  check(lineTemplates(adapter), (text) => compileTemplate(text, 'within'));
+  // Each node has its own values, so this checks only that the placeholders exist.
+  check([...commandLines(adapter), ...otherTextsWithPlaceholders(adapter)], (text) => {
+    const filled = trySetup(() => fillPlaceholders(text, placeholders));
+    return filled.ok ? filled : failure(filled.error.fix);
+  });
+  check(commandLines(adapter), splitShellWords);
   return problems.length > 0 ? failure(problems) : success(adapter);
 }
 
-function templateProblem(text: string, where: 'whole' | 'within'): string | undefined {
-  const template = compileTemplate(text, where);
-  return template.ok ? undefined : template.error;
+function* messageTemplates({ dialect }: Adapter): Generator<TextAtPath> {
+  for (const key of new Set(['list', 'list-item', ...messageKinds] as const)) {
+    for (const text of [dialect[key]].flat()) yield [['dialect', key], text];
+  }
 }
 
-/** Checks only that the placeholders exist; each node has its own values. */
-function placeholderProblem(text: string): string | undefined {
-  const filled = fillPlaceholders(text, placeholders);
-  return filled.ok ? undefined : filled.error.fix;
+function* lineTemplates({ lines }: Adapter): Generator<TextAtPath> {
+  for (const role of roles) {
+    for (const [event, texts = []] of Object.entries(lines[role])) {
+      if (texts !== 'never') for (const text of texts) yield [['lines', role, event], text];
+    }
+  }
 }
 
-function messageTemplates({ dialect }: Adapter): TextAtPath[] {
-  const lists = (['list', 'list-item'] as const).map(
-    (key): TextAtPath => [['dialect', key], dialect[key]],
-  );
-  const others = messageKeys.flatMap((key) =>
-    dialect[key].map((text): TextAtPath => [['dialect', key], text]),
-  );
-  return [...lists, ...others];
+function* commandLines(adapter: Adapter): Generator<TextAtPath> {
+  yield [['prepare'], adapter.prepare];
+  for (const role of roles) {
+    for (const key of ['run', 'joining'] as const) yield [[role, key], adapter[role]?.[key]];
+  }
 }
 
-function lineTemplates({ lines }: Adapter): TextAtPath[] {
-  return Object.entries(lines).flatMap(([role, events]) =>
-    Object.entries(events).flatMap(([event, texts]) =>
-      texts === undefined || texts === 'never'
-        ? []
-        : texts.map((text): TextAtPath => [['lines', role, event], text]),
-    ),
-  );
-}
-
-function commandLines(adapter: Adapter): TextAtPath[] {
-  const lines = (['seed', 'peer'] as const).flatMap((role) =>
-    (['run', 'joining'] as const).map((key) => [[role, key], adapter[role]?.[key]] as const),
-  );
-  return [[['prepare'], adapter.prepare] as const, ...lines].flatMap(
-    ([path, text]): TextAtPath[] => (text === undefined ? [] : [[path, text]]),
-  );
-}
-
-function commandTexts(adapter: Adapter): TextAtPath[] {
-  return [
-    ...commandLines(adapter),
-    ...(['seed', 'peer'] as const).flatMap((role): TextAtPath[] => {
-      const program = adapter[role];
-      if (program === undefined) return [];
-      const { answers, log, fetching } = program;
-      return [
-        ...(fetching === undefined ? [] : [[[role, 'fetching'], fetching] satisfies TextAtPath]),
-        ...answers.map(({ type }, index): TextAtPath => [[role, 'answers', index, 'type'], type]),
-        ...log.map((text): TextAtPath => [[role, 'log'], text]),
-      ];
-    }),
-    ...Object.entries(adapter.environment).map(
-      ([name, text]): TextAtPath => [['environment', name], text],
-    ),
-    ...adapter.replace.map((one, index): TextAtPath => [['replace', index, 'with'], one.with]),
-  ];
+function* otherTextsWithPlaceholders(adapter: Adapter): Generator<TextAtPath> {
+  for (const role of roles) {
+    const { answers = [], log = [], fetching } = adapter[role] ?? {};
+    yield [[role, 'fetching'], fetching];
+    for (const [index, { type }] of answers.entries())
+      yield [[role, 'answers', index, 'type'], type];
+    for (const text of log) yield [[role, 'log'], text];
+  }
+  for (const [name, text] of Object.entries(adapter.environment))
+    yield [['environment', name], text];
+  for (const [index, one] of adapter.replace.entries())
+    yield [['replace', index, 'with'], one.with];
 }
 
 /** The classic program for graphs, which scenarios place among the nodes under test. */

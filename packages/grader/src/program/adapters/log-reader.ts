@@ -3,6 +3,7 @@
  * contain several. Addresses and sockets are replaced by node names. A line that no template knows
  * is an event too: it may say what seems to be missing.
  */
+
 import type { NodeRole } from '@hearsay/common/address';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import type { LogEventName, LoggedEvent, NodeName } from '../../history/run-event.js';
@@ -10,11 +11,12 @@ import type { RunHistory } from '../../history/run-history.js';
 import { type Adapter, isLogPerNode } from './adapter.js';
 import { type MessageCodec, messageIdOf } from './message-codec.js';
 import { findAddress, findAddresses, type PartialAddress } from './partial-address.js';
-import { compileTemplate, type Fields, type Template } from './template.js';
+import type { Fields, Template } from './template.js';
+import { compileChecked } from './template.js';
 
-/** Enough for a list of thirty peers. */
+/** An event keeps this much of its line, which is enough for a list of thirty peers. */
 const textCharactersMax = 1_000;
-/** Lines that no template knows. A program that writes more is not judged by them. */
+/** Only so many lines that no template knows become events. */
 const unknownLinesMax = 20_000;
 
 export interface NodeNameLookup {
@@ -59,7 +61,7 @@ export class LogReader {
         const node =
           fields?.node === undefined ? source.node : this.writerNamedIn(fields.node, source);
         if (fields === undefined || node === undefined) continue;
-        // Where a message stands alone in its line, no other line is one.
+        // A template that is only `{message}` matches every line, so the text must be gossip.
         const isBare = fields.message?.trim() === ownText.trim();
         if (isBare && this.idOf(fields) === undefined) continue;
         events.push(this.createEvent({ ...source, node }, event, fields, text));
@@ -146,20 +148,14 @@ function addressText(ip: string | undefined, port: string | undefined): string |
   return `${ip ?? 'localhost'}:${port}`;
 }
 
-type LineTemplates = Adapter['lines']['seed'] | Adapter['lines']['peer'];
-
-function compileEventTemplates(lines: LineTemplates): EventTemplates {
-  const patterns = new Map<LogEventName, Template[]>();
+function compileEventTemplates(lines: Adapter['lines'][NodeRole]): EventTemplates {
+  const templates = new Map<LogEventName, Template[]>();
   for (const [event, texts] of Object.entries(lines)) {
     if (texts === undefined || texts === 'never') continue;
-    const templates = texts.map((text) => {
-      const template = compileTemplate(text, 'within');
-      if (!template.ok) throw new Error(`the adapter was not checked: ${template.error}`);
-      return template.value;
-    });
-    patterns.set(event as LogEventName, templates);
+    const compiled = texts.map((text) => compileChecked(text, 'within'));
+    templates.set(event as LogEventName, compiled);
   }
-  return patterns;
+  return templates;
 }
 
 /** The events an adapter can find, and those it says the program never logs. */

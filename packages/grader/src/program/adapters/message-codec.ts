@@ -7,9 +7,15 @@
 
 import type { NodeRole } from '@hearsay/common/address';
 import type { MessageId } from '../../history/run-event.js';
-import type { Dialect, MessageKind } from './dialect.js';
-import { findAddresses, type PartialAddress, parsePartialAddress } from './partial-address.js';
-import { compileTemplate, type FieldPlace, type Fields, type Template } from './template.js';
+import type { Dialect, MessageKind, SingleKind } from './dialect.js';
+import {
+  applyChanges,
+  findAddresses,
+  type PartialAddress,
+  parsePartialAddress,
+} from './partial-address.js';
+import type { FieldPlace, Fields, Template } from './template.js';
+import { compileChecked } from './template.js';
 
 export interface Direction {
   readonly from: NodeRole;
@@ -56,10 +62,19 @@ export type ParsedMessage =
       readonly saysMore?: boolean;
     };
 
-const messageKinds = [
-  ...(['gossip', 'liveness-request', 'liveness-reply', 'dead-node'] as const),
-  ...(['connect', 'accepted', 'refused', 'list-request', 'register', 'registered'] as const),
-];
+/** The order in which a text is tried as each kind. Lists have a format of their own. */
+const readingOrder = [
+  'gossip',
+  'liveness-request',
+  'liveness-reply',
+  'dead-node',
+  'connect',
+  'accepted',
+  'refused',
+  'list-request',
+  'register',
+  'registered',
+] as const;
 const isPossibleIn = {
   register: ({ from, to }: Direction) => from === 'peer' && to === 'seed',
   'list-request': ({ from, to }: Direction) => from === 'peer' && to === 'seed',
@@ -89,7 +104,7 @@ const listItemCharactersMax = 256;
 
 /** The templates have already been validated. */
 export class MessageCodec {
-  private readonly templates: ReadonlyMap<MessageKind, readonly Template[]>;
+  private readonly templates: Readonly<Record<SingleKind, readonly Template[]>>;
   private readonly list: Template;
   private readonly listItem: Template;
   private readonly embeddedGossip: readonly Template[];
@@ -97,21 +112,20 @@ export class MessageCodec {
   private readonly prefixes: readonly string[];
   /** Whether gossip begins with a time as people write it. */
   private readonly startsWithClock: boolean;
-  /** Those of other messages, whose fields may look like gossip. */
+  /** The prefixes of all other messages, whose fields may look like gossip. */
   private readonly nonGossipPrefixes: readonly string[];
 
   constructor(readonly dialect: Dialect) {
-    this.templates = new Map(
-      messageKinds.map((kind) => [
-        kind,
-        dialect[kind].map((text) => compileChecked(text, 'whole')),
-      ]),
-    );
+    const compiled = readingOrder.map((kind) => [
+      kind,
+      dialect[kind].map((text) => compileChecked(text, 'whole')),
+    ]);
+    this.templates = Object.fromEntries(compiled);
     this.list = compileChecked(dialect.list, 'whole');
     this.listItem = compileChecked(dialect['list-item'], 'whole');
     this.embeddedGossip = dialect.gossip.map((text) => compileChecked(text, 'within'));
-    this.nonGossipPrefixes = prefixesOf(messageKinds.slice(1).flatMap((kind) => dialect[kind]));
-    const all = [...messageKinds.flatMap((kind) => dialect[kind])];
+    this.nonGossipPrefixes = prefixesOf(readingOrder.slice(1).flatMap((kind) => dialect[kind]));
+    const all = readingOrder.flatMap((kind) => dialect[kind]);
     this.prefixes = [...prefixesOf(all), ...all.flatMap((text) => /^\{"[^{]{3,}/.exec(text) ?? [])];
     this.startsWithClock = dialect.gossip.some((text) => text.startsWith('{clock}'));
   }
@@ -125,7 +139,7 @@ export class MessageCodec {
     const isBare = this.dialect['without-end'].some((kind) =>
       kind === 'list'
         ? this.readList(text) !== undefined
-        : this.templates.get(kind)?.some((template) => template.read(text) !== undefined),
+        : this.templates[kind].some((template) => template.read(text) !== undefined),
     );
     return isBare ? '' : this.terminator;
   }
@@ -141,10 +155,10 @@ export class MessageCodec {
 
   /** `other` if no template matches. */
   read(text: string, direction: Direction): ParsedMessage {
-    for (const kind of messageKinds) {
+    for (const kind of readingOrder) {
       if (kind in isPossibleIn && !isPossibleIn[kind as keyof typeof isPossibleIn](direction))
         continue;
-      for (const template of this.templates.get(kind) ?? []) {
+      for (const template of this.templates[kind]) {
         const fields = template.read(text);
         if (fields !== undefined) return toParsedMessage(kind, fields, template.isOpen);
       }
@@ -163,37 +177,30 @@ export class MessageCodec {
   /**
    * Uses the first template that has all fields, or else the first that is complete. Undefined if
    * none is, since a message with a part missing would be one that no node sends.
-   *
-   * @param asker the peer that asked for a list; the format may require it as the last item.
    */
-  write(
-    parsed: Exclude<ParsedMessage, { kind: 'other' }>,
-    asker?: PartialAddress,
-  ): string | undefined {
-    if (parsed.kind === 'list') {
-      if (this.list.isOpen) return undefined;
-      const isLast = asker !== undefined && this.dialect['list-ends-with-asker'];
-      const items = [...parsed.peers, ...(isLast ? [asker] : [])];
-      const texts = items.map((peer) => this.listItem.write(addressFields(peer)));
-      if (texts.includes(undefined)) return undefined;
-      return this.list.write({ peers: texts.join(this.dialect['list-joint']) });
-    }
-    const fields = fieldsOf(parsed);
+  write(kind: SingleKind, fields: Fields): string | undefined {
     const clock = fields.time === undefined ? {} : { clock: formatClock(fields.time) };
     const values = { ...fields, ...clock };
     const names = Object.keys(fields) as (keyof Fields)[];
     const holds = (template: Template, name: keyof Fields): boolean =>
       template.fields.has(name) || (name === 'time' && template.fields.has('clock'));
-    const complete = (this.templates.get(parsed.kind) ?? []).filter(
-      (template) => template.write(values) !== undefined,
-    );
+    const complete = this.templates[kind].filter((one) => one.write(values) !== undefined);
     const whole = complete.find((template) => names.every((name) => holds(template, name)));
     return (whole ?? complete[0])?.write(values);
   }
 
+  /** Undefined if the templates leave a part of the list open. */
+  writeList(peers: readonly PartialAddress[]): string | undefined {
+    const texts = peers.map(({ ip, port }) =>
+      this.listItem.write(port === undefined ? { ip } : { ip, port: String(port) }),
+    );
+    if (this.list.isOpen || texts.includes(undefined)) return undefined;
+    return this.list.write({ peers: texts.join(this.dialect['list-joint']) });
+  }
+
   /** Where the fields of a message are; undefined if no template of its kind matches. */
-  locate(kind: Exclude<MessageKind, 'list'>, text: string): readonly FieldPlace[] | undefined {
-    for (const template of this.templates.get(kind) ?? []) {
+  locate(kind: SingleKind, text: string): readonly FieldPlace[] | undefined {
+    for (const template of this.templates[kind]) {
       const places = template.locate(text);
       if (places !== undefined) return places;
     }
@@ -207,7 +214,7 @@ export class MessageCodec {
   gossipId(text: string): MessageId | undefined {
     const withoutQuotes = text.trim();
     if (this.nonGossipPrefixes.some((prefix) => withoutQuotes.includes(prefix))) return undefined;
-    for (const template of [...(this.templates.get('gossip') ?? []), ...this.embeddedGossip]) {
+    for (const template of [...this.templates.gossip, ...this.embeddedGossip]) {
       const fields = template.read(withoutQuotes);
       if (fields !== undefined) return messageIdOf(fields);
     }
@@ -216,7 +223,7 @@ export class MessageCodec {
 
   /** Whether a text may be the start of a gossip message. */
   mayBeginGossip(text: string): boolean {
-    return (this.templates.get('gossip') ?? []).some((template) => template.begins(text));
+    return this.templates.gossip.some((template) => template.begins(text));
   }
 
   /**
@@ -283,13 +290,10 @@ export class MessageCodec {
     }
     // Other formats, such as Python or JSON literals, contain only addresses and punctuation.
     const found = findAddresses(text);
-    let between = '';
-    let from = 0;
-    for (const { start, end } of found) {
-      between += text.slice(from, start);
-      from = end;
-    }
-    between += text.slice(from);
+    const between = applyChanges(
+      text,
+      found.map(({ start, end }) => ({ start, end, text: '' })),
+    );
     // Quoted words are keys or titles, and short numbers belong to a peer, such as its neighbors.
     const others = between.replace(/"[\w -]*"|'[\w -]*'|(?<!\d)\d{1,4}(?!\d)/g, '');
     const isList = found.length > 0 ? !/[^\s\p{P}\p{S}]/u.test(others) : !/\w/.test(between);
@@ -303,17 +307,7 @@ function prefixesOf(templates: readonly string[]): string[] {
   return [...new Set(prefixes)].filter((prefix) => /[A-Za-z].{3}/.test(prefix));
 }
 
-function compileChecked(text: string, where: 'whole' | 'within'): Template {
-  const template = compileTemplate(text, where);
-  if (!template.ok) throw new Error(`the dialect was not checked: ${template.error}`);
-  return template.value;
-}
-
-function toParsedMessage(
-  kind: Exclude<MessageKind, 'list'>,
-  fields: Fields,
-  saysMore: boolean,
-): ParsedMessage {
+function toParsedMessage(kind: SingleKind, fields: Fields, saysMore: boolean): ParsedMessage {
   const peer = localAddressOr(fields.ip, fields.port);
   const time = fields.time ?? fields.clock;
   switch (kind) {
@@ -370,28 +364,4 @@ export function messageIdOf(fields: Fields): MessageId {
   const origin = [host, fields.port, fields.number].filter((part) => part !== undefined);
   const words = origin.length > 0 ? undefined : fields.text?.replaceAll(/\s/g, '_');
   return [time, ...origin, words].filter((part) => part !== undefined).join(' ');
-}
-
-function addressFields(endpoint: PartialAddress | undefined): Fields {
-  if (endpoint === undefined) return {};
-  const { ip, port } = endpoint;
-  return port === undefined ? { ip } : { ip, port: String(port) };
-}
-
-function fieldsOf(parsed: Exclude<ParsedMessage, { kind: 'other' | 'list' }>): Fields {
-  const fields: Record<string, string | undefined> = {};
-  const putAddress = (prefix: string, endpoint: PartialAddress | undefined): void => {
-    for (const [name, value] of Object.entries(addressFields(endpoint))) {
-      fields[prefix + name] = value;
-    }
-  };
-  if ('time' in parsed) fields.time = parsed.time;
-  if ('peer' in parsed) putAddress('', parsed.peer);
-  if ('asker' in parsed) putAddress('asker-', parsed.asker);
-  if ('dead' in parsed) putAddress('dead-', parsed.dead);
-  if (parsed.kind === 'gossip') {
-    putAddress('', parsed.author);
-    Object.assign(fields, { number: parsed.number, text: parsed.text });
-  }
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }

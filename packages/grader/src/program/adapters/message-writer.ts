@@ -4,19 +4,21 @@
  * from the adapter, or from what the nodes have said so far. Without an example, a message is made
  * from its template, if that is complete.
  */
+
 import type { Address } from '@hearsay/common/address';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
-import type { MessageKind } from './dialect.js';
-import { changeTexts, unwrapMessages } from './envelope.js';
-import type { MessageCodec, ParsedMessage } from './message-codec.js';
-import { findAddresses, type PartialAddress } from './partial-address.js';
-import type { FieldName } from './template.js';
+import type { Adapter } from './adapter.js';
+import type { MessageKind, SingleKind } from './dialect.js';
+import { changeTexts, unwrapMessage } from './envelope.js';
+import type { MessageCodec } from './message-codec.js';
+import { applyChanges, findAddresses, type PartialAddress } from './partial-address.js';
+import type { FieldName, Fields } from './template.js';
 
 /** What a message says; what a program's format lacks is left out. */
 export interface MessageValues {
   /** The node that sends the message. */
   readonly sender: Address;
-  /** As the program wrote it, if it is that of a request. */
+  /** In an answer: the time of the request, as the program wrote it. */
   readonly time?: string | undefined;
   readonly number?: number;
   readonly dead?: Address;
@@ -25,36 +27,35 @@ export interface MessageValues {
   readonly peers?: readonly PartialAddress[];
 }
 
-/** A part of a text and what replaces it. */
-interface Change {
-  readonly start: number;
-  readonly end: number;
-  readonly text: string;
-}
-
 export class MessageWriter {
-  private readonly examples = new Map<MessageKind, string>();
+  private readonly examples: Partial<Record<MessageKind, string>>;
 
   /** @param examples raw messages, with one character per byte. */
   constructor(
     private readonly codec: MessageCodec,
-    examples: Readonly<Partial<Record<MessageKind, string>>>,
+    examples: Adapter['examples'],
   ) {
-    for (const [kind, text] of Object.entries(examples)) {
-      this.examples.set(kind as MessageKind, text);
-    }
+    this.examples = { ...examples };
   }
 
   /** Remembers the first message of each kind that a node of the program has sent. */
   learn(kind: MessageKind, raw: string): void {
     const isUseful = kind !== 'list' || portsOf(raw) === listedPeers;
-    if (isUseful && !this.examples.has(kind)) this.examples.set(kind, raw);
+    if (isUseful) this.examples[kind] ??= raw;
   }
 
   /** The bytes to send; undefined if it is not known how the program says this. */
   write(kind: MessageKind, values: MessageValues): string | undefined {
-    const example = this.examples.get(kind);
-    return example === undefined ? this.fill(kind, values) : this.repeat(kind, example, values);
+    const { codec } = this;
+    const { peers = [], asker, time = formatTimestamp(Date.now()) } = values;
+    const listed = asker && codec.dialect['list-ends-with-asker'] ? [...peers, asker] : peers;
+    const example = this.examples[kind];
+    if (example !== undefined) {
+      return kind === 'list' ? repeatList(example, listed) : this.repeat(kind, example, values);
+    }
+    const text =
+      kind === 'list' ? codec.writeList(listed) : codec.write(kind, fieldsOf({ ...values, time }));
+    return text === undefined ? undefined : text + codec.terminatorFor(text);
   }
 
   /**
@@ -63,7 +64,7 @@ export class MessageWriter {
    */
   passOn(raw: string, neighbor: Address | undefined, sender: Address): string {
     if (neighbor === undefined) return raw;
-    const text = unwrapMessages(raw)?.[0]?.text ?? raw;
+    const text = unwrapMessage(raw);
     const author = this.codec
       .locate('gossip', withoutEnd(text))
       ?.find(({ field }) => field === 'port');
@@ -80,126 +81,75 @@ export class MessageWriter {
     );
   }
 
-  private repeat(kind: MessageKind, example: string, values: MessageValues): string | undefined {
-    if (kind === 'list') {
-      const { peers = [], asker } = values;
-      const isLast = asker !== undefined && this.codec.dialect['list-ends-with-asker'];
-      return repeatList(example, isLast ? [...peers, asker] : peers);
-    }
-    const text = withoutEnd(unwrapMessages(example)?.[0]?.text ?? example);
+  /** Repeats an example with other values. Undefined if no template shows where they stand. */
+  private repeat(kind: SingleKind, example: string, values: MessageValues): string | undefined {
+    const text = withoutEnd(unwrapMessage(example));
     const places = this.codec.locate(kind, text);
     // The program would take a second message with the same digest for the first.
     const hasDigest = kind === 'gossip' && digestPattern.test(text);
     if (places === undefined || hasDigest) return undefined;
-    const changes = places.flatMap(({ field, start, end }): Change[] => {
+    const fields = fieldsOf(values);
+    const changes = places.flatMap(({ field, start, end }) => {
       const before = text.slice(start, end);
-      const after = newValue(field, before, values);
-      return after === undefined ? [] : [{ start, end, text: after }];
+      const after = newValue(field, before, fields);
+      return after === undefined ? [] : [{ field, start, end, before, text: after }];
     });
-    if (text === withoutEnd(example)) {
-      return withSenderEverywhere(applied(example, changes), text, places, values);
-    }
+    // The sender's port may stand in a message once more, such as that of the last forwarder.
+    const port = changes.find(({ field }) => field === 'port');
+    const changeWhole = (one: string): string => {
+      const changed = applyChanges(one, changes);
+      return port === undefined ? changed : changed.replace(portPattern(port.before), port.text);
+    };
+    if (text === withoutEnd(example)) return changeWhole(example);
     // Inside an envelope each value is found by its text; those of a pickled object stand alone.
-    const pending = changes.map((change) => ({
-      before: text.slice(change.start, change.end),
-      after: change.text,
-    }));
+    const pending = [...changes];
     return changeTexts(example, (one) => {
-      if (one === text) {
-        return withSenderEverywhere(applied(one, changes), text, places, values);
-      }
+      if (one === text) return changeWhole(one);
       const whole = pending.findIndex(({ before }) => before === one);
-      if (whole >= 0) return pending.splice(whole, 1)[0]?.after ?? one;
-      return pending.reduce(
-        (changed, { before, after }) =>
-          before.length > 3 ? changed.replaceAll(before, after) : changed,
-        one,
-      );
+      if (whole >= 0) return pending.splice(whole, 1)[0]?.text ?? one;
+      return pending
+        .filter(({ before }) => before.length > 3)
+        .reduce((changed, { before, text: after }) => changed.replaceAll(before, after), one);
     });
-  }
-
-  /** Makes a message from its template. */
-  private fill(kind: MessageKind, values: MessageValues): string | undefined {
-    const { sender, dead, asker, number, peers = [] } = values;
-    const time = values.time ?? formatTimestamp(Date.now());
-    const author = { id: '', author: sender, number: number?.toString(), text: undefined };
-    const common = { time, peer: sender, dead, asker, ...author };
-    const text =
-      kind === 'list'
-        ? this.codec.write({ kind, peers }, asker)
-        : this.codec.write({ ...common, kind } as Exclude<
-            ParsedMessage,
-            { kind: 'other' | 'list' }
-          >);
-    return text === undefined ? undefined : text + this.codec.terminatorFor(text);
   }
 }
 
-/** Of a message, such as its MD5 or SHA-256. */
+/** Finds the digest of a message, such as its MD5 or SHA-256. */
 const digestPattern = /(?<![\da-f])(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{32,128}(?![\da-f])/;
 
-/** Without the terminator of a message. */
+/** Removes the terminator of a message. */
 function withoutEnd(text: string): string {
   return text.replace(/[\r\n\0]+$/, '');
 }
 
-function applied(text: string, changes: readonly Change[]): string {
-  let result = '';
-  let from = 0;
-  for (const { start, end, text: after } of changes.toSorted((a, b) => a.start - b.start)) {
-    result += text.slice(from, start) + after;
-    from = end;
-  }
-  return result + text.slice(from);
-}
-
-/** A sender may stand in a message once more, such as the node that has forwarded it. */
-function withSenderEverywhere(
-  changed: string,
-  text: string,
-  places: readonly { readonly field: FieldName; readonly start: number; readonly end: number }[],
-  { sender }: MessageValues,
-): string {
-  const port = places.find(({ field }) => field === 'port');
-  if (port === undefined) return changed;
-  const old = text.slice(port.start, port.end);
-  return changed.replace(portPattern(old), String(sender.port));
+/** The values by the names of the fields in templates, without those that are not given. */
+function fieldsOf({ sender, time, number, dead, asker }: MessageValues): Fields {
+  const fields = {
+    time,
+    number,
+    ip: sender.ip,
+    port: sender.port,
+    'dead-ip': dead?.ip,
+    'dead-port': dead?.port,
+    'asker-ip': asker?.ip,
+    'asker-port': asker?.port,
+  };
+  const given = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return Object.fromEntries(given.map(([name, value]) => [name, String(value)]));
 }
 
 function portPattern(port: string | number): RegExp {
   return new RegExp(`(?<!\\d)${port}(?!\\d)`, 'g');
 }
 
-function newValue(field: FieldName, before: string, values: MessageValues): string | undefined {
-  const { sender, dead, asker, number, time } = values;
-  switch (field) {
-    case 'ip':
-      return before === 'localhost' ? before : sender.ip;
-    case 'port':
-      return String(sender.port);
-    case 'dead-ip':
-      return dead?.ip;
-    case 'dead-port':
-      return dead && String(dead.port);
-    case 'asker-ip':
-      return asker?.ip;
-    case 'asker-port':
-      return asker?.port === undefined ? undefined : String(asker.port);
-    case 'time':
-    case 'clock':
-      return time ?? timeLike(before, new Date());
-    case 'number':
-      return number === undefined ? undefined : String(number).padStart(leadingZeros(before), '0');
-    default:
-      return undefined;
-  }
+/** The value of a field, in the form that it had in the example. */
+function newValue(field: FieldName, before: string, fields: Fields): string | undefined {
+  if (field === 'time' || field === 'clock') return fields.time ?? timeLike(before, new Date());
+  if (field === 'number' && /^0./.test(before)) return fields.number?.padStart(before.length, '0');
+  return field === 'ip' && before === 'localhost' ? before : fields[field];
 }
 
-function leadingZeros(before: string): number {
-  return before.startsWith('0') && before.length > 1 ? before.length : 0;
-}
-
-/** A time in the form of another one. */
+/** Writes `now` in the format of the example. */
 function timeLike(example: string, now: Date): string {
   const [, whole = '', fraction] = /^(\d{9,19})(?:\.(\d+))?$/.exec(example) ?? [];
   if (whole !== '') {
@@ -240,7 +190,10 @@ function portsOf(example: string): number {
   return count;
 }
 
-/** Works only for as many peers as the example has, or one less. */
+/**
+ * Repeats a list with other peers. This works only for as many peers as the example has, or one
+ * less.
+ */
 function repeatList(given: string, peers: readonly PartialAddress[]): string | undefined {
   const example = portsOf(given) > peers.length ? withoutLastItem(given) : given;
   if (portsOf(example) !== peers.length) return undefined;
@@ -253,7 +206,7 @@ function repeatList(given: string, peers: readonly PartialAddress[]): string | u
       const after = part === 'ip' ? peer?.ip : peer?.port;
       return after === undefined ? [] : [{ start, end, text: String(after) }];
     });
-    return applied(text, changes);
+    return applyChanges(text, changes);
   });
 }
 

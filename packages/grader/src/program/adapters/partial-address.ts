@@ -20,7 +20,7 @@ export interface FoundAddress extends PartialAddress {
   readonly portAt: number | undefined;
 }
 
-const hostPattern = String.raw`localhost|\d{1,3}(?:\.\d{1,3}){3}|\[[\da-fA-F:.]{2,45}\]`;
+export const hostPattern = String.raw`localhost|\d{1,3}(?:\.\d{1,3}){3}|\[[\da-fA-F:.]{2,45}\]`;
 // Between IP and port: a colon or comma, with quotes, spaces and a key; or only a space or another
 // sign, but not before a date.
 const portNamePattern = String.raw`(?:["']?[Pp]ort["']?\s{0,2}[:=]\s{0,2})?`;
@@ -30,8 +30,8 @@ const separatorPattern = `(?:${namedPattern}|${otherSeparatorPattern})`;
 // Not the start of a longer number, such as a timestamp, nor of the next IP or a date.
 const portPattern = String.raw`\d{1,5}(?!\d|[.-]\d)`;
 
-/** For use in larger patterns; includes the brackets and quotes that Python prints. */
 const optionalPort = `(?:${separatorPattern}${portPattern})?`;
+/** For use in larger patterns. It includes the brackets and quotes that Python prints. */
 export const addressPattern = String.raw`[(\[]?["'/]?(?:${hostPattern})${optionalPort}["']?[)\]]?`;
 
 const addressExpression = new RegExp(
@@ -67,4 +67,21 @@ export function findAddresses(text: string): FoundAddress[] {
 export function findAddress(text: string): PartialAddress | undefined {
   const [first] = findAddresses(text);
   return first === undefined ? undefined : { ip: first.ip, port: first.port };
+}
+
+/** A part of a text, and the text that replaces it. */
+export interface TextChange {
+  readonly start: number;
+  readonly end: number;
+  readonly text: string;
+}
+
+export function applyChanges(text: string, changes: readonly TextChange[]): string {
+  let result = '';
+  let from = 0;
+  for (const { start, end, text: after } of changes.toSorted((a, b) => a.start - b.start)) {
+    result += text.slice(from, start) + after;
+    from = end;
+  }
+  return result + text.slice(from);
 }

@@ -23,7 +23,7 @@ export function isPickled(text: string): boolean {
 export function unpickle(text: string): string | undefined {
   if (!isPickled(text)) return undefined;
   try {
-    const value = new Unpickler(Buffer.from(text, 'latin1')).read();
+    const value = new Unpickler().read(Buffer.from(text, 'latin1'));
     if (value === undefined || typeof value === 'string') return value;
     return JSON.stringify(value, (_, one) => (one instanceof Map ? Object.fromEntries(one) : one));
   } catch {
@@ -34,13 +34,23 @@ export function unpickle(text: string): string | undefined {
 
 /** Bytes of an operation's argument; a text or a long number has its length in the first ones. */
 const argumentBytes: Readonly<Record<string, number>> = {
-  ...{ K: 1, M: 2, J: 4, G: 8, q: 1, h: 1, '\x95': 8, '\x8c': 1, X: 4, '\x8a': 1 },
+  K: 1,
+  M: 2,
+  J: 4,
+  G: 8,
+  q: 1,
+  h: 1,
+  '\x95': 8,
+  '\x8c': 1,
+  X: 4,
+  '\x8a': 1,
 };
 
 interface Operation {
   readonly code: string;
   /** The argument, without the length of a text. */
-  readonly from: number;
+  readonly argument: Buffer;
+  /** The position of the next operation. */
   readonly to: number;
 }
 
@@ -49,18 +59,18 @@ function* operationsIn(bytes: Buffer, start: number): Generator<Operation> {
   for (let at = start + 2; at < bytes.length; ) {
     const code = bytes.toString('latin1', at, at + 1);
     const size = argumentBytes[code] ?? 0;
-    const argument = at + 1;
-    let from = argument;
-    let to = argument + size;
-    if (to > bytes.length) return;
-    if (code === '\x8c' || code === 'X' || code === '\x8a') {
-      from = to;
-      to += bytes.readUIntLE(argument, size);
-    }
-    yield { code, from, to };
+    const next = at + 1 + size;
+    if (next > bytes.length) return;
+    const hasLength = isText(code) || code === '\x8a';
+    const to = hasLength ? next + bytes.readUIntLE(at + 1, size) : next;
+    yield { code, argument: bytes.subarray(hasLength ? next : at + 1, to), to };
     if (code === '.') return;
     at = to;
   }
+}
+
+function isText(code: string): boolean {
+  return code === '\x8c' || code === 'X';
 }
 
 /** The objects that follow one another in a text; undefined if there is anything else. */
@@ -87,8 +97,10 @@ export function changePickled(text: string, change: (text: string) => string): s
   let isChanged = false;
   let result = text.slice(0, 2);
   let at = 2;
-  for (const { code, from, to } of operationsIn(bytes, 0)) {
-    const before = argumentText(code, bytes.subarray(from, to));
+  for (const { code, argument, to } of operationsIn(bytes, 0)) {
+    const before = isText(code)
+      ? argument.toString('latin1')
+      : numberOf(code, argument)?.toString();
     const after = before === undefined ? undefined : change(before);
     isChanged ||= after !== before;
     // Frames only help to read ahead; their lengths would be wrong now.
@@ -99,34 +111,25 @@ export function changePickled(text: string, change: (text: string) => string): s
   return isChanged ? result : text;
 }
 
-/** The text or number of an operation; texts have one character per byte. */
-function argumentText(code: string, argument: Buffer): string | undefined {
-  switch (code) {
-    case '\x8c':
-    case 'X':
-      return argument.toString('latin1');
-    case 'K':
-    case 'M':
-      return String(argument.readUIntLE(0, argument.length));
-    case 'J':
-      return String(argument.readInt32LE());
-    case 'G':
-      return String(argument.readDoubleBE());
-    case '\x8a':
-      return String(longNumber(argument));
-    default:
-      return undefined;
-  }
+/** The number that an operation pushes; undefined if it pushes none, or one of over eight bytes. */
+function numberOf(code: string, argument: Buffer): number | undefined {
+  if (code === 'K' || code === 'M') return argument.readUIntLE(0, argument.length);
+  if (code === 'J') return argument.readInt32LE();
+  if (code === 'G') return argument.readDoubleBE();
+  if (code !== '\x8a' || argument.length > 8) return undefined;
+  const isNegative = ((argument.at(-1) ?? 0) & 0x80) !== 0;
+  const whole = Buffer.alloc(8, isNegative ? 0xff : 0);
+  argument.copy(whole);
+  return Number(whole.readBigInt64LE());
 }
 
 function operationFor(code: string, value: string): string {
+  const bytes = Buffer.alloc(8);
   if (code === 'G') {
-    const bytes = Buffer.alloc(8);
     bytes.writeDoubleBE(Number(value));
     return `G${bytes.toString('latin1')}`;
   }
-  const bytes = Buffer.alloc(8);
-  if (code === '\x8c' || code === 'X') {
+  if (isText(code)) {
     bytes.writeUInt32LE(value.length);
     return `X${bytes.toString('latin1', 0, 4)}${value}`;
   }
@@ -134,59 +137,32 @@ function operationFor(code: string, value: string): string {
   return `\x8a\x08${bytes.toString('latin1')}`;
 }
 
-/** Undefined if it has more than eight bytes. */
-function longNumber(bytes: Buffer): number | undefined {
-  if (bytes.length > 8) return undefined;
-  const isNegative = ((bytes.at(-1) ?? 0) & 0x80) !== 0;
-  const whole = Buffer.alloc(8, isNegative ? 0xff : 0);
-  bytes.copy(whole);
-  return Number(whole.readBigInt64LE());
-}
-
 /** The pickle virtual machine, without the operations that run code. */
 class Unpickler {
   private readonly stack: (Value | typeof mark)[] = [];
   private readonly memo: Value[] = [];
-  private at = 2;
   private repeated = 0;
 
-  constructor(private readonly bytes: Buffer) {}
-
-  read(): Value | undefined {
-    while (this.at < this.bytes.length) {
-      const code = this.bytes.toString('latin1', this.at, this.at + 1);
-      this.at += 1;
-      if (code === '.') return this.pop();
-      if (!this.step(code)) return undefined;
+  read(bytes: Buffer): Value | undefined {
+    for (const operation of operationsIn(bytes, 0)) {
+      if (operation.code === '.') return this.pop();
+      if (!this.step(operation)) return undefined;
     }
     return undefined;
   }
 
   /** @returns false for anything but plain data. */
-  private step(code: string): boolean {
+  private step({ code, argument }: Operation): boolean {
     const { stack, memo } = this;
     const push = (value: Value): boolean => stack.push(value) > 0;
+    const number = numberOf(code, argument);
+    if (number !== undefined) return push(number);
+    if (isText(code)) return push(argument.toString());
     switch (code) {
-      case '\x95': // Frame length; not needed.
-        return this.take(8).length === 8;
+      case '\x95': // The length of a frame is not needed.
+        return true;
       case '(':
         return stack.push(mark) > 0;
-      case 'K':
-        return push(this.take(1).readUInt8());
-      case 'M':
-        return push(this.take(2).readUInt16LE());
-      case 'J':
-        return push(this.take(4).readInt32LE());
-      case 'G':
-        return push(this.take(8).readDoubleBE());
-      case '\x8a': {
-        const number = longNumber(this.take(this.take(1).readUInt8()));
-        return number !== undefined && push(number);
-      }
-      case '\x8c':
-        return push(this.take(this.take(1).readUInt8()).toString());
-      case 'X':
-        return push(this.take(this.take(4).readUInt32LE()).toString());
       case 'N':
         return push(null);
       case '\x88':
@@ -207,19 +183,18 @@ class Unpickler {
       case '\x94':
         return memo.push(this.top()) > 0;
       case 'q':
-        memo[this.take(1).readUInt8()] = this.top();
+        memo[argument.readUInt8()] = this.top();
         return true;
       case 'h':
-        return this.repeat(memo[this.take(1).readUInt8()] as Value);
+        return this.repeat(memo[argument.readUInt8()] as Value);
       case 'a':
         return this.append([this.pop()]);
       case 'e':
+      case 'u':
       case '\x90':
         return this.append(this.marked());
       case 's':
         return this.append(stack.splice(-2) as Value[]);
-      case 'u':
-        return this.append(this.marked());
       default:
         return false;
     }
@@ -228,11 +203,6 @@ class Unpickler {
   private repeat(value: Value): boolean {
     if (typeof value === 'object') this.repeated += 1;
     return this.repeated <= repeatedReferencesMax && this.stack.push(value) > 0;
-  }
-
-  private take(count: number): Buffer {
-    this.at += count;
-    return this.bytes.subarray(this.at - count, this.at);
   }
 
   private top(): Value {

@@ -5,7 +5,7 @@
  * Only lower-case names in braces are placeholders, so most code and JSON is unaffected; `{{name}}`
  * produces a literal `{name}`.
  */
-import { failure, type Result, success } from '@hearsay/common/result';
+import { type Failure, failure, type Result, success } from '@hearsay/common/result';
 import {
   type Adapter,
   isLogPerNode,
@@ -13,17 +13,36 @@ import {
   placeholders,
   programConfigsOf,
 } from './adapter.js';
-import { type ShellWordsError, splitShellWords } from './shell-words.js';
+import { splitShellWords } from './shell-words.js';
 
 export type Placeholder = keyof typeof placeholders;
 
-/** A missing placeholder has no value in this place. */
+/** A placeholder that is missing here has no value in this place of the adapter. */
 export type PlaceholderValues = Readonly<Partial<Record<Placeholder, string>>>;
 
-/** `fix` says what to write. */
-export interface PlaceholderError {
-  readonly code: 'unknown-field' | 'no-value';
-  readonly fix: string;
+/** A submission cannot be set up as its adapter says. `fix` tells the user what to change. */
+export class SetupError extends Error {
+  readonly fix = this.message;
+
+  /** @param place the key of the adapter, or the file, that the problem is in. */
+  constructor(problem: string, place?: string) {
+    super(place === undefined ? problem : `${place}: ${problem}`);
+  }
+}
+
+/** Returns a `SetupError` as a failure, and throws any other error again. */
+export function setupFailure(error: unknown): Failure<SetupError> {
+  if (error instanceof SetupError) return failure(error);
+  throw error;
+}
+
+/** Runs a function that may throw a `SetupError`, and returns its outcome as a `Result`. */
+export function trySetup<T>(setUp: () => T): Result<T, SetupError> {
+  try {
+    return success(setUp());
+  } catch (error) {
+    return setupFailure(error);
+  }
 }
 
 const placeholderPattern = /\{\{([a-z][a-z-]*)\}\}|\{([a-z][a-z-]*)\}/g;
@@ -32,50 +51,33 @@ function isPlaceholder(name: string): name is Placeholder {
   return Object.hasOwn(placeholders, name);
 }
 
-function placeholderError(name: string, values: PlaceholderValues): PlaceholderError {
-  const known = Object.keys(isPlaceholder(name) ? values : placeholders).map(
-    (placeholder) => `{${placeholder}}`,
-  );
+function missingValueFix(name: string, values: PlaceholderValues): string {
+  const known = Object.keys(isPlaceholder(name) ? values : placeholders).map((one) => `{${one}}`);
   const what = isPlaceholder(name)
     ? `{${name}} has no value here`
     : `there is no placeholder {${name}}`;
-  const fix = `${what}: use ${known.join(', ')}, or write {{${name}}} for the literal text`;
-  return { code: isPlaceholder(name) ? 'no-value' : 'unknown-field', fix };
+  return `${what}: use ${known.join(', ')}, or write {{${name}}} for the literal text`;
 }
 
-export function fillPlaceholders(
-  text: string,
-  values: PlaceholderValues,
-): Result<string, PlaceholderError> {
-  let error: PlaceholderError | undefined;
-  const filled = text.replace(placeholderPattern, (whole, literal?: string, name = '') => {
+/** Throws a `SetupError` that names `place` if a placeholder has no value. */
+export function fillPlaceholders(text: string, values: PlaceholderValues, place?: string): string {
+  return text.replace(placeholderPattern, (_, literal?: string, name = '') => {
     if (literal !== undefined) return `{${literal}}`;
     const value = isPlaceholder(name) ? values[name] : undefined;
-    if (value === undefined) error ??= placeholderError(name, values);
-    return value ?? whole;
+    if (value === undefined) throw new SetupError(missingValueFix(name, values), place);
+    return value;
   });
-  return error === undefined ? success(filled) : failure(error);
 }
 
-export function fillAllPlaceholders(
-  texts: readonly string[],
-  values: PlaceholderValues,
-): Result<string[], PlaceholderError> {
-  const filled: string[] = [];
-  for (const text of texts) {
-    const one = fillPlaceholders(text, values);
-    if (!one.ok) return one;
-    filled.push(one.value);
-  }
-  return success(filled);
-}
-
-export function fillCommand(
-  line: string,
-  values: PlaceholderValues,
-): Result<string[], PlaceholderError | ShellWordsError> {
+/** The words of a command line, with the placeholders filled in. Throws a `SetupError`. */
+export function commandWords(line: string, values: PlaceholderValues, place?: string): string[] {
   const words = splitShellWords(line);
-  return words.ok ? fillAllPlaceholders(words.value, values) : words;
+  if (!words.ok) throw new SetupError(words.error, place);
+  return words.value.map((word) => fillPlaceholders(word, values, place));
+}
+
+export function fillCommand(line: string, values: PlaceholderValues): Result<string[], SetupError> {
+  return trySetup(() => commandWords(line, values));
 }
 
 /**
@@ -103,9 +105,10 @@ export function hasPlaceholder(text: string, placeholder: Placeholder): boolean 
   return [...text.matchAll(placeholderPattern)].some(([, , name]) => name === placeholder);
 }
 
+/** How one node is started, with all placeholders of the adapter filled in. */
 export interface Invocation {
   readonly command: readonly string[];
-  readonly answers: readonly PromptAnswer[];
+  readonly answers: ProgramConfig['answers'];
   readonly environment: Readonly<Record<string, string>>;
   /** Relative to the node's folder; `isShared` if other nodes write to the same file. */
   readonly logFiles: readonly { readonly name: string; readonly isShared: boolean }[];
@@ -115,47 +118,25 @@ export interface Invocation {
 
 /** The error says what to fix in the adapter. */
 export function createInvocation(
-  program: ProgramConfig,
+  { run, joining, log, answers }: ProgramConfig,
   { environment, folder }: Adapter,
   values: PlaceholderValues,
 ): Result<Invocation, string> {
-  const hasNeighbors = program.joining !== undefined && values.neighbors !== undefined;
-  const command = fillCommand(
-    hasNeighbors ? `${program.run} ${program.joining}` : program.run,
-    values,
-  );
-  const logs = fillAllPlaceholders(program.log, values);
-  const types = fillAllPlaceholders(
-    program.answers.map(({ type }) => type),
-    values,
-  );
-  const names = Object.keys(environment);
-  const variables = fillAllPlaceholders(Object.values(environment), values);
-  if (!command.ok) return { ok: false, error: `\`run\`: ${command.error.fix}` };
-  if (!logs.ok) return { ok: false, error: `\`log\`: ${logs.error.fix}` };
-  if (!types.ok) return { ok: false, error: `\`answers\`: ${types.error.fix}` };
-  if (!variables.ok) return { ok: false, error: `\`environment\`: ${variables.error.fix}` };
-  return success({
-    command: command.value,
-    answers: program.answers.map(({ after }, index) => ({
-      after,
-      type: types.value[index] as string,
-    })),
+  const line = joining !== undefined && values.neighbors !== undefined ? `${run} ${joining}` : run;
+  const fill = (key: string, text: string): string => fillPlaceholders(text, values, `\`${key}\``);
+  const filled = trySetup(() => ({
+    command: commandWords(line, values, '`run`'),
+    logFiles: log
+      .map((one) => ({
+        name: fill('log', one),
+        isShared: folder === 'shared' && !isLogPerNode(one),
+      }))
+      .filter(({ name }) => name !== 'stdout'),
+    logsToStdout: log.includes('stdout'),
+    answers: answers.map(({ after, type }) => ({ after, type: fill('answers', type) })),
     environment: Object.fromEntries(
-      names.map((name, index) => [name, variables.value[index] as string]),
+      Object.entries(environment).map(([name, text]) => [name, fill('environment', text)]),
     ),
-    logFiles: logs.value.flatMap((name, index) => {
-      const isShared = folder === 'shared' && !isLogPerNode(program.log[index] as string);
-      return name === 'stdout' ? [] : [{ name, isShared }];
-    }),
-    logsToStdout: logs.value.includes('stdout'),
-  });
-}
-
-/** An input line, with its placeholders filled in. */
-export interface PromptAnswer {
-  /** Part of the prompt; empty if the program reads without asking, once it has the answers before. */
-  readonly after: string;
-  /** Without the line end. */
-  readonly type: string;
+  }));
+  return filled.ok ? filled : failure(filled.error.fix);
 }

@@ -4,12 +4,6 @@
  */
 import { failure, type Result, success } from '@hearsay/common/result';
 
-/** `fix` says what to write. */
-export interface ShellWordsError {
-  readonly code: 'empty' | 'open-quote' | 'needs-shell';
-  readonly fix: string;
-}
-
 /** A piece of a command line, by its quoting. */
 const piecePattern =
   /(?<space>[ \t\r\n]+)|'(?<single>[^']*)'|"(?<double>(?:[^"\\]|\\.)*)"|\\(?<escaped>.)|(?<plain>[^ \t\r\n'"\\]+)|(?<open>.)/gsy;
@@ -20,24 +14,20 @@ const operatorPattern = /[|&;<>()`$]/;
 /** Special characters between double quotes. */
 const expansionPattern = /^(?:[^\\]|\\.)*?[`$]/s;
 
-function needsShellError(text: string): ShellWordsError {
-  const fix = `${text} needs a shell: put it in single quotes, or wrap the command in sh -c '…'`;
-  return { code: 'needs-shell', fix };
+function needsShell(text: string): string {
+  return `${text} needs a shell: put it in single quotes, or wrap the command in sh -c '…'`;
 }
 
-/** Returns at least one word. */
-export function splitShellWords(line: string): Result<string[], ShellWordsError> {
+/** Returns at least one word. The error says what to write instead. */
+export function splitShellWords(line: string): Result<string[], string> {
   const words: string[] = [];
   // Undefined between words, since `''` is an empty word.
   let word: string | undefined;
   for (const { groups = {} } of line.matchAll(piecePattern)) {
     const { space, single, double, escaped, plain, open } = groups;
-    if (open !== undefined) {
-      return failure({ code: 'open-quote', fix: `add the closing ${open}, or write \\${open}` });
-    }
-    if (plain !== undefined && operatorPattern.test(plain)) return failure(needsShellError(plain));
-    if (double !== undefined && expansionPattern.test(double))
-      return failure(needsShellError(double));
+    if (open !== undefined) return failure(`add the closing ${open}, or write \\${open}`);
+    if (plain !== undefined && operatorPattern.test(plain)) return failure(needsShell(plain));
+    if (double !== undefined && expansionPattern.test(double)) return failure(needsShell(double));
     if (space !== undefined) {
       if (word !== undefined) words.push(word);
       word = undefined;
@@ -50,6 +40,5 @@ export function splitShellWords(line: string): Result<string[], ShellWordsError>
     }
   }
   if (word !== undefined) words.push(word);
-  if (words.length > 0) return success(words);
-  return failure({ code: 'empty', fix: 'write the command that starts the program' });
+  return words.length > 0 ? success(words) : failure('write the command that starts the program');
 }

@@ -8,9 +8,10 @@
  * Matching takes linear time for any input: the input is bounded, templates do not backtrack across
  * fields, and only regular expressions that V8 can match in linear time are accepted.
  */
+
 import { setFlagsFromString } from 'node:v8';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { addressPattern } from './partial-address.js';
+import { addressPattern, hostPattern } from './partial-address.js';
 
 /** A hundred times a log line, or a list of 500 peers. */
 export const readCharactersMax = 8_192;
@@ -19,7 +20,6 @@ export const readCharactersMax = 8_192;
 setFlagsFromString('--enable-experimental-regexp-engine');
 setFlagsFromString('--enable-experimental-regexp-engine-on-excessive-backtracks');
 
-const ipPattern = String.raw`localhost|\d{1,3}(?:\.\d{1,3}){3}|\[[\da-fA-F:.]{2,45}\]`;
 const portPatternSource = String.raw`\d{1,5}`;
 
 /** Fields of any length; they end where the next literal text begins. */
@@ -41,18 +41,18 @@ const clockForms = [
 
 /** Fields with a fixed format: description and pattern. */
 const closedFields = {
-  ip: ['IP of the sender or subject', ipPattern],
+  ip: ['IP of the sender or subject', hostPattern],
   port: ['port of the sender or subject', portPatternSource],
   time: ['seconds since the epoch, with or without a fraction', String.raw`\d{1,19}(?:\.\d{1,9})?`],
   number: ['number of a message', String.raw`\d{1,16}`],
-  'dead-ip': ['IP of the dead node', ipPattern],
+  'dead-ip': ['IP of the dead node', hostPattern],
   'dead-port': ['port of the dead node', portPatternSource],
-  'asker-ip': ['in a liveness reply: IP of the node that asked', ipPattern],
+  'asker-ip': ['in a liveness reply: IP of the node that asked', hostPattern],
   'asker-port': ['in a liveness reply: port of the node that asked', portPatternSource],
   clock: ['date and time, or time of day, in any common format', clockForms.join('|')],
   peer: ['in log lines: address of the subject, in any format', addressPattern],
   from: ['in log lines: address of the sender, in any format', addressPattern],
-  'from-ip': ['in log lines: IP of the sender, if the port is separate', ipPattern],
+  'from-ip': ['in log lines: IP of the sender, if the port is separate', hostPattern],
   'from-port': ['in log lines: port of the sender', portPatternSource],
   node: ['in log lines: the node that wrote the line, if several share a log', addressPattern],
 } as const;
@@ -120,10 +120,14 @@ export function compileTemplate(text: string, where: 'whole' | 'within'): Result
   const begins = (values: string): boolean =>
     values.length <= readCharactersMax && prefixPattern.test(values);
   const pattern = compilePattern(text, where);
-  const read = createReader(pattern, where);
   const isOpen = names.includes('*');
-  const locate = createLocator(pattern);
-  return success({ fields: new Set(fields), isOpen, read, locate, begins, write });
+  return success({
+    fields: new Set(fields),
+    isOpen,
+    begins,
+    write,
+    ...matchersFor(pattern, where),
+  });
 }
 
 /**
@@ -205,15 +209,21 @@ function compileExpression(source: string, where: 'whole' | 'within'): Result<Te
   const groups = [...source.matchAll(/\(\?<([^>=!]+)>/g)].map(([, name = '']) => name);
   const unknown = groups.find((name) => !isField(name.replaceAll('_', '-')));
   if (unknown !== undefined) return failure(unknownField(unknown));
-  const begins = (): boolean => false;
-  const write = (): undefined => undefined;
   const fields = new Set(groups.map((name) => name.replaceAll('_', '-') as FieldName));
-  const read = createReader(pattern, where);
-  const locate = createLocator(pattern);
-  return success({ fields, isOpen: true, read, locate, begins, write });
+  const matchers = matchersFor(pattern, where);
+  return success({
+    fields,
+    isOpen: true,
+    begins: () => false,
+    write: () => undefined,
+    ...matchers,
+  });
 }
 
-/** Assumes so if this version of V8 does not know the flag. */
+/**
+ * Whether V8 can match an expression in linear time. A version that does not know the flag for this
+ * accepts all expressions.
+ */
 function isLinear(source: string): boolean {
   try {
     new RegExp(source, 'l');
@@ -223,31 +233,38 @@ function isLinear(source: string): boolean {
   }
 }
 
-function createLocator(pattern: RegExp): Template['locate'] {
+/** Log lines are read without their terminal colors, and only up to the limit. */
+function matchersFor(
+  pattern: RegExp,
+  where: 'whole' | 'within',
+): Pick<Template, 'read' | 'locate'> {
   const withIndices = new RegExp(pattern.source, 'd');
-  return (text) => {
-    if (text.length > readCharactersMax) return undefined;
-    const match = withIndices.exec(text);
-    if (match === null) return undefined;
-    return Object.entries(match.indices?.groups ?? {}).flatMap(([name, place]) => {
-      const field = name.replaceAll('_', '-');
-      return isField(field) && place !== undefined
-        ? [{ field, start: place[0], end: place[1] }]
-        : [];
-    });
+  return {
+    read: (text) => {
+      if (where === 'whole' && text.length > readCharactersMax) return undefined;
+      const line =
+        where === 'whole' ? text : text.slice(0, readCharactersMax).replace(colorCodes, '');
+      const match = pattern.exec(line);
+      return match === null ? undefined : Object.fromEntries(byField(match.groups));
+    },
+    locate: (text) => {
+      const match = text.length > readCharactersMax ? null : withIndices.exec(text);
+      if (match === null) return undefined;
+      return byField(match.indices?.groups).map(([field, [start, end]]) => ({ field, start, end }));
+    },
   };
 }
 
-/** Removes terminal colors from log lines, and ignores text beyond the limit. */
-function createReader(pattern: RegExp, where: 'whole' | 'within'): Template['read'] {
-  return (text) => {
-    if (where === 'whole' && text.length > readCharactersMax) return undefined;
-    const line =
-      where === 'whole' ? text : text.slice(0, readCharactersMax).replace(colorCodes, '');
-    const match = pattern.exec(line);
-    if (match === null) return undefined;
-    const groups = Object.entries(match.groups ?? {}) as [string, string | undefined][];
-    const named = groups.filter(([name, value]) => !name.startsWith('_') && value !== undefined);
-    return Object.fromEntries(named.map(([name, value]) => [name.replaceAll('_', '-'), value]));
-  };
+/** The groups that have matched, by the names of their fields. Atomic groups begin with `_`. */
+function byField<T>(groups: Readonly<Record<string, T | undefined>> = {}): [FieldName, T][] {
+  return Object.entries(groups)
+    .filter(([name, value]) => !name.startsWith('_') && value !== undefined)
+    .map(([name, value]) => [name.replaceAll('_', '-') as FieldName, value as T]);
+}
+
+/** Compiles a template of an adapter that has been loaded, and so has no mistakes. */
+export function compileChecked(text: string, where: 'whole' | 'within'): Template {
+  const template = compileTemplate(text, where);
+  if (!template.ok) throw new Error(`the adapter was not checked: ${template.error}`);
+  return template.value;
 }

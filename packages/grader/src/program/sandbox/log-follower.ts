@@ -8,8 +8,13 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { LineSplitter } from '@hearsay/common/line-splitter';
 import { LogReader } from '@hearsay/runtime/log/log-reader';
-import { lineBytesMax, lineText, type OutputLine } from './output-line.js';
-import { OutputLimiter, repeatsReportedMax } from './output-recorder.js';
+import {
+  lineBytesMax,
+  lineText,
+  OutputLimiter,
+  type OutputLine,
+  repeatsReportedMax,
+} from './output-recorder.js';
 
 export interface LogFileLine extends OutputLine {
   /** Relative to the program's folder. */

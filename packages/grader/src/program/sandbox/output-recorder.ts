@@ -7,9 +7,9 @@
  */
 
 import { closeSync, openSync, writeSync } from 'node:fs';
+import { stripVTControlCharacters } from 'node:util';
 import { LineSplitter } from '@hearsay/common/line-splitter';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import { lineBytesMax, lineText, type OutputLine } from './output-line.js';
 
 /** Bytes kept from the end of the output. */
 const tailBytesMax = 16_384;
@@ -198,4 +198,21 @@ export class OutputLimiter {
   countSkipped(bytes: number): void {
     this.skippedBytes += bytes;
   }
+}
+
+/** Longer lines are skipped. This is enough for a list of some hundred addresses. */
+export const lineBytesMax = 65_536;
+
+export interface OutputLine {
+  /** Line number in the file, from 1. */
+  readonly number: number;
+  readonly text: string;
+  /** False if the line end is missing: a prompt, or a truncated line. */
+  readonly isComplete: boolean;
+}
+
+/** Replaces invalid UTF-8 and removes terminal colors, which would break pattern matching. */
+export function lineText(line: Buffer): string {
+  const text = line.toString('utf8').replace(/\r+$/, '');
+  return text.includes('\u001b') ? stripVTControlCharacters(text) : text;
 }

@@ -43,26 +43,32 @@ const emptyScansMax = 20;
  */
 const busyReportsMax = 5;
 
-interface SupervisedEntry {
-  /** PID of the first process, and also its process group and session. */
-  readonly leaderPid: number;
-  readonly supervised: SupervisedNode;
-  processes: ProcessEntry[];
-  isEnding: boolean;
-  /** Kill each of its processes that is found. */
-  mustDie: boolean;
-  emptyScans: number;
-  readonly ended: Promise<void>;
-  readonly resolveEnded: () => void;
-  /** Size of its folder at the last check; undefined before the first check of a large folder. */
-  folderBytes: number | undefined;
-  /** Bytes written there. */
-  diskBytes: number;
-  readonly loadMeter: CpuLoadMeter;
+/** What the supervisor knows about the processes of one node. */
+class SupervisedEntry {
+  processes: ProcessEntry[] = [];
+  isEnding = false;
+  /** Whether each of its processes is killed as soon as it is found. */
+  mustDie = false;
+  emptyScans = 0;
+  resolveEnded = (): void => {};
+  readonly ended = new Promise<void>((resolve) => {
+    this.resolveEnded = resolve;
+  });
+  /** Bytes that it has written into its folder. */
+  diskBytes = 0;
+  readonly loadMeter = new CpuLoadMeter();
   /** Share of the time in which it recently wanted a processor. */
-  cpuShare: number;
+  cpuShare = 0;
   /** Consecutive reports of a spinning node. */
-  busyReports: number;
+  busyReports = 0;
+
+  constructor(
+    /** PID of the first process, and also its process group and session. */
+    readonly leaderPid: number,
+    readonly supervised: SupervisedNode,
+    /** Size of its folder at the last check; undefined before the first check of a large folder. */
+    public folderBytes: number | undefined,
+  ) {}
 }
 
 function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
@@ -99,23 +105,7 @@ export class ProcessSupervisor {
     if (leaderPid === undefined) return node;
     this.watchdog.add(leaderPid);
     this.tracker.add(leaderPid, node);
-    const { promise: ended, resolve: resolveEnded } = withResolvers();
-    const entry: SupervisedEntry = {
-      leaderPid,
-      supervised,
-      ended,
-      resolveEnded,
-      processes: [],
-      emptyScans: 0,
-      isEnding: false,
-      mustDie: false,
-      folderBytes,
-      diskBytes: 0,
-      loadMeter: new CpuLoadMeter(),
-      cpuShare: 0,
-      busyReports: 0,
-    };
-    this.entries.set(node, entry);
+    this.entries.set(node, new SupervisedEntry(leaderPid, supervised, folderBytes));
     this.scheduleScan();
     return node;
   }
@@ -256,7 +246,7 @@ export class ProcessSupervisor {
     for (const entry of entries) {
       const { folder } = entry.supervised;
       const nowBytes = bytes.get(folder);
-      // Takes too long to measure.
+      // A folder has no size if measuring it took too long.
       if (nowBytes === undefined) continue;
       // In a shared folder, the data is divided equally between the nodes.
       const nodesInFolder = entries.filter(({ supervised }) => supervised.folder === folder).length;
@@ -264,14 +254,6 @@ export class ProcessSupervisor {
       entry.folderBytes = nowBytes;
     }
   }
-}
-
-function withResolvers(): { promise: Promise<void>; resolve: () => void } {
-  let resolve = (): void => {};
-  const promise = new Promise<void>((settle) => {
-    resolve = settle;
-  });
-  return { promise, resolve };
 }
 
 const script = join(projectFolder, 'packages/lab/bin/watchdog.sh');

@@ -5,15 +5,16 @@
  * It runs as long as any of its processes does, since some programs continue in the background
  * after the first process has exited.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync } from 'node:fs';
 import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/running-process';
 import type { CpuLoad } from '../../history/run-event.js';
-import type { PromptAnswer } from '../adapters/placeholders.js';
+import type { ProgramConfig } from '../adapters/adapter.js';
 import { programEnvironment } from './environment.js';
 import { type Limits, limitExceededBySignal, withLimits } from './limits.js';
-import type { OutputLine } from './output-line.js';
 import { OutputPipe } from './output-pipe.js';
+import type { OutputLine } from './output-recorder.js';
 import { OutputRecorder } from './output-recorder.js';
 import type { ProcessSupervisor } from './process-supervisor.js';
 
@@ -24,7 +25,7 @@ export interface SandboxedProgramOptions {
   readonly folder: string;
   /** The complete environment (`programEnvironment`). */
   readonly environment: Readonly<Record<string, string>>;
-  readonly answers: readonly PromptAnswer[];
+  readonly answers: ProgramConfig['answers'];
   readonly limits: Limits;
   /**
    * File that receives its output, preferably outside its folder, where it would count towards the
@@ -72,8 +73,7 @@ export class SandboxedProgram extends RunningProcess {
     this.prompts = new PromptAnswerer(options.answers);
     const pipe = new OutputPipe();
     const supervised = {
-      folder: options.folder,
-      limits: options.limits,
+      ...options,
       onLimitExceeded: (limit: string) => this.reportExceededLimit(limit),
       onLoad: (load: CpuLoad) => callbacks.onLoad?.(load),
     };
@@ -184,7 +184,7 @@ export class PromptAnswerer {
   /** Output since the last answer. */
   private window: Buffer = Buffer.alloc(0);
 
-  constructor(answers: readonly PromptAnswer[]) {
+  constructor(answers: ProgramConfig['answers']) {
     this.remaining = answers.map(({ after, type }) => ({ after: Buffer.from(after), type }));
   }
 
@@ -217,20 +217,10 @@ export class PromptAnswerer {
   }
 }
 
-/** Some compilers are slow. */
+/** The time limit of a command that runs to completion. Some compilers are slow. */
 const commandTimeoutMs = 120_000;
 /** The first lines of output contain the cause of an error. */
 const linesMax = 12;
-
-export interface OneShotCommand {
-  /** Words, with all placeholders filled in. */
-  readonly command: readonly string[];
-  /** Working directory. */
-  readonly folder: string;
-  readonly limits: Limits;
-  /** File that receives the output. */
-  readonly output: string;
-}
 
 /**
  * Runs a command to completion, such as a compiler or a key generator.
@@ -241,7 +231,7 @@ export interface OneShotCommand {
  * @param signal kills the command.
  */
 export async function runOneShotCommand(
-  command: OneShotCommand,
+  command: Omit<SandboxedProgramOptions, 'answers' | 'environment'>,
   supervisor: ProcessSupervisor,
   signal?: AbortSignal,
 ): Promise<string | undefined> {

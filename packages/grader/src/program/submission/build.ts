@@ -7,9 +7,16 @@
 import { readFile, realpath, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { type Result, success } from '@hearsay/common/result';
 import type { Adapter } from '../adapters/adapter.js';
-import { fillCommand, fillPlaceholders, type PlaceholderValues } from '../adapters/placeholders.js';
+import {
+  commandWords,
+  fillPlaceholders,
+  type PlaceholderValues,
+  SetupError,
+  setupFailure,
+  trySetup,
+} from '../adapters/placeholders.js';
 import { machineFaultIn, memoryKills } from '../sandbox/machine-fault.js';
 import type { ProcessSupervisor } from '../sandbox/process-supervisor.js';
 import { runOneShotCommand } from '../sandbox/sandboxed-program.js';
@@ -18,9 +25,12 @@ import { copySubmission, isInside } from './submission-files.js';
 /** The subfolder of a run with all builds but the first. They are not needed after the run. */
 export const laterBuildsFolder = 'builds';
 
+/** The folder of a build, or why it failed. */
+type BuiltFolder = Result<string, SetupError>;
+
 export class ProgramBuilds {
-  /** By the replacements with their values. */
-  private readonly builds = new Map<string, Promise<Result<string, string>>>();
+  /** The key is the list of replacements, with their values filled in. */
+  private readonly builds = new Map<string, Promise<BuiltFolder>>();
   /** Compilers that run at the same time, one for each processor. */
   private readonly lanes: Promise<unknown>[] = Array.from({ length: availableParallelism() });
   private count = 0;
@@ -39,22 +49,16 @@ export class ProgramBuilds {
    *
    * @param values of the node; paths are unknown, since the folder is built before it is copied.
    */
-  folderFor(
-    replace: Adapter['replace'],
-    values: PlaceholderValues,
-  ): Promise<Result<string, string>> {
-    const filled = replace.map((one) => {
-      const text = fillPlaceholders(one.with, values);
-      return text.ok ? { ...one, with: text.value } : one;
-    });
-    const key = JSON.stringify(filled);
+  folderFor(replace: Adapter['replace'], values: PlaceholderValues): Promise<BuiltFolder> {
+    const filled = trySetup(() => replace.map((one) => fillPlaceholders(one.with, values)));
+    const key = JSON.stringify([replace, filled.ok && filled.value]);
     const known = this.builds.get(key);
     if (known !== undefined) return known;
     this.count += 1;
     const name = this.count === 1 ? 'build' : join(laterBuildsFolder, String(this.count));
     const lane = this.count % this.lanes.length;
     const building = Promise.resolve(this.lanes[lane]).then(() =>
-      this.build(replace, values, join(this.runFolder, name)),
+      this.build(replace, values, join(this.runFolder, name)).then(success, setupFailure),
     );
     this.lanes[lane] = building.catch(() => {});
     this.builds.set(key, building);
@@ -73,36 +77,25 @@ export class ProgramBuilds {
     replace: Adapter['replace'],
     values: PlaceholderValues,
     folder: string,
-  ): Promise<Result<string, string>> {
+  ): Promise<string> {
     const { signal, limits } = this;
     const copied = await copySubmission(this.submission, folder);
-    if (!copied.ok) return failure(copied.error.fix);
-    const replaced = await replaceAll(replace, values, folder);
-    if (!replaced.ok) return failure(replaced.error.fix);
-    if (signal.aborted) return failure('the build was cancelled: the lab was interrupted');
-    const command = fillCommand(this.command, { submission: folder, folder });
-    if (!command.ok) return failure(`\`build\`: ${command.error.fix}`);
-    const buildCommand = { command: command.value, folder, limits, output: `${folder}.output.txt` };
+    if (!copied.ok) throw copied.error;
+    await replaceAll(replace, values, folder);
+    if (signal.aborted) throw new SetupError('the build was cancelled: the lab was interrupted');
+    const command = commandWords(this.command, { submission: folder, folder }, '`build`');
+    const buildCommand = { command, folder, limits, output: `${folder}.output.txt` };
     const killsBefore = memoryKills();
     const problem = await runOneShotCommand(buildCommand, this.supervisor, signal);
-    if (problem === undefined) return success(folder);
+    if (problem === undefined) return folder;
     const fault = memoryKills() > killsBefore ? 'the memory was full' : machineFaultIn(problem);
     if (fault !== undefined) throw new Error(`the build ended because ${fault}\n${problem}`);
-    return failure(`the build failed: ${this.command}\n${problem}`);
+    throw new SetupError(`the build failed: ${this.command}\n${problem}`);
   }
 }
 
-/** `fix` names the file and says what to do. */
-export interface NodeFolderError {
-  readonly code: 'copy' | 'field' | 'outside' | 'replace';
-  readonly fix: string;
-}
-
-export function outsideFolderError(path: string): NodeFolderError {
-  return {
-    code: 'outside',
-    fix: `${path} lies outside the folder: name a file of the submission`,
-  };
+export function outsideFolderError(path: string): SetupError {
+  return new SetupError(`${path} lies outside the folder: name a file of the submission`);
 }
 
 /** Whether a path, with links resolved, lies in the folder. */
@@ -111,35 +104,31 @@ export async function resolvesInside(folder: string, path: string): Promise<bool
   return real !== undefined && isInside(folder, real);
 }
 
-/** Replaces the texts in a copy of the program. */
+/** Applies the `replace` of an adapter to a copy of the program. Throws a `SetupError`. */
 export async function replaceAll(
-  replacements: Adapter['replace'],
+  replace: Adapter['replace'],
   values: PlaceholderValues,
   folder: string,
-): Promise<Result<void, NodeFolderError>> {
-  for (const { in: name, find, with: template } of replacements) {
+): Promise<void> {
+  for (const { in: name, find, with: template } of replace) {
     const path = join(folder, name);
-    const replacement = fillPlaceholders(template, values);
-    if (!replacement.ok)
-      return failure({ code: 'field', fix: `${name}: ${replacement.error.fix}` });
-    if (!(await resolvesInside(folder, path))) return failure(outsideFolderError(name));
+    const replacement = fillPlaceholders(template, values, name);
+    if (!(await resolvesInside(folder, path))) throw outsideFolderError(name);
     // Latin-1 maps every byte to a character, so the rest of the file is unchanged.
     const text = await readFile(path, 'latin1').catch(() => undefined);
-    if (text === undefined) {
-      return failure({ code: 'replace', fix: `there is no file ${name} to replace text in` });
-    }
-    const [from, to] = [find, replacement.value].map((one) => Buffer.from(one).toString('latin1'));
+    if (text === undefined) throw new SetupError(`there is no file ${name} to replace text in`);
+    const [from, to] = [find, replacement].map((one) => Buffer.from(one).toString('latin1'));
     const pieces = splitIgnoringLineEnds(text, from as string);
     if (pieces.length === 1) {
-      const fix = `${name} does not contain ${JSON.stringify(find)}: write the exact text`;
-      return failure({ code: 'replace', fix });
+      throw new SetupError(
+        `${name} does not contain ${JSON.stringify(find)}: write the exact text`,
+      );
     }
     await writeFile(path, pieces.join(to), 'latin1');
   }
-  return success(undefined);
 }
 
-/** Also matches the line ends of Windows. */
+/** Splits a text at a separator whose line ends may also be those of Windows. */
 function splitIgnoringLineEnds(text: string, separator: string): string[] {
   const pieces = text.split(separator);
   return pieces.length > 1 ? pieces : text.split(separator.replace(/\r?\n/g, '\r\n'));

@@ -7,16 +7,34 @@
 import { mkdir, realpath, truncate, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Address } from '@hearsay/common/address';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { type Result, success } from '@hearsay/common/result';
 import type { NodeName } from '../../history/run-event.js';
 import { type Adapter, programConfigsOf } from '../adapters/adapter.js';
-import { fillCommand, fillPlaceholders, type PlaceholderValues } from '../adapters/placeholders.js';
+import {
+  commandWords,
+  fillPlaceholders,
+  type PlaceholderValues,
+  SetupError,
+  setupFailure,
+  trySetup,
+} from '../adapters/placeholders.js';
 import { matchingFiles } from '../sandbox/log-follower.js';
 import type { ProcessSupervisor } from '../sandbox/process-supervisor.js';
 import { runOneShotCommand } from '../sandbox/sandboxed-program.js';
-import type { ProgramBuilds } from './build.js';
-import { type NodeFolderError, outsideFolderError, replaceAll, resolvesInside } from './build.js';
+import { outsideFolderError, type ProgramBuilds, replaceAll, resolvesInside } from './build.js';
 import { copySubmission, isInside } from './submission-files.js';
+
+/** A submission, and where it runs. */
+export interface ProgramRun {
+  readonly adapter: Adapter;
+  /** The folder of the submission. */
+  readonly submission: string;
+  /** Undefined if there is nothing to build. */
+  readonly builds?: ProgramBuilds | undefined;
+  /** A new folder, in which the programs run and leave their logs. */
+  readonly folder: string;
+  readonly supervisor: ProcessSupervisor;
+}
 
 export interface NodeFolderRequest {
   readonly name: NodeName;
@@ -25,28 +43,27 @@ export interface NodeFolderRequest {
   readonly seeds: () => Promise<readonly Address[]>;
 }
 
-/** Also the prefix of its log names in reports. */
+/** The folder of all nodes, if they share one. Reports show it before the names of the logs. */
 const sharedFolderName = 'all';
 
 export class NodeFolders {
-  private readonly createdFolders = new Map<string, Promise<Result<PlaceholderValues, string>>>();
+  private readonly createdFolders = new Map<string, Promise<PlaceholderValues>>();
   /** How often each node has been given a new folder. */
   private readonly replacements = new Map<NodeName, number>();
   private readonly abortController = new AbortController();
 
-  constructor(
-    private readonly adapter: Adapter,
-    private submission: string,
-    /** The folder of the run. */
-    private readonly folder: string,
-    private readonly supervisor: ProcessSupervisor,
-    /** Undefined if there is nothing to build. */
-    private readonly builds?: ProgramBuilds,
-  ) {}
+  private readonly adapter: Adapter;
+  /** The folder that was last copied: the submission, or a build of it. */
+  private submission: string;
+
+  constructor(private readonly run: ProgramRun) {
+    this.adapter = run.adapter;
+    this.submission = run.submission;
+  }
 
   /** Builds the program before a node starts, since that may take long. `prepare` reports errors. */
   async build(values: PlaceholderValues): Promise<void> {
-    await this.builds?.folderFor(this.adapter.replace, this.commonValues(values));
+    await this.run.builds?.folderFor(this.adapter.replace, this.commonValues(values));
   }
 
   /** Nodes that share a folder run the same copy, so it must not contain the values of one node. */
@@ -76,88 +93,50 @@ export class NodeFolders {
 
   /**
    * Creates the folder when the node first starts, and returns the values of all placeholders. A
-   * restarted program finds its old files. The error says what to fix.
+   * restarted program finds its old files. Throws a `SetupError`.
    */
-  async prepare(request: NodeFolderRequest): Promise<Result<PlaceholderValues, string>> {
+  async prepare(request: NodeFolderRequest): Promise<PlaceholderValues> {
     const name = this.folderNameFor(request.name);
-    const known = this.createdFolders.get(name);
-    if (this.adapter.folder === 'own') {
-      const made = await (known ?? this.create(name, request, request.values));
-      // Its addresses may have changed since the first start.
-      return made.ok ? success({ ...made.value, ...request.values }) : made;
-    }
-    const made = await (known ?? this.create(name, request, this.commonValues(request.values)));
-    return made.ok ? this.rewriteSeedList(request) : made;
+    const creation = this.createdFolders.get(name) ?? this.create(name, request);
+    this.createdFolders.set(name, creation);
+    const created = await creation;
+    if (this.adapter.folder === 'shared') return this.rewriteSeedList(request);
+    // The node's addresses may have changed since its first start.
+    return { ...created, ...request.values };
   }
 
   /** In a shared folder, each node finds the seed list that was written for it when it starts. */
-  async rewriteSeedList({
-    name,
-    values,
-    seeds,
-  }: NodeFolderRequest): Promise<Result<PlaceholderValues, string>> {
+  async rewriteSeedList({ name, values, seeds }: NodeFolderRequest): Promise<PlaceholderValues> {
     const { adapter, submission } = this;
-    const folder = join(this.folder, this.folderNameFor(name));
-    const listed = await rewriteSeedList({
-      submission,
-      folder,
-      adapter,
-      values,
-      seeds: await seeds(),
-    });
-    return listed.ok ? success(listed.value) : failure(listed.error.fix);
+    const folder = join(this.run.folder, this.folderNameFor(name));
+    const options = { submission, folder, adapter, values, seeds: await seeds() };
+    const located = await withFolderValues(options);
+    await writeSeedList(options, located);
+    return located;
   }
 
-  private create(
-    name: string,
-    { seeds }: NodeFolderRequest,
-    values: PlaceholderValues,
-  ): Promise<Result<PlaceholderValues, string>> {
-    const creation = this.copyProgram(join(this.folder, name), seeds, values).then((made) =>
-      made.ok ? this.runPrepareCommand(name, made.value) : made,
-    );
-    this.createdFolders.set(name, creation);
-    return creation;
-  }
-
-  private async copyProgram(
-    folder: string,
-    seeds: NodeFolderRequest['seeds'],
-    values: PlaceholderValues,
-  ): Promise<Result<PlaceholderValues, string>> {
-    const built = await this.builds?.folderFor(this.adapter.replace, values);
-    if (built?.ok === false) return built;
-    // What is built has the values already.
+  /** Copies the program, and runs the adapter's `prepare` command in the copy. */
+  private async create(name: string, request: NodeFolderRequest): Promise<PlaceholderValues> {
+    const folder = join(this.run.folder, name);
+    const values = this.commonValues(request.values);
+    const built = await this.run.builds?.folderFor(this.adapter.replace, values);
+    if (built?.ok === false) throw built.error;
+    // A build contains the values already.
     const adapter = built === undefined ? this.adapter : { ...this.adapter, replace: [] };
     const submission = built?.value ?? this.submission;
     this.submission = submission;
-    const all = await seeds();
-    const made = await createNodeFolder({ submission, folder, adapter, values, seeds: all });
-    return made.ok ? made : failure(made.error.fix);
-  }
-
-  /** Runs the adapter's `prepare` command in the new folder. */
-  private async runPrepareCommand(
-    name: string,
-    values: PlaceholderValues,
-  ): Promise<Result<PlaceholderValues, string>> {
-    const { prepare, limits } = this.adapter;
-    if (prepare === undefined) return success(values);
-    const command = fillCommand(prepare, values);
-    if (!command.ok) return failure(`\`prepare\`: ${command.error.fix}`);
-    const folder = join(this.folder, name);
-    const prepareCommand = {
-      command: command.value,
-      folder,
-      limits,
-      output: `${folder}.prepare.txt`,
-    };
+    const seeds = await request.seeds();
+    const located = await fillNodeFolder({ submission, folder, adapter, values, seeds });
+    if (adapter.prepare === undefined) return located;
+    const command = commandWords(adapter.prepare, located, '`prepare`');
+    const prepare = { command, folder, limits: adapter.limits, output: `${folder}.prepare.txt` };
     const problem = await runOneShotCommand(
-      prepareCommand,
-      this.supervisor,
+      prepare,
+      this.run.supervisor,
       this.abortController.signal,
     );
-    return problem === undefined ? success(values) : failure(`\`prepare\` failed: ${problem}`);
+    if (problem !== undefined) throw new SetupError(`\`prepare\` failed: ${problem}`);
+    return located;
   }
 }
 
@@ -166,72 +145,55 @@ export interface NodeFolderOptions {
   /** Created if it does not exist; otherwise it must be empty. */
   readonly folder: string;
   readonly adapter: Adapter;
-  /** Those of the folder itself are added. */
+  /** The placeholders that are paths are added to these. */
   readonly values: PlaceholderValues;
   /** In the order of the config file. */
   readonly seeds: readonly Address[];
 }
 
 /** Returns the given values and those of the folder, for the command line and the answers. */
-export async function createNodeFolder(
+export function createNodeFolder(
   options: NodeFolderOptions,
-): Promise<Result<PlaceholderValues, NodeFolderError>> {
+): Promise<Result<PlaceholderValues, SetupError>> {
+  return fillNodeFolder(options).then(success, setupFailure);
+}
+
+async function fillNodeFolder(options: NodeFolderOptions): Promise<PlaceholderValues> {
   const { adapter } = options;
   await mkdir(options.folder, { recursive: true });
-  const located = await placeholdersIn(options);
-  if (!located.ok) return located;
-  const { submission, folder, ...values } = located.value;
+  const located = await withFolderValues(options);
+  const { submission, folder } = located;
   if (adapter.copy) {
     const copied = await copySubmission(submission, folder);
-    if (!copied.ok) return failure({ code: 'copy', fix: `${submission}: ${copied.error.fix}` });
-    const changed = await replaceAll(adapter.replace, located.value, folder);
-    if (!changed.ok) return changed;
-    await clearOldLogs(adapter, located.value, folder);
+    if (!copied.ok) throw new SetupError(copied.error.fix, submission);
+    await replaceAll(adapter.replace, located, folder);
+    await clearOldLogs(adapter, located);
   } else if (adapter.replace.length > 0) {
-    return failure({ code: 'replace', fix: 'only a copy can be changed: write `copy: true`' });
+    throw new SetupError('only a copy can be changed: write `copy: true`');
   }
-  const written = await writeSeedList(adapter, options.seeds, folder, values['config-file']);
-  return written.ok ? success(located.value) : written;
+  await writeSeedList(options, located);
+  return located;
 }
 
-async function rewriteSeedList(
-  options: NodeFolderOptions,
-): Promise<Result<PlaceholderValues, NodeFolderError>> {
-  const located = await placeholdersIn(options);
-  if (!located.ok) return located;
-  const { folder, 'config-file': config } = located.value;
-  const written = await writeSeedList(options.adapter, options.seeds, folder, config);
-  return written.ok ? success(located.value) : written;
-}
+type FolderValues = PlaceholderValues & Record<'submission' | 'folder' | 'config-file', string>;
 
-type FolderPlaceholders = Required<
-  Pick<PlaceholderValues, 'submission' | 'folder' | 'config-file'>
->;
-
-/** The folder must exist. */
-async function placeholdersIn({
-  adapter,
-  ...options
-}: NodeFolderOptions): Promise<Result<PlaceholderValues & FolderPlaceholders, NodeFolderError>> {
+/** Adds the placeholders that are paths to the values of a node. The folder must exist. */
+async function withFolderValues({ adapter, ...options }: NodeFolderOptions): Promise<FolderValues> {
   const name = fillPlaceholders(adapter.config.file, options.values);
-  if (!name.ok) return failure({ code: 'field', fix: name.error.fix });
   const folder = await realpath(options.folder);
   const submission = await realpath(options.submission).catch(() => options.submission);
-  const places = { 'config-file': join(folder, name.value), shared: join(folder, 'shared') };
-  return success({ ...options.values, submission, folder, ...places });
+  const places = { 'config-file': join(folder, name), shared: join(folder, 'shared') };
+  return { ...options.values, submission, folder, ...places };
 }
 
 /**
  * Clears the logs that came with the submission, since they describe other runs: also those of
  * other ports, which another node in a shared folder may get.
  */
-async function clearOldLogs(
-  adapter: Adapter,
-  values: PlaceholderValues,
-  folder: string,
-): Promise<void> {
+async function clearOldLogs(adapter: Adapter, values: FolderValues): Promise<void> {
+  const { folder } = values;
   const logsOf = (template: string, filled: PlaceholderValues): string[] => {
-    const name = fillPlaceholders(template, filled);
+    const name = trySetup(() => fillPlaceholders(template, filled));
     return name.ok ? matchingFiles(name.value, folder) : [];
   };
   const logs = programConfigsOf(adapter)
@@ -248,21 +210,22 @@ async function clearOldLogs(
   }
 }
 
-async function writeSeedList(
-  { config }: Adapter,
-  seeds: readonly Address[],
-  folder: string,
-  path: string,
-): Promise<Result<void, NodeFolderError>> {
-  const lines = config.first === undefined ? [] : [config.first];
-  for (const { ip, port } of seeds) {
-    const line = fillPlaceholders(config.line, { ip, port: String(port) });
-    if (!line.ok) return failure({ code: 'field', fix: `config: ${line.error.fix}` });
-    lines.push(line.value);
-  }
-  if (!isInside(folder, path)) return failure(outsideFolderError(path));
+async function writeSeedList(options: NodeFolderOptions, values: FolderValues): Promise<void> {
+  const { folder, 'config-file': path } = values;
+  const { config } = options.adapter;
+  const lines = seedListLines(config, options.seeds, 'config');
+  if (!isInside(folder, path)) throw outsideFolderError(path);
   await mkdir(dirname(path), { recursive: true });
-  if (!(await resolvesInside(folder, path))) return failure(outsideFolderError(path));
+  if (!(await resolvesInside(folder, path))) throw outsideFolderError(path);
   await writeFile(path, lines.join('\n') + (config['last-newline'] ? '\n' : ''));
-  return success(undefined);
+}
+
+/** The lines of the file that lists the seeds. Throws a `SetupError` that names `place`. */
+export function seedListLines(
+  { first, line }: Adapter['config'],
+  seeds: readonly Address[],
+  place?: string,
+): string[] {
+  const lines = seeds.map(({ ip, port }) => fillPlaceholders(line, { ip, port: `${port}` }, place));
+  return first === undefined ? lines : [first, ...lines];
 }

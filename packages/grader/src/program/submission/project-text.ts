@@ -14,20 +14,17 @@ const depthMax = 6;
 export function readProject(folder: string): ProjectFiles {
   const files = new Map<string, string>();
   const visit = (below: string, depth: number): void => {
-    const entries = readdirSync(join(folder, below), { withFileTypes: true });
-    for (const { name } of entries.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
-      if (isSystemName(name) || libraryFolderNames.has(name) || files.size >= filesMax) continue;
-      const path = below === '' ? name : `${below}/${name}`;
-      if (statSync(join(folder, path), { throwIfNoEntry: false })?.isFile())
-        files.set(path, textOf(join(folder, path)));
+    const entries = readdirSync(join(folder, below), { withFileTypes: true }).filter(
+      ({ name }) => !isSystemName(name) && !libraryFolderNames.has(name),
+    );
+    const pathOf = (name: string): string => (below === '' ? name : `${below}/${name}`);
+    for (const path of entries.map(({ name }) => pathOf(name)).sort()) {
+      const file = join(folder, path);
+      if (files.size < filesMax && statSync(file, { throwIfNoEntry: false })?.isFile())
+        files.set(path, textOf(file));
     }
     if (depth >= depthMax) return;
-    for (const entry of entries) {
-      const { name } = entry;
-      const isSkipped = isSystemName(name) || libraryFolderNames.has(name);
-      if (entry.isDirectory() && !isSkipped)
-        visit(below === '' ? name : `${below}/${name}`, depth + 1);
-    }
+    for (const entry of entries) if (entry.isDirectory()) visit(pathOf(entry.name), depth + 1);
   };
   visit('', 0);
   return files;
@@ -44,7 +41,7 @@ function textOf(path: string): string {
   }
 }
 
-/** Command, protocol, and the method of Java that uses it. */
+/** Finds the command `ping`, its protocol, and the method of Java that uses it. */
 const pingPattern = /\bping|icmp|isReachable/i;
 /** Whether people read a file, and the program does not. */
 export const isDescription = (path: string): boolean => /readme|\.(?:md|html?)$/i.test(path);

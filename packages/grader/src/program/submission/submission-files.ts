@@ -18,24 +18,19 @@ import {
 } from 'node:fs/promises';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { SetupError, setupFailure } from '../adapters/placeholders.js';
 
-/** Submissions of courses have a few dozen. */
+/** The most files and folders that are copied. Submissions of courses have a few dozen. */
 const copiedEntriesMax = 10_000;
 export const copiedBytesMax = 268_435_456;
 
 /** Installed libraries are large and only read, so the copy links to them. */
 export const libraryFolderNames: ReadonlySet<string> = new Set(['node_modules', '.venv', 'venv']);
-/** Not needed to run. */
+/** The history of a version control system is not needed to run a program. */
 const excludedNames = new Set(['.git', '.hg', '.svn']);
 
 /** Errors of the machine, not of the submission. */
 const resourceErrorCodes = new Set(['ENOSPC', 'EDQUOT', 'EMFILE', 'ENFILE', 'ENOMEM']);
-
-/** `fix` says what to do. */
-export interface CopyError {
-  readonly code: 'unreadable' | 'too-large';
-  readonly fix: string;
-}
 
 /** The folder of a run begins with its time. */
 const runFolderPattern = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-/;
@@ -53,10 +48,10 @@ export function isInside(folder: string, path: string): boolean {
  * Copies the folder `from`, whose links must be resolved, to `to`. Throws if the machine lacks
  * resources.
  */
-export async function copySubmission(from: string, to: string): Promise<Result<void, CopyError>> {
+export async function copySubmission(from: string, to: string): Promise<Result<void, SetupError>> {
   let entries = 0;
   let bytes = 0;
-  const copyFolder = async (below: string): Promise<string | undefined> => {
+  const copyFolder = async (below: string): Promise<void> => {
     await mkdir(join(to, below), { recursive: true });
     for (const name of await readdir(join(from, below))) {
       const path = join(below, name);
@@ -66,22 +61,18 @@ export async function copySubmission(from: string, to: string): Promise<Result<v
       if (excludedNames.has(name) || source === to || isRun) continue;
       const status = await lstat(source);
       entries += 1;
-      if (entries > copiedEntriesMax) return `it has more than ${copiedEntriesMax} files`;
+      if (entries > copiedEntriesMax) throw tooLarge(`${copiedEntriesMax} files`);
       if (status.isSymbolicLink()) {
         await copyLink(source, target);
       } else if (status.isDirectory()) {
-        const problem = libraryFolderNames.has(name)
-          ? await symlink(source, target)
-          : await copyFolder(path);
-        if (problem !== undefined) return problem;
+        await (libraryFolderNames.has(name) ? symlink(source, target) : copyFolder(path));
       } else if (status.isFile()) {
         bytes += status.size;
-        if (bytes > copiedBytesMax) return `it has more than ${copiedBytesMax / 1_048_576} MiB`;
+        if (bytes > copiedBytesMax) throw tooLarge(`${copiedBytesMax / 1_048_576} MiB`);
         // Shares disk blocks until one copy changes, where the file system supports it.
         await copyFile(source, target, constants.COPYFILE_FICLONE);
       }
     }
-    return undefined;
   };
   const copyLink = async (source: string, target: string): Promise<void> => {
     const linkTarget = resolve(dirname(source), await readlink(source));
@@ -89,31 +80,28 @@ export async function copySubmission(from: string, to: string): Promise<Result<v
     const relativePath = relative(dirname(source), linkTarget) || '.';
     if (isInside(from, linkTarget)) await symlink(relativePath, target);
   };
-  try {
-    const problem = await copyFolder('');
-    if (problem === undefined) return success(undefined);
-    const fix = `${problem}: remove files that the programs do not need`;
-    return failure({ code: 'too-large', fix });
-  } catch (error) {
-    const { code = '', message } = error as NodeJS.ErrnoException;
-    if (resourceErrorCodes.has(code)) throw error;
-    return failure({ code: 'unreadable', fix: `make it readable: ${message}` });
-  }
+  return copyFolder('').then(success, (error: NodeJS.ErrnoException) => {
+    if (error instanceof SetupError || resourceErrorCodes.has(error.code ?? ''))
+      return setupFailure(error);
+    return failure(new SetupError(`make it readable: ${error.message}`));
+  });
+}
+
+function tooLarge(limit: string): SetupError {
+  return new SetupError(`it has more than ${limit}: remove files that the programs do not need`);
 }
 
 /** Files that operating systems create; not part of a submission. */
-const systemNames: ReadonlySet<string> = new Set([
-  ...['__MACOSX', '.DS_Store', 'Thumbs.db', 'desktop.ini', '.git'],
-]);
+const systemNames = new Set(['__MACOSX', '.DS_Store', 'Thumbs.db', 'desktop.ini', '.git']);
 
 /** Archives from macOS also contain a `._NAME` beside each NAME. */
 export function isSystemName(name: string): boolean {
   return systemNames.has(name) || name.startsWith('._');
 }
 
-/** Includes installed libraries, which are not copied. */
+/** The hash includes installed libraries, which are not copied, so its limit is higher. */
 const hashedBytesMax = 4 * copiedBytesMax;
-/** Created by programs when they run. */
+/** Programs create these when they run, so the hash leaves them out. */
 const generatedNames = new Set(['__pycache__']);
 
 /**

@@ -2,8 +2,10 @@
  * Sends what a faulty or malicious peer could send: messages in unusual pieces, floods, and
  * garbage.
  */
+
+import type { Socket } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
-import type { Address } from '@hearsay/common/address';
+import type { Address, NodeRole } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
 import type { NodeName } from '../../history/run-event.js';
 import type { FileRequestKind, provocations } from '../scenario/scenario.js';
@@ -20,11 +22,11 @@ export interface MessageTargets {
   readonly about: readonly Address[];
 }
 
-/** Longer than any program needs to read the first half. */
+/** The pause between two halves is longer than any program needs to read the first. */
 const halvesDelayMs = 400;
 /** Messages written at once. */
 const floodBatchSize = 100;
-/** More than a classic program reads at once. */
+/** Garbage is longer than what a classic program reads at once. */
 const garbageBytes = 2_048;
 
 /** Calls `onGossip` before each gossip message is sent. */
@@ -50,13 +52,15 @@ export class AdversarialClient {
       case 'flood':
         return this.flood(targets.count);
       case 'garbage':
-        return this.garbage(targets);
+        return this.dialEach(targets, 'peer', (socket) => socket.end(this.garbage()));
       case 'silence':
-        return this.openSilently(targets);
+        return this.dialEach(targets, 'peer', () => {});
       case 'dead-report':
         return this.reportDead(targets);
       case 'hang-up':
-        return this.hangUp(targets);
+        return this.dialEach(targets, 'seed', (socket) =>
+          socket.end(this.guest.textFor('register'), 'latin1'),
+        );
     }
   }
 
@@ -66,8 +70,7 @@ export class AdversarialClient {
 
   private nextGossip(): string {
     this.number += 1;
-    const { client, address } = this.guest;
-    const text = client.textFor('gossip', { sender: address, number: this.number });
+    const text = this.guest.textFor('gossip', { number: this.number });
     this.guest.markSeen(text);
     this.onGossip(text);
     return text;
@@ -87,46 +90,35 @@ export class AdversarialClient {
     }
   }
 
-  private async garbage({ count, to }: MessageTargets): Promise<void> {
-    for (const { address } of to) {
-      for (let sent = 0; sent < count; sent += 1) {
-        const socket = await this.guest.client.dial(address, { from: 'peer', to: 'peer' });
-        const bytes = Array.from({ length: garbageBytes }, () => this.random.below(256));
-        socket?.end(Buffer.from(bytes));
-      }
-    }
+  private garbage(): Buffer {
+    return Buffer.from(Array.from({ length: garbageBytes }, () => this.random.below(256)));
   }
 
-  /** Opens connections and sends nothing. */
-  private async openSilently({ count, to }: MessageTargets): Promise<void> {
+  /** Opens `count` connections to each receiver, one after the other. */
+  private async dialEach(
+    { count, to }: MessageTargets,
+    role: NodeRole,
+    use: (socket: Socket) => void,
+  ): Promise<void> {
     for (const { address } of to) {
-      for (let opened = 0; opened < count; opened += 1) {
-        await this.guest.client.dial(address, { from: 'peer', to: 'peer' });
-      }
+      await this.repeat(count, async () => {
+        const socket = await this.guest.dial(address, role);
+        if (socket !== undefined) use(socket);
+      });
     }
   }
 
   private async reportDead({ count, to, about }: MessageTargets): Promise<void> {
-    const { client, registrations, address } = this.guest;
+    const { guest } = this;
     const texts = about.flatMap((dead) =>
-      Array.from({ length: count }, () => client.textFor('dead-node', { sender: address, dead })),
+      Array.from({ length: count }, () => guest.textFor('dead-node', { dead })),
     );
     for (const { name, address: at } of to) {
-      const keptSocket = client.keepsConnections ? registrations.get(name) : undefined;
+      const keptSocket = guest.keepsConnections ? guest.registrations.get(name) : undefined;
       for (const text of texts) {
-        const socket = keptSocket ?? (await client.dial(at, { from: 'seed', to: 'peer' }));
-        if (socket !== undefined) client.send(socket, text);
+        const socket = keptSocket ?? (await guest.dial(at, 'seed'));
+        if (socket !== undefined) guest.send(socket, text);
         if (keptSocket === undefined) socket?.end();
-      }
-    }
-  }
-
-  private async hangUp({ count, to }: MessageTargets): Promise<void> {
-    const { client, address } = this.guest;
-    for (const { address: at } of to) {
-      for (let sent = 0; sent < count; sent += 1) {
-        const socket = await client.dial(at, { from: 'seed', to: 'peer' });
-        socket?.end(client.textFor('register', { sender: address }), 'latin1');
       }
     }
   }

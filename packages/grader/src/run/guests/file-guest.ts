@@ -18,14 +18,15 @@ const requestTimeoutMs = 1_200;
 const failuresMax = 10;
 
 interface GuestFetch {
+  readonly id: string;
   readonly file: string;
   readonly provider: Address;
   readonly pieces: Buffer[];
   bytes: number;
-  token: string | undefined;
+  token?: string | undefined;
   answers: number;
   failures: number;
-  timer: NodeJS.Timeout | undefined;
+  timer?: NodeJS.Timeout;
 }
 
 /** @param answers number of answers that the file came in. */
@@ -77,49 +78,45 @@ export class FileGuest {
   }
 
   private startFetch(id: string, provider: Address, file: string): void {
-    const fetch: GuestFetch = {
-      ...{ file, provider, pieces: [], bytes: 0, token: undefined, answers: 0, failures: 0 },
-      timer: undefined,
-    };
+    const fetch: GuestFetch = { id, file, provider, pieces: [], bytes: 0, answers: 0, failures: 0 };
     this.fetches.set(id, fetch);
-    this.requestNext(id, fetch);
+    this.requestNext(fetch);
   }
 
   /** Requests the next block, and repeats the request after a timeout. */
-  private requestNext(id: string, fetch: GuestFetch): void {
-    const { file: filename, provider, bytes, token } = fetch;
+  private requestNext(fetch: GuestFetch): void {
+    const { id, file: filename, provider, bytes, token } = fetch;
     const more = token === undefined ? {} : { offset: bytes, token };
     this.send({ msgtype: 'getfile', msgid: id, filename, ...more }, provider);
     clearTimeout(fetch.timer);
-    fetch.timer = setTimeout(() => this.retryOrEnd(id, fetch), requestTimeoutMs);
+    fetch.timer = setTimeout(() => this.retryOrEnd(fetch), requestTimeoutMs);
     fetch.timer.unref();
   }
 
-  private retryOrEnd(id: string, fetch: GuestFetch): void {
+  private retryOrEnd(fetch: GuestFetch): void {
     fetch.failures += 1;
-    if (fetch.failures < failuresMax) this.requestNext(id, fetch);
-    else this.endFetch(id, fetch);
+    if (fetch.failures < failuresMax) this.requestNext(fetch);
+    else this.endFetch(fetch);
   }
 
-  private endFetch(id: string, fetch: GuestFetch): void {
+  private endFetch(fetch: GuestFetch): void {
     clearTimeout(fetch.timer);
-    this.fetches.delete(id);
+    this.fetches.delete(fetch.id);
   }
 
   private handleDatagram(bytes: Buffer): void {
     const read = decodeFileMessage(bytes);
     if (!read.ok || read.value.msgtype !== 'filecontents') return;
-    const id = String(read.value.replyto);
-    const fetch = this.fetches.get(id);
+    const fetch = this.fetches.get(String(read.value.replyto));
     if (fetch === undefined) return;
-    if (read.value.error !== undefined) this.endFetch(id, fetch);
+    if (read.value.error !== undefined) this.endFetch(fetch);
     else {
       const filecontents = fromBase64(bytes, read.value.filecontents);
-      if (filecontents !== undefined) this.addBlock(id, fetch, { ...read.value, filecontents });
+      if (filecontents !== undefined) this.addBlock(fetch, { ...read.value, filecontents });
     }
   }
 
-  private addBlock(id: string, fetch: GuestFetch, block: FileBlock): void {
+  private addBlock(fetch: GuestFetch, block: FileBlock): void {
     const { filecontents, offset = 0, size, token } = block;
     // Answer to a repeated request.
     if (offset !== fetch.bytes) return;
@@ -131,11 +128,11 @@ export class FileGuest {
       fetch.failures = 0;
     }
     if (size === undefined || fetch.bytes >= size) {
-      this.endFetch(id, fetch);
+      this.endFetch(fetch);
       this.onFetched(fetch.file, Buffer.concat(fetch.pieces), fetch.answers);
-    } else if (filecontents.length > 0) this.requestNext(id, fetch);
+    } else if (filecontents.length > 0) this.requestNext(fetch);
     // The answer contained only a token; the number of such answers is limited.
-    else this.retryOrEnd(id, fetch);
+    else this.retryOrEnd(fetch);
   }
 }
 

@@ -1,54 +1,48 @@
 /**
- * The network side of a guest. It uses the message format of the programs around it, and keeps one
- * connection or opens one per message, as they do.
+ * The base of all nodes that the lab plays itself. A guest uses the message format of the programs
+ * around it, and keeps one connection or opens one per message, as they do.
  */
+
 import { connect, createServer, type Server, type Socket } from 'node:net';
-import type { Address } from '@hearsay/common/address';
+import type { Address, NodeRole } from '@hearsay/common/address';
 import type { MessageKind } from '../../program/adapters/dialect.js';
-import type {
-  Direction,
-  MessageCodec,
-  ParsedMessage,
-} from '../../program/adapters/message-codec.js';
-import { MessageSplitter } from '../../program/adapters/message-splitter.js';
+import type { Direction, MessageCodec } from '../../program/adapters/message-codec.js';
+import { type CompleteMessage, MessageSplitter } from '../../program/adapters/message-splitter.js';
 import type { MessageValues, MessageWriter } from '../../program/adapters/message-writer.js';
 import { StepError } from '../scenario/scenario.js';
 
 /** For connecting, and for the answer to a single message. */
 const connectTimeoutMs = 3_000;
-/** Limits programs that connect without end. */
+/** A guest accepts no more connections than this, since some programs connect without end. */
 const socketsMax = 512;
 
-/** @param raw the message as it was sent. */
-export type GuestMessageHandler = (parsed: ParsedMessage, socket: Socket, raw: string) => void;
-
-export class GuestClient {
+export abstract class GuestClient {
   private readonly sockets = new Set<Socket>();
   private server: Server | undefined;
-  private firstProblem: StepError | undefined;
+  /** Why the guest could not answer a message, the first time that this happened. */
+  problem: string | undefined;
   /** Messages held back on connections where a message is being sent in pieces. */
   private readonly pendingPieces = new Map<Socket, string[]>();
 
   constructor(
     readonly codec: MessageCodec,
-    private readonly writer: MessageWriter,
-    private readonly onMessage: GuestMessageHandler,
+    protected readonly writer: MessageWriter,
+    /** The address that the guest announces to others. */
+    readonly address: Address,
+    private readonly role: NodeRole,
   ) {}
+
+  protected abstract handleMessage(message: CompleteMessage, socket: Socket): void;
 
   get keepsConnections(): boolean {
     return this.codec.dialect.connections === 'kept';
   }
 
-  /** Why a message could not be answered. */
-  get problem(): string | undefined {
-    return this.firstProblem?.message;
-  }
-
   /** Rejects if the address is not available. */
-  listen({ ip, port }: Address, direction: Direction): Promise<void> {
+  listen({ ip, port }: Address): Promise<void> {
     const server = createServer({ allowHalfOpen: false, noDelay: true }, (socket) => {
       if (this.sockets.size >= socketsMax) socket.destroy();
-      else this.register(socket, direction);
+      else this.readFrom(socket, { from: 'peer', to: this.role });
     });
     this.server = server;
     return new Promise((resolve, reject) => {
@@ -57,10 +51,10 @@ export class GuestClient {
     });
   }
 
-  /** Undefined if the connection fails. Answers go to `onMessage`. */
-  dial({ ip, port }: Address, direction: Direction): Promise<Socket | undefined> {
+  /** Undefined if the connection fails. Answers go to `handleMessage`. */
+  dial({ ip, port }: Address, role: NodeRole): Promise<Socket | undefined> {
     const socket = connect({ host: ip, port, noDelay: true });
-    this.register(socket, direction);
+    this.readFrom(socket, { from: role, to: 'peer' });
     return new Promise((resolve) => {
       const timer = setTimeout(() => socket.destroy(), connectTimeoutMs);
       socket.once('connect', () => {
@@ -75,13 +69,13 @@ export class GuestClient {
   }
 
   /** Sends a message as the program's own nodes would say it. */
-  say(socket: Socket, kind: MessageKind, values: MessageValues): void {
+  say(socket: Socket, kind: MessageKind, values: Partial<MessageValues> = {}): void {
     this.send(socket, this.textFor(kind, values));
   }
 
   /** The bytes of a message. Throws if it is not known how the program says it. */
-  textFor(kind: MessageKind, values: MessageValues): string {
-    const text = this.writer.write(kind, values);
+  textFor(kind: MessageKind, values: Partial<MessageValues> = {}): string {
+    const text = this.writer.write(kind, { sender: this.address, ...values });
     if (text !== undefined) return text;
     const fix = `add a real one to the adapter's \`examples.${kind}\``;
     throw new StepError('lab', `the lab does not know how this program says \`${kind}\`: ${fix}`);
@@ -111,33 +105,33 @@ export class GuestClient {
     if (socket.writable && held.length > 0) socket.write(held.join(''), 'latin1');
   }
 
+  /** Closes all connections without a message. */
   close(): void {
     this.server?.close();
     for (const socket of this.sockets) socket.destroy();
   }
 
-  private register(socket: Socket, direction: Direction): void {
+  private readFrom(socket: Socket, direction: Direction): void {
     const splitter = new MessageSplitter(this.codec, direction);
     this.sockets.add(socket);
-    socket.on('data', (piece: Buffer) => {
-      for (const { parsed, raw } of splitter.split(piece.toString('latin1')))
-        this.handle(parsed, socket, raw);
-    });
-    socket.on('end', () => {
-      for (const { parsed, raw } of splitter.finish()) this.handle(parsed, socket, raw);
-    });
-    // `close` follows.
+    socket.on('data', (piece: Buffer) =>
+      this.handle(splitter.split(piece.toString('latin1')), socket),
+    );
+    socket.on('end', () => this.handle(splitter.finish(), socket));
+    // A `close` event follows each error.
     socket.on('error', () => {});
     socket.on('close', () => this.sockets.delete(socket));
   }
 
   /** An answer that the lab cannot give is no fault of the program. */
-  private handle(...message: Parameters<GuestMessageHandler>): void {
-    try {
-      this.onMessage(...message);
-    } catch (error) {
-      if (!(error instanceof StepError)) throw error;
-      this.firstProblem ??= error;
+  private handle(messages: readonly CompleteMessage[], socket: Socket): void {
+    for (const message of messages) {
+      try {
+        this.handleMessage(message, socket);
+      } catch (error) {
+        if (!(error instanceof StepError)) throw error;
+        this.problem ??= error.message;
+      }
     }
   }
 }

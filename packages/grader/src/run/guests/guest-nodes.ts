@@ -12,7 +12,7 @@ import type { EventRecorder } from '../../history/event-recorder.js';
 import type { MessageId, NodeName, RunEvent } from '../../history/run-event.js';
 import type { Adapter } from '../../program/adapters/adapter.js';
 import type { MessageCodec } from '../../program/adapters/message-codec.js';
-import { excerptOf } from '../../program/adapters/message-splitter.js';
+import { type CompleteMessage, excerptOf } from '../../program/adapters/message-splitter.js';
 import { MessageWriter } from '../../program/adapters/message-writer.js';
 import type { PartialAddress } from '../../program/adapters/partial-address.js';
 import type { ProxyNetwork } from '../proxy/proxy-network.js';
@@ -43,7 +43,7 @@ export interface SendRequest {
 
 /** Name of the lab's own client. */
 export const labName = 'lab';
-/** For a guest to find a neighbor, and for a seed to send its list. */
+/** How long the lab waits for a guest to find a neighbor, and for a seed to send its list. */
 const answerTimeoutMs = 5_000;
 const pollIntervalMs = 20;
 
@@ -52,44 +52,40 @@ interface GuestEntry {
   readonly adversary: AdversarialClient;
 }
 
-/** Sent to the guest's neighbors. */
-const needsNeighbor: ReadonlySet<AdversarialMessage> = new Set([
-  'gossip',
-  'glued',
-  'halved',
-  'flood',
-]);
+/** These messages go to the neighbors of the guest. */
+const needsNeighbor = new Set<AdversarialMessage>(['gossip', 'glued', 'halved', 'flood']);
 
 export class GuestNodes {
   private readonly peers = new Map<NodeName, GuestEntry>();
   private readonly seeds: GuestSeed[] = [];
   private readonly fileGuests = new Map<NodeName, FileGuest>();
-  private listsReceived = 0;
+
   /** Guests whose ordinary messages were taken up. */
   private readonly heardGuests = new Set<NodeName>();
-  private readonly client: GuestClient;
+  private readonly client: ListClient;
   private readonly writer: MessageWriter;
 
   constructor(private readonly options: GuestNodesOptions) {
-    const { codec, examples, proxy } = options;
+    const { codec, examples, proxy, ports } = options;
     const writer = new MessageWriter(codec, examples);
     this.writer = writer;
     proxy.onMessage = (from, { parsed, raw }) => {
       const isGuest = from === labName || from.startsWith('guest');
       if (!isGuest && parsed.kind !== 'other') writer.learn(parsed.kind, raw);
     };
-    this.client = new GuestClient(codec, writer, (parsed) => {
-      if (parsed.kind === 'list') this.listsReceived += 1;
-    });
+    this.client = new ListClient(codec, writer, ports.addressOf(labName), 'peer');
   }
 
   /** Why a guest could not answer a program; what the program did then is not its fault. */
   get problem(): string | undefined {
-    const clients = [...this.seeds, ...[...this.peers.values()].map(({ peer }) => peer.client)];
-    return clients.find(({ problem }) => problem !== undefined)?.problem;
+    return this.guests.find(({ problem }) => problem !== undefined)?.problem;
   }
 
-  /** Each lists a different guest. */
+  private get guests(): GuestClient[] {
+    return [...this.seeds, ...[...this.peers.values()].map(({ peer }) => peer)];
+  }
+
+  /** Starts the seeds that the lab plays. Each lists a different guest. */
   async openSeeds(names: readonly NodeName[]): Promise<void> {
     const { codec, ports } = this.options;
     for (const [index, name] of names.entries()) {
@@ -98,9 +94,7 @@ export class GuestNodes {
       const at = await this.options.proxy.endpointFor(name, listed);
       const seed = new GuestSeed(codec, this.writer, ports.addressOf(name), [at]);
       this.seeds.push(seed);
-      await seed.listen(ports.addressOf(name));
-      await this.options.proxy.setListening(name, true);
-      this.options.recorder.add({ kind: 'listening', node: name });
+      await this.listen(name, seed);
     }
   }
 
@@ -156,7 +150,7 @@ export class GuestNodes {
   private async assertAnswered(peer: GuestPeer, seeds: readonly NodeName[]): Promise<void> {
     await waitFor(() => peer.answerCount >= seeds.length);
     if (seeds.length === 0 || peer.answerCount > 0) return;
-    const text = excerptOf(peer.client.textFor('register', { sender: peer.address }));
+    const text = excerptOf(peer.textFor('register'));
     throw new StepError('lab', `no seed answered the lab's guest: ${text}`);
   }
 
@@ -167,7 +161,7 @@ export class GuestNodes {
   private async assertHeard(name: NodeName, peer: GuestPeer): Promise<void> {
     if (this.heardGuests.has(name)) return;
     const { recorder } = this.options;
-    const text = peer.client.textFor('gossip', { sender: peer.address, number: 0 });
+    const text = peer.textFor('gossip', { number: 0 });
     peer.markSeen(text);
     const id = this.recordedIdOf(text);
     await peer.sendToNeighbors([text]);
@@ -189,7 +183,7 @@ export class GuestNodes {
     return gossipIdOf(this.options.codec, this.options.proxy.withOwnAddresses(text));
   }
 
-  /** Clients for files need no invitation. */
+  /** Creates a client for files at its first request, since it needs no invitation. */
   private async sendFileRequest(
     name: NodeName,
     what: FileRequestKind,
@@ -209,24 +203,24 @@ export class GuestNodes {
       guest.sendRequests(what, await this.endpointFor(name, other), file, count);
   }
 
-  /** The proxy records the answers. Throws if it is not known how the program asks. */
+  /**
+   * Asks seeds for their lists, which the proxy records. Throws if it is not known how the program
+   * asks.
+   */
   async askSeeds(seeds: readonly NodeName[]): Promise<void> {
-    const { codec, ports } = this.options;
-    const before = this.listsReceived;
+    const { codec } = this.options;
+    const before = this.client.listsReceived;
     for (const seed of seeds) {
       const at = await this.endpointFor(labName, seed);
-      const socket = await this.client.dial(at, { from: 'seed', to: 'peer' });
+      const socket = await this.client.dial(at, 'seed');
       const kind = codec.has('list-request') ? 'list-request' : 'register';
-      if (socket !== undefined) this.client.say(socket, kind, { sender: ports.addressOf(labName) });
+      if (socket !== undefined) this.client.say(socket, kind);
     }
-    await waitFor(() => this.listsReceived >= before + seeds.length);
+    await waitFor(() => this.client.listsReceived >= before + seeds.length);
   }
 
   close(): void {
-    this.client.close();
-    for (const { peer } of this.peers.values()) peer.close();
-    for (const seed of this.seeds) seed.close();
-    for (const client of this.fileGuests.values()) client.close();
+    for (const guest of [this.client, ...this.guests, ...this.fileGuests.values()]) guest.close();
   }
 
   private endpointFor(from: NodeName, target: NodeName) {
@@ -234,7 +228,7 @@ export class GuestNodes {
   }
 
   private async getOrCreate(name: NodeName, behavior: GuestBehavior): Promise<GuestEntry> {
-    const { codec, ports, proxy, recorder, random } = this.options;
+    const { codec, proxy, recorder, random } = this.options;
     const existing = this.peers.get(name);
     if (existing !== undefined) return existing;
     const peer = new GuestPeer(codec, this.writer, await proxy.advertisedAddressOf(name), behavior);
@@ -242,10 +236,15 @@ export class GuestNodes {
       recorder.add({ kind: 'offered', node: name, id: this.recordedIdOf(text) ?? text, text }),
     );
     this.peers.set(name, { peer, adversary });
-    await peer.listen(ports.addressOf(name));
+    await this.listen(name, peer);
+    return { peer, adversary };
+  }
+
+  private async listen(name: NodeName, guest: GuestClient): Promise<void> {
+    const { ports, proxy, recorder } = this.options;
+    await guest.listen(ports.addressOf(name));
     await proxy.setListening(name, true);
     recorder.add({ kind: 'listening', node: name });
-    return { peer, adversary };
   }
 }
 
@@ -259,42 +258,37 @@ async function waitFor(condition: () => boolean): Promise<boolean> {
  * A seed played by the lab. It lists one guest that no other seed lists, which shows the lists that
  * a peer has chosen its neighbors from.
  */
-export class GuestSeed {
-  private readonly client: GuestClient;
+export class GuestSeed extends GuestClient {
   /** The peers that have registered. */
   private readonly askers = new Map<Socket, PartialAddress | undefined>();
 
-  /** @param listedPeers at the addresses that the seed knows. */
+  /** @param listedPeers the addresses at which this seed knows the peers of its list. */
   constructor(
     codec: MessageCodec,
     writer: MessageWriter,
     address: Address,
-    listedPeers: readonly Address[],
+    private readonly listedPeers: readonly Address[],
   ) {
-    this.client = new GuestClient(codec, writer, (parsed, socket) => {
-      const asker = 'peer' in parsed ? parsed.peer : undefined;
-      // Some seeds only confirm a registration, and send their list on request.
-      if (parsed.kind === 'register' && codec.has('registered')) {
-        this.client.say(socket, 'registered', { sender: address });
-      } else if (parsed.kind === 'register' || parsed.kind === 'list-request') {
-        if (parsed.kind === 'register') this.askers.set(socket, asker);
-        const known = asker ?? this.askers.get(socket);
-        this.client.say(socket, 'list', { sender: address, peers: listedPeers, asker: known });
-      }
-    });
+    super(codec, writer, address, 'seed');
   }
 
-  listen(address: Address): Promise<void> {
-    return this.client.listen(address, { from: 'peer', to: 'seed' });
+  protected handleMessage({ parsed }: CompleteMessage, socket: Socket): void {
+    // Some seeds only confirm a registration, and send their list on request.
+    if (parsed.kind === 'register' && this.codec.has('registered')) {
+      this.say(socket, 'registered');
+    } else if (parsed.kind === 'register' || parsed.kind === 'list-request') {
+      if (parsed.kind === 'register') this.askers.set(socket, parsed.peer);
+      const asker = parsed.peer ?? this.askers.get(socket);
+      this.say(socket, 'list', { peers: this.listedPeers, asker });
+    }
   }
+}
 
-  /** Why a peer could not be answered. */
-  get problem(): string | undefined {
-    return this.client.problem;
-  }
+/** The lab's own client, which asks the seeds for their lists. */
+class ListClient extends GuestClient {
+  listsReceived = 0;
 
-  /** Closes all connections without a message. */
-  close(): void {
-    this.client.close();
+  protected handleMessage({ parsed }: CompleteMessage): void {
+    if (parsed.kind === 'list') this.listsReceived += 1;
   }
 }

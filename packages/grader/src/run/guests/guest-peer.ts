@@ -5,11 +5,14 @@
  *
  * It has no log, since the proxy records everything it sends.
  */
+
 import type { Socket } from 'node:net';
 import type { Address } from '@hearsay/common/address';
+import { formatAddress } from '@hearsay/common/address';
 import type { MessageId, NodeName } from '../../history/run-event.js';
-import { unwrapMessages } from '../../program/adapters/envelope.js';
-import type { MessageCodec, ParsedMessage } from '../../program/adapters/message-codec.js';
+import { unwrapMessage } from '../../program/adapters/envelope.js';
+import type { MessageCodec } from '../../program/adapters/message-codec.js';
+import type { CompleteMessage } from '../../program/adapters/message-splitter.js';
 import type { MessageWriter } from '../../program/adapters/message-writer.js';
 import { findAddresses, type PartialAddress } from '../../program/adapters/partial-address.js';
 import type { manners } from '../scenario/scenario.js';
@@ -23,63 +26,48 @@ interface GuestNeighbor {
   socket: Socket | undefined;
 }
 
-const peerToPeer = { from: 'peer', to: 'peer' } as const;
-const seedToPeer = { from: 'seed', to: 'peer' } as const;
-
-function addressKey({ ip, port }: Address): string {
-  return `${ip}:${port}`;
-}
-
 /** @param text a gossip message as it is sent. */
 export function gossipIdOf(codec: MessageCodec, text: string): MessageId | undefined {
-  return codec.gossipId(unwrapMessages(text)?.[0]?.text ?? text);
+  return codec.gossipId(unwrapMessage(text));
 }
 
-export class GuestPeer {
-  readonly client: GuestClient;
+export class GuestPeer extends GuestClient {
   /** Connections over which it registered. */
   readonly registrations = new Map<NodeName, Socket>();
   private readonly answered = new Set<Socket>();
   private readonly neighbors = new Map<string, GuestNeighbor>();
   private readonly requestedPeers = new Map<Socket, Address>();
-  /** All of them, since answers may come on other connections. */
+  /** All peers that it has asked, since an answer may come on another connection. */
   private readonly requested = new Map<string, Address>();
   private readonly seenMessages = new Set<MessageId>();
 
   constructor(
-    readonly codec: MessageCodec,
-    private readonly writer: MessageWriter,
-    /** The address that it gives to others. */
-    readonly address: Address,
+    codec: MessageCodec,
+    writer: MessageWriter,
+    address: Address,
     private readonly behavior: GuestBehavior,
   ) {
-    this.client = new GuestClient(codec, writer, (parsed, socket, raw) =>
-      this.handleMessage(parsed, socket, raw),
-    );
-  }
-
-  listen(at: Address): Promise<void> {
-    return this.client.listen(at, peerToPeer);
+    super(codec, writer, address, 'peer');
   }
 
   /** False if the seed does not answer. */
   async register(seed: NodeName, at: Address): Promise<boolean> {
-    const socket = await this.client.dial(at, seedToPeer);
+    const socket = await this.dial(at, 'seed');
     if (socket === undefined) return false;
     this.registrations.set(seed, socket);
-    this.client.say(socket, 'register', { sender: this.address });
+    this.say(socket, 'register');
     return true;
   }
 
   /** False if the peer does not answer. */
   async requestConnection(at: Address): Promise<boolean> {
-    if (this.neighbors.has(addressKey(at))) return true;
-    const socket = await this.client.dial(at, peerToPeer);
+    if (this.neighbors.has(formatAddress(at))) return true;
+    const socket = await this.dial(at, 'peer');
     if (socket === undefined) return false;
     this.requestedPeers.set(socket, at);
-    this.requested.set(addressKey(at), at);
+    this.requested.set(formatAddress(at), at);
     socket.once('close', () => this.requestedPeers.delete(socket));
-    if (this.codec.has('connect')) this.client.say(socket, 'connect', { sender: this.address });
+    if (this.codec.has('connect')) this.say(socket, 'connect');
     if (this.codec.dialect.connections === 'one-way') socket.end();
     // Some formats have no request or no answer; then connecting is enough.
     if (!this.codec.has('connect') || !this.codec.has('accepted')) this.addNeighbor(socket);
@@ -111,21 +99,16 @@ export class GuestPeer {
     const neighbors = [...this.neighbors.values()].map(async (neighbor) => {
       const socket = await this.socketTo(neighbor);
       if (socket === undefined) return;
-      await this.client.sendPieces(socket, pieces, pause);
-      if (!this.client.keepsConnections) socket.end();
+      await this.sendPieces(socket, pieces, pause);
+      if (!this.keepsConnections) socket.end();
     });
     await Promise.all(neighbors);
   }
 
-  /** Closes all connections without a message. */
-  close(): void {
-    this.client.close();
-  }
-
   private async sendTo(neighbor: GuestNeighbor, texts: readonly string[]): Promise<void> {
-    if (this.client.keepsConnections) {
+    if (this.keepsConnections) {
       const socket = await this.socketTo(neighbor);
-      if (socket !== undefined) this.client.send(socket, ...texts);
+      if (socket !== undefined) this.send(socket, ...texts);
       return;
     }
     // One connection per message, all at the same time.
@@ -137,12 +120,12 @@ export class GuestPeer {
 
   private async socketTo(neighbor: GuestNeighbor): Promise<Socket | undefined> {
     if (neighbor.socket?.writable) return neighbor.socket;
-    const socket = await this.client.dial(neighbor.address, peerToPeer);
-    if (this.client.keepsConnections) neighbor.socket = socket;
+    const socket = await this.dial(neighbor.address, 'peer');
+    if (this.keepsConnections) neighbor.socket = socket;
     return socket;
   }
 
-  private handleMessage(parsed: ParsedMessage, socket: Socket, raw: string): void {
+  protected handleMessage({ parsed, raw }: CompleteMessage, socket: Socket): void {
     switch (parsed.kind) {
       case 'list':
       case 'registered':
@@ -171,8 +154,8 @@ export class GuestPeer {
     this.answer(socket, 'accepted', asker);
     if (asker?.port === undefined) return;
     const address = { ip: asker.ip, port: asker.port };
-    const keptSocket = this.client.keepsConnections ? socket : undefined;
-    this.neighbors.set(addressKey(address), { address, socket: keptSocket });
+    const keptSocket = this.keepsConnections ? socket : undefined;
+    this.neighbors.set(formatAddress(address), { address, socket: keptSocket });
   }
 
   /** Some programs have no such answer, or expect it on a connection of its own. */
@@ -183,13 +166,13 @@ export class GuestPeer {
     time?: string,
   ): void {
     if (!this.codec.has(kind)) return;
-    const text = this.client.textFor(kind, { sender: this.address, asker, time });
+    const text = this.textFor(kind, { asker, time });
     if (this.codec.dialect.connections !== 'one-way' || asker?.port === undefined) {
-      this.client.send(socket, text);
+      this.send(socket, text);
       return;
     }
     const address = { ip: asker.ip, port: asker.port };
-    void this.client.dial(address, peerToPeer).then((other) => other?.end(text, 'latin1'));
+    void this.dial(address, 'peer').then((other) => other?.end(text, 'latin1'));
   }
 
   /** @param raw the answer; it names its sender if it comes on a connection of its own. */
@@ -199,9 +182,9 @@ export class GuestPeer {
       this.requestedPeers.get(socket) ??
       [...this.requested.values()].find(({ port }) => named.includes(port));
     if (address === undefined) return;
-    const keptSocket = this.client.keepsConnections ? socket : undefined;
+    const keptSocket = this.keepsConnections ? socket : undefined;
     if (keptSocket === undefined) socket.end();
-    this.neighbors.set(addressKey(address), { address, socket: keptSocket });
+    this.neighbors.set(formatAddress(address), { address, socket: keptSocket });
   }
 
   private forward(id: MessageId, socket: Socket, raw: string): void {

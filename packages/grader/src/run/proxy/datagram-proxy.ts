@@ -5,7 +5,9 @@
  * Some programs send a request from a temporary socket and wait there for the answer. Such a
  * datagram leaves from a separate reply port, which forwards the answer back.
  */
+
 import { type Address, formatAddress } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import {
   decodeFileMessage,
   type FileMessage,
@@ -14,22 +16,20 @@ import {
   type RequestId,
 } from '@hearsay/common/protocol/file-message';
 import type { FileMessageSummary } from '../../history/run-event.js';
-import { type NodeName, noConnection, type WireEvent } from '../../history/run-event.js';
+import { type NodeName, noConnection } from '../../history/run-event.js';
 import type { MessageCodec } from '../../program/adapters/message-codec.js';
 import { excerptOf } from '../../program/adapters/message-splitter.js';
-import type { LinkConditions } from './link-conditions.js';
-import type { NodeDirectory } from './node-directory.js';
+import type { ProxyContext } from './proxy-connection.js';
 import type { ProxyEndpoint } from './proxy-endpoint.js';
 import { DatagramEndpoint } from './proxy-endpoint.js';
 
-/** Open reply ports. Most are used once. */
+/** Beyond this limit, the oldest reply port is closed. Most are used only once. */
 const replyPortsMax = 128;
 
-export interface DatagramProxyContext {
-  readonly directory: NodeDirectory;
-  readonly conditions: LinkConditions;
+export interface DatagramProxyContext
+  extends Pick<ProxyContext, 'directory' | 'conditions' | 'report'> {
   readonly codec: MessageCodec;
-  readonly report: (event: WireEvent) => void;
+
   /** Created on first use. */
   readonly endpointFor: (
     client: NodeName,
@@ -50,8 +50,11 @@ interface DatagramRoute {
 
 export class DatagramProxy {
   private readonly fileMessages: FileMessageReader;
-  /** By sending socket, oldest first. */
-  private readonly replyPorts = new Map<string, Promise<DatagramEndpoint | undefined>>();
+  /** The key is the address of the sending socket. */
+  private readonly replyPorts = new BoundedMap<string, Promise<DatagramEndpoint | undefined>>(
+    replyPortsMax,
+    (oldest) => void oldest.then((port) => port?.close()),
+  );
 
   /**
    * Nodes that have sent something since they started. They receive datagrams even before they
@@ -108,7 +111,11 @@ export class DatagramProxy {
       : this.parseDatagram(bytes);
     if (described === undefined) return;
     this.context.report({
-      ...{ kind: 'said', connection: noConnection, from, to, ...described },
+      kind: 'said',
+      connection: noConnection,
+      from,
+      to,
+      ...described,
       ...(isLost ? { lost: true } : {}),
       ...(isFromOtherPort ? { nameless: true } : {}),
     });
@@ -122,24 +129,14 @@ export class DatagramProxy {
   }
 
   private replyPortFor(node: NodeName, source: Address): Promise<DatagramEndpoint | undefined> {
-    const key = formatAddress(source);
-    const known = this.replyPorts.get(key);
-    if (known !== undefined) return known;
-    const replyPort = DatagramEndpoint.open(
-      { ip: this.context.ipOf(node), port: 0 },
-      (bytes, responder) => {
-        const from = this.context.directory.nameOf(responder);
+    const { directory, ipOf } = this.context;
+    return this.replyPorts.getOrCreate(formatAddress(source), () =>
+      DatagramEndpoint.open({ ip: ipOf(node), port: 0 }, (bytes, responder) => {
+        const from = directory.nameOf(responder);
         if (from !== undefined)
           this.forward({ from, source: responder, to: node, deliverTo: source }, bytes);
-      },
+      }),
     );
-    this.replyPorts.set(key, replyPort);
-    const [oldest] = this.replyPorts;
-    if (this.replyPorts.size > replyPortsMax && oldest !== undefined) {
-      this.replyPorts.delete(oldest[0]);
-      void oldest[1].then((port) => port?.close());
-    }
-    return replyPort;
   }
 }
 

@@ -10,27 +10,27 @@ const retransmissionMs = 200;
 /** Consecutive losses of one piece. More would delay it beyond any deadline. */
 const lossesMax = 6;
 
-interface LinkFault {
-  readonly groups: readonly [ReadonlySet<NodeName>, ReadonlySet<NodeName>];
+/** What a step of a scenario does to links. `healed` cancels their earlier faults. */
+export interface LinkChange {
   readonly cut?: true;
   readonly delayMs?: number;
+  /** The share of the pieces that is lost. TCP retransmits them, so they arrive late. */
   readonly lossRate?: number;
-  /** Cancels earlier faults of these links. */
   readonly healed?: true;
 }
 
+interface LinkFault extends LinkChange {
+  readonly groups: readonly [ReadonlySet<NodeName>, ReadonlySet<NodeName>];
+}
+
 export class LinkConditions {
-  /** Newest first. */
+  /** The oldest comes first. */
   private faults: LinkFault[] = [];
 
   constructor(private readonly random: Random) {}
 
-  add(
-    one: readonly NodeName[],
-    other: readonly NodeName[],
-    fault: Omit<LinkFault, 'groups'>,
-  ): void {
-    this.faults.unshift({ groups: [new Set(one), new Set(other)], ...fault });
+  add(one: readonly NodeName[], other: readonly NodeName[], fault: LinkChange): void {
+    this.faults.push({ groups: [new Set(one), new Set(other)], ...fault });
   }
 
   get hasNoFaults(): boolean {
@@ -42,15 +42,14 @@ export class LinkConditions {
   }
 
   isCut(a: NodeName, b: NodeName): boolean {
-    return this.between(a, b).some(({ cut }) => cut);
+    return this.between(a, b).cut === true;
   }
 
   /** Delay of the next piece from one node to the other. */
   delayMs(from: NodeName, to: NodeName): number {
     if (this.faults.length === 0) return 0;
-    const faults = this.between(from, to);
-    const lossRate = faults.find(({ lossRate }) => lossRate !== undefined)?.lossRate ?? 0;
-    let delayMs = faults.find(({ delayMs }) => delayMs !== undefined)?.delayMs ?? 0;
+    const { lossRate = 0, delayMs: slowMs = 0 } = this.between(from, to);
+    let delayMs = slowMs;
     for (let losses = 0; losses < lossesMax && this.random.fraction() < lossRate; losses += 1) {
       delayMs += retransmissionMs * 2 ** losses;
     }
@@ -59,17 +58,15 @@ export class LinkConditions {
 
   /** Delay of a datagram; undefined if it is lost. */
   datagramDelayMs(from: NodeName, to: NodeName): number | undefined {
-    const faults = this.between(from, to);
-    const lossRate = faults.find(({ lossRate }) => lossRate !== undefined)?.lossRate ?? 0;
-    const isLost = faults.some(({ cut }) => cut) || this.random.fraction() < lossRate;
-    return isLost ? undefined : (faults.find(({ delayMs }) => delayMs !== undefined)?.delayMs ?? 0);
+    const { cut, lossRate = 0, delayMs = 0 } = this.between(from, to);
+    return cut || this.random.fraction() < lossRate ? undefined : delayMs;
   }
 
-  private between(a: NodeName, b: NodeName): LinkFault[] {
+  /** All faults of a link since it was last healed. The latest of each kind counts. */
+  private between(a: NodeName, b: NodeName): LinkChange {
     const all = this.faults.filter(
       ({ groups: [one, other] }) => (one.has(a) && other.has(b)) || (one.has(b) && other.has(a)),
     );
-    const healedAt = all.findIndex(({ healed }) => healed);
-    return healedAt < 0 ? all : all.slice(0, healedAt);
+    return Object.assign({}, ...all.slice(all.findLastIndex(({ healed }) => healed) + 1));
   }
 }

@@ -3,13 +3,14 @@
  * so a port identifies a node whatever IP a program uses for this machine.
  */
 
+import { networkInterfaces } from 'node:os';
 import { labIp } from '@hearsay/cluster/ports/run-ports';
 import { type Address, formatEndpoint, isWildcardIp, type NodeRole } from '@hearsay/common/address';
 import type { NodeName, WireMessage } from '../../history/run-event.js';
 import { changeTexts } from '../../program/adapters/envelope.js';
 import type { ParsedMessage } from '../../program/adapters/message-codec.js';
 import type { PartialAddress } from '../../program/adapters/partial-address.js';
-import { findAddresses } from '../../program/adapters/partial-address.js';
+import { applyChanges, findAddresses } from '../../program/adapters/partial-address.js';
 
 interface DirectoryEntry {
   readonly role: NodeRole;
@@ -22,29 +23,34 @@ export class NodeDirectory {
   private readonly namesByPort = new Map<number, NodeName>();
   private readonly namesByIp: ReadonlyMap<string, NodeName>;
 
-  /**
-   * @param machineIps other than loopback.
-   * @param ownIps of nodes that have their own IP.
-   */
-  constructor(
-    private readonly machineIps: ReadonlySet<string>,
-    private readonly ownIps: ReadonlyMap<NodeName, string>,
-  ) {
+  /** The nodes for which the lab has dialed, by the local port of its connection. */
+  private readonly dialersByPort = new Map<number, NodeName>();
+  private readonly machineIps = new Set(
+    Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)),
+  );
+
+  /** @param ownIps the IPs of the nodes that have one of their own. */
+  constructor(private readonly ownIps: ReadonlyMap<NodeName, string>) {
     this.namesByIp = new Map([...ownIps].map(([name, ip]) => [ip, name]));
   }
 
-  /** Adds a node, or updates its address. */
+  /**
+   * Adds a node, or updates its address.
+   *
+   * @param address undefined if the program chooses its port; it is then learned from the first
+   * registration.
+   */
   add(name: NodeName, role: NodeRole, address: Address | undefined): void {
     this.nodes.set(name, { role, address: undefined });
     if (address !== undefined) this.setAddress(name, address);
   }
 
-  /** A port at which other nodes know the target. */
+  /** Adds a port at which other nodes know the target. */
   addEndpoint(target: NodeName, port: number): void {
     this.namesByPort.set(port, target);
   }
 
-  /** Messages that still contain the port refer to the past. */
+  /** Forgets a port, so that messages that still contain it no longer name the node. */
   removeEndpoint(port: number): void {
     this.namesByPort.delete(port);
   }
@@ -82,7 +88,21 @@ export class NodeDirectory {
     return findMentions(text, (address) => this.nameOf(address));
   }
 
-  /** Accepts own addresses and endpoints. */
+  /** Records that the target of a connection sees this port as the dialer's. */
+  addSocket(port: number, dialer: NodeName): void {
+    this.dialersByPort.set(port, dialer);
+  }
+
+  /** The node whose connection a program sees as coming from this port and IP. */
+  nameOfSocket(port: number, ip: string = labIp): NodeName | undefined {
+    return this.namesByIp.get(ip) ?? this.dialersByPort.get(port);
+  }
+
+  nodesIn(text: string): NodeName[] {
+    return [...new Set(this.mentionsIn(text).map(({ node }) => node))];
+  }
+
+  /** The node that has this address, as its own or as one of its endpoints. */
   nameOf({ ip, port }: PartialAddress): NodeName | undefined {
     if (port === undefined) return this.namesByIp.get(ip);
     return this.isLocalIp(ip) ? this.namesByPort.get(port) : undefined;
@@ -156,16 +176,16 @@ export interface AddressMention {
   readonly node: NodeName;
   readonly part: 'ip' | 'port';
   readonly start: number;
-  readonly length: number;
+  readonly end: number;
 }
 
 /**
- * Not part of a longer number or an IP. Hashes and keys are matched as a whole, since they may
- * contain any digits.
+ * Finds ports that are not part of a longer number or an IP. Hashes and keys are matched as a
+ * whole, since they may contain any digits.
  */
 const numberPattern = /(?<![\w.])[\da-f]{8,}(?!\w)|(?<![\d.])\d{4,5}(?![\d]|\.\d)/g;
 
-/** In order of position. */
+/** Finds the IPs and ports of nodes in a text, in the order of their positions. */
 export function findMentions(
   text: string,
   nameOf: (endpoint: PartialAddress) => NodeName | undefined,
@@ -173,14 +193,15 @@ export function findMentions(
   const mentions: AddressMention[] = [];
   for (const { index: start, 0: digits } of text.matchAll(numberPattern)) {
     const node = nameOf({ ip: labIp, port: Number(digits) });
-    if (node !== undefined) mentions.push({ node, part: 'port', start, length: digits.length });
+    if (node !== undefined)
+      mentions.push({ node, part: 'port', start, end: start + digits.length });
   }
   if (mentions.length === 0) return mentions;
   for (const { ip, port, host, hostAt, portAt } of findAddresses(text)) {
     const node = nameOf({ ip, port });
     // Host names that mean the loopback IP can stay.
     if (node === undefined || portAt === undefined || isGenericHost(host)) continue;
-    mentions.push({ node, part: 'ip', start: hostAt, length: host.length });
+    mentions.push({ node, part: 'ip', start: hostAt, end: hostAt + host.length });
   }
   return mentions.sort((a, b) => a.start - b.start);
 }
@@ -195,16 +216,11 @@ export function translateAddresses(
   mentions: readonly AddressMention[],
   addressOf: (node: NodeName) => Address | undefined,
 ): string {
-  if (mentions.length === 0) return text;
-  let result = '';
-  let from = 0;
-  for (const { node, part, start, length } of mentions) {
+  const changes = mentions.flatMap(({ node, part, start, end }) => {
     const address = addressOf(node);
-    if (address === undefined) continue;
-    result += text.slice(from, start) + address[part];
-    from = start + length;
-  }
-  return result + text.slice(from);
+    return address === undefined ? [] : { start, end, text: String(address[part]) };
+  });
+  return applyChanges(text, changes);
 }
 
 function isGenericHost(host: string): boolean {

@@ -49,8 +49,7 @@ export interface ProxyContext {
   addressFor(reader: NodeName | undefined, node: NodeName): Address | Promise<Address>;
   /** Resolves when the node that dials can be called back. */
   untilNoticed(dialer: NodeName): Promise<void>;
-  /** The target sees this local port as the dialer's. */
-  onDialedFrom(port: number, dialer: NodeName): void;
+
   /** A message could not be parsed or translated. */
   onUnreadable(): void;
   /** One side has finished sending; the other may never close. */
@@ -61,7 +60,10 @@ export interface ProxyContext {
 /** Events that wait until the dialer is identified. */
 type UnattributedReport = (from: NodeName) => void;
 
-/** A node that only listens never identifies itself. */
+/**
+ * At most so many events wait for the name of the dialer, since a node that only listens never
+ * identifies itself.
+ */
 const unattributedMax = 16;
 
 /**
@@ -117,7 +119,7 @@ export class ProxyConnection {
       const isFirst = port === undefined;
       port = localPort;
       if (isFirst || this.isIdentified)
-        this.whenIdentified((from) => context.onDialedFrom(port ?? 0, from));
+        this.whenIdentified((from) => directory.addSocket(port ?? 0, from));
       if (!isFirst || this.isClosed) return;
       this.report(true, { kind: 'dialed' });
       if (isSentEarly) void handler.transform(early);
@@ -265,26 +267,21 @@ export class ProxyConnection {
     const { directory } = this.context;
     const mentioned = new Set<NodeName>();
     changeTexts(text, (one) => {
-      for (const { node } of directory.mentionsIn(one)) mentioned.add(node);
+      for (const node of directory.nodesIn(one)) mentioned.add(node);
       return one;
     });
     if (mentioned.size === 0) return Buffer.from(text, 'latin1');
     const reader = isFromDialer ? this.target : this.dialer;
-    return this.addresses(reader, mentioned).then((addresses) => {
+    const translate = async (): Promise<Buffer> => {
+      const addresses = new Map<NodeName, Address>();
+      for (const node of mentioned)
+        addresses.set(node, await this.context.addressFor(reader, node));
       const translated = changeTexts(text, (one) =>
         translateAddresses(one, directory.mentionsIn(one), (node) => addresses.get(node)),
       );
       return Buffer.from(translated, 'latin1');
-    });
-  }
-
-  private async addresses(
-    reader: NodeName | undefined,
-    nodes: ReadonlySet<NodeName>,
-  ): Promise<Map<NodeName, Address>> {
-    const addresses = new Map<NodeName, Address>();
-    for (const node of nodes) addresses.set(node, await this.context.addressFor(reader, node));
-    return addresses;
+    };
+    return translate();
   }
 
   /** Detects lists whose addresses were not translated: peers could then connect directly. */
@@ -300,9 +297,9 @@ export class ProxyConnection {
 
   /** Records an event once both nodes are identified. */
   private report(isFromDialer: boolean, details: WireEventDetails): void {
-    const { connectionId, target } = this;
+    const { connectionId } = this;
     this.whenIdentified((dialer) => {
-      const [from, to] = isFromDialer ? [dialer, target] : [target, dialer];
+      const [from, to] = this.inOrder(isFromDialer, dialer);
       this.context.report({ connection: connectionId, from, to, ...details });
     });
   }
@@ -320,10 +317,8 @@ export class ProxyConnection {
   }
 }
 
-type WireEventDetails = WireEvent extends infer Event
-  ? Event extends WireEvent
-    ? Omit<Event, 'connection' | 'from' | 'to'>
-    : never
+type WireEventDetails<Event = WireEvent> = Event extends WireEvent
+  ? Omit<Event, 'connection' | 'from' | 'to'>
   : never;
 
 /** The data was read as Latin-1, which preserves all bytes. */
@@ -348,7 +343,10 @@ const impatientCloseMs = 10;
 /** The target's answer and the dialer's next message are not held up for longer. */
 const pauseMs = 2;
 
-/** Half of the connections are closed too early on a quiet machine, and most of them on a busy one. */
+/**
+ * How often the lab dials a target that closes the connection before the first message. This
+ * happens to half of the attempts on a quiet machine, and to most on a busy one.
+ */
 const attemptsMax = 20;
 
 /**
@@ -367,7 +365,7 @@ export function readFirstPiece(dialerSocket: Socket): Promise<Buffer | undefined
   });
 }
 
-/** Whom to dial, and for whom. */
+/** A connection that the lab opens to a target on behalf of the dialer. */
 export interface Call {
   readonly dialer: Socket;
   readonly address: Address | undefined;

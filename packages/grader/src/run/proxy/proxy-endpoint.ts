@@ -31,20 +31,10 @@ export class ProxyEndpoint {
     private readonly onDatagram?: DatagramCallback,
   ) {}
 
-  /** Undefined if no port was free. Valid after {@link open} or {@link close} has resolved. */
+  /** Undefined if no port was free. Valid after {@link setListening} has resolved. */
   get address(): Address | undefined {
     const { ip, port } = this;
     return port === undefined ? undefined : { ip, port };
-  }
-
-  /** Resolves when connections are accepted. */
-  open(): Promise<void> {
-    return this.setListening(true);
-  }
-
-  /** Resolves when connections are refused. */
-  close(): Promise<void> {
-    return this.setListening(false);
   }
 
   /** Sends a datagram to the client from this endpoint. */
@@ -53,12 +43,13 @@ export class ProxyEndpoint {
   }
 
   async destroy(): Promise<void> {
-    await this.close();
+    await this.setListening(false);
     this.datagramEndpoint?.close();
     this.datagramEndpoint = undefined;
   }
 
-  private setListening(shouldListen: boolean): Promise<void> {
+  /** Resolves when connections are accepted, or refused. */
+  setListening(shouldListen: boolean): Promise<void> {
     this.shouldListen = shouldListen;
     this.updated = this.updated.then(() => this.update());
     return this.updated;

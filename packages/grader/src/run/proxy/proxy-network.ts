@@ -11,25 +11,23 @@
  */
 
 import type { Socket } from 'node:net';
-import { networkInterfaces } from 'node:os';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
-import { labIp } from '@hearsay/cluster/ports/run-ports';
-import type { Address, NodeRole } from '@hearsay/common/address';
+import type { Address } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Random } from '@hearsay/common/random';
 import { openFilesMax } from '@hearsay/runtime/sockets/connection-limits';
 import type { NodeName, WireEvent } from '../../history/run-event.js';
 import type { MessageCodec } from '../../program/adapters/message-codec.js';
 import { MessageSplitter } from '../../program/adapters/message-splitter.js';
-import type { PartialAddress } from '../../program/adapters/partial-address.js';
 import { DatagramProxy } from './datagram-proxy.js';
-import { LinkConditions } from './link-conditions.js';
+import { type LinkChange, LinkConditions } from './link-conditions.js';
 import { NodeDirectory } from './node-directory.js';
 import { ProxyConnection, type ProxyContext, type WirePiece } from './proxy-connection.js';
 import { ProxyEndpoint } from './proxy-endpoint.js';
 import { resetConnection } from './proxy-stream.js';
 
-/** The lab looks for sockets that listen twice a second. */
+/** The lab notices a new listening socket within this time, since it looks twice a second. */
 const noticeMs = 600;
 const noticePollMs = 5;
 
@@ -53,20 +51,23 @@ const filesShareMax = 0.8;
  * Connections that one side has ended, of all runs. Many programs open one for each message and
  * never close those they accept.
  */
-const halfClosedMax = Math.min(2_000, (0.25 * filesMax) / filesPerConnection);
+const halfClosedMax = Math.min(2_000, Math.floor((0.25 * filesMax) / filesPerConnection));
 
-export class ProxyNetwork {
-  /** Those of all runs in this process. */
+/** As a directory, it also knows the address of each node and of each endpoint. */
+export class ProxyNetwork extends NodeDirectory {
+  /** The number of connections of all runs in this process. */
   private static openConnections = 0;
-  /** Those of all runs, the oldest first. */
-  private static readonly halfClosed = new Set<ProxyConnection>();
+  /** Beyond the limit, the oldest half-closed connection of all runs is closed. */
+  private static readonly halfClosed = new BoundedMap<ProxyConnection, true>(
+    halfClosedMax,
+    (_, oldest) => oldest.destroy(),
+  );
   private hasLackedFiles = false;
-  private readonly directory: NodeDirectory;
+
   private readonly conditions: LinkConditions;
   private readonly endpoints = new Map<string, EndpointEntry>();
   private readonly connections = new Set<ProxyConnection>();
-  /** By local port of the lab. */
-  private readonly dialersByPort = new Map<number, NodeName>();
+
   private readonly notListening = new Set<NodeName>();
   /** When nodes that are not known to listen first connected to others. */
   private readonly firstDialsMs = new Map<NodeName, number>();
@@ -88,14 +89,10 @@ export class ProxyNetwork {
     report: (event: WireEvent) => void,
     onPiece?: (piece: WirePiece) => void,
   ) {
-    const interfaces = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
-    this.directory = new NodeDirectory(
-      new Set(interfaces.map(({ address }) => address)),
-      ports.ips,
-    );
+    super(ports.ips);
     this.conditions = new LinkConditions(random);
     this.context = {
-      directory: this.directory,
+      directory: this,
       conditions: this.conditions,
       splitterFor: (route) => (this.isOpaque ? undefined : new MessageSplitter(codec, route)),
       translates: () => !this.hasSharedEndpoints,
@@ -104,11 +101,11 @@ export class ProxyNetwork {
       ...(onPiece && { onPiece }),
       addressFor: (reader, node) => this.addressFor(reader, node),
       untilNoticed: (dialer) => this.untilNoticed(dialer),
-      onDialedFrom: (port, dialer) => this.dialersByPort.set(port, dialer),
+
       onUnreadable: () => {
         this.hasSeenAll = false;
       },
-      onHalfClosed: (connection) => this.keepHalfClosed(connection),
+      onHalfClosed: (connection) => ProxyNetwork.halfClosed.set(connection, true),
       onClosed: (connection) => {
         if (this.connections.delete(connection)) ProxyNetwork.openConnections -= 1;
         ProxyNetwork.halfClosed.delete(connection);
@@ -132,10 +129,11 @@ export class ProxyNetwork {
     this.hasSeenAll = false;
   }
 
-  /** To be called before the first endpoint is created. */
+  /** Also forwards UDP. Call this before the first endpoint is created. */
   enableDatagrams(): void {
     this.datagramProxy = new DatagramProxy({
-      ...{ ...this.context, codec: this.codec },
+      ...this.context,
+      codec: this.codec,
       endpointFor: (client, target) => this.currentEndpoint(client, target),
       ipOf: (name) => this.ports.ipOf(name),
       isNotListening: (name) => this.notListening.has(name),
@@ -160,30 +158,18 @@ export class ProxyNetwork {
   }
 
   /**
-   * Adds a node whose ports have been claimed.
-   *
-   * @param address undefined if the program chooses its port; it is then learned from the first
-   * registration.
-   */
-  add(name: NodeName, role: NodeRole, address: Address | undefined): void {
-    this.directory.add(name, role, address);
-  }
-
-  /**
    * The address at which a client knows the target.
    *
    * @param client undefined if several nodes share one config file; they are then identified by
    * their messages.
    */
   async endpointFor(client: NodeName | undefined, target: NodeName): Promise<Address> {
-    const { address } = await this.openEndpoint(
-      this.hasSharedEndpoints ? undefined : client,
-      target,
-    );
+    const owner = this.hasSharedEndpoints ? undefined : client;
+    const { address } = await this.openEndpoint(owner, target);
     if (address !== undefined) return address;
     // Without a free port, the two can only connect directly.
     this.hasSeenAll = false;
-    return this.directory.addressOf(target) ?? this.ports.addressOf(target);
+    return this.addressOf(target) ?? this.ports.addressOf(target);
   }
 
   /** Gives a node new endpoints and closes the old ones. */
@@ -191,7 +177,7 @@ export class ProxyNetwork {
     const oldEndpoints = [...this.endpoints].filter(([, entry]) => entry.target === target);
     for (const [key, { endpoint }] of oldEndpoints) {
       this.endpoints.delete(key);
-      if (endpoint.address !== undefined) this.directory.removeEndpoint(endpoint.address.port);
+      if (endpoint.address !== undefined) this.removeEndpoint(endpoint.address.port);
     }
     await Promise.all(oldEndpoints.map(([, { endpoint }]) => endpoint.destroy()));
   }
@@ -215,32 +201,8 @@ export class ProxyNetwork {
     }
     await this.update(entry);
     const { address } = entry.endpoint;
-    if (address !== undefined) this.directory.addEndpoint(target, address.port);
+    if (address !== undefined) this.addEndpoint(target, address.port);
     return entry.endpoint;
-  }
-
-  /** Accepts own addresses and endpoints. */
-  nameOf(address: PartialAddress): NodeName | undefined {
-    return this.directory.nameOf(address);
-  }
-
-  /** A text with the nodes' own addresses in place of those at which its writer knows them. */
-  withOwnAddresses(text: string): string {
-    return this.directory.withOwnAddresses(text);
-  }
-
-  nodesIn(text: string): NodeName[] {
-    return [...new Set(this.directory.mentionsIn(text).map(({ node }) => node))];
-  }
-
-  /** The node whose connection a program sees as coming from this port and IP. */
-  nameOfSocket(port: number, ip: string = labIp): NodeName | undefined {
-    return this.directory.nameOf({ ip, port: undefined }) ?? this.dialersByPort.get(port);
-  }
-
-  /** Undefined until it is known. */
-  addressOf(name: NodeName): Address | undefined {
-    return this.directory.addressOf(name);
   }
 
   /**
@@ -255,8 +217,7 @@ export class ProxyNetwork {
     for (const connection of isListening ? [] : this.connections) {
       if (connection.ends[1] === name) connection.resetTarget();
     }
-    const affected = [...this.endpoints.values()].filter(({ target }) => target === name);
-    await Promise.all(affected.map((entry) => this.update(entry)));
+    await this.updateEndpoints(name);
   }
 
   /** Refuses connections to a node that only dials. */
@@ -276,34 +237,28 @@ export class ProxyNetwork {
       await elapsed(noticePollMs);
   }
 
-  /** Resets all connections between two groups, and refuses new ones. */
-  async cut(one: readonly NodeName[], other: readonly NodeName[]): Promise<void> {
-    this.conditions.add(one, other, { cut: true });
-    const updated = Promise.all([...this.endpoints.values()].map((entry) => this.update(entry)));
-    for (const connection of [...this.connections]) {
+  /** Changes the links between two groups. A cut resets their connections and refuses new ones. */
+  async changeLinks(
+    one: readonly NodeName[],
+    other: readonly NodeName[],
+    change: LinkChange,
+  ): Promise<void> {
+    this.conditions.add(one, other, change);
+    const updated = this.updateEndpoints();
+    for (const connection of change.cut ? [...this.connections] : []) {
       const [dialer, target] = connection.ends;
       if (dialer !== undefined && this.conditions.isCut(dialer, target)) connection.reset();
     }
     await updated;
   }
 
-  slow(one: readonly NodeName[], other: readonly NodeName[], delayMs: number): void {
-    this.conditions.add(one, other, { delayMs });
+  /** Restores all links. */
+  heal(): Promise<void> {
+    this.conditions.clear();
+    return this.updateEndpoints();
   }
 
-  /** Loses a share of the pieces; TCP retransmits them, so they arrive late. */
-  lossy(one: readonly NodeName[], other: readonly NodeName[], share: number): void {
-    this.conditions.add(one, other, { lossRate: share });
-  }
-
-  /** Restores all links, or those between two groups. */
-  async heal(between?: readonly [readonly NodeName[], readonly NodeName[]]): Promise<void> {
-    if (between === undefined) this.conditions.clear();
-    else this.conditions.add(...between, { healed: true });
-    await Promise.all([...this.endpoints.values()].map((entry) => this.update(entry)));
-  }
-
-  /** The caller releases the ports. */
+  /** Closes all endpoints and connections. The caller releases the ports. */
   async close(): Promise<void> {
     this.datagramProxy?.close();
     const closed = [...this.endpoints.values()].map(({ endpoint }) => endpoint.destroy());
@@ -311,27 +266,30 @@ export class ProxyNetwork {
     await Promise.all(closed);
   }
 
+  /** Updates the endpoints of one target, or of all. */
+  private async updateEndpoints(name?: NodeName): Promise<void> {
+    const affected = [...this.endpoints.values()].filter(
+      ({ target }) => target === (name ?? target),
+    );
+    await Promise.all(affected.map((entry) => this.update(entry)));
+  }
+
   /** Opens or closes an endpoint according to the current faults. */
   private update({ client, target, endpoint }: EndpointEntry): Promise<void> {
     const isCut = client !== undefined && this.conditions.isCut(client, target);
-    return isCut || this.notListening.has(target) ? endpoint.close() : endpoint.open();
+    return endpoint.setListening(!isCut && !this.notListening.has(target));
   }
 
   private accept(client: NodeName | undefined, target: NodeName, socket: Socket): void {
     const ip = this.hasSharedEndpoints ? socket.remoteAddress : undefined;
-    const dialer = ip === undefined ? client : this.directory.nameOf({ ip, port: undefined });
+    const dialer = ip === undefined ? client : this.nameOf({ ip, port: undefined });
     if (dialer !== undefined && this.conditions.isCut(dialer, target)) {
       resetConnection(socket);
       return;
     }
     this.connectionCount += 1;
-    const connection = new ProxyConnection(
-      this.connectionCount,
-      dialer,
-      target,
-      socket,
-      this.context,
-    );
+    const { connectionCount, context } = this;
+    const connection = new ProxyConnection(connectionCount, dialer, target, socket, context);
     this.connections.add(connection);
     ProxyNetwork.openConnections += 1;
     const files = ProxyNetwork.openConnections * filesPerConnection;
@@ -348,11 +306,11 @@ export class ProxyNetwork {
   ): void {
     // A program without its own IP may still send from its own port.
     const byIp = this.hasSharedEndpoints ? { ip: source.ip, port: undefined } : source;
-    const from = client ?? this.directory.nameOf(byIp) ?? this.directory.nameOf(source);
+    const from = client ?? this.nameOf(byIp) ?? this.nameOf(source);
     if (from !== undefined) this.datagramProxy?.forward({ from, source, to: target }, bytes);
   }
 
-  /** Synchronous if the endpoint exists. */
+  /** Returns no promise if the endpoint exists already. */
   private currentEndpoint(
     client: NodeName,
     target: NodeName,
@@ -364,16 +322,7 @@ export class ProxyNetwork {
 
   private addressFor(reader: NodeName | undefined, node: NodeName): Address | Promise<Address> {
     const isKnown = reader === node || this.isBypassed;
-    const own = isKnown ? this.directory.addressOf(node) : undefined;
+    const own = isKnown ? this.addressOf(node) : undefined;
     return own ?? this.endpointFor(reader, node);
-  }
-
-  private keepHalfClosed(connection: ProxyConnection): void {
-    const { halfClosed } = ProxyNetwork;
-    halfClosed.add(connection);
-    const [oldest] = halfClosed;
-    if (oldest === undefined || halfClosed.size <= halfClosedMax) return;
-    halfClosed.delete(oldest);
-    oldest.destroy();
   }
 }

@@ -3,17 +3,19 @@
  * it checks that the nodes exist, that the rules fit the expectations, and that no step is missing
  * which others need.
  */
+
 import { readdirSync, statSync } from 'node:fs';
 import { basename, extname, join } from 'node:path';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { failure, success } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
 import type { Check } from '../../judge/check.js';
 import { type CheckName, checks } from '../../judge/check-registry.js';
-import { type Problem, wholeFileProblem } from '../../yaml/problem.js';
+import { type Checked, type Problem, wholeFileProblem } from '../../yaml/problem.js';
 import { parseYaml, readYamlFile, type YamlFile } from '../../yaml/yaml-file.js';
-import { type NodeSelection, nodeNamesOf, nodeNumberMax } from './node-selection.js';
+import { firstGuest, type NodeSelection, nodeNamesOf, nodeNumberMax } from './node-selection.js';
 import {
   isFileRequestKind,
+  nodeCountsOf,
   type Scenario,
   type Step,
   scenarioCharactersMax,
@@ -26,25 +28,19 @@ export interface NamedScenario {
   readonly scenario: Scenario;
 }
 
-export function loadScenario(file: string): Result<NamedScenario, readonly Problem[]> {
-  return checkScenario(file, readYamlFile(file, consistentScenarioSchema, scenarioCharactersMax));
+export function loadScenario(file: string): Checked<NamedScenario> {
+  return checkScenario(file, readYamlFile(file, checkedSchema, scenarioCharactersMax));
 }
 
 /** `file` is only used in error messages. */
-export function parseScenario(
-  file: string,
-  text: string,
-): Result<NamedScenario, readonly Problem[]> {
-  return checkScenario(
-    file,
-    parseYaml(file, text, consistentScenarioSchema, scenarioCharactersMax),
-  );
+export function parseScenario(file: string, text: string): Checked<NamedScenario> {
+  return checkScenario(file, parseYaml(file, text, checkedSchema, scenarioCharactersMax));
 }
 
 function checkScenario(
   file: string,
-  document: Result<YamlFile<Scenario>, readonly Problem[]>,
-): Result<NamedScenario, readonly Problem[]> {
+  document: Checked<YamlFile<Scenario>>,
+): Checked<NamedScenario> {
   if (!document.ok) return document;
   const { value: scenario, problemAt } = document.value;
   const problems = missingStepProblems(scenario).map(([path, fix]) => problemAt(path, fix));
@@ -62,9 +58,7 @@ export interface LoadedScenarios {
 }
 
 /** Loads files, and the quick scenarios of folders, in the order of their names. */
-export function loadScenarios(
-  paths: readonly string[],
-): Result<LoadedScenarios, readonly Problem[]> {
+export function loadScenarios(paths: readonly string[]): Checked<LoadedScenarios> {
   const scenarios: NamedScenario[] = [];
   const skippedFiles: string[] = [];
   const problems: Problem[] = [];
@@ -109,7 +103,7 @@ type KeyProblem = readonly [key: string, fix: string];
  * The schema, with checks that compare parts. They also run if other parts are wrong, so that all
  * mistakes are reported together.
  */
-export const consistentScenarioSchema = scenarioSchema.superRefine(
+export const checkedSchema = scenarioSchema.superRefine(
   (scenario, { issues, addIssue }) => {
     const wrongPaths = new Set(issues.map(({ path = [] }) => path.join('/')));
     const isWrong = (...path: PropertyKey[]): boolean => wrongPaths.has(path.join('/'));
@@ -143,7 +137,7 @@ export function missingStepProblems({ steps }: Scenario): PathProblem[] {
   }
   const typedTexts = steps.flatMap(({ say }) => say ?? []);
   return steps.flatMap((step, index): PathProblem[] => {
-    const { text, send, by = [{ role: 'guest', from: 1, to: 1 }] } = step;
+    const { text, send, by = firstGuest } = step;
     if (text !== undefined && !typedTexts.some((typed) => typed.includes(text))) {
       // Another text may be one that the programs send by themselves.
       const [similar] = suggestNames(text, typedTexts);
@@ -234,11 +228,8 @@ function nodeProblems(step: Step, network: Scenario['network']): KeyProblem[] {
   return problems;
 }
 
-function missingNodeProblems(
-  { seeds, peers }: Scenario['network'],
-  selection: NodeSelection,
-): string[] {
-  const nodeCounts = { seed: seeds, peer: peers, guest: Number.POSITIVE_INFINITY };
+function missingNodeProblems(network: Scenario['network'], selection: NodeSelection): string[] {
+  const nodeCounts = { ...nodeCountsOf(network), guest: Number.POSITIVE_INFINITY };
   return selection.flatMap(({ role, to = 0 }) =>
     to > nodeCounts[role]
       ? `there is no ${role} ${to}: the network has ${nodeCounts[role]} ${role}s`
@@ -248,7 +239,7 @@ function missingNodeProblems(
 
 /** Finds files at missing nodes, and files that would fill the disk. */
 function fileProblems(network: Scenario['network']): PathProblem[] {
-  const { files, seeds, peers } = network;
+  const { files } = network;
   const missing = files.flatMap(({ at }, index) =>
     missingNodeProblems(network, at).map(
       (fix): PathProblem => [['network', 'files', index, 'at'], fix],
@@ -256,7 +247,7 @@ function fileProblems(network: Scenario['network']): PathProblem[] {
   );
   if (missing.length > 0) return missing;
   const bytesOf = ({ bytes, at }: (typeof files)[number]): number =>
-    bytes * nodeNamesOf(at, { seed: seeds, peer: peers, guest: 0 }).length;
+    bytes * nodeNamesOf(at, nodeCountsOf(network)).length;
   const bytes = files.reduce((sum, file) => sum + bytesOf(file), 0);
   if (bytes <= filesBytesMax) return [];
   const fix = `the nodes have ${bytes} bytes of files: reduce them to ${filesBytesMax}`;

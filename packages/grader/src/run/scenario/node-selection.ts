@@ -69,3 +69,8 @@ function nodeSelectionFix(text: string): string {
   const isValid = parseNodeSelection(guess) !== undefined;
   return `\`${text}\` is no node: write ${isValid ? `\`${guess}\`` : examples}`;
 }
+
+/** The default of `at`. */
+export const firstPeer: NodeSelection = [{ role: 'peer', from: 1, to: 1 }];
+/** The default of `by`. */
+export const firstGuest: NodeSelection = [{ role: 'guest', from: 1, to: 1 }];

@@ -5,11 +5,13 @@
  * Steps run in order. Consecutive expectations are awaited together, and their deadlines count from
  * the step before them. Those that must always hold are checked from their position to the end.
  */
+
 import { z } from 'zod';
+import type { NodeName } from '../../history/run-event.js';
 import { checkNames } from '../../judge/check-registry.js';
 import { messagesMax } from '../../program/adapters/adapter.js';
 import { scenarioDurationText } from '../../program/adapters/duration.js';
-import { type NodeSelection, nodeSelectionText } from './node-selection.js';
+import { type NodeCounts, type NodeSelection, nodeSelectionText } from './node-selection.js';
 
 /** Enough for hundreds of steps; parsed within a tenth of a second. */
 export const scenarioCharactersMax = 16_384;
@@ -350,4 +352,14 @@ export class StepError extends Error {
   ) {
     super(message);
   }
+}
+
+/** The numbers of nodes in a network. Guests are not counted, since only the steps name them. */
+export function nodeCountsOf({ seeds, peers }: Scenario['network']): NodeCounts {
+  return { seed: seeds, peer: peers, guest: 0 };
+}
+
+/** The initial neighbors in a network, by their names. */
+export function linksOf({ links }: Scenario['network']): [NodeName, NodeName][] {
+  return links.map(([one, other]) => [`peer ${one}`, `peer ${other}`]);
 }

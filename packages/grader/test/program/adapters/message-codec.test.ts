@@ -1,9 +1,12 @@
 /** Reading and writing messages with the same templates. */
+
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Dialect, dialectSchema } from '../../../src/program/adapters/dialect.js';
 import { type Direction, MessageCodec } from '../../../src/program/adapters/message-codec.js';
+import { MessageWriter } from '../../../src/program/adapters/message-writer.js';
 
+const sender = { ip: '127.0.0.1', port: '6001' };
 const toSeed: Direction = { from: 'peer', to: 'seed' };
 const toPeer: Direction = { from: 'seed', to: 'peer' };
 const peerToPeer: Direction = { from: 'peer', to: 'peer' };
@@ -45,7 +48,7 @@ describe('in the classic format', () => {
   });
 
   test('written messages are read back unchanged', () => {
-    const endpoint = fc.integer({ min: 1, max: 65_535 }).map(localAddress);
+    const endpoint = fc.integer({ min: 1, max: 65_535 }).map((port) => ({ ip: '127.0.0.1', port }));
     const time = fc.integer({ min: 1_000_000_000, max: 2_000_000_000 }).map(String);
     const parsed = fc.oneof(
       fc.record({ kind: fc.constant('connect' as const), peer: endpoint }),
@@ -60,21 +63,19 @@ describe('in the classic format', () => {
     );
     fc.assert(
       fc.property(parsed, (said) => {
-        expect(classic.read(classic.write(said) ?? '', peerToPeer)).toEqual(said);
+        const text = new MessageWriter(classic, {}).write(said.kind, {
+          ...said,
+          sender: said.peer,
+        });
+        expect(classic.read(text ?? '', peerToPeer)).toEqual(said);
       }),
     );
   });
 
   test('a message with text uses the template that has a field for it', () => {
-    const gossip = {
-      kind: 'gossip',
-      id: '',
-      time: '17.5',
-      author: localAddress(6001),
-      number: '3',
-    } as const;
-    const bare = classic.write({ ...gossip, text: undefined });
-    const typed = classic.write({ ...gossip, text: 'hello: you' });
+    const gossip = { ...sender, time: '17.5', number: '3' };
+    const bare = classic.write('gossip', gossip);
+    const typed = classic.write('gossip', { ...gossip, text: 'hello: you' });
     expect([bare, typed]).toEqual([
       '17.5:127.0.0.1:6001:GOSSIP3',
       '17.5:127.0.0.1:6001:GOSSIP3:hello: you',
@@ -86,12 +87,15 @@ describe('in the classic format', () => {
   });
 
   test('the sender of a list request comes last in the list', () => {
-    const list = { kind: 'list', peers: [localAddress(6002), localAddress(6003)] } as const;
-    expect(classic.write(list, localAddress(6001))).toBe(
+    const peers = [localAddress(6002), localAddress(6003)];
+    const list = { sender: { ip: '127.0.0.1', port: 5001 }, peers, asker: localAddress(6001) };
+    expect(new MessageWriter(classic, {}).write('list', list)).toBe(
       '127.0.0.1:6002,127.0.0.1:6003,127.0.0.1:6001',
     );
     const without = createCodec({ 'list-ends-with-asker': false, 'list-joint': ' ' });
-    expect(without.write(list, localAddress(6001))).toBe('127.0.0.1:6002 127.0.0.1:6003');
+    expect(new MessageWriter(without, {}).write('list', list)).toBe(
+      '127.0.0.1:6002 127.0.0.1:6003',
+    );
   });
 
   test('messages in one read are separated, with times in seconds, milliseconds or dates', () => {
@@ -182,21 +186,14 @@ test("a custom format is read and written with the adapter's templates", () => {
     register: '{"hello":["{ip}",{port}]}',
     gossip: ['/(?<time>\\d+)\\|(?<ip>[\\d.]+)\\|(?<number>\\d+)/', '{time}|{ip}|{number}'],
   });
-  const registration = json.write({ kind: 'register', peer: localAddress(6001) });
+  const registration = json.write('register', sender);
   expect(registration).toBe('{"hello":["127.0.0.1",6001]}');
   expect(json.read(registration ?? '', toSeed)).toEqual({
     kind: 'register',
     peer: localAddress(6001),
   });
   // A regular expression cannot be used for writing, so the next template is.
-  const gossip = {
-    kind: 'gossip',
-    id: '',
-    time: '17',
-    author: localAddress(6001),
-    number: '3',
-  } as const;
-  expect(json.write({ ...gossip, text: undefined })).toBe('17|127.0.0.1|3');
+  expect(json.write('gossip', { ...sender, time: '17', number: '3' })).toBe('17|127.0.0.1|3');
 });
 
 test('a message that would lack a part is not written', () => {
@@ -205,9 +202,7 @@ test('a message that would lack a part is not written', () => {
     'liveness-request': '{number} alive?',
     refused: 'No:{*}',
   });
-  expect(json.write({ kind: 'register', peer: localAddress(6001) })).toBeUndefined();
-  expect(
-    json.write({ kind: 'liveness-request', time: '17', peer: localAddress(6001) }),
-  ).toBeUndefined();
-  expect(json.write({ kind: 'refused' })).toBe('No:');
+  expect(json.write('register', sender)).toBeUndefined();
+  expect(json.write('liveness-request', { ...sender, time: '17' })).toBeUndefined();
+  expect(json.write('refused', {})).toBe('No:');
 });

@@ -5,6 +5,7 @@ import { adapterSchema } from '../../../src/program/adapters/adapter.js';
 import {
   fillCommand,
   fillPlaceholders,
+  SetupError,
   usesPlaceholder,
 } from '../../../src/program/adapters/placeholders.js';
 import { splitShellWords } from '../../../src/program/adapters/shell-words.js';
@@ -47,8 +48,7 @@ test.each(['a | b', 'cd src && make', 'echo $HOME', 'echo "$HOME"', 'a > b', 'a;
   'shell syntax gives an error that says so: %s',
   (line) => {
     const words = splitShellWords(line);
-    expect(words).toMatchObject({ ok: false, error: { code: 'needs-shell' } });
-    expect(words.ok ? '' : words.error.fix).toContain('sh -c');
+    expect(words).toEqual({ ok: false, error: expect.stringMatching(/needs a shell: .*sh -c/) });
   },
 );
 
@@ -58,12 +58,12 @@ test('quoted and escaped shell syntax is accepted', () => {
 });
 
 test.each([
-  ["echo 'a", 'open-quote'],
-  ['echo "a\\"', 'open-quote'],
-  ['echo \\', 'open-quote'],
-  [' \n', 'empty'],
-])('an unclosed quote or an empty line is an error: %j', (line, code) => {
-  expect(splitShellWords(line)).toMatchObject({ ok: false, error: { code } });
+  ["echo 'a", 'add the closing'],
+  ['echo "a\\"', 'add the closing'],
+  ['echo \\', 'add the closing'],
+  [' \n', 'write the command'],
+])('an unclosed quote or an empty line is an error: %j', (line, fix) => {
+  expect(splitShellWords(line)).toEqual({ ok: false, error: expect.stringContaining(fix) });
 });
 
 test('a value with spaces and quotes stays one word', () => {
@@ -79,22 +79,18 @@ test('a value with spaces and quotes stays one word', () => {
 
 test('other braces are unchanged, and doubled ones produce a literal placeholder', () => {
   const text = '{"a": 1} {X} {} f"{{port}}" {port}';
-  expect(fillPlaceholders(text, { port: '1' })).toEqual({
-    ok: true,
-    value: '{"a": 1} {X} {} f"{port}" 1',
-  });
+  expect(fillPlaceholders(text, { port: '1' })).toBe('{"a": 1} {X} {} f"{port}" 1');
 });
 
 test('an unknown placeholder gives an error that lists the valid ones', () => {
-  const filled = fillPlaceholders('{prot}', { port: '1' });
-  expect(filled).toMatchObject({ ok: false, error: { code: 'unknown-field' } });
-  expect(filled.ok ? '' : filled.error.fix).toMatch(/\{prot\}.*\{port\}/);
+  const fill = () => fillPlaceholders('{prot}', { port: '1' }, 'peer.py');
+  expect(fill).toThrow(SetupError);
+  expect(fill).toThrow(/^peer\.py: there is no placeholder \{prot\}.*\{port\}/);
 });
 
 test('a placeholder without a value gives an error that lists those with one', () => {
-  const filled = fillPlaceholders('{port}', { ip: '127.0.0.1' });
-  expect(filled).toMatchObject({ ok: false, error: { code: 'no-value' } });
-  expect(filled.ok ? '' : filled.error.fix).toContain('use {ip}');
+  const fill = () => fillPlaceholders('{port}', { ip: '127.0.0.1' });
+  expect(fill).toThrow(/^\{port\} has no value here: use \{ip\},/);
 });
 
 test('a placeholder is found wherever the adapter passes it to the program', () => {

@@ -3,10 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { lineBytesMax, type OutputLine } from '../../../src/program/sandbox/output-line.js';
 import {
   acceptedBytesMax,
+  lineBytesMax,
   linesBurstMax,
+  type OutputLine,
   OutputRecorder,
   repeatsReportedMax,
 } from '../../../src/program/sandbox/output-recorder.js';

@@ -9,7 +9,7 @@ import { expect } from 'vitest';
 import type { CpuLoad } from '../../../src/history/run-event.js';
 import { programEnvironment } from '../../../src/program/sandbox/environment.js';
 import type { Limits } from '../../../src/program/sandbox/limits.js';
-import type { OutputLine } from '../../../src/program/sandbox/output-line.js';
+import type { OutputLine } from '../../../src/program/sandbox/output-recorder.js';
 import { ProcessSupervisor } from '../../../src/program/sandbox/process-supervisor.js';
 import {
   SandboxedProgram,

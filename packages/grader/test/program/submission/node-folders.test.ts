@@ -114,7 +114,10 @@ test('installed libraries are linked, and the Git history is left out', async ()
 test('a config path that leads out of the copy through a link is rejected', async () => {
   write('node_modules/config.txt', 'x');
   const made = await createFolder({ config: { file: 'node_modules/config.txt' } });
-  expect(made).toMatchObject({ ok: false, error: { code: 'outside' } });
+  expect(made).toMatchObject({
+    ok: false,
+    error: { fix: expect.stringContaining('lies outside the folder') },
+  });
   expect(readFileSync(join(submission, 'node_modules/config.txt'), 'utf8')).toBe('x');
 });
 
@@ -127,7 +130,10 @@ test('a link to its own folder also works in the copy', async () => {
 test('a submission that is too large is not copied', async () => {
   write('large', '');
   truncateSync(join(submission, 'large'), copiedBytesMax + 1);
-  expect(await createFolder()).toMatchObject({ ok: false, error: { code: 'copy' } });
+  expect(await createFolder()).toMatchObject({
+    ok: false,
+    error: { fix: expect.stringContaining('it has more than 256 MiB') },
+  });
 });
 
 test('logs that came with the submission are cleared', async () => {
@@ -153,7 +159,7 @@ test('a program that needs no copy gets an empty folder', async () => {
   expect(read('config.txt')).toContain('127.0.0.1:5001');
   const replace = [{ in: 'peer.py', find: 'SEED', with: '' }];
   expect(await createFolder({ copy: false, replace })).toMatchObject({
-    error: { code: 'replace' },
+    error: { fix: expect.stringContaining('only a copy can be changed') },
   });
 });
 

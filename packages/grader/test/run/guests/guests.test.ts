@@ -137,7 +137,7 @@ test('a guest leaves out an answer that the program does not have', async () => 
   socket.write('Liveness Request:1700000000:127.0.0.1:7000\n');
   socket.write('New Connect Request From:127.0.0.1:7000\n');
   await vi.waitFor(() => expect(answers).toEqual(['New Connect Accepted']));
-  expect(guest.client.problem).toBeUndefined();
+  expect(guest.problem).toBeUndefined();
 });
 
 const now = performance.now.bind(performance);

@@ -80,7 +80,7 @@ test('a request from a temporary port is answered there', async () => {
 });
 
 test('datagrams are lost on cut links and to nodes that do not listen', async () => {
-  await harness.proxy.cut(['peer 1'], ['peer 2']);
+  await harness.proxy.changeLinks(['peer 1'], ['peer 2'], { cut: true });
   await harness.proxy.setListening('peer 3', false);
   await send('peer 1', 'peer 2', greeting);
   await send('peer 1', 'peer 3', greeting);
@@ -102,12 +102,12 @@ test('a node that has sent a datagram can be answered before it counts as listen
 });
 
 test('slow links delay datagrams, and lossy ones drop some', async () => {
-  harness.proxy.slow(['peer 1'], ['peer 2'], 100);
+  await harness.proxy.changeLinks(['peer 1'], ['peer 2'], { delayMs: 100 });
   const beganMs = performance.now();
   await send('peer 1', 'peer 2', greeting);
   await waitUntil('it arrives', () => received.length === 1);
   expect(performance.now() - beganMs).toBeGreaterThan(95);
-  harness.proxy.lossy(['peer 1'], ['peer 3'], 0.5);
+  await harness.proxy.changeLinks(['peer 1'], ['peer 3'], { lossRate: 0.5 });
   for (let number = 0; number < 40; number += 1) await send('peer 1', 'peer 3', `${number}`);
   await waitUntil('all are told', () => harness.events.length === 41);
   const lost = harness.events.filter((event) => event.kind === 'said' && event.lost).length;

@@ -14,7 +14,7 @@ afterEach(() => harness.close());
 test('a cut resets connections between two groups and refuses new ones until it is healed', async () => {
   const [one, two] = await harness.connect('peer 1', 'peer 2');
   const [kept, three] = await harness.connect('peer 1', 'peer 3');
-  await harness.proxy.cut(['peer 2'], ['peer 1']);
+  await harness.proxy.changeLinks(['peer 2'], ['peer 1'], { cut: true });
   await waitUntil('both ends break', () =>
     [one, two].every(({ events }) => events.includes('close')),
   );
@@ -37,8 +37,8 @@ test('a cut resets connections between two groups and refuses new ones until it 
 
 test('links can be healed between two groups only, and cut again', async () => {
   const { proxy } = harness;
-  await proxy.cut(['peer 1'], ['peer 2', 'peer 3']);
-  await proxy.heal([['peer 1'], ['peer 2']]);
+  await proxy.changeLinks(['peer 1'], ['peer 2', 'peer 3'], { cut: true });
+  await proxy.changeLinks(['peer 1'], ['peer 2'], { healed: true });
   await harness.connect('peer 1', 'peer 2');
   const refused = async (to: string) => {
     const one = await harness.dial('peer 1', to);
@@ -46,12 +46,12 @@ test('links can be healed between two groups only, and cut again', async () => {
     return one.events[0];
   };
   expect(await refused('peer 3')).toBe('ECONNREFUSED');
-  await proxy.cut(['peer 1'], ['peer 2']);
+  await proxy.changeLinks(['peer 1'], ['peer 2'], { cut: true });
   expect(await refused('peer 2')).toBe('ECONNREFUSED');
 });
 
 test('a cut also applies to clients identified by their first message', async () => {
-  await harness.proxy.cut(['peer 1'], ['peer 2']);
+  await harness.proxy.changeLinks(['peer 1'], ['peer 2'], { cut: true });
   const one = await harness.dial(undefined, 'peer 2');
   one.send(`New Connect Request From:127.0.0.1:${harness.ports.addressOf('peer 1').port}`);
   await waitUntil('it breaks', () => one.events.includes('close'));
@@ -59,12 +59,12 @@ test('a cut also applies to clients identified by their first message', async ()
 });
 
 test('a slow link delays data and keeps its order', async () => {
-  harness.proxy.slow(['peer 1'], ['peer 2', 'peer 3'], 150);
+  await harness.proxy.changeLinks(['peer 1'], ['peer 2', 'peer 3'], { delayMs: 150 });
   const [one, two] = await harness.connect('peer 1', 'peer 2');
   const beganMs = performance.now();
   one.send('hello');
   await waitUntil('it is heard', () => harness.events.length === 2);
-  harness.proxy.slow(['peer 1'], ['peer 2'], 1);
+  await harness.proxy.changeLinks(['peer 1'], ['peer 2'], { delayMs: 1 });
   one.socket.end('you');
   await waitUntil('it arrives', () => two.events.includes('end'));
   expect(performance.now() - beganMs).toBeGreaterThan(145);
@@ -72,7 +72,7 @@ test('a slow link delays data and keeps its order', async () => {
 });
 
 test('a lossy link delays lost data and keeps its order', async () => {
-  harness.proxy.lossy(['peer 1'], ['peer 2'], 0.3);
+  await harness.proxy.changeLinks(['peer 1'], ['peer 2'], { lossRate: 0.3 });
   const [one, two] = await harness.connect('peer 1', 'peer 2');
   const beganMs = performance.now();
   let text = '';

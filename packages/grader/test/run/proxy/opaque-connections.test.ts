@@ -78,7 +78,7 @@ test.runIf(process.platform === 'linux')(
 test.runIf(process.platform === 'linux')('a cut affects only the given nodes', async () => {
   const [cut, kept] = [await dial('peer 1', 'peer 3'), await dial('peer 2', 'peer 3')];
   await waitUntil('both are accepted', () => harness.accepted.get('peer 3')?.length === 2);
-  await harness.proxy.cut(['peer 1'], ['peer 3']);
+  await harness.proxy.changeLinks(['peer 1'], ['peer 3'], { cut: true });
   await waitUntil('one breaks', () => cut.events.includes('close'));
   const again = await dial('peer 1', 'peer 3');
   await waitUntil('it is not accepted again', () => again.events.includes('close'));

@@ -1,10 +1,12 @@
 /** The page from real processes: a live network, a graded program, and a hostile folder. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { gradeView } from '@hearsay/grader/report/grade-view';
 import { writeGrade } from '@hearsay/grader/report/write-report';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { hostileText, sampleGrade } from '../../packages/grader/test/report/sample-reports.js';
@@ -131,7 +133,7 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
   test('markup that a graded program has sent stays text in its verdict and evidence', async () => {
     const run = join(folder, 'hostile-run');
     mkdirSync(run);
-    writeGrade(sampleGrade(hostileText), run);
+    writeGrade(gradeView(sampleGrade(hostileText)), run);
     const page = await open(
       `${pathToFileURL(join(run, 'network.html'))}#run=stopped-peer&verdict=receipts-logged`,
     );

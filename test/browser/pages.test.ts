@@ -2,11 +2,13 @@
  * Opens every picture and page in Chromium, and looks for overlapping texts, horizontal scrolling
  * and problems of accessibility.
  */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { classPage } from '@hearsay/grader/class/class-page';
 import { rowOf } from '@hearsay/grader/class/marks-table';
+import { gradeView } from '@hearsay/grader/report/grade-view';
 import { gradePage, runPage } from '@hearsay/grader/report/page';
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
@@ -48,12 +50,14 @@ const [name = '', ...oddNames] = names;
 const pages: readonly (readonly [title: string, markup: string])[] = [
   ['lab run', runPage('killed-peer', sampleReports())],
   ['lab run, with many ends', runPage('restless', [restless])],
-  ['lab grade', gradePage(sampleGrade(name), samplePlayed())],
+  ['lab grade', gradePage(gradeView(sampleGrade(name), samplePlayed()))],
   ['lab grade-all', classPage('Peer-to-peer 2025', 'Assignment of 2025', [...rows, failed])],
 ];
 const pagesWithOddNames: typeof pages = [
   ['lab run', runPage(longName, sampleReports(longName))],
-  ...oddNames.map((odd) => [`lab grade ${odd.slice(0, 30)}`, gradePage(sampleGrade(odd))] as const),
+  ...oddNames.map(
+    (odd) => [`lab grade ${odd.slice(0, 30)}`, gradePage(gradeView(sampleGrade(odd)))] as const,
+  ),
 ];
 
 // The layout does not depend on the color scheme, nor do the colors on the width.

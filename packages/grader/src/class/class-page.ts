@@ -7,7 +7,7 @@
 import { medianOf } from '@hearsay/common/averages';
 import { html, Markup } from '@hearsay/common/html';
 import { pluralize } from '@hearsay/common/pluralize';
-import { formatPoints, type Points, scoreOf } from '../grade/grade.js';
+import { formatPoints, hasGrade, type Points } from '../grade/grade.js';
 import type { RubricItem } from '../grade/rubric.js';
 import { pageOf } from '../report/page.js';
 import { style } from '../report/page-style.js';
@@ -53,7 +53,7 @@ export function classPage(
   items: readonly RubricItem[] = [],
 ): string {
   const ids = new Map(items.map(({ item, id }) => [item, id]));
-  const graded = rows.filter(({ items, earned }) => scoreOf(items, earned) !== undefined);
+  const graded = rows.filter(hasGrade);
   const openCount = graded.filter(({ open }) => open > 0).length;
   const possible = rows[0]?.possible ?? 0;
   const median = medianOf(graded.map(({ earned }) => earned)) ?? 0;
@@ -81,13 +81,14 @@ parts are open: staff decides.</p>${lostPointsList(graded, ids)}`,
 
 /** A histogram of the students' points. */
 function pointsHistogram(rows: readonly ClassRow[], possible: number): Markup {
-  const counts = Array.from({ length: barCount }, () => 0);
-  for (const { earned } of rows) {
-    const part = Math.floor((earned / possible) * barCount);
-    // The highest bar includes students with all points.
-    const place = Math.min(barCount - 1, part);
-    counts[place] = (counts[place] ?? 0) + 1;
-  }
+  // The highest bar includes students with all points.
+  const bars = rows.map(({ earned }) =>
+    Math.min(barCount - 1, Math.floor((earned / possible) * barCount)),
+  );
+  const counts = Array.from(
+    { length: barCount },
+    (_, bar) => bars.filter((one) => one === bar).length,
+  );
   const most = Math.max(...counts);
   return html`<ol class="fall">${counts.map((count, part) => {
     const [from, to] = [part, part + 1].map((one) => formatPoints((one * possible) / barCount));
@@ -136,9 +137,9 @@ function barOf({ lost, open, earned }: Points, title?: string): (Markup | false)
 function rowBlock({ student, items, earned, open, page, note }: ClassRow): Markup {
   const name = page === undefined ? student : html`<a href="${page}">${student}</a>`;
   const isDecided = items.some(({ isCorrected }) => isCorrected);
-  const score = scoreOf(items, earned);
+
   return html`<tr><td>${name}${note !== undefined && html`<p class="soft">${note}</p>`}</td>
-<td class="number">${score === undefined ? '–' : formatPoints(score)}${
+<td class="number">${hasGrade({ items }) ? formatPoints(earned) : '–'}${
     open > 0 && html`<p class="soft">${formatPoints(open)} open</p>`
   }</td>
 <td><span class="strip">${items.map(itemBar)}</span>${

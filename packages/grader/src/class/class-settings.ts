@@ -1,6 +1,7 @@
 /**
- * Remembers the files that a class is graded with, so that they are named only once: without its
- * rubric all grades would be replaced, and without the corrections these would be lost.
+ * Remembers the files that a class is graded with, so that they are named only once. Without its
+ * rubric all grades would be replaced, and without the corrections these would be lost. It also
+ * keeps the marks of the first version of the lab.
  */
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
@@ -38,10 +39,6 @@ export function withLastSettings(given: ClassSettings, folder: string): ClassSet
     rubric: fileOf('rubric'),
     corrections: fileOf('corrections'),
   };
-}
-
-export function hasSettings(folder: string): boolean {
-  return existsSync(join(folder, settingsFile));
 }
 
 /** Saves the options for the next time. Throws if the file cannot be written. */
@@ -95,5 +92,5 @@ export function keepFirstMarks(folder: string): void {
 
 /** Only later versions save their settings. */
 function sourceIn(folder: string): string {
-  return join(folder, hasSettings(folder) ? keptFile : classFiles.table);
+  return join(folder, existsSync(join(folder, settingsFile)) ? keptFile : classFiles.table);
 }

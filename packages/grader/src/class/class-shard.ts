@@ -65,7 +65,10 @@ export function writeClassShard(
   const results = submissions.map((one): ShardSubmission => {
     const { student, aliases, folderName, otherAttempts, runnable, saved } = one;
     return {
-      ...{ student, aliases, folderName, otherAttempts },
+      student,
+      aliases,
+      folderName,
+      otherAttempts,
       runnable: withSubmissionFolder(runnable, (folder) =>
         isInside(out, folder) ? relative(out, folder) : folder,
       ),
@@ -74,13 +77,8 @@ export function writeClassShard(
       corrections: [...(corrections.get(student) ?? [])],
     };
   });
-  const file: ClassShard = {
-    command: 'grade-all',
-    shard,
-    job: { class: title, rubric, students },
-    results,
-  };
-  writeShardFile(out, file);
+  const job = { class: title, rubric, students };
+  writeShardFile(out, { command: 'grade-all', shard, job, results } satisfies ClassShard);
 }
 
 function withSubmissionFolder(
@@ -111,10 +109,10 @@ export function unfinishedLines(shards: readonly ClassShard[]): string[] {
 }
 
 /**
- * Puts all parts of a class together, and returns the rows.
+ * Puts all parts of a class together in `out`, and returns the rows. If a part is not complete, it
+ * writes nothing and returns an error.
  *
- * @param out the folder for the class. @param corrections those to apply; by default those that the
- * parts have applied. @returns an error if a part is not complete; then nothing was written.
+ * @param corrections by default those that the parts have applied.
  */
 export async function mergeClass(
   shards: readonly FoundClassShard[],

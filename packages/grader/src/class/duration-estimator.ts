@@ -2,8 +2,8 @@
  * Estimates how long grading will take: first from the scenarios' waiting times and how many can
  * run at once, then corrected by the submissions that have been graded.
  */
-import { dirname } from 'node:path';
-import { type Rubric, scoredExpectations } from '../grade/rubric.js';
+import { sumOf } from '../grade/grade.js';
+import { countedPart, type Rubric } from '../grade/rubric.js';
 import { checks } from '../judge/check-registry.js';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { defaultDeadline, durationMs } from '../program/adapters/duration.js';
@@ -28,19 +28,16 @@ export function estimateDurationMs(
     const { seeds, peers } = scenario.network;
     return { ms: estimateScenarioMs(adapter, scenario, metShare), nodes: seeds + peers };
   });
-  const work = parts.reduce((total, { ms, nodes }) => total + ms * nodes, 0);
+  const work = sumOf(parts, ({ ms, nodes }) => ms * nodes);
   return Math.max(work / processesMax, ...parts.map(({ ms }) => ms));
 }
 
 /** Milliseconds that it takes to confirm failures in all scenarios that can cost points. */
 export function estimateConfirmationMs(adapter: Adapter, rubric: Rubric): number {
-  const scored = [...scoredExpectations(rubric)].map((reference) => dirname(reference));
-  return rubric.scenarios
-    .filter(({ id }) => scored.includes(id))
-    .map(({ scenario }) =>
-      estimateScenarioMs(withOwnIntervals(adapter), atOwnIntervals(scenario), 1),
-    )
-    .reduce((total, ms) => total + ms, 0);
+  const own = withOwnIntervals(adapter);
+  return sumOf(countedPart(rubric).scenarios, ({ scenario }) =>
+    estimateScenarioMs(own, atOwnIntervals(scenario), 1),
+  );
 }
 
 /** @param awaitedShare the share of its deadline after which an expectation is decided. */

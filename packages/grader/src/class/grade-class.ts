@@ -3,15 +3,16 @@
  * that were graded before. The table and the page are rewritten after each one, so that the folder
  * is complete whenever the lab ends.
  */
+
 import { existsSync, readdirSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { failure } from '@hearsay/common/result';
 import { itemsOfShard } from '@hearsay/runtime/cli/shard';
-import { scoreOf } from '../grade/grade.js';
+import { hasGrade, sumOf } from '../grade/grade.js';
 import { removeFolder } from '../program/submission/submission-files.js';
-import { rowFor, writeOverview } from './class-overview.js';
+import type { ScheduleCallbacks } from '../run/schedule.js';
+import { type OverviewOptions, rowFor, writeOverview } from './class-overview.js';
 import type { ClassPart } from './class-shard.js';
 import { writeClassShard } from './class-shard.js';
 import {
@@ -33,43 +34,21 @@ import {
   type RunnableSubmission,
   reloadAdapter,
 } from './prepared-submission.js';
+import type { ClassProgress } from './progress.js';
 import { type SavedGrading, saveGrading } from './saved-grading.js';
 import { checkStart, type StartFailure } from './start-check.js';
 import { findSubmissions } from './uploads/find-submissions.js';
 
 /** A class and how it is graded. */
-export interface ClassOptions extends Omit<PrepareAllOptions, 'crashed' | 'onPrepared'> {
-  /** The title of the page. */
-  readonly title: string;
+export interface ClassOptions
+  extends GradingOptions,
+    OverviewOptions,
+    Omit<PrepareOptions, 'scenarios'> {
+  /** The part of the class to grade; by default all. */
+  readonly part?: ClassPart | undefined;
   /** Whether to run a student's submission again although it was graded before. */
   readonly mustRunAgain: (student: string) => boolean;
-  readonly callbacks: ClassCallbacks;
-}
-
-/** Callbacks that report progress. */
-export interface ClassCallbacks {
-  /** A submission has been unpacked and tried; `done` of `all` so far. */
-  onPrepared(done: number, all: number): void;
-  /**
-   * All submissions are prepared; `pending` will be graded, in about so many milliseconds, and in
-   * `longestMs` if failures in every scenario have to be confirmed.
-   */
-  onAllPrepared(
-    submissions: readonly PreparedSubmission[],
-    pending: readonly PreparedSubmission[],
-    leftMs: number,
-    longestMs: number,
-  ): void;
-  /** A submission has started, or one of its scenarios has ended; `share` of it is done. */
-  onProgress(submission: PreparedSubmission, share: number, leftMs: number): void;
-  /** A scenario is repeated to confirm failures. */
-  onConfirming(
-    submission: PreparedSubmission,
-    scenario: string,
-    expectations: readonly string[],
-  ): void;
-  /** A submission has its grade, or the row says why it has none. */
-  onGraded(row: ClassRow): void;
+  readonly progress: Pick<ClassProgress, keyof ClassProgress & `on${string}`>;
 }
 
 type ReadySubmission = PreparedSubmission & {
@@ -78,13 +57,13 @@ type ReadySubmission = PreparedSubmission & {
 
 /** Grades all submissions. Returns their rows, sorted by name. */
 export async function gradeClass(options: ClassOptions): Promise<readonly ClassRow[]> {
-  const { out, setup, signal, callbacks, processesMax, mustRunAgain, isDraft, part } = options;
+  const { out, setup, signal, progress, processesMax, mustRunAgain, isDraft, part } = options;
   const { scenarios } = setup.rubric;
+  const prepareOptions = { ...options, scenarios };
   const runningFolder = runningFolderOf(out);
   const crashed = new Set(existsSync(runningFolder) ? readdirSync(runningFolder) : []);
   await removeFolder(runningFolder);
-  const onPrepared = (done: number, all: number) => callbacks.onPrepared(done, all);
-  const submissions = await prepareAll({ ...options, crashed, onPrepared });
+  const submissions = await prepareAll(prepareOptions, crashed);
   // Keep the complete table of an earlier run instead of writing half of one.
   if (signal.aborted) return [];
   const failures = new Map<PreparedSubmission, string>();
@@ -111,35 +90,28 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
   }
   const left = pending.map(estimateOf);
   writeAll();
-  const confirmationMs = pending
-    .map(({ runnable }) => estimateConfirmationMs(runnable.value.adapter, setup.rubric))
-    .reduce((sum, one) => sum + (isDraft ? 0 : one), 0);
+  const confirmationMs = sumOf(isDraft ? [] : pending, ({ runnable }) =>
+    estimateConfirmationMs(runnable.value.adapter, setup.rubric),
+  );
   const leftMs = estimator.remainingMs(left);
-  callbacks.onAllPrepared(submissions, pending, leftMs, leftMs + confirmationMs);
+  progress.onAllPrepared({ submissions, pending, leftMs, longestMs: leftMs + confirmationMs });
 
-  const prepareOptions = prepareOptionsOf(options);
   const queue: PreparedSubmission[] = [...pending];
-  for (let one = queue.shift(); one !== undefined && !signal.aborted; one = queue.shift()) {
-    const current = one;
+  while (queue.length > 0 && !signal.aborted) {
+    const one = queue.shift() as PreparedSubmission;
     const estimateMs = left.shift() ?? 0;
     let done = 0;
     const reportProgress = () => {
       const share = done / scenarios.length;
       const rest = [estimateMs * (1 - share), ...left];
-      callbacks.onProgress(current, share, estimator.remainingMs(rest));
+      progress.onProgress(one, share, estimator.remainingMs(rest));
       done += 1;
     };
     reportProgress();
     await reloadAdapter(one, prepareOptions);
-    const saved = one.runnable.ok
-      ? await gradeSubmission(
-          one,
-          one.runnable.value,
-          options,
-          reportProgress,
-          (scenario, expectations) => callbacks.onConfirming(current, scenario, expectations),
-        )
-      : failure(one.runnable.error.why);
+    const onRepeat: ScheduleCallbacks['onRepeat'] = ({ id }, doubts) =>
+      progress.onConfirming(one, id, doubts);
+    const saved = await gradeSubmission(one, options, reportProgress, onRepeat);
     if (signal.aborted && !saved.ok) break;
     if (saved.ok) {
       one.saved = saved.value;
@@ -149,7 +121,7 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
       failures.set(one, saved.error);
     }
     writeAll();
-    callbacks.onGraded(rowFor(one, setup, failures.get(one)));
+    progress.onGraded(rowFor(one, setup, failures.get(one)));
     if (queue.length === 0) queue.push(...(await newlyRunnable(submissions, prepareOptions)));
   }
   return rows();
@@ -165,77 +137,50 @@ async function newlyRunnable(
   return others.filter(({ runnable }) => runnable.ok);
 }
 
-/** Whether it has no grade yet. Try again what another version of the lab could not grade. */
+/**
+ * Whether a submission has no final grade yet. One that another version of the lab could not grade
+ * is tried again.
+ */
 function needsGrading({ saved, runnable }: ReadySubmission, isDraft: boolean): boolean {
   if (saved?.graded === undefined || (saved.graded.isDraft && !isDraft)) return true;
-  const { items, earned } = saved.graded.row;
-  return saved.judge !== runnable.value.judgeHash && scoreOf(items, earned) === undefined;
+  return saved.judge !== runnable.value.judgeHash && !hasGrade(saved.graded.row);
 }
 
-/** The submissions to prepare. */
-export interface PrepareAllOptions extends GradingOptions {
-  /** The folder of the submissions. */
-  readonly folder: string;
-  /** The adapter file for submissions that have none. */
-  readonly adapterFile: string | undefined;
-  /** The part of the class to grade; by default all. */
-  readonly part?: ClassPart | undefined;
-  /** Folder names of submissions during which the lab ended. They are not tried. */
-  readonly crashed: ReadonlySet<string>;
-  /** Called after each submission. */
-  readonly onPrepared: (done: number, all: number) => void;
-}
-
-/** The settings for each submission. */
-export function prepareOptionsOf({
-  folder,
-  out,
-  adapterFile,
-  setup,
-}: Omit<PrepareAllOptions, 'crashed' | 'onPrepared'>): PrepareOptions {
-  return { folder, out, adapterFile, scenarios: setup.rubric.scenarios };
-}
-
-/** Returns the submissions, sorted by name; none if interrupted. */
-export async function prepareAll(options: PrepareAllOptions): Promise<PreparedSubmission[]> {
-  const { folder, out, setup, crashed, onPrepared, signal } = options;
+/**
+ * Unpacks all submissions, updates the reports of earlier runs, and checks that new ones start.
+ *
+ * @param crashed the folder names of submissions during which the lab ended. They are not tried.
+ */
+async function prepareAll(options: ClassOptions & PrepareOptions, crashed: ReadonlySet<string>) {
+  const { folder, out, setup, progress, signal } = options;
   const submissions = itemsOfShard(findSubmissions(folder, out), options.part?.shard);
-  const prepareOptions = prepareOptionsOf(options);
-  const preparedSubmissions: PreparedSubmission[] = [];
-  let next = 0;
-  let done = 0;
-  const prepareNext = async (): Promise<void> => {
-    for (let index = next++; index < submissions.length && !signal.aborted; index = next++) {
-      const preparedSubmission = await prepareSubmission(
-        submissions[index] as (typeof submissions)[number],
-        prepareOptions,
-      );
-      preparedSubmissions[index] = preparedSubmission;
-      const { saved, runnable } = preparedSubmission;
+  const prepared: PreparedSubmission[] = [];
+  // All workers take their next submission from this one iterator.
+  const waiting = submissions.entries();
+  const work = async (): Promise<void> => {
+    for (const [index, submitted] of waiting) {
+      if (signal.aborted) return;
+      const one = await prepareSubmission(submitted, options);
+      const { saved, runnable } = one;
       if (runnable.ok && saved !== undefined) {
-        preparedSubmission.saved = await updateGrade(
-          preparedSubmission,
-          runnable.value,
-          setup,
-          saved,
-        );
-      } else if (runnable.ok && !signal.aborted && !crashed.has(preparedSubmission.folderName)) {
-        preparedSubmission.saved = await tryAndSave(preparedSubmission, runnable.value, options);
+        one.saved = await updateGrade(one, runnable.value, setup, saved);
+      } else if (runnable.ok && !signal.aborted && !crashed.has(one.folderName)) {
+        one.saved = await tryAndSave(one, runnable.value, options);
       }
-      done += 1;
-      onPrepared(done, submissions.length);
+      prepared[index] = one;
+      progress.onPrepared(prepared.filter(Boolean).length, submissions.length);
     }
   };
-  // One at a time for each processor, since starting a program uses all of one.
-  await Promise.all(Array.from({ length: availableParallelism() }, prepareNext));
-  return signal.aborted ? [] : preparedSubmissions;
+  // There is one worker for each processor, since starting a program uses all of one.
+  await Promise.all(Array.from({ length: availableParallelism() }, work));
+  return prepared;
 }
 
 /** Checks that a submission starts, and saves the result unless it was interrupted. */
 async function tryAndSave(
   { folderName, reportFolder }: PreparedSubmission,
   { submission, adapter, runHash }: RunnableSubmission,
-  { out, rng, signal }: PrepareAllOptions,
+  { out, rng, signal }: GradingOptions,
 ): Promise<SavedGrading | undefined> {
   const folder = join(runningFolderOf(out), folderName);
   let trouble: StartFailure | undefined;

@@ -2,6 +2,7 @@
  * Grades one submission of a class. It runs in a temporary folder beside the reports, which
  * replaces its old report only when the new one is complete.
  */
+
 import { existsSync } from 'node:fs';
 import { lstat, mkdir, readdir, rename, rm, rmdir, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -11,10 +12,10 @@ import type { GradedProgram } from '../grade/start-problem.js';
 import { adapterMisfit } from '../program/submission/program-folder.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import { asDraft, type GradingSetup, gradeAndWrite } from '../report/grading-setup.js';
-import type { ScenarioReport } from '../run/outcome.js';
-import { runSuite } from '../run/suite-run.js';
+import type { ScheduleCallbacks } from '../run/schedule.js';
+import { runSuite, type ScheduleOptions } from '../run/suite-run.js';
 import { rowOf } from './marks-table.js';
-import type { PreparedSubmission, RunnableSubmission } from './prepared-submission.js';
+import type { PreparedSubmission } from './prepared-submission.js';
 import {
   jsonHash,
   loadReports,
@@ -24,15 +25,13 @@ import {
 } from './saved-grading.js';
 
 /** How submissions are run. */
-export interface GradingOptions {
+export interface GradingOptions extends Omit<ScheduleOptions, 'callbacks'> {
   /** The folder of the class's reports. */
   readonly out: string;
   readonly setup: GradingSetup;
   /** Whether failures are not confirmed by a second run. */
   readonly isDraft: boolean;
-  readonly processesMax: number | undefined;
   readonly rng: number;
-  readonly signal: AbortSignal;
 }
 
 /** Increase it to recalculate the points of all graded submissions without running them again. */
@@ -48,19 +47,15 @@ export function runningFolderOf(out: string): string {
   return join(out, 'running');
 }
 
-/**
- * Runs the scenarios and writes the report.
- *
- * @param onScenarioEnd is called after each scenario. @returns what to save, or a sentence about
- * why there is no grade.
- */
+/** Runs the scenarios and writes the report. Returns what to save, or why there is no grade. */
 export async function gradeSubmission(
-  { student, folderName, reportFolder, saved: formerResult }: PreparedSubmission,
-  { submission, adapter, runHash, judgeHash }: RunnableSubmission,
+  { student, folderName, reportFolder, runnable, saved: formerResult }: PreparedSubmission,
   { out, setup: given, isDraft, ...options }: GradingOptions,
   onScenarioEnd: () => void,
-  onConfirming: (scenario: string, expectations: readonly string[]) => void,
+  onRepeat: ScheduleCallbacks['onRepeat'],
 ): Promise<Result<SavedGrading, string>> {
+  if (!runnable.ok) return failure(runnable.error.why);
+  const { submission, adapter, runHash, judgeHash } = runnable.value;
   const beganMs = performance.now();
   const setup = isDraft ? asDraft(given) : given;
   const folder = join(runningFolderOf(out), folderName);
@@ -80,10 +75,10 @@ export async function gradeSubmission(
         scenarios: setup.rubric.scenarios,
         scored: isDraft ? new Set() : scoredExpectations(setup.rubric),
         callbacks: {
-          onRepeat: ({ id }, expectations) => {
+          onRepeat: (job, ...repetition) => {
             // Not awaited: the repetition has a folder of its own.
-            cleanups.push(removeFolder(join(folder, id)).catch(() => {}));
-            onConfirming(id, expectations);
+            cleanups.push(removeFolder(join(folder, job.id)).catch(() => {}));
+            onRepeat?.(job, ...repetition);
           },
           onFinish: (report) => {
             cleanups.push(prune(report.folder, original));
@@ -98,10 +93,15 @@ export async function gradeSubmission(
     await removeFolder(join(folder, 'build'));
     await saveReports(reports, folder);
     const tookMs = performance.now() - beganMs;
-    const graded = gradeReports(student, setup, { adapter, submission }, reports, folder, tookMs);
-    if (!graded.ok) return graded;
-    const trouble = formerResult?.trouble ?? null;
-    const saved = { runHash, judge: judgeHash, trouble, graded: { ...graded.value, isDraft } };
+    const { grade, page } = gradeAndWrite(student, setup, runnable.value, reports, folder);
+    if (!page.ok) return page;
+    const graded = {
+      tookMs,
+      weightHash: gradingHashOf(student, setup),
+      row: rowOf(grade),
+      isDraft,
+    };
+    const saved = { runHash, judge: judgeHash, trouble: formerResult?.trouble ?? null, graded };
     saveGrading(folder, saved);
     await replaceFolder(reportFolder, folder);
     return success(saved);
@@ -125,40 +125,22 @@ export async function updateGrade(
   const { graded, ...rest } = saved;
   const { isDraft = false } = graded ?? {};
   const setup = isDraft ? asDraft(given) : given;
-  if (graded === undefined || graded.weightHash === gradingHashOf(student, setup)) return saved;
+  const weightHash = gradingHashOf(student, setup);
+  if (graded === undefined || graded.weightHash === weightHash) return saved;
   const hasSamePoints = samePointsVersions.some(
     (version) => graded.weightHash === gradingHashOf(student, setup, version),
   );
   const fallback = hasSamePoints ? saved : rest;
   try {
-    const again = gradeReports(
-      student,
-      setup,
-      program,
-      await loadReports(reportFolder),
-      reportFolder,
-      graded.tookMs,
-    );
-    if (!again.ok) return fallback;
-    const updated = { ...rest, graded: { ...again.value, isDraft } };
+    const reports = await loadReports(reportFolder);
+    const { grade, page } = gradeAndWrite(student, setup, program, reports, reportFolder);
+    if (!page.ok) return fallback;
+    const updated = { ...rest, graded: { ...graded, weightHash, row: rowOf(grade), isDraft } };
     saveGrading(reportFolder, updated);
     return updated;
   } catch {
     return fallback;
   }
-}
-
-function gradeReports(
-  student: string,
-  setup: GradingSetup,
-  program: GradedProgram,
-  reports: readonly ScenarioReport[],
-  folder: string,
-  tookMs: number,
-): Result<NonNullable<SavedGrading['graded']>, string> {
-  const { grade, page } = gradeAndWrite(student, setup, program, reports, folder);
-  if (!page.ok) return page;
-  return success({ tookMs, weightHash: gradingHashOf(student, setup), row: rowOf(grade) });
 }
 
 function gradingHashOf(
@@ -196,8 +178,8 @@ export async function prune(folder: string, submission: string): Promise<void> {
   let kept = 0;
   const pruneFile = async (path: string, original: string | undefined): Promise<void> => {
     const status = await lstat(path);
-    const first = original === undefined ? undefined : await sizeOf(original);
-    const isCopy = first === status.size;
+    const first = original === undefined ? undefined : await lstat(original).catch(() => undefined);
+    const isCopy = first?.size === status.size;
     if (isCopy || !status.isFile() || status.size === 0 || kept >= filesMax) return rm(path);
     kept += 1;
     if (status.size > fileBytesMax) await truncate(path, fileBytesMax);
@@ -215,8 +197,4 @@ export async function prune(folder: string, submission: string): Promise<void> {
     if (path !== folder) await rmdir(path).catch(() => {}); // The folder is not empty.
   };
   await pruneFolder(folder, undefined).catch(() => {}); // The folder does not exist.
-}
-
-async function sizeOf(path: string): Promise<number | undefined> {
-  return (await lstat(path).catch(() => undefined))?.size;
 }

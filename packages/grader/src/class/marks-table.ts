@@ -7,7 +7,7 @@
 import { escapeName } from '@hearsay/common/control-characters';
 import { stringify } from 'csv-stringify/sync';
 import type { Grade } from '../grade/grade.js';
-import { formatPoints, type Points, roundPoints, scoreOf } from '../grade/grade.js';
+import { formatPoints, hasGrade, type Points, roundPoints } from '../grade/grade.js';
 import { gradeView } from '../report/grade-view.js';
 
 /** The whole file. The columns are the rubric's items with their points. */
@@ -18,7 +18,8 @@ export function marksTable(rows: readonly ClassRow[]): string {
   const lines = rows.map(({ student, items, earned, open, note }) => [
     escapeName(student),
     ...items.map((item) => (item.open > 0 ? '' : roundPoints(item.earned))),
-    ...[scoreOf(items, earned) === undefined ? '' : roundPoints(earned), roundPoints(open)],
+    hasGrade({ items }) ? roundPoints(earned) : '',
+    roundPoints(open),
     items.filter(({ isCorrected }) => isCorrected).length,
     escapeName(note ?? ''),
   ]);

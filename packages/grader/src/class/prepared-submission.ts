@@ -2,11 +2,12 @@
  * A submission that is ready for grading: unpacked, with its adapter and the saved results of
  * earlier runs. One that cannot be run is included too, so that its student is in the table.
  */
+
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import type { Adapter } from '../program/adapters/adapter.js';
+import type { GradedProgram } from '../grade/start-problem.js';
 import { loadAdapter } from '../program/adapters/load-adapter.js';
 import { findProgramFolder } from '../program/submission/program-folder.js';
 import { contentHash, removeFolder } from '../program/submission/submission-files.js';
@@ -42,14 +43,7 @@ function withoutTexts({ id, scenario }: NamedScenario): unknown {
 }
 
 /** What is needed to run a submission. */
-export interface RunnableSubmission {
-  /** The folder of the program. */
-  readonly submission: string;
-  readonly adapter: Adapter;
-  /** Changes when the submission has to run again; see {@link SavedGrading}. */
-  readonly runHash: string;
-  /** What earlier versions saved as `runHash` for the same run: they hashed the texts too. */
-  readonly earlierRunHashes: readonly string[];
+export interface RunnableSubmission extends GradedProgram, RunHashes {
   readonly judgeHash: string;
 }
 

@@ -8,30 +8,58 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { clip } from '@hearsay/runtime/cli/printable';
-import { formatPoints, scoreOf } from '../grade/grade.js';
+import type { LineStream } from '@hearsay/runtime/cli/progress-line';
+import { formatPoints, hasGrade } from '../grade/grade.js';
 import { classFiles } from './class-overview.js';
 import { formatRoughly } from './duration-estimator.js';
 import type { ClassRow } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
-import type { Upload } from './uploads/find-submissions.js';
 
 /** Erases the current line. */
 const clearLine = '\r\u001b[K';
 
-/** A stream whose last line can be overwritten. */
-interface Screen {
-  write(text: string): boolean;
-  readonly isTTY?: boolean;
-}
-
 /** Prints permanent lines, and a status line below them. */
-export class ProgressPrinter {
+export class ClassProgress {
   private status = '';
+  private gradedCount = 0;
+  private pendingCount = 0;
 
   constructor(
-    private readonly screen: Screen,
+    private readonly screen: LineStream,
     private readonly style: TerminalStyle,
   ) {}
+
+  /** A submission has been unpacked and tried; `done` of `all` so far. */
+  onPrepared(done: number, all: number): void {
+    this.showStatus(`prepared ${done} of ${all}`);
+  }
+
+  onAllPrepared(plan: GradingPlan): void {
+    this.pendingCount = plan.pending.length;
+    this.showStatus('');
+    this.print(preparationLines(plan, this.style));
+  }
+
+  /** A submission has started, or one of its scenarios has ended; `share` of it is done. */
+  onProgress({ folderName }: PreparedSubmission, share: number, leftMs: number): void {
+    const done = `${Math.round(share * 100)} % of ${folderName}`;
+    this.showTurn(`${done} · about ${formatRoughly(leftMs)} left`);
+  }
+
+  /** A scenario is repeated to confirm the failures of these expectations. */
+  onConfirming({ folderName }: PreparedSubmission, id: string, doubts: readonly string[]): void {
+    this.showTurn(`${folderName}: confirming ${doubts.join(', ')} of ${id}`);
+  }
+
+  /** A submission has its grade, or the row says why it has none. */
+  onGraded(row: ClassRow): void {
+    this.gradedCount += 1;
+    this.print([rowLine(row, this.style)]);
+  }
+
+  private showTurn(text: string): void {
+    this.showStatus(`${this.gradedCount + 1} of ${this.pendingCount} · ${text}`);
+  }
 
   /** Prints permanent lines. */
   print(lines: readonly string[]): void {
@@ -52,23 +80,27 @@ export class ProgressPrinter {
 }
 
 /** What was found before anything is graded. */
-export function preparationLines(
-  submissions: readonly PreparedSubmission[],
-  open: readonly PreparedSubmission[],
-  leftMs: number,
-  longestMs: number,
-  { colors }: TerminalStyle,
-): string[] {
+interface GradingPlan {
+  readonly submissions: readonly PreparedSubmission[];
+  /** The submissions that will be graded now. */
+  readonly pending: readonly PreparedSubmission[];
+  readonly leftMs: number;
+  /** How long it takes if failures in every scenario have to be confirmed. */
+  readonly longestMs: number;
+}
+
+function preparationLines(plan: GradingPlan, { colors }: TerminalStyle): string[] {
+  const { submissions, pending, leftMs, longestMs } = plan;
   const notRunnable = (kind: string) =>
     submissions.flatMap(({ student, runnable }) =>
       runnable.ok || runnable.error.kind !== kind ? [] : [{ student, why: runnable.error.why }],
     );
   const withoutAdapter = notRunnable('no-adapter');
   const unreadable = notRunnable('unreadable');
-  const notStarted = open.flatMap(({ student, saved }) =>
+  const notStarted = pending.flatMap(({ student, saved }) =>
     saved?.trouble ? [{ student, ...saved.trouble }] : [],
   );
-  const done = submissions.length - open.length - withoutAdapter.length - unreadable.length;
+  const done = submissions.length - pending.length - withoutAdapter.length - unreadable.length;
   const repeated = submissions.filter(({ otherAttempts }) => otherAttempts > 0);
   const block = (title: string, lines: readonly string[]): string[] =>
     lines.length === 0 ? [] : ['', colors.yellow(title), ...lines];
@@ -78,7 +110,7 @@ export function preparationLines(
   ).length;
   const longest =
     longestMs > leftMs ? `, or up to ${formatRoughly(longestMs)} to confirm failures` : '';
-  const time = open.length === 0 ? '' : `, in about ${formatRoughly(leftMs)}${longest}`;
+  const time = pending.length === 0 ? '' : `, in about ${formatRoughly(leftMs)}${longest}`;
   return [
     pluralize(submissions.length, 'submission'),
     ...block(
@@ -95,19 +127,20 @@ export function preparationLines(
     ),
     ...block(
       'several attempts: the last one with a program counts',
-      repeated.flatMap(({ student, uploads }) => indented(student, uploads.map(fileNameOf))),
+      repeated.flatMap(({ student, uploads }) =>
+        indented(
+          student,
+          uploads.map(({ path }) => basename(path)),
+        ),
+      ),
     ),
     '',
     ...(done > 0 ? [`graded before: ${done}`] : []),
     ...(older > 0
       ? [`graded by another version of the lab: ${older} (run again: --again all)`]
       : []),
-    `to grade now: ${open.length}${time}`,
+    `to grade now: ${pending.length}${time}`,
   ];
-}
-
-function fileNameOf({ path }: Upload): string {
-  return basename(path);
 }
 
 function indented(student: string, [first = '', ...more]: readonly string[]): string[] {
@@ -118,12 +151,12 @@ function indented(student: string, [first = '', ...more]: readonly string[]): st
 }
 
 /** A submission that has its grade, or the reason why it has none. */
-export function rowLine(
+function rowLine(
   { student, earned, open, possible, note, items }: ClassRow,
   { colors }: TerminalStyle,
 ): string {
   const points = `${formatPoints(earned).padStart(5)} of ${formatPoints(possible)}`;
-  const isGraded = scoreOf(items, earned) !== undefined;
+  const isGraded = hasGrade({ items });
   const marks = isGraded ? points : 'no grade'.padStart(points.length);
   const rest = [
     ...(open > 0 && isGraded ? [colors.yellow(`${formatPoints(open)} open`)] : []),
@@ -144,5 +177,5 @@ export function closingLines(rows: readonly ClassRow[], out: string): string[] {
 
 /** The number of submissions without a grade. */
 export function ungradedCount(rows: readonly ClassRow[]): number {
-  return rows.filter(({ items, earned }) => scoreOf(items, earned) === undefined).length;
+  return rows.filter((row) => !hasGrade(row)).length;
 }

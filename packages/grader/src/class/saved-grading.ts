@@ -46,9 +46,10 @@ export function jsonHash(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }
 
-/** The hash that identifies a run, and those that earlier versions saved for the same run. */
 export interface RunHashes {
+  /** Changes when the submission has to run again; see {@link SavedGrading}. */
   readonly runHash: string;
+  /** What earlier versions saved as `runHash` for the same run: they hashed the texts too. */
   readonly earlierRunHashes: readonly string[];
 }
 

@@ -12,7 +12,7 @@ import { nodesWith } from '../run/outcome.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { scenarioSchema } from '../run/scenario/scenario.js';
 import { sharesFiles } from '../run/startup-addresses.js';
-import { runSuite, type SuiteRunOptions } from '../run/suite-run.js';
+import { runSuite, type ScheduleOptions, type SuiteRun } from '../run/suite-run.js';
 
 /**
  * Lines that are kept of a program's first output, which usually shows the cause, and their length.
@@ -46,7 +46,7 @@ export interface StartFailure {
 
 /** Checks a submission; returns undefined if it starts. */
 export async function checkStart(
-  options: Omit<SuiteRunOptions, 'scenarios' | 'callbacks' | 'processesMax'>,
+  options: Omit<SuiteRun, 'scenarios'> & Pick<ScheduleOptions, 'signal'>,
 ): Promise<StartFailure | undefined> {
   const [report] = await runSuite({
     ...options,

@@ -46,8 +46,8 @@ export interface Grade {
 /**
  * Calculates the grade.
  *
- * @param corrections by the item's text. @param notGraded why the verdicts say nothing about the
- * program; empty if they do.
+ * @param corrections by the item's title.
+ * @param notGraded why the verdicts say nothing about the program; empty if they do.
  */
 export function gradeOf(
   submission: string,
@@ -65,15 +65,12 @@ export function gradeOf(
   const items = rubric.items.map((item): GradedItem => {
     const outcomes = item.shownBy.flatMap((reference) => outcomesByReference.get(reference) ?? []);
     const isWhole = outcomes.length === item.shownBy.length;
-    const verdicts = outcomes.map(({ verdict }): Verdict => verdict);
-    const verdict = verdictOfAll(isWhole ? verdicts : [...verdicts, 'unknown']);
+    const verdict = verdictOfAll(isWhole ? outcomes : [...outcomes, { verdict: 'unknown' }]);
     const correction = corrections.get(item.item);
     const earned = correction?.points ?? (verdict === 'pass' ? item.points : 0);
     return { ...item, verdict, outcomes, earned, ...(correction && { correction }) };
   });
-  const sum = (of: (item: GradedItem) => number) =>
-    items.reduce((total, one) => total + of(one), 0);
-  const open = sum(({ verdict, correction, points }) =>
+  const open = sumOf(items, ({ verdict, correction, points }) =>
     verdict === 'unknown' && correction === undefined ? points : 0,
   );
   return {
@@ -81,9 +78,9 @@ export function gradeOf(
     rubric: rubric.title,
     items,
     reports,
-    earned: sum(({ earned }) => earned),
+    earned: sumOf(items, ({ earned }) => earned),
     open,
-    possible: sum(({ points }) => points),
+    possible: sumOf(items, ({ points }) => points),
     // When staff has decided every item, there is a grade.
     ...(notGraded.length > 0 && open > 0 && { notGraded }),
   };
@@ -103,11 +100,11 @@ export interface Points {
 }
 
 /**
- * The points of a submission; undefined while every item is open, since a platform would read 0 as
- * a grade.
+ * Whether any points are decided. While all are open there is no grade, since a platform would read
+ * 0 points as one.
  */
-export function scoreOf(points: readonly Points[], earned: number): number | undefined {
-  return points.some((one) => one.open === 0 && one.earned + one.lost > 0) ? earned : undefined;
+export function hasGrade({ items }: { readonly items: readonly Points[] }): boolean {
+  return items.some(({ earned, lost, open }) => open === 0 && earned + lost > 0);
 }
 
 /** Points with at most two decimals, without trailing zeros. */
@@ -166,13 +163,13 @@ export class PointCosts {
   /** `pass` if all points of the scenario are earned, whatever else it found. */
   verdictOf({ id, outcomes }: ScenarioReport): PointsVerdict {
     const costly = outcomes.filter((outcome) => !this.isFree(id, outcome));
-    if (costly.length === outcomes.length) return verdictOfAll(outcomes.map(verdictIn));
+    if (costly.length === outcomes.length) return verdictOfAll(outcomes);
     const hasPoints = outcomes.some(({ name }) => this.areMissing.has(`${id}/${name}`));
     if (!hasPoints) return 'advice';
-    return costly.length === 0 ? 'pass' : verdictOfAll(costly.map(verdictIn));
+    return costly.length === 0 ? 'pass' : verdictOfAll(costly);
   }
 }
 
-function verdictIn({ verdict }: Outcome): Verdict {
-  return verdict;
+export function sumOf<T>(items: readonly T[], numberOf: (item: T) => number): number {
+  return items.reduce((sum, item) => sum + numberOf(item), 0);
 }

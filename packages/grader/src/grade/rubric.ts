@@ -169,3 +169,10 @@ export function withShippedIds(stored: Rubric): Rubric {
 export function scoredExpectations({ items }: Rubric): ReadonlySet<string> {
   return new Set(items.flatMap(({ points, shownBy }) => (points > 0 ? shownBy : [])));
 }
+
+/** The items with points and the named advice, with only the scenarios that show these. */
+export function countedPart(rubric: Rubric, advice: readonly string[] = []): Rubric {
+  const items = rubric.items.filter(({ item, points }) => points > 0 || advice.includes(item));
+  const needed = items.flatMap(({ shownBy }) => shownBy.map((reference) => dirname(reference)));
+  return { ...rubric, items, scenarios: rubric.scenarios.filter(({ id }) => needed.includes(id)) };
+}

@@ -12,7 +12,8 @@ import type { RunHistory } from './run-history.js';
 const eventsMax = 300_000;
 
 /**
- * Only these are limited. The lab's own events are few, and needed to know which nodes are running.
+ * Only these kinds of events are limited. The lab's own events are few, and the checks need them to
+ * know which nodes are running.
  */
 const causedByPrograms: ReadonlySet<RunEvent['kind']> = new Set([
   'said',
@@ -31,9 +32,8 @@ type HistoryFrame = Pick<
   'nodes' | 'timing' | 'expectedTiming' | 'logs' | 'mayPing' | 'canRefuse'
 >;
 
-interface CompletenessSource {
-  /** See {@link RunHistory}. */
-  readonly wireComplete: boolean;
+/** Says how much of a run the lab could observe. */
+interface Observed extends Pick<RunHistory, 'wireComplete'> {
   /** Whether some output of the programs was not read. */
   readonly hasSkippedOutput: boolean;
 }
@@ -43,20 +43,12 @@ export class EventRecorder {
   readonly events: RunEvent[] = [];
   /** Events beyond the limit. */
   private omittedEvents = 0;
-  private completeness: CompletenessSource = { wireComplete: true, hasSkippedOutput: false };
+
   /** Milliseconds since the epoch. */
   readonly beganWallMs = Date.now();
   private readonly beganMs = performance.now();
 
   constructor(private readonly frame: HistoryFrame) {}
-
-  get timing(): RunHistory['timing'] {
-    return this.frame.timing;
-  }
-
-  setCompletenessSource(source: CompletenessSource): void {
-    this.completeness = source;
-  }
 
   get nowMs(): number {
     return performance.now() - this.beganMs;
@@ -75,9 +67,9 @@ export class EventRecorder {
   }
 
   /** @param isComplete whether the run has ended. */
-  history(isComplete = false): RunHistory {
+  history({ wireComplete, hasSkippedOutput }: Observed, isComplete = false): RunHistory {
     const { events, nowMs } = this;
-    const { wireComplete, hasSkippedOutput } = this.completeness;
+
     const omittedEvents = this.omittedEvents + (hasSkippedOutput ? 1 : 0);
     return { ...this.frame, events, omittedEvents, wireComplete, nowMs, isComplete };
   }

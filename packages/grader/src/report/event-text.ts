@@ -11,6 +11,7 @@
  * An event is always one line, whatever a program sent or wrote.
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { html, Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { noConnection, type RunEvent, type RunEventOf } from '../history/run-event.js';
 import { formatNames } from '../judge/check-helpers.js';
@@ -140,8 +141,9 @@ function exitText({ node, asked, how }: RunEventOf<'ended'>): string {
 }
 
 /**
- * What was expected, what was seen, and the evidence. @param done what the lab had done before, if
- * the reader needs it.
+ * What was expected, what was seen, and the evidence.
+ *
+ * @param done what the lab had done before, if the reader needs it.
  */
 export function explanationOf({ expected, saw, evidence }: Outcome, done?: string): string {
   const lines = [
@@ -150,4 +152,9 @@ export function explanationOf({ expected, saw, evidence }: Outcome, done?: strin
     `saw: ${escapeControlCharacters(saw)}`,
   ];
   return [...lines, ...evidence.map((event) => `  ${formatEvent(event)}`)].join('\n');
+}
+
+/** Lines of text as markup. A line end inside one of them is escaped. */
+export function linesOf(lines: readonly string[]): Markup {
+  return html`${lines.map((line, index) => [index > 0 && new Markup('\n'), line])}`;
 }

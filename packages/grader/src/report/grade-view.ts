@@ -2,10 +2,11 @@
  * What a reader is told about a grade: each item's verdict, points, note and explanation, after the
  * decisions of staff. Every format is written from this view, so all formats say the same.
  */
+
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Grade, GradedItem, ItemOutcome } from '../grade/grade.js';
-import { formatPoints, PointCosts, type Points, scoreOf } from '../grade/grade.js';
+import { formatPoints, hasGrade, PointCosts, type Points } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import { explanationOf } from './event-text.js';
 import { type PlayedProgram, Replay } from './page-replay.js';
@@ -47,7 +48,7 @@ export interface GradeView extends Grade, Points {
 export function gradeView(grade: Grade, program?: PlayedProgram): GradeView {
   const replay = new Replay(program, grade.reports);
   const items = grade.items.map((item) => itemView(item, replay));
-  const score = scoreOf(items, grade.earned);
+  const score = hasGrade({ items }) ? grade.earned : undefined;
   const scoreText = `${formatPoints(grade.earned)} of ${formatPoints(grade.possible)} points`;
   return {
     ...grade,

@@ -4,20 +4,20 @@
  */
 
 import { join } from 'node:path';
-import { type Result, success } from '@hearsay/common/result';
+import { success } from '@hearsay/common/result';
 import {
   type CorrectableSubmissions,
   type Corrections,
   type LoadedCorrections,
   loadCorrections,
 } from '../grade/corrections.js';
-import { type Grade, gradeOf } from '../grade/grade.js';
+import { gradeOf } from '../grade/grade.js';
 import { loadRubric, type Rubric } from '../grade/rubric.js';
 import { type GradedProgram, startProblem } from '../grade/start-problem.js';
 import { findFolderWith } from '../program/submission/program-folder.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import type { Checked } from '../yaml/problem.js';
-import type { PlayedProgram } from './page-replay.js';
+import { gradeView } from './grade-view.js';
 import { writeGrade } from './write-report.js';
 
 /** What all submissions are graded by. */
@@ -51,25 +51,19 @@ export async function ownAdapterFile(submission: string): Promise<string | undef
   return folder && join(folder, 'adapter.yaml');
 }
 
-/** A grade, and the page that shows it. */
-export interface WrittenGrade {
-  readonly grade: Grade;
-  /** How the submission was run. */
-  readonly played: PlayedProgram;
-  /** The path of the page, or why it could not be written. */
-  readonly page: Result<string, string>;
-}
-
-/** Calculates the grade, applies the corrections, and writes the report into a folder. */
+/**
+ * Calculates the grade, applies the corrections, and writes the report into a folder. `page` is the
+ * path of its page, or why it could not be written.
+ */
 export function gradeAndWrite(
   name: string,
   { rubric, corrections }: GradingSetup,
   program: GradedProgram,
   reports: readonly ScenarioReport[],
   folder: string,
-): WrittenGrade {
+) {
   const notGraded = startProblem(reports, rubric.scenarios, program);
   const grade = gradeOf(name, rubric, reports, corrections.get(name), notGraded);
-  const played = { adapter: program.adapter, scenarios: rubric.scenarios };
-  return { grade, played, page: writeGrade(grade, folder, played) };
+  const view = gradeView(grade, { adapter: program.adapter, scenarios: rubric.scenarios });
+  return { grade, view, page: writeGrade(view, folder) };
 }

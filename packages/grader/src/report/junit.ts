@@ -6,17 +6,16 @@
  * suite of their own, since they can cost points although every expectation is met.
  */
 
-import { html, Markup } from '@hearsay/common/html';
+import { html, type Markup } from '@hearsay/common/html';
 import { durationOf } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
-import { formatEvent, truncate } from './event-text.js';
+import { countOf } from '../run/outcome.js';
+import { formatEvent, linesOf, truncate } from './event-text.js';
 import type { GradeView, ItemView } from './grade-view.js';
 
 /** Characters of a message, which CI systems show in one line. */
 const messageCharactersMax = 200;
-
-const lineEnd = new Markup('\n');
 
 /** The XML document. @param name of the whole run. */
 export function junitXml(
@@ -55,9 +54,8 @@ function secondsOf(ms: number): string {
 }
 
 function countsOf(cases: readonly { readonly verdict: Verdict }[]): Markup {
-  const count = (wanted: Verdict): number => cases.filter((one) => one.verdict === wanted).length;
-  return html`tests="${cases.length}" failures="${count('fail')}" errors="0"
- skipped="${count('unknown')}"`;
+  return html`tests="${cases.length}" failures="${countOf(cases, 'fail')}" errors="0"
+ skipped="${countOf(cases, 'unknown')}"`;
 }
 
 function suiteOf(report: ScenarioReport, cases: readonly TestCase[]): Markup {
@@ -107,9 +105,4 @@ function caseOf(id: string, { outcome, isFree, verdict: result, done }: TestCase
     html`<system-out>${linesOf(evidence.map(formatEvent))}</system-out>`
   }</testcase>
 `;
-}
-
-/** Lines of text; a line end inside one of them is escaped. */
-function linesOf(lines: readonly string[]): Markup {
-  return html`${lines.map((line, index) => [index > 0 && lineEnd, line])}`;
 }

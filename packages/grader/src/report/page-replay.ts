@@ -2,9 +2,10 @@
  * Shows on the report's page what the lab did before an expectation was judged, and how a student
  * can repeat it at home.
  */
+
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { html, Markup } from '@hearsay/common/html';
+import { html, type Markup } from '@hearsay/common/html';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { formatNames } from '../judge/check-helpers.js';
 import type { Adapter } from '../program/adapters/adapter.js';
@@ -12,6 +13,7 @@ import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import { atOwnIntervals, withOwnIntervals } from '../run/own-intervals.js';
 import { timingOf } from '../run/run-scenario.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
+import { linesOf } from './event-text.js';
 import { type HomeGuide, type HomeStep, homeGuideFor, type SourceChange } from './home-guide.js';
 import { describeSteps, playedStepsFor } from './played-steps.js';
 
@@ -97,10 +99,8 @@ function stepBlock({ where, lines, answers }: HomeStep): Markup {
 
 /** A click selects all lines, so that they can be copied. */
 function linesBlock(lines: readonly string[]): Markup {
-  return html`<pre>${lines.map((line, index) => [index > 0 && lineEnd, line])}</pre>`;
+  return html`<pre>${linesOf(lines)}</pre>`;
 }
-
-const lineEnd = new Markup('\n');
 
 /** The logs of the program to look into: those of the nodes that the evidence is about. */
 function logsBlock({ logs }: HomeGuide, outcomes: readonly Outcome[]): Markup {

@@ -36,7 +36,7 @@ export function scenarioBlock(
   isOnly = false,
 ): Markup {
   const { id, title, about, outcomes, notes, tookMs, folder, strain, events } = report;
-  const verdict = costs?.verdictOf(report) ?? verdictOfAll(outcomes.map((one) => one.verdict));
+  const verdict = costs?.verdictOf(report) ?? verdictOfAll(outcomes);
   const free = outcomes.filter((one) => one.verdict === 'fail' && costs?.isFree(id, one));
   const isOpen: Content = (isOnly || verdict !== 'pass' || free.length > 0) && html` open`;
   const unchecked = outcomes.filter((outcome) => wasNeverChecked(report, outcome));

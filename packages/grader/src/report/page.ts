@@ -8,12 +8,10 @@
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { Grade } from '../grade/grade.js';
 import { durationOf, formatPoints } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
-import { type ScenarioReport, verdictOfAll } from '../run/outcome.js';
-import { type GradeView, gradeView, type ItemView } from './grade-view.js';
-import type { PlayedProgram } from './page-replay.js';
+import { countOf, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
+import type { GradeView, ItemView } from './grade-view.js';
 import { outcomeBlock, scenarioBlock, verdictBadge } from './page-scenario.js';
 import { style } from './page-style.js';
 
@@ -24,9 +22,8 @@ anew. In the diagrams, time runs to the right. All connections led through the l
 knew the others by different addresses; names in brackets say which node an address belongs
 to. Each time is a link to that moment in network.html, if that file lies beside this one.</p>`;
 
-/** The page of a graded submission. @param program how it was run, to say how to repeat that. */
-export function gradePage(grade: Grade, program?: PlayedProgram): string {
-  const view = gradeView(grade, program);
+/** The page of a graded submission. */
+export function gradePage(view: GradeView): string {
   const { submission, rubric, earned, lost, open, items, scored, reports, notGraded } = view;
   const advice = items.filter(({ points }) => points === 0);
   const idOf = (item: ItemView): string => `item-${items.indexOf(item) + 1}`;
@@ -65,17 +62,19 @@ function totalOf({ score, possible }: GradeView): Markup {
 
 /** The page of scenarios that were run without a rubric. */
 export function runPage(name: string, reports: readonly ScenarioReport[]): string {
-  const verdicts = reports.flatMap(({ outcomes }) => outcomes.map(({ verdict }) => verdict));
-  const count = (wanted: Verdict): number => verdicts.filter((one) => one === wanted).length;
+  const all = reports.flatMap(({ outcomes }) => outcomes);
+  const count = (wanted: Verdict): number => countOf(all, wanted);
   return pageOf(name, [
     html`<header><div><p class="soft">Scenarios</p><h1>${name}</h1></div>
-<p class="total"><b>${count('pass')}</b> of ${pluralize(verdicts.length, 'expectation')} met</p>
+<p class="total"><b>${count('pass')}</b> of ${pluralize(all.length, 'expectation')} met</p>
 </header>`,
     barOf(
-      reports.map(({ id, title, outcomes }) => {
-        const verdict = verdictOfAll(outcomes.map((outcome) => outcome.verdict));
-        return { verdict, weight: outcomes.length, id, title };
-      }),
+      reports.map(({ id, title, outcomes }) => ({
+        verdict: verdictOfAll(outcomes),
+        weight: outcomes.length,
+        id,
+        title,
+      })),
     ),
     html`<p class="sums"><span class="pass"><b>${count('pass')}</b> met</span>
 <span class="fail"><b>${count('fail')}</b> not met</span>
@@ -149,11 +148,8 @@ ${staffNote && html`<p class="outcome">${staffNote}</p>`}
 ${outcomes.map((outcome) => {
   const { scenario } = outcome;
   const done = replay.doneBefore(outcome, scenario);
-  return outcomeBlock(outcome, scenario, {
-    isApart: true,
-    done,
-    isFree: costs.isFree(scenario, outcome),
-  });
+  const isFree = costs.isFree(scenario, outcome);
+  return outcomeBlock(outcome, scenario, { isApart: true, done, isFree });
 })}
 ${scenarios.map((scenario) =>
   replay.homeBlock(

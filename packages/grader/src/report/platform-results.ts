@@ -2,8 +2,9 @@
  * Writes a grade in the formats that grading platforms read. The writers only rename the fields of
  * the `GradeView`, so all platforms show the same.
  */
+
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { durationOf, formatPoints, roundPoints } from '../grade/grade.js';
+import { durationOf, formatPoints, roundPoints, sumOf } from '../grade/grade.js';
 import { verdictOfAll } from '../run/outcome.js';
 import type { GradeView, ItemView } from './grade-view.js';
 
@@ -84,7 +85,7 @@ export function classroomResults({ scored, score, possible, notGraded }: GradeVi
   }));
   return {
     version: 1,
-    status: statuses[verdictOfAll(scored.map(({ verdict }) => verdict))],
+    status: statuses[verdictOfAll(scored)],
     max_score: score === undefined ? 0 : roundPoints(possible),
     tests,
   };
@@ -118,7 +119,7 @@ export function classroom50Results(
     'max-score': Math.round(item.points * factor),
     output: item.explanation,
   }));
-  const sum = (key: 'score' | 'max-score') => tests.reduce((total, test) => total + test[key], 0);
+
   const gradedMs = Math.max(0, ...reports.map(({ beganWallMs, tookMs }) => beganWallMs + tookMs));
   return {
     schema: 'classroom50/result/v1',
@@ -131,17 +132,14 @@ export function classroom50Results(
     release: RELEASE_URL,
     review: REVIEW_URL || COMMIT_URL,
     datetime: `${new Date(gradedMs).toISOString().slice(0, 19)}Z`,
-    score: sum('score'),
-    'max-score': sum('max-score'),
+    score: sumOf(tests, (test) => test.score),
+    'max-score': sumOf(tests, (test) => test['max-score']),
     tests,
   };
 }
 
 /** The smallest factor that makes all points whole. */
 function factorFor(points: readonly number[]): number {
-  return [1, 10].find((factor) => points.every((one) => isWhole(one * factor))) ?? 100;
-}
-
-function isWhole(number: number): boolean {
-  return Number.isInteger(roundPoints(number));
+  const isEnough = (factor: number) => points.every((one) => roundPoints(one * factor) % 1 === 0);
+  return [1, 10].find(isEnough) ?? 100;
 }

@@ -10,9 +10,11 @@ import { pluralize } from '@hearsay/common/pluralize';
 import type { Colors, TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { clip, printable, widthOf } from '@hearsay/runtime/cli/printable';
 import { wrap } from '@hearsay/runtime/cli/wrap';
+import { sumOf } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import { isOverloaded } from '../run/host-load.js';
 import {
+  countOf,
   type Outcome,
   type ScenarioReport,
   verdictOfAll,
@@ -41,7 +43,7 @@ export function scenarioLines(
   { columns, colors }: TerminalStyle,
 ): string[] {
   const { id, title, outcomes, notes, tookMs } = report;
-  const verdict = verdictOfAll(outcomes.map((outcome) => outcome.verdict));
+  const verdict = verdictOfAll(outcomes);
   const time = `  ${formatSeconds(tookMs)}`;
   const head = `${verdictLabels[verdict]}  ${id}`;
   const about = clip(`  ${title}`, Math.max(0, columns - widthOf(head) - time.length));
@@ -131,22 +133,22 @@ export function summaryLines(
   tookMs: number,
   { columns, colors }: TerminalStyle,
 ): string[] {
-  const verdicts = reports.flatMap(({ outcomes }) => outcomes.map(({ verdict }) => verdict));
-  const count = (wanted: Verdict): number => verdicts.filter((one) => one === wanted).length;
   const outcomes = reports.flatMap((report) => report.outcomes);
-  const points = (of: readonly Outcome[]): number => of.reduce((sum, one) => sum + one.points, 0);
-  const earned = points(outcomes.filter(({ verdict }) => verdict === 'pass'));
+  const count = (wanted: Verdict): number => countOf(outcomes, wanted);
+  const earned = sumOf(outcomes, ({ verdict, points }) => (verdict === 'pass' ? points : 0));
+  const possible = sumOf(outcomes, ({ points }) => points);
   const parts = [
-    `${count('pass')} of ${pluralize(verdicts.length, 'expectation')} met`,
+    `${count('pass')} of ${pluralize(outcomes.length, 'expectation')} met`,
     // Without a rubric each expectation is worth one point, so the points would only repeat the
     // count.
     ...(outcomes.every((outcome) => outcome.points === 1)
       ? []
-      : [`${earned} of ${pluralize(points(outcomes), 'point')}`]),
+      : [`${earned} of ${pluralize(possible, 'point')}`]),
     ...(count('fail') === 0 ? [] : [`${count('fail')} failed`]),
     ...(count('unknown') === 0 ? [] : [`${count('unknown')} open`]),
-    ...[pluralize(reports.length, 'scenario'), formatSeconds(tookMs)],
+    pluralize(reports.length, 'scenario'),
+    formatSeconds(tookMs),
   ];
   const lines = wrap(parts.join(' · '), columns);
-  return lines.map((line) => colorize(line, verdictOfAll(verdicts), colors));
+  return lines.map((line) => colorize(line, verdictOfAll(outcomes), colors));
 }

@@ -1,40 +1,28 @@
 /** Writes the files of a report into the folder of its run. */
-import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { failure, type Result, success } from '@hearsay/common/result';
-import type { Grade } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import { evidenceOf, selectEvents } from './event-selection.js';
 import { eventTextOf, joinEventText, truncate } from './event-text.js';
-import { type GradeView, gradeView } from './grade-view.js';
+import type { GradeView } from './grade-view.js';
 import { junitXml } from './junit.js';
 import { writeNetworkPage } from './network-page.js';
 import { gradePage, runPage } from './page.js';
-import type { PlayedProgram } from './page-replay.js';
 import { classroom50Results, classroomResults, gradescopeResults } from './platform-results.js';
 
 /** The page for people; the other files are for programs. */
 const pageName = 'report.html';
 
-/**
- * Writes the whole report of a graded submission.
- *
- * @param program how it was run, to say how to repeat that. @returns the path of the page, or why
- * it could not be written.
- */
-export function writeGrade(
-  grade: Grade,
-  folder: string,
-  program?: PlayedProgram,
-): Result<string, string> {
-  const view = gradeView(grade, program);
+/** Writes the report of a grade. Returns the path of the page, or why it could not be written. */
+export function writeGrade(view: GradeView, folder: string): Result<string, string> {
   const classroom50 = classroom50Results(view, process.env);
   return writeFiles(folder, view, {
     ...(classroom50 && { 'classroom50.json': jsonText(classroom50) }),
-    [pageName]: gradePage(grade, program),
+    [pageName]: gradePage(view),
     'results.json': jsonText(gradescopeResults(view)),
     'classroom.json': jsonText(classroomResults(view)),
     'junit.xml': junitXml(view.submission, view.reports, view),
@@ -47,14 +35,8 @@ export function writeRun(
   reports: readonly ScenarioReport[],
   folder: string,
 ): Result<string, string> {
-  return writeFiles(
-    folder,
-    { submission: name, reports, items: [] },
-    {
-      [pageName]: runPage(name, reports),
-      'junit.xml': junitXml(name, reports),
-    },
-  );
+  const files = { [pageName]: runPage(name, reports), 'junit.xml': junitXml(name, reports) };
+  return writeFiles(folder, { submission: name, reports, items: [] }, files);
 }
 
 function writeFiles(
@@ -65,12 +47,9 @@ function writeFiles(
   try {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
     // Write one scenario at a time, so that the whole text is never in memory.
-    const timeline = openSync(join(folder, 'timeline.txt'), 'w');
-    try {
-      for (const text of timelineTexts(reports)) writeFileSync(timeline, text);
-    } finally {
-      closeSync(timeline);
-    }
+    const timeline = join(folder, 'timeline.txt');
+    writeFileSync(timeline, '');
+    for (const report of reports) appendFileSync(timeline, timelineOf(report));
     writeNetworkPage(submission, reports, folder, items);
   } catch (error) {
     return failure(`the report could not be written: ${(error as Error).message}`);
@@ -83,17 +62,13 @@ function jsonText(value: unknown): string {
 }
 
 /**
- * Lines of one scenario. Usual scenarios have some thousands, but a program that floods could fill
- * the disk: 25 scenarios with 10,000 lines of 150 characters take at most 40 MB.
+ * The most lines that `timeline.txt` has for one scenario. Usual scenarios have some thousands, but
+ * a program that floods could fill the disk. 25 scenarios with 10,000 lines of 150 characters take
+ * at most 40 MB.
  */
 const linesMax = 10_000;
 /** Characters of a line, except for those that a verdict rests on. */
 const charactersMax = 300;
-
-/** The content of `timeline.txt`, in pieces. */
-function* timelineTexts(reports: readonly ScenarioReport[]): Generator<string> {
-  for (const report of reports) yield timelineOf(report);
-}
 
 /** The same for all events that were found in one log line. */
 function sourceOf(event: RunEvent): RunEvent | string {

@@ -65,9 +65,14 @@ export function wasNeverChecked({ notes }: ScenarioReport, { saw }: Outcome): bo
 }
 
 /** `fail` if any failed; otherwise `unknown` if any is unknown or there are none. */
-export function verdictOfAll(verdicts: readonly Verdict[]): Verdict {
-  if (verdicts.includes('fail')) return 'fail';
-  return verdicts.length === 0 || verdicts.includes('unknown') ? 'unknown' : 'pass';
+export function verdictOfAll(judged: readonly { readonly verdict: Verdict }[]): Verdict {
+  if (countOf(judged, 'fail') > 0) return 'fail';
+  return judged.length === 0 || countOf(judged, 'unknown') > 0 ? 'unknown' : 'pass';
+}
+
+/** How many outcomes or items have this verdict. */
+export function countOf(judged: readonly { readonly verdict: Verdict }[], wanted: Verdict): number {
+  return judged.filter(({ verdict }) => verdict === wanted).length;
 }
 
 export function exitCodeOf(verdict: Verdict): number {

@@ -118,7 +118,7 @@ export async function runScenario(
     random: new Random(options.rng),
   });
   if (!opened.ok) return failure(opened.error);
-  recorder.setCompletenessSource(opened.value);
+
   const stepRunner = new StepRunner(scenario, timing, nodeCounts, recorder, opened.value, signal);
   const meter = new HostLoadMeter();
   try {

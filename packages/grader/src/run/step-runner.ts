@@ -115,7 +115,7 @@ export class StepRunner {
     while (pending.length > 0 && !this.isOver) {
       const due = pending.filter(({ deadlineMs }) => this.recorder.nowMs >= deadlineMs);
       if (due.some(({ check }) => check.needsSeedLists)) await this.askSeeds();
-      const history = this.recorder.history();
+      const history = this.recorder.history(this.network);
       pending = pending.filter((one) => {
         const judgement = one.check.judge(history, one.question);
         if (judgement.verdict !== 'pass' && !due.includes(one)) return true;
@@ -128,7 +128,7 @@ export class StepRunner {
 
   private async judgePermanentExpectations(): Promise<void> {
     if (this.permanentExpectations.some(({ check }) => check.needsSeedLists)) await this.askSeeds();
-    const history = this.recorder.history(true);
+    const history = this.recorder.history(this.network, true);
     for (const { index, check, question } of this.permanentExpectations) {
       this.judgements.set(index, check.judge(history, question));
     }
@@ -207,7 +207,7 @@ export class StepRunner {
 
   private async waitFor(step: Step, name: CheckName): Promise<void> {
     const { check, question, deadlineMs } = this.expectationOf(step, name);
-    let judgement = check.judge(this.recorder.history(), question);
+    let judgement = check.judge(this.recorder.history(this.network), question);
     let askedMs = this.recorder.nowMs;
     while (judgement.verdict !== 'pass' && this.recorder.nowMs < deadlineMs && !this.isOver) {
       await this.pause(pollIntervalMs);
@@ -216,7 +216,7 @@ export class StepRunner {
         askedMs = this.recorder.nowMs;
         await this.askSeeds();
       }
-      judgement = check.judge(this.recorder.history(), question);
+      judgement = check.judge(this.recorder.history(this.network), question);
     }
     if (judgement.verdict !== 'pass') {
       this.notes.push(`continued without \`${name}\`: ${judgement.saw}`);

@@ -1,7 +1,8 @@
 /**
- * Runs many scenarios against one submission. Builds it if necessary, and ends all processes, also
- * on an interruption.
+ * Runs many scenarios against one submission, or against several at once. It builds them if
+ * necessary, and ends all processes, also on an interruption.
  */
+
 import { setMaxListeners } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +10,7 @@ import type { CheckResult, Verdict } from '../judge/check.js';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { laterBuildsFolder, ProgramBuilds } from '../program/submission/build.js';
+import type { ProgramRun } from '../program/submission/node-folders.js';
 import { mayPing, readProject } from '../program/submission/project-text.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import { CapacityLimiter } from './capacity-limiter.js';
@@ -19,21 +21,24 @@ import type { NamedScenario } from './scenario/load-scenarios.js';
 import { type Job, runSchedule, type ScheduleCallbacks } from './schedule.js';
 import { sharesFiles } from './startup-addresses.js';
 
-export interface SuiteRun {
-  readonly adapter: Adapter;
-  readonly submission: string;
+/** Each scenario gets a subfolder of `folder`. */
+export interface SuiteRun extends Omit<ProgramRun, 'builds' | 'supervisor'> {
   readonly scenarios: readonly NamedScenario[];
-  /** Each scenario gets a subfolder. */
-  readonly folder: string;
   readonly rng: number;
   /**
    * Expectations that cost points, as `scenario/expectation`. A failure of these is repeated alone,
    * with the unchanged program. Undefined: only failures on a busy machine are repeated.
    */
   readonly scored?: ReadonlySet<string>;
+  /**
+   * Set for each of several suites, and put before the IDs of its jobs. Its reports then keep only
+   * the events that are evidence. Hundreds of scenarios have a gigabyte of events, and garbage
+   * collection would pause the lab for up to half a second, which changes when messages arrive.
+   */
+  readonly name?: string;
 }
 
-export interface SuiteRunOptions extends SuiteRun {
+export interface ScheduleOptions {
   /** Default: what the machine can handle. */
   readonly processesMax: number | undefined;
   readonly callbacks: ScheduleCallbacks;
@@ -57,28 +62,39 @@ const sharingProcessesPerCpu = 6;
 const quickIntervalMs = 2_000;
 
 /** Returns the reports of finished scenarios, in their original order. */
-export async function runSuite(options: SuiteRunOptions): Promise<ScenarioReport[]> {
-  const { adapter, processesMax = processLimitFor(adapter), callbacks, signal, scored } = options;
+export async function runSuite(options: SuiteRun & ScheduleOptions): Promise<ScenarioReport[]> {
+  return (await runSuites([options], options)).flat();
+}
+
+/** Runs several suites in one schedule, and returns the reports of each. */
+export async function runSuites(
+  suites: readonly SuiteRun[],
+  { processesMax, callbacks, signal }: ScheduleOptions,
+): Promise<ScenarioReport[][]> {
   const supervisor = new ProcessSupervisor();
+  const limitOf = ({ adapter }: SuiteRun): number => processesMax ?? processLimitFor(adapter);
+  const weightMax = Math.max(...suites.map(limitOf));
+  const isScored = suites.some(({ scored }) => scored !== undefined);
+  const scored = isScored ? new Set(suites.flatMap((one) => [...(one.scored ?? [])])) : undefined;
   try {
-    const jobs = await createJobs(options, '', supervisor, signal);
-    const reports = await runSchedule(jobs, processesMax, callbacks, signal, scored);
-    return jobs.flatMap(({ id }) => reports.get(id) ?? []);
+    const jobs: Job[][] = [];
+    for (const suite of suites) {
+      // A process weighs more if the machine can run fewer of its kind.
+      const processWeight = weightMax / limitOf(suite);
+      jobs.push(await createJobs(suite, processWeight, supervisor, signal));
+    }
+    const reports = await runSchedule(jobs.flat(), weightMax, callbacks, signal, scored);
+    return jobs.map((own) => own.flatMap(({ id }) => reports.get(id) ?? []));
   } finally {
     await supervisor.close();
-    await removeFolder(join(options.folder, laterBuildsFolder));
+    for (const { folder } of suites) await removeFolder(join(folder, laterBuildsFolder));
   }
 }
 
-/**
- * Creates the jobs of a suite, so that several suites can share one schedule. If the build fails,
- * the reports say so.
- *
- * @param prefix makes job IDs unique across suites.
- */
-export async function createJobs(
-  { adapter, submission, scenarios, folder, rng, scored }: SuiteRun,
-  prefix: string,
+/** Creates a job for each scenario. If the build fails, their reports say so. */
+async function createJobs(
+  { adapter, submission, scenarios, folder, rng, scored, name }: SuiteRun,
+  processWeight: number,
   supervisor: ProcessSupervisor,
   signal: AbortSignal,
 ): Promise<Job[]> {
@@ -90,17 +106,17 @@ export async function createJobs(
     build === undefined
       ? undefined
       : new ProgramBuilds(submission, build, limits, folder, supervisor, signal);
-  // Shows whether it can be built at all, before each node gets a build with its values.
+  // The unchanged program is built first, to see whether it can be built at all.
   const buildUnchanged = async () => builds?.folderFor([], {});
-  await buildUnchanged().catch(() => {}); // Reported by each scenario.
+  await buildUnchanged().catch(() => {}); // Each scenario reports the error.
   // Read once, before anything runs: a large project keeps the lab busy for half a second.
   const canPing = mayPing(readProject(submission));
   let isFirstConfirmation = true;
   return scenarios.map(({ id, scenario }): Job => {
     const weight = scenario.network.seeds + scenario.network.peers;
     return {
-      id: prefix + id,
-      weight,
+      id: name === undefined ? id : `${name}/${id}`,
+      weight: weight * processWeight,
       run: async (attempt) => {
         const runFolder = join(folder, id + '-again'.repeat(attempt - 1));
         const isConfirmation = attempt > 1 && scored !== undefined;
@@ -124,9 +140,8 @@ export async function createJobs(
               rng: rng + attempt,
             });
           const report = await (hasLongIntervals(adapter) ? limiter.run(weight, run) : run());
-          return report.ok
-            ? report.value
-            : reportWithoutRun(named, 'unknown', report.error, runFolder);
+          if (!report.ok) return reportWithoutRun(named, 'unknown', report.error, runFolder);
+          return name === undefined ? report.value : { ...report.value, events: [] };
         } catch (error) {
           // For example a full disk, which is not the program's fault. Other scenarios may still
           // work.

@@ -58,22 +58,23 @@ export function selftestFailures(
 
 /** The table as Markdown. */
 export function selftestMarkdown(results: readonly VariationResult[]): string[] {
-  const rows = results.map(({ variation, lost, earned }) =>
-    [variation.name, variation.about, lost.join('; ') || 'nothing', String(earned)].join(' | '),
+  const rows = results.map(
+    ({ variation: { name, about }, lost, earned }) =>
+      `| ${name} | ${about} | ${lost.join('; ') || 'nothing'} | ${earned} |`,
   );
-  return ['submission | what is different | loses | points', '--- | --- | --- | ---:', ...rows].map(
-    (row) => `| ${row} |`,
-  );
+  return [
+    '| submission | what is different | loses | points |',
+    '| --- | --- | --- | ---: |',
+    ...rows,
+  ];
 }
 
 /** Each submission with what the grader got wrong. */
 export function submissionTable(results: readonly SubmissionResult[]): string[] {
-  const rows = results.map(({ name, language, defects, missed, accused, earned, openPoints }) =>
-    [
-      ...[name, language, `${defects.length - missed.length} of ${defects.length}`],
-      ...[accused.length, openPoints, earned].map(String),
-    ].join(' | '),
-  );
+  const rows = results.map(({ name, language, defects, missed, accused, earned, openPoints }) => {
+    const found = `${defects.length - missed.length} of ${defects.length}`;
+    return [name, language, found, accused.length, openPoints, earned].join(' | ');
+  });
   return [
     'submission | language | defects found | false accusations | open points | earned',
     '--- | --- | --- | ---: | ---: | ---:',

@@ -4,33 +4,26 @@
  */
 
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { join } from 'node:path';
+import { failure, success } from '@hearsay/common/result';
+import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { z } from 'zod';
-import { gradeOf } from '../grade/grade.js';
-import type { Rubric, RubricItem } from '../grade/rubric.js';
-import { loadRubric } from '../grade/rubric.js';
+import { type Grade, gradeOf } from '../grade/grade.js';
+import type { Rubric } from '../grade/rubric.js';
+import { countedPart, loadRubric } from '../grade/rubric.js';
+import type { Verdict } from '../judge/check.js';
 import { loadAdapter } from '../program/adapters/load-adapter.js';
-import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import type { ScenarioReport } from '../run/outcome.js';
-import type { NamedScenario } from '../run/scenario/load-scenarios.js';
-import { type Job, runSchedule, type ScheduleCallbacks } from '../run/schedule.js';
-import { createJobs } from '../run/suite-run.js';
+import { runSuites, type ScheduleOptions, type SuiteRun } from '../run/suite-run.js';
 import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
 
-/** The files and settings of a self-test. */
-export interface SelftestOptions {
-  /** The reference submission's folder. */
+export interface SelftestOptions extends ScheduleOptions, Pick<SuiteRun, 'folder' | 'rng'> {
+  /** The folder of the reference submission. */
   readonly reference: string;
   readonly rubric: Rubric;
   readonly variations: readonly Variation[];
-  readonly folder: string;
-  readonly processesMax: number;
-  readonly rng: number;
-  readonly callbacks: ScheduleCallbacks;
-  readonly signal: AbortSignal;
 }
 
 /** The result of one variation. */
@@ -45,86 +38,44 @@ export interface VariationResult {
   readonly reports: readonly ScenarioReport[];
 }
 
-/** Grades them all. */
-export async function runSelftest(
-  options: SelftestOptions,
-): Promise<Result<VariationResult[], string>> {
-  const { rubric, variations, folder, signal, rng } = options;
-  const supervisor = new ProcessSupervisor();
-  try {
-    const jobs = new Map<Variation, Job[]>();
-    for (const variation of variations) {
-      const home = join(folder, variation.name);
-      const submission = join(home, 'submission');
-      makeVariation(options.reference, variation, submission);
-      const adapter = loadAdapter(join(submission, 'adapter.yaml'));
-      if (!adapter.ok) return failure(`${variation.name}: its adapter cannot be read`);
-      const campaign = {
-        submission,
-        folder: home,
-        rng,
-        scenarios: scenariosFor(variation, variation.rubric ?? rubric),
-      };
-      const prefix = `${variation.name}/`;
-      const own = await createJobs(
-        { ...campaign, adapter: adapter.value },
-        prefix,
-        supervisor,
-        signal,
-      );
-      jobs.set(variation, own.map(withoutFacts));
-    }
-    const all = [...jobs.values()].flat();
-    const reports = await runSchedule(all, options.processesMax, options.callbacks, signal);
-    return success(
-      variations.map((variation) => {
-        const own = (jobs.get(variation) ?? []).flatMap(({ id }) => reports.get(id) ?? []);
-        return resultOf(variation, variation.rubric ?? rubric, own);
-      }),
-    );
-  } finally {
-    await supervisor.close();
-  }
+/** Grades all variations. Throws a `UsageError` if one has an adapter that cannot be read. */
+export async function runSelftest(options: SelftestOptions): Promise<VariationResult[]> {
+  const { reference, variations, rng } = options;
+  const suites = variations.map((variation) => {
+    const { name, loses } = variation;
+    const folder = join(options.folder, name);
+    const submission = join(folder, 'submission');
+    makeVariation(reference, variation, submission);
+    const adapter = loadAdapter(join(submission, 'adapter.yaml'));
+    if (!adapter.ok) throw new UsageError(`${name}: its adapter cannot be read`);
+    const rubric = countedPart(variation.rubric ?? options.rubric, loses);
+    const { scenarios } = rubric;
+    return { variation, rubric, name, submission, folder, scenarios, rng, adapter: adapter.value };
+  });
+  const allReports = await runSuites(suites, options);
+  return suites.map(({ variation, rubric }, index) => {
+    const reports = allReports[index] ?? [];
+    const grade = gradeOf(variation.name, rubric, reports);
+    const [lost, open] = [itemsWith(grade, 'fail'), itemsWith(grade, 'unknown')];
+    const { loses } = variation;
+    const isAsPromised =
+      open.length === 0 &&
+      lost.length === loses.length &&
+      lost.every((item) => loses.includes(item));
+    return { variation, earned: grade.earned, lost, open, isAsPromised, reports };
+  });
 }
 
-/**
- * Drops the events of a finished scenario. Hundreds of scenarios have a gigabyte of them, and
- * garbage collection would then pause the lab for up to half a second, which changes when messages
- * arrive.
- */
-function withoutFacts(job: Job): Job {
-  return { ...job, run: async (attempt) => ({ ...(await job.run(attempt)), events: [] }) };
+/** The titles of the items that have this verdict. */
+export function itemsWith({ items }: Grade, verdict: Verdict): string[] {
+  return items.filter((item) => item.verdict === verdict).map(({ item }) => item);
 }
 
-/**
- * Whether an item counts. Advice has no points, and counts only for a mutant that has to cause it.
- */
-function isCounted({ item, points }: RubricItem, { loses }: Variation): boolean {
-  return points > 0 || loses.includes(item);
-}
-
-function scenariosFor(variation: Variation, { items, scenarios }: Rubric): NamedScenario[] {
-  const shownBy = items
-    .filter((item) => isCounted(item, variation))
-    .flatMap((item) => item.shownBy);
-  return scenarios.filter(({ id }) => shownBy.some((reference) => dirname(reference) === id));
-}
-
-function resultOf(
-  variation: Variation,
-  rubric: Rubric,
-  reports: readonly ScenarioReport[],
-): VariationResult {
-  const { earned, items } = gradeOf(variation.name, rubric, reports);
-  const scored = items.filter((item) => isCounted(item, variation));
-  const itemsWith = (verdict: string) =>
-    scored.filter((item) => item.verdict === verdict).map(({ item }) => item);
-  const [lost, open] = [itemsWith('fail'), itemsWith('unknown')];
-  const isAsPromised =
-    open.length === 0 &&
-    lost.length === variation.loses.length &&
-    lost.every((item) => variation.loses.includes(item));
-  return { variation, earned, lost, open, isAsPromised, reports };
+/** Says which of the items that a defect must cost are not in the rubric. */
+export function unknownItemFixes(loses: readonly string[], { items }: Rubric): string[] {
+  return loses
+    .filter((title) => !items.some(({ item }) => item === title))
+    .map((title) => `the rubric has no item "${title}"`);
 }
 
 const text = z.string().min(1);
@@ -148,11 +99,9 @@ const variationsSchema = z.strictObject({
 });
 
 /**
- * Creates the submissions that test the grader: mutants, which have one defect each, and controls,
- * which differ but are correct. Each is a copy of the reference submission with some texts replaced
+ * A submission that tests the grader: a mutant, which has one defect, or a control, which differs
+ * but is correct. Each is a copy of the reference submission with some texts replaced
  * (`reference/mutants.yaml`).
- *
- * One submission of the self-test.
  */
 export interface Variation {
   readonly name: string;
@@ -162,11 +111,7 @@ export interface Variation {
   readonly rubric?: Rubric;
   /** The items of the rubric that it must lose: all of these and no others. */
   readonly loses: readonly string[];
-  readonly replace: readonly {
-    readonly in: string;
-    readonly find: string;
-    readonly with: string;
-  }[];
+  readonly replace: Readonly<z.output<typeof replacements>>;
 }
 
 /** Reads the variations; the first is the reference itself. */
@@ -179,9 +124,8 @@ export function loadVariations(file: string, usualRubric: Rubric): Checked<Varia
   for (const [index, { defect, rubric: name, ...mutant }] of value.mutants.entries()) {
     const own = name === undefined ? undefined : loadRubric(join(projectFolder, 'rubrics', name));
     if (own?.ok === false) return own;
-    const known = (own?.value ?? usualRubric).items.map(({ item }) => item);
-    for (const item of mutant.loses.filter((one) => !known.includes(one)))
-      problems.push(problemAt(['mutants', index, 'loses'], `the rubric has no item "${item}"`));
+    const fixes = unknownItemFixes(mutant.loses, own?.value ?? usualRubric);
+    problems.push(...fixes.map((fix) => problemAt(['mutants', index, 'loses'], fix)));
     mutants.push({ ...mutant, about: defect, ...(own && { rubric: own.value }) });
   }
   if (problems.length > 0) return failure(problems);
@@ -205,13 +149,10 @@ export function makeVariation(reference: string, { name, replace }: Variation, t
   cpSync(reference, to, { recursive: true });
   for (const { in: file, find, with: replacement } of replace) {
     const path = join(to, file);
-    const before = readFileSync(path, 'utf8');
-    if (before.split(find).length !== 2) {
+    const pieces = readFileSync(path, 'utf8').split(find);
+    if (pieces.length !== 2) {
       throw new Error(`${name}: ${file} must hold this text exactly once: ${find}`);
     }
-    writeFileSync(
-      path,
-      before.replace(find, () => replacement),
-    );
+    writeFileSync(path, pieces.join(replacement));
   }
 }

@@ -1,4 +1,5 @@
 /** Adapters, saved gradings, the table and the page of a class. */
+
 import { readdirSync, symlinkSync, truncateSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
@@ -13,6 +14,7 @@ import { findSubmissions } from '../../src/class/uploads/find-submissions.js';
 import { parseAdapter } from '../../src/program/adapters/load-adapter.js';
 import { findProgramFolder } from '../../src/program/submission/program-folder.js';
 import { contentHash } from '../../src/program/submission/submission-files.js';
+import { gradeView } from '../../src/report/grade-view.js';
 import { ownAdapterFile } from '../../src/report/grading-setup.js';
 import { gradePage } from '../../src/report/page.js';
 import { loadScenarios } from '../../src/run/scenario/load-scenarios.js';
@@ -188,7 +190,7 @@ test('saved reports give the same page, with the same evidence', async () => {
   );
   expect(among.length).toBeGreaterThan(5);
   expect(new Set(among)).toEqual(new Set([true]));
-  expect(gradePage({ ...grade, reports })).toBe(gradePage(grade));
+  expect(gradePage(gradeView({ ...grade, reports }))).toBe(gradePage(gradeView(grade)));
 });
 
 test('no name or note becomes markup or a link on the page of the class', () => {

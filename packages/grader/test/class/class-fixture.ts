@@ -70,7 +70,7 @@ export class ClassFixture {
       isDraft: false,
       mustRunAgain: () => false,
       signal: new AbortController().signal,
-      callbacks: {
+      progress: {
         onPrepared: () => {},
         onAllPrepared: () => {},
         onProgress: () => {},

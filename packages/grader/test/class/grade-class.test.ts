@@ -71,7 +71,7 @@ test(
     const interruption = new AbortController();
     const rows = await fixture.grade({
       signal: interruption.signal,
-      callbacks: {
+      progress: {
         onPrepared: () => {},
         onAllPrepared: () => {},
         onProgress: ({ student }) => student === 'Bo' && interruption.abort(),
@@ -132,7 +132,7 @@ test(
     writeFileSync(join(fixture.submissions, 'Cy.yaml'), 'name: not finished yet');
     const rows = await fixture.grade({
       adapterFile,
-      callbacks: {
+      progress: {
         onPrepared: () => {},
         onAllPrepared: () => {},
         onProgress: () => {},

@@ -111,8 +111,8 @@ test('no format has a zero for a submission that was not graded', () => {
   // The reporter of GitHub Classroom skips a runner whose `max_score` is zero.
   expect(classroomResults(gradeView(grade))).toMatchObject({ status: 'error', max_score: 0 });
   expect(junitXml('Ann', grade.reports)).toMatch(/failures="0" errors="0"\s+skipped="1"/);
-  expect(gradePage(grade)).toContain('<b>no grade</b> yet');
-  expect(gradePage(grade)).toContain('the folder holds');
+  expect(gradePage(gradeView(grade))).toContain('<b>no grade</b> yet');
+  expect(gradePage(gradeView(grade))).toContain('the folder holds');
   expect(pointsTable(gradeView(grade), 'page', terminalStyleOf({}, {})).join('\n')).toMatch(
     /\n +- +- +10 +of 10 points/,
   );

@@ -114,7 +114,7 @@ describe.each([
   });
 
   test('the page shows them without a click', () => {
-    const [, item = ''] = gradePage(grade).split('<details');
+    const [, item = ''] = gradePage(gradeView(grade)).split('<details');
     expect(item).toMatch(/^ class="\w+" open>/);
     expect(item).toContain(`>${word}</span><h3>The item</h3>\n<span class="points">${share}<`);
     expect(item.includes(byStaff)).toBe(note === byStaff);
@@ -137,7 +137,7 @@ test('a long reason of several lines reaches the student whole, and stays text',
   const note = `Decided by staff: ${words}<b>\\u{1b} end`;
   expect(classroomResults(view).tests[0]?.message).toBe(note);
   expect(jobSummary(view).split('\n')).toContain(note);
-  for (const markup of [gradePage(grade), junitXml('Ann', view.reports, view)]) {
+  for (const markup of [gradePage(gradeView(grade)), junitXml('Ann', view.reports, view)]) {
     expect(markup).toContain(note.replace('<b>', '&lt;b&gt;'));
   }
 });

@@ -1,4 +1,5 @@
 /** The events that the lab writes beside a report, as the page reads them back. */
+
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +13,7 @@ import { openFolder } from '@hearsay/web/read/open-folder';
 import { expect, onTestFinished, test } from 'vitest';
 import type { RunEvent, WireMessage } from '../../src/history/run-event.js';
 import { eventTextOf } from '../../src/report/event-text.js';
+import { gradeView } from '../../src/report/grade-view.js';
 import { writeGrade, writeRun } from '../../src/report/write-report.js';
 import type { ScenarioReport } from '../../src/run/outcome.js';
 import { report, sampleGrade } from './sample-reports.js';
@@ -58,7 +60,7 @@ const gossip = { kind: 'gossip', id: '1 one' } as const;
 
 test('each link of the report to evidence leads to that very event in the page', async () => {
   const [folder, grade] = [newFolder(), sampleGrade()];
-  writeGrade(grade, folder);
+  writeGrade(gradeView(grade), folder);
   const runs = await runsIn(folder);
   const links = [
     ...readFileSync(join(folder, 'report.html'), 'utf8').matchAll(

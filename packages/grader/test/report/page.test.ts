@@ -1,9 +1,11 @@
 /** The page that a student reads. */
+
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { RunEvent } from '../../src/history/run-event.js';
 import type { Check, Rule } from '../../src/judge/check.js';
 import { checks } from '../../src/judge/check-registry.js';
+import { gradeView } from '../../src/report/grade-view.js';
 import { gradePage, runPage } from '../../src/report/page.js';
 import { describeRule } from '../../src/report/page-scenario.js';
 import { sequenceDiagramOf } from '../../src/report/sequence-diagram.js';
@@ -25,9 +27,10 @@ const bodyOf = (page: string): string => page.replace(/<style>[\s\S]*?<\/style>/
 
 test('no text of a submission becomes markup: the elements of the page stay the same', () => {
   const structures = (text: string): string[][] =>
-    [gradePage(sampleGrade(text), samplePlayed(text)), runPage(text, sampleReports(text))].map(
-      (page) => structureOf(bodyOf(page), empty),
-    );
+    [
+      gradePage(gradeView(sampleGrade(text), samplePlayed(text))),
+      runPage(text, sampleReports(text)),
+    ].map((page) => structureOf(bodyOf(page), empty));
   const harmless = structures('plain');
   fc.assert(
     // An empty text may be left out with its element, so the page would differ.
@@ -40,7 +43,7 @@ test('no text of a submission becomes markup: the elements of the page stay the 
 
 test('the page loads nothing from other servers and forbids scripts', () => {
   const pages = [
-    gradePage(sampleGrade()),
+    gradePage(gradeView(sampleGrade())),
     runPage(hostileText, sampleReports()),
     runPage('none', []),
   ];
@@ -55,7 +58,7 @@ test('the page loads nothing from other servers and forbids scripts', () => {
 });
 
 test('every link of the page has a target, and all ids are different', () => {
-  const page = gradePage(sampleGrade());
+  const page = gradePage(gradeView(sampleGrade()));
   const ids = [...page.matchAll(/ id="([^"]*)"/g)].map(([, id]) => id);
   expect(new Set(ids).size).toBe(ids.length);
   const links = [...page.matchAll(/href="#([^"]*)"/g)].map(([, id]) => id);
@@ -64,7 +67,7 @@ test('every link of the page has a target, and all ids are different', () => {
 });
 
 test('items with lost or open points are expanded and show their evidence', () => {
-  const page = gradePage(sampleGrade());
+  const page = gradePage(gradeView(sampleGrade()));
   const [requirements = ''] = page.split('<h2>What happened</h2>');
   const items = [...requirements.matchAll(/<details class="(\w+)"( open)?>/g)];
   expect(items.map(([, verdict, open]) => [verdict, open !== undefined])).toEqual([
@@ -84,7 +87,9 @@ test('items with lost or open points are expanded and show their evidence', () =
 });
 
 test('a scenario whose points are all earned is met, and its other failure costs nothing', () => {
-  const [, happened = ''] = gradePage(gradeWithoutLoss()).split('<h2>What happened</h2>');
+  const [, happened = ''] = gradePage(gradeView(gradeWithoutLoss())).split(
+    '<h2>What happened</h2>',
+  );
   expect(happened).toContain('<details class="pass" open>');
   expect(happened).toContain('<span class="sign pass">met</span>');
   expect(happened).toContain('Not met, but this costs no points: three-misses-first, removed.');
@@ -95,12 +100,12 @@ test('a scenario whose points are all earned is met, and its other failure costs
 test('a scenario on which no points depend is advice, whatever it found', () => {
   const [lossless] = gradeWithoutLoss().items;
   const items = lossless === undefined ? [] : [{ ...lossless, points: 0, earned: 0 }];
-  const page = gradePage({ ...gradeWithoutLoss(), items });
+  const page = gradePage(gradeView({ ...gradeWithoutLoss(), items }));
   expect(page).toContain('<span class="sign advice">advice</span><h3>A peer that is killed');
 });
 
 test('a lost point says what was done, and how to see it at home', () => {
-  const page = gradePage(sampleGrade(), samplePlayed());
+  const page = gradePage(gradeView(sampleGrade(), samplePlayed()));
   const item = page.split('<details class="fail" open>')[1] ?? '';
   expect(item).toContain('<dt>done</dt><dd>3 seeds and 5 peers were started; peer 1 was killed');
   expect(item).toContain('<summary>See it at home (killed-peer)</summary>');
@@ -112,7 +117,7 @@ test('a lost point says what was done, and how to see it at home', () => {
 test('an item with a part of its points is partly met, and its bar has that part in green', () => {
   const item = 'The seeds remove a peer that was reported dead';
   const page = gradePage(
-    sampleGrade('half', new Map([[item, { points: 2.1, because: 'one seed does' }]])),
+    gradeView(sampleGrade('half', new Map([[item, { points: 2.1, because: 'one seed does' }]]))),
   );
   expect(page).toContain(
     'flex:4.2 1 0;background:linear-gradient(90deg,var(--pass) 50%,var(--fail) 50%)',
@@ -122,7 +127,7 @@ test('an item with a part of its points is partly met, and its bar has that part
 });
 
 test('the number of a rule comes with what the rule is about', () => {
-  expect(gradePage(sampleGrade())).toContain(
+  expect(gradePage(gradeView(sampleGrade()))).toContain(
     'rule A12 of the assignment: seeds remove dead peers from their lists',
   );
   const rules = Object.values(checks).flatMap((check: Check): readonly Rule[] => check.rules);
@@ -143,7 +148,7 @@ test('the legend explains refused connections where the diagram has some, and on
 });
 
 test('how to see it at home names the logs to look into, and explains the lab', () => {
-  const page = gradePage(sampleGrade(), samplePlayed());
+  const page = gradePage(gradeView(sampleGrade(), samplePlayed()));
   const [, home = ''] = page.split('<summary>See it at home (killed-peer)</summary>');
   const text = (home.split('</details>')[0] ?? '').replace(/\s+/g, ' ');
   expect(text).toContain(
@@ -160,7 +165,9 @@ test('a failure that a second run confirmed is repeated at the intervals of that
   const pageFor = (folder: string): string => {
     const grade = sampleGrade();
     const reports = grade.reports.map((one) => ({ ...one, folder: `${one.folder}${folder}` }));
-    return gradePage({ ...grade, reports }, { ...played, adapter: { ...adapter, peer } });
+    return gradePage(
+      gradeView({ ...grade, reports }, { ...played, adapter: { ...adapter, peer } }),
+    );
   };
   expect(pageFor('')).toContain('<pre>python3 peer.py 0.8</pre>');
   expect(pageFor('-again')).toContain('<pre>python3 peer.py 13</pre>');
@@ -169,7 +176,7 @@ test('a failure that a second run confirmed is repeated at the intervals of that
 test('a line that a program reads without asking is given without a question', () => {
   const { adapter, ...played } = samplePlayed();
   const peer = { ...adapter.peer, answers: [{ after: '', type: '{port}' }] };
-  const page = gradePage(sampleGrade(), { ...played, adapter: { ...adapter, peer } });
+  const page = gradePage(gradeView(sampleGrade(), { ...played, adapter: { ...adapter, peer } }));
   expect(page).toContain('<p>It asks nothing; type <code>5101</code></p>');
   expect(page).not.toContain('“”');
 });
@@ -186,7 +193,7 @@ test('a scenario whose name ends like that of a second run has had one run', () 
   }));
   const reports = rename(grade.reports).map((one) => ({ ...one, folder: `runs/${one.id}` }));
   const played = { adapter: { ...adapter, peer }, scenarios: rename(scenarios) };
-  expect(gradePage({ ...grade, items, reports }, played)).toContain(
+  expect(gradePage(gradeView({ ...grade, items, reports }, played))).toContain(
     '<pre>python3 peer.py 0.8</pre>',
   );
 });

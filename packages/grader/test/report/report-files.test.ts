@@ -144,7 +144,7 @@ test('GitHub Classroom gets the same points, and an open item as one that could 
 
 test('a graded run writes all files, and a run without a rubric those that need none', () => {
   const folder = newFolder();
-  expect(writeGrade(sampleGrade(), folder)).toEqual({
+  expect(writeGrade(gradeView(sampleGrade()), folder)).toEqual({
     ok: true,
     value: join(folder, 'report.html'),
   });
@@ -174,7 +174,7 @@ test('a graded run writes all files, and a run without a rubric those that need 
 
 test('each file for a platform says what was done before a point was lost', () => {
   const folder = newFolder();
-  writeGrade(sampleGrade(), folder, samplePlayed());
+  writeGrade(gradeView(sampleGrade(), samplePlayed()), folder);
   const done = 'done: 3 seeds and 5 peers were started; peer 1 was killed after 5.0 s';
   const expected = 'expected: The seeds remove a peer that was reported dead.';
   const readJson = (name: string) => JSON.parse(readFileSync(join(folder, name), 'utf8'));

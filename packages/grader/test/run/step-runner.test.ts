@@ -24,6 +24,7 @@ test('if the lab cannot ask the seeds for their lists, the other expectations ar
     canRefuse: true,
   });
   const network = {
+    wireComplete: true,
     start: async () => {
       recorder.add({ kind: 'started', node: 'peer 1' });
       recorder.add({ kind: 'listening', node: 'peer 1' });

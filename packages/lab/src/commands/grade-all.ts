@@ -11,7 +11,6 @@ import {
   saveSettings,
   withLastSettings,
 } from '@hearsay/grader/class/class-settings';
-import { formatRoughly } from '@hearsay/grader/class/duration-estimator';
 import { lockFolder } from '@hearsay/grader/class/folder-lock';
 import { gradeClass } from '@hearsay/grader/class/grade-class';
 import {
@@ -19,13 +18,7 @@ import {
   oldWorksheetLines,
   writeMoodleGrades,
 } from '@hearsay/grader/class/platforms/moodle-grades';
-import {
-  closingLines,
-  ProgressPrinter,
-  preparationLines,
-  rowLine,
-  ungradedCount,
-} from '@hearsay/grader/class/progress';
+import { ClassProgress, closingLines, ungradedCount } from '@hearsay/grader/class/progress';
 import {
   findSubmissions,
   type StudentSubmission,
@@ -141,8 +134,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     throw new UsageError(`--again: another part of the class has \`${again}\``);
   }
   const signal = cli.catchInterrupt();
-  const { style } = cli;
-  const progress = new ProgressPrinter(cli.out, style);
+  const progress = new ClassProgress(cli.out, cli.style);
   const moodleFile = join(out, 'moodle.csv');
   try {
     mkdirSync(out, { recursive: true });
@@ -154,8 +146,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     cli.atEnd(lock.value);
     keepFirstMarks(out);
     saveSettings(files, out);
-    let graded = 0;
-    let all = 0;
+
     const rows = await gradeClass({
       folder,
       out,
@@ -168,28 +159,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
       rng,
       signal,
       mustRunAgain: (student) => isAll || student === chosen,
-      callbacks: {
-        onPrepared: (done, count) => progress.showStatus(`prepared ${done} of ${count}`),
-        onAllPrepared: (prepared, pending, leftMs, longestMs) => {
-          all = pending.length;
-          progress.showStatus('');
-          progress.print(preparationLines(prepared, pending, leftMs, longestMs, style));
-        },
-        onProgress: ({ folderName }, share, leftMs) => {
-          const done = `${Math.round(share * 100)} % of ${folderName}`;
-          progress.showStatus(
-            `${graded + 1} of ${all} · ${done} · about ${formatRoughly(leftMs)} left`,
-          );
-        },
-        onConfirming: ({ folderName }, scenario, expectations) => {
-          const what = `${expectations.join(', ')} of ${scenario}`;
-          progress.showStatus(`${graded + 1} of ${all} · ${folderName}: confirming ${what}`);
-        },
-        onGraded: (row) => {
-          graded += 1;
-          progress.print([rowLine(row, style)]);
-        },
-      },
+      progress,
     });
     progress.showStatus('');
     if (signal.aborted && rows.length === 0) return interruptedCode;

@@ -10,7 +10,6 @@ import {
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { scoredExpectations } from '@hearsay/grader/grade/rubric';
 import { adapterMisfit } from '@hearsay/grader/program/submission/program-folder';
-import { gradeView } from '@hearsay/grader/report/grade-view';
 import { asDraft, gradeAndWrite, loadGradingSetup } from '@hearsay/grader/report/grading-setup';
 import { writeJobSummary } from '@hearsay/grader/report/job-summary';
 import { pointsTable } from '@hearsay/grader/report/points-table';
@@ -93,11 +92,11 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
   const reports = isFit ? await run() : [];
   // After Ctrl-C the finished scenarios are graded, if there are any, and all else stays open.
   if (isFit && reports.length === 0) return 2;
-  const { grade, played, page } = gradeAndWrite(name, setup, opened, reports, folder);
+  const { grade, view, page } = gradeAndWrite(name, setup, opened, reports, folder);
   // If the program does not start, each failed expectation would only repeat the reason.
   if (grade.notGraded === undefined) cli.print(failureLines(reports, cli.style));
   if (!page.ok) cli.tell(page.error);
-  const view = gradeView(grade, played);
+
   const summaryError = writeJobSummary(view, process.env);
   if (summaryError !== undefined) cli.tell(summaryError);
   cli.print(pointsTable(view, page.ok ? relative('', page.value) : folder, cli.style));

@@ -67,7 +67,7 @@ export const runCommand = labCommand(program, async (values, cli) => {
   else cli.tell(written.error);
   if (values.json) cli.printJson(summaryOf(reports));
   const outcomes = reports.flatMap((report) => report.outcomes);
-  return exitCodeOf(verdictOfAll(outcomes.map(({ verdict }) => verdict)));
+  return exitCodeOf(verdictOfAll(outcomes));
 });
 
 async function defaultAdapter(submission: string): Promise<string> {

@@ -20,7 +20,7 @@ import {
 } from '@hearsay/grader/selftest/submission-selftest';
 
 import { type Cli, interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
-import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
+import { UsageError } from '@hearsay/runtime/cli/usage-error';
 
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { processesOption, rubricOption, runsOption, shippedOption } from './grading.js';
@@ -77,7 +77,7 @@ export const selftestCommand = labCommand(program, async (values, cli) => {
   let areAllAsPromised = true;
   for (let time = 1; time <= repeat && !signal.aborted; time += 1) {
     let done = 0;
-    const finished = await runSelftest({
+    const results = await runSelftest({
       reference,
       rubric,
       variations,
@@ -93,7 +93,7 @@ export const selftestCommand = labCommand(program, async (values, cli) => {
         },
       },
     });
-    const results = orThrow(finished);
+
     if (signal.aborted) break;
     areAllAsPromised &&= results.every(({ isAsPromised }) => isAsPromised);
     cli.print(values.markdown ? selftestMarkdown(results) : selftestTable(results, cli.style));

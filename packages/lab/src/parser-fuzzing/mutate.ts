@@ -5,30 +5,15 @@
 import type { Random } from '@hearsay/common/random';
 
 const hostileFragments = [
-  ...[
-    '',
-    ':',
-    '::',
-    ',',
-    '\n',
-    '\r',
-    '\0',
-    '"',
-    '\\',
-    '[',
-    ']',
-    '{',
-    '}',
-    '#',
-    '- ',
-    ' ',
-    '\t',
-    '%',
-  ],
-  ...['\ufeff', '\ud800', '\u2028', 'é', '🦊', '0', '-1', '65536', '1e999', 'NaN', '__proto__'],
+  // Single characters with a meaning in some format, and some that are hard to encode.
+  ...':,\n\r\0"\\[]{}# \t%|>~\ufeff\ud800\u2028é🦊',
+  '',
+  '::',
+  '- ',
+  '<<: ',
+  ...'0 -1 65536 1e999 NaN __proto__ null &a *a !!js/function """ \\u{110000}'.split(' '),
   // As node counts these would exhaust the memory.
-  ...['999999999', '4294967296', '-999999999', '.inf'],
-  ...['&a', '*a', '!!js/function', '|', '>', '"""', '\\u{110000}', 'null', '~', '<<: '],
+  ...'999999999 4294967296 -999999999 .inf'.split(' '),
 ];
 /** Maximum repetitions of a part, for the longest line that an attacker may send. */
 const repeatsMax = 5_000;
@@ -36,20 +21,9 @@ const charactersMax = 100_000;
 
 /** Values at the edges of ranges, and names that every object has. */
 const edgeWords = [
-  ...['0', '1', '2', '255', '256', '65535', '65536', '2147483648', '9007199254740993', '1e999'],
-  ...[
-    '-1',
-    '0.5',
-    '01',
-    'a',
-    'true',
-    'null',
-    '[]',
-    '{}',
-    '__proto__',
-    'constructor',
-    'x'.repeat(300),
-  ],
+  ...'0 1 2 255 256 65535 65536 2147483648 9007199254740993 1e999 -1 0.5 01'.split(' '),
+  ...'a true null [] {} __proto__ constructor'.split(' '),
+  'x'.repeat(300),
 ];
 
 export function mutate(sample: string, random: Random): string {

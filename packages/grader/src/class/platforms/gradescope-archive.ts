@@ -31,8 +31,11 @@ export interface AutograderParts {
 
 /** What `lab grade` needs besides its modules. */
 const projectFiles = [
-  ...['package.json', 'dist/page', 'dist/THIRD-PARTY-LICENSES.txt'],
-  ...['packages/runtime/bin/launch.cjs', 'packages/lab/former-scenario-texts.json'],
+  'package.json',
+  'dist/page',
+  'dist/THIRD-PARTY-LICENSES.txt',
+  'packages/runtime/bin/launch.cjs',
+  'packages/lab/former-scenario-texts.json',
   ...['lab.js', 'ping.sh', 'watchdog.sh'].map((name) => `packages/lab/bin/${name}`),
 ];
 /** The classic program for graphs is also the reference solution for them. */

@@ -17,7 +17,7 @@ import { printable } from '@hearsay/runtime/cli/printable';
 import { decodeText } from '@hearsay/runtime/files/text-file';
 import { parse } from 'csv-parse/sync';
 import { stringify } from 'csv-stringify/sync';
-import { formatPoints, roundPoints, scoreOf } from '../../grade/grade.js';
+import { formatPoints, hasGrade, roundPoints } from '../../grade/grade.js';
 import type { ClassRow } from '../marks-table.js';
 import { replaceFile } from '../saved-grading.js';
 import type { StudentSubmission } from '../uploads/find-submissions.js';
@@ -295,13 +295,11 @@ export function worksheetGradesOf(
   rows: readonly ClassRow[],
   submissions: readonly Pick<StudentSubmission, 'student' | 'aliases'>[],
 ): WorksheetGrade[] {
-  return rows
-    .filter(({ items, earned }) => scoreOf(items, earned) !== undefined)
-    .map(({ student, earned, possible }) => {
-      const aliases = submissions.find((one) => one.student === student)?.aliases ?? [];
-      const ids = aliases.flatMap((name) => idPattern.exec(name)?.[1] ?? []);
-      return { student, ids, earned, possible };
-    });
+  return rows.filter(hasGrade).map(({ student, earned, possible }) => {
+    const aliases = submissions.find((one) => one.student === student)?.aliases ?? [];
+    const ids = aliases.flatMap((name) => idPattern.exec(name)?.[1] ?? []);
+    return { student, ids, earned, possible };
+  });
 }
 
 /** Writes the worksheet with the grades. Returns lines for the terminal. */
@@ -314,7 +312,7 @@ export function writeMoodleGrades(
   const grades = worksheetGradesOf(rows, submissions);
   const { text, filled, missing, zeros, scaledTo } = fillWorksheet(worksheet, grades);
   replaceFile(file, text);
-  const open = rows.filter((row) => row.open > 0 && scoreOf(row.items, row.earned) !== undefined);
+  const open = rows.filter((row) => row.open > 0 && hasGrade(row));
   const possible = formatPoints(grades[0]?.possible ?? 0);
   const scale = scaledTo === undefined ? '' : `, scaled from ${possible} to ${scaledTo} points`;
   const notes: [string, readonly string[]][] = [

@@ -5,11 +5,12 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdir, open } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { readUpTo } from '@hearsay/runtime/files/text-file';
 import { Unpack } from 'tar';
 import { type Entry, getFileNameLowLevel, openPromise } from 'yauzl';
 import {
@@ -33,7 +34,10 @@ const otherKinds = [
 ] as const;
 const signatureBytes = 4;
 const gzipSignature = '\u001f\u008b';
-/** Of archives with files and without. The first file of a tar archive may be called `PK…` too. */
+/**
+ * A zip archive begins with the first if it has files, and with the second if it is empty. `PK`
+ * alone could also be the name of the first file of a tar archive.
+ */
 const zipSignatures = ['PK\u0003\u0004', 'PK\u0005\u0006'];
 
 /**
@@ -60,7 +64,7 @@ export async function extractArchive(
     await mkdir(folder, { recursive: true });
     const guard = new ExtractionGuard(folder);
     // The file extension is often wrong, so decide by the content.
-    const beginning = await beginningOf(archive);
+    const beginning = readUpTo(archive, signatureBytes).toString('latin1', 0, signatureBytes);
     const other = otherKinds.find(([, signature]) => beginning.startsWith(signature))?.[0];
     if (other !== undefined) {
       return failure(`it is ${other}, whatever its name says: ask for a .zip`);
@@ -99,16 +103,6 @@ class ExtractionGuard {
       throw new Error(`it holds more than ${copiedBytesMax / 1_048_576} MiB`);
     }
     return target;
-  }
-}
-
-async function beginningOf(file: string): Promise<string> {
-  const handle = await open(file);
-  try {
-    const { buffer } = await handle.read(Buffer.alloc(signatureBytes), 0, signatureBytes, 0);
-    return buffer.toString('latin1');
-  } finally {
-    await handle.close();
   }
 }
 

@@ -67,20 +67,14 @@ export function folderNames(students: readonly string[]): ReadonlyMap<string, st
     // If anything but spaces and punctuation is lost, it could be the whole name.
     return { student, name, isWhole: /^[\w\s.,'-]+$/.test(letters) };
   });
-  const alike = counts(plain.map(({ name }) => name.toLowerCase()));
+  const lowerCase = plain.map(({ name }) => name.toLowerCase());
   return new Map(
     plain.map(({ student, name, isWhole }) => {
       const short = name.slice(0, folderCharactersMax);
-      const isOnly = alike.get(name.toLowerCase()) === 1;
+      const isOnly = lowerCase.filter((one) => one === name.toLowerCase()).length === 1;
       if (isWhole && isOnly && name !== '' && short === name) return [student, name];
       const hash = createHash('sha256').update(student).digest('hex').slice(0, hashDigits);
       return [student, short === '' ? hash : `${short}-${hash}`];
     }),
   );
-}
-
-function counts(texts: readonly string[]): ReadonlyMap<string, number> {
-  const found = new Map<string, number>();
-  for (const text of texts) found.set(text, (found.get(text) ?? 0) + 1);
-  return found;
 }

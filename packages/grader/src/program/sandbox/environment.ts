@@ -3,10 +3,11 @@
  * that make programs print each line immediately. An adapter can override all of them.
  */
 import { execFile, execFileSync } from 'node:child_process';
-import { constants } from 'node:fs';
-import { access, open } from 'node:fs/promises';
+import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
 import { folderVariable } from '@hearsay/runtime/control/socket-files';
+import { readUpTo } from '@hearsay/runtime/files/text-file';
 
 /** Variables for the lab's own tools, and everything that looks like a secret of the grader. */
 const privatePattern =
@@ -86,34 +87,19 @@ export function resolveInterpreter(
 }
 
 async function askInterpreter(word: string, cwd: string): Promise<string> {
-  if (!(await isScript(word))) return word;
-  return new Promise((resolve) => {
-    execFile(
-      word,
-      ['-c', printExecutableScript],
-      { cwd, timeout: answerTimeoutMs },
-      (error, printed) => {
-        const path = printed.trim();
-        resolve(error === null && path !== '' ? path : word);
-      },
-    );
-  });
+  if (!isScript(word)) return word;
+  const words = ['-c', printExecutableScript];
+  const asked = promisify(execFile)(word, words, { cwd, timeout: answerTimeoutMs });
+  return (await asked.catch(() => undefined))?.stdout.trim() || word;
 }
 
-async function isScript(word: string): Promise<boolean> {
+function isScript(word: string): boolean {
   for (const folder of (process.env.PATH ?? '').split(delimiter)) {
-    const path = join(folder, word);
     try {
-      await access(path, constants.X_OK);
-      const file = await open(path);
-      try {
-        const { buffer } = await file.read(Buffer.alloc(2), 0, 2, 0);
-        return buffer.toString('latin1') === '#!';
-      } finally {
-        await file.close();
-      }
+      accessSync(join(folder, word), constants.X_OK);
+      return readUpTo(join(folder, word), 2).toString('latin1').startsWith('#!');
     } catch {
-      // Not in this folder.
+      // The command is not in this folder.
     }
   }
   return false;

@@ -4,15 +4,15 @@
  *
  * `*` in a name matches anything, since some programs put a time or a port into file names.
  */
+
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { LineSplitter } from '@hearsay/common/line-splitter';
 import { LogReader } from '@hearsay/runtime/log/log-reader';
 import {
-  lineBytesMax,
   lineText,
   OutputLimiter,
   type OutputLine,
+  OutputSplitter,
   repeatsReportedMax,
 } from './output-recorder.js';
 
@@ -26,7 +26,7 @@ const pollMs = 100;
 const pollBytesMax = 4_194_304;
 /** Limit for the last poll. */
 const lastPollBytesMax = 67_108_864;
-/** Limits programs that create a file for each message. */
+/** No more files are followed, since some programs create a file for each message. */
 const filesMax = 64;
 
 /** The files that match a name with `*`. */
@@ -46,12 +46,7 @@ export function matchingFiles(name: string, folder: string): string[] {
 
 class FollowedFile {
   private readonly reader: LogReader;
-  private readonly splitter = new LineSplitter(
-    lineBytesMax,
-    (line, times) => this.handleLine(line, times),
-    (bytes) => this.limiter.countSkipped(bytes),
-  );
-  private isComplete = true;
+  private readonly splitter: OutputSplitter;
 
   constructor(
     folder: string,
@@ -60,37 +55,28 @@ class FollowedFile {
     private readonly onLine: (line: LogFileLine) => void,
   ) {
     this.reader = new LogReader(join(folder, name));
+    const countSkipped = (bytes: number): void => limiter.countSkipped(bytes);
+    this.splitter = new OutputSplitter(limiter, this.handleLine.bind(this), countSkipped);
   }
 
   poll(bytesMax = pollBytesMax): void {
-    this.reader.follow(bytesMax, this.handleBytes.bind(this), this.handleRestart.bind(this));
+    this.reader.follow(
+      bytesMax,
+      (bytes) => this.splitter.write(bytes),
+      () => this.handleRestart(),
+    );
   }
 
   finish(): void {
     this.poll(lastPollBytesMax);
     this.limiter.countSkipped(this.reader.unreadBytes);
-    this.endLine();
+    this.splitter.endLine();
     this.reader.close();
   }
 
-  private handleBytes(bytes: Buffer): void {
-    if (this.limiter.isAccepting) {
-      this.splitter.push(bytes);
-    } else {
-      this.limiter.countSkipped(this.splitter.pendingBytes + bytes.length);
-      this.splitter.skip(bytes);
-    }
-  }
-
   private handleRestart(): void {
-    this.endLine();
+    this.splitter.endLine();
     this.splitter.lineCount = 0;
-  }
-
-  private endLine(): void {
-    this.isComplete = false;
-    if (this.splitter.pendingBytes > 0) this.splitter.finish();
-    this.isComplete = true;
   }
 
   private handleLine(line: Buffer, times: number): void {
@@ -98,10 +84,10 @@ class FollowedFile {
       this.limiter.countSkipped(times * (line.length + 1));
       return;
     }
-    const { name: file, isComplete } = this;
+    const { isComplete, lineCount } = this.splitter;
     const text = lineText(line);
     for (let time = 1; time <= Math.min(times, repeatsReportedMax + 1); time += 1) {
-      this.onLine({ file, number: this.splitter.lineCount + time, text, isComplete });
+      this.onLine({ file: this.name, number: lineCount + time, text, isComplete });
     }
   }
 }

@@ -16,11 +16,38 @@ const tailBytesMax = 16_384;
 /** A line that remains unfinished for this long is a prompt. */
 const promptDelayMs = 50;
 
+/** Splits output into lines while the limiter accepts them, and otherwise only counts its bytes. */
+export class OutputSplitter extends LineSplitter {
+  /** False while a line without a line end is being reported. */
+  isComplete = true;
+
+  constructor(
+    private readonly limiter: OutputLimiter,
+    onLine: (line: Buffer, times: number) => void,
+    private readonly countSkipped: (bytes: number) => void,
+  ) {
+    super(lineBytesMax, onLine, countSkipped);
+  }
+
+  write(chunk: Buffer): void {
+    if (this.limiter.isAccepting) return this.push(chunk);
+    this.countSkipped(this.pendingBytes + chunk.length);
+    this.skip(chunk);
+  }
+
+  /** Reports the unfinished line, if there is one. */
+  endLine(): void {
+    this.isComplete = false;
+    if (this.pendingBytes > 0) this.finish();
+    this.isComplete = true;
+  }
+}
+
 export class OutputRecorder {
   private readonly file: number;
   private readonly limiter = new OutputLimiter();
-  private readonly splitter = new LineSplitter(
-    lineBytesMax,
+  private readonly splitter = new OutputSplitter(
+    this.limiter,
     (line, times) => this.handleLine(line, times),
     (bytes) => this.skip(bytes),
   );
@@ -29,11 +56,11 @@ export class OutputRecorder {
   /** The last line in the file, if the program wrote it, and how often it was repeated. */
   private lastLine: Buffer | undefined;
   private repeatCount = 0;
-  /** Bytes skipped since then. */
+  /** Bytes that were skipped since that line. */
   private gapBytes = 0;
   private tail: Buffer = Buffer.alloc(0);
   private lastOutputMs = 0;
-  private isComplete = true;
+
   private writeQueue: Buffer[] = [];
 
   /** @param path is overwritten. */
@@ -53,12 +80,7 @@ export class OutputRecorder {
     this.lastOutputMs = performance.now();
     const end = Buffer.concat([this.tail, chunk.subarray(-tailBytesMax)]);
     this.tail = end.subarray(-tailBytesMax);
-    if (this.limiter.isAccepting) {
-      this.splitter.push(chunk);
-    } else {
-      this.skip(this.splitter.pendingBytes + chunk.length);
-      this.splitter.skip(chunk);
-    }
+    this.splitter.write(chunk);
     this.flush();
   }
 
@@ -68,13 +90,13 @@ export class OutputRecorder {
    * @param atPrompt whether the program is known to have asked.
    */
   recordInput(text: string, atPrompt: boolean): void {
-    if (atPrompt || performance.now() - this.lastOutputMs > promptDelayMs) this.endLine();
+    if (atPrompt || performance.now() - this.lastOutputMs > promptDelayMs) this.splitter.endLine();
     this.writeNote(`typed: ${text}`);
     this.flush();
   }
 
   finish(): void {
-    this.endLine();
+    this.splitter.endLine();
     const tail = this.tail.subarray(-this.gapBytes);
     if (this.gapBytes > 0) {
       this.endGap();
@@ -84,13 +106,6 @@ export class OutputRecorder {
     this.endRepeats();
     this.flush();
     closeSync(this.file);
-  }
-
-  private endLine(): void {
-    if (this.splitter.pendingBytes === 0) return;
-    this.isComplete = false;
-    this.splitter.finish();
-    this.isComplete = true;
   }
 
   private handleLine(line: Buffer, times: number): void {
@@ -114,7 +129,7 @@ export class OutputRecorder {
 
   private emitLastLine(): void {
     const text = lineText(this.lastLine as Buffer);
-    this.onLine({ number: this.lineNumber, text, isComplete: this.isComplete });
+    this.onLine({ number: this.lineNumber, text, isComplete: this.splitter.isComplete });
   }
 
   private skip(bytes: number): void {
@@ -158,10 +173,10 @@ export class OutputRecorder {
   }
 }
 
-/** Far more than a network of a few dozen nodes logs. */
+/** This is far more than a network of a few dozen nodes logs. */
 const linesPerSecondMax = 2_000;
 export const linesBurstMax = 10_000;
-/** In total, since reports keep the output of all nodes. */
+/** The total is limited too, since reports keep the output of all nodes. */
 export const acceptedBytesMax = 8_388_608;
 /** Repetitions reported per line: enough to detect a line that is logged twice. */
 export const repeatsReportedMax = 16;

@@ -123,14 +123,19 @@ export async function contentHash(folder: string): Promise<string> {
         bytes += (await stat(join(folder, path))).size;
         if (bytes > hashedBytesMax)
           throw new Error(`it has more than ${hashedBytesMax / 1_048_576} MiB`);
-        const file = createHash('sha256');
-        for await (const piece of createReadStream(join(folder, path))) file.update(piece);
-        hash.update(file.digest());
+        hash.update(await fileHash(join(folder, path)));
       }
     }
   };
   await add('');
   return hash.digest('hex');
+}
+
+/** The SHA-256 of a file of any size. */
+export async function fileHash(path: string): Promise<Buffer> {
+  const hash = createHash('sha256');
+  for await (const piece of createReadStream(path)) hash.update(piece);
+  return hash.digest();
 }
 
 /** Removes a folder, including folders that a program has made read-only. Throws if it cannot. */

@@ -3,14 +3,15 @@
  *
  * A fetched file is detected on the disk, whatever the program reports.
  */
+
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
 import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { generateContent } from '@hearsay/simulator/cluster/generated-content';
 import type { EventRecorder } from '../../history/event-recorder.js';
 import type { NodeName } from '../../history/run-event.js';
+import { fileHash } from '../../program/submission/submission-files.js';
 
 const pollIntervalMs = 100;
 /** Polls without a change, after which a wrong file counts as finished. */
@@ -92,7 +93,8 @@ export class SharedFiles {
       if (found === undefined || (unchangedCount !== 0 && unchangedCount !== unchangedChecks))
         continue;
       const wanted = this.scenarioFiles.find(({ name }) => name === file)?.bytes;
-      const isRight = found.size === wanted && (await digestAt(path)) === this.digestOf(file);
+      const isRight =
+        found.size === wanted && (await fileHash(path)).toString('hex') === this.digestOf(file);
       // Some programs write a file in place, piece by piece.
       if (!isRight && unchangedCount < unchangedChecks) continue;
       this.recorder.add({ kind: 'has-file', node, file, bytes: found.size, isRight });
@@ -111,10 +113,4 @@ export class SharedFiles {
     this.digests.set(file, digest);
     return digest;
   }
-}
-
-async function digestAt(path: string): Promise<string> {
-  const hash = createHash('sha256');
-  for await (const piece of createReadStream(path)) hash.update(piece as Buffer);
-  return hash.digest('hex');
 }

@@ -1,15 +1,20 @@
 /** The parsers of what students hand in, and of what their programs send and print. */
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { LineSplitter } from '@hearsay/common/line-splitter';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';
 import { adapterSchema } from '@hearsay/grader/program/adapters/adapter';
-import { changeTexts, unwrapMessages } from '@hearsay/grader/program/adapters/envelope';
+import {
+  changeTexts,
+  unwrapMessage,
+  unwrapMessages,
+} from '@hearsay/grader/program/adapters/envelope';
 import { LogReader } from '@hearsay/grader/program/adapters/log-reader';
 import { MessageCodec } from '@hearsay/grader/program/adapters/message-codec';
 import { MessageSplitter } from '@hearsay/grader/program/adapters/message-splitter';
 import { unpickle } from '@hearsay/grader/program/adapters/pickle';
+import { OutputLimiter, OutputSplitter } from '@hearsay/grader/program/sandbox/output-recorder';
 import { findMentions, translateAddresses } from '@hearsay/grader/run/proxy/node-directory';
 import { Header } from 'tar';
 import {
@@ -66,6 +71,8 @@ export const submissionParsers: readonly Parser[] = [
     accepts: (text) => {
       const sent = textOf(bytesOf(text));
       changeTexts(sent, translate);
+      // The lab's guests read the ID of each message that they pass on.
+      codec.gossipId(unwrapMessage(sent));
       const splitter = new MessageSplitter(codec, { from: 'seed', to: 'peer' });
       // A message with a length is not split, as the proxy waits for its rest.
       const messages = (unwrapMessages(sent) ? [sent] : halvesOf(sent)).flatMap((piece) => {
@@ -123,8 +130,8 @@ function acceptsLog(text: string): boolean {
     const events = reader.read(source, line.toString());
     isAccepted ||= events.some(({ event }) => event !== 'other');
   };
-  const lines = new LineSplitter(8_192, read, () => {});
-  for (const half of halvesOf(text)) lines.push(bytesOf(half));
+  const lines = new OutputSplitter(new OutputLimiter(), read, () => {});
+  for (const half of halvesOf(text)) lines.write(bytesOf(half));
   return isAccepted;
 }
 

@@ -5,6 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { findParsers, packages, parsersIn } from './find-parsers.js';
 
+const oneValue = 'checks the value of one flag by a fixed pattern or another parser';
+
 /** What looks like a parser and is not fuzzed, with the reason. */
 const exceptions: Readonly<Record<string, string>> = {
   'grader/src/class/prepared-submission.ts formerTexts': 'reads a file that comes with the lab',
@@ -14,14 +16,20 @@ const exceptions: Readonly<Record<string, string>> = {
   'grader/src/selftest/selftest.ts loadVariations': "reads the self-test's own files",
   'grader/src/program/adapters/load-adapter.ts loadAdapter': 'is the parser `adapter` for a file',
   'lab/src/commands/sim.ts simCommand': 'runs a plan; the parser `plan` has its schema',
+  'common/src/options/builders.ts parsed': 'reads the default that an option table states',
+  'lab/src/commands/gradescope.ts parsePackages': oneValue,
+  'lab/src/commands/grading.ts parseShipped': oneValue,
+  'lab/src/commands/watch.ts parsePageName': oneValue,
+  'peer/src/cli/control-command.ts parsePeer': oneValue,
+  'peer/src/cli/control-main.ts parseDeleted': oneValue,
+  'peer/src/cli/get.ts parseSha256': oneValue,
   'simulator/src/plans/plan.ts parsePlan': 'applies that schema to an object of the program',
   'grader/src/run/proxy/proxy-connection.ts decodeUtf8': "is one call of Node's `Buffer`",
-  'cluster/src/start/datagram-example.ts parseExampleCommand':
-    'reads two words before a `typed line`',
   'grader/src/program/submission/build.ts splitIgnoringLineEnds': 'splits at a fixed text',
   'runtime/src/keys/credentials.ts makeCredentials': 'reads the certificate that it has made',
   'runtime/src/version.ts version': 'reads package.json',
-  'seed/src/setup.ts keepKey': 'gives two values of `seed data` to OpenSSL, as `key files` does',
+  'seed/src/cli/setup.ts keepKey':
+    'gives two values of `seed data` to OpenSSL, as `key files` does',
   'web/src/page/main.ts data': 'reads the data that the lab has put into the page',
 };
 
@@ -41,9 +49,11 @@ async function functionsOfSamples(): Promise<Set<string>> {
   removeScratchFolder();
   const names = result.flatMap(({ url, functions }) => {
     const path = relative(packages, url.startsWith('file:') ? fileURLToPath(url) : url);
+    // Tests run the compiler's output, in which the functions have the same names.
+    const source = path.replaceAll(sep, '/').replace(/\/dist\/(.+)\.js$/, '/src/$1.ts');
     return functions
       .filter(({ ranges }) => (ranges[0]?.count ?? 0) > 0)
-      .map(({ functionName }) => `${path.replaceAll(sep, '/')} ${functionName}`);
+      .map(({ functionName }) => `${source} ${functionName}`);
   });
   return new Set(names);
 }

@@ -67,14 +67,17 @@ export function withOptionNames(line: string, options: Options): string {
 
 /** The text of the shipped declaration of this file. */
 export function shippedDeclaration(): string {
-  const lines = ["import type { Duration } from './types.js';"];
+  const lines = [
+    '// The flags of the commands. types.d.ts replaces those that differ in the library.',
+    "import type { Duration } from './types.js';",
+  ];
   for (const [type, options] of Object.entries({
     PeerFlags: peerOptions,
     SeedFlags: seedOptions,
   })) {
     lines.push(`export interface ${type} {`);
     for (const { name, row } of offeredRows(options)) {
-      const comment = withOptionNames(`${row.help}. Default: ${row.fallbackText}.`, options);
+      const comment = withOptionNames(`${row.help} (default: ${row.fallbackText})`, options);
       const words = row.words?.map((word) => `'${word}'`).join(' | ');
       const typeName = row.kind === 'choice' ? words : typeNames[row.kind];
       lines.push(`    /** ${comment} */`, `    ${name}: ${typeName};`);

@@ -1,12 +1,14 @@
 /** Options, and the files and loggers that they name. */
+
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
-import { expect, test } from 'vitest';
+import { expect, expectTypeOf, test } from 'vitest';
 import winston from 'winston';
 import { Markdown, root } from '../../../test/markdown.js';
 import { scratchFolder } from '../../runtime/test/scratch.js';
-import { ConfigError, HearsayError, type PeerOptions } from '../src/index.js';
+import { type PeerFlags, shippedDeclaration } from '../src/flag-options.js';
+import { ConfigError, type Duration, HearsayError, type PeerOptions } from '../src/index.js';
 import { peerOptionNames, seedOptionNames } from '../src/node-options.js';
 import { realEnvironment } from '../src/real-environment.js';
 import { createNetwork } from '../src/testing/index.js';
@@ -62,12 +64,35 @@ test('a wrong seed is refused with its line in the config, or its index in the l
   }
 });
 
-test('every option of the commands has a type, and stands in docs/API.md', () => {
+test('every option is a flag with a shipped type, or has its own type and a row in API.md', () => {
   const types = readFileSync(join(root, 'packages/library/src/types.ts'), 'utf8');
   const { prose } = new Markdown('docs/API.md');
-  const names = [...peerOptionNames, ...seedOptionNames];
-  expect(names.filter((name) => !types.includes(`\n  ${name}: `))).toEqual([]);
-  expect(names.filter((name) => !prose.includes(`\`${name}\``))).toEqual([]);
+  const own = [...peerOptionNames, ...seedOptionNames].filter(
+    (name) => !shippedDeclaration().includes(`\n    ${name}: `),
+  );
+  expect(new Set(own)).toEqual(new Set(['seeds', 'logger', 'signal', 'queueSize', 'publishRate']));
+  expect(own.filter((name) => !types.includes(`\n  ${name}: `))).toEqual([]);
+  expect(own.filter((name) => !prose.includes(`| \`${name}\``))).toEqual([]);
+});
+
+test('the shipped type of a flag is the one in the sources, with its help and its default', () => {
+  const shipped = shippedDeclaration();
+  expect(shipped).toContain('counts as dead (default: 3) */\n    strikes: number;');
+  expect(shipped).toContain('through `connect` (default: false) */\n    noSeeds: boolean;');
+  expect(shipped).toContain('\n    livenessInterval: Duration;');
+  expect(shipped).toContain("\n    detect: 'interval' | 'fast';");
+  expect(shipped).toContain('\n    share: string;');
+  expect(shipped).not.toMatch(/quiet|handlerTimeout/);
+  expectTypeOf<
+    Pick<PeerFlags, 'strikes' | 'noSeeds' | 'livenessInterval' | 'detect' | 'share'>
+  >().toEqualTypeOf<{
+    strikes: number;
+    noSeeds: boolean;
+    livenessInterval: Duration;
+    detect: 'interval' | 'fast';
+    share: string;
+  }>();
+  expectTypeOf<PeerOptions>().not.toHaveProperty('quiet');
 });
 
 test('A13: with logDir, the log file is complete when close resolves', async () => {

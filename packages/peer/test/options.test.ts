@@ -1,9 +1,10 @@
 /** The flags for names, tags, topics and handlers. */
 
+import { setFlagsFromString } from 'node:v8';
 import { readCommandLine } from '@hearsay/runtime/cli/command-line';
 import { expect, test } from 'vitest';
 import { peerProgram } from '../src/cli/run-peer.js';
-import { conflictIn } from '../src/settings/options.js';
+import { completeSettings, conflictIn, peerDefaults } from '../src/settings/options.js';
 
 const read = (...words: string[]) => readCommandLine(peerProgram, words);
 
@@ -61,4 +62,13 @@ test('two handlers for the same queries exclude each other, and two for messages
   };
   expect(conflictOf('query')).toContain('only one handler can answer');
   expect(conflictOf('message')).toBeUndefined();
+});
+
+test('the settings of all peers have one shape in V8, however they were given', () => {
+  setFlagsFromString('--allow-natives-syntax');
+  const haveSameShape = new Function('a', 'b', 'return %HaveSameMap(a, b)');
+  const [first, ...others] = Array.from({ length: 100 }, (_, n) =>
+    completeSettings(n % 2 === 0 ? { forwardsOnly: true, strikesMax: n } : peerDefaults),
+  ).slice(50);
+  expect(others.filter((one) => !haveSameShape(first, one))).toEqual([]);
 });

@@ -76,12 +76,13 @@ export function option<U extends Usage, T, D = never>(
 ): Option<T | NoInfer<D>, FlagOf<U>, 'text'> {
   const [flag, placeholder] = usage.split(' ') as [FlagOf<U>, string?];
   const { text, value } =
-    typeof fallback === 'string' ? described(fallback, parsed(parse, fallback)) : fallback;
+    typeof fallback === 'string' ? described(fallback, validValue(parse, fallback)) : fallback;
   const kind = 'text';
   return { kind, flag, placeholder, parse, fallback: value, fallbackText: text, ...details };
 }
 
-function parsed<T>(parse: parsers.ValueParser<T>, text: string): T {
+/** A mistake in a table stops the program at its start. */
+function validValue<T>(parse: parsers.ValueParser<T>, text: string): T {
   const result = parse(text);
   if (result.ok) return result.value;
   throw new Error(`an option table has the invalid value '${text}'. ${result.error}`);
@@ -112,7 +113,7 @@ export function time<U extends Usage, D = never>(
   [min, max, example = typeof fallback === 'string' ? fallback : min]: Range<string>,
   details: OptionDetails,
 ) {
-  const msOf = (text: string) => parsed(anyTime, text);
+  const msOf = (text: string) => validValue(anyTime, text);
   const parse = parsers.duration({ min: msOf(min), max: msOf(max), example: msOf(example) });
   return ofKind('time', option(usage, fallback, parse, details));
 }

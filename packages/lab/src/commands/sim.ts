@@ -1,6 +1,7 @@
 /** `lab sim`: runs seeds and peers in a simulated network. */
 
 import { writeFileSync } from 'node:fs';
+import { formatSeconds } from '@hearsay/common/number-format';
 import {
   choice,
   count,
@@ -222,9 +223,8 @@ function progressText({ forMs }: Plan, progress: RunProgress): string {
   const { virtualMs, phase, livingPeers, messages, deliveries } = progress;
   const share = Math.min(100, Math.floor((100 * virtualMs) / forMs));
   const where = phase === 'faults' ? `${share} %` : phase;
-  const passed = `${(virtualMs / 1_000).toFixed(1)} s`;
   const gossip = `${messages} messages · ${deliveries} deliveries`;
-  return `${where} · ${passed} · ${livingPeers} peers · ${gossip}`;
+  return `${where} · ${formatSeconds(virtualMs)} · ${livingPeers} peers · ${gossip}`;
 }
 
 /** The command line to repeat the run, with the relevant environment variables. */

@@ -1,5 +1,6 @@
 /** The terminal output of a simulated run. */
 
+import { formatNumber } from '@hearsay/common/number-format';
 import { formatDuration } from '@hearsay/common/options/parsers';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
@@ -19,30 +20,24 @@ export function simulationLines(
   style: TerminalStyle,
 ): string[] {
   const { colors } = style;
-  const { breaches, segments, detectionMs, falseRemovals, files } = outcome;
-  const rows: [string, string][] = [
-    ['network', networkText(plan, outcome)],
-    ['gossip', gossipText(outcome)],
-    ['copies', copiesText(outcome)],
-  ];
-  if (detectionMs.median !== null || falseRemovals > 0) {
-    rows.push(['deaths', deathsText(outcome)]);
-  }
-  if (files !== null) rows.push(['files', filesText(files)]);
-  rows.push(['speed', speedText(plan, segments, outcome.virtualMs, cost)]);
-  rows.push([
-    'trace',
-    `${outcome.traceHash.slice(0, hashCharacters)}…, the hash of all ${formatCount(outcome.logLines)} log lines`,
-  ]);
-  const names = Object.keys(properties).length;
+  const { breaches, detectionMs, falseRemovals, files } = outcome;
+  const hash = outcome.traceHash.slice(0, hashCharacters);
   const broken = new Set(breaches.map(({ property }) => property)).size;
-  const verdict =
-    broken === 0
-      ? colors.green('hold')
-      : colors.red(`${broken} ${broken === 1 ? 'does' : 'do'} not hold`);
+  const rows = {
+    network: networkText(plan, outcome),
+    gossip: gossipText(outcome),
+    copies: copiesText(outcome),
+    ...((detectionMs.median !== null || falseRemovals > 0) && { deaths: deathsText(outcome) }),
+    ...(files !== null && { files: filesText(files) }),
+    speed: speedText(plan, outcome, cost),
+    trace: `${hash}…, the hash of all ${formatNumber(outcome.logLines)} log lines`,
+    properties:
+      broken === 0
+        ? `all ${Object.keys(properties).length} ${colors.green('hold')}`
+        : colors.red(`${broken} ${broken === 1 ? 'does' : 'do'} not hold`),
+  };
   return [
-    ...rows.map(([name, text]) => `${colors.dim(name.padEnd(11))}${text}`),
-    `${colors.dim('properties'.padEnd(11))}${broken === 0 ? `all ${names} ${verdict}` : verdict}`,
+    ...Object.entries(rows).map(([name, text]) => `${colors.dim(name.padEnd(11))}${text}`),
     ...breaches.flatMap((breach) => breachLines(breach)).map((line) => `  ${line}`),
   ];
 }
@@ -52,7 +47,7 @@ function networkText({ transport, overlay, seeds, peers }: Plan, outcome: RunOut
   const hasSeeds = transport !== 'udp' && overlay !== 'mesh';
   const shape = transport === 'udp' ? 'a graph of' : 'a mesh of';
   const size = `${hasSeeds ? `${pluralize(seeds, 'seed')},` : shape} ${pluralize(peers, 'peer')}`;
-  const living = livingPeers === peers ? '' : `, ${formatCount(livingPeers)} of them living`;
+  const living = livingPeers === peers ? '' : `, ${formatNumber(livingPeers)} of them living`;
   const formed =
     formedMs === null ? 'not formed before the end' : `formed after ${formatMs(formedMs)}`;
   const recovered =
@@ -70,35 +65,33 @@ function copiesText({ copies, deliveries, hops }: RunOutcome): string {
   const each = deliveries === 0 ? 0 : copies / deliveries;
   const hopsText =
     hops.max === null ? '' : `; ${pluralize(hops.median ?? 0, 'hop')}, at most ${hops.max}`;
-  return `${formatCount(copies)} sent, ${each.toFixed(1)} a delivery${hopsText}`;
+  return `${formatNumber(copies)} sent, ${each.toFixed(1)} a delivery${hopsText}`;
 }
 
 function deathsText({ detectionMs, falseRemovals }: RunOutcome): string {
   const seen =
     detectionMs.median === null ? 'none to remove' : `removed ${percentilesText(detectionMs)}`;
-  const wrong = falseRemovals === 0 ? 'no' : formatCount(falseRemovals);
+  const wrong = falseRemovals === 0 ? 'no' : formatNumber(falseRemovals);
   return `${seen}; ${wrong} ${falseRemovals === 1 ? 'removal' : 'removals'} of running peers`;
 }
 
 function filesText({ count, fetched, missed, fetchMs, datagrams }: FileOutcome): string {
   const fetchedText =
-    fetched === 0 ? 'none fetched' : `${formatCount(fetched)} fetched, ${percentilesText(fetchMs)}`;
+    fetched === 0
+      ? 'none fetched'
+      : `${formatNumber(fetched)} fetched, ${percentilesText(fetchMs)}`;
   const missedText = missed === 0 ? '' : `, ${pluralize(missed, 'attempt')} in vain`;
   return (
     `${pluralize(count, 'file')}; ` +
-    `${fetchedText}${missedText}; ${formatCount(datagrams)} datagrams`
+    `${fetchedText}${missedText}; ${formatNumber(datagrams)} datagrams`
   );
 }
 
-function speedText(
-  { seeds, peers }: Plan,
-  segments: number,
-  virtualMs: number,
-  cost: RunCost,
-): string {
+function speedText({ seeds, peers }: Plan, outcome: RunOutcome, cost: RunCost): string {
+  const { segments, virtualMs } = outcome;
   const { tookMs, heldBytes } = cost;
-  const rate = `${formatCount((1_000 * segments) / tookMs)} segments a second`;
-  const state = `${formatCount(heldBytes / 1_024 / (seeds + peers))} KiB a node`;
+  const rate = `${formatNumber((1_000 * segments) / tookMs)} segments a second`;
+  const state = `${formatNumber(heldBytes / 1_024 / (seeds + peers))} KiB a node`;
   return `${formatMs(virtualMs)} simulated in ${formatMs(tookMs)}, ${rate}, ${state}`;
 }
 
@@ -113,9 +106,4 @@ function formatMs(ms: number): string {
   if (ms < 10_000) return `${(Math.ceil(ms / 100) / 10).toFixed(1)} s`;
   if (ms < 600_000 && ms % 60_000 !== 0) return `${Math.ceil(ms / 1_000)} s`;
   return formatDuration(60_000 * Math.ceil(ms / 60_000));
-}
-
-/** A number with thousands separators. */
-function formatCount(value: number): string {
-  return Math.round(value).toLocaleString('en-US');
 }

@@ -16,7 +16,6 @@ const exceptions: Readonly<Record<string, string>> = {
   'grader/src/selftest/selftest.ts loadVariations': "reads the self-test's own files",
   'grader/src/program/adapters/load-adapter.ts loadAdapter': 'is the parser `adapter` for a file',
   'lab/src/commands/sim.ts simCommand': 'runs a plan; the parser `plan` has its schema',
-  'common/src/options/builders.ts parsed': 'reads the default that an option table states',
   'lab/src/commands/gradescope.ts parsePackages': oneValue,
   'lab/src/commands/grading.ts parseShipped': oneValue,
   'lab/src/commands/watch.ts parsePageName': oneValue,

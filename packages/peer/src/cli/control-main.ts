@@ -59,7 +59,7 @@ const leave = controlCommand(
   },
 );
 
-// These variables are meant for a peer. In its container they must not redirect messages and queries.
+// These variables are meant for a peer, and must not redirect the commands in its container.
 delete process.env.HEARSAY_TAG;
 delete process.env.HEARSAY_TOPIC;
 

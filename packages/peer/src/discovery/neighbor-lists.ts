@@ -28,7 +28,7 @@ export class NeighborLists {
     const { runtime, random, limits, connections, settings } = this.context;
     // A wrong line in a config.txt may lead here, and must not count as a registration (A3). Only a
     // peer with neither seeds nor a mesh may stand in for a seed.
-    const isNoSeed = this.discovery.usesSeeds === true || settings.isFullMesh === true;
+    const isNoSeed = this.discovery.usesSeeds === true || settings.overlay === 'mesh';
     if (isNoSeed) {
       // A classic program would not understand that this is no seed, so it gets no list.
       if (!connection.isLineFramed) return connections.close(connection);
@@ -36,7 +36,7 @@ export class NeighborLists {
     }
     if (!this.answerRate.take(runtime.monotonicMs())) return connections.close(connection);
     // A mesh names only neighbors whose address is confirmed.
-    const isNamed = (id: NodeId) => settings.isFullMesh !== true || this.discovery.knows(id);
+    const isNamed = (id: NodeId) => settings.overlay !== 'mesh' || this.discovery.knows(id);
     const others = random.shuffle([...this.neighbors.ids()].filter(isNamed)).map(addressOf);
     const textOf = (count: number) =>
       encode({ kind: 'peer-list', peers: [...others.slice(0, count), requester] });

@@ -106,7 +106,7 @@ export class Liveness {
   disconnected(neighbor: Neighbor): void {
     const { runtime, settings } = this.context;
     const watch = this.watches.get(neighbor.id);
-    if (watch === undefined || settings.detectsFast !== true) return;
+    if (watch === undefined || settings.detect !== 'fast') return;
     if (!this.fastProbeRate.take(runtime.monotonicMs())) return;
     // One attempt is added, because a process that is ending may still accept the first connection.
     this.probeFast(watch, 0, settings.strikesMax + 1);

@@ -134,7 +134,7 @@ export class Neighbors {
   /** Dials as many candidates as neighbors are missing. */
   connectMore(): void {
     if (this.hasLeft) return;
-    const { isFullMesh, neighborsMin } = this.context.settings;
+    const { overlay, neighborsMin } = this.context.settings;
     const { knownPeers } = this.discovery;
     if (!this.hasPicked && knownPeers.length > 0) {
       this.hasPicked = true;
@@ -142,7 +142,7 @@ export class Neighbors {
     }
     const missing = this.missingCount();
     const wanted = Math.min(
-      isFullMesh ? missing : Math.max(missing, this.owed),
+      overlay === 'mesh' ? missing : Math.max(missing, this.owed),
       this.ownCapacity(),
     );
     const isEligible = (id: NodeId) => !this.isNeighborOrPending(id) && !this.isBanned(id);
@@ -154,8 +154,8 @@ export class Neighbors {
 
   /** How far the peer is below its minimum, which in a full mesh is every known peer. */
   private missingCount(): number {
-    const { isFullMesh, neighborsMin } = this.context.settings;
-    if (!isFullMesh) return neighborsMin - this.size;
+    const { overlay, neighborsMin } = this.context.settings;
+    if (overlay !== 'mesh') return neighborsMin - this.size;
     return this.discovery.knownPeers.filter((id) => !this.all.has(id)).length;
   }
 
@@ -208,7 +208,7 @@ export class Neighbors {
   /** Removes a neighbor that seems dead, but keeps trying it: a partition looks the same. */
   removeDead(neighbor: Neighbor): void {
     // A full mesh picks it again anyway.
-    if (this.context.settings.isFullMesh !== true) this.candidates.recordDead(neighbor);
+    if (this.context.settings.overlay !== 'mesh') this.candidates.recordDead(neighbor);
     this.remove(neighbor, 'dead');
   }
 

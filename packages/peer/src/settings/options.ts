@@ -175,10 +175,6 @@ export interface PeerSettings extends PeerValues {
   readonly forwardsOnly: boolean;
   /** The messages of each author are limited, which suits networks where people type. */
   readonly limitsAuthors: boolean;
-  /** A neighbor is probed at once when its connection closes. */
-  readonly detectsFast: boolean;
-  /** The peer connects to all known peers. */
-  readonly isFullMesh: boolean;
   /** Each answer to a liveness request is logged as a ping. */
   readonly logsPings: boolean;
   /** The text of each liveness request and reply is logged. */
@@ -192,22 +188,21 @@ export interface PeerSettings extends PeerValues {
 /** Adds the defaults. What a command does beyond them, such as starting early, stays off. */
 export function completeSettings(given: Partial<PeerValues> | Partial<PeerSettings>): PeerSettings {
   const values = { ...peerDefaults, ...given };
-  const settings = {
-    ...peerDefaults,
+  // The settings of all peers must have one shape in V8, or thousands of peers in one process are
+  // many times slower. So a plain field comes first, and all keys exist before `given` is spread.
+  return {
     startsEarly: false,
     forwardsOnly: false,
     limitsAuthors: isUdp(values),
-    detectsFast: values.detect === 'fast',
-    isFullMesh: isMesh(values),
     logsPings: values.periodMs !== undefined,
     logsLiveness: false,
     logsNewRows: false,
     refusesClassic: values.transport !== 'tcp',
+    ...peerDefaults,
     ...given,
     gossipCount: values.gossipCount ?? usualGossipCount,
     neighborsMax: neighborsMaxOf(values),
   };
-  return settings;
 }
 
 export const isUdp = ({ transport }: PeerValues) => transport === 'udp';
@@ -242,7 +237,8 @@ export function conflictIn(values: PeerValues): string | undefined {
     return '--share-port needs --share DIR: add it, or leave --share-port out';
   if (isUdp(values) && sharePort !== undefined && sharePort !== values.port)
     return 'with --transport udp gossip and files have one port: leave --share-port out';
+  const fix = 'give each its own word, like --on query:load=uptime';
   if (on.some((a) => a.event === 'query' && on.some((b) => a !== b && a.on === b.on)))
-    return 'only one handler can answer a query: give each its own word, like --on query:load=uptime';
+    return `only one handler can answer a query: ${fix}`;
   return undefined;
 }

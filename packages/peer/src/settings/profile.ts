@@ -1,6 +1,6 @@
 /**
- * What a peer says about itself: its name, tags and topics. This file parses the flags for them, and
- * checks them wherever they come from. A function named `…Problem` returns the cause and the remedy.
+ * What a peer says about itself: its name, tags and topics. This file parses the flags for them,
+ * and checks them wherever they come from. A problem is a text with the cause and the remedy.
  */
 
 import { quote } from '@hearsay/common/control-characters';

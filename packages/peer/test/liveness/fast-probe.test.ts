@@ -19,7 +19,7 @@ import {
   ScriptedListener,
 } from '../helpers/scripted-nodes.js';
 
-const fastDetection = { ...quietSettings.peer, detectsFast: true };
+const fastDetection = { ...quietSettings.peer, detect: 'fast' } as const;
 
 /** Two neighbors; the second connected to the first. */
 function peerPair(options: TestClusterOptions = {}) {

@@ -290,7 +290,7 @@ describe('among real peers', () => {
   });
 
   test('A16: fast detection asks witnesses too, and still reports within half a second', () => {
-    const { simulator, suspect, others, reports } = network({ ...on, detectsFast: true });
+    const { simulator, suspect, others, reports } = network({ ...on, detect: 'fast' });
     suspect.kill('ended');
     simulator.run({ forMs: 500 });
     expect(reports()).toHaveLength(4);

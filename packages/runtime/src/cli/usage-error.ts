@@ -7,8 +7,8 @@ import type { Result } from '@hearsay/common/result';
 export class UsageError extends Error {
   /**
    * @param message the cause and the fix.
-   * @param namesPlace whether each line begins with a file and a line number, as editors expect. The
-   *   name of the command is then not printed before it.
+   * @param namesPlace whether each line begins with a file and a line number, as editors expect.
+   *   The name of the command is then not printed before it.
    */
   constructor(
     message: string,

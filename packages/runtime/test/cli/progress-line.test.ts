@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { widthOf } from '../../src/cli/printable.js';
 import { type LineStream, ProgressLine } from '../../src/cli/progress-line.js';
 
@@ -48,4 +48,17 @@ test('nothing is written to a paused terminal', () => {
   const { out, written } = createStream({ isTTY: true, writableNeedDrain: true });
   new ProgressLine(out, () => 0).show('half');
   expect(written).toEqual([]);
+});
+
+test('the elapsed time is shown each second until the line is cleared, which happens once', () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { out, written } = createStream({ isTTY: true });
+  const line = new ProgressLine(out, () => Date.now());
+  line.showEachSecond((ms) => `${ms} ms`);
+  vi.advanceTimersByTime(1_500);
+  line.clear();
+  line.clear();
+  vi.advanceTimersByTime(5_000);
+  expect(written).toEqual(['\r0 ms\x1b[K', '\r1000 ms\x1b[K', '\r\x1b[K']);
 });

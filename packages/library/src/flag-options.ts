@@ -5,10 +5,11 @@
  * The shipped types cannot refer to those tables, so scripts/bundle.js writes the declaration of
  * this file: the same two types, spelled out, with the help of each flag as its comment.
  */
+
+import type { Duration } from '@hearsay/common/api';
 import type { Option, Options } from '@hearsay/common/options/builders';
 import { peerOptions } from '@hearsay/peer/settings/options';
 import { seedOptions } from '@hearsay/seed/settings';
-import type { Duration } from './types.js';
 
 /** A library has no terminal, and a program has listeners instead of handlers. */
 const commandOnly = ['--quiet', '--stdin', '--on', '--handler-timeout', '--handlers-max'] as const;

@@ -103,7 +103,7 @@ function shown(value: unknown): string {
   return typeof value === 'string' ? quote(value.slice(0, 40)) : `a value of type ${typeof value}`;
 }
 
-export function nameProblem(name: unknown): string | undefined {
+function nameProblem(name: unknown): string | undefined {
   if (isPrintable(name) && name.trim() !== '' && name.length <= nameCharactersMax) return undefined;
   return `${shown(name)} cannot be a name: use 1 to ${nameCharactersMax} printable characters`;
 }

@@ -122,3 +122,16 @@ export function isFoundDead(reason: string | undefined): boolean {
   const deaths: readonly RemovalReason[] = ['reported', 'silent'];
   return deaths.some((death) => death === reason);
 }
+
+/** The page shows the outcome, and the log gets the note. A line without a note is a warning. */
+type Needless = readonly [outcome: string, note?: (peer: string) => string];
+
+/** The refusals that say nothing against a dead report. */
+export const needlessReports: ReadonlyMap<string, Needless> = new Map<ReportRefusal, Needless>([
+  [
+    'already removed',
+    ['had already removed it', (peer) => `this seed has already removed ${peer}`],
+  ],
+  ['not on the list', ['did not list it', (peer) => `${peer} is not on this seed's list`]],
+  ['not listed yet', ['did not list it yet']],
+]);

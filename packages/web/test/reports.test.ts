@@ -4,13 +4,13 @@ import { expect, test } from 'vitest';
 import { accusationsIn, decisionsOf, judge, originOf } from '../src/model/accusation.js';
 import { address, folderWith, logLine, made, networkOf, open, started } from './sample-logs.js';
 
-const [peer, stranger, from] = [address(6001), address(7000), address(40_966)];
+const [peer, outsider, from] = [address(6001), address(7000), address(40_966)];
 
 /** The lines in which a seed gets a report, and refuses it or removes the peer. */
 function reportAt(
   seed: number,
   reason: string,
-  { accused = peer, reporter = stranger, tag = '', about = '' } = {},
+  { accused = peer, reporter = outsider, tag = '', about = '' } = {},
 ) {
   const message = `Dead Node:${accused}:1770000000.5:${reporter}${tag}`;
   const decision = { peer: about || accused, reporter };
@@ -51,7 +51,7 @@ test.each([
       text: 'False report: peer 6001 was running.',
       origin:
         `The report came to seed 5001 from ${from}. ` +
-        `It names ${stranger} as its sender, which has no log here.`,
+        `It names ${outsider} as its sender, which has no log here.`,
       decisions: [decision],
     },
   ]);
@@ -89,9 +89,9 @@ test.each(['it answers', 'reported'])(
 );
 
 test.each([
-  ['it answers', stranger, 'False report: peer 6001 answered a seed.'],
+  ['it answers', outsider, 'False report: peer 6001 answered a seed.'],
   ['it answers', peer, 'False report: peer 6001 answered a seed.'],
-  ['reported', stranger, 'Unknown whether the report was right: peer 6001 has no log here.'],
+  ['reported', outsider, 'Unknown whether the report was right: peer 6001 has no log here.'],
   ['reported', peer, 'No death: peer 6001 left, and told its seeds.'],
 ])("with a seed's log alone, `%s` of a report by %s is: %s", async (reason, reporter, text) => {
   expect(await storiesIn(seedLog(5001, reportAt(5001, reason, { reporter })))).toMatchObject([

@@ -2,8 +2,9 @@
  * Tests whether a port is free by listening on it briefly. Another program may still take the port
  * before the node listens, so the caller must check again if the node fails to start.
  */
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
 import { type Address, portMax } from '@hearsay/common/address';
 
 /**
@@ -11,25 +12,29 @@ import { type Address, portMax } from '@hearsay/common/address';
  */
 export type PortState = 'free' | 'taken' | 'not-here' | 'not-allowed';
 
-/** Rejects if this process can open no more files. */
-export function portState(address: Address): Promise<PortState> {
+/** Resolves to a server that holds the port, or to the reason why it cannot be had. */
+export function holdPort({ ip, port }: Address): Promise<Server | Exclude<PortState, 'free'>> {
   return new Promise((resolve, reject) => {
-    const server = createServer();
+    const server = createServer((socket) => socket.destroy());
     server.once('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'EMFILE' || error.code === 'ENFILE') reject(error);
       else if (error.code === 'EADDRINUSE') resolve('taken');
       else resolve(error.code === 'EACCES' ? 'not-allowed' : 'not-here');
     });
-    server.listen({ host: address.ip, port: address.port, exclusive: true }, () => {
-      server.close(() => resolve('free'));
-    });
+    server.listen({ host: ip, port, exclusive: true }, () => resolve(server));
   });
+}
+
+/** Rejects if this process can open no more files. */
+export async function portState(address: Address): Promise<PortState> {
+  const held = await holdPort(address);
+  return typeof held === 'string' ? held : once(held.close(), 'close').then(() => 'free');
 }
 
 /**
  * The ports of all connections of this machine, including those in TIME_WAIT. Programs that do not
- * set SO_REUSEADDR cannot listen there, though {@link portState} can. Empty on systems without
- * /proc.
+ * set SO_REUSEADDR cannot listen there, though {@link portState} can. On systems without /proc,
+ * the set is empty.
  */
 export function connectionPorts(): Set<number> {
   try {

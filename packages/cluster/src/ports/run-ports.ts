@@ -11,16 +11,16 @@
  * parallel labs do not collide, and a crashed lab releases its slots.
  */
 import { randomInt } from 'node:crypto';
-import { createServer, type Server } from 'node:net';
+import type { Server } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Address } from '@hearsay/common/address';
 import { Random } from '@hearsay/common/random';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { connectionPorts, portState } from './port-state.js';
+import { connectionPorts, holdPort, portState } from './port-state.js';
 
-/** Listening address of the lab, unless each node has its own IP. */
+/** The lab listens at this IP, unless each node has its own IP. */
 export const labIp = '127.0.0.1';
-/** A subnet without its first and last address. */
+/** The first and the last address of a subnet are not used. */
 const ipsPerSubnet = 254;
 
 /**
@@ -39,7 +39,7 @@ export interface PortRange {
   readonly to: number;
 }
 
-/** By number of digits. */
+/** The key is the number of digits of the ports. */
 export const portRanges = {
   /** Above it, Linux picks the ports of outgoing connections. */
   5: { from: 10_000, to: 32_767 },
@@ -51,7 +51,7 @@ export type PortDigits = keyof typeof portRanges;
 
 /** A small network takes three slots, so that few ports are wasted. */
 const portsPerSlot = 64;
-/** Additional ports per block, in case other programs use some. */
+/** Each block has this many additional ports, in case other programs use some. */
 export const sparePorts = 4;
 
 export function slotsIn({ from, to }: PortRange): number {
@@ -69,7 +69,7 @@ export interface PortBlock {
 }
 
 function portsPerBlock(nodes: number): number {
-  // One for the node, one for each other node, and one for unidentified clients.
+  // There is one port for the node, one for each other node, and one for unidentified clients.
   return nodes + 1 + sparePorts;
 }
 
@@ -77,7 +77,7 @@ export function slotsFor(nodes: number): number {
   return Math.ceil((nodes * portsPerBlock(nodes)) / portsPerSlot);
 }
 
-/** In the order of the names, starting at a slot. */
+/** Assigns the blocks in the order of the names, beginning at a slot. */
 export function blocksFrom(
   slot: number,
   names: readonly string[],
@@ -98,7 +98,7 @@ const rememberedMs = 65_000;
 const retryMs = 1_000;
 
 export interface PortOptions {
-  /** Number of digits of each port. */
+  /** The number of digits of each port. */
   readonly digits?: PortDigits;
   /** Whether each node gets its own IP. */
   readonly ownIps?: boolean;
@@ -112,7 +112,7 @@ export class RunPorts {
   private constructor(
     private readonly blocks: ReadonlyMap<string, PortBlock>,
     private readonly locks: readonly Server[],
-    /** Only of nodes that have their own. */
+    /** This has only the nodes with an IP of their own. */
     readonly ips: ReadonlyMap<string, string>,
   ) {
     for (const [name, { from }] of blocks) this.nextPorts.set(name, from);
@@ -143,7 +143,7 @@ export class RunPorts {
     return failure('Other runs use all ports: wait until some of them have ended.');
   }
 
-  /** Claims the first free slots, beginning with this one. Undefined if there are none. */
+  /** Claims the first free slots, beginning with this one. Returns undefined if none are free. */
   private static async claimFrom(
     firstSlot: number,
     names: readonly string[],
@@ -214,33 +214,15 @@ export class RunPorts {
 async function lockSlots(slot: number, count: number, range: PortRange): Promise<Server[]> {
   const locks: Server[] = [];
   while (locks.length < count) {
-    const server = await listenOn(lockPort(slot + locks.length, range));
-    if (server === undefined) break;
-    locks.push(server);
+    const held = await holdPort({ ip: labIp, port: lockPort(slot + locks.length, range) });
+    if (typeof held === 'string') break;
+    locks.push(held.unref());
   }
   return locks;
 }
 
-function listenOn(port: number): Promise<Server | undefined> {
-  return new Promise((resolve) => {
-    const server = createServer((socket) => socket.destroy());
-    server.once('error', () => resolve(undefined));
-    server.listen({ host: labIp, port, exclusive: true }, () => {
-      server.unref();
-      resolve(server);
-    });
-  });
-}
-
-/** In ascending order. */
-export interface ClaimedPorts {
-  readonly ip: string;
-  readonly ports: readonly number[];
-  release(): void;
-}
-
-/** Claims ports for something other than a scenario run. */
-export async function claimPorts(count: number): Promise<ClaimedPorts> {
+/** Claims ports for something other than a scenario run. They come in ascending order. */
+export async function claimPorts(count: number) {
   // A claim for n names has more than n² ports, since a run needs one for each pair.
   const names = Array.from({ length: Math.ceil(Math.sqrt(count)) }, (_, index) => String(index));
   const claimed = await RunPorts.claim(names, new Random(randomInt(2 ** 31)));

@@ -12,8 +12,7 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import { rotateAllLogs } from '@hearsay/runtime/log/log-rotation';
 import { freePort, portState } from '../ports/port-state.js';
 import { type Death, NetworkState, type Overlay } from '../state/network-state.js';
-import { LogTail } from './log-tail.js';
-import { NodeProcess } from './node-process.js';
+import { LogTail, NodeProcess } from './node-process.js';
 
 export interface LocalClusterOptions {
   /** The file that lists the seeds. */

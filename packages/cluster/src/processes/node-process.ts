@@ -9,6 +9,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
+import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
+import { type LogEntry, parseLogLine } from '@hearsay/common/log/log-line';
+import { LogReader } from '@hearsay/runtime/log/log-reader';
 import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/running-process';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 
@@ -113,5 +116,26 @@ export class NodeProcess extends RunningProcess {
         if (this.pid === undefined) resolve(recordExit(1, null));
       });
     });
+  }
+}
+
+/** One poll reads at most this much, so that a long log does not delay the others. */
+const pollBytesMax = 4_194_304;
+/** The longest entry, a full peer list, has 2.4 MB. Longer lines are skipped. */
+const lineBytesMax = 4_194_304;
+
+/** Follows the log file of a node. Each poll returns the entries completed since the last one. */
+export class LogTail extends LogReader {
+  private readonly entries: LogEntry[] = [];
+  private readonly splitter = splitterOfSingleLines((line) => {
+    const entry = parseLogLine(line.toString('utf8').replace(/\r$/, ''));
+    if (entry.ok) this.entries.push(entry.value);
+  }, lineBytesMax);
+
+  /** Skips lines that are no log entries, and never throws. */
+  poll(): LogEntry[] {
+    const { splitter } = this;
+    this.follow(pollBytesMax, splitter.push.bind(splitter), splitter.reset.bind(splitter));
+    return this.entries.splice(0);
   }
 }

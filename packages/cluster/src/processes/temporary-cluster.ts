@@ -4,17 +4,19 @@ import { join } from 'node:path';
 import { formatAddress } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { claimPorts } from '../ports/run-ports.js';
-import { type ClusterCallbacks, LocalCluster, type StartError } from './local-cluster.js';
+import {
+  type ClusterCallbacks,
+  LocalCluster,
+  type LocalClusterOptions,
+  type StartError,
+} from './local-cluster.js';
 
-export interface TemporaryClusterOptions {
+/** The config file is written into `logDir`. */
+export interface TemporaryClusterOptions extends Omit<LocalClusterOptions, 'config'> {
   readonly seeds: number;
   readonly peers: number;
   readonly seedFlags?: readonly string[];
   readonly peerFlags?: readonly string[];
-  /** The folder for the config file and the logs. */
-  readonly logDir: string;
-  /** Whether the peers read lines from standard input. */
-  readonly takesInput?: boolean;
   /** This ends the network early; the result is then meaningless. */
   readonly signal?: AbortSignal | undefined;
 }

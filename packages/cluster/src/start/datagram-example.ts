@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import { pluralize } from '@hearsay/common/pluralize';
 import { parseCommand } from '@hearsay/peer/console/command-parser';
-import { colorsFor } from '@hearsay/runtime/cli/colors';
+import type { Cli } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
 import { isInteractive, Prompt, Screen } from '@hearsay/runtime/cli/terminal';
 import {
@@ -30,14 +30,13 @@ const ip = '127.0.0.1';
 const waitTimeoutMs = 10_000;
 
 /** Runs until the user ends it, and resolves to the exit code. */
-export async function runDatagramExample(options: DatagramExampleOptions): Promise<number> {
-  return new DatagramExample(options).run();
+export function runDatagramExample(options: DatagramExampleOptions, cli: Cli) {
+  return new DatagramExample(options, cli).run();
 }
 
 /** Nodes are known by their ports. */
 class DatagramExample {
   private readonly screen = new Screen(process.stdout);
-  private readonly colors = colorsFor(process.stdout, process.env);
   private readonly edges: AdjacencyList;
   private readonly nodes: readonly number[];
   private readonly running = new Map<number, NodeProcess>();
@@ -46,7 +45,10 @@ class DatagramExample {
   private readonly receipts = new Set<string>();
   private commandQueue: Promise<unknown> = Promise.resolve();
 
-  constructor({ logDir, port }: DatagramExampleOptions) {
+  constructor(
+    { logDir, port }: DatagramExampleOptions,
+    private readonly cli: Cli,
+  ) {
     this.edges = sixNodeGraphFrom(port);
     this.nodes = [...this.edges.keys()];
     this.cluster = new LocalCluster(
@@ -61,7 +63,7 @@ class DatagramExample {
   async run(): Promise<number> {
     const { cluster } = this;
     const finish = () => void cluster.end();
-    const stopHandling = onInterrupt(finish, true);
+    this.cli.atEnd(onInterrupt(finish, true));
     const started = await Promise.all(this.nodes.map((node) => this.startNode(node)));
     const hasFailed = started.includes(false) && !cluster.isEnding;
     if (!hasFailed && !cluster.isEnding) {
@@ -73,7 +75,6 @@ class DatagramExample {
       prompt?.close();
     }
     await cluster.end();
-    stopHandling();
     return hasFailed ? 1 : 0;
   }
 
@@ -137,7 +138,7 @@ class DatagramExample {
   private async sendMessage(node: number, text: string): Promise<void> {
     const process = this.running.get(node);
     if (process === undefined) return this.print(`${node} is not running: type start ${node}`);
-    this.print(this.colors.bold(`${node} sends: ${text}`));
+    this.print(this.cli.style.colors.bold(`${node} sends: ${text}`));
     this.receipts.clear();
     const expected = reachableFrom(this.edges, node, (other) => this.running.has(other));
     process.type(text);
@@ -156,7 +157,7 @@ class DatagramExample {
   private async killNode(node: number): Promise<void> {
     const process = this.running.get(node);
     if (process === undefined) return this.print(`${node} is not running`);
-    this.print(this.colors.bold(`${node} is killed`));
+    this.print(this.cli.style.colors.bold(`${node} is killed`));
     this.running.delete(node);
     process.kill();
     await this.waitForNeighbors(node, (other) => !this.hasNeighbor(other, node));
@@ -171,7 +172,7 @@ class DatagramExample {
     if (this.cluster.isEnding) return false;
     if (!started.ok) {
       const [firstLine] = started.error.stderr.trim().split('\n');
-      process.stderr.write(`lab: node ${node} did not start${firstLine ? `: ${firstLine}` : ''}\n`);
+      this.cli.tell(`node ${node} did not start${firstLine ? `: ${firstLine}` : ''}`);
       return false;
     }
     this.running.set(node, started.value);
@@ -192,11 +193,12 @@ class DatagramExample {
 
   private printEntry({ record }: LogEntry, node: number): void {
     const portOf = (id: string) => id.split(':').at(-1);
-    const print = (text: string) => this.print(`  ${this.colors.cyan(String(node))}  ${text}`);
+    const print = (text: string) =>
+      this.print(`  ${this.cli.style.colors.cyan(String(node))}  ${text}`);
     if (record.event === 'neighbor-lost')
       print(`lost ${portOf(record.neighbor)}: ${record.reason}`);
     if (record.event === 'cut-off')
-      print(this.colors.red('is cut off: it has lost its last neighbor'));
+      print(this.cli.style.colors.red('is cut off: it has lost its last neighbor'));
     if (record.event !== 'gossip-received') return;
     const { text = '', sentAt = '', from } = record;
     this.receipts.add(`${node} ${text}`);
@@ -207,7 +209,7 @@ class DatagramExample {
   private handleExit(node: NodeProcess): void {
     if (this.running.get(node.port) !== node) return;
     this.running.delete(node.port);
-    this.print(this.colors.bold(`${node.port} has exited`));
+    this.print(this.cli.style.colors.bold(`${node.port} has exited`));
   }
 
   /** What happens during the shutdown is not printed. */

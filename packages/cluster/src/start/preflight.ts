@@ -1,17 +1,18 @@
 /**
  * Checks before a network starts: the log folder is writable, the config file is valid, and the
- * ports of the seeds are free. Each error is one line that says how to fix it.
+ * ports of the seeds are free. Each error says in one line how to fix it.
  */
 import { lstatSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Address, formatAddress } from '@hearsay/common/address';
-import { failure, type Result, success } from '@hearsay/common/result';
+import type { Cli } from '@hearsay/runtime/cli/command';
+import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import { unwritableReason } from '@hearsay/runtime/files/make-folder';
 import { readConfigFile } from '@hearsay/runtime/node-config';
 import { portState } from '../ports/port-state.js';
 
 export interface PreflightResult {
-  /** Those that are addresses of this machine. */
+  /** The seeds whose addresses belong to this machine. */
   readonly seeds: readonly Address[];
   readonly notes: readonly string[];
   /** The file that the nodes read. */
@@ -26,47 +27,41 @@ const defaultSeedsText = `# Written by each \`hearsay start\` that finds no conf
 127.0.0.1:5003
 `;
 
-/** @param given the config that the user has named. */
+/** Throws a `UsageError`. @param given the config that the user has named. */
 export async function preflight(
   given: string | undefined,
   logDir: string,
   hasSeeds: boolean,
-): Promise<Result<PreflightResult, string>> {
+  cli: Cli,
+): Promise<PreflightResult> {
   const problem = unwritableReason(logDir);
-  if (problem !== undefined) return failure(problem);
+  if (problem !== undefined) throw new UsageError(problem);
   const isDefault =
     hasSeeds && given === undefined && !lstatSync('config.txt', { throwIfNoEntry: false });
   const config = isDefault ? join(logDir, 'default-seeds.txt') : (given ?? 'config.txt');
-  if (!hasSeeds) return success({ seeds: [], notes: [], config, isDefault });
+  if (!hasSeeds) return { seeds: [], notes: [], config, isDefault };
   try {
     if (isDefault) writeFileSync(config, defaultSeedsText);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    return failure(`cannot write ${config} (${code}): choose another folder with --log-dir`);
+    throw new UsageError(`cannot write ${config} (${code}): choose another folder with --log-dir`);
   }
-  const file = await readConfigFile(config, (line) => process.stderr.write(`lab: ${line}\n`));
-  if (!file.ok) return file;
-  const notes = [...file.value.warnings];
+  const file = orThrow(await readConfigFile(config, (line) => cli.tell(line)));
+  const notes = [...file.warnings];
   const localSeeds: Address[] = [];
-  for (const seed of file.value.seeds) {
+  for (const seed of file.seeds) {
     const address = formatAddress(seed);
-    switch (await portState(seed)) {
-      case 'taken':
-        return failure(portTakenMessage(address, { config, isDefault }));
-      case 'not-allowed':
-        return failure(
-          `port ${seed.port} of seed ${address} needs root rights: use a port from 1024 on in ` +
-            `${config}`,
-        );
-      case 'not-here':
-        notes.push(`seed ${address} is not an address of this machine, so it is not started here`);
-        break;
-      case 'free':
-        localSeeds.push(seed);
+    const state = await portState(seed);
+    if (state === 'taken') throw new UsageError(portTakenMessage(address, { config, isDefault }));
+    if (state === 'not-allowed') {
+      const fix = `use a port from 1024 on in ${config}`;
+      throw new UsageError(`port ${seed.port} of seed ${address} needs root rights: ${fix}`);
     }
+    if (state === 'free') localSeeds.push(seed);
+    else notes.push(`seed ${address} is not an address of this machine, so it is not started here`);
   }
   if (localSeeds.length === 0) {
-    return failure(
+    throw new UsageError(
       `no seed in ${config} is an address of this machine: add a line like 127.0.0.1:5001`,
     );
   }
@@ -74,12 +69,12 @@ export async function preflight(
     (seed, index) => localSeeds.findIndex(({ port }) => port === seed.port) < index,
   );
   if (duplicate !== undefined) {
-    return failure(
+    throw new UsageError(
       `two seeds in ${config} use port ${duplicate.port} and would share a log file: ` +
         'change one of them',
     );
   }
-  return success({ seeds: localSeeds, notes, config, isDefault });
+  return { seeds: localSeeds, notes, config, isDefault };
 }
 
 export function portTakenMessage(

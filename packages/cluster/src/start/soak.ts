@@ -11,6 +11,7 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import { formatDuration } from '@hearsay/common/options/parsers';
 import { pluralize } from '@hearsay/common/pluralize';
 import { type Result, success } from '@hearsay/common/result';
+import type { Cli } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
 import type { LocalCluster, StartError } from '../processes/local-cluster.js';
 import { startTemporaryCluster } from '../processes/temporary-cluster.js';
@@ -28,18 +29,17 @@ export interface SoakOptions {
 }
 
 /** @returns the exit code: 0 if every run was good, otherwise 1. */
-export async function soak(options: SoakOptions): Promise<number> {
+export async function soak(options: SoakOptions, cli: Cli): Promise<number> {
   const { runs, peers, intervalMs, logDir } = options;
   const abortController = new AbortController();
-  const stopHandling = onInterrupt(() => abortController.abort());
+  cli.atEnd(onInterrupt(() => abortController.abort()));
   const { signal } = abortController;
-  const print = (line: string): void => void process.stderr.write(`${line}\n`);
   const bound = formatSeconds(removalMsMax(intervalMs));
-  print(
+  cli.note([
     `${pluralize(runs, 'run')} with three seeds and ${pluralize(peers, 'peer')}, ` +
       `liveness interval ${formatDuration(intervalMs)}: one peer is killed or stopped, and ` +
       `must be removed within ${bound}.`,
-  );
+  ]);
   const results: SoakRun[] = [];
   while (results.length < runs) {
     const number = results.length + 1;
@@ -49,21 +49,17 @@ export async function soak(options: SoakOptions): Promise<number> {
     if (signal.aborted) break;
     if (!result.ok) {
       const { node, code, stderr } = result.error;
-      print(`lab: node ${node} did not start (${code}) ${stderr.trim()}`);
+      cli.tell(`node ${node} did not start (${code}) ${stderr.trim()}`);
       break;
     }
     results.push(result.value);
-    print(`${number}/${runs} ${describeRun(result.value)}`);
+    cli.note([`${number}/${runs} ${describeRun(result.value)}`]);
   }
-  stopHandling();
   const good = results.filter((result) => result.good).length;
-  if (options.json) {
-    const summary = { runs, peers, intervalMs, boundMs: removalMsMax(intervalMs), good };
-    process.stdout.write(`${JSON.stringify({ ...summary, results }, undefined, 2)}\n`);
-  } else {
-    for (const line of resultTable(results)) process.stdout.write(`${line}\n`);
-    process.stdout.write(`${good} of ${pluralize(runs, 'run')} good; logs in ${logDir}\n`);
-  }
+  const summary = { runs, peers, intervalMs, boundMs: removalMsMax(intervalMs), good, results };
+  const verdict = `${good} of ${pluralize(runs, 'run')} good; logs in ${logDir}`;
+  if (options.json) process.stdout.write(`${JSON.stringify(summary, undefined, 2)}\n`);
+  else cli.print([...resultTable(results), verdict]);
   return good === runs ? 0 : 1;
 }
 

@@ -6,14 +6,16 @@
  * its connections are replaced. Only then does a new peer start in its place, on a new port: the
  * others know the key of the old address, and would refuse another one there.
  */
+import { once } from 'node:events';
 import { relative, resolve } from 'node:path';
 import { portMax } from '@hearsay/common/address';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Result } from '@hearsay/common/result';
-import { colorsFor } from '@hearsay/runtime/cli/colors';
+import type { Cli } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { makeNonBlocking } from '@hearsay/runtime/cli/terminal';
+import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import type { WebServer } from '@hearsay/web/server';
 import { LocalCluster, type StartError } from '../processes/local-cluster.js';
 import type { LocalNode, NetworkState, Overlay } from '../state/network-state.js';
@@ -22,13 +24,10 @@ import { type Notice, noticeFor } from './notice.js';
 import { type PreflightResult, portTakenMessage, preflight } from './preflight.js';
 import { formatSummary, summarizeNetwork } from './summary.js';
 
-/** `quick` is for watching; `assignment` uses the intervals of the assignment. */
-export type Timing = 'quick' | 'assignment';
-export type TransportName = 'tcp' | 'tls';
-
 export interface StartOptions {
-  readonly timing: Timing;
-  readonly transport: TransportName;
+  /** `quick` is for watching; `assignment` uses the intervals of the assignment. */
+  readonly timing: 'quick' | 'assignment';
+  readonly transport: 'tcp' | 'tls';
   readonly overlay: Overlay;
   readonly decide?: 'alone' | 'majority' | undefined;
   readonly peers: number;
@@ -59,40 +58,24 @@ const refreshMs = 250;
 const replaceTimeoutMs = 60_000;
 
 /** @returns the exit code. */
-export async function start(options: StartOptions): Promise<number> {
+export async function start(options: StartOptions, cli: Cli): Promise<number> {
   const isMesh = options.overlay === 'mesh';
-  if (isMesh && options.peers === 0) {
-    process.stderr.write('lab: a mesh needs at least one peer: use --peers 1 or more\n');
-    return 2;
-  }
-  if (isMesh && options.decide === 'majority') {
-    process.stderr.write('lab: a mesh has no seeds that could vote: leave out --decide\n');
-    return 2;
-  }
-  const checked = await preflight(options.config, options.logDir, !isMesh);
-  if (!checked.ok) {
-    process.stderr.write(`lab: ${checked.error}\n`);
-    return 2;
-  }
-  const notes = [...checked.value.notes, ...defaultSeedLines(checked.value, options)];
-  for (const note of notes) process.stderr.write(`lab: ${note}\n`);
-  const page = await options.servePage?.();
-  if (page?.ok === false) {
-    process.stderr.write(`lab: ${page.error}\n`);
-    return 2;
-  }
-  const pageLines = page === undefined ? [] : [`see it in the browser: ${page.value.url}`];
-  const code = await new LiveNetwork(options, checked.value, pageLines).run();
-  if (page !== undefined) {
-    page.value.close();
-    const folder = shellWord(displayPath(options.logDir));
-    if (code === 0) process.stderr.write(`lab: to see it again: npx hearsay lab watch ${folder}\n`);
-  }
+  if (isMesh && options.peers === 0)
+    throw new UsageError('a mesh needs at least one peer: use --peers 1 or more');
+  if (isMesh && options.decide === 'majority')
+    throw new UsageError('a mesh has no seeds that could vote: leave out --decide');
+  const checked = await preflight(options.config, options.logDir, !isMesh, cli);
+  for (const note of [...checked.notes, ...defaultSeedLines(checked, options)]) cli.tell(note);
+  const page = options.servePage && orThrow(await options.servePage());
+  cli.atEnd(() => page?.close());
+  const pageLines = page === undefined ? [] : [`see it in the browser: ${page.url}`];
+  const code = await new LiveNetwork(options, checked, pageLines, cli).run();
+  const folder = shellWord(displayPath(options.logDir));
+  if (page && code === 0) cli.tell(`to see it again: npx hearsay lab watch ${folder}`);
   return code;
 }
 
 class LiveNetwork {
-  private readonly out: NodeJS.WriteStream;
   private readonly view: LiveView;
   private readonly cluster: LocalCluster;
   private readonly network: NetworkState;
@@ -110,13 +93,14 @@ class LiveNetwork {
     private readonly options: StartOptions,
     private readonly checked: PreflightResult,
     private readonly pageLines: readonly string[],
+    private readonly cli: Cli,
   ) {
     const { json, logDir, peers, overlay } = options;
-    this.out = json ? process.stderr : process.stdout;
-    makeNonBlocking(this.out);
-    const canRedraw = !json && this.out.isTTY && process.env.TERM !== 'dumb';
-    const colors = colorsFor(process.stdout, process.env);
-    this.view = canRedraw ? new TerminalView(this.out, colors) : new PlainTextView(this.out);
+    makeNonBlocking(cli.out);
+    const canRedraw = !json && cli.out.isTTY && process.env.TERM !== 'dumb';
+    this.view = canRedraw
+      ? new TerminalView(cli.out, cli.style.colors)
+      : new PlainTextView(cli.out);
     this.logDir = displayPath(logDir);
     this.cluster = new LocalCluster(
       { config: checked.config, logDir, peers, overlay },
@@ -135,16 +119,12 @@ class LiveNetwork {
   }
 
   async run(): Promise<number> {
-    const { cluster, network, startedMs, logDir, out } = this;
+    const { cluster, network, startedMs, logDir } = this;
+    const { out } = this.cli;
     const { forMs } = this.options;
-    let finish = (): void => {};
-    const finished = new Promise<void>((resolve) => {
-      finish = resolve;
-    });
-    const stopHandling = onInterrupt((isRepeated) => {
-      if (isRepeated) cluster.killAll();
-      finish();
-    });
+    const stop = new AbortController();
+    const finish = () => stop.abort();
+    this.cli.atEnd(onInterrupt((isRepeated) => (isRepeated ? cluster.killAll() : finish())));
     if (out.isTTY) process.on('SIGTSTP', this.suspend);
     const ticking = setInterval(() => this.tick(), refreshMs);
     const failed = this.startNodes().then((error) => {
@@ -157,16 +137,15 @@ class LiveNetwork {
       }
       return error;
     });
-    await finished;
+    await once(stop.signal, 'abort');
     const nowMs = Date.now();
     clearInterval(ticking);
     this.view.close?.();
     // These tables stay in the terminal, and show the network as it was before its shutdown.
-    const style = { columns: out.columns || 80, colors: colorsFor(process.stdout, process.env) };
+    const style = { ...this.cli.style, columns: out.columns || 80 };
     const { above, peerLines } = renderTables({ network, nowMs, startedMs, logDir }, style);
     await cluster.end();
     const error = await failed;
-    stopHandling();
     process.off('SIGTSTP', this.suspend);
     if (error !== undefined) return this.printStartError(error);
     network.finish(nowMs);
@@ -294,21 +273,15 @@ class LiveNetwork {
     if (notice !== undefined && !this.cluster.isEnding) this.view.addNotice(notice);
   }
 
-  private printStartError(error: StartError): number {
-    const { code, node, stderr } = error;
+  private printStartError({ code, node, stderr }: StartError): number {
+    if (code === 'port-taken') throw new UsageError(portTakenMessage(node, this.checked));
     const [firstLine] = stderr.trim().split('\n');
-    if (code === 'port-taken') {
-      process.stderr.write(`lab: ${portTakenMessage(node, this.checked)}\n`);
-      return 2;
-    }
     const reasons = {
       exited: 'exited immediately',
       silent: 'did not start listening',
       'no-port': 'found no free port',
     };
-    process.stderr.write(
-      `lab: node ${node} ${reasons[code]}${firstLine ? `: ${firstLine}` : ''}\n`,
-    );
+    this.cli.tell(`node ${node} ${reasons[code]}${firstLine ? `: ${firstLine}` : ''}`);
     return 1;
   }
 }

@@ -8,8 +8,8 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { freePort } from '../../../../test/ports.js';
 import { portState } from '../../src/ports/port-state.js';
 import { LocalCluster } from '../../src/processes/local-cluster.js';
-import { LogTail } from '../../src/processes/log-tail.js';
 import type { NodeProcess } from '../../src/processes/node-process.js';
+import { LogTail } from '../../src/processes/node-process.js';
 import { type Behaviour, writeFakeNode } from './fake-node.js';
 
 const ip = '127.0.0.1';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { LogTail } from '../../src/processes/log-tail.js';
+import { LogTail } from '../../src/processes/node-process.js';
 
 let folder: string;
 let path: string;

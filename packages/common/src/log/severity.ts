@@ -3,6 +3,7 @@
  * not shown as a warning.
  */
 import { decode } from '../protocol/codec.js';
+import { needlessReports } from '../reasons.js';
 import { type LogRecord, RECORDS, type Severity } from './records.js';
 
 export function severityOf(record: LogRecord): Severity {
@@ -15,12 +16,10 @@ export function severityOf(record: LogRecord): Severity {
  */
 export function noteFor(record: LogRecord): string | undefined {
   switch (record.event) {
-    case 'report-refused':
-      if (record.reason === 'already removed')
-        return `nothing to do: this seed has already removed ${record.peer}`;
-      if (record.reason === 'not on the list')
-        return `nothing to do: ${record.peer} is not on this seed's list`;
-      return undefined;
+    case 'report-refused': {
+      const [, note] = needlessReports.get(record.reason) ?? [];
+      return note && `nothing to do: ${note(record.peer)}`;
+    }
     case 'neighbor-lost':
       if (record.reason === 'refused: leaving') return `${record.neighbor} has left the network`;
       if (record.reason === 'refused: surplus' || record.reason === 'surplus')

@@ -16,7 +16,7 @@ import { eventTextOf, truncate } from './event-text.js';
 type Meaning = Omit<RecordedEvent, 'atMs' | 'place' | 'text'>;
 
 export interface TranslatedEvent extends RecordedEvent {
-  /** Undefined if the lab has concluded it from other events. */
+  /** This is undefined if the lab has concluded it from other events. */
   readonly source?: RunEvent;
 }
 
@@ -49,23 +49,23 @@ export function networkEventsOf(events: readonly RunEvent[]): TranslatedEvent[] 
     }));
 }
 
-/** Not the lab itself, nor an address that belongs to no node. */
-function isNode(name: string): boolean {
+/** The lab itself is no node, and neither is an address that belongs to none. */
+export function isNode(name: string): boolean {
   return /^(seed|peer|guest) \d+$/.test(name);
 }
 
 class Translator {
   readonly conclusions: RecordedEvent[] = [];
-  /** Lists that were asked for; others may name only newcomers. */
+  /** The lists that were asked for are complete. Other lists may name only newcomers. */
   private readonly wholeLists: ReadonlyMap<RunEvent, SentPeerList>;
   /** The lines in which seeds log a registration or a removal. */
   private readonly seedLines: readonly RunEventOf<'logged'>[];
-  /** By seed: the peers that it lists, as far as is known. */
+  /** The peers that each seed lists, as far as is known. */
   private readonly lists = new Map<string, Set<string>>();
   /** Pairs of a message and a node that has it. */
   private readonly holders = new Set<string>();
   private readonly linkedPairs = new Set<string>();
-  /** By the pair of asker and asked: the request without an answer, and the strikes before it. */
+  /** For each pair of nodes, the last unanswered liveness request and the strikes before it. */
   private readonly requests = new Map<string, { atMs: number | undefined; strikes: number }>();
   /** If the proxy cannot read the gossip, only logs show it. */
   private readonly isGossipOnWire: boolean;
@@ -223,7 +223,7 @@ class Translator {
     const lists = [...this.wholeLists.values()].filter(
       ({ seed, requester, event }) => seed === node && requester !== other && event.atMs > atMs,
     );
-    // After the event that it follows from.
+    // A conclusion must be sorted after the event that it follows from.
     const after = (ms: number) => ms + 0.001;
     if (lists.length === 0) {
       this.conclude(after(atMs), { node, kind: 'note', other }, `gets a report of ${other}`);

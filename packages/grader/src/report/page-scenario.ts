@@ -14,8 +14,7 @@ import {
 } from '../run/outcome.js';
 import { evidenceOf, outlineOf } from './event-selection.js';
 import { eventTextOf, truncate } from './event-text.js';
-import { sequenceDiagramOf } from './sequence-diagram.js';
-import { diagramLabel, diagramLegend, drawDiagram } from './sequence-diagram-svg.js';
+import { diagramLabel, diagramLegend, drawDiagram, sequenceDiagramOf } from './sequence-diagram.js';
 
 /** The page beside the report that shows the network through time. */
 export const networkPageName = 'network.html';

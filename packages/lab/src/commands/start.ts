@@ -59,15 +59,12 @@ const program = {
  * A mesh uses TLS by default: its peers keep trying to reconnect to lost peers, and only a key
  * shows whether another node has taken the port.
  */
-export const startCommand = labCommand(program, (values) => {
+export const startCommand = labCommand(program, (values, cli) => {
   const transport = values.transport ?? (values.overlay === 'mesh' ? 'tls' : 'tcp');
   const serve = async () => {
     const { followLogs } = await import('@hearsay/web/read/open-folder');
     return servePage(followLogs(values.logDir), values);
   };
-  return start({
-    ...values,
-    transport,
-    servePage: values.web || values.webPort !== undefined ? serve : undefined,
-  });
+  const isServed = values.web || values.webPort !== undefined;
+  return start({ ...values, transport, servePage: isServed ? serve : undefined }, cli);
 });

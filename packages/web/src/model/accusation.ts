@@ -1,5 +1,5 @@
 /** Follows the suspicion against a peer from its last answer to its removal, and judges it. */
-import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';
+import { needlessReports, type RemovalReason } from '@hearsay/common/reasons';
 import { isUp, lifeText, type Network } from './network.js';
 import { type EventKind, forwarded, isRefutation, onPurpose } from './network-event.js';
 import { entryOf, type ListEntry, seedsOf } from './seed-lists.js';
@@ -65,14 +65,14 @@ export function accusationsIn(network: Network): Accusation[] {
 }
 
 /**
- * For the lines of seeds: the report in a peer's log that they are about. Time cannot tell, since a
- * report may be under way for minutes. A second copy that no seed has forwarded is a replay.
+ * Finds for each line of a seed the report in a peer's log that it is about. Times do not help,
+ * since a report may be in flight for minutes. A second copy that no seed forwarded is a replay.
  */
 function causesIn(marks: readonly Mark[]): Map<Mark, Mark> {
   const sent = marks.filter(({ kind }) => kind === 'report');
   const reports = new Map(sent.map((one) => [`${one.node} ${one.other} ${one.stamp}`, one]));
   const delivered = new Set<string>();
-  /** By seed, reporter and accused peer: the cause of the latest arrival. */
+  /** The cause of the latest arrival, for each seed, reporter and accused peer. */
   const latest = new Map<string, Mark | undefined>();
   const causes = new Map<Mark, Mark>();
   for (const mark of marks) {
@@ -102,7 +102,7 @@ function accusedAt(marks: readonly Mark[], index: number): string | undefined {
   return marks.slice(index, index + decisionMarksMax).find(isDecision)?.other ?? other;
 }
 
-/** The first report in the log of a peer. Without one: the first line of a seed about a report. */
+/** Finds the first report in the log of a peer, or else the first line of a seed about one. */
 export function reportOf({ marks }: Accusation): Mark | undefined {
   return (
     marks.find(({ kind }) => kind === 'report') ??
@@ -164,7 +164,7 @@ export function originOf(network: Network, accusation: Accusation): string | und
   );
 }
 
-/** Of a seed that has logged no decision. */
+/** What the page says about a seed that has logged no decision. */
 const entryTexts: Readonly<Record<ListEntry, string>> = {
   listed: 'still listed it',
   removed: 'no longer listed it',
@@ -175,14 +175,7 @@ const entryTexts: Readonly<Record<ListEntry, string>> = {
 
 const reported: RemovalReason = 'reported';
 
-/** The reasons of refusals that say nothing against the report. */
-const needlessReports: ReadonlyMap<string, string> = new Map<ReportRefusal, string>([
-  ['not on the list', entryTexts.absent],
-  ['not listed yet', 'did not list it yet'],
-  ['already removed', 'had already removed it'],
-]);
-
-/** For each seed: the line in which it decided, and the decision. */
+/** Finds the decision of each seed, and the line that states it. */
 export function decisionsOf(network: Network, accusation: Accusation) {
   const { peer, marks } = accusation;
   const state = network.stateAt((marks.at(-1) as Mark).atMs);
@@ -194,7 +187,8 @@ export function decisionsOf(network: Network, accusation: Accusation) {
     const result = (text: string) => ({ seed: seed.name, mark, text });
     if (mark === undefined) return result(entryTexts[entryOf(seed, peer)]);
     const { reason = reported } = mark;
-    if (removal === undefined) return result(needlessReports.get(reason) ?? `refused: ${reason}`);
+    if (removal === undefined)
+      return result(needlessReports.get(reason)?.[0] ?? `refused: ${reason}`);
     // A seed that votes may remove a leaving peer before the report reaches it.
     return result(
       reason === reported || verdict === 'left' ? 'removed it' : `removed it: ${reason}`,

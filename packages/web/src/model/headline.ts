@@ -34,7 +34,7 @@ export function isWorking(one: NodeState, other: NodeState): boolean {
   return isUp(one) && isUp(other) && !isStruck && !one.cutFrom.has(other.name);
 }
 
-/** `3 seeds, 5 peers; peer 6003 silent since 12.3 s`. */
+/** Returns a sentence such as `3 seeds, 5 peers; peer 6003 silent since 12.3 s`. */
 export function headlineOf(network: Network, state: NetworkState): string {
   const nodes = [...state.values()];
   if (nodes.length === 0) return 'No node has started yet';

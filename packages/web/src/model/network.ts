@@ -17,24 +17,24 @@ export interface NodeState extends NodeInfo {
   hasGap: boolean;
   /** The peers that it is connected to, by its own log or theirs. */
   readonly neighbors: Set<string>;
-  /** By the neighbor that counts them. */
+  /** The strikes against this node, by the neighbor that counts them. */
   readonly strikes: Map<string, number>;
   readonly cutFrom: Set<string>;
-  /** Of a seed: the peers that it lists (true), or has removed (false). */
+  /** The peers that a seed lists (true), or has removed (false). */
   readonly list: Map<string, boolean>;
 }
 
 /** The nodes that have appeared until a moment, seeds first and then by name. */
 export type NetworkState = ReadonlyMap<string, NodeState>;
 
-/** The longest pause between two nodes of one shutdown: a user goes from terminal to terminal. */
+/** Nodes that stop within this time are one shutdown, as a user goes from terminal to terminal. */
 const shutdownPauseMs = 5_000;
 export const byName = new Intl.Collator('en', { numeric: true }).compare;
 
 export class Network {
-  /** Of two states of a node's life at one time, the later in this list holds. */
+  /** If two spans about a node's life overlap, the later one in this list holds. */
   readonly spans: readonly Span[];
-  /** In order of time. */
+  /** The marks are sorted by time. */
   readonly marks: readonly Mark[];
   readonly nodes: Overview['nodes'];
   private readonly spansById: ReadonlyMap<number, Span>;
@@ -42,7 +42,7 @@ export class Network {
   private readonly labels: ReadonlyMap<string, string>;
   private readonly roles: ReadonlyMap<string, NodeRole>;
 
-  /** @param before what an update continues. */
+  /** @param before the earlier network, if the overview has only what changed since. */
   constructor(
     readonly overview: Overview,
     before?: Network,
@@ -73,13 +73,13 @@ export class Network {
     return this.labels.get(name) ?? name;
   }
 
-  /** `peer 6003`. */
+  /** Names a node with its role, such as `peer 6003`. */
   titleOf(name: string): string {
     const role = this.roles.get(name);
     return role !== undefined && name.includes(':') ? `${role} ${this.labelOf(name)}` : name;
   }
 
-  /** Up to three titles, or their number. */
+  /** Names up to three nodes. Of more, it gives only the number. */
   titlesOf(names: readonly string[]): string {
     if (names.length <= 3) return names.map((name) => this.titleOf(name)).join(', ');
     const roles = new Set(names.map((name) => this.roles.get(name)));
@@ -118,7 +118,7 @@ export class Network {
     return this.downTimes.get(name) ?? [];
   }
 
-  /** Quicker than a whole state. */
+  /** This is faster than computing the whole state at that moment. */
   runningPeersAt(atMs: number): string[] {
     const lives = new Map<string, LifeKind>();
     for (const span of this.spans)
@@ -146,7 +146,7 @@ export class Network {
     for (const span of listings) {
       const [seed, peer] = [all.get(span.node) as NodeState, all.get(span.other as string)];
       const isListed = isActiveAt(span, atMs);
-      // A restart of either is a new beginning, and no removal.
+      // If the seed or the peer has restarted since the span ended, it shows no removal.
       const isEarlier = [seed, peer].some(
         (one) => one?.life === 'running' && (span.toMs as number) <= one.sinceMs,
       );
@@ -192,7 +192,7 @@ export function listedPeers({ list }: NodeState): string[] {
   return [...list.keys()].filter((peer) => list.get(peer));
 }
 
-/** `silent since 12.3 s`. */
+/** Describes the state of a node, such as `silent since 12.3 s`. */
 export function lifeText(network: Network, { life, sinceMs, hasGap }: NodeState): string {
   if (life === 'no log') return 'unknown: no log';
   if (life === 'running') return hasGap ? 'running, partly unknown' : life;

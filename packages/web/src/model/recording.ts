@@ -1,4 +1,4 @@
-/** One network through time: takes its events, and answers the questions of the page. */
+/** One network through time. It takes the events, and answers the questions of the page. */
 import { type ClockSegments, estimateClocks } from './clock-offsets.js';
 import { LineIndex, rangeAt } from './line-index.js';
 import { LineQueries } from './line-queries.js';
@@ -24,7 +24,7 @@ export class Recording {
   private estimatedRows = 0;
   /** Counts the estimates that changed aligned times. */
   private estimateNumber = 0;
-  /** Of the last overview, so that a page that asks again costs no scan of all lines. */
+  /** The last timeline is kept, so that a page that asks again costs no scan of all lines. */
   private scanned: { key: string; timeline: Timeline } | undefined;
   private alignedTimes = new Float64Array(0);
 
@@ -49,7 +49,7 @@ export class Recording {
     return new LineQueries(this.index, this.texts, this.times(isAligned));
   }
 
-  /** @param cursor of an earlier overview, to get only the spans and marks that changed since. */
+  /** With the cursor of an earlier overview, only the spans and marks that changed are returned. */
   overview(isAligned: boolean, cursor = ''): Overview {
     this.updateClocks();
     const times = this.times(isAligned);
@@ -121,11 +121,6 @@ export class Recording {
   }
 
   private timelineOf(times: Float64Array): Timeline {
-    const { startMs, endMs } = this.rangeOf(times);
-    return { startMs, endMs, density: this.densityOf(times, startMs, endMs) };
-  }
-
-  private rangeOf(times: Float64Array): Pick<Overview, 'startMs' | 'endMs'> {
     const { length, kinds, nodes } = this.index;
     let startMs = this.labEndMs === undefined ? Number.POSITIVE_INFINITY : 0;
     let endMs = this.labEndMs ?? Number.NEGATIVE_INFINITY;
@@ -136,18 +131,15 @@ export class Recording {
       if (atMs < startMs) startMs = atMs;
       if (atMs > endMs) endMs = atMs;
     }
-    return startMs <= endMs ? { startMs, endMs } : { startMs: 0, endMs: 0 };
-  }
-
-  private densityOf(times: Float64Array, startMs: number, endMs: number): number[] {
+    if (startMs > endMs) [startMs, endMs] = [0, 0];
     const density = new Uint32Array(densityParts);
     const partsPerMs = densityParts / (endMs - startMs + 1);
-    for (let row = 0; row < this.index.length; row += 1) {
+    for (let row = 0; row < length; row += 1) {
       if (!this.index.isGossip(row)) continue;
       const part = Math.floor(((times[row] as number) - startMs) * partsPerMs);
       density[part] = (density[part] as number) + 1;
     }
-    return [...density];
+    return { startMs, endMs, density: [...density] };
   }
 
   private spansSince(sinceRow: number, times: Float64Array): Overview['spans'] {

@@ -4,12 +4,11 @@ import type { Source } from '../model/source.js';
 import { buildFrame } from './frame.js';
 import type { Point } from './layout.js';
 import { Player, reducedMotion } from './player.js';
-import { savePicture } from './save-picture.js';
-import { darkMode, Screen } from './screen.js';
+import { darkMode, Screen, savePicture } from './screen.js';
 import { Session } from './session.js';
 import { parseLink, type Tab } from './view.js';
 
-/** From one answer to the next question, so a slow page asks less often. */
+/** The page waits this long after each answer, so a slow page asks less often. */
 const pollMs = 500;
 const retryMs = 5_000;
 /** Browsers limit how often a page may change its URL. */
@@ -70,7 +69,7 @@ function paused(action: () => unknown): () => void {
   };
 }
 
-/** A message plays at once, unless it is evidence: then its moment is the point. */
+/** A selected message starts to play, unless it is evidence, which is shown at its own moment. */
 async function selectLine(id: string): Promise<void> {
   await session.selectLine(id);
   const last = session.spread?.hops.at(-1);
@@ -79,9 +78,6 @@ async function selectLine(id: string): Promise<void> {
   if (reducedMotion.matches) session.moveTo(last.shownMs);
   else player.play();
 }
-
-const save = (format: 'png' | 'svg') => () =>
-  session.network && savePicture(format, screen, session.network, session.atMs);
 
 const actions: Readonly<Record<string, () => unknown>> = {
   play: () => player.toggle(),
@@ -92,8 +88,8 @@ const actions: Readonly<Record<string, () => unknown>> = {
   clear: paused(() => session.selectNode('')),
   filter: () => frame.filter.select(),
   help: () => (frame.help.open ? frame.help.close() : frame.help.showModal()),
-  png: save('png'),
-  svg: save('svg'),
+  png: () => savePicture('png', screen, session),
+  svg: () => savePicture('svg', screen, session),
 };
 
 const keyActions: Readonly<Record<string, string>> = {
@@ -126,7 +122,7 @@ document.addEventListener('click', (event) => {
   if (button === null) return;
   // After a click with the mouse, Space should play and not click again.
   if (event.detail > 0) button.blur();
-  // The next selection replaces these buttons.
+  // The next selection removes this button, so the focus moves to the section around it.
   else if (frame.details.contains(button) && !button.matches('li *')) frame.details.focus();
   const { action, tab, node, line, run, verdict } = button.dataset;
   if (action !== undefined) return void actions[action]?.();

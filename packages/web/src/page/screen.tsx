@@ -11,14 +11,14 @@ import { panels } from './panels.js';
 import type { Player } from './player.js';
 import { ringPicture } from './ring-picture.js';
 import type { Session } from './session.js';
-import { type Picture, paint, type Size } from './shapes.js';
+import { type Picture, paint, type Size, svgOf } from './shapes.js';
 import type { MapPicture } from './symbols.js';
 import { type TimelinePicture, timelinePicture } from './timeline-picture.js';
 import { type Tab, tabs } from './view.js';
 
 export const darkMode = matchMedia('(prefers-color-scheme: dark)');
 
-export function currentColors(): Colors {
+function currentColors(): Colors {
   return darkMode.matches ? darkColors : lightColors;
 }
 
@@ -59,8 +59,8 @@ export class Screen {
     this.scrollToMoment();
     this.map = this.pictureOf(network, sizeOf(frame.map), state);
     this.timeline = timelinePicture(network, atMs, sizeOf(frame.timeline));
-    show(frame.map, this.map);
-    show(frame.timeline, this.timeline);
+    paint(frame.map, [this.map], currentColors());
+    paint(frame.timeline, [this.timeline], currentColors());
     const subject = session.spread === undefined ? 'the network' : 'the hops of the message';
     frame.map.ariaLabel = `Map of ${subject}. The selection and the lists have it as text.`;
     // A screen reader would never finish while the moment moves.
@@ -140,10 +140,35 @@ function sizeOf(canvas: HTMLCanvasElement): Size {
   return { width: canvas.clientWidth, height: canvas.clientHeight };
 }
 
-function show(canvas: HTMLCanvasElement, picture: Picture): void {
-  canvas.width = picture.width * devicePixelRatio;
-  canvas.height = picture.height * devicePixelRatio;
-  const context = canvas.getContext('2d') as CanvasRenderingContext2D;
-  context.scale(devicePixelRatio, devicePixelRatio);
-  paint(context, picture, currentColors());
+/** A saved picture has the same size on every screen. */
+const savedWidth = 960;
+const pngScale = 2;
+
+/** Saves the headline, the map and the timeline as one PNG or SVG file. */
+export async function savePicture(
+  format: 'png' | 'svg',
+  screen: Screen,
+  { network, atMs }: Session,
+) {
+  if (network === undefined) return;
+  const width = savedWidth;
+  const headline = `At ${network.timeOf(atMs, 3)}: ${headlineOf(network, network.stateAt(atMs))}`;
+  const lines = headline.match(/\S.{0,104}(?=\s|$)|\S{105}/g) ?? [];
+  const style = { x: 12, fill: 'ink', anchor: 'start', size: 16 } as const;
+  const shapes = lines.map((text, row) => ({ text, y: 26 + 22 * row, ...style }));
+  const pictures: Picture[] = [
+    { width, height: 16 + 22 * lines.length, shapes },
+    screen.pictureOf(network, { width, height: 600 }),
+    timelinePicture(network, atMs, { width, height: 130 }),
+  ];
+  const file =
+    format === 'svg'
+      ? new Blob([svgOf(pictures, currentColors())], { type: 'image/svg+xml' })
+      : await new Promise((resolve) =>
+          paint(h('canvas'), pictures, currentColors(), pngScale).toBlob(resolve),
+        );
+  const href = URL.createObjectURL(file as Blob);
+  const download = `network-${network.timeOf(atMs, 3).replace(' ', '')}.${format}`;
+  h('a', { href, download }).click();
+  URL.revokeObjectURL(href);
 }

@@ -3,7 +3,7 @@ import type { ColorName, Colors } from '../colors.js';
 import type { Point } from './layout.js';
 
 export interface PathShape {
-  /** In the syntax of SVG. */
+  /** The path is written as in SVG. */
   readonly path: string;
   readonly fill?: ColorName;
   readonly stroke?: ColorName;
@@ -32,7 +32,7 @@ export interface Picture extends Size {
 
 const font = 'system-ui, sans-serif';
 const textSize = 12;
-/** Around letters, in the color of the paper, so that they can be read on lines. */
+/** Letters have an outline in the color of the paper, so that they can be read on lines. */
 const haloWidth = 3;
 
 const ruler = document.createElement('canvas').getContext('2d') as CanvasRenderingContext2D;
@@ -69,8 +69,31 @@ export function cross({ x, y }: Point, radius: number): string {
   );
 }
 
-/** Paints from the origin of the context on. */
-export function paint(context: CanvasRenderingContext2D, picture: Picture, colors: Colors): void {
+/** The size of the pictures when they stand below each other. */
+function sizeOf(pictures: readonly Picture[]): Size {
+  const height = pictures.reduce((sum, picture) => sum + picture.height, 0);
+  return { width: pictures[0]?.width ?? 0, height };
+}
+
+/** Resizes the canvas, and paints the pictures below each other. */
+export function paint(
+  canvas: HTMLCanvasElement,
+  pictures: readonly Picture[],
+  colors: Colors,
+  scale = devicePixelRatio,
+): HTMLCanvasElement {
+  const { width, height } = sizeOf(pictures);
+  Object.assign(canvas, { width: scale * width, height: scale * height });
+  const context = canvas.getContext('2d') as CanvasRenderingContext2D;
+  context.scale(scale, scale);
+  for (const picture of pictures) {
+    paintOne(context, picture, colors);
+    context.translate(0, picture.height);
+  }
+  return canvas;
+}
+
+function paintOne(context: CanvasRenderingContext2D, picture: Picture, colors: Colors): void {
   context.fillStyle = colors.sheet;
   context.globalAlpha = 1;
   context.fillRect(0, 0, picture.width, picture.height);
@@ -96,18 +119,16 @@ export function paint(context: CanvasRenderingContext2D, picture: Picture, color
   }
 }
 
-/** The pictures below each other. */
-export function svgOf(
-  pictures: readonly Picture[],
-  { width, height }: Size,
-  colors: Colors,
-): string {
-  const create = (name: string, attributes: Record<string, string | number | undefined>) => {
-    const element = document.createElementNS('http://www.w3.org/2000/svg', name);
-    for (const [key, value] of Object.entries(attributes))
-      if (value !== undefined) element.setAttribute(key, String(value));
-    return element;
-  };
+function create(name: string, attributes: object, ...children: (Element | string)[]): Element {
+  const element = document.createElementNS('http://www.w3.org/2000/svg', name);
+  for (const [key, value] of Object.entries(attributes))
+    if (value !== undefined) element.setAttribute(key, String(value));
+  element.append(...children);
+  return element;
+}
+
+/** Writes the pictures below each other as SVG. */
+export function svgOf(pictures: readonly Picture[], colors: Colors): string {
   const elementOf = (shape: Shape) => {
     const fill = shape.fill === undefined ? 'none' : colors[shape.fill];
     if ('path' in shape) {
@@ -117,24 +138,17 @@ export function svgOf(
     }
     const { x, y, anchor = 'middle', size = textSize } = shape;
     const halo = { stroke: colors.sheet, 'stroke-width': haloWidth, 'paint-order': 'stroke' };
-    const text = create('text', { x, y, fill, 'text-anchor': anchor, 'font-size': size, ...halo });
-    text.append(shape.text);
-    return text;
+    const letters = { 'text-anchor': anchor, 'font-size': size };
+    return create('text', { x, y, fill, ...letters, ...halo }, shape.text);
   };
-  const viewBox = `0 0 ${width} ${height}`;
-  const svg = create('svg', {
-    width,
-    height,
-    viewBox,
-    'font-family': font,
-    'stroke-linejoin': 'round',
-  });
+  const { width, height } = sizeOf(pictures);
+  const defaults = { 'font-family': font, 'stroke-linejoin': 'round' };
+  const svg = create('svg', { width, height, viewBox: `0 0 ${width} ${height}`, ...defaults });
   svg.append(create('rect', { width, height, fill: colors.sheet }));
-  let top = 0;
-  for (const picture of pictures) {
-    const group = svg.appendChild(create('g', { transform: `translate(0 ${top})` }));
-    for (const shape of picture.shapes) group.append(elementOf(shape));
-    top += picture.height;
+  for (const [index, { shapes }] of pictures.entries()) {
+    const transform = `translate(0 ${sizeOf(pictures.slice(0, index)).height})`;
+    const group = svg.appendChild(create('g', { transform }));
+    for (const shape of shapes) group.append(elementOf(shape));
   }
   return new XMLSerializer().serializeToString(svg);
 }

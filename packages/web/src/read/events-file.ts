@@ -14,7 +14,7 @@ import type { RunInfo } from '../model/source.js';
 export const eventsFileName = 'events.ndjson';
 export const eventsFormat = { format: 'hearsay-events', version: 1 } as const;
 
-/** They are held in memory; the lab writes at most 50,000 for a scenario. */
+/** Events are held in memory; the lab writes at most 50,000 for a scenario. */
 const eventsMax = 2_000_000;
 const runsMax = 1_000;
 

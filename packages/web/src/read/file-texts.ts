@@ -9,9 +9,9 @@ import type { LineText } from '../model/source.js';
 
 export interface IndexedBlock extends Block {
   readonly file: LogBlocks;
-  /** Unique in the folder. */
+  /** The name of the file, which is unique in the folder. */
   readonly name: string;
-  /** From 1. */
+  /** Lines are numbered from 1. */
   readonly firstLine: number;
   readonly fromRow: number;
   readonly rows: number;
@@ -21,7 +21,7 @@ const shownCharactersMax = 1_000;
 const cachedBlocksMax = 64;
 
 export class FileTexts implements LineTexts {
-  /** In order of their rows. */
+  /** The blocks are sorted by their rows. */
   readonly blocks: IndexedBlock[] = [];
   private readonly cache = new Map<IndexedBlock, string[] | undefined>();
   /** The last search, which later blocks are added to. */

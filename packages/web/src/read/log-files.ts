@@ -5,7 +5,7 @@ import { LogBlocks } from '@hearsay/runtime/log/log-reader';
 import { eventOfLogLine } from './log-line-event.js';
 
 export interface FoundFile {
-  /** From the folder on. */
+  /** The path relative to the folder. */
   readonly name: string;
   readonly isLink: boolean;
   readonly inode: string;
@@ -17,12 +17,12 @@ export function isLog({ name }: FoundFile): boolean {
   return /(seed|peer)log.*\.txt$|\.(log|jsonl)$|^story\.txt$/i.test(name);
 }
 
-/** By a node (`.txt.1`) or by logrotate (`.txt-20260201`). */
+/** Whether a node (`.txt.1`) or logrotate (`.txt-20260201`) has renamed the log. */
 export function isRotatedLog({ name }: FoundFile): boolean {
   return /(seed|peer)log.*\.txt[.-]\d+$/.test(name);
 }
 
-/** All files and links, in order of their names. @param depth levels of subfolders. */
+/** Lists all files and links by name. @param depth the levels of subfolders that are read. */
 export function listFiles(folder: string, depth: number, subfolder = ''): FoundFile[] {
   let entries: Dirent[];
   try {

@@ -15,9 +15,9 @@ import { eventOfCutLine, eventOfLogLine, eventOfStoryLine } from './log-line-eve
 const settledMs = 2_000;
 /** After this time without a new line, the page no longer calls a network live. */
 const growingMs = 15_000;
-/** At 21 bytes each. */
+/** Each row takes 21 bytes of memory. */
 const rowsMax = 50_000_000;
-/** Notes about single files. */
+/** After this many notes, further files with problems are not named. */
 const notesMax = 10;
 
 interface LogFile {
@@ -32,7 +32,7 @@ interface LogFile {
 
 export interface ReadProgress {
   readonly lines: number;
-  /** Of the bytes, from 0 to 1. */
+  /** The share of the bytes that has been read, from 0 to 1. */
   readonly share: number;
 }
 
@@ -40,7 +40,7 @@ export class LogFolder {
   private readonly texts = new FileTexts();
   readonly recording = new Recording(this.texts);
   private readonly files = new Map<string, LogFile>();
-  /** The IDs of the nodes that have not stopped. */
+  /** The process IDs of the nodes that have not stopped. */
   private readonly processes = new Map<string, number | undefined>();
   private readonly nameUses = new Map<string, number>();
 

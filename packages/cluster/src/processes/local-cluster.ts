@@ -69,10 +69,9 @@ export class LocalCluster {
   readonly nodes: NodeProcess[] = [];
   /** What the logs say about the network. */
   readonly network: NetworkState;
-  /** Whether `end` has been called. */
-  isEnding = false;
   private readonly logs = new Map<NodeProcess, { tail: LogTail; lastMs?: number }>();
   private readonly usedPorts = new Set<number>();
+  private ended: Promise<void> | undefined;
   private nextPoll: Promise<void> | undefined;
 
   constructor(
@@ -80,6 +79,10 @@ export class LocalCluster {
     private readonly callbacks: ClusterCallbacks = {},
   ) {
     this.network = new NetworkState(options.peers, options.overlay);
+  }
+
+  get isEnding(): boolean {
+    return this.ended !== undefined;
   }
 
   get runningNodes(): NodeProcess[] {
@@ -172,12 +175,13 @@ export class LocalCluster {
     this.logs.clear();
   }
 
-  /** Resolves when all processes have exited and all logs are read. */
-  async end(): Promise<void> {
-    this.isEnding = true;
-    await Promise.all(this.runningNodes.map((node) => node.end()));
-    this.poll();
-    this.callbacks.onEnd?.();
+  /** Resolves when all processes have exited and all logs are read. It signals them only once. */
+  end(): Promise<void> {
+    this.ended ??= Promise.all(this.runningNodes.map((node) => node.end())).then(() => {
+      this.poll();
+      this.callbacks.onEnd?.();
+    });
+    return this.ended;
   }
 
   killAll(): void {

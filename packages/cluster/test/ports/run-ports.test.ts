@@ -5,7 +5,8 @@ import { RunPorts } from '../../src/ports/run-ports.js';
 
 const system = vi.hoisted(() => ({ hasForgotten: false }));
 
-vi.mock('../../src/ports/port-state.js', () => ({
+vi.mock('../../src/ports/port-state.js', async (importOriginal) => ({
+  ...(await importOriginal<object>()),
   connectionPorts: () => new Set(),
   portState: async ({ port }: { port: number }) =>
     port === 0 || system.hasForgotten ? 'free' : 'taken',

@@ -1,4 +1,4 @@
-/** The {@link api.ConnectedPeer} that `connectPeer` returns: a client of a peer's control socket. */
+/** The {@link api.ConnectedPeer} that `connectPeer` returns: a client of a control socket. */
 import { isObject } from '@hearsay/common/protocol/agent-message';
 import { publishRefusal, withoutRemoved } from '@hearsay/peer/agent/checks';
 import type { AgentEvent } from '@hearsay/peer/agent/types';

@@ -286,8 +286,10 @@ function warningOf(record: LogRecord): string | undefined {
       const { bytes, author, reason } = record;
       return `a message of ${bytes} bytes from ${author} is lost (${reason}): publish it again`;
     }
-    case 'majority-lacking':
-      return `too few seeds answer (${record.registered}, needed: ${record.needed}): ${checkOthers}`;
+    case 'majority-lacking': {
+      const { registered, needed } = record;
+      return `too few seeds answer (${registered}, needed: ${needed}): ${checkOthers}`;
+    }
     case 'unreachable':
       return `no seed can reach ${record.advertised}: ${record.remedy}`;
     case 'clock-differs':

@@ -87,7 +87,7 @@ export class Scheduler {
     ended.resolve(met !== undefined);
   }
 
-  /** If no pending call takes the error, it is uncaught, like an error in a real peer's listener. */
+  /** If no pending call takes the error, it is uncaught, as with a real peer's listener. */
   private fail(error: unknown): void {
     const takers = [...this.waiters].filter(({ reject }) => reject !== undefined);
     if (takers.length === 0) throw error;

@@ -1,6 +1,6 @@
 /**
- * Answers to queries, and receipts of large messages. A peer sends them straight to the author: over
- * the existing connection if the author is a neighbor, and otherwise over a new one.
+ * Answers to queries, and receipts of large messages. A peer sends them straight to the author:
+ * over the existing connection if the author is a neighbor, and otherwise over a new one.
  */
 import { addressOf, type NodeId } from '@hearsay/common/address';
 import type { Answer, AskResult, NamedMember } from '@hearsay/common/api';

@@ -67,7 +67,8 @@ export function lineRefusal(text: string, isDecodable: () => boolean) {
   const index = text.search(/[\0-\x1f\x7f]/);
   const remedy = 'publish it on a topic, or as bytes (a file)';
   if (index >= 0) {
-    const cause = `a plain message is one line of text, and cannot have ${characterAt(text, index)}`;
+    const rule = 'a plain message is one line of text';
+    const cause = `${rule}, and cannot have ${characterAt(text, index)}`;
     return refusal('INVALID_TEXT', `${cause}: ${remedy}`);
   }
   // Printable ASCII is always accepted, and the check would cost a second signature.

@@ -39,6 +39,8 @@ export function runOutcomeOf(run: SimulationRun) {
       fetchMs: percentilesOf(files.fetchTimesMs),
       datagrams: traffic.aboutFiles,
     },
+    /** Null if no user calls the agent. */
+    agent: run.agent && { ...run.agent.counts },
     logLines: traceHash.lineCount,
     /** SHA-256 over all log lines in the order of time. */
     traceHash: traceHash.digest(),

@@ -3,7 +3,8 @@
  * only; the caller advances it and may inspect it in between.
  *
  * A run has phases. Until `forMs` the faults of the plan happen. Then all faults end, and the
- * network must recover. Then neighbors repair missed messages and fetches finish. At last some
+ * network must recover. Then neighbors repair missed messages and fetches finish. If the plan
+ * uses the agent, the member lists must agree, and its calls must reach every peer. At last some
  * peers send a message that must reach every peer.
  */
 
@@ -25,6 +26,7 @@ import { unmetProperties } from './properties/recovery-checks.js';
 import { SafetyChecker } from './properties/safety-checker.js';
 import { Simulator } from './simulator.js';
 import { TraceHash } from './trace-hash.js';
+import { AgentWorkload } from './workloads/agent-workload.js';
 import { FileWorkload } from './workloads/file-workload.js';
 
 /** Observes a run. All methods are optional. */
@@ -65,7 +67,7 @@ const fileArrivalMs = 300_000;
 /** Peers per component that send a final message. */
 const finalSendersMax = 3;
 
-type Phase = 'faults' | 'recovery' | 'repair' | 'files' | 'final messages' | 'over';
+type Phase = 'faults' | 'recovery' | 'repair' | 'files' | 'agent' | 'final messages' | 'over';
 
 /** Something that must come true after the faults. What is still unmet in the end is a breach. */
 interface Demand {
@@ -80,6 +82,8 @@ export class SimulationRun {
   readonly safetyChecker: SafetyChecker;
   /** Null if the peers share no files. */
   readonly files: FileWorkload | null;
+  /** Null if no user calls the agent. */
+  readonly agent: AgentWorkload | null;
   readonly traceHash = new TraceHash();
   phase: Phase = 'faults';
   /** Virtual time in ms at which the network was first complete. */
@@ -113,6 +117,7 @@ export class SimulationRun {
     const { oracle, streams, report } = this.safetyChecker;
     this.oracle = oracle;
     this.files = plan.files && new FileWorkload(this.cluster, plan.files, report);
+    this.agent = plan.agent && new AgentWorkload(this.cluster, plan.agent, this.safetyChecker);
     this.faultInjector = new FaultInjector(
       this.cluster,
       (text) => this.announce(text),
@@ -157,7 +162,7 @@ export class SimulationRun {
 
   private schedule(): void {
     const { peers, seeds } = this.cluster;
-    const { rng, joinMs, forMs, files } = this.plan;
+    const { rng, joinMs, forMs, files, agent } = this.plan;
     for (const seed of seeds) this.cluster.start(seed);
     peers.forEach((peer, n) => {
       this.simulator.at(Math.round((joinMs * n) / peers.length), () => this.cluster.start(peer));
@@ -168,6 +173,10 @@ export class SimulationRun {
     if (files !== null) {
       const fetch = () => this.files?.startRandomFetch();
       this.repeat(files.fetchIntervalMs, new Random(rng ^ 0xfe7c), fetch);
+    }
+    if (agent !== null) {
+      const call = () => this.agent?.makeRandomCall();
+      this.repeat(agent.callIntervalMs, new Random(rng ^ 0xca11), call);
     }
   }
 
@@ -191,7 +200,7 @@ export class SimulationRun {
 
   /** The rest of the run. After each `yield` it goes on only when that demand is met. */
   private *demands(): Generator<Demand> {
-    const { cluster, files, plan } = this;
+    const { cluster, files, agent, plan } = this;
     const { abstainMs, repairWindowMs } = cluster.limits;
     this.phase = 'recovery';
     this.faultInjector.heal();
@@ -215,8 +224,17 @@ export class SimulationRun {
       yield { withinMs: fileArrivalMs, unmet };
     }
 
-    this.phase = 'final messages';
     const components = cluster.connectedComponents();
+    if (agent !== null) {
+      this.phase = 'agent';
+      yield { withinMs, unmet: () => components.flatMap((one) => agent.wrongMemberLists(one)) };
+      const checks = components.map((one) => agent.sendFinalCalls(one));
+      // The publisher of a large message waits this long for peers that it cannot reach.
+      const callMs = cluster.limits.deliveryMs + finalMessageMs;
+      yield { withinMs: callMs, unmet: () => checks.flatMap((check) => check()) };
+    }
+
+    this.phase = 'final messages';
     this.sendFinalMessages(components);
     const unmet = () => components.flatMap((one) => this.withoutFinalMessages(one));
     yield { withinMs: finalMessageMs, unmet };

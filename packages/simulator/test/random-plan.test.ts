@@ -44,6 +44,14 @@ test('a third of the plans has files, in networks of every shape', () => {
   expect(new Set(shapes).size).toBe(5);
 });
 
+test('more than a third of the plans use the agent, in networks of every shape', () => {
+  const shapes = plans.flatMap(({ agent, transport, overlay }) =>
+    agent === null ? [] : [`${transport} ${overlay}`],
+  );
+  expect(shapes.length).toBeGreaterThan(plans.length / 3);
+  expect(new Set(shapes).size).toBe(5);
+});
+
 test('with churn every peer leaves and returns at its own times', () => {
   const churn = { sessionMs: 10_000, awayMs: 1_000 } as const;
   const schedule = faultScheduleOf(parsePlan({ peers: 5, forMs: 100_000, churn }));

@@ -125,6 +125,9 @@ const program = {
     files: count('--files N', unset('none'), [1, 1_000, 5], {
       help: 'number of files that the peers share and download from each other',
     }),
+    topics: count('--topics N', unset('none'), [1, 20, 3], {
+      help: 'number of topics; the peers then also send queries and large messages',
+    }),
     gossipCount: count('--gossip-count N', asInPlan(usual.peer.gossipCount), [0, 1_000_000, 10], {
       help: 'messages that each peer creates; 0: no limit',
     }),
@@ -202,7 +205,7 @@ function withFlags(plan: PlanInput, values: Values<typeof program.options>): Pla
     Object.fromEntries(
       names.flatMap((name) => (values[name] === undefined ? [] : [[name, values[name]]])),
     );
-  const { files, sessionMs } = values;
+  const { files, topics, sessionMs } = values;
   const planned = planSchema.safeParse({
     ...plan,
     ...given('transport', 'overlay', 'peers', 'seeds', 'forMs', 'rng', 'joinMs', 'talkers'),
@@ -211,6 +214,7 @@ function withFlags(plan: PlanInput, values: Values<typeof program.options>): Pla
     seed: { ...plan.seed, ...given('decide') },
     peer: { ...plan.peer, ...given('gossipCount', 'gossipIntervalMs', 'livenessIntervalMs') },
     ...(files !== undefined && { files: { ...plan.files, count: files } }),
+    ...(topics !== undefined && { agent: { ...plan.agent, topics } }),
     ...(sessionMs !== undefined && { churn: { ...plan.churn, sessionMs } }),
   });
   if (planned.success) return planned.data;

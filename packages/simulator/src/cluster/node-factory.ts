@@ -1,19 +1,17 @@
-/** Creates the same `Seed` and `Peer` as the commands do, with the settings of a plan. */
+/** Starts each `Seed` and `Peer` through the same function as its command, from a plan. */
 import { type Address, formatAddress } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';
-import type { PeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
-import type { Signer } from '@hearsay/common/signatures';
-import { createPeer } from '@hearsay/peer/create-peer';
-import type { FileSharingOptions } from '@hearsay/peer/files/file-sharing';
+import { readSigned, type SignedText, type Signer } from '@hearsay/common/signatures';
+import { startPeer } from '@hearsay/peer/create-peer';
 import { MessageHashCache } from '@hearsay/peer/gossip/seen-messages';
 import type { Peer } from '@hearsay/peer/peer';
-import type { PeerSettings } from '@hearsay/peer/settings/options';
-import { Seed } from '@hearsay/seed/seed';
-import { limitsOf, type Plan } from '../plans/plan.js';
-import type { PeerMember, SeedMember } from './cluster-member.js';
-import { SignatureCache } from './signature-cache.js';
+import { type PeerValues, peerDefaults } from '@hearsay/peer/settings/options';
+import { type Seed, startSeed } from '@hearsay/seed/seed';
+import type { Plan } from '../plans/plan.js';
+import type { Member, PeerMember, SeedMember } from './cluster-member.js';
 
 /** Logged in place of the program's version and its files. */
 const placeholder = 'simulated';
@@ -24,186 +22,108 @@ const placeholder = 'simulated';
  */
 const sharedTextsMin = 32_768;
 
-/** What a new process of a peer starts with. */
-export interface PeerStartState {
-  /** The number of the last message that an earlier process sent; 0 if it is unknown. */
-  readonly lastMessageNumber: number;
-  /** What outlives the process, if anything does. */
-  readonly peerStore: PeerStore | undefined;
-  /**
-   * The peers that it is started with: neighbors on a static graph, a member of its mesh, or none.
-   */
-  readonly knownPeers: readonly Address[];
-  readonly files: FileSharingOptions | undefined;
-}
-
 export class NodeFactory {
-  private readonly limits: Limits;
-  private readonly talkerSettings: Partial<PeerSettings>;
-  /** The settings of peers that send no messages of their own. */
-  private readonly silentSettings: Partial<PeerSettings>;
+  private readonly values: PeerValues;
   private readonly random: Random;
   /** Thousands of peers receive each message, and share one hash of it. */
   private readonly hashCache: MessageHashCache;
-  private readonly signatures: SignatureCache;
+  /** Checking a signature takes about 100 µs. With this cache, one check serves all nodes. */
+  private readonly signedTexts: BoundedMap<string, SignedText | undefined>;
 
   /** @param seeds the addresses of all seeds. */
   constructor(
     private readonly plan: Plan,
+    private readonly limits: Limits,
     private readonly seeds: readonly Address[],
   ) {
-    this.limits = limitsOf(plan);
-    this.talkerSettings = {
+    const { transport, overlay } = plan;
+    const { indirectProbes = peerDefaults.indirectProbes } = plan.peer;
+    this.values = {
+      ...peerDefaults,
       ...plan.peer,
-      indirectProbes: plan.peer.indirectProbes ?? 'auto',
-      refusesClassic: false,
+      indirectProbes,
+      transport,
+      overlay,
+      config: placeholder,
+      quiet: true,
     };
-    this.silentSettings = { ...this.talkerSettings, forwardsOnly: true };
     const textsMin = plan.limits.recentTextsMin ?? sharedTextsMin;
     this.hashCache = new MessageHashCache(textsMin);
-    this.signatures = new SignatureCache(textsMin);
+    this.signedTexts = new BoundedMap(textsMin);
     this.random = new Random(plan.rng);
   }
 
   /** @param peers listed from the start. @param signer given if it decides by majority. */
   seed(runtime: Runtime, member: SeedMember, peers: readonly Address[], signer?: Signer): Seed {
-    const { address, index, disk } = member;
-    const { trustReports, probeIntervalMs, statusIntervalMs } = this.plan.seed;
-    const { seeds, limits } = this;
-    runtime.record({
-      event: 'seed-started',
-      version: placeholder,
-      node: placeholder,
-      process: index + 1,
-      config: placeholder,
-      seeds: seeds.map(formatAddress),
-      trustReports: String(trustReports),
-      probeIntervalMs,
-      ...(signer && { decide: 'majority' }),
-      ...(disk && { dataFile: placeholder }),
-    });
-    return new Seed({
-      runtime,
-      random: new Random(this.random.below(2 ** 31)),
-      self: address,
-      seeds,
-      limits,
-      settings: { trustReports, probeIntervalMs, statusIntervalMs },
-      peers,
-      store: disk?.open(),
-      majority: signer && {
-        signer,
-        seedCount: seeds.length,
-        readSigned: (text) => this.signatures.read(text),
-      },
-    });
+    const { seeds, limits, readSigned } = this;
+    const { address: self, disk } = member;
+    const random = new Random(this.random.below(2 ** 31));
+    const settings = { ...this.plan.seed, dataDir: undefined, config: placeholder };
+    const majority = signer && { signer, seedCount: seeds.length, readSigned };
+    return startSeed(
+      { runtime, random, self, seeds, limits, settings, peers, store: disk?.open(), majority },
+      { ...startFactsOf(member), ...(disk && { dataFile: placeholder }) },
+    );
   }
 
-  /**
-   * A peer that gossips over connections, and finds others through seeds or as a member of a mesh.
-   */
-  peer(runtime: Runtime, { address, index, signer }: PeerMember, state: PeerStartState): Peer {
-    const { seeds, limits, hashCache, signatures } = this;
-    const { transport, overlay, peer: settings } = this.plan;
-    const { indirectProbes } = settings;
-    const isMesh = overlay === 'mesh';
-    const found = isMesh
-      ? { overlay, connect: state.knownPeers.map(formatAddress) }
-      : { config: placeholder, seeds: seeds.map(formatAddress) };
+  /** @param lastMessageNumber of an earlier process at this place; 0 if it is unknown. */
+  peer(runtime: Runtime, member: PeerMember, lastMessageNumber: number): Peer {
+    const { plan, limits } = this;
+    const { address, id, index, processNumber, folder } = member;
+    const { gossipIntervalMs, gossipCount, alpha, indirectProbes } = plan.peer;
+    const known = member.knownPeers.map((peer) => peer.address);
+    const [isUdp, isMesh] = [plan.transport === 'udp', plan.overlay === 'mesh'];
     const rng = this.random.below(2 ** 31);
-    runtime.record({
-      event: 'peer-started',
-      version: placeholder,
-      node: placeholder,
-      process: index + 1,
-      ...found,
-      ...(transport === 'tls' ? { transport } : {}),
-      gossipIntervalMs: settings.gossipIntervalMs,
-      gossipCount: settings.gossipCount,
-      livenessIntervalMs: settings.livenessIntervalMs,
-      strikesMax: settings.strikesMax,
-      ...(indirectProbes && { indirectProbes }),
-      neighborsMin: settings.neighborsMin,
-      neighborsMax: settings.neighborsMax,
-      alpha: settings.alpha,
-      rng,
-    });
-    return createPeer({
+    return startPeer(this.values, {
       runtime,
-      random: new Random(rng),
+      rng,
       self: address,
-      seeds,
-      connect: state.knownPeers,
-      overlay,
-      alpha: settings.alpha,
-      readSigned: (text) => signatures.read(text),
-      signer,
-      peerStore: state.peerStore,
-      settings: this.isTalker(index) ? this.talkerSettings : this.silentSettings,
-      isQuiet: true,
-      lastMessageNumber: state.lastMessageNumber,
-      files: state.files,
       limits,
-      hashCache,
-    });
-  }
-
-  /** A peer that gossips by datagram (`--transport udp`). */
-  udpPeer(runtime: Runtime, member: PeerMember, state: PeerStartState): Peer {
-    const { plan, limits, hashCache } = this;
-    const { address, id, index, processNumber } = member;
-    const { lastMessageNumber, knownPeers: given, files } = state;
-    const isTalker = this.isTalker(index);
-    const { gossipIntervalMs, gossipCount, alpha, diffusionMs } = plan.peer;
-    const { livenessIntervalMs, strikesMax, indirectProbes, neighborsMax } = plan.peer;
-    const neighborsMin = Math.max(1, given.length);
-    const clock = { gossipIntervalMs, gossipCount };
-    const rng = this.random.below(2 ** 31);
-    runtime.record({
-      event: 'peer-started',
-      version: placeholder,
-      node: placeholder,
-      process: index + 1,
-      transport: 'udp',
-      given: given.map(formatAddress),
-      ...(diffusionMs === undefined ? {} : { diffusionMs }),
-      ...(isTalker ? clock : {}),
-      livenessIntervalMs,
-      strikesMax,
-      ...(indirectProbes && { indirectProbes }),
-      neighborsMin,
-      neighborsMax,
-      alpha,
-      rng,
-    });
-    return createPeer({
-      runtime,
-      random: new Random(rng),
-      self: address,
-      neighbors: given,
-      transport: 'udp',
-      alpha,
-      // A restarted process may count from 1 within the same second.
+      seeds: isUdp || isMesh ? undefined : this.seeds,
+      neighbors: isUdp ? known : [],
+      connect: isMesh ? known : [],
+      // A restarted process may count from 1 within the same second, so it needs another name.
       udp: { secret: String(rng), name: `${id}#${processNumber}`, utcOffsetMsAt: () => 0 },
-      settings: {
-        ...plan.peer,
-        indirectProbes: indirectProbes ?? 'auto',
-        neighborsMin,
-        forwardsOnly: !isTalker,
-      },
-      isQuiet: true,
+      signer: member.signer,
+      readSigned: this.readSigned,
+      hashCache: this.hashCache,
+      peerStore: member.peerStore,
       lastMessageNumber,
-      files,
-      limits,
-      hashCache,
+      files: folder && {
+        store: folder,
+        downloadTarget: folder,
+        port: address.port,
+        namedPeers: [],
+        secret: `${plan.rng} ${processNumber}`,
+      },
+      // Here a plan differs from the command, so that stored plans replay as they were recorded.
+      settings: {
+        forwardsOnly: index - plan.seeds >= (plan.talkers ?? Number.POSITIVE_INFINITY),
+        startsEarly: plan.peer.startsEarly,
+        neighborsMin: isUdp ? Math.max(1, known.length) : plan.peer.neighborsMin,
+        neighborsMax: plan.peer.neighborsMax,
+        refusesClassic: isUdp,
+        logsLiveness: false,
+        logsNewRows: false,
+      },
+      // The trace hash covers the first record, which has always had these fields in a simulation.
+      started: {
+        ...startFactsOf(member),
+        ...(isUdp ? { given: known.map(formatAddress) } : { gossipIntervalMs, gossipCount }),
+        ...(isMesh && { connect: known.map(formatAddress), alpha }),
+        ...(indirectProbes && { indirectProbes }),
+      },
     });
   }
 
-  /**
-   * Whether a peer sends messages of its own.
-   * @param index counts all nodes, seeds first.
-   */
-  private isTalker(index: number): boolean {
-    return index - this.seeds.length < (this.plan.talkers ?? Number.POSITIVE_INFINITY);
-  }
+  private readonly readSigned: typeof readSigned = (whole) =>
+    this.signedTexts.getOrCreate(whole, () => {
+      const signed = readSigned(whole);
+      let isGenuine: boolean | undefined;
+      return signed && { ...signed, isGenuine: () => (isGenuine ??= signed.isGenuine()) };
+    });
+}
+
+function startFactsOf({ index }: Member) {
+  return { version: placeholder, node: placeholder, process: index + 1 };
 }

@@ -22,7 +22,7 @@ import {
   type SeedMember,
 } from './cluster-member.js';
 import { deterministicSigner } from './deterministic-keys.js';
-import { NodeFactory, type PeerStartState } from './node-factory.js';
+import { NodeFactory } from './node-factory.js';
 import { SimulatedDisk } from './simulated-disk.js';
 import { connectedComponents, randomGraph, type StaticGraph } from './static-graph.js';
 
@@ -54,6 +54,8 @@ export class SimulatedCluster {
   processCount = 0;
   /** Called for each signature of a seed; `isOwnFinding` is false if a liar has made it. */
   onSigned?: (seed: SeedMember, text: string, signature: string, isOwnFinding: boolean) => void;
+  /** Called for each new process of a peer, before it has handled any event. */
+  onPeerStarted?: (peer: PeerMember, node: Peer) => void;
 
   /** @param recorder receives the records of all members. */
   constructor(
@@ -83,7 +85,7 @@ export class SimulatedCluster {
     this.graph = plan.transport === 'udp' ? randomGraph(plan) : undefined;
     this.limits = limitsOf(plan);
     const seedAddresses = this.seeds.map(({ address }) => address);
-    this.factory = new NodeFactory(plan, seedAddresses);
+    this.factory = new NodeFactory(plan, this.limits, seedAddresses);
     this.random = new Random(plan.rng ^ 0x3e5b);
   }
 
@@ -189,7 +191,6 @@ export class SimulatedCluster {
   }
 
   private startPeer(peer: PeerMember, keepsState: boolean): void {
-    const { factory } = this;
     const previousStore = keepsState ? peer.peerStore : undefined;
     if (previousStore === undefined) peer.receiverIndex = peer.processNumber;
     if (peer.signer !== undefined) {
@@ -203,23 +204,9 @@ export class SimulatedCluster {
       const known = peer.peerStore?.peers ?? [];
       peer.metPeerIds = new Set([...known, ...peer.knownPeers].map(({ id }) => id));
     }
-    const start: PeerStartState = {
-      lastMessageNumber: keepsState ? (peer.instance?.node.lastMessageNumber ?? 0) : 0,
-      peerStore: peer.peerStore,
-      knownPeers: peer.knownPeers.map(({ address }) => address),
-      files: peer.folder && {
-        store: peer.folder,
-        downloadTarget: peer.folder,
-        port: peer.address.port,
-        namedPeers: [],
-        secret: `${this.plan.rng} ${peer.processNumber}`,
-      },
-    };
-    peer.instance = this.spawn(peer, (runtime) =>
-      this.hasStaticGraph
-        ? factory.udpPeer(runtime, peer, start)
-        : factory.peer(runtime, peer, start),
-    );
+    const lastNumber = keepsState ? (peer.instance?.node.lastMessageNumber ?? 0) : 0;
+    peer.instance = this.spawn(peer, (runtime) => this.factory.peer(runtime, peer, lastNumber));
+    this.onPeerStarted?.(peer, peer.instance.node);
   }
 
   private spawn<N extends Peer | Seed>(

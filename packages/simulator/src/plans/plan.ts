@@ -39,6 +39,12 @@ const network = z.strictObject({
 const peer = z.strictObject({
   gossipIntervalMs: positive.default(5_000).describe('like `--gossip-interval` of `peer`'),
   gossipCount: z.int().min(0).default(10).describe('like `--gossip-count`; 0: unlimited'),
+  startsEarly: z
+    .boolean()
+    .default(false)
+    .describe(
+      'whether the first message is sent once the neighbors have answered, as `peer` does with seeds',
+    ),
   livenessIntervalMs: z.number().min(50).default(13_000).describe('like `--liveness-interval`'),
   strikesMax: z.int().min(1).default(3).describe('like `--strikes`'),
   indirectProbes: z.enum(['auto', 'on', 'off']).optional().describe('like `--indirect-probes`'),
@@ -93,6 +99,19 @@ const files = z.strictObject({
     .boolean()
     .default(true)
     .describe('whether each peer has its own IP, which makes blocks shorter'),
+});
+
+const largeBytes = z.int().min(0).max(1_000_000);
+
+const agent = z.strictObject({
+  topics: z.int().min(1).max(20).default(2).describe('number of topics'),
+  callIntervalMs: distribution
+    .default(1_000)
+    .describe('time between two calls in the whole network'),
+  largeBytes: z
+    .union([largeBytes, z.tuple([largeBytes, largeBytes])])
+    .default([0, 100_000])
+    .describe('size of a large message: a number or a range'),
 });
 
 const atMs = time.describe('start');
@@ -265,6 +284,10 @@ export const planSchema = z
     network: network.prefault({}).describe('delays and losses of the network'),
     churn: churn.nullable().default(null).describe('peers that stop and start again at random'),
     files: files.nullable().default(null).describe('files that peers share and fetch'),
+    agent: agent
+      .nullable()
+      .default(null)
+      .describe('users who subscribe, change tags, publish and ask at random'),
     troublesPerMinute: z.number().min(0).default(0).describe('random faults of every kind'),
     faults: z
       .array(z.discriminatedUnion('kind', Object.values(faults) as [FaultSchema, ...FaultSchema[]]))
@@ -287,6 +310,9 @@ export const planSchema = z
     }
     if (transport !== 'udp' && peerSettings.diffusionMs !== undefined) {
       refuse(['peer', 'diffusionMs'], `over ${transport} each message names its author`);
+    }
+    if (plan.agent !== null && peerSettings.diffusionMs !== undefined) {
+      refuse(['agent'], 'topics and queries name their author, which `diffusionMs` hides');
     }
     if (transport === 'udp' && overlay === 'mesh') {
       refuse(['overlay'], 'with `udp` the neighbors are fixed, so there is no mesh');

@@ -6,7 +6,7 @@
 import type { Limits } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
 import { nodeNames, randomFault, randomLinkConditions } from './fault-schedule.js';
-import { lies, type Plan, type PlanInput, parsePlan } from './plan.js';
+import { lies, limitsOf, type Plan, type PlanInput, parsePlan } from './plan.js';
 
 /** Limits that a small network can reach, with ranges that still let it connect. */
 const lowLimits: Partial<Record<keyof Limits, readonly [min: number, max: number]>> = {
@@ -65,8 +65,30 @@ function randomFiles(rng: number): NonNullable<PlanInput['files']> | null {
   };
 }
 
-/** The plan of a random seed. */
+/**
+ * The plan of a random seed. Two plans in five use the agent. That part is drawn separately, so the
+ * other plans are the same as in earlier versions.
+ */
 export function randomPlan(rng: number): Plan {
+  const plan = randomNetworkPlan(rng);
+  if (rng % 5 > 1 || plan.peer.diffusionMs !== undefined) return plan;
+  const { oneOf, between } = drawsFrom(rng ^ 0xa6e7);
+  // The requests for blocks must fit into the queue of a connection, as with the default limits.
+  const blockBytesMax = limitsOf(plan).linkQueueBytesMax / 32;
+  const contentBlockBytes = Math.floor(Math.min(oneOf(1_024, 32_768), blockBytesMax));
+  return {
+    ...plan,
+    peer: { ...plan.peer, startsEarly: plan.seeds > 0 },
+    limits: { ...plan.limits, contentBlockBytes },
+    agent: {
+      topics: between(1, 3),
+      callIntervalMs: [10, oneOf(1_000, 5_000)],
+      largeBytes: [0, contentBlockBytes * oneOf(1, 2, contentBlockBytes > 1_024 ? 3 : 20)],
+    },
+  };
+}
+
+function randomNetworkPlan(rng: number): Plan {
   const { random, oneOf, between } = drawsFrom(rng);
   const neighborsMin = between(2, 5);
   const drawn = { seeds: between(1, 7), peers: between(2, oneOf(5, 12, 30)) };

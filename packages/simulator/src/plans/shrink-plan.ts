@@ -6,7 +6,7 @@ import { type Fault, hasNode, nodesIn, type Plan, parsePlan } from './plan.js';
 
 /** Simpler plans, the largest reductions first. */
 function simplerPlans(plan: Plan): Plan[] {
-  const { transport, faults, peers, seeds, forMs, files } = plan;
+  const { transport, faults, peers, seeds, forMs, files, agent } = plan;
   const defaults = parsePlan({});
   const simpler: Plan[] = [];
   const add = (part: Partial<Plan>): void => {
@@ -19,6 +19,11 @@ function simplerPlans(plan: Plan): Plan[] {
   }
   add({ files: null, faults: faults.filter(({ kind }) => kind !== 'forge') });
   if (files !== null) add({ files: { ...files, count: 1, versions: 1 } });
+  add({ agent: null });
+  if (agent !== null) {
+    add({ agent: { ...agent, topics: 1 } });
+    add({ agent: { ...agent, largeBytes: 0 } });
+  }
   add({ churn: null });
   add({ network: defaults.network });
   add({ limits: {} });

@@ -7,6 +7,13 @@ import type { Member, PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { Histogram } from '../histogram.js';
 
+/** A message that has arrived: its text or name, the neighbor that sent it, and its signer. */
+export interface Delivery {
+  readonly message: string;
+  readonly from: string;
+  readonly signer?: string | undefined;
+}
+
 export type DeliveryError = 'twice' | 'never sent' | 'not signed by its author';
 
 /** Milliseconds for which messages are kept: nodes accept none that is older (10 + 5 min). */
@@ -17,6 +24,8 @@ const hopsMax = 254;
 interface OracleMessage {
   readonly madeAtMs: number;
   readonly author: Member;
+  /** Given for a broadcast of the agent, which not every peer has to get. */
+  readonly isOwedTo: ((peer: PeerMember) => boolean) | undefined;
   /** By receiver index: 0 if not received, otherwise the number of connections plus 1. */
   hopsByReceiver: Uint8Array;
 }
@@ -34,20 +43,33 @@ export class DeliveryOracle {
   constructor(private readonly cluster: SimulatedCluster) {}
 
   addMessage(author: Member, { message }: RecordOf<'gossip-made'>): void {
-    const { nowMs } = this.cluster.simulator;
-    const { peers, processCount } = this.cluster;
-    this.removeExpired(nowMs);
     this.messageCount += 1;
-    this.expectedDeliveries += this.cluster.running(peers).length - 1;
-    const hopsByReceiver = new Uint8Array(processCount);
+    this.expectedDeliveries += this.cluster.running(this.cluster.peers).length - 1;
+    this.addBroadcast(author, message, undefined);
+  }
+
+  /** The broadcasts of the agent are checked like gossip, but the figures count only gossip. */
+  addBroadcast(author: Member, name: string, isOwedTo: OracleMessage['isOwedTo']): void {
+    const { nowMs } = this.cluster.simulator;
+    this.removeExpired(nowMs);
+    const hopsByReceiver = new Uint8Array(this.cluster.processCount);
     hopsByReceiver[author.receiverIndex] = 1;
-    this.messages.set(message, { madeAtMs: nowMs, author, hopsByReceiver });
+    this.messages.set(name, { madeAtMs: nowMs, author, isOwedTo, hopsByReceiver });
+  }
+
+  removeBroadcast(name: string): void {
+    this.messages.delete(name);
+  }
+
+  /** The number of processes that have a message, without its author. */
+  receiverCountOf(name: string): number {
+    return this.messages.get(name)?.hopsByReceiver.filter((hops) => hops > 1).length ?? 0;
   }
 
   /** Records a delivery. Returns what is wrong with it, if anything. */
   addDelivery(
     { receiverIndex }: Member,
-    { message: text, from, signer }: RecordOf<'gossip-received'>,
+    { message: text, from, signer }: Delivery,
   ): DeliveryError | undefined {
     const message = this.messages.get(text);
     if (message === undefined) return 'never sent';
@@ -59,6 +81,7 @@ export class DeliveryOracle {
     const sender = this.cluster.memberAt(from)?.receiverIndex ?? -1;
     const hops = Math.max(1, hopsByReceiver[sender] ?? 0);
     hopsByReceiver[receiverIndex] = Math.min(hops + 1, hopsMax + 1);
+    if (message.isOwedTo !== undefined) return undefined;
     this.deliveryCount += 1;
     this.delaysMs.add(this.cluster.simulator.nowMs - message.madeAtMs);
     this.hops.add(hops);
@@ -71,7 +94,9 @@ export class DeliveryOracle {
   }
 
   newestMessages(count: number): string[] {
-    return [...this.messages.keys()].slice(-count);
+    return [...this.messages]
+      .flatMap(([text, { isOwedTo }]) => (isOwedTo ? [] : text))
+      .slice(-count);
   }
 
   /** Whether a recent message has reached all these members. */
@@ -97,14 +122,12 @@ export class DeliveryOracle {
     const recent = [...this.messages].filter(([, { madeAtMs }]) => madeAtMs >= sinceMs);
     const inWindow = recent.filter(([, { madeAtMs }]) => madeAtMs < sinceMs + repairWindowMs);
     if (inWindow.length > recentMessagesMax / 2) return undefined;
-    for (const [text, { madeAtMs, hopsByReceiver }] of recent) {
+    for (const [text, { madeAtMs, hopsByReceiver, isOwedTo }] of recent) {
       if (madeAtMs > untilMs) continue;
       const membersThen = members.filter(({ joinedMs = madeAtMs }) => joinedMs < madeAtMs);
-      const missingMembers = membersThen.filter(
-        ({ receiverIndex }) => (hopsByReceiver[receiverIndex] ?? 0) === 0,
-      );
-      if (missingMembers.length > 0 && missingMembers.length < membersThen.length)
-        return { text, members: missingMembers };
+      const lacking = membersThen.filter(({ receiverIndex }) => !hopsByReceiver[receiverIndex]);
+      const owed = isOwedTo === undefined ? lacking : lacking.filter(isOwedTo);
+      if (owed.length > 0 && lacking.length < membersThen.length) return { text, members: owed };
     }
     return undefined;
   }

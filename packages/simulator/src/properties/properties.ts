@@ -26,6 +26,10 @@ export const properties = {
   'file-as-given': 'a fetched file equals the file of its providers',
   'search-once': 'each node forwards a search at most once, with a hop less',
   'no-flood': 'a node sends at most one long answer a second to an unverified address',
+  'delivered-if-wanted': 'a peer gets a message only on its topics, and a query only for its tags',
+  'answers-true':
+    'each answer to a query is what its member replied, and a large message has no more receipts ' +
+    'than receivers',
   connected:
     'all running peers are connected; on a static graph all running neighbors are, and in ' +
     'a mesh each peer has exactly the others as neighbors',
@@ -37,6 +41,11 @@ export const properties = {
     'no peer finally misses a message from its time in the network that another peer has',
   'reaches-all': 'a new message reaches every running peer',
   'file-arrives': 'a wanted file arrives if a running peer has it',
+  'members-agree':
+    'every member list has the running peers as alive with their tags, and no others',
+  'agent-reaches-all':
+    'a new message on a topic, a large message and a query reach every running peer, and each ' +
+    'receipt and answer comes back',
 } as const;
 
 export type Property = keyof typeof properties;

@@ -9,7 +9,7 @@ import { isFoundDead } from '@hearsay/common/reasons';
 import { isRunning, type Member } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { DatagramMonitor } from './datagram-monitor.js';
-import { DeliveryOracle } from './delivery-oracle.js';
+import { type Delivery, DeliveryOracle } from './delivery-oracle.js';
 import { FileMonitor } from './file-monitor.js';
 import { type Breach, nodeLabel, type ReportBreach } from './properties.js';
 import { Reachability } from './reachability.js';
@@ -78,7 +78,7 @@ export class SafetyChecker {
     }
   }
 
-  private checkDelivery(member: Member, record: RecordOf<'gossip-received'>): void {
+  checkDelivery(member: Member, record: Delivery): void {
     const wrong = this.oracle.addDelivery(member, record);
     if (wrong === undefined) return;
     const property = wrong === 'twice' ? 'delivered-once' : 'delivered-if-made';

@@ -19,7 +19,7 @@ import { firstPort, sixNodeGraphFrom } from './six-node-graph.js';
 
 /** Short intervals, so that little virtual time has to pass. */
 const fastPeer = { gossipIntervalMs: 1_000, livenessIntervalMs: 1_000, statusIntervalMs: 1_000 };
-const fastSeed = { trustReports: false, probeIntervalMs: 60_000, statusIntervalMs: 1_000 };
+const fastSeed = { statusIntervalMs: 1_000 };
 /** A peer without seeds sends only what a test types, and needs no more than one neighbor. */
 const seedlessPeer = { gossipCount: 0, forwardsOnly: true, neighborsMin: 1 };
 

@@ -194,12 +194,15 @@ test('every property has a test that violates it', () => {
   const ofFiles = ['file-as-given', 'search-once', 'no-flood', 'file-arrives'];
   // Tested in majority.test.ts.
   const ofVotes = ['majority-signed', 'votes-true', 'minority-waits', 'steps-rise'];
+  // Tested in agent.test.ts.
+  const ofAgent = ['delivered-if-wanted', 'answers-true', 'members-agree', 'agent-reaches-all'];
   const tested = new Set([
     ...Object.keys(breakingActions),
     ...others,
     ...late,
     ...ofFiles,
     ...ofVotes,
+    ...ofAgent,
   ]);
   expect(tested).toEqual(new Set(Object.keys(properties)));
 });

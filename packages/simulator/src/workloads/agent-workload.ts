@@ -1,0 +1,266 @@
+/**
+ * Plays the users of the agent. They subscribe, change their tags, publish and ask at random, and
+ * check everything that the agent tells them against what the others have really done.
+ */
+import { hash } from 'node:crypto';
+import type { NodeId } from '@hearsay/common/address';
+import type { Message, Query, Tags } from '@hearsay/common/api';
+import { Random } from '@hearsay/common/random';
+import type { Agent } from '@hearsay/peer/agent/agent';
+import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
+import { generateContent } from '../cluster/generated-content.js';
+import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
+import { sample } from '../distribution.js';
+import type { Plan } from '../plans/plan.js';
+import { nodeLabel, type UnmetProperty } from '../properties/properties.js';
+import type { SafetyChecker } from '../properties/safety-checker.js';
+
+/** The user of one process. */
+interface User {
+  readonly peer: PeerMember;
+  readonly agent: Agent;
+  tags: Tags;
+  /** The subscribed topics, each with the virtual time in ms since which it is subscribed. */
+  readonly topics: Map<string, number>;
+}
+
+/** The values of the tag `group`, by which queries choose their members. */
+const groups = ['a', 'b'];
+/** Every fourth answer is this long, so that it is sent in several parts. */
+const longAnswerCharacters = 2_000;
+/** All peers subscribe to this topic at the end of a run. */
+const finalTopic = 'final';
+
+export class AgentWorkload {
+  /** Messages and queries that were sent, their deliveries, and the answers that came back. */
+  readonly counts = { messages: 0, largeMessages: 0, deliveries: 0, queries: 0, answers: 0 };
+  private readonly users = new Map<PeerMember, User>();
+  private readonly topics: readonly string[];
+  /** Every answer that a user has given, as its address, the query and the text. */
+  private readonly answers = new Set<string>();
+  private readonly random: Random;
+
+  constructor(
+    private readonly cluster: SimulatedCluster,
+    private readonly options: NonNullable<Plan['agent']>,
+    private readonly checker: SafetyChecker,
+  ) {
+    this.random = new Random(cluster.plan.rng ^ 0xa6e7);
+    this.topics = Array.from({ length: options.topics }, (_, n) => `topic-${n + 1}`);
+    cluster.onPeerStarted = (peer, { agent }) => this.addUser(peer, agent);
+  }
+
+  /** Lets the user of a random peer make a random call. */
+  makeRandomCall(): void {
+    const peer = this.oneOf(this.cluster.running(this.cluster.peers));
+    const topic = this.oneOf(this.topics);
+    const group = this.oneOf(groups);
+    const call = this.oneOf<(user: User) => void>([
+      (user) => this.setSubscription(user, topic, !user.topics.has(topic)),
+      (user) => this.setGroup(user, group),
+      (user) => this.publishText(user, topic),
+      (user) => this.publishLarge(user, this.oneOf([topic, undefined])),
+      (user) => this.ask(user, this.oneOf([{ group }, {}])),
+    ]);
+    // The pick is undefined while no peer runs.
+    if (peer !== undefined) this.inProcess(peer, call);
+  }
+
+  /**
+   * Members whose list is wrong about a peer of their component, or has a dead peer as alive. One
+   * user watches the members, which must be enough to make all peers exchange their lists.
+   */
+  wrongMemberLists(component: readonly PeerMember[]): UnmetProperty[] {
+    for (const peer of component.slice(0, 1)) this.userOf(peer).agent.watchMembers();
+    return component.flatMap((peer): UnmetProperty | [] => {
+      const list = new Map(
+        this.userOf(peer)
+          .agent.members()
+          .map((one) => [one.address, one]),
+      );
+      const wrong = this.cluster.peers.find((other) => {
+        const { status, tags, version } = list.get(other.id) ?? {};
+        if (!isRunning(other)) return status === 'alive' || status === 'suspect';
+        const hasTags = JSON.stringify(tags) === JSON.stringify(this.userOf(other).tags);
+        return component.includes(other) && !(status === 'alive' && hasTags && version);
+      });
+      if (wrong === undefined) return [];
+      const state = isRunning(wrong)
+        ? `runs with ${JSON.stringify(this.userOf(wrong).tags)}`
+        : 'is dead';
+      const entry = JSON.stringify(list.get(wrong.id)) ?? 'nothing';
+      const found = `${nodeLabel(wrong)} ${state}, but the member list has ${entry}`;
+      return { property: 'members-agree', members: [peer], found };
+    });
+  }
+
+  /**
+   * Sends a message on a topic, a large message and a query to a whole component.
+   * @returns a function that tells what is still missing.
+   */
+  sendFinalCalls(component: readonly PeerMember[]): () => UnmetProperty[] {
+    if (component.length === 0) return () => [];
+    for (const peer of component) this.setSubscription(this.userOf(peer), finalTopic, true);
+    const anyUser = () => this.userOf(this.oneOf(component));
+    const [receipts, answers] = [new Set<NodeId>(), new Set<NodeId>()];
+    const text = this.publishText(anyUser(), finalTopic);
+    const large = this.publishLarge(anyUser(), undefined, (missing) => {
+      for (const { id } of component) if (!missing.includes(id)) receipts.add(id);
+    });
+    this.ask(anyUser(), {}, (address) => answers.add(address));
+    const { oracle } = this.checker;
+    const goals: Record<string, (peer: PeerMember) => boolean> = {
+      'lack the message on a topic': (peer) => oracle.hasReached(text, [peer]),
+      'lack the large message': (peer) => oracle.hasReached(large, [peer]),
+      'have not confirmed the large message': ({ id }) => receipts.has(id),
+      'have not answered the query': ({ id }) => answers.has(id),
+    };
+    return () =>
+      Object.entries(goals).flatMap(([problem, isMet]): UnmetProperty | [] => {
+        const members = component.filter((peer) => !isMet(peer));
+        const found = `${members.length} of ${component.length} peers ${problem}`;
+        return members.length === 0 ? [] : { property: 'agent-reaches-all', members, found };
+      });
+  }
+
+  /** Some users start without a topic or a tag: their peers must join in when a neighbor does. */
+  private addUser(peer: PeerMember, agent: Agent): void {
+    const user: User = { peer, agent, tags: {}, topics: new Map() };
+    this.users.set(peer, user);
+    this.inProcess(peer, () => {
+      agent.listen((event) => {
+        if (event.event === 'message') this.checkMessage(user, event.message);
+      });
+      agent.respond((query, reply) => {
+        reply({ text: this.answer(user, query) });
+        return true;
+      });
+      for (const topic of this.topics)
+        if (this.oneOf([true, false])) this.setSubscription(user, topic, true);
+      if (this.oneOf([true, false])) this.setGroup(user, this.oneOf(groups));
+    });
+  }
+
+  private setSubscription({ agent, topics }: User, topic: string, isWanted: boolean): void {
+    if (!isWanted) {
+      agent.unsubscribe(topic);
+      // A peer that is leaving ignores the call.
+      if (!agent.topics.includes(topic)) topics.delete(topic);
+    } else if (agent.subscribe(topic).ok) topics.set(topic, this.cluster.simulator.nowMs);
+  }
+
+  /** The tag `since` makes each change visible, even if the group stays the same. */
+  private setGroup(user: User, group: string): void {
+    const tags = { group, since: String(this.cluster.simulator.nowMs) };
+    if (user.agent.setTags(tags).ok) user.tags = tags;
+  }
+
+  private publishText(user: User, topic: string): string {
+    this.counts.messages += 1;
+    return this.publish(user, `message ${this.counts.messages}`, topic);
+  }
+
+  private publishLarge(user: User, topic?: string, onEnd?: (missing: NodeId[]) => void): string {
+    this.counts.largeMessages += 1;
+    const name = `large message ${this.counts.largeMessages}`;
+    const filling = generateContent(name, Math.round(sample(this.options.largeBytes, this.random)));
+    return this.publish(user, Buffer.concat([Buffer.from(name), filling]), topic, onEnd);
+  }
+
+  /** @returns the name under which the oracle knows the message. */
+  private publish(
+    { peer, agent }: User,
+    content: string | Uint8Array,
+    topic: string | undefined,
+    onEnd?: (missing: NodeId[]) => void,
+  ): string {
+    const { oracle, report } = this.checker;
+    const name = nameOf(content, peer.id, topic);
+    const { nowMs } = this.cluster.simulator;
+    const isOwedTo = (other: PeerMember) =>
+      topic === undefined || (this.userOf(other).topics.get(topic) ?? nowMs) < nowMs;
+    oracle.addBroadcast(peer, name, isOwedTo);
+    agent.publish(content, { topic }, (result) => {
+      // A call that ends without `unconfirmed` in its error has sent nothing.
+      if (!result.ok) return result.error.unconfirmed || oracle.removeBroadcast(name);
+      const { deliveredTo = 0, missing = [] } = result.value;
+      const receivers = oracle.receiverCountOf(name);
+      if (deliveredTo > receivers) {
+        report(
+          'answers-true',
+          [peer],
+          `${deliveredTo} receipts for ${name}, which ${receivers} peers have`,
+        );
+      }
+      onEnd?.(missing.map(({ address }) => address));
+    });
+    return name;
+  }
+
+  private checkMessage({ peer, topics }: User, message: Message): void {
+    const { text, data, topic, author = '', receivedFrom: from, signer } = message;
+    // The gossip of the assignment is checked by its log records.
+    if (topic === undefined && data === undefined) return;
+    const name = nameOf(data ?? text, author, topic);
+    if (topic !== undefined && !topics.has(topic)) {
+      this.checker.report('delivered-if-wanted', [peer], `${name}, without a subscription`);
+    }
+    if (author === peer.id) return;
+    this.counts.deliveries += 1;
+    this.checker.checkDelivery(peer, { message: name, from, signer });
+  }
+
+  private ask({ peer, agent }: User, tags: Tags, onAnswer?: (address: NodeId) => void): void {
+    this.counts.queries += 1;
+    const text = `query ${this.counts.queries}`;
+    // A query is not repaired, so it is owed to no peer while there are faults.
+    this.checker.oracle.addBroadcast(peer, nameOf(text, peer.id), () => false);
+    agent.ask(text, { tags }, (result) => {
+      for (const answer of result.ok ? result.value.answers : []) {
+        this.counts.answers += 1;
+        onAnswer?.(answer.address);
+        if (this.answers.has(`${answer.address} ${text} ${answer.text}`)) continue;
+        const found = `${answer.address} has not answered ${text} with "${answer.text.slice(0, 50)}"`;
+        this.checker.report('answers-true', [peer], found);
+      }
+    });
+  }
+
+  private answer({ peer, tags }: User, { text, author, tags: { group } }: Query): string {
+    const name = nameOf(text, author);
+    if (group !== undefined && group !== tags.group) {
+      this.checker.report('delivered-if-wanted', [peer], `${name}, which is for group ${group}`);
+    }
+    // A query does not show its signature to the user.
+    const signer = this.cluster.memberAt(author)?.signer?.fingerprint;
+    if (author !== peer.id)
+      this.checker.checkDelivery(peer, { message: name, from: author, signer });
+    const length = this.random.below(4) === 0 ? longAnswerCharacters : 0;
+    const answer = `${peer.name} on ${text}.`.padEnd(length, ' and so on');
+    this.answers.add(`${peer.id} ${text} ${answer}`);
+    return answer;
+  }
+
+  /** Makes a call as an event of the process, so a suspended or slow one makes it later. */
+  private inProcess(peer: PeerMember, call: (user: User) => void): void {
+    const user = this.userOf(peer);
+    peer.instance?.run(() => call(user));
+  }
+
+  private userOf(peer: PeerMember): User {
+    return this.users.get(peer) as User;
+  }
+
+  private oneOf<T>(choices: readonly T[]): T {
+    return choices[this.random.below(Math.max(1, choices.length))] as T;
+  }
+}
+
+/** A message with another content, author or topic has another name, which no user has sent. */
+function nameOf(content: string | Uint8Array, author: string, topic?: string): string {
+  const what =
+    typeof content === 'string'
+      ? content
+      : `content ${hash('sha256', content, 'hex').slice(0, 16)}`;
+  return `${what} of ${author}${topic === undefined ? '' : ` on ${topic}`}`;
+}

@@ -1,0 +1,168 @@
+/** Runs in which users call the agent, and defects of the agent that such runs find. */
+import { Answers } from '@hearsay/peer/agent/answers';
+import { Broadcasts } from '@hearsay/peer/agent/broadcasts';
+import { Contents } from '@hearsay/peer/agent/contents';
+import { MemberList } from '@hearsay/peer/agent/member-list';
+import { Queries } from '@hearsay/peer/agent/queries';
+import { Topics } from '@hearsay/peer/agent/topics';
+import { type Plan, type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
+import { randomPlan } from '@hearsay/simulator/plans/random-plan';
+import { shrinkPlan } from '@hearsay/simulator/plans/shrink-plan';
+import { breachLines, type Property } from '@hearsay/simulator/properties/properties';
+import { runOutcomeOf } from '@hearsay/simulator/run-outcome';
+import { SimulationRun } from '@hearsay/simulator/simulation-run';
+import { afterEach, expect, test, vi } from 'vitest';
+
+afterEach(() => vi.restoreAllMocks());
+
+/** Peer 1 is cut off for a while, peer 4 restarts, and peer 5 dies for good. */
+function planWith(input: PlanInput = {}): Plan {
+  const others = ['peer 2', 'peer 3', 'peer 4', 'peer 5'];
+  return parsePlan({
+    peers: 5,
+    seeds: 1,
+    forMs: 20_000,
+    talkers: 0,
+    peer: { livenessIntervalMs: 2_000 },
+    agent: { callIntervalMs: 200, largeBytes: [0, 3_000] },
+    limits: { contentBlockBytes: 1_024 },
+    faults: [
+      { kind: 'cut', atMs: 5_000, forMs: 10_000, from: ['peer 1'], to: others },
+      { kind: 'crash', atMs: 8_000, forMs: null, node: 'peer 5', death: 'silent' },
+      { kind: 'crash', atMs: 16_000, forMs: 1_000, node: 'peer 4' },
+    ],
+    ...input,
+  });
+}
+
+function play(plan: Plan): SimulationRun {
+  const run = new SimulationRun(plan);
+  while (!run.isOver && run.breaches.length === 0) run.advance(1_000);
+  return run;
+}
+
+test.each<PlanInput>([{}, { transport: 'udp' }, { transport: 'tls', overlay: 'mesh' }])(
+  'users publish and ask during faults, and all properties hold: %j',
+  (input) => {
+    const { breaches, agent } = runOutcomeOf(play(planWith(input)));
+    expect(breaches.flatMap(breachLines)).toEqual([]);
+    for (const count of Object.values(agent ?? { count: 0 })) expect(count).toBeGreaterThan(10);
+  },
+);
+
+test('the same plan gives the same calls', () => {
+  expect(runOutcomeOf(play(planWith()))).toEqual(runOutcomeOf(play(planWith())));
+});
+
+// biome-ignore lint/suspicious/noExplicitAny: the defects change arguments of private methods.
+type Call = (...args: any[]) => unknown;
+
+/** Replaces a method, even a private one, until the test ends. It gets the true one first. */
+function replace(
+  prototype: object,
+  name: string,
+  method: (real: Call, ...args: never[]) => unknown,
+) {
+  const methods = prototype as Record<string, Call>;
+  const real = methods[name] as Call;
+  vi.spyOn(methods, name).mockImplementation(function (this: object, ...args) {
+    return (method as Call)(real.bind(this), ...args);
+  });
+}
+
+const deliverEveryTopic = () => replace(Topics.prototype, 'subscribes', () => true);
+
+test.each<[Property, string, () => void]>([
+  [
+    'delivered-once',
+    'delivers a message twice',
+    () => replace(Topics.prototype, 'emit', (real, ...args) => [real(...args), real(...args)]),
+  ],
+  [
+    'delivered-once',
+    'asks its user twice',
+    () => replace(Queries.prototype, 'answer', (real, ...args) => [real(...args), real(...args)]),
+  ],
+  [
+    'delivered-if-made',
+    'drops a byte of a large message',
+    () =>
+      replace(Topics.prototype, 'emit', (real, envelope, topic, content: string | Buffer) =>
+        real(envelope, topic, typeof content === 'string' ? content : content.subarray(1)),
+      ),
+  ],
+  ['delivered-if-wanted', 'delivers every topic', deliverEveryTopic],
+  [
+    'delivered-if-wanted',
+    'ignores the tags of a query',
+    () =>
+      replace(Queries.prototype, 'answer', (real, envelope, body: { tags: object }) =>
+        // The user can read inherited tags, but the agent compares only an object's own.
+        real(envelope, { ...body, tags: Object.create(body.tags) }),
+      ),
+  ],
+  [
+    'answers-true',
+    'loses the first part of a long answer',
+    () => replace(Answers.prototype, 'linesOf', (real, ...args) => (real(...args) as []).slice(-2)),
+  ],
+  [
+    'answers-true',
+    'confirms a large message that it has not delivered',
+    () =>
+      replace(Topics.prototype, 'validate', (real, arrival, topic, content, passOn: Call) =>
+        typeof content === 'string' ? real(arrival, topic, content, passOn) : passOn(undefined),
+      ),
+  ],
+  [
+    'nothing-lost',
+    'never repairs a missed broadcast',
+    () => replace(Broadcasts.prototype, 'isWithheld', () => true),
+  ],
+  [
+    'members-agree',
+    'never finds a member dead',
+    () => replace(MemberList.prototype, 'accuse', () => {}),
+  ],
+  [
+    'members-agree',
+    'never compares its member list',
+    () => replace(MemberList.prototype, 'receiveSum', () => {}),
+  ],
+  ['agent-reaches-all', 'sends no answers', () => replace(Answers.prototype, 'send', () => {})],
+  ['nothing-lost', 'sends no blocks', () => replace(Contents.prototype, 'sendBlock', () => {})],
+])('%s finds an agent that %s', (property, _, addDefect) => {
+  addDefect();
+  expect(play(planWith()).breaches[0]?.property).toBe(property);
+});
+
+test('a random plan finds a defect of the agent, and shrinks to two peers without faults', async () => {
+  deliverEveryTopic();
+  const fails = (plan: Plan) => {
+    const run = new SimulationRun({ ...plan, talkers: 0 });
+    while (run.nowMs < 20_000 && run.breaches.length === 0) run.advance(1_000);
+    return run.breaches[0]?.property === 'delivered-if-wanted';
+  };
+  const plans = Array.from({ length: 300 }, (_, rng) => randomPlan(rng));
+  const plan = plans.find(
+    ({ agent, peers, files, faults }) => agent && peers === 5 && !files && faults.length > 0,
+  );
+  expect(plan !== undefined && fails(plan)).toBe(true);
+  const smallest = await shrinkPlan(plan as Plan, 30, async (smaller) => fails(smaller));
+  expect(smallest).toMatchObject({ faults: [], agent: { topics: 1 } });
+  expect(smallest.peers).toBeLessThanOrEqual(2);
+});
+
+test('a plan that hides authors and uses the agent is rejected', () => {
+  const plan: PlanInput = { transport: 'udp', peer: { diffusionMs: 100 }, agent: {} };
+  expect(() => parsePlan(plan)).toThrow('name their author');
+});
+
+test('with `startsEarly`, the first message is sent earlier', () => {
+  const firstMessageMs = (startsEarly: boolean) => {
+    const run = new SimulationRun(parsePlan({ peers: 2, joinMs: 1_000, peer: { startsEarly } }));
+    while (run.oracle.messageCount === 0) run.advance(10);
+    return run.nowMs;
+  };
+  expect(firstMessageMs(true)).toBeLessThan(firstMessageMs(false));
+});

@@ -1,6 +1,6 @@
 /** How fast dead peers are removed, and how often running ones, by packet loss and strikes. */
 import { formatNumber } from '@hearsay/common/number-format';
-import { round } from './measures.js';
+import { detectionOf } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy } from './study.js';
 
@@ -9,7 +9,6 @@ const firstMs = 60_000;
 const everyMs = 20_000;
 const deaths = 10;
 const forMs = 360_000;
-const hourMs = 3_600_000;
 
 export const detection = defineStudy({
   question: 'Failure detection and false removals',
@@ -38,17 +37,7 @@ export const detection = defineStudy({
       node: `peer ${3 * n + 2}`,
     })),
   }),
-  measure: ({ outcome, metrics }) => {
-    const peerHours = (outcome.livingPeers * forMs) / hourMs;
-    const { median } = outcome.detectionMs;
-    return [
-      {
-        detectionS: median === null ? null : median / 1_000,
-        falseRemovals: round(outcome.falseRemovals / peerHours, 3),
-        falseReports: round(metrics.falseReports / peerHours, 3),
-      },
-    ];
-  },
+  measure: (run) => [detectionOf(run, forMs)],
   conclude: (rows) => {
     const at = (column: string, strikes: number, loss: number, decimals = 0) =>
       formatNumber(medianAt(rows, column, { strikes, loss }), decimals);

@@ -4,7 +4,7 @@ import { meanOf } from '@hearsay/common/averages';
 import { formatNumber, formatPercent } from '@hearsay/common/number-format';
 import { Random } from '@hearsay/common/random';
 import type { MessageMetrics } from '@hearsay/simulator/metrics-collector';
-import { messagesBetween, round } from './measures.js';
+import { lastDeliveryMs, messagesBetween, round } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy } from './study.js';
 
@@ -68,7 +68,7 @@ export const diffusion = defineStudy({
       const others = messages.filter(({ author }) => !observed.has(author));
       return others.filter((one) => firstSeen(one, observed) === one.author).length / others.length;
     });
-    const reachedMs = meanOf(messages.map(({ delaysMs }) => delaysMs.at(-1) ?? 0));
+    const reachedMs = lastDeliveryMs(messages);
     return [{ found: round(meanOf(found), 4), reachedS: round(reachedMs / 1_000, 3) }];
   },
   conclude: (rows) => {

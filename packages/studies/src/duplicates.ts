@@ -1,6 +1,6 @@
 /** Duplicates and latency by degree: the cost and the benefit of more connections. */
 import { meanOf } from '@hearsay/common/averages';
-import { messagesBetween, round } from './measures.js';
+import { lastDeliveryMs, messagesBetween, round } from './measures.js';
 import { medianAt, numbersOf } from './rows.js';
 import { defineStudy } from './study.js';
 
@@ -27,15 +27,12 @@ export const duplicates = defineStudy({
     peer: { neighborsMin: links, gossipIntervalMs: 2_000, gossipCount: 0 },
   }),
   measure: ({ outcome, metrics }) => {
-    const all = Object.values(metrics.degrees);
     const messages = messagesBetween(metrics.messages, fromMs, forMs - 2_000);
-    const slowest = messages.map(({ delaysMs }) => delaysMs.at(-1) ?? 0);
-    const mean = (numbers: readonly number[]) => round(meanOf(numbers), 2);
     return [
       {
-        degree: mean(all),
+        degree: round(meanOf(Object.values(metrics.degrees)), 2),
         duplicates: round(outcome.copies / outcome.deliveries - 1, 3),
-        delayMostMs: mean(slowest),
+        delayMostMs: round(lastDeliveryMs(messages), 2),
       },
     ];
   },

@@ -102,9 +102,7 @@ export async function drawFigure(
     repetitions === 1
       ? 'One run.'
       : `Points are medians of ${repetitions} runs, bands their range.`;
-  const how = isQuick
-    ? 'A quick look: few and small networks, one run each.'
-    : `${setting} ${runs}`;
+  const how = isQuick ? 'A quick run: few and small networks, one run each.' : `${setting} ${runs}`;
   const subtitle = [answer, how].flatMap((text) =>
     wrap(keepUnitsTogether(text), lineCharacters.subtitle),
   );

@@ -2,7 +2,7 @@
 
 import { meanOf } from '@hearsay/common/averages';
 import { formatNumber } from '@hearsay/common/number-format';
-import { messagesBetween, round } from './measures.js';
+import { lastDeliveryMs, messagesBetween, round } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy } from './study.js';
 
@@ -39,7 +39,7 @@ export const spread = defineStudy({
         delayMs: mean(
           messages.map(({ delaysMs }) => delaysMs[Math.ceil(delaysMs.length / 2) - 1] ?? 0),
         ),
-        delayMostMs: mean(messages.map(({ delaysMs }) => delaysMs.at(-1) ?? 0)),
+        delayMostMs: round(lastDeliveryMs(messages), 2),
       },
     ];
   },

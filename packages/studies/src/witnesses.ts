@@ -1,11 +1,10 @@
 /** What indirect probes (A16) gain on bad networks, and how much later they remove dead peers. */
 import { formatNumber } from '@hearsay/common/number-format';
-import { round } from './measures.js';
+import { detectionOf } from './measures.js';
 import { medianAt } from './rows.js';
 import { defineStudy } from './study.js';
 
 const forMs = 420_000;
-const hourMs = 3_600_000;
 /** When the first fault happens, and the interval between two of a kind, in ms. */
 const firstMs = 40_000;
 const everyMs = 20_000;
@@ -66,17 +65,7 @@ export const witnesses = defineStudy({
       faults: faultsOf(peers, cutMs),
     };
   },
-  measure: ({ outcome, metrics }) => {
-    const peerHours = (outcome.livingPeers * forMs) / hourMs;
-    const { median } = outcome.detectionMs;
-    return [
-      {
-        falseReports: round(metrics.falseReports / peerHours, 3),
-        falseRemovals: round(outcome.falseRemovals / peerHours, 3),
-        detectionS: median === null ? null : median / 1_000,
-      },
-    ];
-  },
+  measure: (run) => [detectionOf(run, forMs)],
   conclude: (rows) => {
     const change = (column: string, network: Network) => {
       const at = (probes: string) => formatNumber(medianAt(rows, column, { network, probes }), 1);

@@ -14,7 +14,6 @@ import { LinkModel, type NetworkOptions } from './link-model.js';
 import {
   type DelayTap,
   SimulatedSocket,
-  type SocketNetwork,
   type SocketOwner,
   type StreamTap,
 } from './simulated-socket.js';
@@ -39,7 +38,7 @@ export const lateFromMs = 100;
 const ephemeralPortMin = 49_152;
 const ephemeralPortMax = 65_535;
 
-export class SimulatedNetwork implements SocketNetwork {
+export class SimulatedNetwork {
   readonly clock = new VirtualClock();
   readonly linkModel: LinkModel;
   readonly cuts = new Cuts();

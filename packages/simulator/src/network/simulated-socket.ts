@@ -11,12 +11,11 @@ import type { Fingerprint } from '@hearsay/common/fingerprint';
 import { LIMITS } from '@hearsay/common/limits';
 import type { ConnectionId } from '@hearsay/common/node/runtime';
 import type { DialFailure } from '@hearsay/common/reasons';
-import type { Cuts } from './cuts.js';
-import type { DeliveryQueue, Segment, Signal } from './delivery-queue.js';
-import type { LinkModel, NetworkOptions, SendDirection } from './link-model.js';
+import type { Segment, Signal } from './delivery-queue.js';
+import type { SendDirection } from './link-model.js';
 import type { ProcessInbox } from './process-inbox.js';
-import type { VirtualClock } from './virtual-clock.js';
-import type { CoalescingSocket, WriteCoalescer } from './write-coalescer.js';
+import type { SimulatedNetwork } from './simulated-network.js';
+import type { CoalescingSocket } from './write-coalescer.js';
 
 /** A simulated process, or the owner of raw clients. */
 export interface SocketOwner {
@@ -25,7 +24,7 @@ export interface SocketOwner {
   readonly address: Address;
   /** The fingerprint that the other side sees; without it the connection is not encrypted. */
   readonly fingerprint: Fingerprint | undefined;
-  /** Identifies the process in the {@link DeliveryQueue}. */
+  /** Identifies the process in the delivery queue. */
   readonly queueIndex: number;
   /** All events reach the process through this. */
   readonly inbox: ProcessInbox;
@@ -45,22 +44,6 @@ export type StreamTap = (from: SimulatedSocket, bytes: Uint8Array) => void;
 /** Sees that something between two nodes will arrive late; virtual time in ms. */
 export type DelayTap = (one: NodeId, other: NodeId, arrivalMs: number) => void;
 
-/** What a socket uses of its network. */
-export interface SocketNetwork {
-  readonly clock: VirtualClock;
-  readonly options: NetworkOptions;
-  readonly cuts: Cuts;
-  readonly linkModel: LinkModel;
-  readonly deliveryQueue: DeliveryQueue;
-  readonly coalescer: WriteCoalescer<SimulatedSocket>;
-  readonly streamTap: StreamTap | undefined;
-  readonly delayTap: DelayTap | undefined;
-  coalesce(socket: SimulatedSocket, bytes: Uint8Array): void;
-  isLate(arrivalMs: number): boolean;
-  isListening(owner: SocketOwner): boolean;
-  isPoweredOff(owner: SocketOwner): boolean;
-}
-
 /**
  * One end of a connection. In a large network most of the time goes into loading objects into the
  * processor's caches. So a socket rarely reads the other end, and the fields that each message
@@ -69,7 +52,7 @@ export interface SocketNetwork {
 export class SimulatedSocket implements SendDirection, CoalescingSocket {
   readonly id: ConnectionId;
   readonly owner: SocketOwner;
-  private readonly network: SocketNetwork;
+  private readonly network: SimulatedNetwork;
   private state: 'opening' | 'open' | 'closed' = 'opening';
   private hasSentEnd = false;
   private isReleased = false;
@@ -96,7 +79,7 @@ export class SimulatedSocket implements SendDirection, CoalescingSocket {
   readonly remote: Address;
 
   constructor(
-    network: SocketNetwork,
+    network: SimulatedNetwork,
     id: ConnectionId,
     holder: SocketOwner,
     direction: 'in' | 'out',

@@ -130,7 +130,7 @@ export const lies = ['yes', 'no', 'replays', 'withholds', 'false-lists'] as cons
 export type Lie = (typeof lies)[number];
 
 /** One schema for each kind of fault. */
-const faults = {
+export const faultSchemas = {
   cut: z
     .strictObject({
       kind: z.literal('cut'),
@@ -228,11 +228,9 @@ const faults = {
     .describe('a seed lies to the other seeds or to peers; only with `decide: majority`'),
 } as const;
 
-type FaultSchema = (typeof faults)[keyof typeof faults];
+type FaultSchema = (typeof faultSchemas)[keyof typeof faultSchemas];
 
-export const faultKinds = Object.keys(faults) as (keyof typeof faults)[];
-
-export const faultSchemas: Readonly<Record<Fault['kind'], z.ZodType>> = faults;
+export const faultKinds = Object.keys(faultSchemas) as Fault['kind'][];
 
 const limitNames = Object.keys(LIMITS) as (keyof Limits)[];
 
@@ -290,7 +288,12 @@ export const planSchema = z
       .describe('users who subscribe, change tags, publish and ask at random'),
     troublesPerMinute: z.number().min(0).default(0).describe('random faults of every kind'),
     faults: z
-      .array(z.discriminatedUnion('kind', Object.values(faults) as [FaultSchema, ...FaultSchema[]]))
+      .array(
+        z.discriminatedUnion(
+          'kind',
+          Object.values(faultSchemas) as [FaultSchema, ...FaultSchema[]],
+        ),
+      )
       .default([])
       .describe('list of faults'),
   })

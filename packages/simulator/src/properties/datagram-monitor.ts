@@ -28,7 +28,8 @@ export class DatagramMonitor {
     private readonly report: ReportBreach,
   ) {}
 
-  sent(fromId: NodeId, toId: NodeId, bytes: Uint8Array, nowMs: number): void {
+  sent(fromId: NodeId, toId: NodeId, bytes: Uint8Array): void {
+    const { nowMs } = this.cluster.simulator;
     const [from, to] = [this.cluster.memberAt(fromId), this.cluster.memberAt(toId)];
     if (from === undefined || to === undefined) return;
     const text = decodeDatagram(bytes)?.text ?? '';

@@ -42,7 +42,7 @@ export class FileMonitor {
     private readonly report: ReportBreach,
   ) {}
 
-  sent(from: NodeId, to: NodeId, bytes: Uint8Array, nowMs: number): void {
+  sent(from: NodeId, to: NodeId, bytes: Uint8Array): void {
     this.count += 1;
     const read = decodeFileMessage(bytes);
     if (!read.ok) return;
@@ -52,19 +52,14 @@ export class FileMonitor {
       const client = this.knownAddress(receiver, from);
       if (client.tokens.has(message.token ?? '')) client.isProven = true;
     }
-    if (message.msgtype === 'search') this.checkSearch(sender, from, to, message, nowMs);
+    if (message.msgtype === 'search') this.checkSearch(sender, from, to, message);
     if (sender !== undefined && 'replyto' in message) {
-      this.checkReply(sender, to, message, bytes.length, nowMs);
+      this.checkReply(sender, to, message, bytes.length);
     }
   }
 
-  private checkReply(
-    sender: Member,
-    to: NodeId,
-    message: FileMessage,
-    length: number,
-    nowMs: number,
-  ): void {
+  private checkReply(sender: Member, to: NodeId, message: FileMessage, length: number): void {
+    const { nowMs } = this.cluster.simulator;
     const client = this.knownAddress(sender, to);
     if ('token' in message && message.token !== undefined) client.tokens.add(message.token);
     const { unprovenReplyBytesMax, unprovenPauseMs } = this.cluster.limits;
@@ -81,8 +76,8 @@ export class FileMonitor {
     origin: NodeId,
     to: NodeId,
     { searchid = '', hops = Number.POSITIVE_INFINITY }: SearchRequest,
-    nowMs: number,
   ): void {
+    const { nowMs } = this.cluster.simulator;
     const search: SearchTrace = this.searches.get(searchid) ?? {
       origin,
       hopsByNode: new Map(),

@@ -40,7 +40,7 @@ export class SafetyChecker {
       this.votes = new VoteMonitor(cluster, this.reachability, this.report);
     simulator.tapDatagrams((from, to, bytes) => {
       const monitor = plan.files !== null && isFileMessage(bytes) ? this.files : this.datagrams;
-      monitor.sent(from, to, bytes, simulator.nowMs);
+      monitor.sent(from, to, bytes);
     });
   }
 

@@ -20,7 +20,7 @@ export function simulationLines(
   style: TerminalStyle,
 ): string[] {
   const { colors } = style;
-  const { breaches, detectionMs, falseRemovals, files } = outcome;
+  const { breaches, detectionMs, falseRemovals, files, agent } = outcome;
   const hash = outcome.traceHash.slice(0, hashCharacters);
   const broken = new Set(breaches.map(({ property }) => property)).size;
   const rows = {
@@ -29,6 +29,7 @@ export function simulationLines(
     copies: copiesText(outcome),
     ...((detectionMs.median !== null || falseRemovals > 0) && { deaths: deathsText(outcome) }),
     ...(files !== null && { files: filesText(files) }),
+    ...(agent !== null && { agent: agentText(agent) }),
     speed: speedText(plan, outcome, cost),
     trace: `${hash}…, the hash of all ${formatNumber(outcome.logLines)} log lines`,
     properties:
@@ -85,6 +86,14 @@ function filesText({ count, fetched, missed, fetchMs, datagrams }: FileOutcome):
     `${pluralize(count, 'file')}; ` +
     `${fetchedText}${missedText}; ${formatNumber(datagrams)} datagrams`
   );
+}
+
+function agentText(counts: NonNullable<RunOutcome['agent']>): string {
+  const { messages, largeMessages, deliveries, queries, answers } = counts;
+  const texts = `${pluralize(messages, 'text')}, ${pluralize(largeMessages, 'large message')}`;
+  const asked = `${formatNumber(queries)} ${queries === 1 ? 'query' : 'queries'}`;
+  const results = `${formatNumber(deliveries)} deliveries, ${pluralize(answers, 'answer')}`;
+  return `${texts} and ${asked}; ${results}`;
 }
 
 function speedText({ seeds, peers }: Plan, outcome: RunOutcome, cost: RunCost): string {

@@ -9,7 +9,9 @@ import { describe, expect, test } from 'vitest';
 /** Short intervals for short runs, and files of up to sixty blocks. */
 const quick = { gossipIntervalMs: 1_000, livenessIntervalMs: 1_000, statusIntervalMs: 1_000 };
 const files: NonNullable<PlanInput['files']> = {
-  ...{ count: 4, bytes: [0, 60_000], fetchIntervalMs: 300 },
+  count: 4,
+  bytes: [0, 60_000],
+  fetchIntervalMs: 300,
 };
 
 function runOf(input: PlanInput): SimulationRun {
@@ -59,11 +61,12 @@ test('if two files have the same name, each peer gets one of them, never a mixtu
 });
 
 test('in a large mesh, all peers find the files of the last one that joined', () => {
-  const peer = { ...quick, gossipCount: 1 };
+  const peer = { gossipCount: 1 };
   const many = { count: 30, bytes: 100, fetchIntervalMs: 1_000 };
   const size = { peers: 32, joinMs: 15_000 };
   const run = play({ overlay: 'mesh', ...size, peer, files: many });
   expect(breachesOf(run)).toEqual([]);
+  expect(runOutcomeOf(run).files?.fetched).toBeGreaterThan(15);
 }, 120_000);
 
 /** The internal parts of a peer that tests replace. */
@@ -71,7 +74,7 @@ interface Parts {
   readonly files: {
     readonly fileServer: {
       handleRequest: () => void;
-      readonly addressTokens: { isValid: () => boolean };
+      readonly tokens: { isValid: () => boolean };
     };
     readonly searches: {
       forward(id: string, search: object, hops: number, from: object | undefined): void;
@@ -93,7 +96,7 @@ describe('a defect is found', () => {
 
   test('no-flood: a peer that accepts every token', () => {
     const trustEveryToken = ({ files: { fileServer } }: Parts): void => {
-      fileServer.addressTokens.isValid = () => true;
+      fileServer.tokens.isValid = () => true;
     };
     const input = { files: oneEach, faults: [forge] };
     expect(broken(() => {}, input)).toEqual(new Set());
@@ -114,12 +117,14 @@ describe('a defect is found', () => {
   });
 
   test('file-arrives: a peer that sends no files', () => {
-    const found = broken(({ files: { fileServer } }) => {
+    const sendNothing = ({ files: { fileServer } }: Parts): void => {
       fileServer.handleRequest = () => {};
-    });
-    expect(found).toEqual(new Set(['file-arrives']));
-    // The run waits five virtual minutes for the files.
-  }, 120_000);
+    };
+    // The run waits five virtual minutes for the file, so the network is small.
+    const input = { peers: 3, files: { ...files, count: 1 } };
+    expect(broken(() => {}, input)).toEqual(new Set());
+    expect(broken(sendNothing, input)).toEqual(new Set(['file-arrives']));
+  });
 
   test('file-as-given: a folder that returns wrong bytes', () => {
     const run = runOf({});

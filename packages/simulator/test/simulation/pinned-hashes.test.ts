@@ -1,5 +1,5 @@
 /**
- * Six short runs with fixed log hashes: they show when a refactoring changes what nodes do or log.
+ * Short runs with fixed log hashes: they show when a refactoring changes what nodes do or log.
  * A hash may change only with an intended change of behavior, log lines or random draws. Then run
  * `npx vitest run pinned-hashes --update`, and say why in the commit.
  */
@@ -39,6 +39,10 @@ test('files: peers share files and fetch them', () => {
   expect(hashOf({ files: { count: 2, bytes: 20_000 } })).toMatchInlineSnapshot(
     `"b393dc0de029a067"`,
   );
+});
+
+test('agent: users subscribe, publish and ask', () => {
+  expect(hashOf({ agent: { callIntervalMs: 200 } })).toMatchInlineSnapshot(`"e2aff092f037f645"`);
 });
 
 test('faults: a cut, a crash and a suspended process', () => {

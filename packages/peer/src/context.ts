@@ -1,5 +1,4 @@
 /** What the parts of a peer share. */
-
 import type { NodeId } from '@hearsay/common/address';
 import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { PeerStore } from '@hearsay/common/node/peer-store';

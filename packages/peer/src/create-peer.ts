@@ -1,8 +1,7 @@
 /**
- * Builds a peer. `createPeer` chooses its parts. `startPeer` first applies the rules of the `peer`
- * command to the values of the options, and logs the start.
+ * Builds a peer. `createPeer` completes its settings and chooses its discovery. `startPeer` first
+ * applies the rules of the `peer` command to the values of the options, and logs the start.
  */
-
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import type { StartFacts } from '@hearsay/common/options/node-options';
@@ -10,9 +9,7 @@ import { Random } from '@hearsay/common/random';
 import { MemberDiscovery } from './discovery/member-discovery.js';
 import { MeshDiscovery } from './discovery/mesh-discovery.js';
 import { SeedDiscovery } from './discovery/seed-discovery.js';
-import { datedFormat, numberedFormat, signedFormat } from './gossip/message-format.js';
 import type { DiscoveryFactory } from './neighbors/discovery.js';
-import { type NeighborSelector, RankedSelector } from './neighbors/neighbor-selector.js';
 import { Peer, type PeerParts } from './peer.js';
 import {
   completeSettings,
@@ -24,77 +21,31 @@ import {
   peerDefaults,
 } from './settings/options.js';
 
-type AssembledParts =
-  | 'limits'
-  | 'discovery'
-  | 'neighborSelector'
-  | 'messageFormat'
-  | 'udpGossip'
-  | 'settings';
-
 /** These settings decide which parts a peer has. */
 type PartOptions = 'transport' | 'overlay' | 'alpha';
 
-export interface PeerOptions
-  extends Omit<PeerParts, AssembledParts>,
-    Partial<Pick<PeerValues, PartOptions>> {
-  readonly limits?: PeerParts['limits'];
+export interface PeerOptions extends PeerParts, Partial<Pick<PeerValues, PartOptions>> {
   /** Seeds to register with. Without seeds, peers are found through `neighbors` and `connect`. */
   readonly seeds?: readonly Address[] | undefined;
   /** Number of seeds in the config, if the addresses of some are not known. */
   readonly seedCount?: number | undefined;
-  /** Fixed neighbors. */
-  readonly neighbors?: readonly Address[];
   /** Peers to join through. */
   readonly connect?: readonly Address[];
-  /** Required with `transport: 'udp'`. */
-  readonly udp?: UdpOptions | undefined;
   readonly settings?: Partial<PeerSettings>;
   /** Replaces the discovery that follows from the options above. */
   readonly discovery?: DiscoveryFactory;
-  /** Replaces the selection of neighbors by `alpha`. */
-  readonly neighborSelector?: NeighborSelector;
-}
-
-export interface UdpOptions {
-  /** Random text from which the keys of the neighbors are derived. */
-  readonly secret: string;
-  /** Name in automatic messages. */
-  readonly name: string;
-  /** Offset of the local time zone from UTC at a time. */
-  readonly utcOffsetMsAt: (wallMs: number) => number;
 }
 
 export function createPeer(options: PeerOptions): Peer {
   const { transport = peerDefaults.transport, overlay = peerDefaults.overlay } = options;
-  const { alpha = peerDefaults.alpha, neighbors = [], udp } = options;
-  if (transport === 'udp' && udp === undefined) throw new Error("transport 'udp' needs `udp`");
-  return new Peer({
-    ...options,
-    discovery: options.discovery ?? discoveryFor(options),
-    neighborSelector: options.neighborSelector ?? new RankedSelector(alpha),
-    messageFormat: messageFormatFor(options),
-    udpGossip:
-      transport === 'udp' && udp !== undefined
-        ? { fixedNeighbors: neighbors, secret: udp.secret }
-        : undefined,
-    settings: completeSettings({ ...options.settings, transport, overlay, alpha }),
-    limits: options.limits ?? LIMITS,
-  });
-}
-
-function discoveryFor(options: PeerOptions): DiscoveryFactory {
-  const { overlay, seeds, seedCount, neighbors = [], connect = [] } = options;
-  return (context, events) => {
+  const { alpha = peerDefaults.alpha, seeds, seedCount, neighbors = [], connect = [] } = options;
+  const discovery: DiscoveryFactory = (context, events) => {
     if (overlay === 'mesh') return new MeshDiscovery(context, events, connect);
     if (seeds === undefined) return new MemberDiscovery(context, events, neighbors, connect);
     return new SeedDiscovery(context, events, seeds, seedCount);
   };
-}
-
-function messageFormatFor({ transport, udp, signer, readSigned }: PeerOptions) {
-  if (transport === 'udp' && udp !== undefined) return datedFormat(udp.utcOffsetMsAt, udp.name);
-  return signer === undefined ? numberedFormat : signedFormat(signer, readSigned);
+  const settings = completeSettings({ ...options.settings, transport, overlay, alpha });
+  return new Peer(options, settings, options.discovery ?? discovery);
 }
 
 export interface PeerStart extends Omit<PeerOptions, PartOptions | 'random' | 'isQuiet'> {

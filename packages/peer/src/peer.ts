@@ -3,7 +3,7 @@
  * that handles it. It has no clock, sockets or randomness of its own: these come from the runtime.
  */
 import { type Address, formatAddress, formatEndpoint, type NodeId } from '@hearsay/common/address';
-import type { Limits } from '@hearsay/common/limits';
+import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Connection } from '@hearsay/common/node/connections';
@@ -22,7 +22,7 @@ import type { PeerContext } from './context.js';
 import { NeighborLists } from './discovery/neighbor-lists.js';
 import { FileSharing, type FileSharingOptions } from './files/file-sharing.js';
 import { Gossip } from './gossip/gossip.js';
-import type { MessageFormat } from './gossip/message-format.js';
+import { datedFormat, numberedFormat, signedFormat } from './gossip/message-format.js';
 import { MessageList } from './gossip/message-list.js';
 import { Repair, type WithheldFilter } from './gossip/repair.js';
 import { MessageHashCache } from './gossip/seen-messages.js';
@@ -31,32 +31,42 @@ import { LivenessLog } from './liveness/liveness-log.js';
 import { SelfCheck } from './liveness/self-check.js';
 import type { Discovery, DiscoveryFactory } from './neighbors/discovery.js';
 import type { Neighbor, NeighborSource, ProtocolExtension } from './neighbors/neighbor.js';
-import type { NeighborSelector } from './neighbors/neighbor-selector.js';
+import { type NeighborSelector, RankedSelector } from './neighbors/neighbor-selector.js';
 import { Neighbors } from './neighbors/neighbors.js';
 import { AddressVerifier } from './neighbors/probe.js';
 import type { PeerSettings } from './settings/options.js';
 import { BanList } from './trust/ban-list.js';
 import { KnownKeys } from './trust/known-keys.js';
-import { type ReceivedDatagram, UdpGossip, type UdpGossipOptions } from './udp/udp-gossip.js';
+import { type ReceivedDatagram, UdpGossip } from './udp/udp-gossip.js';
 
-/** What a peer starts with. `createPeer` makes this from plain options. */
+/** What a peer starts with, besides its settings and its discovery. */
 export interface PeerParts extends AgentOptions, ConsoleOptions {
   readonly runtime: Runtime;
   readonly random: Random;
   /** The address that other nodes use. */
   readonly self: Address;
-  readonly limits: Limits;
-  readonly settings: PeerSettings;
-  readonly discovery: DiscoveryFactory;
-  readonly neighborSelector: NeighborSelector;
-  readonly messageFormat: MessageFormat;
+  readonly limits?: Limits;
+  /** Fixed neighbors. */
+  readonly neighbors?: readonly Address[];
+  /** Replaces the selection of neighbors by `alpha`. */
+  readonly neighborSelector?: NeighborSelector;
   readonly peerStore?: PeerStore | undefined;
-  readonly udpGossip?: UdpGossipOptions | undefined;
+  /** Required with `transport: 'udp'`. */
+  readonly udp?: UdpOptions | undefined;
   readonly files?: FileSharingOptions | undefined;
   /** Number of the last message before a restart. */
   readonly lastMessageNumber?: number | undefined;
   /** Shared by the peers of one process, if there are many. */
   readonly hashCache?: MessageHashCache | undefined;
+}
+
+interface UdpOptions {
+  /** Random text from which the keys of the neighbors are derived. */
+  readonly secret: string;
+  /** Name in automatic messages. */
+  readonly name: string;
+  /** Offset of the local time zone from UTC at a time. */
+  readonly utcOffsetMsAt: (wallMs: number) => number;
 }
 
 /** The source of a text: a neighbor's connection, another connection, or a datagram. */
@@ -88,37 +98,38 @@ export class Peer extends BaseNode {
   private readonly leaveTimer: Timer;
   private reports = 0;
 
-  constructor(parts: PeerParts) {
-    const { runtime, random, self, limits, settings, messageFormat, peerStore, signer } = parts;
+  constructor(parts: PeerParts, settings: PeerSettings, createDiscovery: DiscoveryFactory) {
+    const { runtime, random, self, limits = LIMITS, peerStore, signer, readSigned } = parts;
     super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
+    const udp = settings.transport === 'udp' ? parts.udp : undefined;
+    if (settings.transport === 'udp' && !udp) throw new Error("transport 'udp' needs `udp`");
     const { timers, connections, log } = this;
     const selfId = formatAddress(self);
     const banList = new BanList(runtime, limits);
-    const knownKeys = new KnownKeys({
+    const knownKeys: KnownKeys = new KnownKeys({
       log,
       limits,
       ownFingerprint: signer?.fingerprint,
       peerStore,
       neighborWithKey: (fingerprint) => this.neighbors.neighborWithKey(fingerprint),
       moved: (from, to) => this.peerMoved(from, to),
-      addressDisputed: (id) => addressVerifier.verify(id),
+      addressDisputed: (id) => verifier.verify(id),
     });
     const base = { runtime, timers, connections, log, random, limits, settings, self, selfId };
     const context = { ...base, banList, knownKeys, peerStore };
     this.context = context;
-    if (settings.logsLiveness === true) connections.observer = new LivenessLog(context);
-    const addressVerifier: AddressVerifier = new AddressVerifier(context, (id) =>
-      discovery.addressVerified?.(id),
-    );
-    const discovery: Discovery = parts.discovery(context, {
-      knownPeersChanged: () => neighbors.knownPeersChanged(),
-      neighborIds: () => neighbors.ids(),
-      verifyAddress: (id) => addressVerifier.verify(id),
-      foundAfterPartition: (peers) => neighbors.foundAfterPartition(peers),
-      namedByNeighbor: (peers) => neighbors.namedByNeighbor(peers),
-      majorityOffered: () => this.liveness.suspicions?.turnOn(neighbors.list()),
+    if (settings.logsLiveness) connections.observer = new LivenessLog(context);
+    const verifier = new AddressVerifier(context, (id) => this.discovery.addressVerified?.(id));
+    this.discovery = createDiscovery(context, {
+      knownPeersChanged: () => this.neighbors.knownPeersChanged(),
+      neighborIds: () => this.neighbors.ids(),
+      verifyAddress: (id) => verifier.verify(id),
+      foundAfterPartition: (peers) => this.neighbors.foundAfterPartition(peers),
+      namedByNeighbor: (peers) => this.neighbors.namedByNeighbor(peers),
+      majorityOffered: () => this.liveness.suspicions?.turnOn(this.neighbors.list()),
     });
-    const neighbors: Neighbors = new Neighbors(context, parts.neighborSelector, discovery, {
+    const selector = parts.neighborSelector ?? new RankedSelector(settings.alpha);
+    this.neighbors = new Neighbors(context, selector, this.discovery, {
       received: (text, source) => this.receive(text, source),
       added: (neighbor) => this.neighborAdded(neighbor),
       removed: (neighbor) => this.neighborRemoved(neighbor),
@@ -127,42 +138,50 @@ export class Peer extends BaseNode {
       extensionsFor: (neighbor) =>
         this.extensions.flatMap((one) => one.extensionNameFor(neighbor) ?? []),
     });
-    this.discovery = discovery;
-    this.neighbors = neighbors;
+    const { discovery, neighbors } = this;
     this.neighborLists = new NeighborLists(context, discovery, neighbors);
-    const hashCache = parts.hashCache ?? new MessageHashCache(limits.recentTextsMin);
-    this.messages = new MessageList(limits, hashCache, peerStore);
-    this.repair = new Repair(context, this.messages, messageFormat.timestampStepMs, (neighbor) =>
-      this.withheldFrom(neighbor),
-    );
-    this.udpGossip =
-      parts.udpGossip &&
-      new UdpGossip(context, this.messages, neighbors, parts.udpGossip, () => this.startGossip());
-    this.files = parts.files && new FileSharing(context, parts.files);
-    const { messages, repair, udpGossip, files } = this;
-    const agentParts = { discovery, neighbors, udpGossip, messages, repair };
-    const lastNumber = parts.lastMessageNumber ?? 0;
-    const targets = udpGossip ?? neighbors;
-    this.gossip = new Gossip(context, agentParts, messageFormat, targets, lastNumber);
-    this.liveness = new Liveness(context, neighbors, addressVerifier, udpGossip !== undefined, {
+    this.selfCheck = new SelfCheck(context, discovery, neighbors);
+    this.liveness = new Liveness(context, neighbors, verifier, {
       struck: ({ id }) => this.agentExtension.members.list.accuse(id, 'suspect'),
       dead: (neighbor) => this.removeDead(neighbor),
     });
-    this.selfCheck = new SelfCheck(context, discovery, neighbors);
-    const { gossip, liveness } = this;
-    const agent = new AgentExtension(context, agentParts, parts);
+
+    const streamFormat = signer === undefined ? numberedFormat : signedFormat(signer, readSigned);
+    const format = udp === undefined ? streamFormat : datedFormat(udp.utcOffsetMsAt, udp.name);
+    const hashCache = parts.hashCache ?? new MessageHashCache(limits.recentTextsMin);
+    const messages = new MessageList(limits, hashCache, peerStore);
+    this.messages = messages;
+    this.repair = new Repair(context, messages, format, (neighbor) => this.withheldFrom(neighbor));
+    const fixed = parts.neighbors ?? [];
+    this.udpGossip =
+      udp &&
+      new UdpGossip(context, messages, neighbors, fixed, udp.secret, () => this.startGossip());
+    this.files = parts.files && new FileSharing(context, parts.files);
+    const { liveness, repair, udpGossip, files } = this;
+    const lower = { context, discovery, neighbors, liveness, messages, repair, udpGossip, files };
+    this.gossip = new Gossip(
+      context,
+      lower,
+      format,
+      udpGossip ?? neighbors,
+      parts.lastMessageNumber,
+    );
+
+    const agent = new AgentExtension(context, lower, parts);
     const indirectProbes = liveness.suspicions ?? liveness.udpWitnesses;
     const offered = [udpGossip, indirectProbes, repair, discovery.extension, files, agent];
     this.agentExtension = agent;
     this.extensions = offered.filter((one) => one !== undefined);
-    const sending = { messages, gossip, repair, udpGossip };
-    const all = { context, discovery, neighbors, files, liveness, ...sending };
+    const all = { ...lower, gossip: this.gossip };
     const leave = () => this.leave();
     this.agent = new Agent(all, agent, leave, () => this.scheduleWake());
     this.console = new PeerConsole(all, this.agent, parts, () => this.stopping('quit'));
     this.statusTimer = timers.create(() => this.writeStatus());
     this.intervalTimer = timers.create((nowMs) => this.runIntervalTasks(nowMs));
-    this.leaveTimer = timers.create(() => this.finishLeaving());
+    this.leaveTimer = timers.create(() => {
+      connections.closeAll();
+      this.stopping('left');
+    });
   }
 
   protected onStart(): void {
@@ -306,7 +325,7 @@ export class Peer extends BaseNode {
   private neighborAdded(neighbor: Neighbor): void {
     this.liveness.watch(neighbor);
     this.startGossip();
-    if (this.context.settings.startsEarly !== true || this.neighbors.isConnecting) return;
+    if (!this.context.settings.startsEarly || this.neighbors.isConnecting) return;
     // The first message still waits if a neighbor is a classic program, which answers before it is
     // ready, or has dialed this peer, as more such peers may follow.
     const isReady = ({ kind, isDialedByUs }: Neighbor) => kind === 'hearsay' && isDialedByUs;
@@ -359,11 +378,6 @@ export class Peer extends BaseNode {
     this.agentExtension.leave();
     this.neighbors.leave();
     this.leaveTimer.after(this.limits.leaveMs);
-  }
-
-  private finishLeaving(): void {
-    this.connections.closeAll();
-    this.stopping('left');
   }
 
   // Status

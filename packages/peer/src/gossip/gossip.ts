@@ -65,11 +65,11 @@ export class Gossip {
     private readonly parts: GossipParts,
     readonly format: MessageFormat,
     private readonly targets: GossipTargets,
-    public lastNumber: number,
+    public lastNumber = 0,
   ) {
     const { runtime, limits, settings } = context;
     const { messages } = parts;
-    this.rateLimits = new GossipRateLimits(limits, settings.limitsAuthors === true);
+    this.rateLimits = new GossipRateLimits(limits, settings.limitsAuthors);
     this.diffusion =
       settings.diffusionMs === undefined ? undefined : new Diffusion(context, settings.diffusionMs);
     this.sendTimer = context.timers.create((nowMs) => this.sendAutomatic(nowMs));
@@ -273,7 +273,7 @@ export class Gossip {
 
   private isFinished(): boolean {
     const { gossipCount, forwardsOnly } = this.context.settings;
-    return forwardsOnly === true || (gossipCount > 0 && this.automaticCount >= gossipCount);
+    return forwardsOnly || (gossipCount > 0 && this.automaticCount >= gossipCount);
   }
 
   private sendAutomatic(nowMs: number): void {

@@ -18,7 +18,7 @@ export class MessageListLog {
     private readonly messages: MessageList,
     forwardPending: () => void,
   ) {
-    if (context.settings.logsNewRows !== true) return;
+    if (!context.settings.logsNewRows) return;
     this.timer = context.timers.create(() => {
       forwardPending();
       this.writeNewRows();

@@ -26,6 +26,7 @@ import {
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
+import type { MessageFormat } from './message-format.js';
 import type { HistoryRange, MessageHistory, MessageList } from './message-list.js';
 import { RepairProxy } from './repair-proxy.js';
 
@@ -57,14 +58,13 @@ export class Repair implements ProtocolExtension {
   private joinedAtMs: number | undefined;
 
   /**
-   * @param timestampStepMs the resolution of the timestamps in messages.
    * @param withheldFilter the messages that a neighbor must not learn of: diffusion still holds
    * them back, or they are not for it. Undefined if there are none.
    */
   constructor(
     private readonly context: PeerContext,
     private readonly messages: MessageList,
-    private readonly timestampStepMs: number,
+    private readonly format: MessageFormat,
     private readonly withheldFilter: (neighbor: Neighbor) => WithheldFilter,
   ) {
     this.history = messages.history;
@@ -282,8 +282,9 @@ export class Repair implements ProtocolExtension {
    * that messages sent right after joining are included.
    */
   private historyStartMs(): number {
-    if (this.context.settings.wantsHistory === true) return 0;
-    return Math.floor(this.joinedWallMs() / this.timestampStepMs) * this.timestampStepMs;
+    if (this.context.settings.wantsHistory) return 0;
+    const stepMs = this.format.timestampStepMs;
+    return Math.floor(this.joinedWallMs() / stepMs) * stepMs;
   }
 
   /** Wall time of joining, by the clock as it is now: it may have been set since. */

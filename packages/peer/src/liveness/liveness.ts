@@ -61,12 +61,11 @@ export class Liveness {
     private readonly context: PeerContext,
     private readonly neighbors: Neighbors,
     private readonly addressVerifier: AddressVerifier,
-    isUdp: boolean,
     private readonly events: LivenessEvents,
   ) {
     const { quickLooksMax, quickLooksPerSecondMax } = context.limits;
     this.fastProbeRate = new TokenBucket(quickLooksMax, quickLooksPerSecondMax);
-    if (!isUdp) {
+    if (context.settings.transport !== 'udp') {
       this.suspicions = new Suspicions(context, (one) => this.strikesOf(one) > 0, events.dead);
     } else if (context.settings.indirectProbes !== 'off') {
       this.udpWitnesses = new UdpWitnesses(context, ({ id }) => {
@@ -158,7 +157,7 @@ export class Liveness {
     const watch = this.watches.get(neighbor.id);
     if (watch === undefined) return;
     const { runtime, settings } = this.context;
-    if (settings.logsPings === true && watch.requestedAtMs !== undefined) {
+    if (settings.logsPings && watch.requestedAtMs !== undefined) {
       const ms = Math.round(10 * (runtime.monotonicMs() - watch.requestedAtMs)) / 10;
       runtime.record({ event: 'ping', neighbor: neighbor.id, ms });
       watch.requestedAtMs = undefined;

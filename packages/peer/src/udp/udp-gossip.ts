@@ -28,13 +28,6 @@ import { ClassicUdpPeer } from './classic-udp-peer.js';
 /** Prefix of the key in the list of extensions. */
 const extensionPrefix = 'datagrams/';
 
-export interface UdpGossipOptions {
-  /** The fixed neighbors, Hearsay peers or classic programs. */
-  readonly fixedNeighbors: readonly Address[];
-  /** Random text from which the keys are derived. */
-  readonly secret: string;
-}
-
 export interface ReceivedDatagram extends MessageSource {
   readonly text: string;
   /** Length of the datagram. */
@@ -43,24 +36,28 @@ export interface ReceivedDatagram extends MessageSource {
 }
 
 export class UdpGossip implements GossipTargets, ProtocolExtension {
-  private readonly givenPeers: ReadonlyMap<NodeId, ClassicUdpPeer>;
+  private readonly fixedPeers: ReadonlyMap<NodeId, ClassicUdpPeer>;
   /** Neighbors by the key that they were given. */
   private readonly byKey = new Map<string, Neighbor>();
   private keyCount = 0;
   readonly acknowledgements: Acknowledgements;
   private readonly silenceTimer: Timer;
 
-  /** @param connected the neighbors that have a TCP connection. */
+  /**
+   * @param connected the neighbors that have a TCP connection.
+   * @param fixedNeighbors those that the user has named: Hearsay peers or classic programs.
+   */
   constructor(
     private readonly context: PeerContext,
     messages: MessageList,
     private readonly connected: Neighbors,
-    private readonly options: UdpGossipOptions,
+    fixedNeighbors: readonly Address[],
+    private readonly secret: string,
     private readonly classicPeerFound: () => void,
   ) {
     this.acknowledgements = new Acknowledgements(context, messages);
-    const peers = options.fixedNeighbors.map((address) => new ClassicUdpPeer(context, address));
-    this.givenPeers = new Map(peers.map((one) => [one.id, one]));
+    const peers = fixedNeighbors.map((address) => new ClassicUdpPeer(context, address));
+    this.fixedPeers = new Map(peers.map((one) => [one.id, one]));
     this.silenceTimer = context.timers.create(() => this.checkSilentPeers());
   }
 
@@ -75,13 +72,13 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     return this.connected.size + this.activeClassicPeers().length;
   }
 
-  /** All neighbors, including given ones that have not been heard of. */
+  /** All neighbors, including fixed ones that have not been heard of. */
   list(): Iterable<GossipTarget> {
     return [...this.connected.list(), ...this.classicPeers()];
   }
 
   get(id: NodeId): GossipTarget | undefined {
-    return this.connected.get(id) ?? this.givenPeers.get(id);
+    return this.connected.get(id) ?? this.fixedPeers.get(id);
   }
 
   /** The classic neighbors that are present. */
@@ -90,9 +87,9 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     return active.map(({ id }) => id);
   }
 
-  /** Given neighbors without a TCP connection: classic programs, or not running. */
+  /** Fixed neighbors without a TCP connection are classic programs, or are not running. */
   private classicPeers(): ClassicUdpPeer[] {
-    return [...this.givenPeers.values()].filter(({ id }) => this.connected.get(id) === undefined);
+    return [...this.fixedPeers.values()].filter(({ id }) => this.connected.get(id) === undefined);
   }
 
   /** Answer to a typed message while no neighbor is known to be present. */
@@ -115,11 +112,11 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
   /** Each connection gets a new key: an earlier one may have been given to an impostor. */
   extensionNameFor(neighbor: Neighbor): string {
     this.keyCount += 1;
-    const text = `${this.options.secret} ${this.keyCount}`;
+    const text = `${this.secret} ${this.keyCount}`;
     const key = hash('sha256', text, 'hex').slice(0, trailerKeyDigits);
     this.revokeKey(neighbor);
     this.byKey.set(key, neighbor);
-    this.givenPeers.get(neighbor.id)?.setPresent(false);
+    this.fixedPeers.get(neighbor.id)?.setPresent(false);
     return extensionPrefix + key;
   }
 
@@ -167,7 +164,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     if (datagram === undefined) return undefined;
     const { neighbor, text } = datagram;
     if (neighbor !== undefined && banList.isBanned(neighbor.banKey)) return undefined;
-    const classic = neighbor?.kind === 'classic' ? this.givenPeers.get(neighbor.id) : undefined;
+    const classic = neighbor?.kind === 'classic' ? this.fixedPeers.get(neighbor.id) : undefined;
     const isNew = classic?.isPresent === false;
     classic?.datagramReceived(text);
     if (isNew) {
@@ -182,7 +179,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     const { limits, log } = this.context;
     const id = formatAddress(from);
     // A datagram without a key in the name of a connected neighbor is not from that neighbor.
-    const classic = this.connected.get(id) === undefined ? this.givenPeers.get(id) : undefined;
+    const classic = this.connected.get(id) === undefined ? this.fixedPeers.get(id) : undefined;
     const drop = (reason: string) => {
       log.recordDropped(reason, Buffer.from(bytes).toString('latin1'), id, bytes.length);
       return undefined;

@@ -1,6 +1,6 @@
 /**
- * A peer: connects its parts, starts and ends them, and gives each text that it receives to the part
- * that handles it. It has no clock, sockets or randomness of its own: these come from the runtime.
+ * A peer: connects its parts, starts and ends them, and gives each text that it receives to the
+ * part that handles it. Its clock, sockets and random numbers come from outside.
  */
 import { type Address, formatAddress, formatEndpoint, type NodeId } from '@hearsay/common/address';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
@@ -314,10 +314,12 @@ export class Peer extends BaseNode {
     else if (neighbor === undefined && !connection.isLineFramed) this.connections.close(connection);
   }
 
+  /** Repair must not show a neighbor what diffusion still holds back, or the agent hides. */
   private withheldFrom(neighbor: Neighbor): WithheldFilter {
-    const first = this.gossip.withheldFrom(neighbor);
-    const second = this.agentExtension.withheldFrom(neighbor);
-    return first && second ? (text) => first(text) || second(text) : (first ?? second);
+    const { diffusion } = this.gossip;
+    const isHidden = this.agentExtension.withheldFrom(neighbor);
+    if (diffusion === undefined) return isHidden;
+    return (text) => diffusion.isWaiting(neighbor, text) || isHidden?.(text) === true;
   }
 
   // Neighbors
@@ -339,7 +341,7 @@ export class Peer extends BaseNode {
 
   private neighborRemoved(neighbor: Neighbor): void {
     this.liveness.unwatch(neighbor);
-    this.gossip.neighborRemoved(neighbor);
+    this.gossip.diffusion?.neighborRemoved(neighbor);
     for (const one of this.extensions) one.neighborRemoved(neighbor);
     if (!this.neighbors.hasLeft) this.udpGossip?.neighborLost(neighbor.id);
   }

@@ -13,11 +13,12 @@ import {
 } from '@hearsay/common/protocol/agent-message';
 import { readSigned, type Signer } from '@hearsay/common/signatures';
 import type { PeerContext } from '../context.js';
+import type { GossipParts } from '../gossip/gossip.js';
 import type { WithheldFilter } from '../gossip/repair.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
 import type { AgentContext } from './agent-context.js';
 import { Answers } from './answers.js';
-import { type BroadcastParts, Broadcasts } from './broadcasts.js';
+import { Broadcasts } from './broadcasts.js';
 import { Members, type Overlay } from './members.js';
 import { Queries } from './queries.js';
 import { Topics } from './topics.js';
@@ -51,7 +52,7 @@ export class AgentExtension implements ProtocolExtension {
   private readonly partners = new Set<Neighbor>();
   private readonly answers: Answers;
 
-  constructor(peer: PeerContext, parts: BroadcastParts & Overlay, options: AgentOptions) {
+  constructor(peer: PeerContext, parts: GossipParts & Overlay, options: AgentOptions) {
     const { partners } = this;
     const { signer, profile = { version: 'unknown' }, readSigned: read = readSigned } = options;
     const emit = (event: AgentEvent) => this.emit(event);

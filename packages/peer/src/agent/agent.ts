@@ -14,17 +14,16 @@ import { decode } from '@hearsay/common/protocol/codec';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
-import type { Gossip } from '../gossip/gossip.js';
+import type { Gossip, GossipParts } from '../gossip/gossip.js';
 import type { EncodedMessage } from '../gossip/message-format.js';
 import type { HistoryEntry } from '../gossip/message-list.js';
 import { profileProblem, tagsProblem, topicProblem } from '../settings/profile.js';
 import type { AgentExtension } from './agent-extension.js';
-import type { BroadcastParts } from './broadcasts.js';
 import * as checks from './checks.js';
 import type { Overlay } from './members.js';
 import type * as types from './types.js';
 
-export interface AgentParts extends BroadcastParts, Overlay {
+export interface AgentParts extends GossipParts, Overlay {
   readonly context: PeerContext;
   readonly gossip: Gossip;
 }

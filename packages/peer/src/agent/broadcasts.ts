@@ -13,10 +13,8 @@ import {
   encodeAgentMessage,
 } from '@hearsay/common/protocol/agent-message';
 import { formatTimestamp, messageIdOf, timestampMs } from '@hearsay/common/protocol/message';
+import type { GossipParts } from '../gossip/gossip.js';
 import { GossipRateLimits } from '../gossip/gossip-rate-limits.js';
-import type { MessageList } from '../gossip/message-list.js';
-import type { Repair } from '../gossip/repair.js';
-import type { Discovery } from '../neighbors/discovery.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import { type AgentContext, forgeryReason, sendToPartners, signed } from './agent-context.js';
 
@@ -32,12 +30,6 @@ export interface Arrival {
   forward(): void;
 }
 
-export interface BroadcastParts {
-  readonly messages: MessageList;
-  readonly repair: Repair;
-  readonly discovery: Discovery;
-}
-
 export class Broadcasts {
   private number = 0;
   private readonly rateLimits: GossipRateLimits;
@@ -48,7 +40,7 @@ export class Broadcasts {
 
   constructor(
     private readonly context: AgentContext,
-    private readonly parts: BroadcastParts,
+    private readonly parts: GossipParts,
   ) {
     this.unforwarded = new BoundedMap(context.peer.limits.recentMessagesMax);
     this.rateLimits = new GossipRateLimits(context.peer.limits);
@@ -62,7 +54,7 @@ export class Broadcasts {
     return Buffer.byteLength(text) > limits.messageBytesMax ? undefined : text;
   }
 
-  /** @param text just returned by `write`. */
+  /** Sends the text that `write` has just returned. */
   send(text: string): { envelope: Envelope; sentTo: number } {
     const { runtime, selfId: author } = this.context.peer;
     const { messages, repair } = this.parts;

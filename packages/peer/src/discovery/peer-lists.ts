@@ -114,7 +114,7 @@ export class MergedPeerList {
   /** The lists that were merged last. */
   lists: readonly (readonly NodeId[])[] = [];
 
-  /** @param selfId is left out. */
+  /** @param selfId this peer, which is left out of the merged list. */
   constructor(
     private readonly selfId: NodeId,
     private readonly idsMax: number,
@@ -139,7 +139,7 @@ export class MergedPeerList {
       for (const list of lists) {
         const id = list[position];
         if (id === undefined || id === this.selfId) continue;
-        // Most addresses are in several lists.
+        // Most addresses are in several lists, but each is taken only once.
         if (!merged.has(id) && !next.includes(id)) next.push(id);
       }
       if (next.length > 1) next.sort();
@@ -180,7 +180,7 @@ export class PeerListLog {
     runtime.record(this.recordOf(peers));
   }
 
-  /** Unchanged lists are the same arrays as before. */
+  /** Logs a list if it has changed, which the caller shows by passing a different array. */
   update(peers: readonly NodeId[]): void {
     if (peers === this.lastList) return;
     const { runtime, limits, settings } = this.context;

@@ -73,7 +73,7 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
     return this.comparesLists ? this.mergedList.lists : [];
   }
 
-  /** Classic seeds send their list only once. */
+  /** Only a Hearsay seed can be asked again; a classic seed sends its list once. */
   get canRefresh(): boolean {
     return this.registrations.some(({ kind }) => kind === 'hearsay');
   }
@@ -210,7 +210,7 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
   /** @returns whether the merged list has changed. */
   private updateMergedList(): boolean {
     const registered = this.inState('registered');
-    // Without any seed, use the last lists.
+    // While no seed is reachable, the peer keeps using the lists that it received last.
     const sources = registered.length > 0 ? registered : this.registrations;
     const isNew = this.mergedList.merge(sources.map(({ peerList }) => peerList.ids));
     if (!isNew && this.hasMerged) return false;

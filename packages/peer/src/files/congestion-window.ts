@@ -7,7 +7,7 @@
  */
 import type { Limits } from '@hearsay/common/limits';
 
-/** Answers needed to judge a round. */
+/** The window is adjusted after each round: one window of requests, but at least this many. */
 const roundMin = 16;
 /** Delay above which the window shrinks, relative to the quickest round. */
 const delayFactorMax = 2;
@@ -57,8 +57,8 @@ export class CongestionWindow {
   /** @param tookMs delay of the answer; undefined if the request had timed out. */
   answered(tookMs: number | undefined): void {
     this.round.answers += 1;
-    if (tookMs === undefined)
-      this.round.losses -= 1; // It was counted as lost.
+    // A late answer shows that a request that was counted as lost has arrived after all.
+    if (tookMs === undefined) this.round.losses -= 1;
     else this.measure(tookMs);
     this.adjust();
   }

@@ -28,7 +28,7 @@ export class Download {
   private wholeFileSender: NodeId | undefined;
   private hasEnded = false;
 
-  /** @param onEnd is called with the reason of a failure, or without one if the file is complete. */
+  /** @param onEnd gets the reason of a failure, or undefined if the file is complete. */
   constructor(
     private readonly context: FileContext,
     readonly file: RemoteFile,

@@ -56,10 +56,6 @@ export class FileFetch {
     this.findTimer.after(context.limits.findMs);
   }
 
-  get filename(): string {
-    return this.options.filename;
-  }
-
   /** Undefined until a provider is found. */
   get progress(): { readonly bytes: number; readonly size: number } | undefined {
     const { download } = this;
@@ -162,7 +158,7 @@ export class FileFetch {
   }
 
   private excludeProviders(isWrong: boolean): void {
-    // Which of them sent wrong data is not known yet.
+    // If several providers took part, any may have sent the wrong data, so each is tried alone.
     if (isWrong && this.participants.length > 1) this.isOneByOne = true;
     else for (const id of this.participants) this.failed.add(id);
   }

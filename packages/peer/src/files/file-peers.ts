@@ -60,13 +60,7 @@ export class FilePeers {
   addCandidate(address: Address): void {
     const { filePeersPerIpMax } = this.context.limits;
     const ofIp = [...this.peers.values()].filter((one) => one.address.ip === address.ip).length;
-    if (ofIp < filePeersPerIpMax || isLoopbackIp(address.ip)) this.addAndPing(address);
-  }
-
-  private addAndPing(address: Address): void {
-    if (this.peers.has(formatAddress(address))) return;
-    const added = this.add(address, false);
-    if (added !== undefined) this.ping(added);
+    if (ofIp < filePeersPerIpMax || isLoopbackIp(address.ip)) this.add(address);
   }
 
   /** Adds neighbors, if necessary in place of others. */
@@ -80,7 +74,7 @@ export class FilePeers {
     const missing = chosen.filter((one) => !this.peers.has(formatAddress(one)));
     for (const neighbor of missing) {
       if (this.peers.size >= filePeersMax) this.evictOther(new Set(chosen.map(formatAddress)));
-      this.addAndPing(neighbor);
+      this.add(neighbor);
     }
   }
 
@@ -101,12 +95,14 @@ export class FilePeers {
     else if (isNew) this.ping(filePeer, 'getpeerlist');
   }
 
-  private add(address: Address, isPermanent: boolean): FilePeer | undefined {
-    const isFull = this.peers.size >= this.context.limits.filePeersMax;
-    if ((isFull && !isPermanent) || sameAddress(address, this.options.self)) return undefined;
+  /** A new address is pinged at once, except those that the user named, which `start` pings. */
+  private add(address: Address, isPermanent = false): void {
+    const id = formatAddress(address);
+    const isFull = !isPermanent && this.peers.size >= this.context.limits.filePeersMax;
+    if (isFull || this.peers.has(id) || sameAddress(address, this.options.self)) return;
     const filePeer = { address, isPermanent, requestId: '', missedPings: 0, isPresent: false };
-    this.peers.set(formatAddress(address), filePeer);
-    return filePeer;
+    this.peers.set(id, filePeer);
+    if (!isPermanent) this.ping(filePeer);
   }
 
   private pingAll(): void {

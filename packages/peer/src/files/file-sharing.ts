@@ -42,7 +42,7 @@ export interface FileSharingOptions {
   readonly port: number;
   /** Peers named by the user that may share files. */
   readonly namedPeers: readonly Address[];
-  /** Random text. */
+  /** Random text from which tokens and request IDs are derived. */
   readonly secret: string;
 }
 
@@ -61,7 +61,8 @@ export class FileSharing implements ProtocolExtension {
   private readonly fileServer: FileServer;
   /** Addresses at which neighbors share files. */
   private readonly neighbors = new Map<NodeId, Address>();
-  private readonly fetches = new Set<FileFetch>();
+  /** The downloads in progress, by the name of the file. */
+  private readonly fetches = new Map<string, FileFetch>();
   /** Requests for details to providers found by `/search`. */
   private readonly providerQueries: BoundedMap<string, { provider: Address; print: Print }>;
 
@@ -109,7 +110,7 @@ export class FileSharing implements ProtocolExtension {
     this.filePeers.addNeighbors();
   }
 
-  /** It may still share files, so it stays in the list of file peers. */
+  /** A former neighbor may still share files, so it stays in the list of file peers. */
   neighborRemoved({ id }: Neighbor): void {
     this.neighbors.delete(id);
   }
@@ -147,7 +148,7 @@ export class FileSharing implements ProtocolExtension {
       case 'searchresult':
         return this.searches.handleResult(message.replyto, message.atpeer, from);
       case 'filecontents':
-        for (const fileFetch of this.fetches) if (fileFetch.receive(message)) return;
+        for (const fileFetch of this.fetches.values()) if (fileFetch.receive(message)) return;
         this.handleProviderAnswer(message);
     }
   }
@@ -179,7 +180,7 @@ export class FileSharing implements ProtocolExtension {
   /** @param print called with the result. */
   fetch(filename: string, print: Print): void {
     // Two downloads would write to the same partial file.
-    if ([...this.fetches].some((one) => one.filename === filename)) {
+    if (this.fetches.has(filename)) {
       return print(`${quote(filename)} is already being downloaded`);
     }
     const { fetchesMax } = this.context.limits;
@@ -191,11 +192,11 @@ export class FileSharing implements ProtocolExtension {
       downloadTarget: this.options.downloadTarget,
       find: this.findProviders,
       ended: (outcome) => {
-        this.fetches.delete(fileFetch);
+        this.fetches.delete(filename);
         print(this.logEnd(filename, outcome));
       },
     });
-    this.fetches.add(fileFetch);
+    this.fetches.set(filename, fileFetch);
   }
 
   /** Lines for `/files`. */
@@ -205,7 +206,7 @@ export class FileSharing implements ProtocolExtension {
     return [
       ...files.map(({ name, size }) => `${quote(name)}  ${bytesText(size)}`),
       ...(isComplete ? [] : ['(more files are not listed)']),
-      ...[...this.fetches].map((fileFetch) => fileFetch.describe()),
+      ...[...this.fetches.values()].map((fileFetch) => fileFetch.describe()),
       `${files.length === 0 ? 'no files shared' : 'shared'} at ${formatAddress(this.self)}`,
       `other peers that share files: ${others.join(' ') || 'none yet'}`,
     ];
@@ -213,7 +214,7 @@ export class FileSharing implements ProtocolExtension {
 
   /** Partial downloads are kept. */
   stop(): void {
-    for (const fileFetch of this.fetches) fileFetch.stop();
+    for (const fileFetch of this.fetches.values()) fileFetch.stop();
   }
 
   private readonly findProviders: FindProviders = (file, found) =>

@@ -28,7 +28,7 @@ export class ProviderSearch {
   private searchedAtMs = Number.NEGATIVE_INFINITY;
   /** Providers that are still computing the SHA-256, with the size of the file. */
   readonly hashing = new Map<NodeId, number>();
-  /** Time of the last such answer. */
+  /** When a provider last answered that it is still computing the SHA-256. */
   hashingSeenMs = Number.NEGATIVE_INFINITY;
 
   constructor(

@@ -23,7 +23,7 @@ import type {
 import { type MessageFormat, type MessageInfo, typedTextOf } from './message-format.js';
 import type { MessageCheck, MessageList, RefusedMessage } from './message-list.js';
 import { MessageListLog } from './message-list-log.js';
-import type { Repair, WithheldFilter } from './repair.js';
+import type { Repair } from './repair.js';
 import type { HashedMessage } from './seen-messages.js';
 
 /** A message to send, with the nodes that have it: its author, and those that sent a copy. */
@@ -31,6 +31,7 @@ interface FloodedMessage extends OutgoingMessage {
   readonly alreadyHave: (GossipTarget | undefined)[];
 }
 
+/** The parts of a peer that gossip and the agent's broadcasts build on. */
 export interface GossipParts {
   readonly messages: MessageList;
   readonly repair: Repair;
@@ -57,7 +58,7 @@ export class Gossip {
    * same time: by the end of the batch it is known which of them do not need a copy (A9).
    */
   private pending = new Map<string, FloodedMessage>();
-  private readonly diffusion: Diffusion | undefined;
+  readonly diffusion: Diffusion | undefined;
 
   /** @param lastNumber the number of the last own message, which is 0 unless the peer restarts. */
   constructor(
@@ -216,16 +217,6 @@ export class Gossip {
   /** With diffusion no message names its author: naming only others would reveal the own ones. */
   private authorToReveal(author: NodeId | undefined): NodeId | undefined {
     return this.diffusion === undefined ? author : undefined;
-  }
-
-  /** The messages that diffusion still holds back from a neighbor. */
-  withheldFrom(neighbor: GossipTarget): WithheldFilter {
-    const { diffusion } = this;
-    return diffusion && ((text) => diffusion.isWaiting(neighbor, text));
-  }
-
-  neighborRemoved(neighbor: GossipTarget): void {
-    this.diffusion?.neighborRemoved(neighbor);
   }
 
   /** Sends everything that waits, before the peer ends. */

@@ -24,7 +24,7 @@ export interface MessageInfo {
   readonly isClassicSafe: boolean;
   /** Further fields for the log record. */
   readonly logFields?: { readonly sentAt?: string; readonly text?: string };
-  /** Given if messages must be signed. */
+  /** This is present if the network demands signed messages. */
   readonly proof?: SignatureCheck;
 }
 
@@ -51,9 +51,7 @@ const aheadSecondsMax = 60;
 export interface MessageFormat {
   /** Resolution of the timestamps. */
   readonly timestampStepMs: number;
-  /**
-   * Undefined if the same text was sent too often. @param isKnown whether a message exists already.
-   */
+  /** Undefined if the same text was sent so often that `isKnown` holds for each timestamp. */
   write(own: OwnMessage, isKnown: (text: string) => boolean): EncodedMessage | undefined;
   /** Undefined if the message has another format. @param text the message as it was received. */
   read(message: Message, text: string, wallMs: number): MessageInfo | undefined;
@@ -65,8 +63,15 @@ export const numberedFormat: MessageFormat = {
 
   write({ self, number, wallMs, text }) {
     const timestamp = formatTimestamp(wallMs);
-    const gossip = { kind: 'gossip', timestamp, ...self, number, isTitled: true } as const;
-    const message = encode(text === undefined ? gossip : { ...gossip, text });
+    const typed = text === undefined ? {} : { text };
+    const message = encode({
+      kind: 'gossip',
+      timestamp,
+      ...self,
+      number,
+      isTitled: true,
+      ...typed,
+    });
     return { message, stampMs: wallMs, isClassicSafe: true };
   },
 
@@ -79,7 +84,7 @@ export const numberedFormat: MessageFormat = {
   },
 };
 
-/** The same with a signature. @param read can be replaced by a cache. */
+/** The numbered format, followed by a signature. @param read can be replaced by a cache. */
 export function signedFormat(signer: Signer, read = readSigned): MessageFormat {
   return {
     timestampStepMs: numberedFormat.timestampStepMs,

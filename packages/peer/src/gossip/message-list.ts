@@ -78,8 +78,8 @@ export class MessageList {
   }
 
   /**
-   * Finds a message by its ID; undefined if its text is no longer kept. Each message adds one digest
-   * and one entry of the history, so its distance from the newest message is the same in both.
+   * Finds a message by its ID; undefined if its text is no longer kept. Each message adds one
+   * digest and one entry of the history, so its distance from the newest is the same in both.
    */
   get(id: MessageId): HistoryEntry | undefined {
     const { high, low } = digestHalves(id);
@@ -163,7 +163,7 @@ export interface HistoryEntry {
   readonly from: string;
   /** The neighbors to which it was sent (A8, A9). */
   readonly sentTo: readonly NodeId[];
-  /** By the wall clock. */
+  /** When the first copy arrived, by the wall clock. */
   readonly receivedAtMs: number;
 }
 
@@ -273,7 +273,7 @@ export class MessageHistory {
     return offset < 0 ? undefined : this.entryAt(offset);
   }
 
-  /** Since this time no message was evicted early. */
+  /** The timestamp from which on the history has all messages that this peer has received. */
   completeSinceMs(wallMs: number): number {
     return Math.max(wallMs - this.limits.repairWindowMs, Math.ceil(this.evictedStampMs + 1));
   }

@@ -198,7 +198,7 @@ export class Repair implements ProtocolExtension {
     }
   }
 
-  /** Answers with a comparison of a later range. This is limited, as both ends could do it forever. */
+  /** Answers with a comparison of a later range, but rarely, as both ends could do so in turn. */
   private sendCorrection(neighbor: Neighbor): void {
     const { runtime, limits } = this.context;
     const partner = this.partners.get(neighbor);

@@ -23,7 +23,7 @@ export function hashMessage(text: string): HashedMessage {
   return { text, hash: digest, high, low };
 }
 
-/** From a message ID or a whole digest. */
+/** Reads the halves from a message ID or from a whole digest. */
 export function digestHalves(digits: MessageId): DigestHalves {
   return {
     high: Number.parseInt(digits.slice(0, 8), 16) | 0,
@@ -63,7 +63,7 @@ export class MessageHashCache {
     return this.find(text) ?? hashMessage(text);
   }
 
-  /** @returns the cached message. */
+  /** Returns the cached message, which is an earlier object if the text was cached already. */
   add(hashed: HashedMessage): CachedMessage {
     const existing = this.find(hashed.text);
     if (existing !== undefined) return existing;
@@ -151,7 +151,7 @@ export class DigestSet {
    */
   private words = blockFor(entriesAtFirst);
   private oldest = 0;
-  /** Cached, because it is read often. */
+  /** When the oldest entry was added, copied from the ring because each new message reads it. */
   private oldestAddedAtS = 0;
   private count = 0;
 

@@ -97,7 +97,7 @@ export class Liveness {
     const firstFraction = isHearsay ? random.fraction() : 1;
     watch.intervalTimer.after(firstFraction * settings.livenessIntervalMs);
     this.watches.set(neighbor.id, watch);
-    // This first request counts no strike.
+    // A missing answer to this first request is no strike, as it had less than an interval.
     if (isHearsay) neighbor.send(livenessRequest(this.context));
   }
 
@@ -170,7 +170,7 @@ export class Liveness {
     this.addressVerifier.verify(neighbor.id);
   }
 
-  /** The process was paused, so answers may have been missed. */
+  /** This process was paused, so the requests that are unanswered now count no strike. */
   resetAfterPause(): void {
     for (const watch of this.watches.values()) watch.isAnswerPending = false;
   }
@@ -229,7 +229,7 @@ export class Liveness {
     if (isLast || !isLinked) this.probeAtAddress(watch);
   }
 
-  /** The result counts at the next tick. */
+  /** Probes a neighbor over a new connection. The next tick looks at the result. */
   private probeAtAddress(watch: Watch): void {
     if (watch.addressProbe !== undefined) return;
     watch.addressProbe = probeAddress(this.context, watch.neighbor.address, (outcome) => {

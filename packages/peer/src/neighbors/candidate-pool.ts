@@ -33,7 +33,7 @@ export class CandidatePool {
   private readonly rests: BoundedMap<NodeId, Rest>;
   private readonly requestRate: TokenBucket;
   private readonly retryTimer: Timer;
-  /** Set when backoffs were shortened. */
+  /** Fires when the last of the shortened backoffs has ended. */
   private readonly earlyRetryTimer: Timer;
 
   /** @param retry called when candidates may be available again. */

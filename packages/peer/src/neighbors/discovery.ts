@@ -50,7 +50,7 @@ export interface DiscoveryEvents {
   neighborIds(): Iterable<NodeId>;
   /** Checks whether a peer can be reached at its address. If so, `addressVerified` is called. */
   verifyAddress(id: NodeId): void;
-  /** These peers became known when most seeds answered again, so a partition may have hidden them. */
+  /** These peers became known when most seeds answered again: a partition may have hidden them. */
   foundAfterPartition(peers: readonly NodeId[]): void;
   /** These peers are neighbors of a neighbor, so they are alive. */
   namedByNeighbor(peers: readonly NodeId[]): void;

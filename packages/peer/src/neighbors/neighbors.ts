@@ -102,7 +102,7 @@ export class Neighbors {
     return this.all.get(id);
   }
 
-  /** The connected neighbor with a key. */
+  /** Finds the connected neighbor that holds this key. */
   neighborWithKey(fingerprint: Fingerprint): NodeId | undefined {
     for (const neighbor of this.all.values()) {
       if (neighbor.fingerprint === fingerprint && neighbor.connection !== undefined)
@@ -207,7 +207,7 @@ export class Neighbors {
 
   /** Removes a neighbor that seems dead, but keeps trying it: a partition looks the same. */
   removeDead(neighbor: Neighbor): void {
-    // A full mesh picks it again anyway.
+    // A full mesh needs no reconnect queue, because it keeps dialing every known peer.
     if (this.context.settings.overlay !== 'mesh') this.candidates.recordDead(neighbor);
     this.remove(neighbor, 'dead');
   }

@@ -32,7 +32,7 @@ export class BanList {
     this.records = new BoundedMap(limits.countedNeighborsMax);
   }
 
-  /** Lets callers skip lookups in the usual case. */
+  /** Usually no node has committed an offence, and then callers need not build a ban key. */
   get isEmpty(): boolean {
     return this.records.size === 0;
   }

@@ -17,13 +17,17 @@ import {
 } from '@hearsay/common/protocol/datagram';
 import type { Message } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
-import type { GossipTarget, GossipTargets, MessageSource } from '../gossip/gossip-target.js';
+import type {
+  GossipTarget,
+  GossipTargets,
+  MessageSource,
+  OutgoingMessage,
+} from '../gossip/gossip-target.js';
 import type { MessageList } from '../gossip/message-list.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
 import { banKeyOf } from '../trust/ban-list.js';
 import { Acknowledgements } from './acknowledgements.js';
-import { ClassicUdpPeer } from './classic-udp-peer.js';
 
 /** Prefix of the key in the list of extensions. */
 const extensionPrefix = 'datagrams/';
@@ -219,5 +223,65 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     }
     const last = silent.at(-1);
     if (last !== undefined) this.neighborLost(last.id);
+  }
+}
+
+/**
+ * A fixed neighbor that is not a Hearsay peer: a classic program, or not running. It gets each
+ * message once, as a datagram. The classic program sends messages back, so if it stops doing so, it
+ * is gone.
+ */
+class ClassicUdpPeer implements GossipTarget {
+  readonly id: NodeId;
+  readonly kind = 'classic';
+  readonly isUnlisted = false;
+  readonly isDialedByUs = true;
+  /** UDP senders can be forged, so a ban applies only to datagrams in its name. */
+  readonly banKey: string;
+  isPresent = false;
+  /** Monotonic time of the first message without an answer. */
+  private silentSinceMs: number | undefined;
+  private unansweredCount = 0;
+  private lastSent = '';
+  /** Silence means something only if it has sent messages back before. */
+  private echoesMessages = false;
+
+  constructor(
+    private readonly context: PeerContext,
+    private readonly address: Address,
+  ) {
+    this.id = formatAddress(address);
+    this.banKey = `datagrams ${this.id}`;
+  }
+
+  sendGossip({ text }: OutgoingMessage): boolean {
+    this.context.runtime.sendDatagram(this.address, encodeDatagram(text));
+    this.silentSinceMs ??= this.context.runtime.monotonicMs();
+    this.unansweredCount += 1;
+    this.lastSent = text;
+    return true;
+  }
+
+  datagramReceived(text: string): void {
+    this.echoesMessages ||= text === this.lastSent;
+    this.setPresent(true);
+  }
+
+  /** Also forgets the messages that are unanswered so far. */
+  setPresent(isPresent: boolean): void {
+    this.isPresent = isPresent;
+    this.silentSinceMs = undefined;
+    this.unansweredCount = 0;
+  }
+
+  /** Whether it has just gone. Several messages must be unanswered, because one may be lost. */
+  checkGone(): boolean {
+    const { runtime, settings } = this.context;
+    const silenceMaxMs = settings.strikesMax * settings.livenessIntervalMs;
+    const silentForMs = runtime.monotonicMs() - (this.silentSinceMs ?? Number.NaN);
+    const isSilent = silentForMs >= silenceMaxMs && this.unansweredCount >= settings.strikesMax;
+    if (!this.isPresent || !this.echoesMessages || !isSilent) return false;
+    this.isPresent = false;
+    return true;
   }
 }

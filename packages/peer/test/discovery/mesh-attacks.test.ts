@@ -185,7 +185,7 @@ test('a restarted peer accepts no old message, even after more messages than it 
 test('in the name of an unknown peer an attacker can send messages only until that peer sends one itself', () => {
   const mesh = meshOfFour();
   const author = idAt(8500);
-  mesh.simulator.listen(addressAt(8500), { fingerprint: keyOf('maker') });
+  mesh.simulator.listen(addressAt(8500), { fingerprint: keyOf('author') });
   const relay = new ScriptedDialer(mesh.simulator, mesh.peerAt(8080), idAt(7_001), keyOf('relay'));
   mesh.simulator.run({ forMs: 100 });
   const send = (signer: string, text: string) => {
@@ -194,9 +194,9 @@ test('in the name of an unknown peer an attacker can send messages only until th
     mesh.simulator.run({ forMs: 1_000 });
   };
   send('liar', 'false, and first');
-  send('maker', 'true, and put to the test');
+  send('author', 'true, and put to the test');
   send('liar', 'false');
-  send('maker', 'true');
+  send('author', 'true');
   const received = recordsOf(mesh.peerAt(8080), 'gossip-received').map(({ text }) => text);
   expect(received).toEqual(['false, and first', 'true']);
   expect(recordsOf(mesh.peerAt(8080), 'gossip-refused').map(({ reason }) => reason)).toEqual([
@@ -242,7 +242,7 @@ test('an attacker cannot close the connection to a peer that knows us by another
   mesh.startInMesh(8081, [9999]);
   mesh.simulator.run({ forMs: 20_000 });
   expect(mesh.neighborsOf(8080)).toEqual([idAt(8081)]);
-  new ScriptedDialer(mesh.simulator, mesh.peerAt(8080), idAt(8081), keyOf('stranger'));
+  new ScriptedDialer(mesh.simulator, mesh.peerAt(8080), idAt(8081), keyOf('unlisted'));
   mesh.simulator.run({ forMs: 5_000 });
   expect(recordsOf(mesh.peerAt(8080), 'neighbor-lost')).toEqual([]);
 });

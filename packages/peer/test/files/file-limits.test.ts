@@ -100,7 +100,9 @@ describe('a download', () => {
     append: PartialFile['append'] = () => undefined,
   ): Download {
     const partialFile = {
-      ...{ resumeOffset: 0, append, close: () => {} },
+      resumeOffset: 0,
+      append,
+      close: () => {},
       check: () => 'whole' as const,
     };
     return new Download(harness.context, file, partialFile, LIMITS.blockBytes, () => {});

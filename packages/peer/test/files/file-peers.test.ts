@@ -32,8 +32,11 @@ class FilePeersHarness {
     this.filePeers = new FilePeers(
       { runtime, timers, limits: LIMITS, secretTokens: new SecretTokens(secret) },
       {
-        ...{ self: addressAt(0), namedPeers: [], neighbors: () => this.neighbors },
-        ...{ intervalMs, strikesMax: 3 },
+        self: addressAt(0),
+        namedPeers: [],
+        neighbors: () => this.neighbors,
+        intervalMs,
+        strikesMax: 3,
       },
     );
     this.filePeers.start();

@@ -92,8 +92,12 @@ describe('a downloaded file', () => {
 
   test('arrives although a fifth of all datagrams are lost, duplicated or late', () => {
     const cluster = new TestCluster({
-      ...{ ipOf: (port) => `10.0.0.${port - 5_000}`, latencyMs: [5, 30] },
-      ...{ loss: 0.2, duplication: 0.1, reordering: 0.2, lateMs: 80 },
+      ipOf: (port) => `10.0.0.${port - 5_000}`,
+      latencyMs: [5, 30],
+      loss: 0.2,
+      duplication: 0.1,
+      reordering: 0.2,
+      lateMs: 80,
     });
     const contents = testContent(500_000);
     cluster.startSharing(5001).put('a.bin', contents);

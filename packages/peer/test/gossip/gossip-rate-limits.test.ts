@@ -245,15 +245,15 @@ test('A8: a flood of invented messages over forty connections loses no real mess
   const { simulator } = cluster;
   const [target] = cluster.peers.values() as Iterable<SimulatedProcess<Peer>>;
   if (target === undefined) throw new Error('no peer');
-  const strangers = Array.from({ length: 40 }, () => simulator.connect(target.address));
+  const clients = Array.from({ length: 40 }, () => simulator.connect(target.address));
   const sinceMs = simulator.wallMs;
   let number = 0;
   for (let n = 0; n < 50; n += 1) {
-    for (const stranger of strangers) {
+    for (const client of clients) {
       const messages = Array.from({ length: 10 }, (_, m) =>
         forgedMessage(simulator, number + m, 10_000),
       );
-      stranger.send(messages.map((message) => `${message}\n`).join(''));
+      client.send(messages.map((message) => `${message}\n`).join(''));
       number += messages.length;
     }
     simulator.run({ forMs: 100 });

@@ -29,7 +29,7 @@ class MessageListHarness {
 
   add(text: string, stampMs = this.wallMs) {
     const now = { monotonicMs: this.nowMs, wallMs: this.wallMs };
-    return this.list.addIfNew(text, stampMs, 'visitor', now, () =>
+    return this.list.addIfNew(text, stampMs, 'sender', now, () =>
       this.hasRoom ? undefined : 'too many new messages',
     );
   }

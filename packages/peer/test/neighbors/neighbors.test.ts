@@ -156,7 +156,7 @@ describe('connect requests of others', () => {
     expect(itself.client.received).toBe('New Connect Refused:self\n');
   });
 
-  test('a stranger cannot replace a working connection by a classic request in the neighbor’s name', () => {
+  test('an unlisted peer cannot replace a working connection by a classic request in the neighbor’s name', () => {
     const { simulator, peer } = peerWithoutNeighbors();
     const neighbor = new ScriptedDialer(simulator, peer, '127.0.0.1:7001');
     simulator.run({ forMs: 10 });

@@ -217,7 +217,7 @@ test.each(['', ' 127.0.0.1', '0.0.0.0'])(
   },
 );
 
-test('a visitor that sends an unknown text without a line end, and waits, is disconnected', () => {
+test('an unidentified connection that sends an unknown text without a line end is closed', () => {
   const { simulator, peer } = peerWithClassicNeighbor();
   const asker = simulator.connect(peer.address);
   const client = simulator.connect(peer.address);

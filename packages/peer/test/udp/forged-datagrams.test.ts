@@ -183,10 +183,10 @@ describe('offences', () => {
     ['below', 2, false],
     ['at', 3, false],
     ['above', 4, true],
-  ])('offencesMax: %s the limit, banned or not', (_, count, isShutOut) => {
+  ])('offencesMax: %s the limit, banned or not', (_, count, isBanned) => {
     const names = banList({ offencesMax: 3 });
     for (let n = 0; n < count; n += 1) names.recordOffence('a');
-    expect(names.isBanned('a')).toBe(isShutOut);
+    expect(names.isBanned('a')).toBe(isBanned);
     expect(names.isBanned('b')).toBe(false);
   });
 

@@ -186,7 +186,6 @@ export class Peer extends BaseNode {
 
   protected onStart(): void {
     this.discovery.start();
-    this.udpGossip?.start();
     this.files?.start();
     this.agentExtension.start();
     this.intervalTimer.after(this.context.settings.livenessIntervalMs);
@@ -364,6 +363,7 @@ export class Peer extends BaseNode {
 
   private runIntervalTasks(nowMs: number): void {
     this.intervalTimer.after(this.context.settings.livenessIntervalMs);
+    this.udpGossip?.checkSilentPeers();
     this.neighbors.retryLost();
     this.selfCheck.runChecks(nowMs);
   }

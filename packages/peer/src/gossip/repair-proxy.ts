@@ -16,7 +16,7 @@ type NeighborPair = readonly [Neighbor, Neighbor];
 export class RepairProxy {
   private readonly pairsByRange: BoundedMap<string, NeighborPair>;
   /** Neighbors that have a message, according to forwarded answers. */
-  private readonly messageHolders: BoundedMap<MessageId, Neighbor>;
+  readonly messageHolders: BoundedMap<MessageId, Neighbor>;
   private lastRequester: Neighbor | undefined;
 
   constructor(limits: Limits) {
@@ -55,10 +55,6 @@ export class RepairProxy {
       for (const id of holding.ids) this.messageHolders.setNewest(id, sender);
     }
     return true;
-  }
-
-  holderOf(id: MessageId): Neighbor | undefined {
-    return this.messageHolders.get(id);
   }
 
   neighborRemoved(neighbor: Neighbor): void {

@@ -261,7 +261,7 @@ export class Repair implements ProtocolExtension {
     for (const id of ids) {
       const entry = this.messages.get(id);
       if (entry === undefined) {
-        const holder = this.proxy.holderOf(id);
+        const holder = this.proxy.messageHolders.get(id);
         if (holder === undefined || holder === neighbor) continue;
         heldElsewhere.set(holder, [...(heldElsewhere.get(holder) ?? []), id]);
         continue;

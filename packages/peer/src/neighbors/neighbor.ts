@@ -27,11 +27,6 @@ export interface GossipText {
   readonly author: NodeId | undefined;
 }
 
-export interface NeighborConnectionEvents {
-  received(text: string, source: NeighborSource): void;
-  connectionClosed(source: NeighborSource): void;
-}
-
 export class Neighbor {
   readonly id: NodeId;
   /** Undefined for a classic neighbor, and while the connection is broken. */
@@ -60,7 +55,6 @@ export class Neighbor {
     readonly address: Address,
     readonly kind: 'hearsay' | 'classic',
     public isDialedByUs: boolean,
-    private readonly events: NeighborConnectionEvents,
   ) {
     this.id = formatAddress(address);
     this.classicSender = kind === 'classic' ? new ClassicSender(context, address) : undefined;
@@ -120,12 +114,6 @@ export class Neighbor {
       this.context.connections.close(this.connection);
     this.connection = connection;
     this.offered = [];
-    const source = { from: this.id, neighbor: this, connection };
-    connection.handler = {
-      nodeId: this.id,
-      messageReceived: (_, text) => this.events.received(text, source),
-      closed: () => this.events.connectionClosed(source),
-    };
     this.fingerprint = connection.fingerprint;
     this.connectedAtMs = this.context.runtime.monotonicMs();
   }

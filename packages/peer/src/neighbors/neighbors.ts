@@ -32,7 +32,7 @@ import { banKeyOf } from '../trust/ban-list.js';
 import { CandidatePool } from './candidate-pool.js';
 import { ConnectAttempt, type ConnectOutcome } from './connect-attempt.js';
 import type { Discovery } from './discovery.js';
-import { Neighbor, type NeighborConnectionEvents, type NeighborSource } from './neighbor.js';
+import { Neighbor, type NeighborSource } from './neighbor.js';
 import type { NeighborSelector } from './neighbor-selector.js';
 
 export interface NeighborEvents {
@@ -59,7 +59,6 @@ export class Neighbors {
    */
   private owed = 0;
   private hasPicked = false;
-  private readonly connectionEvents: NeighborConnectionEvents;
   /** Whether this peer is leaving the network. */
   hasLeft = false;
 
@@ -70,10 +69,6 @@ export class Neighbors {
     private readonly events: NeighborEvents,
   ) {
     this.candidates = new CandidatePool(context, selector, discovery, () => this.connectMore());
-    this.connectionEvents = {
-      received: events.received,
-      connectionClosed: (source) => this.connectionClosed(source),
-    };
   }
 
   get size(): number {
@@ -428,20 +423,14 @@ export class Neighbors {
     // From now on the other end replaces this connection, so this end needs another.
     if (wasDialedByUs && !isDialedByUs) this.owed += 1;
     const isSame = before?.kind === kind && before.fingerprint === connection?.fingerprint;
-    const neighbor = isSame
-      ? before
-      : new Neighbor(this.context, address, kind, isDialedByUs, this.connectionEvents);
+    const neighbor = isSame ? before : new Neighbor(this.context, address, kind, isDialedByUs);
     if (neighbor !== before) before?.end();
     neighbor.isDialedByUs = isDialedByUs;
     neighbor.isUnlisted =
       before?.isUnlisted !== false && !isDialedByUs && !this.discovery.knows(id);
     this.all.set(id, neighbor);
     const wasLost = this.candidates.lost.delete(id);
-    if (connection !== undefined) {
-      neighbor.connected(connection);
-      this.context.connections.retain(connection);
-      neighbor.offer(this.events.extensionsFor(neighbor));
-    }
+    if (connection !== undefined) this.attach(neighbor, connection);
     if (neighbor === before) return this.events.reconnected(neighbor);
     if (isDialedByUs && !wasDialedByUs && !this.repay() && wasLost) this.trimConnections(neighbor);
     const dialedBy = isDialedByUs ? 'us' : 'it';
@@ -449,6 +438,18 @@ export class Neighbors {
     if (before !== undefined) this.events.removed(before);
     this.events.added(neighbor);
     this.discovery.setNeedsPeers?.(this.missingCount() > 0);
+  }
+
+  private attach(neighbor: Neighbor, connection: Connection): void {
+    const source = { from: neighbor.id, neighbor, connection };
+    neighbor.connected(connection);
+    connection.handler = {
+      nodeId: neighbor.id,
+      messageReceived: (_, text) => this.events.received(text, source),
+      closed: () => this.connectionClosed(source),
+    };
+    this.context.connections.retain(connection);
+    neighbor.offer(this.events.extensionsFor(neighbor));
   }
 
   /** A closed connection does not mean a dead neighbor (A11): it is dialed again. */

@@ -8,7 +8,6 @@
  */
 import { hash } from 'node:crypto';
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
-import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import {
   decodeDatagram,
@@ -45,7 +44,6 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
   private readonly byKey = new Map<string, Neighbor>();
   private keyCount = 0;
   readonly acknowledgements: Acknowledgements;
-  private readonly silenceTimer: Timer;
 
   /**
    * @param connected the neighbors that have a TCP connection.
@@ -62,11 +60,6 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     this.acknowledgements = new Acknowledgements(context, messages);
     const peers = fixedNeighbors.map((address) => new ClassicUdpPeer(context, address));
     this.fixedPeers = new Map(peers.map((one) => [one.id, one]));
-    this.silenceTimer = context.timers.create(() => this.checkSilentPeers());
-  }
-
-  start(): void {
-    this.checkSilentPeers();
   }
 
   // Targets of gossip
@@ -215,8 +208,8 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     if (this.size === 0) this.context.log.writeRequired({ event: 'cut-off', last });
   }
 
-  private checkSilentPeers(): void {
-    this.silenceTimer.after(this.context.settings.livenessIntervalMs);
+  /** Called once a liveness interval. */
+  checkSilentPeers(): void {
     const silent = this.classicPeers().filter((one) => one.checkGone());
     for (const { id } of silent) {
       this.context.runtime.record({ event: 'neighbor-lost', neighbor: id, reason: 'silent' });

@@ -1,6 +1,6 @@
 /** Says in one sentence whether a network is whole. */
 import { pluralize } from '@hearsay/common/pluralize';
-import { isUp, lifeText, type Network, type NetworkState, type NodeState } from './network.js';
+import { isUp, lifeText, type Network, type NodeState, type Snapshot } from './network.js';
 import { compareSeeds, seedsOf } from './seed-lists.js';
 
 /** Splits nodes into the groups that can reach each other. Neighbors must be mutual. */
@@ -16,7 +16,7 @@ export function connectedParts<N>(nodes: readonly N[], neighborsOf: (node: N) =>
 }
 
 /** The groups of peers that can reach each other, the largest first. */
-export function partsOf(state: NetworkState): string[][] {
+export function partsOf(state: Snapshot): string[][] {
   const peers = [...state.values()].filter((node) => node.role === 'peer' && isUp(node));
   const all = connectedParts(peers, (peer) =>
     [...peer.neighbors]
@@ -35,7 +35,7 @@ export function isWorking(one: NodeState, other: NodeState): boolean {
 }
 
 /** Returns a sentence such as `3 seeds, 5 peers; peer 6003 silent since 12.3 s`. */
-export function headlineOf(network: Network, state: NetworkState): string {
+export function headlineOf(network: Network, state: Snapshot): string {
   const nodes = [...state.values()];
   if (nodes.length === 0) return 'No node has started yet';
   const counts = (['seed', 'peer'] as const)

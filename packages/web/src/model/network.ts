@@ -25,7 +25,7 @@ export interface NodeState extends NodeInfo {
 }
 
 /** The nodes that have appeared until a moment, seeds first and then by name. */
-export type NetworkState = ReadonlyMap<string, NodeState>;
+export type Snapshot = ReadonlyMap<string, NodeState>;
 
 /** Nodes that stop within this time are one shutdown, as a user goes from terminal to terminal. */
 const shutdownPauseMs = 5_000;
@@ -128,7 +128,7 @@ export class Network {
     );
   }
 
-  stateAt(atMs: number): NetworkState {
+  stateAt(atMs: number): Snapshot {
     const all = new Map(this.nodes.map((node) => [node.name, newState(node)]));
     const present = new Set<string | undefined>();
     const relations: Span[] = [];

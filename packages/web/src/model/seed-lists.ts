@@ -4,22 +4,16 @@
  * and has a majority again. Seeds that vote share one list, so they disagree if they differ at all.
  */
 import { pluralize } from '@hearsay/common/pluralize';
-import {
-  hasEndedInOrder,
-  isUp,
-  type Network,
-  type NetworkState,
-  type NodeState,
-} from './network.js';
+import { hasEndedInOrder, isUp, type Network, type NodeState, type Snapshot } from './network.js';
 
 export type ListEntry = 'listed' | 'removed' | 'absent' | 'unknown' | 'down';
 
 export interface ListRow {
   readonly peer: string;
-  /** One for each seed, in the order of the state. */
+  /** There is one entry for each seed, in the order of the snapshot. */
   readonly entries: readonly ListEntry[];
   readonly isDisputed: boolean;
-  /** Undefined if the lists are as they should be. */
+  /** This is undefined if the lists are as they should be. */
   readonly problem: string | undefined;
   /** Whether the problem is a fault. The seeds cannot know at once that a peer has stopped. */
   readonly isOdd: boolean;
@@ -27,11 +21,11 @@ export interface ListRow {
 
 const tooFewLists = 'not on a majority of the lists';
 
-export function seedsOf(state: NetworkState): NodeState[] {
+export function seedsOf(state: Snapshot): NodeState[] {
   return [...state.values()].filter(({ role }) => role === 'seed');
 }
 
-export function compareSeeds(state: NetworkState): ListRow[] {
+export function compareSeeds(state: Snapshot): ListRow[] {
   const seeds = seedsOf(state);
   const peers = [...state.values()].filter(({ role }) => role === 'peer');
   const areVoting = seeds.every(({ isVoting, hasLog }) => isVoting || !hasLog);
@@ -60,7 +54,7 @@ export function compareSeeds(state: NetworkState): ListRow[] {
 }
 
 /** Says in one sentence whether the seeds agree. */
-export function agreementOf(network: Network, state: NetworkState): string {
+export function agreementOf(network: Network, state: Snapshot): string {
   const running = seedsOf(state).filter(isUp);
   const known = running.filter((seed) => entryOf(seed, '') !== 'unknown');
   if (running.length === 0) return 'No seed is running.';

@@ -5,8 +5,8 @@ import {
   lifeText,
   listedPeers,
   type Network,
-  type NetworkState,
   type NodeState,
+  type Snapshot,
 } from '../model/network.js';
 import type { ClockOffset, Mark, Receipt, Verdict } from '../model/source.js';
 import type { Hop, Spread } from '../model/spread.js';
@@ -23,7 +23,7 @@ import {
 } from './parts.js';
 import type { Session } from './session.js';
 
-export function details(session: Session, network: Network, state: NetworkState): Child {
+export function details(session: Session, network: Network, state: Snapshot): Child {
   const { verdict, selected, spread, view } = session;
   const node = view.line === '' ? state.get(view.node) : undefined;
   const accusation = spread === undefined ? accusationFor(session) : undefined;
@@ -111,7 +111,7 @@ function spreadSection(network: Network, spread: Spread, isAligned: boolean): Ch
   );
 }
 
-function nodeSection(network: Network, state: NetworkState, node: NodeState): Child {
+function nodeSection(network: Network, state: Snapshot, node: NodeState): Child {
   const { name, role, neighbors, strikes, cutFrom } = node;
   const listedAt = [...state.keys()].filter((seed) => state.get(seed)?.list.get(name) === true);
   const clock = network.overview.clocks.find((one) => one.node === name);

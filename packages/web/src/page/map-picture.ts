@@ -5,8 +5,8 @@ import {
   isUp,
   listedPeers,
   type Network,
-  type NetworkState,
   type NodeState,
+  type Snapshot,
 } from '../model/network.js';
 import type { Point } from './layout.js';
 import { line, type Shape, type Size } from './shapes.js';
@@ -26,13 +26,13 @@ import {
 
 export interface MapContent {
   readonly network: Network;
-  readonly state: NetworkState;
+  readonly state: Snapshot;
   readonly layout: ReadonlyMap<string, Point>;
   /** The selected node, or those of the selected line. */
   readonly selected: readonly string[];
 }
 
-/** In a large network, of nodes that have a problem. */
+/** In a large network, at most this many nodes with a problem get a label. */
 const problemLabelsMax = 12;
 
 export function mapPicture(content: MapContent, size: Size): MapPicture {
@@ -70,7 +70,7 @@ export function mapPicture(content: MapContent, size: Size): MapPicture {
   const hasLists = chosen.length > 0 && nodes.some(({ list }) => list.size > 0);
   const shapes = [
     ...linkShapes(content, places, apart),
-    // Odd nodes last, so that no other covers them.
+    // Nodes with a problem are drawn last, so that no other node covers them.
     ...[...nodes.filter((node) => !isOdd(node)), ...nodes.filter(isOdd)].flatMap((node) =>
       nodeSymbol(
         node.role,
@@ -165,7 +165,7 @@ function ticks(at: Point, to: Point, radius: number, count: number): string {
   }).join('');
 }
 
-/** Only of what the map shows. */
+/** The legend explains only the symbols that are on the map. */
 function legendItems(
   nodes: readonly NodeState[],
   looks: ReadonlySet<Look>,

@@ -7,8 +7,8 @@ import {
   lifeText,
   listedPeers,
   type Network,
-  type NetworkState,
   type NodeState,
+  type Snapshot,
 } from '../model/network.js';
 import { agreementOf, compareSeeds, type ListEntry, seedsOf } from '../model/seed-lists.js';
 import { type Line, verdictsByWeight } from '../model/source.js';
@@ -17,7 +17,7 @@ import { lineItem, nodeButton, remark, verdictBadge } from './parts.js';
 import type { Session } from './session.js';
 import type { Tab } from './view.js';
 
-type Panel = (session: Session, network: Network, state: NetworkState) => Child;
+type Panel = (session: Session, network: Network, state: Snapshot) => Child;
 
 export const panels: Readonly<Record<Tab, Panel>> = {
   verdicts: verdictList,
@@ -55,7 +55,7 @@ function verdictList({ catalog, run: shown, view }: Session): Child {
   return <ol class="verdicts">{items}</ol>;
 }
 
-function nodeTable({ view }: Session, network: Network, state: NetworkState): Child {
+function nodeTable({ view }: Session, network: Network, state: Snapshot): Child {
   const matches = matcherFor(view.filter);
   const parts = partsOf(state);
   const partNumbers = new Map(
@@ -99,7 +99,7 @@ const entrySymbols: Readonly<Record<ListEntry, readonly [symbol: string, meaning
   down: ['–', 'seed is down'],
 };
 
-function seedGrid({ view }: Session, network: Network, state: NetworkState): Child {
+function seedGrid({ view }: Session, network: Network, state: Snapshot): Child {
   const matches = matcherFor(view.filter);
   const rows = compareSeeds(state).filter(({ peer, problem = '' }) =>
     matches(`${peer} ${problem}`),

@@ -52,7 +52,7 @@ export type PortDigits = keyof typeof portRanges;
 /** A small network takes three slots, so that few ports are wasted. */
 const portsPerSlot = 64;
 /** Each block has this many additional ports, in case other programs use some. */
-export const sparePorts = 4;
+const sparePorts = 4;
 
 export function slotsIn({ from, to }: PortRange): number {
   return Math.floor((to + 1 - from) / (portsPerSlot + 1));

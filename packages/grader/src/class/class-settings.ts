@@ -90,7 +90,7 @@ export function keepFirstMarks(folder: string): void {
   if (existsSync(source) && !existsSync(kept)) copyFileSync(source, kept);
 }
 
-/** Only later versions save their settings. */
+/** A folder without settings is from the first version, so its table has the first marks. */
 function sourceIn(folder: string): string {
   return join(folder, existsSync(join(folder, settingsFile)) ? keptFile : classFiles.table);
 }

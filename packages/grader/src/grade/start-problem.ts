@@ -6,7 +6,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
-import type { Adapter } from '../program/adapters/adapter.js';
+import type { ProgramRun } from '../program/submission/node-folders.js';
 import { adapterMisfit } from '../program/submission/program-folder.js';
 import { isSystemName } from '../program/submission/submission-files.js';
 import type { ScenarioReport } from '../run/outcome.js';
@@ -16,11 +16,7 @@ import { nodeNamesOf } from '../run/scenario/node-selection.js';
 import { nodeCountsOf } from '../run/scenario/scenario.js';
 
 /** How a submission was run. */
-export interface GradedProgram {
-  readonly adapter: Adapter;
-  /** The submission's folder. */
-  readonly submission: string;
-}
+export type GradedProgram = Pick<ProgramRun, 'adapter' | 'submission'>;
 
 /** Files of a submission that are listed. */
 const filesMax = 12;

@@ -8,6 +8,7 @@ import { closest } from 'fastest-levenshtein';
 /** A submission with all names that it is known by. */
 export interface NamedSubmission {
   readonly student: string;
+  /** Other names that staff may use: those of its files, with and without their extensions. */
   readonly aliases: readonly string[];
 }
 

@@ -26,8 +26,8 @@ function eventsDuringScenario({ events, tookMs }: ScenarioReport): readonly RunE
 /**
  * The most important events.
  *
- * @param eventsMax number of events besides those that verdicts rest on. @param rankMax leaves out
- * events of a higher {@link rankOf}.
+ * @param eventsMax number of events besides those that verdicts rest on.
+ * @param rankMax leaves out events of a higher {@link rankOf}.
  */
 export function selectEvents(
   report: ScenarioReport,

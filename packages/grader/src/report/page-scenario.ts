@@ -26,8 +26,8 @@ function networkLink(parts: Readonly<Record<string, string>>): string {
 
 /**
  * @param costs of a graded submission, whose items show the expectations in full; here they are
- * only named, except for failures that no item shows. @param isOnly whether the page
- * has no other scenario; then this one is open.
+ * only named, except for failures that no item shows.
+ * @param isOnly whether the page has no other scenario; then this one is open.
  */
 export function scenarioBlock(
   report: ScenarioReport,

@@ -70,7 +70,7 @@ const linesMax = 10_000;
 /** Characters of a line, except for those that a verdict rests on. */
 const charactersMax = 300;
 
-/** The same for all events that were found in one log line. */
+/** Returns the same key for all events that were found in one log line. */
 function sourceOf(event: RunEvent): RunEvent | string {
   return event.kind === 'logged' ? `${event.file}:${event.line}: ${event.text}` : event;
 }

@@ -5,13 +5,13 @@
  */
 import { availableParallelism, freemem } from 'node:os';
 
-/** With more, each would wait too long for a processor. */
+/** With more spinning programs on one processor, each would wait too long for it. */
 const busyProgramsPerCpu = 3;
 /** Some programs take more memory the longer they run. */
 const memoryShareMax = 0.7;
 /** After this time, a program has started and connected, and its needs are visible. */
 const settleTimeMs = 10_000;
-/** Also the minimum time between two starts, since each start is a burst of work. */
+/** The time between two checks, and so between two starts, each of which is a burst of work. */
 const pollIntervalMs = 1_000;
 
 interface RunningJob {

@@ -25,9 +25,9 @@ export interface HostLoad {
 
 const lagResolutionMs = 20;
 const pollIntervalMs = 200;
-/** A delay that can cost a program a deadline. */
+/** If the lab is late by more than this, a program may miss a deadline because of it. */
 const overloadedLagMs = 400;
-/** With more, a process waits about 40 ms for its turn, and a message needs several turns. */
+/** At a higher load, a process waits about 40 ms for each turn, and a message needs several. */
 const overloadedBusy = 12;
 
 /**
@@ -36,7 +36,7 @@ const overloadedBusy = 12;
  */
 const heldUpMax = 0.25;
 
-/** Allowed for an answer or for forwarding, whatever the program's intervals are. */
+/** A program gets this long to answer or to forward, whatever its intervals are. */
 const responseTimeMs = 2_000;
 
 export class HostLoadMeter {

@@ -10,7 +10,7 @@ import { connectionPorts } from '@hearsay/cluster/ports/port-state';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { EventRecorder } from '../history/event-recorder.js';
-import type { CpuLoad, NodeName } from '../history/run-event.js';
+import type { NodeName } from '../history/run-event.js';
 import type { ProgramConfig } from '../program/adapters/adapter.js';
 import type { LogReader } from '../program/adapters/log-reader.js';
 import { excerptOf } from '../program/adapters/message-splitter.js';
@@ -36,7 +36,7 @@ import { sharesFiles } from './startup-addresses.js';
 /** Share of the start timeout to wait if the system does not show which ports are open. */
 const assumedStartShare = 0.2;
 
-/** Limit for extending the start timeout on a busy machine. */
+/** On a busy machine, the start timeout is extended by at most this factor. */
 const startTimeoutFactorMax = 3;
 
 /** What all nodes of a run share. */
@@ -243,57 +243,47 @@ export class NodeUnderTest {
 
   /** Throws a `SetupError` if the adapter does not fit the submission. */
   private async launch(): Promise<SandboxedProgram> {
-    const { adapter, supervisor, nodeFolders, paths } = this.context;
+    const { adapter, submission, supervisor, nodeFolders, paths, recorder, files } = this.context;
+    const { name: node } = this.spec;
     const values = await nodeFolders.prepare({ ...this.spec, values: await this.spec.values() });
     const { shared } = values;
-    if (shared !== undefined && sharesFiles(adapter)) {
-      await this.context.files.copyTo(this.spec.name, shared);
-    }
+    if (shared !== undefined && sharesFiles(adapter)) await files.copyTo(node, shared);
     const invocation = createInvocation(this.spec.program, adapter, values);
     if (!invocation.ok) throw new SetupError(invocation.error);
-    const { answers, environment } = invocation.value;
+    const { answers, environment, logsToStdout } = invocation.value;
     const [word = '', ...words] = invocation.value.command;
-    const command = [
-      await resolveInterpreter(word, this.context.submission, environment),
-      ...words,
-    ];
+    const command = [await resolveInterpreter(word, submission, environment), ...words];
     if (this.isOver) throw new SetupError('the scenario is over');
     const { folder } = this;
     this.followLogs(invocation.value, folder);
     this.startCount += 1;
     this.hasListened = false;
-    this.crashMessage = new CrashMessage();
+    const crashMessage = new CrashMessage();
+    this.crashMessage = crashMessage;
     this.exceededLimit = undefined;
     this.memoryKillsBefore = memoryKills();
     const startSuffix = this.startCount === 1 ? '' : `-${this.startCount}`;
-    const output = `${this.spec.name.replace(' ', '-')}.output${startSuffix}.txt`;
-    const caller = { [callerVariable]: this.spec.name };
+    const output = `${node.replace(' ', '-')}.output${startSuffix}.txt`;
+
     const options = {
       command,
       answers,
       folder,
       limits: adapter.limits,
       output: join(this.context.folder, output),
-      environment: programEnvironment({ ...caller, ...environment }, paths),
+      environment: programEnvironment({ [callerVariable]: node, ...environment }, paths),
     };
-    return new SandboxedProgram(options, supervisor, this.callbacksFor(invocation.value, output));
-  }
-
-  private callbacksFor({ logsToStdout }: Invocation, output: string) {
-    const { recorder } = this.context;
-    const { name: node } = this.spec;
-    const { crashMessage } = this;
-    return {
-      onLine: (line: OutputLine) => {
+    return new SandboxedProgram(options, supervisor, {
+      onLine: (line) => {
         crashMessage.addLine(line.text);
         if (logsToStdout) this.readLine(node, output, line);
       },
-      onLoad: (load: CpuLoad) => recorder.add({ kind: 'load', node, ...load }),
-      onLimitExceeded: (limit: string) => {
+      onLoad: (load) => recorder.add({ kind: 'load', node, ...load }),
+      onLimitExceeded: (limit) => {
         this.exceededLimit = limit;
         recorder.add({ kind: 'exceeded', node, limit });
       },
-    };
+    });
   }
 
   /** A log that several programs write is read by the first to start. */
@@ -346,7 +336,7 @@ export class NodeUnderTest {
   }
 }
 
-/** Enough for a stack trace. */
+/** So many of the last lines are kept, which is enough for a stack trace. */
 const linesMax = 40;
 const charactersMax = 200;
 

@@ -25,7 +25,7 @@ export function createRunFolder(runsFolder: string, name: string, wallMs: number
   }
 }
 
-/** Ignored on systems without links. */
+/** Does nothing on systems without symbolic links. */
 function updateLink(folder: string, link: string): void {
   try {
     rmSync(link, { force: true });

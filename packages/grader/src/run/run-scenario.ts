@@ -38,7 +38,7 @@ const reportedEventsMax = 50_000;
 export interface ScenarioRunOptions extends NamedScenario, ProgramRun {
   /** See {@link RunHistory}. */
   readonly mayPing: boolean;
-  /** Ends the run early. */
+  /** Aborting it ends the run early. */
   readonly signal: AbortSignal;
   /** Random seed of the lab. */
   readonly rng: number;

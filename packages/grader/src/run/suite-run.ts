@@ -51,7 +51,7 @@ export interface ScheduleOptions {
  * (measured).
  */
 const quickProcessesPerCpu = 14;
-/** For programs with the assignment's intervals, which are mostly idle. */
+/** More programs can run at the assignment's intervals, since they are mostly idle. */
 const slowProcessesPerCpu = 60;
 /**
  * For nodes that share files. They answer quickly, so the lab spends its time on starting

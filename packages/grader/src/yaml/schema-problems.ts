@@ -6,7 +6,7 @@ import { z } from 'zod';
 type Issue = z.core.$ZodIssue;
 type RawIssue = z.core.$ZodRawIssue;
 
-/** Up to so many words are all listed; of more, only the most similar is named. */
+/** A message lists up to so many allowed words. If there are more, it names the most similar. */
 const listedWordsMax = 12;
 
 export interface SchemaProblem {

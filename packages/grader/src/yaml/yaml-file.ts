@@ -42,7 +42,7 @@ const bytesPerCharacter = 4;
 const problemsMax = 20;
 /** Aliases that are followed: enough for people, and too few for a "billion laughs" attack. */
 const aliasesMax = 100;
-/** For a text that is not on one line with its key. */
+/** The advice if a text is cut off by a comment, and is not on one line with its key. */
 const truncatedTextFix = 'a part of this text is lost: put it in quotes';
 
 /** The content of a file, and the position of each part. */

@@ -135,7 +135,8 @@ test('a file of a terabyte is not read', async () => {
   await expect(contentHash(folder)).rejects.toThrow('it has more than 1024 MiB');
 });
 
-const row = (student: string): ClassRow => rowOf(sampleGrade(student));
+const sampleRow = rowOf(sampleGrade());
+const row = (student: string): ClassRow => ({ ...sampleRow, student });
 
 test('the table quotes texts with commas, and no name becomes a formula', () => {
   const evil = ['=HYPERLINK("http://evil")', '+1', '-1', '@SUM(A1)', '\tx', 'Wu, "Li"\nx', 'a;=1'];

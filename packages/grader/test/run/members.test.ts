@@ -65,12 +65,12 @@ test.runIf(process.platform === 'linux')(
         { restart: 'peer 1', new: 'address' },
       ],
     });
-    const [first, same, stranger, moved] = [1, 2, 3, 4].map((start) => outputOf(report, 1, start));
+    const [first, same, newKey, moved] = [1, 2, 3, 4].map((start) => outputOf(report, 1, start));
     expect(first.key).toBeDefined();
     expect(same).toEqual(first);
-    expect(stranger.told).toEqual(first.told);
-    expect(stranger.key).not.toBe(first.key);
-    expect(moved.key).toBe(stranger.key);
+    expect(newKey.told).toEqual(first.told);
+    expect(newKey.key).not.toBe(first.key);
+    expect(moved.key).toBe(newKey.key);
     expect(moved.told).not.toEqual(first.told);
   },
 );

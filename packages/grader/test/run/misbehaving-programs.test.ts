@@ -18,13 +18,13 @@ const steps = [{ start: 'seeds' }, { expect: 'keeps-running' }, { wait: '1500ms'
 /** Runs a seed that consists of one file, and observes it briefly. */
 async function runSeed(seed: string, more: Partial<TestScenario> = {}): Promise<ScenarioReport> {
   const report = await runner.run({ files: { 'seed.js': seed }, steps, ...more });
-  expect(processesBelow(runner.folder), 'processes that are left').toEqual([]);
+  expect(processesBelow(`${report.folder}/`), 'processes that are left').toEqual([]);
   // Ending a stubborn program may take time, but not more than this.
   expect(report.tookMs).toBeLessThan(15_000);
   return report;
 }
 
-test('an immediate crash is quoted', async () => {
+test.concurrent('an immediate crash is quoted', async () => {
   const report = await runSeed(`throw new Error('no config for me')`);
   expect(outcomeOf(report, 'keeps-running')).toMatchObject({
     verdict: 'fail',
@@ -32,7 +32,7 @@ test('an immediate crash is quoted', async () => {
   });
 });
 
-test('a crash of several nodes is quoted once', async () => {
+test.concurrent('a crash of several nodes is quoted once', async () => {
   const report = await runSeed(`throw new Error('no config at ' + process.argv[2])`, {
     network: { seeds: 3, peers: 0 },
   });
@@ -41,7 +41,7 @@ test('a crash of several nodes is quoted once', async () => {
   );
 });
 
-test('a later crash is quoted', async () => {
+test.concurrent('a later crash is quoted', async () => {
   const throwing = `process.on('SIGCONT', () => { throw new Error('later') });`;
   const report = await runSeed(`${throwing} ${listenScript}`, {
     steps: [
@@ -58,7 +58,7 @@ test('a later crash is quoted', async () => {
   });
 });
 
-test('a program that does not listen on its port is told which port it should use', async () => {
+test.concurrent('a program that does not listen on its port is told which port it should use', async () => {
   const silent = await runSeed('setInterval(() => {}, 1000)', {
     adapter: { 'starts-within': '700ms' },
   });
@@ -114,13 +114,13 @@ test.runIf(hasProcessTable)(
   },
 );
 
-test('a program that ignores signals is killed at the end', async () => {
+test.concurrent('a program that ignores signals is killed at the end', async () => {
   const report = await runSeed(`${listenScript}
     for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP']) process.on(signal, () => {})`);
   expect(outcomeOf(report, 'keeps-running').verdict).toBe('pass');
 });
 
-test('peers of silent seeds have no list', async () => {
+test.concurrent('peers of silent seeds have no list', async () => {
   const peer = `require('node:net').createServer().listen(+process.argv[2], '127.0.0.1');
     const [seed] = require('node:fs').readFileSync('config.txt', 'utf8').split('\\n');
     const [host, port] = seed.split(':');
@@ -145,7 +145,7 @@ test('peers of silent seeds have no list', async () => {
 
 const removeFolderScript = "require('node:fs').rmSync(process.cwd(), { recursive: true });";
 
-test('a program that removes its own folder cannot restart', async () => {
+test.concurrent('a program that removes its own folder cannot restart', async () => {
   const vanishing = `${listenScript} ${removeFolderScript}`;
   const steps = [
     ...[{ start: 'seeds' }, { kill: 'seeds' }, { restart: 'seeds' }],
@@ -161,5 +161,6 @@ test('a program that removes its own folder cannot restart', async () => {
 
 test('a normal program is judged correctly after all of these', async () => {
   const report = await runSeed(listenScript);
+  expect(processesBelow(runner.folder), 'processes of earlier tests').toEqual([]);
   expect(report.outcomes.map(({ verdict }) => verdict)).toEqual(['pass']);
 });

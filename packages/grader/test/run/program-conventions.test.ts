@@ -112,15 +112,6 @@ test('a seed that shares its folder cannot be cut off, and is not blamed for tha
   });
 });
 
-test('a guest joins only when the seeds have had time to find each other', async () => {
-  const steps = [{ start: 'seeds' }, { invite: 'guest 1' }];
-  const { events } = await runner.run({ files, network, steps });
-  const [seedMs = 0, guestMs = 0] = ['seed 1', 'guest 1'].map(
-    (name) => events.find((event) => event.kind === 'listening' && event.node === name)?.atMs,
-  );
-  expect(guestMs - seedMs).toBeGreaterThan(2_900);
-});
-
 test('lines of a shared log without a writer are ignored', async () => {
   const report = await runner.run({
     files,
@@ -178,7 +169,17 @@ test('peers can choose their ports, and are identified by their messages', async
   expect(report.outcomes.map(({ verdict }) => verdict)).toEqual(expectations.map(() => 'pass'));
 });
 
-test.runIf(hasProcessTable)('nodes with their own IPs can ping each other', async () => {
+// The last two tests mostly wait, so they run at the same time.
+test.concurrent('a guest joins only when the seeds have had time to find each other', async () => {
+  const steps = [{ start: 'seeds' }, { invite: 'guest 1' }];
+  const { events } = await runner.run({ files, network, steps, adapter: { timing: {} } });
+  const [seedMs = 0, guestMs = 0] = ['seed 1', 'guest 1'].map(
+    (name) => events.find((event) => event.kind === 'listening' && event.node === name)?.atMs,
+  );
+  expect(guestMs - seedMs).toBeGreaterThan(2_900);
+});
+
+test.concurrent.runIf(hasProcessTable)('nodes with their own IPs can ping each other', async () => {
   const pinging = `
   require('node:net').createServer().listen(+process.argv[2], process.argv[3]);
   const other = process.argv[3].replace(/\\d+$/, (last) => 5 - last);

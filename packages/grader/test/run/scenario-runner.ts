@@ -41,6 +41,8 @@ export class ScenarioRunner {
       peer: { run: 'node peer.js {port}' },
       'starts-within': '20s',
       'starts-apart': '20ms',
+      // At the interval of the assignment, the lab would give the seeds 3 s to find each other.
+      timing: { liveness: '4s' },
       dialect: {},
     };
     const report = await runScenario({

@@ -37,7 +37,7 @@ import {
 } from './parser.js';
 import { certificate } from './wire-parsers.js';
 
-/** Of `sampleKey`; valid until 2120. */
+/** The certificate of `sampleKey`, which is valid until 2120. */
 const certificateDer = Buffer.from(
   'MIHWMIGJoAMCAQICAQEwBQYDK2VwMBIxEDAOBgNVBAMTB2hlYXJzYXkwIBcNMjAwMTAxMDAwMDAwWhgPMjEyMDAxMDEw' +
     'MDAwMDBaMBIxEDAOBgNVBAMTB2hlYXJzYXkwKjAFBgMrZXADIQAsdbZLyAX0T9dd78XqSc3FPNKWJQ0uDW68J5mGcDj6' +

@@ -28,7 +28,7 @@ export function textOf(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('latin1');
 }
 
-/** In two chunks, as a network or a pipe may deliver it. */
+/** Splits a text into two chunks, as a network or a pipe may deliver it. */
 export function halvesOf(text: string): [string, string] {
   return [text.slice(0, text.length >> 1), text.slice(text.length >> 1)];
 }

@@ -37,7 +37,7 @@ const adapter = adapterSchema.parse({
 const codec = new MessageCodec(adapter.dialect);
 const gossip = `${stamp}:127.0.0.1:6001:GOSSIP1`;
 
-/** As Python's `pickle.dumps` writes them; together they have every operation that is read. */
+/** Python's `pickle.dumps` wrote these. Together they have every operation that is read. */
 const pickles = [
   '\x80\x04\x95\x1f\0\0\0\0\0\0\0]\x94(\x8c\t127.0.0.1\x94Mq\x17\x86\x94h\x01Jp\x11\x01\0\x86\x94e.',
   '\x80\x02}q\0(X\x02\0\0\0atq\x01G?\xf8\0\0\0\0\0\0X\x01\0\0\0nq\x02\x8a\x06\0\0\0\0\0\x01u.',
@@ -111,7 +111,7 @@ export const submissionParsers: readonly Parser[] = [
   { name: 'archive', isCostly: true, accepts: acceptsArchive, samples: [textOf(zip), tarHeader()] },
 ];
 
-/** As the proxy does; only the port 6001 is that of a node. */
+/** Translates addresses as the proxy does. Only the port 6001 belongs to a node. */
 function translate(text: string): string {
   const mentions = findMentions(text, ({ port }) => (port === 6001 ? 'peer 1' : undefined));
   return translateAddresses(text, mentions, () => ({ ip: '127.0.2.1', port: 16_001 }));

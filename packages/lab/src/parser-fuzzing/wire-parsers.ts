@@ -88,7 +88,7 @@ export const wireParsers: readonly Parser[] = [
   },
   {
     name: 'signature',
-    // Also a false signature has been read to its end.
+    // A false signature counts as accepted too, since the parser has read it to its end.
     accepts: (text) => readSigned(text)?.isGenuine() !== undefined,
     samples: [signed(`${stamp}:127.0.0.1:6001:GOSSIP1:hello`)],
   },

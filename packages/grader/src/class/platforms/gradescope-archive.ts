@@ -13,7 +13,7 @@ import { programConfigsOf } from '../../program/adapters/adapter.js';
 
 /** A file of the archive. */
 export interface ArchiveFile {
-  /** With slashes. */
+  /** The path in the archive, with slashes on every system. */
   readonly path: string;
   readonly content: string | Buffer;
   readonly isProgram: boolean;

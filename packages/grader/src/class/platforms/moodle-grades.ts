@@ -18,9 +18,9 @@ import { decodeText } from '@hearsay/runtime/files/text-file';
 import { parse } from 'csv-parse/sync';
 import { stringify } from 'csv-stringify/sync';
 import { formatPoints, hasGrade, roundPoints } from '../../grade/grade.js';
+import type { NamedSubmission } from '../../grade/student-lookup.js';
 import type { ClassRow } from '../marks-table.js';
 import { replaceFile } from '../saved-grading.js';
-import type { StudentSubmission } from '../uploads/find-submissions.js';
 
 /** A grade to fill in. */
 export interface WorksheetGrade {
@@ -258,7 +258,7 @@ function rowOf(
   return sameName.length === 1 ? sameName[0] : undefined;
 }
 
-/** The same for `Maria Garcia`, `Garcia Maria` and `GARCIA, Maria`. */
+/** Returns the same key for `Maria Garcia`, `Garcia Maria` and `GARCIA, Maria`. */
 function nameKey(name: string): string {
   const words =
     name
@@ -293,7 +293,7 @@ export function loadWorksheet(file: string): Result<Worksheet, string> {
 /** The grades of a class; submissions without one are left out. */
 export function worksheetGradesOf(
   rows: readonly ClassRow[],
-  submissions: readonly Pick<StudentSubmission, 'student' | 'aliases'>[],
+  submissions: readonly NamedSubmission[],
 ): WorksheetGrade[] {
   return rows.filter(hasGrade).map(({ student, earned, possible }) => {
     const aliases = submissions.find((one) => one.student === student)?.aliases ?? [];
@@ -306,7 +306,7 @@ export function worksheetGradesOf(
 export function writeMoodleGrades(
   worksheet: Worksheet,
   rows: readonly ClassRow[],
-  submissions: readonly Pick<StudentSubmission, 'student' | 'aliases'>[],
+  submissions: readonly NamedSubmission[],
   file: string,
 ): string[] {
   const grades = worksheetGradesOf(rows, submissions);

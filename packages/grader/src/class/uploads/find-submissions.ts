@@ -2,8 +2,10 @@
  * Finds the submissions in the folder of a class: folders, archives and single files, combined into
  * one submission for each student. Some platforms export every attempt; only the last one counts.
  */
+
 import { readdirSync, type Stats, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { NamedSubmission } from '../../grade/student-lookup.js';
 import { isSystemName } from '../../program/submission/submission-files.js';
 import { archivePattern } from './archive.js';
 import { type FileNameInfo, folderNames, parseFileName } from './student-names.js';
@@ -14,14 +16,12 @@ const staffPattern = /^\.|\.(ya?ml|csv)$/i;
 const typedPattern = /_assignsubmission_onlinetext(_|$)/;
 
 /** One submission. */
-export interface StudentSubmission {
-  readonly student: string;
+export interface StudentSubmission extends NamedSubmission {
   /** A name for folders; see {@link folderNames}. */
   readonly folderName: string;
   /** Folder names that earlier versions used, which took each file for a submission. */
   readonly formerFolders: readonly string[];
-  /** Other names that staff may use: those of its files, with and without their extensions. */
-  readonly aliases: readonly string[];
+
   readonly uploads: readonly Upload[];
   /** Number of other attempts, which do not count. */
   readonly otherAttempts: number;

@@ -17,8 +17,8 @@ const nestingMax = 3;
 /**
  * Returns the program's folder.
  *
- * @param unpackTo where archives are unpacked; it may not exist yet. @returns the path, or a
- * sentence about why there is none.
+ * @param unpackTo where archives are unpacked; it may not exist yet.
+ * @returns the path, or a sentence about why there is none.
  */
 export async function unpackSubmission(
   uploads: readonly Upload[],

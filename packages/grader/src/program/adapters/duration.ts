@@ -11,7 +11,7 @@ const unitsMs = { ms: 1, s: 1_000, m: 60_000 } as const;
 const fixedPattern = /^(\d+(?:\.\d+)?)\s*(ms|s|m)$/;
 const intervalsPattern = /^(\d+(?:\.\d+)?)\s+(liveness|gossip)$/;
 
-/** A day, longer than any scenario. */
+/** No duration may be longer than a day, which no scenario needs. */
 const msMax = 86_400_000;
 const intervalsMax = 1_000;
 /** Timers set for longer fire immediately. */
@@ -46,7 +46,7 @@ export function parseDuration(text: string): ScenarioDuration | undefined {
   return duration;
 }
 
-/** Capped to what a timer can wait. */
+/** The duration in milliseconds, but at most as many as a timer can wait. */
 export function durationMs(duration: ScenarioDuration, timing: Timing): number {
   const ms =
     duration.ms + duration.liveness * timing.livenessMs + duration.gossip * timing.gossipMs;

@@ -7,7 +7,7 @@ import { changePickled, isPickled, splitPickles, unpickle } from './pickle.js';
 
 export interface EnvelopedMessage {
   readonly raw: string;
-  /** In readable form. */
+  /** The message without its length, and with a pickled object as JSON. */
   readonly text: string;
 }
 

@@ -22,45 +22,12 @@ export interface Direction {
   readonly to: NodeRole;
 }
 
-/** Times and numbers are kept as text. */
+/** What a message says, by its kind. Times and numbers are kept as text. */
 export type ParsedMessage =
-  /** `peer` is the sender. */
-  | {
-      readonly kind: 'register' | 'list-request' | 'connect';
-      readonly peer: PartialAddress | undefined;
-    }
-  /** Includes the peer that asked for the list. */
+  | ReturnType<typeof toParsedMessage>
+  /** A list includes the peer that asked for it. */
   | { readonly kind: 'list'; readonly peers: readonly PartialAddress[] }
-  | { readonly kind: 'registered' | 'accepted' | 'refused' }
-  | { readonly kind: 'other' }
-  | {
-      readonly kind: 'liveness-request';
-      readonly time: string | undefined;
-      readonly peer: PartialAddress | undefined;
-    }
-  | {
-      readonly kind: 'liveness-reply';
-      readonly time: string | undefined;
-      readonly asker: PartialAddress | undefined;
-      readonly peer: PartialAddress | undefined;
-    }
-  | {
-      readonly kind: 'gossip';
-      readonly id: MessageId;
-      readonly time: string | undefined;
-      readonly author: PartialAddress | undefined;
-      readonly number: string | undefined;
-      readonly text: string | undefined;
-    }
-  | {
-      readonly kind: 'dead-node';
-      readonly dead: PartialAddress | undefined;
-      readonly time: string | undefined;
-      /** The reporter. */
-      readonly peer: PartialAddress | undefined;
-      /** Whether the message has more fields, which the template skips. */
-      readonly saysMore?: boolean;
-    };
+  | { readonly kind: 'other' };
 
 /** The order in which a text is tried as each kind. Lists have a format of their own. */
 const readingOrder = [
@@ -301,13 +268,18 @@ export class MessageCodec {
   }
 }
 
-/** Only prefixes long enough to identify a message. */
+/** The literal texts that templates begin with, if they are long enough to identify a message. */
 function prefixesOf(templates: readonly string[]): string[] {
   const prefixes = templates.map((text) => text.split(/\{(?:\*|[a-z][a-z-]*)\}/, 1)[0] ?? '');
   return [...new Set(prefixes)].filter((prefix) => /[A-Za-z].{3}/.test(prefix));
 }
 
-function toParsedMessage(kind: SingleKind, fields: Fields, saysMore: boolean): ParsedMessage {
+/**
+ * `peer` is the node that a message names as its sender.
+ *
+ * @param saysMore whether the message has more fields, which its template skips.
+ */
+function toParsedMessage(kind: SingleKind, fields: Fields, saysMore: boolean) {
   const peer = localAddressOr(fields.ip, fields.port);
   const time = fields.time ?? fields.clock;
   switch (kind) {
@@ -323,14 +295,10 @@ function toParsedMessage(kind: SingleKind, fields: Fields, saysMore: boolean): P
       return { kind, time, peer };
     case 'liveness-reply':
       return { kind, time, peer, asker: localAddressOr(fields['asker-ip'], fields['asker-port']) };
-    case 'dead-node':
-      return {
-        kind,
-        time,
-        peer,
-        dead: localAddressOr(fields['dead-ip'], fields['dead-port']),
-        ...(saysMore ? { saysMore } : {}),
-      };
+    case 'dead-node': {
+      const dead = localAddressOr(fields['dead-ip'], fields['dead-port']);
+      return { kind, time, peer, dead, ...(saysMore && { saysMore }) };
+    }
     case 'gossip': {
       const { number, text } = fields;
       return { kind, id: messageIdOf(fields), time, author: peer, number, text };

@@ -27,7 +27,7 @@ export class MessageSplitter {
   /** The start of an incomplete message. */
   private pending = '';
   private hasLines = false;
-  /** Elsewhere, a zero byte is part of binary data. */
+  /** Whether a zero byte ends a message. In other dialects it is part of binary data. */
   private readonly endsWithZero: boolean;
   private readonly spansLines: boolean;
   private readonly ends: RegExp;

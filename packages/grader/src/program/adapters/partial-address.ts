@@ -27,7 +27,7 @@ const portNamePattern = String.raw`(?:["']?[Pp]ort["']?\s{0,2}[:=]\s{0,2})?`;
 const otherSeparatorPattern = String.raw`(?: {1,2}|#|-)(?=\d{4,5}(?![\d/:]|[.-]\d))`;
 const namedPattern = String.raw`["']?\s{0,2}[:,]\s{0,2}${portNamePattern}["']?`;
 const separatorPattern = `(?:${namedPattern}|${otherSeparatorPattern})`;
-// Not the start of a longer number, such as a timestamp, nor of the next IP or a date.
+// A port is not the start of a longer number, such as a timestamp, nor of an IP or a date.
 const portPattern = String.raw`\d{1,5}(?!\d|[.-]\d)`;
 
 const optionalPort = `(?:${separatorPattern}${portPattern})?`;

@@ -13,7 +13,7 @@ import { setFlagsFromString } from 'node:v8';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { addressPattern, hostPattern } from './partial-address.js';
 
-/** A hundred times a log line, or a list of 500 peers. */
+/** The longest text that is read: a hundred times a usual log line, or a list of 500 peers. */
 export const readCharactersMax = 8_192;
 
 // V8 starts with its usual engine, and switches to the linear one on excessive backtracking.

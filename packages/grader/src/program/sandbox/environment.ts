@@ -61,7 +61,7 @@ const pythonChoicePattern = /^(PATH$|PYENV_|ASDF_|MISE_)/;
 const printExecutableScript = 'import sys; print(sys.executable)';
 const answerTimeoutMs = 10_000;
 
-/** By command and folder, since a folder may select its own version. */
+/** The key is the command and the folder, since a folder may select its own version. */
 const resolvedInterpreters = new Map<string, Promise<string>>();
 
 /**

@@ -21,7 +21,7 @@ const blockBytes = 512;
  * process.
  */
 const diskSpareMiB = 1;
-/** Added to the processor time limit, for the same reason. */
+/** This is added to the processor time limit, so that the scan sees that excess first too. */
 const cpuSpareSeconds = 5;
 /**
  * Limit on all processes and threads of this user: more than any lab needs, but low enough to stop
@@ -137,7 +137,7 @@ export function diskUsage(folders: Iterable<string>): Promise<ReadonlyMap<string
   });
 }
 
-/** Few enough to be counted within milliseconds in this process. */
+/** A folder with at most so many entries can be measured here within milliseconds. */
 const smallEntriesMax = 200;
 
 /** Measures a small folder immediately; undefined for any other. */

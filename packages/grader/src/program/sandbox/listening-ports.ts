@@ -81,7 +81,7 @@ class SocketTable {
   }
 }
 
-/** A few lines of a table. */
+/** One read takes only a few lines of a table. */
 const readBuffer = Buffer.alloc(1_500);
 /** A line about a connection: two addresses, and a state other than listening. */
 const connectedPattern = / [\dA-F]+:[\dA-F]{4} [\dA-F]+:[\dA-F]{4} (?!0A)[\dA-F]{2} /;

@@ -22,9 +22,9 @@ export interface LogFileLine extends OutputLine {
 }
 
 const pollMs = 100;
-/** Limit per file and poll. */
+/** One poll reads at most this much of each file. */
 const pollBytesMax = 4_194_304;
-/** Limit for the last poll. */
+/** The last poll, after the program has ended, may read more. */
 const lastPollBytesMax = 67_108_864;
 /** No more files are followed, since some programs create a file for each message. */
 const filesMax = 64;

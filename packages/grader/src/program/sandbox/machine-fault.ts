@@ -13,7 +13,7 @@ const processPattern =
 const memoryPattern =
   /ENOMEM|cannot allocate memory|memory exhausted|insufficient memory for the java|errno = ?12/i;
 
-/** With more, a program that got no memory had asked for too much. */
+/** If more of the memory is free, a program that got none had asked for too much. */
 const fullMemoryShare = 0.1;
 
 /** The files in which Linux counts the processes that it killed for lack of memory. */

@@ -12,11 +12,11 @@ import { join } from 'node:path';
 
 /** Polling interval while there is output. */
 const busyMs = 10;
-/** After the pipe was full, since the program is then blocked. */
+/** The interval after the pipe was full. It is shorter, since the program is then blocked. */
 const fullMs = 4;
 /** Longest interval while there is no output. A poll takes some microseconds. */
 const idleMs = 40;
-/** Limit per poll. */
+/** One poll reads at most this much. */
 const readBytesMax = 524_288;
 
 /** Shared by all pipes, which are read one at a time. */
@@ -52,7 +52,7 @@ function createPipes(): PipeEnds[] {
 }
 
 export class OutputPipe {
-  /** To be closed by the caller once the program has it. */
+  /** The caller closes this end once the program has it. */
   readonly writeFd: number;
   private readonly readFd: number;
   private isOpen = true;

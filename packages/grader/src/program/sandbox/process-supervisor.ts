@@ -24,9 +24,9 @@ export interface SupervisedNode {
   onLoad(load: CpuLoad): void;
 }
 
-/** Short enough to catch a program that allocates a gigabyte per second. */
+/** Scans are frequent enough to catch a program that allocates a gigabyte per second. */
 const scanIntervalMs = 250;
-/** While a node is ending, so that callers do not wait long. */
+/** Scans are more frequent while a node is ending, so that callers do not wait long. */
 const urgentScanIntervalMs = 20;
 /** How long the last scan may be reused for queries. */
 const scanValidMs = 100;
@@ -141,7 +141,7 @@ export class ProcessSupervisor {
     const entry = this.entries.get(node);
     if (entry === undefined) return Promise.resolve();
     this.scan();
-    // Otherwise the next scan would come late.
+    // A node that is ending needs the next scan sooner than it was scheduled.
     this.scheduleScan();
     return entry.ended;
   }

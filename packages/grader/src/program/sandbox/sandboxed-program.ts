@@ -49,7 +49,7 @@ export interface ProgramCallbacks {
 const graceMs = 2_000;
 /** Time to read the remaining output after the last process has exited. */
 const outputGraceMs = 1_000;
-/** Limit of unread input, for programs that never read. */
+/** No more input is written once this much is unread, since some programs never read. */
 const inputCharactersMax = 65_536;
 
 export class SandboxedProgram extends RunningProcess {

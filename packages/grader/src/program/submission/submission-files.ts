@@ -29,7 +29,7 @@ export const libraryFolderNames: ReadonlySet<string> = new Set(['node_modules', 
 /** The history of a version control system is not needed to run a program. */
 const excludedNames = new Set(['.git', '.hg', '.svn']);
 
-/** Errors of the machine, not of the submission. */
+/** These errors are the fault of the machine, not of the submission. */
 const resourceErrorCodes = new Set(['ENOSPC', 'EDQUOT', 'EMFILE', 'ENFILE', 'ENOMEM']);
 
 /** The folder of a run begins with its time. */

@@ -11,7 +11,7 @@ import { type CompleteMessage, MessageSplitter } from '../../program/adapters/me
 import type { MessageValues, MessageWriter } from '../../program/adapters/message-writer.js';
 import { StepError } from '../scenario/scenario.js';
 
-/** For connecting, and for the answer to a single message. */
+/** A guest gives up a connection that is not accepted within this time. */
 const connectTimeoutMs = 3_000;
 /** A guest accepts no more connections than this, since some programs connect without end. */
 const socketsMax = 512;

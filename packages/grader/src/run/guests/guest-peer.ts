@@ -22,7 +22,7 @@ export type GuestBehavior = keyof typeof manners;
 
 interface GuestNeighbor {
   readonly address: Address;
-  /** Only if the programs keep connections. */
+  /** The open connection to it, if the programs keep their connections. */
   socket: Socket | undefined;
 }
 

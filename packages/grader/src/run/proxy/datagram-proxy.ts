@@ -30,7 +30,7 @@ export interface DatagramProxyContext
   extends Pick<ProxyContext, 'directory' | 'conditions' | 'report'> {
   readonly codec: MessageCodec;
 
-  /** Created on first use. */
+  /** Returns the endpoint at which the client knows the target, and creates it if necessary. */
   readonly endpointFor: (
     client: NodeName,
     target: NodeName,
@@ -90,7 +90,7 @@ export class DatagramProxy {
     else send(port);
   }
 
-  /** To be called when the node's program has exited. */
+  /** Call this when the program of the node has exited. */
   forget(node: NodeName): void {
     this.activeNodes.delete(node);
   }

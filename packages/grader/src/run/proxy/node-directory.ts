@@ -161,11 +161,7 @@ export class NodeDirectory {
 /**
  * A required field that a dead-node message lacks, unless the template skips part of the message.
  */
-function missingFieldOf({
-  time,
-  peer,
-  saysMore = false,
-}: Extract<ParsedMessage, { kind: 'dead-node' }>) {
+function missingFieldOf({ time, peer, saysMore }: Extract<ParsedMessage, { kind: 'dead-node' }>) {
   if (saysMore) return undefined;
   if (time === undefined) return 'its time';
   return peer === undefined ? 'its reporter' : undefined;

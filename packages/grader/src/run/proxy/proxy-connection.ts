@@ -78,7 +78,7 @@ export class ProxyConnection {
   private hasEnded = false;
   private readonly unattributed: UnattributedReport[] = [];
   private isIdentified: boolean;
-  /** Used if the dialer never identifies itself. */
+  /** Events name the dialer by its socket address if it never identifies itself. */
   private readonly dialerFallbackName: string;
 
   /** @param dialer undefined if it is identified later, by its first message. */
@@ -105,9 +105,10 @@ export class ProxyConnection {
 
   /** Connects to the target and starts forwarding. */
   async connect(): Promise<void> {
-    const { dialerSocket, target, context } = this;
+    const { dialerSocket, context } = this;
     const { directory, conditions } = context;
-    const dialerIp = this.dialer === undefined ? undefined : directory.ownIpOf(this.dialer);
+    // Some programs identify nodes by the IP that a connection comes from.
+    const localIp = this.dialer === undefined ? undefined : directory.ownIpOf(this.dialer);
     const handler = this.streamHandlerFor(true);
     const early = await readFirstPiece(dialerSocket);
     const canSendEarly = early !== undefined && conditions.hasNoFaults && !handler.isPartial(early);
@@ -125,13 +126,14 @@ export class ProxyConnection {
       if (isSentEarly) void handler.transform(early);
     };
     if (this.dialer !== undefined) await context.untilNoticed(this.dialer);
-    const socket = await dialTarget({
-      dialer: dialerSocket,
-      address: directory.addressOf(target),
-      localIp: dialerIp,
-      firstPiece: translatedEarly,
-      onConnect,
-    });
+    const address = directory.addressOf(this.target);
+    const dial = async () =>
+      address &&
+      connectTo(address, localIp, (socket) => {
+        onConnect(socket);
+        if (translatedEarly !== undefined) socket.write(translatedEarly);
+      });
+    const socket = await (isSentEarly ? dialUntilHeard(dial, dialerSocket) : dial());
     if (this.isClosed || socket === undefined) {
       resetConnection(socket);
       if (!this.isClosed && port === undefined) this.report(true, { kind: 'unreachable' });
@@ -365,34 +367,17 @@ export function readFirstPiece(dialerSocket: Socket): Promise<Buffer | undefined
   });
 }
 
-/** A connection that the lab opens to a target on behalf of the dialer. */
-export interface Call {
-  readonly dialer: Socket;
-  readonly address: Address | undefined;
-  /** The source IP, since some programs identify nodes by it. */
-  readonly localIp: string | undefined;
-  /** Data to send immediately. */
-  readonly firstPiece: Buffer | undefined;
-  /** Called for each connection, before anything is sent. */
-  readonly onConnect: (socket: Socket) => void;
-}
-
 /**
- * Connects to a program as the dialer itself would have done: with its first message. Some programs
- * close a connection when no message is there at once.
- *
- * Undefined if the connection fails. Between two programs, the first message is sent microseconds
- * after connecting. The lab is slower, so it dials again if the target did not wait that long.
+ * Connects to a program as the dialer itself would have done: with its first message. Between two
+ * programs, that message is sent microseconds after connecting, and some programs close a
+ * connection that is silent at first. The lab is slower, so it dials again if that has happened.
  */
-export async function dialTarget(call: Call): Promise<Socket | undefined> {
-  let socket = await dialOnce(call);
-  if (call.firstPiece === undefined) return socket;
-  for (let attempts = 1; socket !== undefined && attempts < attemptsMax; attempts += 1) {
-    if (await isHeard(socket, call.dialer)) break;
+async function dialUntilHeard(dial: () => Promise<Socket | undefined>, dialer: Socket) {
+  for (let attempt = 1; ; attempt += 1) {
+    const socket = await dial();
+    if (!socket || attempt === attemptsMax || (await isHeard(socket, dialer))) return socket;
     socket.destroy();
-    socket = await dialOnce(call);
   }
-  return socket;
 }
 
 async function isHeard(socket: Socket, dialer: Socket): Promise<boolean> {
@@ -413,23 +398,24 @@ function wasClosedUnheard(socket: Socket): boolean {
   return socket.readableEnded && !socket.destroyed && socket.remoteAddress === undefined;
 }
 
-async function dialOnce(call: Call): Promise<Socket | undefined> {
-  const { address, localIp, firstPiece, onConnect } = call;
-  if (address === undefined) return undefined;
-  const { ip, port } = address;
+/** Undefined if the connection fails. `onConnect` is called before anything else can be sent. */
+async function connectTo(
+  { ip, port }: Address,
+  localIp: string | undefined,
+  onConnect: (socket: Socket) => void,
+): Promise<Socket | undefined> {
+  const source = localIp === undefined ? {} : { localAddress: localIp };
   // Some programs announce one IP of the machine and listen on another.
   for (const host of new Set([ip, labIp])) {
-    const socket = await new Promise<Socket | undefined>((resolve) => {
-      const source = localIp === undefined ? {} : { localAddress: localIp };
-      const attempt = connect({ host, port, allowHalfOpen: true, noDelay: true, ...source });
-      attempt.once('connect', () => {
-        onConnect(attempt);
-        if (firstPiece !== undefined) attempt.write(firstPiece);
-        resolve(attempt);
+    const socket = connect({ host, port, allowHalfOpen: true, noDelay: true, ...source });
+    const isConnected = await new Promise((resolve) => {
+      socket.once('connect', () => {
+        onConnect(socket);
+        resolve(true);
       });
-      attempt.on('error', () => resolve(undefined));
+      socket.on('error', () => resolve(false));
     });
-    if (socket !== undefined) return socket;
+    if (isConnected) return socket;
   }
   return undefined;
 }

@@ -10,7 +10,7 @@ const groupPattern = /^(seed|peer|guest)(s)?(?: (\d+)(?:-(\d+))?)?$/;
 /** A run has no ports for more. */
 export const nodeNumberMax = 128;
 
-/** Without numbers, all nodes of the role. */
+/** A group without `from` and `to` means all nodes of the role. */
 interface NodeGroup {
   readonly role: (typeof roles)[number];
   readonly from?: number;
@@ -37,7 +37,7 @@ export function parseNodeSelection(text: string): NodeSelection | undefined {
 
 export type NodeCounts = Readonly<Record<NodeGroup['role'], number>>;
 
-/** Includes numbers beyond the existing nodes. */
+/** The names of the selected nodes, even of those whose numbers the network does not have. */
 export function nodeNamesOf(selection: NodeSelection, nodeCounts: NodeCounts): NodeName[] {
   const names = selection.flatMap(({ role, from = 1, to = nodeCounts[role] }) =>
     Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => `${role} ${from + index}`),

@@ -13,10 +13,12 @@ import { messagesMax } from '../../program/adapters/adapter.js';
 import { scenarioDurationText } from '../../program/adapters/duration.js';
 import { type NodeCounts, type NodeSelection, nodeSelectionText } from './node-selection.js';
 
-/** Enough for hundreds of steps; parsed within a tenth of a second. */
+/**
+ * A file of this length has room for hundreds of steps, and is parsed within a tenth of a second.
+ */
 export const scenarioCharactersMax = 16_384;
 
-/** Limit for an expectation or an item of a rubric. */
+/** The most points that an expectation or an item of a rubric can be worth. */
 export const pointsMax = 1_000_000;
 
 /** The lab holds the file in memory, and it should arrive within a minute or two. */

@@ -59,7 +59,8 @@ test.runIf(process.platform === 'linux')('the reference passes', async () => {
   expect(await verdictsOf(program)).toEqual(allPass);
 });
 
-test.runIf(process.platform === 'linux').each([
+// Most of the time goes by until the deadline of the violated check.
+test.concurrent.runIf(process.platform === 'linux').each([
   ['pings-answered', "'pong', replyto=msgid", "'pong', replyto='?'"],
   ['peers-listed', ' if peer != sender]', ']'],
   ['holder-found', 'atpeer=list(holder)', "atpeer=['127.0.0.1', 9]"],

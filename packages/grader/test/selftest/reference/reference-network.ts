@@ -2,6 +2,7 @@
  * Runs a network of the reference submission for tests: real processes in a copy of its folder,
  * with short intervals. Their log files show what happened.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { vi } from 'vitest';
 import { freePort } from '../../../../../test/ports.js';
+import { resolveInterpreter } from '../../../src/program/sandbox/environment.js';
 
 export const referenceFolder = fileURLToPath(
   new URL('../../../../lab/reference/', import.meta.url),
@@ -54,7 +56,7 @@ export class ReferenceNetwork {
     while (network.peers.length < peers) network.peers.push(await freePort());
     const config = network.seeds.map((seed) => `${ip}:${seed}\n`).join('');
     writeFileSync(join(network.folder, 'config.txt'), config);
-    for (const seed of network.seeds) await network.run('seed', seed);
+    await Promise.all(network.seeds.map((seed) => network.run('seed', seed)));
     for (const peer of network.peers) await network.run('peer', peer);
     return network;
   }
@@ -63,11 +65,15 @@ export class ReferenceNetwork {
   async run(script: 'seed' | 'peer', port: number): Promise<void> {
     const flags = ['--port', String(port), ...(script === 'peer' ? quickFlags : [])];
     const begun = this.linesOf(port).length;
-    const child = spawn('python3', [`${script}.py`, ...flags], {
-      cwd: this.folder,
-      stdio: ['pipe', 'ignore', 'inherit'],
-      env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' },
-    });
+    const child = spawn(
+      await resolveInterpreter('python3', referenceFolder),
+      [`${script}.py`, ...flags],
+      {
+        cwd: this.folder,
+        stdio: ['pipe', 'ignore', 'inherit'],
+        env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' },
+      },
+    );
     this.nodes.set(port, { script, child });
     await until(`${port} listens`, () => this.linesOf(port).length > begun);
   }

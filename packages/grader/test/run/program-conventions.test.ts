@@ -179,7 +179,7 @@ test.concurrent('a guest joins only when the seeds have had time to find each ot
   expect(guestMs - seedMs).toBeGreaterThan(2_900);
 });
 
-test.concurrent.runIf(hasProcessTable)('nodes with their own IPs can ping each other', async () => {
+test.runIf(hasProcessTable).concurrent('nodes with their own IPs can ping each other', async () => {
   const pinging = `
   require('node:net').createServer().listen(+process.argv[2], process.argv[3]);
   const other = process.argv[3].replace(/\\d+$/, (last) => 5 - last);

@@ -60,7 +60,7 @@ test.runIf(process.platform === 'linux')('the reference passes', async () => {
 });
 
 // Most of the time goes by until the deadline of the violated check.
-test.concurrent.runIf(process.platform === 'linux').each([
+test.runIf(process.platform === 'linux').concurrent.each([
   ['pings-answered', "'pong', replyto=msgid", "'pong', replyto='?'"],
   ['peers-listed', ' if peer != sender]', ']'],
   ['holder-found', 'atpeer=list(holder)', "atpeer=['127.0.0.1', 9]"],

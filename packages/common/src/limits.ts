@@ -22,7 +22,7 @@ export const LIMITS = {
   stillnessMs: 150,
   /** Milliseconds after which any unterminated text counts as a message. */
   unfinishedMs: 5_000,
-  /** Characters of an unknown message that are logged: enough to recognize it. */
+  /** Characters of an unknown message that are logged, which is enough to recognize it. */
   quotedCharactersMax: 200,
   /**
    * Records per second that any node can cause, such as `dropped`: a flood cannot fill the disk.
@@ -55,7 +55,7 @@ export const LIMITS = {
 
   /** Connections of a seed: the registrations of all listed peers, and unidentified clients. */
   seedLinksMax: 104_096,
-  /** Connections of unidentified clients among these. */
+  /** Unidentified connections among the connections of a seed. */
   seedVisitorLinksMax: 4_096,
   /** Connections of a peer: neighbors, seeds, and a class of clients that connect at once. */
   peerLinksMax: 1_024,
@@ -117,7 +117,7 @@ export const LIMITS = {
    * listed peers.
    */
   unlistedPeersMax: 25_000,
-  /** Peer IDs of these in a status record, which also contains their count. */
+  /** Unlisted peers that a status record names. The record also contains their count. */
   unlistedPeersShownMax: 100,
   /**
    * Registration connections per advertised address: its own, and a newer one after a restart.
@@ -145,7 +145,7 @@ export const LIMITS = {
   slowAnswerMs: 5_000,
   /** Concurrent probes; further ones are queued. */
   probesMax: 256,
-  /** Probes of these that new peers may use before listed ones. */
+  /** Concurrent probes in which new peers come before listed ones. */
   newcomerProbesMax: 64,
   /** Milliseconds before retrying a probe that failed because the seed had no resources. */
   probeAgainMs: 1_000,
@@ -230,7 +230,7 @@ export const LIMITS = {
    * starts inside an address is only read after `unfinishedMs`.
    */
   classicListMs: 10_000,
-  /** Pieces of such a list, which is copied for each piece: sixty segments. */
+  /** Pieces of a classic seed's list. They are limited because each piece copies the list. */
   classicPiecesMax: 64,
   /**
    * Characters up to which a changed list is logged at once: 270 peers on one machine. Longer lists
@@ -297,21 +297,19 @@ export const LIMITS = {
    * Three refusals are then no short failure, and a death is known everywhere within a second.
    */
   quickLookPauseMs: 100,
-  /** Burst of such probes: the default maximum number of neighbors. */
+  /** Burst of fast probes, which equals the default maximum number of neighbors. */
   quickLooksMax: 64,
-  /**
-   * Such probes per second after the burst, so that short-lived fake peers cannot flood the log.
-   */
+  /** Fast probes per second after the burst, so that short-lived peers cannot flood the log. */
   quickLooksPerSecondMax: 4,
   /** Candidates with a backoff that are remembered. */
   candidatesRestingMax: 4_096,
   /** Milliseconds for which lost neighbors are retried, one per interval. This heals partitions. */
   lostNeighborMs: 3_600_000,
-  /** Lost neighbors that are remembered for this. */
+  /** Lost neighbors that are remembered in order to be retried. */
   lostNeighborsMax: 64,
   /** Messages queued for one classic neighbor; each needs its own connection. */
   errandsPerNeighborMax: 64,
-  /** Forwarded messages among these; the rest is for the peer's own messages. */
+  /** Forwarded messages in that queue. The rest of it is for the peer's own messages. */
   errandsRelayedPerNeighborMax: 48,
   /** Concurrent connections to one classic neighbor, which starts a thread for each. */
   errandsAtOnceMax: 4,
@@ -353,9 +351,9 @@ export const LIMITS = {
   typedMessagesMax: 1_000,
   /** Such messages per second after the burst: hundreds of users. */
   typedMessagesPerSecondMax: 100,
-  /** Pairs of author and neighbor that are counted. */
+  /** Pairs of author and neighbor for which a peer keeps a rate limit. */
   countedMakersMax: 4_096,
-  /** Neighbors that are counted, current and past: far more than a normal burst. */
+  /** Current and past neighbors for which a peer keeps a rate limit: far more than is normal. */
   countedNeighborsMax: 1_024,
   /**
    * Invalid or excess messages of a peer before it is banned. Pasting a page by mistake is fine.
@@ -461,11 +459,11 @@ export const LIMITS = {
   formerMemberMs: 3_600_000,
   /** Milliseconds without a new member after which the first member list counts as complete. */
   memberSettleMs: 300,
-  /** Milliseconds after which it counts as complete anyway. */
+  /** Milliseconds after which the first member list counts as complete in any case. */
   memberSettleMsMax: 2_000,
   /** Milliseconds for all members to answer when a user asks for round-trip times. */
   roundTripMs: 1_000,
-  /** Concurrent probes for that: few, since they would delay each other. */
+  /** Concurrent probes that measure round trips. They are few, as they would delay each other. */
   roundTripProbesMax: 8,
 
   // Topics

@@ -304,5 +304,5 @@ type RegisterMessage = Message & { kind: 'register' };
  */
 function addressOfSender({ isLineFramed, remote }: Connection, announced: Address): Address {
   if (isLineFramed && !isWildcardIp(announced.ip)) return announced;
-  return { ip: remote?.ip ?? announced.ip, port: announced.port };
+  return { ip: remote.ip, port: announced.port };
 }

@@ -43,7 +43,6 @@ export interface TrafficObserver {
 
 /** One connection. Its handler may change `handler` and `isLineFramed`. */
 export class Connection {
-  remote: Address | undefined;
   /** Fingerprint of the other side's key; undefined in plain text and while dialing. */
   fingerprint: Fingerprint | undefined;
   /** Whether the other side expects messages that end with a line feed. */
@@ -62,6 +61,7 @@ export class Connection {
   constructor(
     readonly id: ConnectionId,
     readonly direction: 'in' | 'out',
+    readonly remote: Address,
     public handler: ConnectionHandler,
     bytesMax: number,
     nowMs: number,
@@ -77,7 +77,7 @@ export class Connection {
 
   /** The other side's address as it appears in the log. */
   get from(): string {
-    return this.remote === undefined ? '-' : formatAddress(this.remote);
+    return formatAddress(this.remote);
   }
 }
 
@@ -111,7 +111,7 @@ export class Connections {
     this.silenceTimer = timers.create((nowMs) => this.closeSilent(nowMs));
   }
 
-  /** Includes connections that are being dialed. */
+  /** The number of connections, including those that are being dialed. */
   get count(): number {
     return this.all.size;
   }
@@ -119,16 +119,20 @@ export class Connections {
   /** Dials a node. The handler receives `opened` or `closed` later. */
   dial(to: Address, handler: ConnectionHandler): Connection {
     if (this.all.size >= this.connectionsMax) this.evict(this.evictionPolicy.victimForOutgoing());
-    const connection = new Connection(
-      this.runtime.dial(to),
-      'out',
-      handler,
-      this.limits.messageBytesMax,
-      this.runtime.monotonicMs(),
-    );
-    connection.remote = to;
-    this.all.set(connection.id, connection);
+    const connection = this.add(this.runtime.dial(to), { direction: 'out', remote: to }, handler);
     this.evictionPolicy.assign(connection, 'retained');
+    return connection;
+  }
+
+  private add(
+    id: ConnectionId,
+    { direction, remote }: ConnectionInfo,
+    handler: ConnectionHandler,
+  ): Connection {
+    const { messageBytesMax } = this.limits;
+    const nowMs = this.runtime.monotonicMs();
+    const connection = new Connection(id, direction, remote, handler, messageBytesMax, nowMs);
+    this.all.set(id, connection);
     return connection;
   }
 
@@ -218,16 +222,8 @@ export class Connections {
       this.all.size >= this.connectionsMax ||
       this.evictionPolicy.unidentifiedCount >= this.unidentifiedMax;
     if (isFull) this.evict(this.evictionPolicy.victimForIncoming(nowMs));
-    const connection = new Connection(
-      id,
-      'in',
-      this.initialHandler,
-      this.limits.messageBytesMax,
-      nowMs,
-    );
-    connection.remote = info.remote;
+    const connection = this.add(id, info, this.initialHandler);
     connection.fingerprint = info.fingerprint;
-    this.all.set(id, connection);
     this.evictionPolicy.assign(connection, 'neverSent');
     this.scheduleSilenceCheck(connection);
   }
@@ -290,9 +286,7 @@ export class Connections {
     }
   }
 
-  /**
-   * Nodes with different transports can never communicate: the log tells the user what to change.
-   */
+  /** Nodes with different transports can never communicate, so the log says what to change. */
   private refuseTls(connection: Connection, chunk: Uint8Array): void {
     const reason = 'the other node uses TLS: start this node with --transport tls';
     // The first five bytes are the TLS record header; the rest is binary.

@@ -41,6 +41,8 @@ export interface DecodeError {
   readonly reason: string;
 }
 
+type Decoded = Result<Message, DecodeError>;
+
 // Twelve digits are enough until the year 33658 and cannot overflow. Python prints up to nine
 // decimals.
 const timestampPattern = /^\d{1,12}(?:\.\d{1,9})?$/;
@@ -48,13 +50,18 @@ const rangePattern =
   /^(Compare|Holding):(\d{1,12}\.\d{1,9}):(\d{1,12}\.\d{1,9}):([0-9a-f]{0,15}):([0-9a-f,]*)$/;
 const idPattern = `[0-9a-f]{${messageIdDigits}}`;
 const idsPattern = new RegExp(`^${idPattern}(?:,${idPattern})*$`);
-/** Title, timestamp, IP, port, and for a reply the responder's IP and port. */
+const sumsPattern = new RegExp(`^[0-9a-f]{${checksumDigits}}(?:,[0-9a-f]{${checksumDigits}}){15}$`);
+const endpoint = String.raw`([\d.]+|\[[^\]]*\])(?::(\d+))?`;
+const deadNodePattern = new RegExp(
+  String.raw`^Dead Node( Forwarded)?:${endpoint}:(\d{1,12}(?:\.\d{1,9})?):${endpoint}(:${hearsayTag})?$`,
+);
+/** Captures the title, timestamp, IP and port, and for a reply the responder's IP and port. */
 const livenessPattern =
   /^Liveness (Request|Reply):(\d{1,12}(?:\.\d{1,9})?):([\d.]+|\[[^\]]*\])(?::(\d+))?(?::(\d+\.[\d.]+|\[[^\]]*\])(?::(\d+))?)?$/;
-/** Timestamp, IP, port, title, number, and the typed text, which can contain colons. */
+/** Captures the timestamp, IP, port, title, number, and the typed text, which can have colons. */
 const gossipPattern =
   /^(\d{1,12}(?:\.\d{1,9})?):([\d.]+|\[[^\]]*\]):(?:(\d{1,5}):)?(GOSSIP)?(\d{1,16})(?::(.*))?$/s;
-/** Printable ASCII only, so that the reason stays short in the log. */
+/** A reason has only printable ASCII, so that it stays short in the log. */
 const refusalPattern = /^[ -~]{0,64}$/;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
 const controlPattern = /[\0-\x1f\x7f]/;
@@ -73,23 +80,8 @@ function malformed(what: string): Result<never, DecodeError> {
   return failure({ code: 'malformed', reason: `malformed ${what}` });
 }
 
-/** Splits at colons, except inside the brackets of an IPv6 address. */
-function splitFields(text: string): string[] {
-  if (!text.includes('[')) return text.split(':');
-  const fields: string[] = [];
-  let start = 0;
-  while (start <= text.length) {
-    const bracket = text[start] === '[' ? text.indexOf(']', start) : -1;
-    const colon = text.indexOf(':', Math.max(start, bracket));
-    const end = colon < 0 ? text.length : colon;
-    fields.push(text.slice(start, end));
-    start = end + 1;
-  }
-  return fields;
-}
-
 /** Decodes one message in any known spelling. Only dated gossip may have line ends. */
-export function decode(text: string): Result<Message, DecodeError> {
+export function decode(text: string): Decoded {
   const message = decodeStandard(text);
   if (message.ok) return message;
   const { text: respelledText, requestTime } = respell(text);
@@ -100,61 +92,54 @@ export function decode(text: string): Result<Message, DecodeError> {
 }
 
 /** Decodes a message that is spelled as in docs/PROTOCOL.md. */
-export function decodeStandard(text: string): Result<Message, DecodeError> {
+export function decodeStandard(text: string): Decoded {
   const colon = text.indexOf(':');
   const title =
     colon < 0 ? text : text.slice(0, text.startsWith('[') ? text.indexOf(']') + 1 : colon);
+  const fields = colon < 0 ? '' : text.slice(colon + 1);
   switch (title) {
     case 'New Connect Request From':
-      return decodeConnectRequest(text, colon);
+      return decodeOwnAddress(fields, 'connect-request');
     case 'New Connect Accepted':
       return text === title ? success({ kind: 'connect-accepted' }) : malformed('acceptance');
     case 'New Connect Refused':
-      return decodeRefusal(colon < 0 ? '' : text.slice(colon + 1));
+      if (!refusalPattern.test(fields)) return malformed('refusal');
+      return success({ kind: 'connect-refused', reason: fields as ConnectRefusal });
     case 'Liveness Request':
     case 'Liveness Reply':
       return decodeLiveness(text, title.toLowerCase());
     case 'Dead Node':
     case 'Dead Node Forwarded':
-      return decodeDeadNode(splitFields(text));
+      return decodeDeadNode(text);
     case 'Compare':
     case 'Holding':
       return decodeRange(text, title.toLowerCase());
     case 'Offered':
     case 'Wanted':
-      return decodeIds(text.slice(colon + 1), title.toLowerCase() as 'offered' | 'wanted');
+      if (!idsPattern.test(fields)) return malformed(title.toLowerCase());
+      return success({ kind: title === 'Offered' ? 'offered' : 'wanted', ids: itemsOf(fields) });
     case 'Liveness Inquiry':
     case 'Liveness Testimony':
     case 'Liveness Silence':
-      return decodeThirdPartyLiveness(text.slice(colon + 1), title);
+      return decodeThirdPartyLiveness(fields, title);
     case 'Extensions':
-      return colon < 0 ? malformed('extensions') : decodeExtensions(text.slice(colon + 1));
+      if (colon < 0 || !itemsOf(fields).every((name) => extensionPattern.test(name)))
+        return malformed('extensions');
+      return success({ kind: 'extensions', names: itemsOf(fields) });
   }
   if (timestampPattern.test(title)) return decodeGossip(text);
   if (isLocalTime(text.slice(0, localTimeLength))) return decodeDatedGossip(text);
   if (parseIp(title) === undefined) return unknown;
-  return text.includes(',') ? decodePeerList(text) : decodeRegister(text);
+  return text.includes(',') ? decodePeerList(text) : decodeOwnAddress(text, 'register');
 }
 
-function stripTag(text: string): string {
-  return endsWithTag(text) ? text.slice(0, -hearsayTag.length - 1) : text;
-}
-
-function decodeRegister(text: string): Result<Message, DecodeError> {
-  const peer = parseAddress(stripTag(text));
-  if (!peer.ok) return malformed('registration');
-  return success({ kind: 'register', peer: peer.value, isTagged: endsWithTag(text) });
-}
-
-function decodeConnectRequest(text: string, colon: number): Result<Message, DecodeError> {
-  const from = parseAddress(stripTag(text).slice(colon + 1));
-  if (!from.ok) return malformed('connect request');
-  return success({ kind: 'connect-request', from: from.value, isTagged: endsWithTag(text) });
-}
-
-function decodeRefusal(reason: string): Result<Message, DecodeError> {
-  if (!refusalPattern.test(reason)) return malformed('refusal');
-  return success({ kind: 'connect-refused', reason: reason as ConnectRefusal });
+/** Decodes `ip:port`, which a Hearsay node follows with its tag. */
+function decodeOwnAddress(text: string, kind: 'register' | 'connect-request'): Decoded {
+  const isTagged = endsWithTag(text);
+  const address = parseAddress(isTagged ? text.slice(0, -hearsayTag.length - 1) : text);
+  if (!address.ok) return malformed(kind === 'register' ? 'registration' : 'connect request');
+  if (kind === 'register') return success({ kind, peer: address.value, isTagged });
+  return success({ kind, from: address.value, isTagged });
 }
 
 /** Decodes `a:1,b:2,…`, even with only one address. Empty items are skipped. */
@@ -169,8 +154,8 @@ export function decodePeerList(text: string): Result<Message & { kind: 'peer-lis
   return peers.length > 0 ? success({ kind: 'peer-list', peers }) : unknown;
 }
 
-/** `Liveness Request:ts:ip[:port]` · `Liveness Reply:ts:ip[:port]:own ip[:own port]` */
-function decodeLiveness(text: string, what: string): Result<Message, DecodeError> {
+/** Decodes `Liveness Request:ts:ip[:port]` or `Liveness Reply:ts:ip[:port]:own ip[:own port]`. */
+function decodeLiveness(text: string, what: string): Decoded {
   const [, title, timestamp = '', ipText = '', portText, ownIpText, ownPortText] =
     livenessPattern.exec(text) ?? [];
   const [ip, port] = [parseIp(ipText), optionalPort(portText)];
@@ -189,73 +174,47 @@ function decodeLiveness(text: string, what: string): Result<Message, DecodeError
   return success(reply);
 }
 
-/** Undefined if the port is absent, null if it is invalid. */
+/** Returns undefined if the port is absent, and null if it is invalid. */
 function optionalPort(text: string | undefined): number | undefined | null {
   return text === undefined ? undefined : (parsePort(text) ?? null);
 }
 
-function decodeDeadNode(fields: string[]): Result<Message, DecodeError> {
-  const isTagged = fields.at(-1) === hearsayTag;
-  const [title, ipText = '', ...rest] = isTagged ? fields.slice(0, -1) : fields;
-  const ip = parseIp(ipText);
-  // The field after the IP is a port only if a timestamp follows it.
-  const port =
-    rest.length > 1 && timestampPattern.test(rest[1] ?? '') ? parsePort(rest[0] ?? '') : undefined;
-  const [timestamp = '', reporterText = '', reporterPortText, ...more] =
-    port === undefined ? rest : rest.slice(1);
-  const reporterIp = parseIp(reporterText);
-  const reporterPort = parsePort(reporterPortText ?? '');
-  if (
-    ip === undefined ||
-    reporterIp === undefined ||
-    !timestampPattern.test(timestamp) ||
-    (reporterPortText !== undefined && reporterPort === undefined) ||
-    more.length > 0
-  ) {
+/** Decodes `Dead Node:ip[:port]:ts:reporter's ip[:port]`, which may end with the tag. */
+function decodeDeadNode(text: string): Decoded {
+  const [, forwarded, ipText = '', portText, timestamp = '', byText = '', byPortText, tag] =
+    deadNodePattern.exec(text) ?? [];
+  const [ip, port] = [parseIp(ipText), optionalPort(portText)];
+  const [reporterIp, reporterPort] = [parseIp(byText), optionalPort(byPortText)];
+  if (ip === undefined || port === null || reporterIp === undefined || reporterPort === null)
     return malformed('dead report');
-  }
   return success({
     kind: 'dead-node',
-    isForwarded: title === 'Dead Node Forwarded',
+    isForwarded: forwarded !== undefined,
     ip,
     ...(port === undefined ? {} : { port }),
     timestamp,
     reporterIp,
     ...(reporterPort === undefined ? {} : { reporterPort }),
-    isTagged,
+    isTagged: tag !== undefined,
   });
 }
 
-function decodeExtensions(list: string): Result<Message, DecodeError> {
-  const names = list === '' ? [] : list.split(',');
-  if (!names.every((name) => extensionPattern.test(name))) return malformed('extensions');
-  return success({ kind: 'extensions', names });
-}
-
-/** `Compare:from:to:prefix:sum,…` · `Holding:from:to:prefix:id,…` */
-function decodeRange(text: string, what: string): Result<Message, DecodeError> {
+/** Decodes `Compare:from:to:prefix:sum,…` or `Holding:from:to:prefix:id,…`. */
+function decodeRange(text: string, what: string): Decoded {
   const [, title, from = '', to = '', prefix = '', list = ''] = rangePattern.exec(text) ?? [];
-  const items = list === '' ? [] : list.split(',');
-  const lengths = new Set(items.map(({ length }) => length));
-  if (
-    title === 'Compare' &&
-    items.length === 16 &&
-    lengths.size === 1 &&
-    lengths.has(checksumDigits)
-  ) {
-    return success({ kind: 'compare', from, to, prefix, sums: items });
-  }
-  const areIds = lengths.size === 0 || (lengths.size === 1 && lengths.has(messageIdDigits));
-  if (title !== 'Holding' || !areIds) return malformed(what);
-  return success({ kind: 'holding', from, to, prefix, ids: items });
+  if (title === 'Compare' && sumsPattern.test(list))
+    return success({ kind: 'compare', from, to, prefix, sums: itemsOf(list) });
+  if (title !== 'Holding' || (list !== '' && !idsPattern.test(list))) return malformed(what);
+  return success({ kind: 'holding', from, to, prefix, ids: itemsOf(list) });
 }
 
-function decodeIds(list: string, kind: 'offered' | 'wanted'): Result<Message, DecodeError> {
-  return idsPattern.test(list) ? success({ kind, ids: list.split(',') }) : malformed(kind);
+/** Splits a list at its commas. An empty text has no items. */
+export function itemsOf(list: string): string[] {
+  return list === '' ? [] : list.split(',');
 }
 
-/** `ts:ip:n` · `ts:ip:port:n` · `ts:ip:port:GOSSIPn` · `ts:ip:port:GOSSIPn:text` */
-function decodeGossip(text: string): Result<Message, DecodeError> {
+/** Decodes `ts:ip:n`, `ts:ip:port:n`, `ts:ip:port:GOSSIPn` or `ts:ip:port:GOSSIPn:text`. */
+function decodeGossip(text: string): Decoded {
   const [, timestamp = '', ipText = '', portText, title, numberText, typed] =
     gossipPattern.exec(text) ?? [];
   const ip = parseIp(ipText);
@@ -267,19 +226,13 @@ function decodeGossip(text: string): Result<Message, DecodeError> {
   const message: Mutable<GossipMessage> = { kind: 'gossip', timestamp, ip, number, isTitled };
   if (port !== undefined) message.port = port;
   if (typed === undefined) return success(message);
-  if (!isTitled || port === undefined || !isLoggable(text)) return malformed('gossip');
+  if (!isTitled || port === undefined || controlPattern.test(text) || !isShortInLogs(text))
+    return malformed('gossip');
   message.text = typed;
   return success(message);
 }
 
-/**
- * Refuses control characters, each of which takes six characters in every peer's log, and texts
- * with many other escaped characters.
- */
-function isLoggable(text: string): boolean {
-  return !controlPattern.test(text) && isShortInLogs(text);
-}
-
+/** An escaped character takes six or more in every peer's log, so a text may not have many. */
 function isShortInLogs(text: string): boolean {
   const isPlain = !controlPattern.test(text) && !beyondAsciiPattern.test(text);
   return isPlain || quote(text).length <= 2 * LIMITS.messageBytesMax;
@@ -293,8 +246,8 @@ function decodeDatedGossip(text: string): Result<DatedGossip, DecodeError> {
   return success({ kind: 'dated-gossip', sentAt, text: text.slice(localTimeLength) });
 }
 
-/** `Liveness Inquiry:ip:port[:key]` · `Liveness Testimony:ip:port` · `Liveness Silence:ip:port` */
-function decodeThirdPartyLiveness(fields: string, title: string): Result<Message, DecodeError> {
+/** Decodes the `ip:port` of an indirect probe's message. An inquiry may also name a key. */
+function decodeThirdPartyLiveness(fields: string, title: string): Decoded {
   const isInquiry = title === 'Liveness Inquiry';
   const fingerprint = fields.slice(fields.lastIndexOf(':') + 1);
   const hasKey = isInquiry && isFingerprint(fingerprint);
@@ -356,11 +309,8 @@ export function encodeLivenessReply(
   { timestamp, ip, port }: Pick<LivenessRequest, 'timestamp' | 'ip' | 'port'>,
   responder: { readonly ip: string; readonly port: number | undefined },
 ): string {
-  const [requester, responderText] = [
-    formatEndpoint(ip, port),
-    formatEndpoint(responder.ip, responder.port),
-  ];
-  return `Liveness Reply:${timestamp}:${requester}:${responderText}`;
+  const responderText = formatEndpoint(responder.ip, responder.port);
+  return `Liveness Reply:${timestamp}:${formatEndpoint(ip, port)}:${responderText}`;
 }
 
 function rangeText({ from, to, prefix }: MessageRange): string {

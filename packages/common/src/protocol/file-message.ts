@@ -203,12 +203,7 @@ function messageOf(fields: Fields, bytes: Uint8Array): Result<FileMessage, strin
     case 'getfile': {
       const msgid = parseRequestId(fields, 'msgid', bytes);
       if (msgid === undefined) return failure(`${msgtype} without a msgid`);
-      if (msgtype === 'ping' || msgtype === 'getpeerlist') return success({ msgtype, msgid });
-      const { filename } = fields;
-      const isName = typeof filename === 'string' && filename.length <= fileNameCharactersMax;
-      if (!isName || filename === '') return failure(`${msgtype} without a filename`);
-      if (msgtype === 'search') return success(searchOf(fields, msgid, filename));
-      return success(blockRequestOf(fields, msgid, filename));
+      return requestOf(msgtype, fields, msgid);
     }
     case 'pong':
     case 'peerlist':
@@ -223,19 +218,21 @@ function messageOf(fields: Fields, bytes: Uint8Array): Result<FileMessage, strin
   }
 }
 
-function searchOf(fields: Fields, msgid: RequestId, filename: string): SearchRequest {
-  return {
-    msgtype: 'search',
-    msgid,
-    filename,
-    searchid: parseShortText(fields.searchid),
-    hops: parseCount(fields.hops),
-  };
-}
-
-function blockRequestOf(fields: Fields, msgid: RequestId, filename: string): FileBlockRequest {
-  return {
-    msgtype: 'getfile',
+function requestOf(
+  msgtype: FileRequest['msgtype'],
+  fields: Fields,
+  msgid: RequestId,
+): Result<FileRequest, string> {
+  if (msgtype === 'ping' || msgtype === 'getpeerlist') return success({ msgtype, msgid });
+  const { filename } = fields;
+  const isName = typeof filename === 'string' && filename.length <= fileNameCharactersMax;
+  if (!isName || filename === '') return failure(`${msgtype} without a filename`);
+  if (msgtype === 'search') {
+    const searchid = parseShortText(fields.searchid);
+    return success({ msgtype, msgid, filename, searchid, hops: parseCount(fields.hops) });
+  }
+  return success({
+    msgtype,
     msgid,
     filename,
     offset: parseCount(fields.offset),
@@ -243,7 +240,7 @@ function blockRequestOf(fields: Fields, msgid: RequestId, filename: string): Fil
     token: parseShortText(fields.token),
     binary: fields.binary === true,
     sha256: parseSha256(fields.sha256),
-  };
+  });
 }
 
 function replyOf(
@@ -270,7 +267,10 @@ function replyOf(
       const filecontents = contentsOf(fields.filecontents, size === undefined);
       if (filecontents === undefined) return failure('filecontents without contents');
       return success({
-        ...{ msgtype, replyto, filecontents, size },
+        msgtype,
+        replyto,
+        filecontents,
+        size,
         offset: parseCount(fields.offset),
         sha256: parseSha256(fields.sha256),
         token: parseShortText(fields.token),
@@ -281,7 +281,8 @@ function replyOf(
 }
 
 /**
- * The ID as an answer must return it: the value if it encodes to the same bytes, else the bytes.
+ * Returns the ID in the form in which an answer must repeat it. That is the decoded value if it
+ * encodes to the same bytes again, and otherwise the received bytes.
  */
 function parseRequestId(
   fields: Fields,

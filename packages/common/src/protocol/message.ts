@@ -50,7 +50,7 @@ export type MessageId = string;
 
 export const messageIdDigits = 16;
 
-/** 32 bits, hexadecimal. */
+/** A checksum has 32 bits and is written in hexadecimal. */
 export const checksumDigits = 8;
 
 export function messageIdOf(hash: string): MessageId {
@@ -61,7 +61,7 @@ export function messageIdOf(hash: string): MessageId {
 export interface MessageRange {
   readonly from: Timestamp;
   readonly to: Timestamp;
-  /** Hexadecimal, may be empty. */
+  /** The prefix is hexadecimal, and may be empty. */
   readonly prefix: string;
 }
 
@@ -85,12 +85,9 @@ export interface LivenessRequest {
   readonly port?: number;
 }
 
-/** The request's fields and the responder's address. */
-export interface LivenessReply {
+/** Repeats the fields of a request, and adds the responder's address. */
+export interface LivenessReply extends Omit<LivenessRequest, 'kind'> {
   readonly kind: 'liveness-reply';
-  readonly timestamp: Timestamp;
-  readonly ip: string;
-  readonly port?: number;
   readonly ownIp: string;
   readonly ownPort?: number;
 }

@@ -5,7 +5,7 @@
  */
 import { type Address, formatAddress, type NodeId, parseAddress } from '../address.js';
 import { type Fingerprint, isFingerprint } from '../fingerprint.js';
-import { encode } from './codec.js';
+import { encode, itemsOf } from './codec.js';
 import { type DeadNodeMessage, formatTimestamp } from './message.js';
 
 export type PeerKind = 'hearsay' | 'classic';
@@ -14,7 +14,7 @@ export type PeerKind = 'hearsay' | 'classic';
 export interface Statement {
   readonly peer: NodeId;
   readonly peerKind: PeerKind;
-  /** Odd: the peer answers and is listed. Even: it is silent and removed. */
+  /** An odd step says that the peer answers and is listed, an even one that it is removed. */
   readonly step: number;
   /** The second since the epoch in which the round was opened. */
   readonly round: number;
@@ -25,12 +25,12 @@ export interface SignedStatement extends Statement {
   readonly signatures: readonly string[];
 }
 
-/** From the seed that has dialed. */
+/** What a seed sends over a connection that it has dialed. */
 type VotingRequest =
   | ({ readonly kind: 'vote' | 'certificate' } & SignedStatement)
   | { readonly kind: 'digest'; readonly sums: readonly string[] };
 
-/** To the seed that has dialed. */
+/** What a seed answers over a connection that another seed has dialed. */
 export type VotingAnswer =
   | { readonly kind: 'key'; readonly key: Fingerprint }
   | { readonly kind: 'key-refusal' }
@@ -68,14 +68,15 @@ export function certificateText(certificate: SignedStatement): string {
   return `Certificate${fields}${certificate.signatures.join('')}`;
 }
 
-/** What the signatures of all seeds add to a message. */
+/** The bytes that the signatures of all seeds add to a message. */
 export function signaturesBytesMax(seedCount: number): number {
   return seedCount * signatureBytes;
 }
 
-/** Never throws. */
+/** Returns undefined if the text is no request. Never throws. */
 export function decodeRequest(text: string): VotingRequest | undefined {
-  if (digestPattern.test(text)) return { kind: 'digest', sums: listAfterTitle(text) };
+  if (digestPattern.test(text))
+    return { kind: 'digest', sums: itemsOf(text.slice('Digest:'.length)) };
   const [, title, peer = '', peerKind, step, round, rest = ''] = statementPattern.exec(text) ?? [];
   const signatures = rest.split(/(?=:Signed:)/);
   if (!isNodeId(peer) || (title === 'Vote' && signatures.length > 1)) return undefined;
@@ -89,13 +90,13 @@ export function decodeRequest(text: string): VotingRequest | undefined {
   };
 }
 
-/** Never throws. */
+/** Returns undefined if the text is no answer. Never throws. */
 export function decodeAnswer(text: string): VotingAnswer | undefined {
   const key = text.slice('Voter Key:'.length);
   if (text.startsWith('Voter Key:') && isFingerprint(key)) return { kind: 'key', key };
   if (text === keyRefusalText) return { kind: 'key-refusal' };
   if (differencesPattern.test(text))
-    return { kind: 'differences', buckets: listAfterTitle(text).map(Number) };
+    return { kind: 'differences', buckets: itemsOf(text.slice('Differences:'.length)).map(Number) };
   const [, peer = '', step] = heldPattern.exec(text) ?? renewalPattern.exec(text) ?? [];
   if (!isNodeId(peer)) return undefined;
   return step === undefined
@@ -148,9 +149,4 @@ const noPeer: Address = { ip: '0.0.0.0', port: 1 };
 export function isNodeId(text: string): boolean {
   const address = parseAddress(text);
   return address.ok && formatAddress(address.value) === text;
-}
-
-function listAfterTitle(text: string): string[] {
-  const list = text.slice(text.indexOf(':') + 1);
-  return list === '' ? [] : list.split(',');
 }

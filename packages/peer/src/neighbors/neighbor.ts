@@ -64,7 +64,7 @@ export class Neighbor {
 
   /** A node that connects can announce any address, so a ban applies to its socket's IP. */
   get banKey(): string {
-    const ip = this.isDialedByUs ? this.address.ip : this.connection?.remote?.ip;
+    const ip = this.isDialedByUs ? this.address.ip : this.connection?.remote.ip;
     return banKeyOf(ip, this.id, this.fingerprint);
   }
 

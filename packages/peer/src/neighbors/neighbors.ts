@@ -282,7 +282,7 @@ export class Neighbors {
   handleRequest(connection: Connection, request: Message & { kind: 'connect-request' }): void {
     const { banList, knownKeys, connections } = this.context;
     const { fingerprint, kind } = connection;
-    const socketIp = connection.remote?.ip ?? request.from.ip;
+    const socketIp = connection.remote.ip;
     // A classic program does not know its own IP.
     const hasUnknownIp = kind === 'classic' || isWildcardIp(request.from.ip);
     const address = { ip: hasUnknownIp ? socketIp : request.from.ip, port: request.from.port };

@@ -126,7 +126,7 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
     // A neighbor could announce a victim's address to flood it. So datagrams go only to addresses
     // that this peer dialed, or to the IP of the neighbor's connection.
     const isOwnAddress =
-      neighbor.isDialedByUs || neighbor.connection?.remote?.ip === neighbor.address.ip;
+      neighbor.isDialedByUs || neighbor.connection?.remote.ip === neighbor.address.ip;
     if (!isOwnAddress) return;
     neighbor.sendDatagram = (text, author) => {
       const bytes = encodeDatagram(text, { key: key.slice(extensionPrefix.length), author });

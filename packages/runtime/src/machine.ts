@@ -1,4 +1,5 @@
 /** What the start of a node takes from the machine. `hearsay/testing` has a simulated one. */
+
 import { randomBytes, randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
@@ -11,6 +12,10 @@ import { type Credentials, makeCredentials } from './keys/credentials.js';
 import { limitsOrWarn } from './sockets/connection-limits.js';
 import { socketIp } from './sockets/socket-address.js';
 import { systemShell } from './system-shell.js';
+import { version } from './version.js';
+
+/** What the first record of a node says about its process. */
+export const processFacts = { version, node: process.version, process: process.pid };
 
 export interface Machine {
   /** Tells the user of a problem that does not stop the node. */

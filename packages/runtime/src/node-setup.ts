@@ -15,10 +15,6 @@ import {
   listen,
 } from './sockets/listen.js';
 import { StartError } from './start-error.js';
-import { version } from './version.js';
-
-/** What the first record of a node says about its process. */
-export const processFacts = { version, node: process.version, process: process.pid };
 
 export interface NodeSetup<N extends Node = Node> {
   readonly role: NodeRole;

@@ -6,14 +6,14 @@ import { signerOf } from '@hearsay/common/signatures';
 import { folderTarget } from '@hearsay/runtime/files/download-target';
 import { openPeerStoreFile } from '@hearsay/runtime/files/peer-store-file';
 import { openSharedFolder } from '@hearsay/runtime/files/shared-folder';
-import type { Machine } from '@hearsay/runtime/machine';
+import { type Machine, processFacts } from '@hearsay/runtime/machine';
 import {
   credentialsFor,
   readSeeds,
   resolveEndpoints,
   type SeedSource,
 } from '@hearsay/runtime/node-config';
-import { type NodeSetup, processFacts } from '@hearsay/runtime/node-setup';
+import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
 import { version } from '@hearsay/runtime/version';
 import { startPeer } from '../create-peer.js';

@@ -12,9 +12,9 @@ import {
   readJournal,
 } from '@hearsay/runtime/files/journal-file';
 import { type Credentials, credentialsOf } from '@hearsay/runtime/keys/credentials';
-import type { Machine } from '@hearsay/runtime/machine';
+import { type Machine, processFacts } from '@hearsay/runtime/machine';
 import { credentialsFor, readSeeds, type SeedSource } from '@hearsay/runtime/node-config';
-import { type NodeSetup, processFacts } from '@hearsay/runtime/node-setup';
+import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
 import { type Seed, startSeed } from '../seed.js';
 import type { SeedSettings } from '../settings.js';

@@ -3,6 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { benchmarks } from '@hearsay/bench/benchmarks';
+import { missingRequirementOf } from '@hearsay/bench/installed';
 import type { BenchmarkResults } from '@hearsay/bench/run-benchmark';
 import { rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
@@ -31,7 +32,7 @@ function oddFigures(name: string, row: Row): string[] {
     const value = row[column];
     if (varied.includes(column)) return value === undefined || value === null ? [column] : [];
     if (value === null) return [];
-    // A process has several threads, and a quick look is short.
+    // A process has several threads, and a quick trial is short.
     const most = /cpu/i.test(column) ? availableParallelism() + 1 : 1;
     const isSensible = typeof value === 'number' && value >= 0 && (!isShare || value <= most);
     return isSensible ? [] : [`${column}: ${value}`];
@@ -62,12 +63,12 @@ describe('a quick run of all benchmarks', () => {
 
   test.each(all)('has plausible figures for every trial of %s', (name, benchmark) => {
     const { rows = [], leftOut = [] } = results.find((one) => one.name === name) ?? {};
-    const trials = benchmark.trials('quick');
-    const lacking = trials.filter((trial) => trial.missingRequirement?.() !== undefined);
+    const trials = benchmark.points('quick');
+    const lacking = trials.filter((trial) => missingRequirementOf(trial) !== undefined);
     expect(leftOut, stderrText).toHaveLength(lacking.length);
     for (const trial of trials) {
-      const own = rowsWith(rows, trial.point);
-      const title = `${JSON.stringify(trial.point)}\n${stderrText}`;
+      const own = rowsWith(rows, trial);
+      const title = `${JSON.stringify(trial)}\n${stderrText}`;
       expect(own.length > 0, title).toBe(!lacking.includes(trial));
       expect(
         own.flatMap((row) => oddFigures(name, row)),

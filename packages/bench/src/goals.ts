@@ -1,11 +1,14 @@
 /**
- * Performance goals. A goal is a figure of one round, mostly the ratio of two neighboring trials,
- * so that a slow hour of the machine does not change it.
+ * Performance goals, and the figures that goals and answers read from rows. A goal is a figure of
+ * one round, mostly the ratio of two trials, so that a slow hour of the machine does not change it.
  */
 import { medianOf } from '@hearsay/common/averages';
-import { groupsOf } from '@hearsay/studies/rows';
+import { formatNumber, formatPercent } from '@hearsay/common/number-format';
+import { groupsOf, medianAt } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
-import { type Figure, roundColumn } from './figures.js';
+
+/** The column with the number of the round. */
+export const roundColumn = 'round';
 
 export interface Goal {
   /** What is measured, in words. */
@@ -17,7 +20,8 @@ export interface Goal {
   readonly wanted?: number;
   /** Whether every round must meet the goal; otherwise their median must. */
   readonly isForEachRound?: boolean;
-  readonly of: Figure;
+  /** Computes the figure from the rows of one round. It is NaN if something was not measured. */
+  of(rows: readonly Row[]): number;
 }
 
 /** A goal and its result. */
@@ -47,4 +51,45 @@ export function evaluateGoal(goal: Goal, rows: readonly Row[]): GoalResult {
     figure: { median, low: Math.min(...figures), high: Math.max(...figures) },
     isMet: isMet && figures.length === rounds.length,
   };
+}
+
+/** The figure of a goal that is the value of a column at one point. */
+export function figureAt(column: string, point: Row, unit = ''): Pick<Goal, 'unit' | 'of'> {
+  return { unit, of: (rows) => medianAt(rows, column, point) };
+}
+
+/** The figure of a goal that is the ratio of a column's values at two points. */
+export function ratioOf(column: string, one: Row, other: Row): Pick<Goal, 'unit' | 'of'> {
+  return { unit: '×', of: (rows) => medianAt(rows, column, one) / medianAt(rows, column, other) };
+}
+
+/** Goals for Hearsay's time to reach all nodes, as shares of a rival's time at the same point. */
+export function latencyGoals(rival: string, point: Row, p50: number, p99: number, prefix = '') {
+  const goalOf = (column: string, name: string, atMost: number): Goal => ({
+    name: `${prefix}time to all, ${name}: hearsay against ${rival}`,
+    must: { atMost },
+    ...ratioOf(column, { ...point, system: 'hearsay' }, { ...point, system: rival }),
+  });
+  return [goalOf('toAllP50Ms', 'median', p50), goalOf('toAllP99Ms', '99th percentile', p99)];
+}
+
+/** Adds the column `ofPlain`: each row's value divided by its plain variant's in the same round. */
+export function withPlainShare(rows: readonly Row[], column: string, plainOf: (row: Row) => Row) {
+  return groupsOf(rows, [roundColumn]).flatMap((round) =>
+    round.map((row): Row => {
+      const share = ratioOf(column, row, plainOf(row)).of(round);
+      return { ...row, ofPlain: Number.isFinite(share) ? share : null };
+    }),
+  );
+}
+
+/** The median of all rounds as text, or a question mark if nothing was measured. */
+export function numberAt(rows: readonly Row[], column: string, point: Row, decimals = 0): string {
+  return formatNumber(medianAt(rows, column, point), decimals);
+}
+
+/** Like {@link numberAt}, for a share that is written in percent. */
+export function percentAt(rows: readonly Row[], column: string, point: Row): string {
+  const share = medianAt(rows, column, point);
+  return Number.isNaN(share) ? '?' : formatPercent(share);
 }

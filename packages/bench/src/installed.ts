@@ -8,6 +8,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import type { Row } from '@hearsay/studies/study';
 
 const folder = fileURLToPath(new URL('../rivals/', import.meta.url));
 
@@ -19,27 +20,55 @@ export function importLibrary(): Promise<typeof import('../../library/src/index.
   return import(pathToFileURL(join(projectFolder, 'dist/library/index.js')).href);
 }
 
-/** The reason why the installation failed. It is null before the first attempt. */
-let installError: string | undefined | null = null;
+/** The other systems. A trial uses one if a value of its point begins with that name. */
+const rivals: Record<string, { readonly program?: string; version(): string }> = {
+  gossipsub: {
+    version: () => {
+      const lock = JSON.parse(readFileSync(join(folder, 'package-lock.json'), 'utf8'));
+      return lock.packages['node_modules/@libp2p/gossipsub'].version;
+    },
+  },
+  serf: { program: 'serf', version: () => programVersion('serf', 'version') },
+  nats: { program: 'nats-server', version: () => programVersion('nats-server', '--version') },
+};
 
-/** Installs the packages if necessary, at most once. Returns the reason if that fails. */
-export function installRivals(): string | undefined {
-  if (installError === null) installError = install();
-  return installError;
+function rivalsIn(rows: readonly Row[]) {
+  const texts = rows.flatMap((row) => Object.values(row)).map(String);
+  return Object.entries(rivals).filter(([name]) => texts.some((text) => text.startsWith(name)));
 }
 
-function install(): string | undefined {
+/** The name and version, such as `serf 0.8.2`, of each other system that these rows measure. */
+export function versionsIn(rows: readonly Row[]): string[] {
+  return rivalsIn(rows).map(([name, { version }]) => `${name} ${version()}`);
+}
+
+/** Whether the packages could be installed. It is undefined before the only attempt. */
+let hasPackages: boolean | undefined;
+
+/** Prepares the system of a trial. Returns what this machine lacks for it, if anything. */
+export function missingRequirementOf(point: Row): string | undefined {
+  for (const [, { program }] of rivalsIn([point])) {
+    if (program && !searchPath.split(delimiter).some((one) => existsSync(join(one, program))))
+      return `the program ${program} (Debian: apt-get install ${program})`;
+    hasPackages ??= install();
+    if (!hasPackages) return 'their packages, which npm could not install';
+  }
+  return undefined;
+}
+
+/** Installs the packages unless they are up to date. Returns whether they are there. */
+function install(): boolean {
   const installed = join(folder, 'node_modules', '.package-lock.json');
   const isThere =
     existsSync(installed) &&
     statSync(installed).mtimeMs >= statSync(join(folder, 'package-lock.json')).mtimeMs;
-  if (isThere) return undefined;
+  if (isThere) return true;
   process.stderr.write('bench: installing the systems to compare with (about ten seconds)\n');
   const { status } = spawnSync('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
     cwd: folder,
     stdio: ['ignore', 2, 2],
   });
-  return status === 0 ? undefined : 'their packages, which npm could not install';
+  return status === 0;
 }
 
 /** The URL of the module that calls the packages of another system. */
@@ -47,30 +76,8 @@ export function rivalModule(name: string): string {
   return new URL(`../rivals/${name}.js`, import.meta.url).href;
 }
 
-/** Name and version, such as `serf 0.8.2`, of each system whose name begins one of these texts. */
-export function versionsIn(texts: ReadonlySet<unknown>): string[] {
-  return Object.entries(versionOf).flatMap(([rival, version]) =>
-    [...texts].some((text) => String(text).startsWith(rival)) ? [`${rival} ${version()}`] : [],
-  );
-}
-
-const versionOf: Readonly<Record<string, () => string>> = {
-  gossipsub: () => {
-    const lock = JSON.parse(readFileSync(join(folder, 'package-lock.json'), 'utf8'));
-    return lock.packages['node_modules/@libp2p/gossipsub'].version;
-  },
-  serf: () => programVersion('serf', 'version'),
-  nats: () => programVersion('nats-server', '--version'),
-};
-
 function programVersion(program: string, word: string): string {
   const env = { ...process.env, PATH: searchPath };
   const { stdout } = spawnSync(program, [word], { encoding: 'utf8', env });
   return /\d+\.[\w.-]+/.exec(stdout ?? '')?.[0] ?? 'of unknown version';
-}
-
-/** Says how to install a missing program. Returns undefined if the program is there. */
-export function missingProgram(program: string): string | undefined {
-  const isThere = searchPath.split(delimiter).some((one) => existsSync(join(one, program)));
-  return isThere ? undefined : `the program ${program} (Debian: apt-get install ${program})`;
 }

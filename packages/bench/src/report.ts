@@ -1,5 +1,4 @@
 /** The results as text for the terminal: one table per benchmark, and one of all goals. */
-
 import { medianOf } from '@hearsay/common/averages';
 import { formatNumber, formatPercent } from '@hearsay/common/number-format';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
@@ -16,6 +15,7 @@ const significantDigits = 3;
 const shareMin = 0.001;
 
 type ReportedBenchmark = Pick<Benchmark, 'varied' | 'columns' | 'conclude'>;
+type TableColumn = { readonly name: string; readonly cells: readonly string[] };
 
 /** The median and spread of each figure over all rounds, followed by the answer. */
 export function benchmarkLines(
@@ -23,7 +23,7 @@ export function benchmarkLines(
   rows: readonly Row[],
   { columns: width, colors }: TerminalStyle,
 ): string[] {
-  const columns = benchmarkTable(benchmark, rows).map(({ name, cells }) => columnOf(name, cells));
+  const columns = benchmarkTable(benchmark, rows).map((column) => columnOf(column, true));
   const lines = formatTable(columns, [], width, (text, _, row) =>
     row < 0 ? colors.dim(text) : text,
   );
@@ -34,7 +34,7 @@ export function benchmarkLines(
 export function benchmarkTable(
   { varied, columns, conclude }: ReportedBenchmark,
   rows: readonly Row[],
-): { readonly name: string; readonly cells: readonly string[] }[] {
+): TableColumn[] {
   const points = groupsOf(conclude(rows).table ?? rows, varied);
   const measured = Object.keys(columns).filter((name) => !varied.includes(name));
   return [
@@ -54,44 +54,23 @@ export function goalLines(
   judgements: readonly GoalResult[],
   { columns, colors }: TerminalStyle,
 ): string[] {
-  const cells = (cellOf: (judgement: GoalResult) => string) => judgements.map(cellOf);
-  const signOf = ({ isMet, figure: found }: GoalResult) =>
-    found === undefined ? '????' : isMet ? 'MET' : 'MISSED';
-  return formatTable(
-    [
-      columnOf('', cells(signOf), 'left'),
-      columnOf(
-        'goal',
-        cells(({ goal }) => goal.name),
-        'left',
-      ),
-      columnOf(
-        'must',
-        cells(({ goal }) => boundOf(goal)),
-      ),
-      columnOf(
-        'measured',
-        cells(({ goal, figure: found }) =>
-          found === undefined ? 'not measured' : formatDigits(found.median) + goal.unit,
-        ),
-      ),
-      columnOf(
-        'rounds',
-        cells(({ figure: found }) =>
-          found === undefined ? '' : `${formatDigits(found.low)} to ${formatDigits(found.high)}`,
-        ),
-      ),
-    ],
-    ['rounds'],
-    columns,
-    (text, name, row) => {
-      if (row < 0) return colors.dim(text);
-      if (name !== '') return text;
-      const judgement = judgements[row] as GoalResult;
-      if (judgement.figure === undefined) return colors.yellow(text);
-      return judgement.isMet ? colors.green(text) : colors.red(text);
-    },
+  const rows = judgements.map(({ goal, figure, isMet }) => ({
+    '': figure === undefined ? '????' : isMet ? 'MET' : 'MISSED',
+    goal: goal.name,
+    must: boundOf(goal),
+    measured: figure === undefined ? 'not measured' : formatDigits(figure.median) + goal.unit,
+    rounds:
+      figure === undefined ? '' : `${formatDigits(figure.low)} to ${formatDigits(figure.high)}`,
+  }));
+  const table = (['', 'goal', 'must', 'measured', 'rounds'] as const).map((name, at) =>
+    columnOf({ name, cells: rows.map((row) => row[name]) }, at >= 2),
   );
+  return formatTable(table, ['rounds'], columns, (text, name, row) => {
+    if (row < 0) return colors.dim(text);
+    if (name !== '') return text;
+    const { figure, isMet } = judgements[row] as GoalResult;
+    return colors[figure === undefined ? 'yellow' : isMet ? 'green' : 'red'](text);
+  });
 }
 
 function boundOf({ must, wanted, unit }: GoalResult['goal']): string {
@@ -100,13 +79,9 @@ function boundOf({ must, wanted, unit }: GoalResult['goal']): string {
   return bound + unit + (wanted === undefined ? '' : ` (${formatDigits(wanted)}${unit})`);
 }
 
-function columnOf(
-  name: string,
-  cells: readonly string[],
-  align: 'left' | 'right' = 'right',
-): Column {
-  const form = { title: name, cells, ...(align === 'right' ? { align } : {}) };
-  return { name, variants: [form, undefined] };
+function columnOf({ name, cells }: TableColumn, isRightAligned: boolean): Column {
+  const align = isRightAligned ? ({ align: 'right' } as const) : {};
+  return { name, variants: [{ title: name, cells, ...align }, undefined] };
 }
 
 /**

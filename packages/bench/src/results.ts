@@ -20,8 +20,7 @@ export async function writeResults(
   folder: string,
 ): Promise<readonly string[]> {
   const { question, setting, columns } = benchmark;
-  const values = new Set(results.rows.flatMap((row) => Object.values(row)));
-  const machine = [machineText(), ...versionsIn(values)].join(', ');
+  const machine = [machineText(), ...versionsIn(results.rows)].join(', ');
   const saved: SavedResults = { ...results, machine };
   const { answer } = benchmark.conclude(results.rows);
   const files = {

@@ -1,9 +1,9 @@
 /** Runs all trials of a benchmark, round by round, and shows the progress. */
-
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
 import type { Row } from '@hearsay/studies/study';
-import type { Benchmark, Size, Trial } from './benchmark.js';
-import { roundColumn } from './figures.js';
+import type { Benchmark, Size } from './benchmark.js';
+import { roundColumn } from './goals.js';
+import { missingRequirementOf } from './installed.js';
 import { measureInChild } from './trial-process.js';
 
 export interface BenchmarkOptions {
@@ -32,26 +32,28 @@ const trialsAtOnce = { full: 1, quick: 3 } as const;
 
 /**
  * The order reverses from round to round, so that no system always follows the same other one.
- * @param measure replaces the child process in tests.
+ * Tests replace the child process and the check of the machine through the last parameter.
  */
 export async function runBenchmark(
-  { varied, columns, derived = [], isNeededForGoals, trials }: Benchmark,
+  { varied, columns, derived = [], isNeededForGoals, points }: Benchmark,
   { name, size, rounds, isOnlyForGoals, signal }: BenchmarkOptions,
-  measure = measureInChild,
+  { measure, missingFor } = { measure: measureInChild, missingFor: missingRequirementOf },
 ): Promise<BenchmarkResults> {
   const leftOut = new Set<string>();
   const line = new ProgressLine(process.stderr, () => performance.now());
-  const skip = (trial: string, reason: string): void => {
-    const text = `${trial}: ${reason}`;
+  const titleOf = (point: Row) =>
+    varied.flatMap((name) => (name in point ? [`${name} ${point[name]}`] : [])).join(', ');
+  const skip = (point: Row, reason: string): void => {
+    const text = `${titleOf(point)}: ${reason}`;
     if (leftOut.has(text)) return;
     leftOut.add(text);
     line.clear();
     process.stderr.write(`bench: skipped: ${text}\n`);
   };
-  const wanted = trials(size).filter(({ point }) => !isOnlyForGoals || isNeededForGoals(point));
-  const runnable = wanted.filter((trial) => {
-    const missing = trial.missingRequirement?.();
-    if (missing !== undefined) skip(nameOf(varied, trial), `this machine lacks ${missing}`);
+  const wanted = points(size).filter((point) => !isOnlyForGoals || isNeededForGoals(point));
+  const runnable = wanted.filter((point) => {
+    const missing = missingFor(point);
+    if (missing !== undefined) skip(point, `this machine lacks ${missing}`);
     return missing === undefined;
   });
   // After an abort the running trial is not awaited, since its process ends with this one.
@@ -60,34 +62,28 @@ export async function runBenchmark(
     signal.addEventListener('abort', () => resolve([]), { once: true });
   });
   const all = Array.from({ length: rounds }, (_, n) =>
-    (n % 2 === 0 ? runnable : runnable.toReversed()).map((trial) => ({ trial, round: n + 1 })),
+    (n % 2 === 0 ? runnable : runnable.toReversed()).map((point) => ({ point, round: n + 1 })),
   ).flat();
-  // Every row has all measured columns, also those that its trial does not measure.
-  const blanks = Object.fromEntries(
-    Object.keys(columns)
-      .filter((column) => !varied.includes(column) && !derived.includes(column))
-      .map((column) => [column, null]),
-  );
+  // A row has exactly the columns of its benchmark, whichever figures its trial returns.
+  const names = Object.keys(columns).filter((column) => !derived.includes(column));
+  const rowOf = (values: Row, round: number): Row => ({
+    ...Object.fromEntries(names.map((column) => [column, values[column] ?? null])),
+    [roundColumn]: round,
+  });
   const rows: Row[][] = all.map(() => []);
   const queue = all.entries();
   const measureOneByOne = async (): Promise<void> => {
-    for (const [n, { trial, round }] of queue) {
+    for (const [n, { point, round }] of queue) {
       if (signal.aborted) return;
-      const title = nameOf(varied, trial);
-      line.show(`${n} of ${all.length}: ${title}`);
-      const { point } = trial;
+      line.show(`${n} of ${all.length}: ${titleOf(point)}`);
       const measured = await Promise.race([interrupted, measure({ name, size, point })]).catch(
         (error: Error) => error,
       );
-      if (measured instanceof Error) skip(title, measured.message);
-      else rows[n] = measured.map((row) => ({ ...point, ...blanks, ...row, [roundColumn]: round }));
+      if (measured instanceof Error) skip(point, measured.message);
+      else rows[n] = measured.map((row) => rowOf({ ...point, ...row }, round));
     }
   };
   await Promise.all(Array.from({ length: trialsAtOnce[size] }, measureOneByOne));
   line.clear();
   return { name, size, rounds, leftOut: [...leftOut], rows: rows.flat() };
-}
-
-function nameOf(varied: readonly string[], { point }: Trial): string {
-  return varied.flatMap((name) => (name in point ? [`${name} ${point[name]}`] : [])).join(', ');
 }

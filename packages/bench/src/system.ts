@@ -5,18 +5,18 @@
  */
 import { encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
-import type { BenchGraph } from './graph.js';
+import { type BenchGraph, regularGraph } from './graph.js';
 
-export interface System<Ability extends keyof Network> {
-  /** Prepares the system. Returns what this machine lacks and how to install it, if anything. */
-  readonly missingRequirement?: () => string | undefined;
-  /**
-   * Starts the nodes, and resolves when they are ready. They end with this process at the latest.
-   * @param graph a system that chooses its own connections uses only the number of nodes.
-   * @param onMessage is called for the first receipt of a message by each node of this process.
-   */
-  start(graph: BenchGraph, onMessage: ReceiptHandler): Promise<Running<Ability>>;
-}
+/**
+ * Starts the nodes of a system, and resolves when they are ready. They end with this process at the
+ * latest.
+ * @param graph a system that chooses its own connections uses only the number of nodes.
+ * @param onMessage is called for the first receipt of a message by each node of this process.
+ */
+export type System<Ability extends keyof Network> = (
+  graph: BenchGraph,
+  onMessage: ReceiptHandler,
+) => Promise<Running<Ability>>;
 
 export type ReceiptHandler = (text: string) => void;
 export type Running<Ability extends keyof Network> = Pick<Network, Ability | 'close'>;
@@ -96,6 +96,18 @@ export const shellCommand = 'echo ok';
 export const checkMs = 10;
 /** The first port in the names of nodes that have no address. */
 const portFrom = 6_001;
+
+/** Starts the processes of a system, measures them, and ends them. */
+export async function withNodes<Ability extends keyof Network, Result>(
+  system: System<Ability>,
+  nodes: number,
+  measure: (network: Running<Ability>) => Promise<Result>,
+): Promise<Result> {
+  const network = await system(regularGraph(nodes), () => {});
+  const result = await measure(network);
+  await network.close();
+  return result;
+}
 
 /** A gossip message in Hearsay's format (A7), so that all systems carry the same texts. */
 export function encodedGossip(node: number, text: string): string {

@@ -31,7 +31,7 @@ test.each([
 test('no goal is met if a message or a query was incomplete, however fast the others were', () => {
   const metWith = (incomplete: number) => {
     const figures = { firstMs: 1, medianMs: 1, worstMs: 1, copiesPerLink: 1, incomplete, round: 1 };
-    const rows = agent.trials('full').map(({ point }) => ({ ...point, ...figures }));
+    const rows = agent.points('full').map((point) => ({ ...point, ...figures }));
     return agent.goals.filter((goal) => evaluateGoal(goal, rows).isMet);
   };
   expect(metWith(0)).toEqual(agent.goals);

@@ -12,11 +12,10 @@ const within = [1, 16, 64].flatMap((inFlight) =>
 );
 
 /** Rows as from the trials, with the same number for every figure. */
-function rowsOf({ trials, isNeededForGoals, varied, columns }: Benchmark, figure: number | null) {
+function rowsOf({ points, isNeededForGoals, varied, columns }: Benchmark, figure: number | null) {
   const measured = Object.keys(columns).filter((name) => !varied.includes(name));
   const figures = Object.fromEntries(measured.map((name) => [name, figure]));
-  const points = trials('full').map(({ point }) => point);
-  return points
+  return points('full')
     .filter(isNeededForGoals)
     .flatMap((point) => within.map((more) => ({ ...more, ...figures, ...point, round: 1 })));
 }
@@ -45,18 +44,6 @@ test.each(all)('the answer of %s has a question mark for each missing figure', (
 
 test.each(all)('the quick trials of %s vary the same columns as the full ones', (_, benchmark) => {
   const namesIn = (size: 'full' | 'quick') =>
-    new Set(benchmark.trials(size).flatMap(({ point }) => Object.keys(point)));
+    new Set(benchmark.points(size).flatMap((point) => Object.keys(point)));
   expect(namesIn('quick')).toEqual(namesIn('full'));
-});
-
-test.each(all)('the point of a trial of %s names no other trial', (_, benchmark) => {
-  for (const size of ['full', 'quick'] as const) {
-    const points = benchmark.trials(size).map(({ point }) => JSON.stringify(point));
-    expect([...new Set(points)]).toEqual(points);
-  }
-});
-
-test.each(all)('each trial of %s checks first that another system is installed', (_, benchmark) => {
-  const unchecked = benchmark.trials('full').filter((trial) => !trial.missingRequirement);
-  expect(JSON.stringify(unchecked)).not.toMatch(/serf|gossipsub|nats/);
 });

@@ -16,7 +16,7 @@ const hearsay = (traffic: LossyTraffic) => hearsayInProcess({ hasNoLog: true, tr
 async function runWithLoss(systemOf: typeof plainDatagrams, lossShare: number, lostMs: number) {
   const traffic = new LossyTraffic(new Random(1), lossShare);
   const driver = new LoadDriver(classicSixNodes.nodes, { lostMs });
-  const cluster = await systemOf(traffic).start(classicSixNodes, driver.onMessage);
+  const cluster = await systemOf(traffic)(classicSixNodes, driver.onMessage);
   let missed = 0;
   // New neighbors use their connections until they know that datagrams work.
   do missed += (await driver.sendSteadily(cluster, messages, 100)).missed;

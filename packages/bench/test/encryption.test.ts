@@ -15,7 +15,7 @@ test.each([false, true])(
       driver.onMessage(text);
     };
     const system = hearsayInProcess({ hasNoLog: true, encryption: { isSigned } });
-    const cluster = await system.start(classicSixNodes, onMessage);
+    const cluster = await system(classicSixNodes, onMessage);
     expect(await driver.sendOneByOne(cluster, 5)).toHaveLength(5);
     await cluster.close();
     expect(new Set(texts.map((text) => text.includes(':Signed:')))).toEqual(new Set([isSigned]));

@@ -1,6 +1,5 @@
 /** Goals are compared with the measured figures. */
-import { ratioOf } from '@hearsay/bench/figures';
-import { evaluateGoal, type Goal } from '@hearsay/bench/goals';
+import { evaluateGoal, type Goal, ratioOf } from '@hearsay/bench/goals';
 import { expect, test } from 'vitest';
 
 /** The rates of two systems in three rounds; the machine was slow in the second. */
@@ -14,8 +13,8 @@ const rows = [
 ];
 
 function goalOf(must: Goal['must'], theirs = 'theirs'): Goal {
-  const of = ratioOf('pace', { system: 'ours' }, { system: theirs });
-  return { name: 'pace against theirs', unit: '×', must, of };
+  const figure = ratioOf('pace', { system: 'ours' }, { system: theirs });
+  return { name: 'pace against theirs', must, ...figure };
 }
 
 test('a ratio compares figures of the same round, and the median of all rounds counts', () => {

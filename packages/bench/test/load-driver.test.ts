@@ -51,10 +51,10 @@ test('a message that one node never receives is lost and has no latency', async 
 test('at a fixed rate each complete message has a latency, and each missing delivery is counted', async () => {
   const whole = openFakeCluster(nodes - 1);
   const { toAllMs, missed } = await whole.driver.sendSteadily(whole.cluster, 10, 1_000);
-  expect([toAllMs.length, toAllMs.includes(null), missed]).toEqual([10, false, 0]);
+  expect([toAllMs.length, toAllMs.includes(Infinity), missed]).toEqual([10, false, 0]);
   const partial = openFakeCluster(nodes - 3, 100);
   expect(await partial.driver.sendSteadily(partial.cluster, 3, 1_000)).toEqual({
-    toAllMs: [null, null, null],
+    toAllMs: [Infinity, Infinity, Infinity],
     missed: 6,
   });
 });

@@ -5,7 +5,7 @@ import { serfFigures } from '@hearsay/bench/systems/serf';
 import { expect, test } from 'vitest';
 
 test.each(['processes', 'detection', 'rest'])('%s measures both profiles of serf', (name) => {
-  const values = benchmarks[name]?.trials('full').flatMap(({ point }) => Object.values(point));
+  const values = benchmarks[name]?.points('full').flatMap((point) => Object.values(point));
   expect(values).toEqual(expect.arrayContaining(['serf', 'serf -profile=local']));
 });
 
@@ -17,8 +17,11 @@ test('an answer has a figure for each measured profile of serf', () => {
 });
 
 test('only measured systems are listed with their versions', () => {
-  expect(versionsIn(new Set(['hearsay', 50, null]))).toEqual([]);
-  const [gossipsub, ...others] = versionsIn(new Set(['gossipsub, signed', 'hearsay']));
+  expect(versionsIn([{ system: 'hearsay', nodes: 50, lost: null }])).toEqual([]);
+  const [gossipsub, ...others] = versionsIn([
+    { system: 'gossipsub, signed' },
+    { system: 'hearsay' },
+  ]);
   expect(gossipsub).toMatch(/^gossipsub \d+\.\d+\.\d+$/);
   expect(others).toEqual([]);
 });

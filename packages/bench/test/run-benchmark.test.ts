@@ -1,7 +1,14 @@
 /** Trials run round by round, even if some fail. */
-import type { Benchmark, Trial } from '@hearsay/bench/benchmark';
+import type { Benchmark } from '@hearsay/bench/benchmark';
 import { type BenchmarkOptions, runBenchmark } from '@hearsay/bench/run-benchmark';
+import type { Row } from '@hearsay/studies/study';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+
+interface Trial {
+  readonly point: Row;
+  measure(): Promise<readonly Row[]>;
+  missingRequirement?(): string | undefined;
+}
 
 let said: string;
 let made: string[];
@@ -31,13 +38,15 @@ function run(
   options: Partial<BenchmarkOptions> = {},
   more: Partial<Benchmark> = {},
 ) {
+  const trialAt = (point: Row) => trials.find((one) => one.point === point) as Trial;
   const benchmark: Benchmark = {
     question: 'How fast?',
     setting: 'Here.',
     varied: ['system'],
-    columns: {},
+    columns: { system: { title: 'system' }, pace: { title: 'pace' } },
     goals: [],
-    trials: () => trials,
+    points: () => trials.map(({ point }) => point),
+    measure: (point) => trialAt(point).measure(),
     conclude: () => ({ answer: 'So fast.', panels: [] }),
     isNeededForGoals: ({ system }) => system === 'a',
     ...more,
@@ -46,15 +55,22 @@ function run(
   return runBenchmark(
     benchmark,
     { name: 'pace', size: 'full', rounds: 1, isOnlyForGoals: false, signal, ...options },
-    ({ point }) => (trials.find((one) => one.point === point) as Trial).measure(),
+    {
+      measure: ({ point, size }) => benchmark.measure(point, size),
+      missingFor: (point) => trialAt(point).missingRequirement?.(),
+    },
   );
 }
 
-test('a column that a trial does not measure is null, and a derived column is absent', async () => {
+test('a row has null for a column that is not measured, and no derived or undeclared one', async () => {
   const columns = Object.fromEntries(
     ['system', 'pace', 'lost', 'ofPlain'].map((title) => [title, { title }]),
   );
-  const { rows } = await run([trial('a')], {}, { columns, derived: ['ofPlain'] });
+  const { rows } = await run(
+    [trial('a', { measure: async () => [{ pace: 1, other: 2 }] })],
+    {},
+    { columns, derived: ['ofPlain'] },
+  );
   expect(rows).toEqual([{ system: 'a', pace: 1, lost: null, round: 1 }]);
 });
 

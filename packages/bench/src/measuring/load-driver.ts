@@ -26,11 +26,11 @@ export async function measureGossip(system: System<InProcess>, plan: GossipPlan)
   const { nodes, degree, alone } = plan;
   const driver = new LoadDriver(nodes, plan);
   const beforeBytes = process.memoryUsage().rss;
-  const network = await system.start(regularGraph(nodes, degree), driver.onMessage);
+  const network = await system(regularGraph(nodes, degree), driver.onMessage);
   const toAllMs = await driver.sendOneByOne(network, alone);
   // The memory is measured before any load.
   const nodeMb = (process.memoryUsage().rss - beforeBytes) / 2 ** 20 / nodes;
-  const loads: LoadResult[] = [];
+  const loads = [];
   for (const load of plan.loads) loads.push(await driver.measureLoad(network, load, plan));
   await network.close();
   return { toAllMs, nodeMb, linkCpuMs: network.linkCpuMs ?? null, loads };
@@ -48,7 +48,7 @@ const mark = '#';
 
 interface InFlightMessage {
   readonly sinceMs: number;
-  readonly done: (tookMs: number | undefined) => void;
+  readonly done: (tookMs: number) => void;
   missingNodes: number;
 }
 
@@ -59,25 +59,6 @@ export type Load = { readonly inFlight: number } | { readonly perS: number };
 interface LoadTimes {
   readonly warmUpMs: number;
   readonly forMs: number;
-}
-
-export interface LoadResult {
-  readonly deliveriesPerS: number;
-  readonly deliveriesPerCpuS: number;
-  /** The received copies per delivery, if the system counts them. */
-  readonly copies: number | null;
-  /** The bytes that the nodes read from sockets per delivery, including other traffic. */
-  readonly bytes: number;
-  /** Share of messages that did not reach all nodes within three seconds. */
-  readonly lost: number;
-}
-
-/** The result of a fixed rate. */
-export interface SteadyResult {
-  /** Milliseconds until the last node had each message; null if it took too long. */
-  readonly toAllMs: readonly (number | null)[];
-  /** Deliveries that were not made in time. */
-  readonly missed: number;
 }
 
 interface LoadDriverOptions {
@@ -118,42 +99,31 @@ export class LoadDriver {
     const times: number[] = [];
     for (let n = 0; n < count; n += 1) {
       const tookMs = await this.send(network);
-      if (tookMs !== undefined) times.push(tookMs);
+      if (Number.isFinite(tookMs)) times.push(tookMs);
       await elapsed(pauseMs);
     }
     return times;
   }
 
-  /** Sends messages at a fixed rate, and waits until each has reached all nodes or is lost. */
-  async sendSteadily(
-    network: Running<InProcess>,
-    count: number,
-    perS: number,
-  ): Promise<SteadyResult> {
+  /**
+   * Sends messages at a fixed rate. Returns the milliseconds until the last node had each, which
+   * are infinite for a lost message, and the number of deliveries that were not made in time.
+   */
+  async sendSteadily(network: Running<InProcess>, count: number, perS: number) {
     const missedBefore = this.missedDeliveries;
-    const times = await atRate(
-      perS,
-      () => this.send(network),
-      (sent) => sent === count,
-    );
-    return {
-      toAllMs: times.map((tookMs) => tookMs ?? null),
-      missed: this.missedDeliveries - missedBefore,
-    };
+    const send = () => this.send(network);
+    const toAllMs = await atRate(perS, send, (sent) => sent === count);
+    return { toAllMs, missed: this.missedDeliveries - missedBefore };
   }
 
   /** Applies a load, and measures it after the warm-up. */
-  async measureLoad(
-    network: Running<InProcess>,
-    load: Load,
-    { warmUpMs, forMs }: LoadTimes,
-  ): Promise<LoadResult> {
+  async measureLoad(network: Running<InProcess>, load: Load, { warmUpMs, forMs }: LoadTimes) {
     let isOver = false;
     let [sent, lost] = [0, 0];
     const send = async (): Promise<void> => {
       const tookMs = await this.send(network);
       sent += 1;
-      if (tookMs === undefined) lost += 1;
+      if (!Number.isFinite(tookMs)) lost += 1;
     };
     const sendRepeatedly = async (): Promise<void> => {
       while (!isOver) await send();
@@ -171,9 +141,11 @@ export class LoadDriver {
     const deliveries = after.deliveries - before.deliveries;
     const copies = network.copies === undefined ? null : after.copies - before.copies;
     return {
+      ...load,
       deliveriesPerS: (deliveries * 1_000) / (after.atMs - before.atMs),
       deliveriesPerCpuS: deliveries / (after.cpuS - before.cpuS),
       copies: copies === null ? null : copies / deliveries,
+      // The bytes per delivery are all that the nodes read from sockets, including other traffic.
       bytes: (after.readBytes - before.readBytes) / deliveries,
       lost: lost / sent,
     };
@@ -190,11 +162,8 @@ export class LoadDriver {
     };
   }
 
-  /**
-   * Sends a message from a random node. Resolves with the time to reach all nodes, or undefined if
-   * it is lost.
-   */
-  private send(network: Running<InProcess>): Promise<number | undefined> {
+  /** Sends a message from a random node. Its time to reach all nodes is infinite if it is lost. */
+  private send(network: Running<InProcess>): Promise<number> {
     const { paddingBytes = 0, lostMs = 3_000 } = this.options;
     const number = this.messageCount;
     this.messageCount += 1;
@@ -202,9 +171,9 @@ export class LoadDriver {
       const timer = setTimeout(() => {
         this.missedDeliveries += this.inFlight.get(number)?.missingNodes ?? 0;
         this.inFlight.delete(number);
-        resolve(undefined);
+        resolve(Number.POSITIVE_INFINITY);
       }, lostMs);
-      const done = (tookMs: number | undefined): void => {
+      const done = (tookMs: number): void => {
         clearTimeout(timer);
         resolve(tookMs);
       };

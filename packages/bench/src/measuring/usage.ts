@@ -1,33 +1,28 @@
-/** CPU time and memory of processes on Linux (proc(5)). */
+/** What processes use of a Linux machine (proc(5)). */
 import { readFileSync } from 'node:fs';
 import { meanOf } from '@hearsay/common/averages';
+import { type ProcessEntry, readProcess } from '@hearsay/runtime/process/process-entry';
 
-/** Clock ticks per second in /proc: USER_HZ, always 100 on Linux. */
-const ticksPerS = 100;
+function runningProcess(pid: number): ProcessEntry {
+  const entry = readProcess(pid);
+  if (entry === undefined) throw new Error('a measured process has ended');
+  return entry;
+}
 
 export function cpuSecondsOf(pid: number): number {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  // The program's name may contain spaces; the fields after its parenthesis do not.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return (Number(fields[11]) + Number(fields[12])) / ticksPerS;
+  return runningProcess(pid).cpuSeconds;
 }
 
 /**
  * What one of these processes uses on average: its share of a CPU core during an activity, and its
- * megabytes of memory afterwards.
+ * megabytes of resident memory afterwards, including shared memory.
  */
 export async function usageDuring(pids: readonly number[], activity: () => Promise<unknown>) {
   const [before, beganMs] = [meanOf(pids.map(cpuSecondsOf)), performance.now()];
   await activity();
   const tookS = (performance.now() - beganMs) / 1_000;
   const cpu = (meanOf(pids.map(cpuSecondsOf)) - before) / tookS;
-  return { cpu, mb: meanOf(pids.map(residentMbOf)) };
-}
-
-/** Resident megabytes, including shared memory. */
-function residentMbOf(pid: number): number {
-  const [, kilobytes] = /^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? [];
-  return Number(kilobytes) / 1_024;
+  return { cpu, mb: meanOf(pids.map((pid) => runningProcess(pid).memoryBytes)) / 2 ** 20 };
 }
 
 /** Bytes that a process has read from files and sockets. */

@@ -3,11 +3,10 @@ import { setTimeout as elapsed } from 'node:timers/promises';
 import { medianOf, quantileOf } from '@hearsay/common/averages';
 import { medianAt, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
-import { type Benchmark, type Size, trialOn } from '../benchmark.js';
-import { numberAt } from '../figures.js';
-import type { Goal } from '../goals.js';
+import type { Benchmark, Size } from '../benchmark.js';
+import { type Goal, numberAt } from '../goals.js';
 import { readBytesOf } from '../measuring/usage.js';
-import { type Running, type System, shellCommand } from '../system.js';
+import { type Running, type System, shellCommand, withNodes } from '../system.js';
 import { gossipsubPrograms } from '../systems/gossipsub.js';
 import { hearsayCommands, hearsayPrograms, silentPeerFlags } from '../systems/hearsay-processes.js';
 import { serf } from '../systems/serf.js';
@@ -31,20 +30,17 @@ const senders: Record<string, System<Sending>> = {
   gossipsub: gossipsubPrograms,
   serf: serf({}),
 };
-
+const peerFlags = [...silentPeerFlags, '--on', `query=${shellCommand}`];
 /** The systems that are asked, by task. */
 const askers: Record<string, Record<string, System<'ask'>>> = {
   query: { hearsay: hearsayPrograms, serf: serf({}) },
   'query, shell handler': {
-    hearsay: hearsayCommands({
-      peerFlags: [...silentPeerFlags, '--on', `query=${shellCommand}`],
-      stopsReadingLogs: true,
-    }),
+    hearsay: hearsayCommands({ peerFlags, stopsReadingLogs: true }),
     serf: serf({ hasHandler: true }),
   },
 };
 
-export const agent: Benchmark = {
+export const agent: Benchmark<{ task: string; system: string }> = {
   question: 'Large messages and queries',
   setting:
     `${amounts.full.nodes} processes on loopback send messages of 1 MB, or ask all processes, ` +
@@ -61,20 +57,16 @@ export const agent: Benchmark = {
     copiesPerReceiver: { title: 'copies per receiver' },
     copiesPerLink: { title: 'copies per link' },
   },
-  trials: (size) => [
-    ...Object.entries(senders).map(([name, system]) =>
-      trialOn(system, amounts[size].nodes, { ...message, system: name }, (network) =>
-        sendMessages(network, size),
-      ),
+  points: () =>
+    Object.entries({ message: senders, ...askers }).flatMap(([task, systems]) =>
+      Object.keys(systems).map((system) => ({ task, system })),
     ),
-    ...Object.entries(askers).flatMap(([task, systems]) =>
-      Object.entries(systems).map(([name, system]) =>
-        trialOn(system, amounts[size].nodes, { task, system: name }, (network) =>
-          askAll(network, size),
-        ),
-      ),
-    ),
-  ],
+  measure: ({ task, system }, size) => {
+    const [{ nodes }, asker] = [amounts[size], askers[task]?.[system]];
+    if (asker !== undefined) return withNodes(asker, nodes, (network) => askAll(network, size));
+    const sender = senders[system] as System<Sending>;
+    return withNodes(sender, nodes, (network) => sendMessages(network, size));
+  },
   conclude: (rows) => {
     const at = (point: Row, system: string, column: string, decimals = 0) =>
       numberAt(rows, column, { ...point, system }, decimals);

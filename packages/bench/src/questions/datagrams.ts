@@ -5,32 +5,22 @@ import { Random } from '@hearsay/common/random';
 import { groupsOf, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Size } from '../benchmark.js';
-import { figureAt, numberAt, percentAt, ratioOf } from '../figures.js';
-import type { Goal } from '../goals.js';
+import { figureAt, type Goal, numberAt, percentAt, ratioOf } from '../goals.js';
 import { classicSixNodes, regularGraph } from '../graph.js';
 import { LoadDriver, latencyOf } from '../measuring/load-driver.js';
 import { LossyTraffic } from '../measuring/lossy-traffic.js';
 import { hearsayInProcess } from '../systems/hearsay-in-process.js';
 import { plainDatagrams } from '../systems/plain-datagrams.js';
 
+const values = {
+  full: { nodes: [6, 50], lossPercent: [0, 5, 10, 20, 40] },
+  quick: { nodes: [6], lossPercent: [20] },
+};
+
 const amounts = {
-  full: {
-    nodes: [6, 50],
-    lossPercent: [0, 5, 10, 20, 40],
-    messages: 200,
-    warmUpMessages: 50,
-    messagesPerS: 10,
-    plainLostMs: 3_000,
-  },
-  quick: {
-    nodes: [6],
-    lossPercent: [20],
-    messages: 10,
-    warmUpMessages: 2,
-    messagesPerS: 50,
-    plainLostMs: 300,
-  },
-} as const;
+  full: { messages: 200, warmUpMessages: 50, messagesPerS: 10, plainLostMs: 3_000 },
+  quick: { messages: 10, warmUpMessages: 2, messagesPerS: 50, plainLostMs: 300 },
+};
 
 /** Six nodes form the classic graph. In larger graphs, each node has this many neighbors. */
 const degree = 4;
@@ -46,8 +36,9 @@ const goalNodes = 50;
 
 const systems = ['hearsay', 'plain datagrams'] as const;
 type SystemName = (typeof systems)[number];
+type Point = { nodes: number; system: SystemName; lossPercent: number };
 
-export const datagrams: Benchmark = {
+export const datagrams: Benchmark<Point> = {
   question: 'Delivery under datagram loss',
   setting:
     'Nodes of one process on loopback; the classic graph of six nodes, or a random one of ' +
@@ -66,17 +57,13 @@ export const datagrams: Benchmark = {
     bytes: { title: 'bytes per delivery' },
     linkBytes: { title: 'of these over TCP' },
   },
-  trials: (size) => {
-    const { nodes, lossPercent } = amounts[size];
-    return nodes.flatMap((count) =>
-      lossPercent.flatMap((loss) =>
-        systems.map((system) => ({
-          point: { nodes: count, system, lossPercent: loss },
-          measure: async () => [await measure(system, count, loss, size)],
-        })),
+  points: (size) =>
+    values[size].nodes.flatMap((nodes) =>
+      values[size].lossPercent.flatMap((lossPercent) =>
+        systems.map((system) => ({ nodes, system, lossPercent })),
       ),
-    );
-  },
+    ),
+  measure,
   conclude: (rows) => {
     const sizes = groupsOf(rows, ['nodes']).map(([first]) => Number(first?.nodes));
     const nodes = sizes.at(-1) ?? goalNodes;
@@ -88,32 +75,24 @@ export const datagrams: Benchmark = {
         `(plain datagrams: ${made('plain datagrams', count)})`,
     );
     const bytes = (system: SystemName) => numberAt(rows, 'bytes', pointOf(system, nodes));
+    const panelOf = (count: number, y: string) => ({
+      title: `${count} nodes`,
+      rows: rowsWith(rows, { nodes: count }),
+      x: 'lossPercent',
+      y,
+      series: 'system',
+    });
     return {
       answer:
         `With 20 % of datagrams lost, these deliveries are made: ${shares.join(', ') || '?'}. ` +
         `Among ${nodes} nodes, a delivery costs ${bytes('hearsay')} bytes (plain datagrams: ` +
         `${bytes('plain datagrams')}).`,
-      panels: [
-        ...groupsOf(rows, ['nodes']).map((group) => ({
-          title: `${group[0]?.nodes} nodes`,
-          rows: group,
-          x: 'lossPercent',
-          y: 'made',
-          series: 'system',
-        })),
-        {
-          title: `${nodes} nodes`,
-          rows: rowsWith(rows, { nodes }),
-          x: 'lossPercent',
-          y: 'bytes',
-          series: 'system',
-        },
-      ],
+      panels: [...sizes.map((count) => panelOf(count, 'made')), panelOf(nodes, 'bytes')],
     };
   },
   isNeededForGoals: ({ lossPercent }) => lossPercent === goalLossPercent,
   goals: [
-    ...amounts.full.nodes.flatMap((nodes): Goal[] => [
+    ...values.full.nodes.flatMap((nodes): Goal[] => [
       deliveryGoal(nodes, 'deliveries made', 'made', { atLeast: 1 }),
       deliveryGoal(nodes, 'messages not delivered to all within 10 s', 'late', { atMost: 0 }),
     ]),
@@ -130,28 +109,21 @@ function pointOf(system: SystemName, nodes = goalNodes): Row {
 function deliveryGoal(nodes: number, name: string, column: string, must: Goal['must']): Goal {
   return {
     name: `${name}, ${nodes} nodes, ${goalLossPercent} % of datagrams lost`,
-    unit: '',
     must,
     isForEachRound: true,
-    of: figureAt(column, pointOf('hearsay', nodes)),
+    ...figureAt(column, pointOf('hearsay', nodes)),
   };
 }
 
 function costGoal(column: 'datagrams' | 'bytes', atMost: number): Goal {
   return {
     name: `${column} per delivery, ${goalNodes} nodes: hearsay against plain datagrams`,
-    unit: '×',
     must: { atMost },
-    of: ratioOf(column, pointOf('hearsay'), pointOf('plain datagrams')),
+    ...ratioOf(column, pointOf('hearsay'), pointOf('plain datagrams')),
   };
 }
 
-async function measure(
-  system: SystemName,
-  nodes: number,
-  lossPercent: number,
-  size: Size,
-): Promise<Row> {
+async function measure({ system, nodes, lossPercent }: Point, size: Size): Promise<Row[]> {
   const { messages, warmUpMessages, messagesPerS, plainLostMs } = amounts[size];
   const isHearsay = system === 'hearsay';
   const traffic = new LossyTraffic(new Random(1), lossPercent / 100);
@@ -161,7 +133,7 @@ async function measure(
     lostMs: isHearsay ? lostMs : plainLostMs,
   });
   const graph = nodes === classicSixNodes.nodes ? classicSixNodes : regularGraph(nodes, degree);
-  const { start } = isHearsay ? hearsayInProcess({ traffic }) : plainDatagrams(traffic);
+  const start = isHearsay ? hearsayInProcess({ traffic }) : plainDatagrams(traffic);
   const network = await start(graph, driver.onMessage);
   await driver.sendSteadily(network, warmUpMessages, messagesPerS);
   const before = { ...traffic.sent };
@@ -171,15 +143,14 @@ async function measure(
   const deliveries = messages * (nodes - 1) - missed;
   const perDelivery = (cost: keyof typeof before) =>
     (traffic.sent[cost] - before[cost]) / deliveries;
-  const times = toAllMs.map((tookMs) => tookMs ?? Number.POSITIVE_INFINITY);
   const row = {
     made: deliveries / (messages * (nodes - 1)),
-    late: times.filter((tookMs) => tookMs > deliveryGoalMs).length / messages,
-    ...latencyOf(times),
+    late: toAllMs.filter((tookMs) => tookMs > deliveryGoalMs).length / messages,
+    ...latencyOf(toAllMs),
     datagrams: perDelivery('datagrams'),
     bytes: perDelivery('datagramBytes') + perDelivery('linkBytes'),
     linkBytes: perDelivery('linkBytes'),
   };
   await network.close();
-  return row;
+  return [row];
 }

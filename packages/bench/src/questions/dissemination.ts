@@ -1,13 +1,10 @@
 /** Gossip among the nodes of one process: latency and throughput. */
 import { formatNumber } from '@hearsay/common/number-format';
-import type { Row } from '@hearsay/studies/study';
-import type { Benchmark, Size } from '../benchmark.js';
-import { numberAt, ratioOf } from '../figures.js';
-import type { Goal } from '../goals.js';
+import { type Benchmark, namesIn } from '../benchmark.js';
+import { type Goal, latencyGoals, numberAt, ratioOf } from '../goals.js';
 import { usualDegree } from '../graph.js';
 import { latencyOf, measureGossip } from '../measuring/load-driver.js';
-import type { InProcess, System } from '../system.js';
-import { bareFlood, rawTcp } from '../systems/bare.js';
+import { bare } from '../systems/bare.js';
 import { gossipsub } from '../systems/gossipsub.js';
 import { hearsayInProcess } from '../systems/hearsay-in-process.js';
 import { nats } from '../systems/nats.js';
@@ -26,12 +23,12 @@ const systems = {
   gossipsub: gossipsub(),
   'gossipsub, signed': gossipsub({ isSigned: true }),
   nats,
-  'bare flood': bareFlood,
-  'raw tcp': rawTcp,
+  'bare flood': bare({ isFlooding: true }),
+  'raw tcp': bare({ isFlooding: false }),
 };
 type SystemName = keyof typeof systems;
 
-export const dissemination: Benchmark = {
+export const dissemination: Benchmark<{ system: SystemName; nodes: number }> = {
   question: 'Gossip latency and throughput',
   setting:
     `Nodes of one process on loopback, the same random graph for all systems, ${usualDegree} ` +
@@ -49,14 +46,15 @@ export const dissemination: Benchmark = {
     lost: { title: 'messages not delivered to all within 3 s', isShare: true },
     nodeMb: { title: 'MB of memory per node' },
   },
-  trials: (size) =>
-    amounts[size].sizes.flatMap((nodes) =>
-      Object.entries(systems).map(([name, system]) => ({
-        point: { system: name, nodes },
-        missingRequirement: system.missingRequirement,
-        measure: () => measure(system, nodes, size),
-      })),
-    ),
+  points: (size) =>
+    amounts[size].sizes.flatMap((nodes) => namesIn(systems).map((system) => ({ system, nodes }))),
+  measure: async ({ system, nodes }, size) => {
+    const { alone, inFlight } = amounts[size];
+    const plan = { ...amounts[size], nodes, loads: inFlight.map((count) => ({ inFlight: count })) };
+    const { toAllMs, nodeMb, loads } = await measureGossip(systems[system], plan);
+    const lost = 1 - toAllMs.length / alone;
+    return [{ inFlight: 1, ...latencyOf(toAllMs), lost, nodeMb }, ...loads];
+  },
   conclude: (rows) => {
     const nodes = rows.some((row) => row.nodes === goalNodes) ? goalNodes : Number(rows[0]?.nodes);
     const inFlight = Math.max(...rows.map((row) => Number(row.inFlight)));
@@ -105,8 +103,7 @@ export const dissemination: Benchmark = {
     ...[16, 64].map((inFlight) =>
       throughputGoal('hearsay, no log', 'bare flood', inFlight, [0.6, 0.9]),
     ),
-    latencyGoal('toAllP50Ms', 'median', 1 / 2),
-    latencyGoal('toAllP99Ms', '99th percentile', 1 / 3),
+    ...latencyGoals('gossipsub', { nodes: goalNodes, inFlight: 1 }, 1 / 2, 1 / 3),
   ],
 };
 
@@ -119,39 +116,8 @@ function throughputGoal(
   const point = { nodes: goalNodes, inFlight };
   return {
     name: `deliveries/s, ${inFlight} in flight: ${system} against ${other}`,
-    unit: '×',
     must: { atLeast },
     wanted,
-    of: ratioOf('deliveriesPerS', { ...point, system }, { ...point, system: other }),
+    ...ratioOf('deliveriesPerS', { ...point, system }, { ...point, system: other }),
   };
-}
-
-function latencyGoal(column: string, name: string, atMost: number): Goal {
-  const point = { nodes: goalNodes, inFlight: 1 };
-  return {
-    name: `time to all, ${name}: hearsay against gossipsub`,
-    unit: '×',
-    must: { atMost },
-    of: ratioOf(column, { ...point, system: 'hearsay' }, { ...point, system: 'gossipsub' }),
-  };
-}
-
-/** Returns one row for the messages that travel alone, and one for each load. */
-async function measure(system: System<InProcess>, nodes: number, size: Size): Promise<Row[]> {
-  const { alone, inFlight, warmUpMs, forMs } = amounts[size];
-  const plan = {
-    nodes,
-    alone,
-    loads: inFlight.map((count) => ({ inFlight: count })),
-    warmUpMs,
-    forMs,
-  };
-  const { toAllMs, nodeMb, loads } = await measureGossip(system, plan);
-  return [
-    { inFlight: 1, ...latencyOf(toAllMs), lost: 1 - toAllMs.length / alone, nodeMb },
-    ...loads.map(({ bytes: _, ...figures }, n) => ({
-      inFlight: inFlight[n] as number,
-      ...figures,
-    })),
-  ];
 }

@@ -1,6 +1,6 @@
 /** The cost of encrypted connections and signatures, compared with gossip in plain text. */
-import type { Benchmark } from '../benchmark.js';
-import { numberAt, percentAt, ratioOf, withPlainShare } from '../figures.js';
+import { type Benchmark, namesIn } from '../benchmark.js';
+import { numberAt, percentAt, ratioOf, withPlainShare } from '../goals.js';
 import { usualDegree } from '../graph.js';
 import { latencyOf, measureGossip } from '../measuring/load-driver.js';
 import { gossipsub } from '../systems/gossipsub.js';
@@ -25,8 +25,10 @@ const systems = {
   'gossipsub, signed': gossipsub({ isSigned: true }),
 };
 type SystemName = keyof typeof systems;
+/** The two systems that the goals compare. */
+const bothSigned = [{ system: encryptedAndSigned }, { system: 'gossipsub, signed' }] as const;
 
-export const encryption: Benchmark = {
+export const encryption: Benchmark<{ system: SystemName }> = {
   question: 'Cost of encryption and signatures',
   setting:
     `${amounts.full.nodes} nodes of one process on loopback, the same random graph for all ` +
@@ -44,17 +46,12 @@ export const encryption: Benchmark = {
     lost: { title: 'messages not delivered to all within 3 s', isShare: true },
   },
   derived: ['ofPlain'],
-  trials: (size) =>
-    Object.entries(systems).map(([name, system]) => ({
-      point: { system: name },
-      missingRequirement: system.missingRequirement,
-      measure: async () => {
-        const plan = { ...amounts[size], loads: [{ inFlight }] };
-        const { toAllMs, loads, ...costs } = await measureGossip(system, plan);
-        const { toAllP50Ms } = latencyOf(toAllMs);
-        return loads.map(({ copies: _, ...figures }) => ({ ...figures, ...costs, toAllP50Ms }));
-      },
-    })),
+  points: () => namesIn(systems).map((system) => ({ system })),
+  measure: async ({ system }, size) => {
+    const plan = { ...amounts[size], loads: [{ inFlight }] };
+    const { toAllMs, loads, ...costs } = await measureGossip(systems[system], plan);
+    return [{ ...loads[0], ...latencyOf(toAllMs), ...costs }];
+  },
   conclude: (rows) => {
     const table = withPlainShare(rows, 'deliveriesPerCpuS', ({ system }) => ({
       system: String(system).replace(/,.*/, ''),
@@ -77,19 +74,13 @@ export const encryption: Benchmark = {
   goals: [
     {
       name: 'deliveries per CPU second: hearsay against gossipsub, both signed',
-      unit: '×',
       must: { atLeast: 1 },
-      of: ratioOf(
-        'deliveriesPerCpuS',
-        { system: encryptedAndSigned },
-        { system: 'gossipsub, signed' },
-      ),
+      ...ratioOf('deliveriesPerCpuS', ...bothSigned),
     },
     {
       name: 'time to all, median: hearsay against gossipsub, both signed',
-      unit: '×',
       must: { atMost: 1 },
-      of: ratioOf('toAllP50Ms', { system: encryptedAndSigned }, { system: 'gossipsub, signed' }),
+      ...ratioOf('toAllP50Ms', ...bothSigned),
     },
   ],
 };

@@ -6,10 +6,10 @@ import { quantileOf } from '@hearsay/common/averages';
 import { Random } from '@hearsay/common/random';
 import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Size } from '../benchmark.js';
-import { numberAt, percentAt, ratioOf, withPlainShare } from '../figures.js';
-import { completeGraph } from '../graph.js';
+import { numberAt, percentAt, ratioOf, withPlainShare } from '../goals.js';
 import { LossyTraffic } from '../measuring/lossy-traffic.js';
 import { trialFolder } from '../measuring/trial-folder.js';
+import { withNodes } from '../system.js';
 import { hearsayFileSharing } from '../systems/hearsay-processes.js';
 import { plainCopy } from '../systems/plain-copy.js';
 
@@ -25,8 +25,9 @@ const points = [
   withLoss,
   { ...withLoss, holders: 2 },
 ];
+type Point = (typeof points)[number];
 
-export const files: Benchmark = {
+export const files: Benchmark<Point> = {
   question: 'File transfer speed',
   setting:
     `A file of ${amounts.full.megabytes} MB, from the disk of one process to that of another, ` +
@@ -41,8 +42,8 @@ export const files: Benchmark = {
     ofPlain: { title: 'relative to the plain copy', isShare: true },
   },
   derived: ['ofPlain'],
-  trials: (size) =>
-    points.map((point) => ({ point, measure: async () => [await measure(point, size)] })),
+  points: () => points,
+  measure,
   conclude: (rows) => {
     const table = withPlainShare(rows, 'mbPerS', () => plain);
     const rate = numberAt(rows, 'mbPerS', singleProvider);
@@ -60,36 +61,31 @@ export const files: Benchmark = {
   goals: [
     {
       name: 'MB per second: hearsay against a plain copy over TCP',
-      unit: '×',
       must: { atLeast: 0.3 },
-      of: ratioOf('mbPerS', singleProvider, plain),
+      ...ratioOf('mbPerS', singleProvider, plain),
     },
     {
       name: 'the same, with 5 % of datagrams lost each way',
-      unit: '×',
       must: { atLeast: 0.1 },
-      of: ratioOf('mbPerS', withLoss, plain),
+      ...ratioOf('mbPerS', withLoss, plain),
     },
   ],
 };
 
 /** Fetches the file once to warm up, and then several times until it is on the disk. */
-async function measure(
-  { system, holders, lossPercent }: (typeof points)[number],
-  size: Size,
-): Promise<Row> {
+async function measure({ system, holders, lossPercent }: Point, size: Size): Promise<Row[]> {
   const { megabytes, times } = amounts[size];
   const [file, fetched] = [join(trialFolder(), 'file.bin'), trialFolder()];
   writeFileSync(file, randomBytes(1e6 * megabytes));
   const traffic = new LossyTraffic(new Random(1), lossPercent / 100);
-  const { start } = system === 'hearsay' ? hearsayFileSharing(file, traffic) : plainCopy(file);
-  const network = await start(completeGraph(holders), () => {});
-  const tookMs: number[] = [];
-  for (let time = 0; time <= times; time += 1) {
-    const sinceMs = performance.now();
-    await network.fetch(join(fetched, String(time)));
-    tookMs.push(performance.now() - sinceMs);
-  }
-  await network.close();
-  return { mbPerS: (1_000 * megabytes) / (quantileOf(tookMs.slice(1), 0.5) ?? Number.NaN) };
+  const sharing = system === 'hearsay' ? hearsayFileSharing(file, traffic) : plainCopy(file);
+  return withNodes(sharing, holders, async (network) => {
+    const tookMs: number[] = [];
+    for (let time = 0; time <= times; time += 1) {
+      const sinceMs = performance.now();
+      await network.fetch(join(fetched, String(time)));
+      tookMs.push(performance.now() - sinceMs);
+    }
+    return [{ mbPerS: (1_000 * megabytes) / (quantileOf(tookMs.slice(1), 0.5) ?? Number.NaN) }];
+  });
 }

@@ -12,9 +12,8 @@ import { SimulationRun } from '@hearsay/simulator/simulation-run';
 import { usedBytes } from '@hearsay/simulator/threads/used-memory';
 import { medianAt } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
-import type { Benchmark, Size } from '../benchmark.js';
-import { figureAt } from '../figures.js';
-import type { Goal } from '../goals.js';
+import { type Benchmark, namesIn, type Size } from '../benchmark.js';
+import { figureAt, type Goal } from '../goals.js';
 import { measureRate } from '../measuring/rate.js';
 import { trialFolder } from '../measuring/trial-folder.js';
 import { encodedGossip } from '../system.js';
@@ -26,14 +25,6 @@ const amounts = {
   quick: { entries: 2 ** 12, forMs: 20 },
 } as const;
 type Amount = (typeof amounts)[Size];
-
-/** The parts that the goals are about. */
-const goalParts: readonly PartName[] = [
-  'digests: add',
-  'digests: look up',
-  'log lines to a file',
-  'log lines, 150,000 a second',
-];
 
 /** The size of a chunk from a busy socket. */
 const chunkBytes = 65_536;
@@ -96,7 +87,7 @@ const measurements = {
 } satisfies Record<string, (amount: Amount) => Row | Promise<Row>>;
 type PartName = keyof typeof measurements;
 
-export const parts: Benchmark = {
+export const parts: Benchmark<{ part: PartName }> = {
   question: 'Throughput of single components',
   setting: 'Gossip of 50 bytes, and a million digests in the message list.',
   varied: ['part'],
@@ -107,11 +98,8 @@ export const parts: Benchmark = {
     entryBytes: { title: 'bytes of memory per entry' },
     lost: { title: 'dropped', isShare: true },
   },
-  trials: (size) =>
-    Object.entries(measurements).map(([part, measure]) => ({
-      point: { part },
-      measure: async () => [await measure(amounts[size])],
-    })),
+  points: () => namesIn(measurements).map((part) => ({ part })),
+  measure: async ({ part }, size) => [await measurements[part](amounts[size])],
   conclude: (rows) => {
     const at = (part: PartName) => formatNumber(medianAt(rows, 'perS', { part }) / 1e6, 2);
     return {
@@ -123,26 +111,20 @@ export const parts: Benchmark = {
       panels: [{ x: 'part', y: 'perS', isLogY: true }],
     };
   },
-  isNeededForGoals: ({ part }) => goalParts.includes(part as PartName),
+  isNeededForGoals: ({ part }) => /^(digests: (add|look up)|log lines)/.test(part),
   goals: [
-    goal('digests: add', 'entryBytes', 'bytes of memory per digest', ' B', { atMost: 24 }),
-    goal('digests: look up', 'perS', 'digest lookups per second', '', { atLeast: 5e6 }),
-    goal('log lines to a file', 'perS', 'log lines per second', '', { atLeast: 150_000 }, 300_000),
-    goal('log lines, 150,000 a second', 'lost', 'share of these dropped', '', { atMost: 0 }),
+    goal('digests: add', 'entryBytes', 'bytes of memory per digest', { atMost: 24 }, ' B'),
+    goal('digests: look up', 'perS', 'digest lookups per second', { atLeast: 5e6 }),
+    {
+      ...goal('log lines to a file', 'perS', 'log lines per second', { atLeast: 150_000 }),
+      wanted: 300_000,
+    },
+    goal('log lines, 150,000 a second', 'lost', 'share of these dropped', { atMost: 0 }),
   ],
 };
 
-function goal(
-  part: PartName,
-  column: string,
-  name: string,
-  unit: string,
-  must: Goal['must'],
-  wanted?: number,
-): Goal {
-  const of = figureAt(column, { part });
-  const isForEachRound = column === 'lost';
-  return { name, unit, must, isForEachRound, of, ...(wanted === undefined ? {} : { wanted }) };
+function goal(part: PartName, column: string, name: string, must: Goal['must'], unit = ''): Goal {
+  return { name, must, isForEachRound: column === 'lost', ...figureAt(column, { part }, unit) };
 }
 
 /** Measures work on the gossip texts, in messages and in megabytes per second. */

@@ -3,12 +3,11 @@ import { setTimeout as elapsed } from 'node:timers/promises';
 import { formatNumber } from '@hearsay/common/number-format';
 import { numbersOf, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
-import { type Benchmark, type Size, trialOn } from '../benchmark.js';
-import { figureAt, numberAt, ratioOf } from '../figures.js';
-import type { Goal } from '../goals.js';
+import { type Benchmark, namesIn, type Size } from '../benchmark.js';
+import { figureAt, latencyGoals, numberAt } from '../goals.js';
 import { latencyOf } from '../measuring/load-driver.js';
 import { usageDuring } from '../measuring/usage.js';
-import type { MessageTimes, Running } from '../system.js';
+import { type MessageTimes, type Running, withNodes } from '../system.js';
 import { hearsayCommands, silentPeerFlags } from '../systems/hearsay-processes.js';
 import { serfFigures, serfProfiles } from '../systems/serf.js';
 
@@ -20,6 +19,7 @@ const [atFirst, later] = ['just started', 'later'];
 const goalRate = 2_000;
 const goalRateText = formatNumber(goalRate);
 const goalNodes = 50;
+const alone = { nodes: goalNodes, when: later, rate: slow };
 
 /** Milliseconds between two checks for due messages. */
 const tickMs = 5;
@@ -59,7 +59,7 @@ const systems = {
   ...serfProfiles,
 };
 
-export const processes: Benchmark = {
+export const processes: Benchmark<{ system: keyof typeof systems; nodes: number }> = {
   question: 'Throughput of 50 processes',
   setting:
     'Processes with default settings on loopback; they take turns to send at a fixed rate for 30 ' +
@@ -76,68 +76,41 @@ export const processes: Benchmark = {
     cpu: { title: 'of a CPU core per process', isShare: true },
     mb: { title: 'MB of memory per process' },
   },
-  trials: (size) =>
-    amounts[size].nodes.flatMap((nodes) =>
-      Object.entries(systems).map(([name, system]) => {
-        const rates = amounts[size].rates[name === 'hearsay' ? name : 'serf'];
-        return trialOn(system, nodes, { system: name, nodes }, (network) =>
-          measure(network, rates, size),
-        );
-      }),
-    ),
+  points: (size) =>
+    amounts[size].nodes.flatMap((nodes) => namesIn(systems).map((system) => ({ system, nodes }))),
+  measure: ({ system, nodes }, size) => {
+    const rates = amounts[size].rates[system === 'hearsay' ? system : 'serf'];
+    return withNodes(systems[system], nodes, (network) => sendAtRates(network, rates, size));
+  },
   conclude: (rows) => {
     const nodes = Math.max(...rows.map((row) => Number(row.nodes)));
-    const soon = (system: string) =>
-      numberAt(rows, 'toAllP50Ms', { system, nodes, when: later, rate: slow });
+    const soon = (system: string) => numberAt(rows, 'toAllP50Ms', { ...alone, system, nodes });
     const most = (system: string) => formatNumber(highestLossless(rows, { system, nodes }));
+    const shown = rowsWith(rows, { nodes, when: later });
+    const panel = { rows: shown, x: 'rate', series: 'system', isLogX: true };
     return {
       answer:
         `A message reaches ${formatNumber(nodes)} processes in ${soon('hearsay')} ms (` +
         `${serfFigures(rows, (serf) => `${soon(serf)} ms`)}), and up to ${most('hearsay')} ` +
         `messages per second arrive without loss (${serfFigures(rows, most)}).`,
       panels: [
-        {
-          rows: rows.filter((row) => row.nodes === nodes && row.when === later),
-          x: 'rate',
-          y: 'toAllP50Ms',
-          series: 'system',
-          isLogX: true,
-          isLogY: true,
-        },
-        {
-          rows: rows.filter((row) => row.nodes === nodes && row.when === later),
-          x: 'rate',
-          y: 'lost',
-          series: 'system',
-          isLogX: true,
-        },
+        { ...panel, y: 'toAllP50Ms', isLogY: true },
+        { ...panel, y: 'lost' },
       ],
     };
   },
   isNeededForGoals: ({ system, nodes }) =>
     nodes === goalNodes && (system === 'hearsay' || system === 'serf'),
   goals: [
-    latencyGoal('toAllP50Ms', 'median', 1 / 50),
-    latencyGoal('toAllP99Ms', '99th percentile', 1 / 20),
+    ...latencyGoals('serf', alone, 1 / 50, 1 / 20, `${goalNodes} processes, `),
     {
       name: `${goalNodes} processes, ${goalRateText} messages/s for 30 s: deliveries lost`,
-      unit: '',
       must: { atMost: 0 },
       isForEachRound: true,
-      of: figureAt('lost', { system: 'hearsay', nodes: goalNodes, rate: goalRate }),
+      ...figureAt('lost', { system: 'hearsay', nodes: goalNodes, rate: goalRate }),
     },
   ],
 };
-
-function latencyGoal(column: string, name: string, atMost: number): Goal {
-  const point = { nodes: goalNodes, when: later, rate: slow };
-  return {
-    name: `${goalNodes} processes, time to all, ${name}: hearsay against serf`,
-    unit: '×',
-    must: { atMost },
-    of: ratioOf(column, { ...point, system: 'hearsay' }, { ...point, system: 'serf' }),
-  };
-}
 
 /** The highest rate without a loss in any round; 0 if there is none, NaN without rows. */
 function highestLossless(rows: readonly Row[], point: Row): number {
@@ -149,7 +122,7 @@ function highestLossless(rows: readonly Row[], point: Row): number {
 }
 
 /** Sends messages at one rate after the other, from all nodes in turn. Returns a row per rate. */
-async function measure(
+async function sendAtRates(
   network: Running<'pids' | 'publish' | 'messageTimes'>,
   rates: readonly number[],
   size: Size,

@@ -8,12 +8,12 @@ import type { NodeRole } from '@hearsay/common/address';
 import { medianOf } from '@hearsay/common/averages';
 import { formatNumber } from '@hearsay/common/number-format';
 import { medianAt } from '@hearsay/studies/rows';
-import { type Benchmark, trialOn } from '../benchmark.js';
-import { figureAt, numberAt, ratioOf } from '../figures.js';
-import type { Goal } from '../goals.js';
+import type { Row } from '@hearsay/studies/study';
+import { type Benchmark, namesIn } from '../benchmark.js';
+import { figureAt, type Goal, numberAt, ratioOf } from '../goals.js';
 import { trialFolder } from '../measuring/trial-folder.js';
 import { usageDuring } from '../measuring/usage.js';
-import type { System } from '../system.js';
+import { withNodes } from '../system.js';
 import { hearsayCommands } from '../systems/hearsay-processes.js';
 import { serfFigures, serfProfiles } from '../systems/serf.js';
 
@@ -27,14 +27,14 @@ const nodes = 4;
 /** Each peer sends one message and is silent afterwards. */
 const silentNetwork = { seeds: 1, peerFlags: ['--gossip-count', '1'] };
 
-const programs: Record<string, System<'pids' | 'firstMessageMs'>> = {
+const programs = {
   peer: hearsayCommands(silentNetwork),
   seed: hearsayCommands({ ...silentNetwork, measured: 'seed' }),
   ...serfProfiles,
-  empty: { start: startEmptyProgram },
+  empty: startEmptyProgram,
 };
 
-export const rest: Benchmark = {
+export const rest: Benchmark<{ program: keyof typeof programs }> = {
   question: 'Idle cost',
   setting:
     'Four peers and a seed after each peer has sent one message; four serf agents; and an empty ' +
@@ -47,16 +47,15 @@ export const rest: Benchmark = {
     firstMessageMs: { title: 'ms from start to first message' },
     versionRatio: { title: '--version against node -e 0' },
   },
-  trials: (size) =>
-    Object.entries(programs).map(([program, system]) =>
-      trialOn(system, nodes, { program }, async (network) => {
-        await elapsed(amounts[size].settleMs);
-        const used = await usageDuring(network.pids, () => elapsed(amounts[size].restMs));
-        const versionRatio =
-          program === 'peer' || program === 'seed' ? versionRatioOf(program) : null;
-        return [{ ...used, firstMessageMs: network.firstMessageMs(), versionRatio }];
-      }),
-    ),
+  points: () => namesIn(programs).map((program) => ({ program })),
+  measure: ({ program }, size) =>
+    withNodes<'pids' | 'firstMessageMs', Row[]>(programs[program], nodes, async (network) => {
+      await elapsed(amounts[size].settleMs);
+      const used = await usageDuring(network.pids, () => elapsed(amounts[size].restMs));
+      const versionRatio =
+        program === 'peer' || program === 'seed' ? versionRatioOf(program) : null;
+      return [{ ...used, firstMessageMs: network.firstMessageMs(), versionRatio }];
+    }),
   conclude: (rows) => {
     const at = (program: string, column: string) => numberAt(rows, column, { program });
     const cpuPercent = formatNumber(100 * medianAt(rows, 'cpu', { program: 'peer' }), 2);
@@ -72,19 +71,17 @@ export const rest: Benchmark = {
       ],
     };
   },
-  isNeededForGoals: ({ program }) => !(String(program) in serfProfiles),
+  isNeededForGoals: ({ program }) => !(program in serfProfiles),
   goals: [
     {
       name: 'memory of a peer against the empty program',
-      unit: '×',
       must: { atMost: 1.2 },
-      of: ratioOf('mb', { program: 'peer' }, { program: 'empty' }),
+      ...ratioOf('mb', { program: 'peer' }, { program: 'empty' }),
     },
     {
       name: 'peer --version against node -e 0',
-      unit: '×',
       must: { atMost: 1.5 },
-      of: figureAt('versionRatio', { program: 'peer' }),
+      ...figureAt('versionRatio', { program: 'peer' }),
     },
     idleGoal('peer', 0.002),
     idleGoal('seed', 0.003),
@@ -94,9 +91,8 @@ export const rest: Benchmark = {
 function idleGoal(program: NodeRole, atMost: number): Goal {
   return {
     name: `idle ${program}: share of a CPU core`,
-    unit: '',
     must: { atMost },
-    of: figureAt('cpu', { program }),
+    ...figureAt('cpu', { program }),
   };
 }
 

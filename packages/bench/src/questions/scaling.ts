@@ -10,26 +10,28 @@ import { hearsayInProcess } from '../systems/hearsay-in-process.js';
 
 /** The values of all dimensions that do not grow. */
 const baseline = { nodes: 50, neighbors: 8, messagesPerS: 10, messageBytes: 50 };
-type Dimension = keyof typeof baseline;
 const names: Readonly<Record<string, string>> = {
   messagesPerS: 'messages per second',
   messageBytes: 'bytes per message',
 };
 
-const sizes: Readonly<Record<Dimension, readonly number[]>> = {
+const fullValues = {
   nodes: [20, 50, 100, 200],
   neighbors: [4, 8, 16, 32],
   messagesPerS: [10, 40, 160],
   messageBytes: [50, 200, 800],
 };
-const quickSizes = { nodes: [5, 10] };
+const amounts = {
+  full: { values: fullValues, warmUpMs: 1_500, forMs: 5_000 },
+  quick: { values: { nodes: [5, 10] }, warmUpMs: 50, forMs: 200 },
+};
 
 /** The number of messages in flight under full load. */
 const fullInFlight = 64;
 /** A message has this many bytes before its text. */
 const headerBytes = 42;
 
-export const scaling: Benchmark = {
+export const scaling: Benchmark<{ grows: string; to: number }> = {
   question: 'Cost per delivery as the network grows',
   setting:
     `Hearsay with its logs, nodes of one process; ${baseline.nodes} nodes, ${baseline.neighbors} ` +
@@ -43,13 +45,27 @@ export const scaling: Benchmark = {
     copies: { title: 'copies received per delivery' },
     fullCpuUs: { title: `CPU µs per delivery with ${fullInFlight} messages in flight` },
   },
-  trials: (size) =>
-    Object.entries(size === 'quick' ? quickSizes : sizes).flatMap(([grows, all]) =>
-      all.map((to) => ({
-        point: { grows, to },
-        measure: async () => [await costOf({ ...baseline, [grows]: to }, size === 'quick')],
-      })),
+  points: (size) =>
+    Object.entries(amounts[size].values).flatMap(([grows, all]) =>
+      all.map((to) => ({ grows, to })),
     ),
+  measure: async ({ grows, to }, size) => {
+    const grown = { ...baseline, [grows]: to };
+    const { nodes, neighbors, messagesPerS, messageBytes } = grown;
+    const { loads } = await measureGossip(hearsayInProcess(), {
+      ...amounts[size],
+      nodes,
+      degree: neighbors,
+      alone: 0,
+      // Full load comes first, so that all code is compiled afterwards even with few nodes.
+      loads: [{ inFlight: fullInFlight }, { perS: messagesPerS }],
+      paddingBytes: messageBytes - headerBytes,
+    });
+    const [full, steady] = loads;
+    if (full === undefined || steady === undefined) throw new Error('nothing was measured');
+    const cpuUs = 1e6 / steady.deliveriesPerCpuS;
+    return [{ cpuUs, copies: steady.copies, fullCpuUs: 1e6 / full.deliveriesPerCpuS }];
+  },
   conclude: (rows) => {
     const nameOf = (grows: unknown) => names[String(grows)] ?? String(grows);
     const named = rows.map((row) => ({ ...row, grows: nameOf(row.grows) }));
@@ -77,28 +93,6 @@ export const scaling: Benchmark = {
   ],
 };
 
-async function costOf(
-  { nodes, neighbors, messagesPerS, messageBytes }: typeof baseline,
-  isQuick: boolean,
-): Promise<Row> {
-  const { loads } = await measureGossip(hearsayInProcess(), {
-    nodes,
-    degree: neighbors,
-    alone: 0,
-    // Full load comes first, so that all code is compiled afterwards even with few nodes.
-    loads: [{ inFlight: fullInFlight }, { perS: messagesPerS }],
-    paddingBytes: messageBytes - headerBytes,
-    ...(isQuick ? { warmUpMs: 50, forMs: 200 } : { warmUpMs: 1_500, forMs: 5_000 }),
-  });
-  const [full, steady] = loads;
-  if (full === undefined || steady === undefined) throw new Error('nothing was measured');
-  return {
-    cpuUs: 1e6 / steady.deliveriesPerCpuS,
-    copies: steady.copies,
-    fullCpuUs: 1e6 / full.deliveriesPerCpuS,
-  };
-}
-
 function exponentIn(rows: readonly Row[], grows: string, column = 'cpuUs'): number {
   const measuredSizes = new Set(rowsWith(rows, { grows }).map(({ to }) => Number(to)));
   return exponentOf(
@@ -106,17 +100,11 @@ function exponentIn(rows: readonly Row[], grows: string, column = 'cpuUs'): numb
   );
 }
 
-/** A size and its cost, both above 0. */
-export interface SizeCost {
-  readonly size: number;
-  readonly cost: number;
-}
-
 /**
  * How a cost grows with a size: the slope of the least-squares line through the logarithms. NaN for
- * fewer than two sizes.
+ * fewer than two sizes. Sizes and costs must be above 0.
  */
-export function exponentOf(costs: readonly SizeCost[]): number {
+export function exponentOf(costs: readonly { size: number; cost: number }[]): number {
   const points = costs.map(({ size, cost }) => ({ x: Math.log(size), y: Math.log(cost) }));
   const x = meanOf(points.map((point) => point.x));
   const y = meanOf(points.map((point) => point.y));

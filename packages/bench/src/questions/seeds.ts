@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { type Address, addressOf } from '@hearsay/common/address';
+import type { LogEntry } from '@hearsay/common/log/log-line';
 import { formatNumber } from '@hearsay/common/number-format';
 import { Random } from '@hearsay/common/random';
 import { Seed } from '@hearsay/seed/seed';
@@ -11,7 +12,7 @@ import { usedBytes } from '@hearsay/simulator/threads/used-memory';
 import { numbersOf, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Size } from '../benchmark.js';
-import { figureAt, numberAt } from '../figures.js';
+import { figureAt, numberAt } from '../goals.js';
 import { measureRate } from '../measuring/rate.js';
 import { trialFolder } from '../measuring/trial-folder.js';
 import { cpuSecondsOf, usageDuring } from '../measuring/usage.js';
@@ -44,44 +45,39 @@ const probedMs = 20_000;
 /** This many lists are requested between two readings of the clock. */
 const batch = 10;
 
-const columns = {
-  trial: { title: 'trial' },
-  peers: { title: 'peers' },
-  listsPerS: { title: 'lists per second' },
-  listBytes: { title: 'bytes per list' },
-  peerKb: { title: 'kB of memory per listed peer' },
-  registrationsPerS: { title: 'registrations per second' },
-  listedS: { title: 'seconds until all are listed' },
-  cpuMs: { title: 'CPU ms per peer' },
-  mb: { title: 'MB of memory, total' },
-  idleCpu: { title: 'of a CPU core, idle with 1,000 connections', isShare: true },
-};
-
-export const seeds: Benchmark = {
+export const seeds: Benchmark<{ trial: string; peers: number }> = {
   question: 'Seed capacity',
   setting:
     'list: a seed without sockets sends its list. storm: peers register with a real seed, 200 at ' +
     'a time, each from its own IP. restart: a seed with a data file is killed and started again.',
   varied: ['trial', 'peers'],
-  columns,
-  trials: (size) => {
-    const { lists, forMs, storm, restarted } = amounts[size];
-    const trialOf = (trial: string, peers: number, measure: () => Row | Promise<Row>) => ({
-      point: { trial, peers },
-      measure: async () => [await measure()],
-    });
-    return [
-      ...lists.map((peers) => trialOf('list', peers, () => measureList(peers, forMs))),
-      trialOf('storm', storm.peers, () => measureStorm(size)),
-      ...['alone', 'majority'].map((decide) =>
-        trialOf(`restart, ${decide}`, restarted, () => measureRestart(restarted, decide)),
-      ),
-    ];
+  columns: {
+    trial: { title: 'trial' },
+    peers: { title: 'peers' },
+    listsPerS: { title: 'lists per second' },
+    listBytes: { title: 'bytes per list' },
+    peerKb: { title: 'kB of memory per listed peer' },
+    registrationsPerS: { title: 'registrations per second' },
+    listedS: { title: 'seconds until all are listed' },
+    cpuMs: { title: 'CPU ms per peer' },
+    mb: { title: 'MB of memory, total' },
+    idleCpu: { title: 'of a CPU core, idle with 1,000 connections', isShare: true },
+  },
+  points: (size) => [
+    ...amounts[size].lists.map((peers) => ({ trial: 'list', peers })),
+    { trial: 'storm', peers: amounts[size].storm.peers },
+    { trial: 'restart, alone', peers: amounts[size].restarted },
+    { trial: 'restart, majority', peers: amounts[size].restarted },
+  ],
+  measure: async ({ trial, peers }, size) => {
+    if (trial === 'list') return [measureList(peers, amounts[size].forMs)];
+    if (trial === 'storm') return [await measureStorm(size)];
+    return [await measureRestart(peers, trial.replace('restart, ', ''))];
   },
   conclude: (rows) => {
     const lists = rowsWith(rows, { trial: 'list' });
     const longest = Math.max(...numbersOf(lists, 'peers'));
-    const at = (column: keyof typeof columns, decimals = 0) =>
+    const at = (column: string, decimals = 0) =>
       numberAt(rows, column, { trial: 'storm' }, decimals);
     return {
       answer:
@@ -96,9 +92,8 @@ export const seeds: Benchmark = {
   goals: [
     {
       name: 'idle seed with 1,000 connections: share of a CPU core',
-      unit: '',
       must: { atMost: 0.003 },
-      of: figureAt('idleCpu', { trial: 'storm' }),
+      ...figureAt('idleCpu', { trial: 'storm' }),
     },
   ],
 };
@@ -177,16 +172,17 @@ async function measureRestart(peers: number, decide: string): Promise<Row> {
 async function startSeedWithPeers(count: number, seedFlags: readonly string[]) {
   /** The times at which the seed has listed peers since its last start. */
   let listedAtMs: number[] = [];
-  const { cluster, end } = await startCluster({ seeds: 1, peers: 0, seedFlags }, (entry) => {
-    if (entry.record.event === 'seed-started') listedAtMs = [];
-    if (entry.record.event === 'listed') listedAtMs.push(entry.wallMs);
-  });
+  const onEntry = ({ record, wallMs }: LogEntry): void => {
+    if (record.event === 'seed-started') listedAtMs = [];
+    if (record.event === 'listed') listedAtMs.push(wallMs);
+  };
+  const cluster = await startCluster({ seeds: 1, peers: 0, seedFlags }, { onEntry });
   const process = cluster.nodes[0] as NodeProcess;
   const address = addressOf(process.address);
   const peers = await listenAsPeers(count, address);
   return {
     process,
-    end,
+    end: () => cluster.end(),
     registerPeers: (held: number) => registerAll(peers, address, held),
     restart: () => cluster.startSeed(address, ['--quiet', ...seedFlags]),
     /** Resolves with the time at which the seed listed the last peer. */

@@ -3,49 +3,39 @@
  * Hearsay's, with one write per connection and turn of the event loop. They have no addresses,
  * liveness checks, limits or logs.
  *
- * `bareFlood` recognizes each message by its SHA-256 and forwards it once, like gossip. `rawTcp`
- * does even less: the author sends each message to all others over connections of its own.
+ * A flooding node recognizes each message by its SHA-256 and forwards it once, like gossip. Without
+ * flooding there is even less to do: the author sends each message to all others directly.
  */
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
-import { type BenchGraph, completeGraph } from '../graph.js';
+import { completeGraph } from '../graph.js';
 import {
   checkMs,
   encodedGossip,
   type InProcess,
   type ReceiptHandler,
-  type Running,
   type System,
 } from '../system.js';
 
-export const bareFlood: System<InProcess> = {
-  start: (graph, onMessage) => start(graph, onMessage, true),
-};
-
-export const rawTcp: System<InProcess> = {
-  start: ({ nodes }, onMessage) => start(completeGraph(nodes), onMessage, false),
-};
-
-async function start(
-  graph: BenchGraph,
-  onMessage: ReceiptHandler,
-  isFlooding: boolean,
-): Promise<Running<InProcess>> {
-  const nodes = Array.from({ length: graph.nodes }, () => new BareNode(onMessage, isFlooding));
-  await Promise.all(nodes.map((node) => node.listen()));
-  await Promise.all(graph.edges.map(([from, to]) => nodes[from]?.dial(nodes[to]?.port as number)));
-  // The dialed node accepts its connection a moment later.
-  const isWhole = () =>
-    nodes.reduce((sum, { degree }) => sum + degree, 0) === 2 * graph.edges.length;
-  while (!isWhole()) await elapsed(checkMs);
-  return {
-    publish: (node, text) => nodes[node]?.publish(encodedGossip(node, text)),
-    copies: () => nodes.reduce((sum, node) => sum + node.copies, 0),
-    close: async () => {
-      for (const node of nodes) node.close();
-    },
+export function bare({ isFlooding }: { readonly isFlooding: boolean }): System<InProcess> {
+  return async (graph, onMessage) => {
+    const { edges } = isFlooding ? graph : completeGraph(graph.nodes);
+    const nodes = Array.from({ length: graph.nodes }, () => new BareNode(onMessage, isFlooding));
+    await Promise.all(nodes.map(({ server }) => once(server.listen(0, '127.0.0.1'), 'listening')));
+    await Promise.all(edges.map(([from, to]) => nodes[from]?.dial(nodes[to] as BareNode)));
+    const connections = () => nodes.flatMap((node) => node.connections);
+    // The dialed node accepts its connection a moment later.
+    while (connections().length < 2 * edges.length) await elapsed(checkMs);
+    return {
+      publish: (node, text) => nodes[node]?.publish(encodedGossip(node, text)),
+      copies: () => nodes.reduce((sum, node) => sum + node.copies, 0),
+      close: async () => {
+        for (const { server } of nodes) server.close();
+        for (const { socket } of connections()) socket.destroy();
+      },
+    };
   };
 }
 
@@ -59,9 +49,9 @@ interface BareConnection {
 
 class BareNode {
   copies = 0;
-  private readonly connections: BareConnection[] = [];
+  readonly connections: BareConnection[] = [];
   private readonly seen = new Set<string>();
-  private readonly server = createServer((socket) => this.addConnection(socket));
+  readonly server = createServer((socket) => this.addConnection(socket));
   private isFlushDue = false;
 
   constructor(
@@ -69,20 +59,8 @@ class BareNode {
     private readonly isFlooding: boolean,
   ) {}
 
-  get degree(): number {
-    return this.connections.length;
-  }
-
-  get port(): number {
-    return (this.server.address() as AddressInfo).port;
-  }
-
-  async listen(): Promise<void> {
-    await once(this.server.listen(0, '127.0.0.1'), 'listening');
-  }
-
-  async dial(port: number): Promise<void> {
-    const socket = connect(port, '127.0.0.1');
+  async dial({ server }: BareNode): Promise<void> {
+    const socket = connect((server.address() as AddressInfo).port, '127.0.0.1');
     await once(socket, 'connect');
     this.addConnection(socket);
   }
@@ -90,11 +68,6 @@ class BareNode {
   publish(text: string): void {
     if (this.isFlooding) this.seen.add(hash('sha256', text));
     this.send(text, undefined);
-  }
-
-  close(): void {
-    this.server.close();
-    for (const { socket } of this.connections) socket.destroy();
   }
 
   private addConnection(socket: Socket): void {

@@ -8,7 +8,7 @@ import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import { signerOf } from '@hearsay/common/signatures';
 import { createPeer } from '@hearsay/peer/create-peer';
-import type { Discovery, DiscoveryFactory } from '@hearsay/peer/neighbors/discovery';
+import type { DiscoveryFactory } from '@hearsay/peer/neighbors/discovery';
 import type { NeighborSelector } from '@hearsay/peer/neighbors/neighbor-selector';
 import type { Peer } from '@hearsay/peer/peer';
 import type { PeerSettings } from '@hearsay/peer/settings/options';
@@ -19,16 +19,10 @@ import {
   openSocketRuntime,
   type SocketRuntimeOptions,
 } from '@hearsay/runtime/sockets/socket-runtime';
-import { type BenchGraph, neighborsIn } from '../graph.js';
+import { neighborsIn } from '../graph.js';
 import type { LossyTraffic } from '../measuring/lossy-traffic.js';
 import { trialFolder } from '../measuring/trial-folder.js';
-import {
-  checkMs,
-  type InProcess,
-  type ReceiptHandler,
-  type Running,
-  type System,
-} from '../system.js';
+import { checkMs, type InProcess, type ReceiptHandler, type System } from '../system.js';
 
 export interface HearsayOptions {
   /** Whether the peers write no log files. */
@@ -40,51 +34,45 @@ export interface HearsayOptions {
 }
 
 export function hearsayInProcess(options: HearsayOptions = {}): System<InProcess> {
-  return { start: (graph, onMessage) => start(graph, onMessage, options) };
-}
-
-async function start(
-  graph: BenchGraph,
-  onMessage: ReceiptHandler,
-  options: HearsayOptions,
-): Promise<Running<InProcess>> {
-  const logDir = options.hasNoLog ? undefined : trialFolder();
-  const degrees = neighborsIn(graph).map(({ length }) => length);
-  const targets = Array.from({ length: graph.nodes }, (): number[] => []);
-  for (const [from, to] of graph.edges) targets[from]?.push(to);
-  const nodes: BenchPeer[] = [];
-  for (const [node, neighborsMax] of degrees.entries()) {
-    const neighborsMin = Math.max(1, targets[node]?.length ?? 0);
-    const neighbors = { neighborsMin, neighborsMax };
-    nodes.push(await openPeer(node, neighbors, onMessage, logDir, options));
-  }
-  const before = process.cpuUsage();
-  // The peers connect one after the other. If all did their handshakes at once on one processor,
-  // these would time out.
-  for (const [node, { peer, connectTo }] of nodes.entries()) {
-    const own = targets[node]?.map((to) => (nodes[to] as BenchPeer).id) ?? [];
-    while (!own.every((id) => peer.status().neighbors.includes(id))) {
-      // The dial is repeated, since a peer that did not answer in time is retried after a pause.
-      connectTo(own);
-      await elapsed(checkMs);
+  return async (graph, onMessage) => {
+    const logDir = options.hasNoLog ? undefined : trialFolder();
+    const degrees = neighborsIn(graph).map(({ length }) => length);
+    const targets = Array.from({ length: graph.nodes }, (): number[] => []);
+    for (const [from, to] of graph.edges) targets[from]?.push(to);
+    const nodes: BenchPeer[] = [];
+    for (const [node, neighborsMax] of degrees.entries()) {
+      const neighborsMin = Math.max(1, targets[node]?.length ?? 0);
+      const neighbors = { neighborsMin, neighborsMax };
+      nodes.push(await openPeer(node, neighbors, onMessage, logDir, options));
     }
-  }
-  const isWhole = () =>
-    nodes.every(({ peer }, node) => peer.status().neighbors.length === degrees[node]);
-  while (!isWhole()) await elapsed(checkMs);
-  const { user, system } = process.cpuUsage(before);
-  return {
-    linkCpuMs: (user + system) / 1_000 / graph.edges.length,
-    publish: (node, text) => nodes[node]?.peer.lineEntered(text),
-    copies: () =>
-      nodes.reduce((sum, { peer }) => {
-        const { received, duplicates } = peer.status();
-        return sum + received + duplicates;
-      }, 0),
-    close: async () => {
-      for (const { runtime } of nodes) runtime.destroy();
-      await Promise.all(nodes.map(({ log }) => log?.close()));
-    },
+    const before = process.cpuUsage();
+    // The peers connect one after the other. If all did their handshakes at once on one processor,
+    // these would time out.
+    for (const [node, { peer, connectTo }] of nodes.entries()) {
+      const own = targets[node]?.map((to) => (nodes[to] as BenchPeer).id) ?? [];
+      while (!own.every((id) => peer.status().neighbors.includes(id))) {
+        // The dial is repeated, since a peer that did not answer in time is retried after a pause.
+        connectTo(own);
+        await elapsed(checkMs);
+      }
+    }
+    const isWhole = () =>
+      nodes.every(({ peer }, node) => peer.status().neighbors.length === degrees[node]);
+    while (!isWhole()) await elapsed(checkMs);
+    const { user, system } = process.cpuUsage(before);
+    return {
+      linkCpuMs: (user + system) / 1_000 / graph.edges.length,
+      publish: (node, text) => nodes[node]?.peer.lineEntered(text),
+      copies: () =>
+        nodes.reduce((sum, { peer }) => {
+          const { received, duplicates } = peer.status();
+          return sum + received + duplicates;
+        }, 0),
+      close: async () => {
+        for (const { runtime } of nodes) runtime.destroy();
+        await Promise.all(nodes.map(({ log }) => log?.close()));
+      },
+    };
   };
 }
 
@@ -105,12 +93,7 @@ async function openPeer(
   const credentials = encryption && (await makeCredentials());
   let log: NodeLog | undefined;
   let peer: Peer | undefined;
-  let union: readonly NodeId[] = [];
-  let unionChanged = (): void => {};
-  const discovery: DiscoveryFactory = (_, events) => {
-    unionChanged = () => events.knownPeersChanged();
-    return fixedDiscovery(() => union);
-  };
+  const { discovery, connectTo } = fixedDiscovery();
   const options: SocketRuntimeOptions = {
     credentials,
     makeNode: (sockets, self) => {
@@ -139,32 +122,22 @@ async function openPeer(
   };
   const opened = await openSocketRuntime({ ip: '127.0.0.1', port: 0 }, options, traffic && 'same');
   if (!opened.ok || peer === undefined) throw new Error('a peer cannot listen on loopback');
-  return {
-    id: formatAddress(opened.value.listenAddress),
-    peer,
-    runtime: opened.value,
-    log,
-    /** Sets the peers to dial. */
-    connectTo: (ids: readonly NodeId[]) => {
-      union = ids;
-      unionChanged();
-    },
-  };
+  const runtime = opened.value;
+  return { id: formatAddress(runtime.listenAddress), peer, runtime, log, connectTo };
 }
 
-/** Replaces the seeds: the graph decides which peers are known. */
-function fixedDiscovery(union: () => readonly NodeId[]): Discovery {
+/** Replaces the seeds. The peer knows the peers that `connectTo` has named last, and dials them. */
+function fixedDiscovery() {
   const nothing = (): void => {};
-  return {
-    start: nothing,
-    get knownPeers() {
-      return union();
-    },
+  let onChange = nothing;
+  const fixed = {
+    knownPeers: [] as readonly NodeId[],
     // Neighbors that the discovery does not know would be unlisted peers, with low rate limits.
     knows: () => true,
     canRefresh: false,
     registeredSeeds: [],
     describe: () => [],
+    start: nothing,
     setNeedsPeers: nothing,
     refreshSoon: nothing,
     reportDead: nothing,
@@ -172,6 +145,15 @@ function fixedDiscovery(union: () => readonly NodeId[]): Discovery {
     stop: nothing,
     resetAfterPause: nothing,
   };
+  const discovery: DiscoveryFactory = (_, events) => {
+    onChange = () => events.knownPeersChanged();
+    return fixed;
+  };
+  const connectTo = (ids: readonly NodeId[]): void => {
+    fixed.knownPeers = ids;
+    onChange();
+  };
+  return { discovery, connectTo };
 }
 
 /** A runtime between a peer and its real sockets, which counts all bytes and drops datagrams. */

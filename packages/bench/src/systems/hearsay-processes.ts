@@ -46,84 +46,79 @@ export function hearsayCommands({
   stopsReadingLogs = false,
   ...options
 }: CommandOptions): System<Exclude<keyof Network, 'publishBytes' | 'fetch'>> {
-  return {
-    start: async ({ nodes }) => {
-      /** The time at which each peer has sent its first message. */
-      const firstMadeMs = new Map<string, number>();
-      const { cluster, problems, end } = await startCluster(
-        { seeds: 3, peers: nodes, ...options },
-        ({ address, record, wallMs }) => {
-          if (record.event === 'gossip-made' && !firstMadeMs.has(address))
-            firstMadeMs.set(address, wallMs);
-        },
-      );
-      const isFormed = await cluster.waitUntilSettled(formMs);
-      if (!isFormed) throw new Error(`the network did not form in ${formMs / 1_000} s`);
-      if (stopsReadingLogs) cluster.stopReadingLogs();
-      const processes = cluster.nodes.filter(({ role }) => role === measured);
-      const at = (node: number) => processes[node] as NodeProcess;
-      const messages = new Map<string, MessageTimes>();
-      return {
-        pids: processes.map(({ pid }) => pid as number),
-        publish: (node, text) => {
-          const madeMs = Date.now();
-          messages.set(text, { madeMs, lastMs: madeMs, receivers: 0 });
-          at(node).type(text);
-        },
-        messageTimes: async () => {
-          await cluster.end();
-          for (const peer of processes) await readMessageTimes(messages, peer);
-          return [...messages.values()];
-        },
-        ask: async (node) => {
-          const client = await connectControl({ peer: at(node).address, silenceMs: timeoutMs });
-          const beganMs = performance.now();
-          const { answers } = await client.ask('ready?', { timeoutMs });
-          const ms = performance.now() - beganMs;
-          client.close();
-          return answers.filter(({ text }) => text.trim() === 'ok').length === nodes ? ms : null;
-        },
-        kill: async (node, manner, settleMs) => {
-          const victim = at(node);
-          const death = await cluster.takeDown(victim, manner, detectionMsMax);
-          await cluster.waitUntil(() => false, settleMs);
-          victim.kill();
-          return {
-            nodesMs: death.droppedMs === undefined ? null : death.droppedMs - death.atMs,
-            seedsMs: cluster.network.outcomeOf(death).removedAfterMs,
-            reports: Math.max(0, ...death.reportCounts.values()),
-            removals: Math.max(0, ...[...death.removals.values()].map(({ length }) => length)),
-          };
-        },
-        falseDeathsDuring: async (activity, settleMs) => {
-          const beganMs = Date.now();
-          await activity();
-          await cluster.waitUntil(() => false, settleMs);
-          return cluster.network.removedPeers(beganMs).length;
-        },
-        firstMessageMs: () => {
-          // Only the last peer finds others at once; the first must wait for a second one.
-          const { address, startedMs } = processes.at(-1) as NodeProcess;
-          const madeMs = firstMadeMs.get(address);
-          return madeMs === undefined ? null : madeMs - startedMs;
-        },
-        close: async () => {
-          await end();
-          // A peer that could not write its log, for example, would distort the figures.
-          if (problems.length > 0) throw new Error(problems[0]);
-        },
-      };
-    },
+  return async ({ nodes }) => {
+    /** The time at which each peer has sent its first message. */
+    const firstMadeMs = new Map<string, number>();
+    const onEntry = ({ address, record, wallMs }: LogEntry): void => {
+      if (record.event === 'gossip-made' && !firstMadeMs.has(address))
+        firstMadeMs.set(address, wallMs);
+    };
+    const cluster = await startCluster({ seeds: 3, peers: nodes, ...options }, onEntry);
+    const isFormed = await cluster.waitUntilSettled(formMs);
+    if (!isFormed) throw new Error(`the network did not form in ${formMs / 1_000} s`);
+    if (stopsReadingLogs) cluster.stopReadingLogs();
+    const processes = cluster.nodes.filter(({ role }) => role === measured);
+    const at = (node: number) => processes[node] as NodeProcess;
+    const messages = new Map<string, MessageTimes>();
+    return {
+      pids: processes.map(({ pid }) => pid as number),
+      publish: (node, text) => {
+        const madeMs = Date.now();
+        messages.set(text, { madeMs, lastMs: madeMs, receivers: 0 });
+        at(node).type(text);
+      },
+      messageTimes: async () => {
+        await cluster.end();
+        for (const peer of processes) await readMessageTimes(messages, peer);
+        return [...messages.values()];
+      },
+      ask: async (node) => {
+        const client = await connectControl({ peer: at(node).address, silenceMs: timeoutMs });
+        const beganMs = performance.now();
+        const { answers } = await client.ask('ready?', { timeoutMs });
+        const ms = performance.now() - beganMs;
+        client.close();
+        return answers.filter(({ text }) => text.trim() === 'ok').length === nodes ? ms : null;
+      },
+      kill: async (node, manner, settleMs) => {
+        const victim = at(node);
+        const death = await cluster.takeDown(victim, manner, detectionMsMax);
+        await cluster.waitUntil(() => false, settleMs);
+        victim.kill();
+        return {
+          nodesMs: death.droppedMs === undefined ? null : death.droppedMs - death.atMs,
+          seedsMs: cluster.network.outcomeOf(death).removedAfterMs,
+          reports: Math.max(0, ...death.reportCounts.values()),
+          removals: Math.max(0, ...[...death.removals.values()].map(({ length }) => length)),
+        };
+      },
+      falseDeathsDuring: async (activity, settleMs) => {
+        const beganMs = Date.now();
+        await activity();
+        await cluster.waitUntil(() => false, settleMs);
+        return cluster.network.removedPeers(beganMs).length;
+      },
+      firstMessageMs: () => {
+        // Only the last peer finds others at once; the first must wait for a second one.
+        const { address, startedMs } = processes.at(-1) as NodeProcess;
+        const madeMs = firstMadeMs.get(address);
+        return madeMs === undefined ? null : madeMs - startedMs;
+      },
+      close: async () => {
+        await cluster.end();
+        // A peer that could not write its log, for example, would distort the figures.
+        const warned = cluster.nodes.find(({ stderr }) => stderr !== '');
+        if (warned !== undefined) throw new Error(warned.stderr.split('\n')[0]);
+      },
+    };
   };
 }
 
-/** Starts quiet seeds and peers, which run until `end` is called or this process exits. */
+/** Starts quiet seeds and peers, which run until the cluster or this process ends. */
 export async function startCluster(
   { seedFlags = [], peerFlags = [], ...options }: ClusterOptions,
   onEntry: (entry: LogEntry) => void = () => {},
 ) {
-  /** The lines that the nodes have written to stderr. */
-  const problems: string[] = [];
   const started = await startTemporaryCluster(
     {
       ...options,
@@ -131,9 +126,9 @@ export async function startCluster(
       peerFlags: ['--quiet', ...peerFlags],
       logDir: trialFolder(),
     },
-    { onEntry, onStderr: (line) => problems.push(line) },
+    { onEntry },
   );
-  if (started.ok) return { cluster: started.value, problems, end: () => started.value.end() };
+  if (started.ok) return started.value;
   const { node, code, stderr } = started.error;
   throw new Error(`${node} did not start: ${stderr.trim() || code}`);
 }
@@ -165,24 +160,23 @@ async function readMessageTimes(
 }
 
 /** Programs on the library. Their three seeds run in this process, and carry no messages. */
-export const hearsayPrograms: System<'publishBytes' | 'ask' | 'pids' | 'links'> = {
-  start: (graph) =>
-    startNodePrograms('hearsay', graph, async () => {
-      const { createSeed } = await importLibrary();
-      const seeds = await Promise.all([0, 0, 0].map((port) => createSeed({ port })));
-      return seeds.map(({ address }) => address);
-    }),
-};
+export const hearsayPrograms: System<'publishBytes' | 'ask' | 'pids' | 'links'> = (graph) =>
+  startNodePrograms('hearsay', graph, async () => {
+    const { createSeed } = await importLibrary();
+    const seeds = await Promise.all([0, 0, 0].map((port) => createSeed({ port })));
+    return seeds.map(({ address }) => address);
+  });
 
 /** Peers that share the folder of a file. This process fetches the file as `peer get` does. */
 export function hearsayFileSharing(file: string, traffic: LossyTraffic): System<'fetch'> {
-  return {
-    start: async ({ nodes }) => {
-      const peerFlags = ['--no-seeds', '--share', dirname(file)];
-      const { cluster, end } = await startCluster({ seeds: 0, peers: nodes, peerFlags });
-      const providers = cluster.nodes.map(({ address }) => addressOf(address));
-      return { fetch: (path) => fetchFile(providers, basename(file), path, traffic), close: end };
-    },
+  return async ({ nodes }) => {
+    const peerFlags = ['--no-seeds', '--share', dirname(file)];
+    const cluster = await startCluster({ seeds: 0, peers: nodes, peerFlags });
+    const providers = cluster.nodes.map(({ address }) => addressOf(address));
+    return {
+      fetch: (path) => fetchFile(providers, basename(file), path, traffic),
+      close: () => cluster.end(),
+    };
   };
 }
 

@@ -1,10 +1,7 @@
 /** NATS, a message broker: a server process, and a client in this process for each node. */
-import { installRivals, missingProgram, rivalModule } from '../installed.js';
+import { rivalModule } from '../installed.js';
 import { cpuSecondsOf } from '../measuring/usage.js';
 import { encodedGossip, type InProcess, type System } from '../system.js';
 
-export const nats: System<InProcess> = {
-  missingRequirement: () => missingProgram('nats-server') ?? installRivals(),
-  start: async (graph, onMessage) =>
-    (await import(rivalModule('nats'))).openNats(graph, onMessage, encodedGossip, cpuSecondsOf),
-};
+export const nats: System<InProcess> = async (graph, onMessage) =>
+  (await import(rivalModule('nats'))).openNats(graph, onMessage, encodedGossip, cpuSecondsOf);

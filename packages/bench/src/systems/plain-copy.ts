@@ -7,14 +7,12 @@ import { pipeline } from 'node:stream/promises';
 import type { System } from '../system.js';
 
 export function plainCopy(file: string): System<'fetch'> {
-  return {
-    start: async () => {
-      const server = fork(new URL('../programs/plain-server.js', import.meta.url), [file]);
-      const [port] = await once(server, 'message');
-      return {
-        fetch: (path) => pipeline(connect(port, '127.0.0.1'), createWriteStream(path)),
-        close: async () => void server.kill(),
-      };
-    },
+  return async () => {
+    const server = fork(new URL('../programs/plain-server.js', import.meta.url), [file]);
+    const [port] = await once(server, 'message');
+    return {
+      fetch: (path) => pipeline(connect(port, '127.0.0.1'), createWriteStream(path)),
+      close: async () => void server.kill(),
+    };
   };
 }

@@ -6,13 +6,12 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { claimPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Row } from '@hearsay/studies/study';
-import { installRivals, missingProgram, rivalModule } from '../installed.js';
+import { rivalModule } from '../installed.js';
 import { Receipts, receiptFor } from '../measuring/receipts.js';
 import {
   encodedGossip,
   type MessageTimes,
   type Network,
-  type Running,
   type System,
   shellCommand,
   timeoutMs,
@@ -38,14 +37,6 @@ const detectionMsMax = 60_000;
 /** Milliseconds between two checks whether all agents have detected a failure. */
 const checkMs = 50;
 
-/** With `hasHandler` a shell command answers queries; otherwise agents only acknowledge them. */
-export function serf({ flags = [] as readonly string[], hasHandler = false }): System<Ability> {
-  return {
-    missingRequirement: () => missingProgram('serf') ?? installRivals(),
-    start: ({ nodes }) => startAgents(nodes, flags, hasHandler),
-  };
-}
-
 /** Both profiles, by their names in the tables. */
 export const serfProfiles = {
   serf: serf({}),
@@ -62,73 +53,72 @@ export function serfFigures(rows: readonly Row[], figureOf: (system: string) => 
     .join(', ');
 }
 
-async function startAgents(
-  nodes: number,
-  flags: readonly string[],
-  hasHandler: boolean,
-): Promise<Running<Ability>> {
-  /** The short messages, by their texts. */
-  const messages = new Map<string, MessageTimes & { readonly author: number }>();
-  const receipts = new Receipts(nodes, timeoutMs);
-  /** For each agent, the others that take it for dead. */
-  const accusers = new Map<number, Set<number>>();
-  const listener = {
-    message(agent: number, text: string): void {
-      const message = messages.get(text);
-      if (message === undefined) receipts.add(agent, receiptFor(text));
-      // The author of a message receives it too.
-      else if (message.author === agent) message.madeMs = wallMs();
-      else {
-        message.lastMs = wallMs();
-        message.receivers += 1;
-      }
-    },
-    failed(agent: number, other: number): void {
-      accusers.set(other, (accusers.get(other) ?? new Set()).add(agent));
-    },
-  };
-  // The ports stay claimed until this process exits.
-  const { ports } = await claimPorts(2 * nodes);
-  const { startSerf } = await import(rivalModule('serf'));
-  const handler = hasHandler ? [`-event-handler=query=${shellCommand}`] : [];
-  const { agents, end } = await startSerf(nodes, ports, [...flags, ...handler], listener);
-  const at = (node: number): SerfAgent => agents[node];
-  let running = nodes;
-  return {
-    pids: agents.map((agent: SerfAgent) => agent.process.pid),
-    publish: (node, text) => {
-      const [madeMs, gossip] = [wallMs(), encodedGossip(node, text)];
-      messages.set(gossip, { author: node, madeMs, lastMs: madeMs, receivers: 0 });
-      at(node).say(gossip);
-    },
-    messageTimes: async () => [...messages.values()],
-    acceptedBytes: (wanted) => largestAccepted(at(0), wanted),
-    publishBytes: (node, bytes) => {
-      const text = randomText(bytes);
-      const sent = receiptFor(text);
-      at(node).say(text);
-      return receipts.timeToAll(node, sent);
-    },
-    ask: async (node) => {
-      const beganMs = performance.now();
-      const replies = await at(node).ask('ready', hasHandler ? 'response' : 'ack', timeoutMs);
-      return replies === nodes ? performance.now() - beganMs : null;
-    },
-    kill: async (node, manner) => {
-      at(node).process.kill(manner === 'killed' ? 'SIGKILL' : 'SIGSTOP');
-      running -= 1;
-      const beganMs = performance.now();
-      const isKnown = () => (accusers.get(node)?.size ?? 0) >= running;
-      while (!isKnown() && performance.now() - beganMs < detectionMsMax) await elapsed(checkMs);
-      return { nodesMs: isKnown() ? performance.now() - beganMs : null };
-    },
-    falseDeathsDuring: async (activity) => {
-      accusers.clear();
-      await activity();
-      return accusers.size;
-    },
-    firstMessageMs: () => at(nodes - 1).metMs() ?? null,
-    close: async () => end(),
+/** With `hasHandler` a shell command answers queries; otherwise agents only acknowledge them. */
+export function serf({ flags = [] as readonly string[], hasHandler = false }): System<Ability> {
+  return async ({ nodes }) => {
+    /** The short messages, by their texts. */
+    const messages = new Map<string, MessageTimes & { readonly author: number }>();
+    const receipts = new Receipts(nodes, timeoutMs);
+    /** For each agent, the others that take it for dead. */
+    const accusers = new Map<number, Set<number>>();
+    const listener = {
+      message(agent: number, text: string): void {
+        const message = messages.get(text);
+        if (message === undefined) receipts.add(agent, receiptFor(text));
+        // The author of a message receives it too.
+        else if (message.author === agent) message.madeMs = wallMs();
+        else {
+          message.lastMs = wallMs();
+          message.receivers += 1;
+        }
+      },
+      failed(agent: number, other: number): void {
+        accusers.set(other, (accusers.get(other) ?? new Set()).add(agent));
+      },
+    };
+    // The ports stay claimed until this process exits.
+    const { ports } = await claimPorts(2 * nodes);
+    const { startSerf } = await import(rivalModule('serf'));
+    const handler = hasHandler ? [`-event-handler=query=${shellCommand}`] : [];
+    const { agents, end } = await startSerf(nodes, ports, [...flags, ...handler], listener);
+    const at = (node: number): SerfAgent => agents[node];
+    let running = nodes;
+    return {
+      pids: agents.map((agent: SerfAgent) => agent.process.pid),
+      publish: (node, text) => {
+        const [madeMs, gossip] = [wallMs(), encodedGossip(node, text)];
+        messages.set(gossip, { author: node, madeMs, lastMs: madeMs, receivers: 0 });
+        at(node).say(gossip);
+      },
+      messageTimes: async () => [...messages.values()],
+      acceptedBytes: (wanted) => largestAccepted(at(0), wanted),
+      publishBytes: (node, bytes) => {
+        const text = randomText(bytes);
+        const sent = receiptFor(text);
+        at(node).say(text);
+        return receipts.timeToAll(node, sent);
+      },
+      ask: async (node) => {
+        const beganMs = performance.now();
+        const replies = await at(node).ask('ready', hasHandler ? 'response' : 'ack', timeoutMs);
+        return replies === nodes ? performance.now() - beganMs : null;
+      },
+      kill: async (node, manner) => {
+        at(node).process.kill(manner === 'killed' ? 'SIGKILL' : 'SIGSTOP');
+        running -= 1;
+        const beganMs = performance.now();
+        const isKnown = () => (accusers.get(node)?.size ?? 0) >= running;
+        while (!isKnown() && performance.now() - beganMs < detectionMsMax) await elapsed(checkMs);
+        return { nodesMs: isKnown() ? performance.now() - beganMs : null };
+      },
+      falseDeathsDuring: async (activity) => {
+        accusers.clear();
+        await activity();
+        return accusers.size;
+      },
+      firstMessageMs: () => at(nodes - 1).metMs() ?? null,
+      close: async () => end(),
+    };
   };
 }
 

@@ -15,6 +15,8 @@ export interface Benchmark<Point extends Row = Row>
   readonly varied: readonly string[];
   /** The columns that `conclude` derives from others. */
   readonly derived?: readonly string[];
+  /** Whether its trials mostly wait, so that a quick run can start them all at once. */
+  readonly mostlyWaits?: boolean;
   points(size: Size): readonly Point[];
   /**
    * Runs a trial in a process of its own. Returns one row, or several that differ in further

@@ -46,9 +46,9 @@ export function versionsIn(rows: readonly Row[]): string[] {
 let hasPackages: boolean | undefined;
 
 /** Prepares the system of a trial. Returns what this machine lacks for it, if anything. */
-export function missingRequirementOf(point: Row): string | undefined {
+export function missingRequirementOf(point: Row, path = searchPath): string | undefined {
   for (const [, { program }] of rivalsIn([point])) {
-    if (program && !searchPath.split(delimiter).some((one) => existsSync(join(one, program))))
+    if (program && !path.split(delimiter).some((one) => existsSync(join(one, program))))
       return `the program ${program} (Debian: apt-get install ${program})`;
     hasPackages ??= install();
     if (!hasPackages) return 'their packages, which npm could not install';

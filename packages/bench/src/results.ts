@@ -3,7 +3,6 @@ import { writeFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem, type } from 'node:os';
 import { join } from 'node:path';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
-import { drawFigure } from '@hearsay/studies/figure';
 import type { Benchmark } from './benchmark.js';
 import { versionsIn } from './installed.js';
 import type { BenchmarkResults } from './run-benchmark.js';
@@ -36,10 +35,12 @@ export async function writeResults(
 }
 
 /** The figure as SVG. */
-export function drawResults(
+export async function drawResults(
   benchmark: Benchmark,
   { rows, rounds, size, machine }: SavedResults,
 ): Promise<string> {
+  // Vega is loaded only here, so that the help and the first trial need not wait for it.
+  const { drawFigure } = await import('@hearsay/studies/figure');
   const setting = `${benchmark.setting} ${machine}.`;
   const measured = { ...benchmark, setting, repetitions: rounds };
   return drawFigure(measured, rows, benchmark.conclude(rows), size === 'quick');

@@ -27,15 +27,15 @@ export interface BenchmarkResults {
   readonly rows: readonly Row[];
 }
 
-/** Quick trials run concurrently, since they mostly wait and their figures mean nothing. */
-const trialsAtOnce = { full: 1, quick: 3 } as const;
+/** This many quick trials run at once. They disturb each other, but their figures mean nothing. */
+const quickTrialsAtOnce = 3;
 
 /**
  * The order reverses from round to round, so that no system always follows the same other one.
  * Tests replace the child process and the check of the machine through the last parameter.
  */
 export async function runBenchmark(
-  { varied, columns, derived = [], isNeededForGoals, points }: Benchmark,
+  { varied, columns, derived = [], mostlyWaits, isNeededForGoals, points }: Benchmark,
   { name, size, rounds, isOnlyForGoals, signal }: BenchmarkOptions,
   { measure, missingFor } = { measure: measureInChild, missingFor: missingRequirementOf },
 ): Promise<BenchmarkResults> {
@@ -57,10 +57,11 @@ export async function runBenchmark(
     return missing === undefined;
   });
   // After an abort the running trial is not awaited, since its process ends with this one.
+  let interrupt = (): void => {};
   const interrupted = new Promise<readonly Row[]>((resolve) => {
-    if (signal.aborted) resolve([]);
-    signal.addEventListener('abort', () => resolve([]), { once: true });
+    interrupt = () => resolve([]);
   });
+  signal.addEventListener('abort', interrupt);
   const all = Array.from({ length: rounds }, (_, n) =>
     (n % 2 === 0 ? runnable : runnable.toReversed()).map((point) => ({ point, round: n + 1 })),
   ).flat();
@@ -83,7 +84,9 @@ export async function runBenchmark(
       else rows[n] = measured.map((row) => rowOf({ ...point, ...row }, round));
     }
   };
-  await Promise.all(Array.from({ length: trialsAtOnce[size] }, measureOneByOne));
+  const atOnce = size === 'full' ? 1 : mostlyWaits ? all.length : quickTrialsAtOnce;
+  await Promise.all(Array.from({ length: atOnce }, measureOneByOne));
+  signal.removeEventListener('abort', interrupt);
   line.clear();
   return { name, size, rounds, leftOut: [...leftOut], rows: rows.flat() };
 }

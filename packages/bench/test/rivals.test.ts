@@ -1,6 +1,6 @@
 /** The other systems are named as they were started, with their versions. */
 import { benchmarks } from '@hearsay/bench/benchmarks';
-import { versionsIn } from '@hearsay/bench/installed';
+import { missingRequirementOf, versionsIn } from '@hearsay/bench/installed';
 import { serfFigures } from '@hearsay/bench/systems/serf';
 import { expect, test } from 'vitest';
 
@@ -24,4 +24,17 @@ test('only measured systems are listed with their versions', () => {
   ]);
   expect(gossipsub).toMatch(/^gossipsub \d+\.\d+\.\d+$/);
   expect(others).toEqual([]);
+});
+
+test('a trial of Hearsay alone needs nothing installed', () => {
+  expect(missingRequirementOf({ system: 'hearsay, no log', nodes: 50 })).toBeUndefined();
+});
+
+test.each([
+  [{ program: 'serf -profile=local' }, 'serf'],
+  [{ system: 'nats', nodes: 50 }, 'nats-server'],
+])('a missing program is named with the command that installs it: %o', (point, program) => {
+  expect(missingRequirementOf(point, import.meta.dirname)).toBe(
+    `the program ${program} (Debian: apt-get install ${program})`,
+  );
 });

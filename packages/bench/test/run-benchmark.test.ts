@@ -1,4 +1,5 @@
 /** Trials run round by round, even if some fail. */
+import { getEventListeners } from 'node:events';
 import type { Benchmark } from '@hearsay/bench/benchmark';
 import { type BenchmarkOptions, runBenchmark } from '@hearsay/bench/run-benchmark';
 import type { Row } from '@hearsay/studies/study';
@@ -122,6 +123,12 @@ test('an interruption does not wait for the running trial', async () => {
   expect(rows).toHaveLength(1);
 });
 
+test('a finished benchmark leaves no listener on the signal, of which Node would warn', async () => {
+  const { signal } = new AbortController();
+  await run([trial('a')], { signal });
+  expect(getEventListeners(signal, 'abort')).toEqual([]);
+});
+
 test('nothing runs after an interruption', async () => {
   await run([trial('a')], { signal: AbortSignal.abort() });
   expect(made).toEqual([]);
@@ -144,3 +151,27 @@ test('quick trials run in parallel, and their rows keep the order', async () => 
   const { rows } = await run(all, { size: 'quick' });
   expect(rows.map(({ system }) => system)).toEqual(['a', 'b']);
 });
+
+test.each([
+  { size: 'full', mostlyWaits: true, atOnce: 1 },
+  { size: 'quick', mostlyWaits: false, atOnce: 3 },
+  { size: 'quick', mostlyWaits: true, atOnce: 5 },
+] as const)(
+  'of five trials, $atOnce run at once: $size, mostly waiting: $mostlyWaits',
+  async ({ size, mostlyWaits, atOnce }) => {
+    let [running, most] = [0, 0];
+    const measure = async () => {
+      running += 1;
+      most = Math.max(most, running);
+      await new Promise(setImmediate);
+      running -= 1;
+      return [];
+    };
+    await run(
+      [...'abcde'].map((system) => trial(system, { measure })),
+      { size },
+      { mostlyWaits },
+    );
+    expect(most).toBe(atOnce);
+  },
+);

@@ -46,6 +46,7 @@ export const agent: Benchmark<{ task: string; system: string }> = {
     `${amounts.full.nodes} processes on loopback send messages of 1 MB, or ask all processes, ` +
     'one at a time. Serf sends the largest message that it accepts.',
   varied: ['task', 'system'],
+  mostlyWaits: true,
   columns: {
     task: { title: 'task' },
     system: { title: 'system' },

@@ -42,6 +42,7 @@ export const detection: Benchmark<{ system: keyof typeof systems; manner: Manner
     '(SIGKILL) or stopped (SIGSTOP), one after the other; then all CPU cores are busy for a ' +
     'minute.',
   varied: ['system', 'manner'],
+  mostlyWaits: true,
   columns: {
     system: { title: 'system' },
     manner: { title: 'failure' },

@@ -11,7 +11,8 @@ import { nats } from '../systems/nats.js';
 
 const amounts = {
   full: { sizes: [20, 50, 100], alone: 300, inFlight: [16, 64, 256], warmUpMs: 700, forMs: 2_000 },
-  quick: { sizes: [10], alone: 3, inFlight: [4], warmUpMs: 50, forMs: 200 },
+  // Among six nodes, a message must still be forwarded to reach all of them.
+  quick: { sizes: [6], alone: 3, inFlight: [4], warmUpMs: 50, forMs: 200 },
 } as const;
 
 /** The network size that the goals are about. */

@@ -8,7 +8,7 @@ import { hearsayInProcess } from '../systems/hearsay-in-process.js';
 
 const amounts = {
   full: { nodes: 50, alone: 100, warmUpMs: 1_500, forMs: 4_000 },
-  quick: { nodes: 10, alone: 3, warmUpMs: 50, forMs: 200 },
+  quick: { nodes: 6, alone: 3, warmUpMs: 50, forMs: 200 },
 } as const;
 
 /** With this few messages in flight, no system loses any on an idle machine. */

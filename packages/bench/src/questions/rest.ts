@@ -40,6 +40,7 @@ export const rest: Benchmark<{ program: keyof typeof programs }> = {
     'Four peers and a seed after each peer has sent one message; four serf agents; and an empty ' +
     'program that only loads the same two libraries, commander and winston.',
   varied: ['program'],
+  mostlyWaits: true,
   columns: {
     program: { title: 'program' },
     mb: { title: 'MB of memory' },
@@ -81,7 +82,7 @@ export const rest: Benchmark<{ program: keyof typeof programs }> = {
     {
       name: 'peer --version against node -e 0',
       must: { atMost: 1.5 },
-      ...figureAt('versionRatio', { program: 'peer' }),
+      ...figureAt('versionRatio', { program: 'peer' }, '×'),
     },
     idleGoal('peer', 0.002),
     idleGoal('seed', 0.003),

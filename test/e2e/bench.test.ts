@@ -61,6 +61,13 @@ describe('a quick run of all benchmarks', () => {
     }
   });
 
+  test('finds every delivery among processes, in the logs or in what the agents report', () => {
+    const rows = results.find(({ name }) => name === 'processes')?.rows ?? [];
+    expect(rowsWith(rows, { system: 'hearsay' }).map(({ lost }) => lost)).toEqual([0, 0]);
+    // Serf may lose a message, or deliver it after a quick trial has ended.
+    expect(rowsWith(rows, { lost: 1, when: 'just started' })).toEqual([]);
+  });
+
   test.each(all)('has plausible figures for every trial of %s', (name, benchmark) => {
     const { rows = [], leftOut = [] } = results.find((one) => one.name === name) ?? {};
     const trials = benchmark.points('quick');

@@ -1,5 +1,4 @@
 /** The `bench` command: measures Hearsay and other systems side by side. */
-
 import { count, file, flag } from '@hearsay/common/options/builders';
 import { command, interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';

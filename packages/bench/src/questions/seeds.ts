@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { type Address, addressOf } from '@hearsay/common/address';
-import type { LogEntry } from '@hearsay/common/log/log-line';
 import { formatNumber } from '@hearsay/common/number-format';
 import { Random } from '@hearsay/common/random';
 import { Seed } from '@hearsay/seed/seed';
@@ -170,13 +169,10 @@ async function measureRestart(peers: number, decide: string): Promise<Row> {
 
 /** Starts a real seed, and peers that listen but have not registered yet. */
 async function startSeedWithPeers(count: number, seedFlags: readonly string[]) {
-  /** The times at which the seed has listed peers since its last start. */
-  let listedAtMs: number[] = [];
-  const onEntry = ({ record, wallMs }: LogEntry): void => {
-    if (record.event === 'seed-started') listedAtMs = [];
-    if (record.event === 'listed') listedAtMs.push(wallMs);
-  };
-  const cluster = await startCluster({ seeds: 1, peers: 0, seedFlags }, { onEntry });
+  let lastListedMs = Number.NaN;
+  const cluster = await startCluster({ seeds: 1, peers: 0, seedFlags }, ({ record, wallMs }) => {
+    if (record.event === 'listed') lastListedMs = wallMs;
+  });
   const process = cluster.nodes[0] as NodeProcess;
   const address = addressOf(process.address);
   const peers = await listenAsPeers(count, address);
@@ -187,10 +183,10 @@ async function startSeedWithPeers(count: number, seedFlags: readonly string[]) {
     restart: () => cluster.startSeed(address, ['--quiet', ...seedFlags]),
     /** Resolves with the time at which the seed listed the last peer. */
     untilAllListed: async () => {
-      if (await cluster.waitUntil(() => listedAtMs.length >= count, listedMs))
-        return listedAtMs.at(-1) as number;
+      const listed = () => cluster.network.seeds.get(process.address)?.open.listed.size ?? 0;
+      if (await cluster.waitUntil(() => listed() >= count, listedMs)) return lastListedMs;
       throw new Error(
-        `the seed listed only ${listedAtMs.length} of ${count} peers in ${listedMs / 1_000} s`,
+        `the seed listed only ${listed()} of ${count} peers in ${listedMs / 1_000} s`,
       );
     },
   };

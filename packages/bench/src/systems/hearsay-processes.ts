@@ -2,9 +2,7 @@
  * Hearsay as users run it, with a process for each node: as the commands `seed` and `peer`, or as
  * small programs on the library.
  */
-import { createReadStream } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { createInterface } from 'node:readline';
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import {
   startTemporaryCluster,
@@ -16,6 +14,7 @@ import { connectControl } from '@hearsay/peer/cli/connect-control';
 import { FileClient, type FileClientRuntime } from '@hearsay/peer/files/file-client';
 import type { FetchedFile } from '@hearsay/peer/files/file-fetch';
 import { fileTarget } from '@hearsay/runtime/files/download-target';
+import { LogBlocks } from '@hearsay/runtime/log/log-reader';
 import { DatagramClient } from '@hearsay/runtime/sockets/datagram-client';
 import { importLibrary } from '../installed.js';
 import type { LossyTraffic } from '../measuring/lossy-traffic.js';
@@ -69,7 +68,7 @@ export function hearsayCommands({
       },
       messageTimes: async () => {
         await cluster.end();
-        for (const peer of processes) await readMessageTimes(messages, peer);
+        for (const { logFile } of processes) readMessageTimes(messages, logFile);
         return [...messages.values()];
       },
       ask: async (node) => {
@@ -140,22 +139,20 @@ export async function startCluster(
 const gossipPattern = /^(\S+) \[peer \S+\] gossip-(made|received) message=\S+:(#\d+) /;
 
 /** Adds the times at which a peer has sent and received the messages. */
-async function readMessageTimes(
-  messages: ReadonlyMap<string, MessageTimes>,
-  { logFile }: NodeProcess,
-): Promise<void> {
-  for await (const line of createInterface({ input: createReadStream(logFile) })) {
-    if (line.includes('] left-out ')) throw new Error('a peer could not log all messages');
-    const [, time = '', how, text = ''] = gossipPattern.exec(line) ?? [];
-    const message = messages.get(text);
-    if (message === undefined) continue;
-    const atMs = Date.parse(time);
-    if (how === 'made') {
-      message.madeMs = atMs;
-      continue;
+function readMessageTimes(messages: ReadonlyMap<string, MessageTimes>, logFile: string): void {
+  const log = new LogBlocks(logFile);
+  for (let block = log.next(true); block !== undefined; block = log.next(true)) {
+    for (const line of block.lines) {
+      if (line.includes('] left-out ')) throw new Error('a peer could not log all messages');
+      const [, time = '', how, text = ''] = gossipPattern.exec(line) ?? [];
+      const message = messages.get(text);
+      if (message === undefined) continue;
+      if (how === 'made') message.madeMs = Date.parse(time);
+      else {
+        message.lastMs = Math.max(message.lastMs, Date.parse(time));
+        message.receivers += 1;
+      }
     }
-    message.lastMs = Math.max(message.lastMs, atMs);
-    message.receivers += 1;
   }
 }
 

@@ -88,8 +88,9 @@ export class AgentWorkload {
       const state = isRunning(wrong)
         ? `runs with ${JSON.stringify(this.userOf(wrong).tags)}`
         : 'is dead';
-      const entry = JSON.stringify(list.get(wrong.id)) ?? 'nothing';
-      const found = `${nodeLabel(wrong)} ${state}, but the member list has ${entry}`;
+      const { status = 'missing', tags = {} } = list.get(wrong.id) ?? {};
+      const entry = `${status} with ${JSON.stringify(tags)}`;
+      const found = `${nodeLabel(wrong)} ${state}, but on the member list it is ${entry}`;
       return { property: 'members-agree', members: [peer], found };
     });
   }
@@ -220,7 +221,8 @@ export class AgentWorkload {
         this.counts.answers += 1;
         onAnswer?.(answer.address);
         if (this.answers.has(`${answer.address} ${text} ${answer.text}`)) continue;
-        const found = `${answer.address} has not answered ${text} with "${answer.text.slice(0, 50)}"`;
+        const beginning = answer.text.slice(0, 50);
+        const found = `${answer.address} has not answered ${text} with "${beginning}"`;
         this.checker.report('answers-true', [peer], found);
       }
     });

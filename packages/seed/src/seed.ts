@@ -263,7 +263,7 @@ export class Seed extends BaseNode {
 
   private handleReport(connection: Connection, report: DeadNodeMessage, text: string): void {
     this.reports += 1;
-    // A seed that tags its report does not know yet that this is a Hearsay seed. Any line shows that.
+    // A seed that tags its report does not know yet that this is a Hearsay seed. A line tells it.
     if (report.isTagged)
       this.connections.send(connection, encode({ kind: 'extensions', names: [] }));
     const peer = formatEndpoint(report.ip, report.port);

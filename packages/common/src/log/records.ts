@@ -39,7 +39,9 @@ const warning = shownAs({ severity: 'warning' });
 const death = shownAs({ severity: 'death' });
 const fileOnly = shownAs({ severity: 'normal', screen: false });
 
-/** A text field that holds one of the given words. Only the compiler checks that, not the parser. */
+/**
+ * A text field that holds one of the given words. Only the compiler checks that, not the parser.
+ */
 function oneOf<Words extends string>() {
   return 'text' as 'text' & { readonly words: Words };
 }

@@ -53,7 +53,8 @@ const idsPattern = new RegExp(`^${idPattern}(?:,${idPattern})*$`);
 const sumsPattern = new RegExp(`^[0-9a-f]{${checksumDigits}}(?:,[0-9a-f]{${checksumDigits}}){15}$`);
 const endpoint = String.raw`([\d.]+|\[[^\]]*\])(?::(\d+))?`;
 const deadNodePattern = new RegExp(
-  String.raw`^Dead Node( Forwarded)?:${endpoint}:(\d{1,12}(?:\.\d{1,9})?):${endpoint}(:${hearsayTag})?$`,
+  String.raw`^Dead Node( Forwarded)?:${endpoint}:(\d{1,12}(?:\.\d{1,9})?):` +
+    `${endpoint}(:${hearsayTag})?$`,
 );
 /** Captures the title, timestamp, IP and port, and for a reply the responder's IP and port. */
 const livenessPattern =

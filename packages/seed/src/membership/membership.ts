@@ -71,7 +71,10 @@ export class Membership {
     return peer;
   }
 
-  /** Finds the peers that a dead report (A12) accuses. @param from the connection that brought it. */
+  /**
+   * Finds the peers that a dead report (A12) accuses.
+   * @param from the connection that brought it.
+   */
   examineReport(report: DeadNodeMessage, from: string): void {
     const { trustReports } = this.context.settings;
     const id = formatEndpoint(report.ip, report.port);
@@ -117,7 +120,9 @@ export class Membership {
       if (!this.prober.isPending(peer)) this.probeUnlessJustAnswered(peer);
   }
 
-  /** Removes a dead peer. If it was reported, the first report counts and the others are refused. */
+  /**
+   * Removes a dead peer. If it was reported, the first report counts and the others are refused.
+   */
   protected removeDead(peer: RegisteredPeer, accusations: readonly Accusation[]): void {
     const [first, ...others] = accusations;
     this.remove(peer, first === undefined ? 'silent' : 'reported', first?.reporter);
@@ -214,7 +219,10 @@ export class Membership {
     }
   }
 
-  /** Stores the key of a new peer. @returns whether the key that registered is the one that answered. */
+  /**
+   * Stores the key of a new peer.
+   * @returns whether the key that registered is the one that answered.
+   */
   protected identifyKey(peer: RegisteredPeer, fingerprint: Fingerprint | undefined): boolean {
     if (peer.isListed || fingerprint === undefined) return peer.fingerprint === fingerprint;
     peer.setKey(fingerprint);

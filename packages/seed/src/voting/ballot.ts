@@ -150,7 +150,9 @@ export class Ballot implements ProbeTarget {
     this.found(outcome);
   }
 
-  /** Takes the result of the ballot's own probe. A few timeouts are retried, as packets get lost. */
+  /**
+   * Takes the result of the ballot's own probe. A few timeouts are retried, as packets get lost.
+   */
   probed(outcome: ProbeOutcome): void {
     const { limits, prober } = this.context;
     this.timeouts = outcome === 'silent' && this.isListed ? this.timeouts + 1 : 0;

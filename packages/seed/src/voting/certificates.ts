@@ -92,7 +92,9 @@ export class Certificates {
     for (const { holders } of this.removals.values()) holders.delete(seed);
   }
 
-  /** Forgets the removals that all other seeds hold, once the seed has stopped probing their peers. */
+  /**
+   * Forgets the removals that all other seeds hold, once the seed has stopped probing their peers.
+   */
   forgetConfirmed(otherSeedCount: number): void {
     const { runtime, limits } = this.context;
     for (const [peer, { holders, atMs }] of this.removals) {

@@ -99,15 +99,17 @@ export class VoterLink implements ConnectionHandler {
   }
 
   /**
-   * The other seed has greeted this one, so it votes. If it does not answer over our connection soon,
-   * that connection is half open, and is replaced.
+   * The other seed has greeted this one, so it votes. If it does not answer over our connection
+   * soon, that connection is half open, and is replaced.
    */
   greeted(): void {
     if (this.isVoting || this.dialTimer.isSet) return;
     this.dialTimer.after(this.context.limits.registerAnswerMs);
   }
 
-  /** Drops the text if the seed does not vote. The next comparison or round repeats what matters. */
+  /**
+   * Drops the text if the seed does not vote. The next comparison or round repeats what matters.
+   */
   send(text: string): void {
     if (this.isVoting && this.connection) this.context.connections.send(this.connection, text);
   }

@@ -56,7 +56,10 @@ export class Voters {
     });
   }
 
-  /** Dials or compares with all seeds. @param greeter the address that a greeting seed has given. */
+  /**
+   * Dials or compares with all seeds.
+   * @param greeter the address that a greeting seed has given.
+   */
   refreshSoon(greeter?: string): void {
     this.links.find(({ id }) => id === greeter)?.greeted();
     if (this.refreshTimer.isSet) return;

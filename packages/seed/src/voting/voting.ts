@@ -230,7 +230,10 @@ export class Voting {
     if (wasListed || isListing(step)) this.ballotFor(peer, peerKind).decided(wasListed);
   }
 
-  /** Finds or creates the peer's ballot. @param kind is used if this seed does not know the peer. */
+  /**
+   * Finds or creates the peer's ballot.
+   * @param kind is used if this seed does not know the peer.
+   */
   private ballotFor(peer: NodeId, kind: PeerKind): Ballot {
     const known = this.ballots.get(peer);
     if (known !== undefined) return known;

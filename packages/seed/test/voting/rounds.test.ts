@@ -2,7 +2,7 @@
 import { LIMITS } from '@hearsay/common/limits';
 import { recordsOf, toAddress } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { peerId, seedId, VotingHarness } from './voting-harness.js';
+import { Liar, peerId, seedId, VotingHarness } from './voting-harness.js';
 
 const [first, second, third] = [peerId(1), peerId(2), peerId(3)];
 
@@ -179,6 +179,19 @@ describe('a minority', () => {
     expect(pauses.map((ms) => Math.round(Math.log2(ms / roundPauseMs)) + 0)).toEqual([0, 1, 2, 3]);
     net.run(600_000);
     expect(net.simulator.nowMs - (requests.at(-1)?.atMs ?? 0)).toBeLessThan(1.2 * roundPauseMsMax);
+  });
+
+  test('opens no further round before its pause has ended, however often the peer registers', () => {
+    const net = new VotingHarness({ running: [1] });
+    const { heard } = new Liar(net, 3);
+    const votes = () => heard.filter((line) => line.startsWith('Vote:'));
+    const { requests } = net.join(1);
+    net.send(1, `${first}\n`);
+    net.run(1_000);
+    expect(requests).toHaveLength(2);
+    expect(votes()).toHaveLength(1);
+    net.run(LIMITS.roundPauseMs);
+    expect(votes()).toHaveLength(2);
   });
 
   test('A16: keeps a dead peer until a seed returns', () => {

@@ -65,7 +65,8 @@ export async function soak(options: SoakOptions, cli: Cli): Promise<number> {
 
 function describeRun(run: SoakRun): string {
   if (run.victim === null) return 'NOT GOOD: the network did not form';
-  const removed = `${run.victim} ${run.how}, removed after ${formatOptionalTime(run.removedAfterMs)}`;
+  const time = formatOptionalTime(run.removedAfterMs);
+  const removed = `${run.victim} ${run.how}, removed after ${time}`;
   if (run.good) return removed;
   const wrong = run.wronglyRemoved.length > 0 ? `, wrongly removed: ${run.wronglyRemoved}` : '';
   return `NOT GOOD: ${removed} at ${run.removedAt} of ${pluralize(run.listedAt, 'seed')}${wrong}`;

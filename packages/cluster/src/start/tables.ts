@@ -13,7 +13,9 @@ type Variant<Row> =
 /** Each column has a name, and its variants from the widest to the narrowest. */
 export type Columns<Row> = Record<string, Variant<Row>[]>;
 
-/** @param shrinkOrder the names of the columns, in the order in which they take their next variant. */
+/**
+ * @param shrinkOrder the names of the columns, in the order in which they take their next variant.
+ */
 export function tableOf<Row>(
   rows: readonly Row[],
   columns: Columns<Row>,
@@ -89,7 +91,9 @@ export class NodeTables {
     };
   }
 
-  /** In a mesh, the table shows how many of the others are neighbors, and their round-trip times. */
+  /**
+   * In a mesh, the table shows how many of the others are neighbors, and their round-trip times.
+   */
   private meshColumns(): Columns<LocalNode> {
     const { knownPeers } = this.network;
     const share = (between: string) => (peer: LocalNode) => {

@@ -17,7 +17,9 @@ import { DeliveryTracker } from './delivery-tracker.js';
 
 /** The delivery of a message is evaluated at this age, when all logs about it have been read. */
 const evaluationDelayMs = 6_000;
-/** A message reaches all peers in a few milliseconds. The rest of this time is for slow machines. */
+/**
+ * A message reaches all peers in a few milliseconds. The rest of this time is for slow machines.
+ */
 const deliveryTimeMs = 1_000;
 /** Only this many dead peers are kept, so that they do not fill the table of a long run. */
 const deadPeersMax = 8;

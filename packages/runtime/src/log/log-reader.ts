@@ -151,7 +151,9 @@ export class LogBlocks extends LogReader {
     return this.head === undefined || unicodeEncodingOf(this.head) === 'utf-8' ? 'utf8' : 'utf16le';
   }
 
-  /** Returns undefined if the path leads to another file now. The next call overwrites the result. */
+  /**
+   * Returns undefined if the path leads to another file now. The next call overwrites the result.
+   */
   private read(offset: number, length: number): Buffer | undefined {
     try {
       const flags = openFlags | (constants.O_NOFOLLOW ?? 0);

@@ -71,7 +71,9 @@ export function isRefutation({
 
 /** What a node has counted since its start. */
 export type Counters = Record<PeerCounter | SeedCounter, number>;
-/** `messageList` is the size of the list. `reports` are dead reports: sent, or at a seed received. */
+/**
+ * `messageList` is the size of the list. `reports` are dead reports: sent, or at a seed received.
+ */
 type PeerCounter = 'made' | 'received' | 'duplicates' | 'messageList' | 'reports';
 type SeedCounter = 'registrations' | 'reports' | 'refused' | 'removals';
 
@@ -88,7 +90,9 @@ export interface NetworkEvent {
   readonly message?: string | number | undefined;
   /** The number of strikes in a row, or the true length of a shortened list. */
   readonly count?: number | undefined;
-  /** The liveness interval in a `start`, the length of a `pause`, or the round trip of an `answer`. */
+  /**
+   * The liveness interval in a `start`, the length of a `pause`, or the round trip of an `answer`.
+   */
   readonly durationMs?: number | undefined;
   readonly reason?: string | undefined;
   /** Whether a peer logs here how its registration went. */

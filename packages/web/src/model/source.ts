@@ -105,7 +105,9 @@ export interface Mark
     'kind' | 'atMs' | 'node' | 'other' | 'count' | 'reason' | 'reporter' | 'stamp' | 'from'
   > {
   readonly line: string;
-  /** Of a strike or report: when `node` last heard from `other`. Without a line it is an estimate. */
+  /**
+   * Of a strike or report: when `node` last heard from `other`. Without a line it is an estimate.
+   */
   readonly heard?: { readonly atMs: number; readonly line?: string } | undefined;
 }
 

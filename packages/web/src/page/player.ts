@@ -1,4 +1,6 @@
-/** Moves the moment while the page plays: at a speed, or from hop to hop of the selected message. */
+/**
+ * Moves the moment while the page plays: at a speed, or from hop to hop of the selected message.
+ */
 import type { Spread } from '../model/spread.js';
 import type { Session } from './session.js';
 

@@ -1,4 +1,6 @@
-/** Draws a message: its sender in the middle, a ring for each hop, and below the peers it missed. */
+/**
+ * Draws a message: its sender in the middle, a ring for each hop, and below the peers it missed.
+ */
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Network } from '../model/network.js';
 import type { Hop, Spread } from '../model/spread.js';
@@ -137,7 +139,9 @@ export function ringPicture(
   return { ...size, shapes, places };
 }
 
-/** Each hop gets a share of its parent's angle, by its descendants. The top stays free for labels. */
+/**
+ * Each hop gets a share of its parent's angle, by its descendants. The top stays free for labels.
+ */
 function anglesOf(hops: readonly Hop[]): Map<Hop, number> {
   const byDepth = hops.toSorted((a, b) => a.depth - b.depth);
   const childWeights = new Map<Hop | undefined, number>();

@@ -116,7 +116,9 @@ export class Screen {
     ];
   }
 
-  /** Keeps the moment or the verdict in the middle of its list, and the focus on the selected line. */
+  /**
+   * Keeps the moment or the verdict in the middle of its list, and the focus on the selected line.
+   */
   private scrollToMoment(): void {
     const { panel } = this.frame;
     const { tab, lines, view } = this.session;

@@ -174,7 +174,7 @@ const filesMax = 500;
  * @param folder of the scenario, with a folder for each node.
  * @param submission the folder that the nodes' folders are copies of.
  */
-export async function prune(folder: string, submission: string): Promise<void> {
+async function prune(folder: string, submission: string): Promise<void> {
   let kept = 0;
   const pruneFile = async (path: string, original: string | undefined): Promise<void> => {
     const status = await lstat(path);

@@ -62,7 +62,7 @@ const specialPattern = /[\\`*_~[\]<>&|!#@$:]|(?<=www)\./gi;
  * Escapes text from outside for a line or a cell, so that no markup, link or mention comes from it.
  * GitHub reads no markup from character references.
  */
-export function markdownText(text: string): string {
+function markdownText(text: string): string {
   return escapeControlCharacters(text).replace(
     specialPattern,
     (character) => `&#${character.charCodeAt(0)};`,
@@ -70,7 +70,7 @@ export function markdownText(text: string): string {
 }
 
 /** Lines as they are, in a block of code whose fence none of them can end. */
-export function markdownBlock(lines: readonly string[]): string {
+function markdownBlock(lines: readonly string[]): string {
   const plain = lines.map(escapeControlCharacters);
   const runs = plain.flatMap((line) => line.match(/`+/g) ?? []);
   const fence = '`'.repeat(Math.max(3, ...runs.map((run) => run.length + 1)));

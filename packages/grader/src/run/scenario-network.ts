@@ -434,7 +434,7 @@ export class ScenarioNetwork {
  * Says why several nodes did not start. Problems that differ only in their numbers are told once.
  * @param problems a sentence for each node.
  */
-export function joinProblems(problems: readonly (readonly [NodeName, string])[]): string {
+function joinProblems(problems: readonly (readonly [NodeName, string])[]): string {
   const inOrder = problems.toSorted(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
   const kinds = new Map<string, { readonly problem: string; readonly others: NodeName[] }>();
   for (const [name, problem] of inOrder) {

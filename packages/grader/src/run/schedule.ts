@@ -175,7 +175,7 @@ export function doubtsIn(
  * Why a program did not start, without what differs between scenarios; undefined if it did. All
  * scenarios with the same reason need only one repetition.
  */
-export function startFailureOf({ outcomes, notes, folder }: ScenarioReport): string | undefined {
+function startFailureOf({ outcomes, notes, folder }: ScenarioReport): string | undefined {
   const [first] = outcomes;
   const hasStarted = outcomes.some(
     ({ verdict, saw }) => verdict !== 'fail' || !notes.includes(saw),

@@ -145,7 +145,7 @@ export function loadVariations(file: string, usualRubric: Rubric): Checked<Varia
  * Creates the variation in a new folder. Throws if a text to replace is not in the file exactly
  * once.
  */
-export function makeVariation(reference: string, { name, replace }: Variation, to: string): void {
+function makeVariation(reference: string, { name, replace }: Variation, to: string): void {
   cpSync(reference, to, { recursive: true });
   for (const { in: file, find, with: replacement } of replace) {
     const path = join(to, file);

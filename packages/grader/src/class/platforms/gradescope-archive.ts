@@ -124,7 +124,7 @@ function courseFiles({ rubricFile, rubric, adapter }: AutograderParts): ArchiveF
 /** Where Gradescope unpacks the archive; the project has a folder of its own there. */
 const projectPath = '/autograder/source/hearsay';
 /** The folder of the project with the course's own files. */
-export const courseFolder = 'course';
+const courseFolder = 'course';
 /** The newest releases of the current LTS line of Node, which is supported until April 2029. */
 const nodeReleases = 'https://nodejs.org/dist/latest-v26.x';
 
@@ -166,7 +166,7 @@ export function packagesFor(adapter: Adapter): string[] {
  *
  * @param packages names of Ubuntu packages.
  */
-export function setupScript(packages: readonly string[]): string {
+function setupScript(packages: readonly string[]): string {
   // From version 25 on, Node does not start without libatomic.
   const all = [...new Set(['ca-certificates', 'curl', 'libatomic1', 'xz-utils', ...packages])];
   return `#!/usr/bin/env bash
@@ -190,7 +190,7 @@ rm "$file"
 }
 
 /** @param hasAdapter whether the archive has one; otherwise each submission brings its own. */
-export function runScript(hasAdapter: boolean): string {
+function runScript(hasAdapter: boolean): string {
   const adapter = hasAdapter ? ` --adapter ${courseFolder}/adapter.yaml` : '';
   return `#!/usr/bin/env bash
 # Gradescope runs this for each submission. What it prints is shown to staff.

@@ -119,7 +119,7 @@ export function mayBeProgram({ kind, file }: Pick<Upload, 'kind' | 'file'>): boo
 }
 
 /** What a path leads to. */
-export function kindOf(path: string): Upload['kind'] {
+function kindOf(path: string): Upload['kind'] {
   try {
     const status = statSync(path);
     if (status.isDirectory()) return 'folder';
@@ -152,7 +152,7 @@ export function originalName(file: string): string {
  * A key that all files of one submission share. A file that only looks like one from Canvas stays
  * alone, and so does each of several archives, unless one replaces the other.
  */
-export function canvasKeyOf(file: NamedUpload, files: readonly NamedUpload[]): string {
+function canvasKeyOf(file: NamedUpload, files: readonly NamedUpload[]): string {
   const { student, id, name } = file;
   const canvas = files.filter(({ canvasNumber }) => canvasNumber > 0);
   const own = canvas.filter((one) => one.student === student && one.id === id);
@@ -172,7 +172,7 @@ export function canvasKeyOf(file: NamedUpload, files: readonly NamedUpload[]): s
  * A student's files by attempt, the last one at the end. A later attempt replaces all programs of
  * the earlier one: `seed-1.py` replaces `seed.py`.
  */
-export function attemptsOf(files: readonly NamedUpload[]): (readonly NamedUpload[])[] {
+function attemptsOf(files: readonly NamedUpload[]): (readonly NamedUpload[])[] {
   const isRepeated = ({ file }: NamedUpload): boolean => file !== originalName(file);
   const isReplaced = ({ file, canvasNumber }: NamedUpload): boolean =>
     files.some(

@@ -262,7 +262,7 @@ const script = join(projectFolder, 'packages/lab/bin/watchdog.sh');
  * Kills the remaining nodes if the lab itself dies, even by SIGKILL. It is one small process per
  * lab process (`bin/watchdog.sh`).
  */
-export class Watchdog {
+class Watchdog {
   private child: ChildProcess | undefined;
   private readonly groups = new Set<number>();
 

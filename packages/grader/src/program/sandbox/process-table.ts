@@ -76,7 +76,7 @@ export function lowerPriority(pid: number): void {
 let spareFile = openSpare();
 
 /** Reads files even if no more can be opened, as when a program floods its network. */
-export function withSpareFile<T>(read: () => T): T {
+function withSpareFile<T>(read: () => T): T {
   try {
     return read();
   } catch (error) {

@@ -50,7 +50,7 @@ export function filesIn(folder: string): string[] {
 }
 
 /** The words of a command line that are files of the submission; the program comes first. */
-export function fileWordsIn(command: string): string[] {
+function fileWordsIn(command: string): string[] {
   const words = splitShellWords(command);
   const names = words.ok ? words.value : [];
   return names
@@ -100,7 +100,7 @@ function entriesOf(folder: string): Dirent[] {
 }
 
 /** Only regular files: reading a named pipe would block. */
-export function isFile(path: string): boolean {
+function isFile(path: string): boolean {
   try {
     return statSync(path).isFile();
   } catch {

@@ -355,7 +355,7 @@ const attemptsMax = 20;
  * Reads what the dialer sends right after connecting. Without the lab, this data would arrive with
  * the connection, and some programs close connections that are silent at first.
  */
-export function readFirstPiece(dialerSocket: Socket): Promise<Buffer | undefined> {
+function readFirstPiece(dialerSocket: Socket): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     const done = (): void => {
       clearTimeout(timer);

@@ -103,7 +103,7 @@ type KeyProblem = readonly [key: string, fix: string];
  * The schema, with checks that compare parts. They also run if other parts are wrong, so that all
  * mistakes are reported together.
  */
-export const checkedSchema = scenarioSchema.superRefine(
+const checkedSchema = scenarioSchema.superRefine(
   (scenario, { issues, addIssue }) => {
     const wrongPaths = new Set(issues.map(({ path = [] }) => path.join('/')));
     const isWrong = (...path: PropertyKey[]): boolean => wrongPaths.has(path.join('/'));
@@ -131,7 +131,7 @@ export const checkedSchema = scenarioSchema.superRefine(
 );
 
 /** Finds steps that are missing: without them, others or the whole scenario have no effect. */
-export function missingStepProblems({ steps }: Scenario): PathProblem[] {
+function missingStepProblems({ steps }: Scenario): PathProblem[] {
   if (steps.every(({ start }) => start === undefined)) {
     return [[['steps', 0], 'nothing runs yet: add `- start: everything` before this step']];
   }

@@ -4,6 +4,7 @@ import type { SimulationRun } from './simulation-run.js';
 
 export type RunOutcome = Readonly<ReturnType<typeof runOutcomeOf>>;
 export type FileOutcome = NonNullable<RunOutcome['files']>;
+export type RunProgress = ReturnType<typeof progressOf>;
 export type Percentiles = ReturnType<typeof percentilesOf>;
 
 /** The outcome of a run so far. Times are milliseconds of virtual time. */
@@ -46,6 +47,13 @@ export function runOutcomeOf(run: SimulationRun) {
     traceHash: traceHash.digest(),
     breaches: run.breaches,
   };
+}
+
+/** The few figures that are cheap enough to show while a run goes on. */
+export function progressOf({ nowMs: virtualMs, phase, cluster, oracle }: SimulationRun) {
+  const { messageCount: messages, deliveryCount: deliveries } = oracle;
+  const livingPeers = cluster.running(cluster.peers).length;
+  return { virtualMs, phase, livingPeers, messages, deliveries };
 }
 
 /** Median, 99th percentile and maximum; null if there are no values. */

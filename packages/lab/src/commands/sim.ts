@@ -28,8 +28,8 @@ import {
   planCharactersMax,
   planSchema,
 } from '@hearsay/simulator/plans/plan';
+import type { RunProgress } from '@hearsay/simulator/run-outcome';
 import { hasOtherLogs } from '@hearsay/simulator/threads/run-log-folder';
-import type { RunProgress } from '@hearsay/simulator/threads/worker-pool';
 import { decideOption, labCommand, loaded } from './lab-command.js';
 import { simulationLines } from './simulation-lines.js';
 import { startThreads } from './threads.js';

@@ -5,6 +5,8 @@ import type { Signer } from '@hearsay/common/signatures';
 import type { Peer } from '@hearsay/peer/peer';
 import type { Seed } from '@hearsay/seed/seed';
 import type { SimulatedProcess } from '../network/simulated-process.js';
+import type { Plan } from '../plans/plan.js';
+import { deterministicSigner } from './deterministic-keys.js';
 import type { InMemoryFileStore } from './in-memory-file-store.js';
 import type { SimulatedDisk } from './simulated-disk.js';
 
@@ -22,6 +24,13 @@ export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
   /** For example `peer 3`. */
   readonly name: string;
   readonly id: NodeId;
+  /** Counts all members from 0, the seeds first. */
+  readonly index: number;
+  /**
+   * Holds the key of all processes at this place, if connections are encrypted. Nodes that know the
+   * first key refuse any other, so with a new key the network could not recover.
+   */
+  readonly signer: Signer | undefined;
   /** The current or last process; undefined before the first. */
   instance: SimulatedProcess<N> | undefined;
   /** The number of this process among all that were ever started, from 0. */
@@ -57,21 +66,17 @@ export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
   activeFaults = 0;
   suspectUntilMs = 0;
 
-  /**
-   * @param number counts the members of a role from 1.
-   * @param index counts all members from 0.
-   * @param signer holds the key of all processes at this place, if connections are encrypted. Nodes
-   * that know the first key refuse any other, so with a new key the network could not recover.
-   */
+  /** @param number counts the members of a role from 1. */
   constructor(
     readonly role: Role,
     number: number,
-    readonly index: number,
     readonly address: Address,
-    readonly signer: Signer | undefined,
+    plan: Plan,
   ) {
     this.name = `${role} ${number}`;
     this.id = formatAddress(address);
+    this.index = number - 1 + (role === 'peer' ? plan.seeds : 0);
+    this.signer = plan.transport === 'tls' ? deterministicSigner(plan.rng, this.name) : undefined;
   }
 }
 

@@ -63,21 +63,14 @@ export class SimulatedCluster {
     readonly plan: Plan,
     private readonly recorder: (member: Member, entry: LogEntry) => void,
   ) {
-    const createMember = <Role extends NodeRole, N extends Peer | Seed>(
-      role: Role,
-      number: number,
-      index: number,
-      address: Address,
-    ) => {
-      const isEncrypted = plan.transport === 'tls';
-      const signer = isEncrypted ? deterministicSigner(plan.rng, `${role} ${number}`) : undefined;
-      return new ClusterMember<Role, N>(role, number, index, address, signer);
-    };
-    this.seeds = Array.from({ length: plan.seeds }, (_, n) =>
-      createMember('seed', n + 1, n, { ip: '127.0.0.1', port: seedPort + n }),
+    this.seeds = Array.from(
+      { length: plan.seeds },
+      (_, n) => new ClusterMember('seed', n + 1, { ip: '127.0.0.1', port: seedPort + n }, plan),
     );
-    this.peers = Array.from({ length: plan.peers }, (_, n) =>
-      createMember('peer', n + 1, plan.seeds + n, addressOfPeer(n, plan.files?.areFar === true)),
+    this.peers = Array.from(
+      { length: plan.peers },
+      (_, n) =>
+        new ClusterMember('peer', n + 1, addressOfPeer(n, plan.files?.areFar === true), plan),
     );
     this.all = [...this.seeds, ...this.peers];
     this.byId = new Map(this.all.map((member) => [member.id, member]));

@@ -76,9 +76,11 @@ const churn = z.strictObject({
   keepsState: z.boolean().default(false).describe('whether it continues its message numbers'),
 });
 
-/** Maximum file size; each peer that has fetched a file holds it in memory. */
-const fileBytesMax = 100_000_000;
-const fileBytes = z.int().min(0).max(fileBytesMax);
+/** A size or a range of sizes. Each peer holds the content in memory, so there is a maximum. */
+function sizeUpTo(bytesMax: number) {
+  const bytes = z.int().min(0).max(bytesMax);
+  return z.union([bytes, z.tuple([bytes, bytes])]).default([0, 100_000]);
+}
 
 const files = z.strictObject({
   count: z.int().min(1).max(1_000).describe('number of file names'),
@@ -88,10 +90,7 @@ const files = z.strictObject({
     .max(10)
     .default(1)
     .describe('different files per name, each at one peer at first'),
-  bytes: z
-    .union([fileBytes, z.tuple([fileBytes, fileBytes])])
-    .default([0, 100_000])
-    .describe('file size: a number or a range'),
+  bytes: sizeUpTo(100_000_000).describe('file size: a number or a range'),
   fetchIntervalMs: distribution
     .default(5_000)
     .describe('time between two fetches in the whole network'),
@@ -101,17 +100,12 @@ const files = z.strictObject({
     .describe('whether each peer has its own IP, which makes blocks shorter'),
 });
 
-const largeBytes = z.int().min(0).max(1_000_000);
-
 const agent = z.strictObject({
   topics: z.int().min(1).max(20).default(2).describe('number of topics'),
   callIntervalMs: distribution
     .default(1_000)
     .describe('time between two calls in the whole network'),
-  largeBytes: z
-    .union([largeBytes, z.tuple([largeBytes, largeBytes])])
-    .default([0, 100_000])
-    .describe('size of a large message: a number or a range'),
+  largeBytes: sizeUpTo(1_000_000).describe('size of a large message: a number or a range'),
 });
 
 const atMs = time.describe('start');

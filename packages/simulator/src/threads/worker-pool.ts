@@ -6,7 +6,7 @@ import { constants, setPriority, totalmem } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import type { RunMetrics } from '../metrics-collector.js';
 import type { Plan } from '../plans/plan.js';
-import type { RunOutcome } from '../run-outcome.js';
+import type { RunOutcome, RunProgress } from '../run-outcome.js';
 
 export interface SimulationTask {
   readonly plan: Plan;
@@ -16,14 +16,6 @@ export interface SimulationTask {
   readonly collectsMetrics?: boolean;
   /** Whether to measure `heldBytes`, which takes longer than a small run does. */
   readonly measuresMemory?: boolean;
-}
-
-export interface RunProgress {
-  readonly virtualMs: number;
-  readonly phase: string;
-  readonly livingPeers: number;
-  readonly messages: number;
-  readonly deliveries: number;
 }
 
 export interface RunCost {

@@ -2,11 +2,11 @@
 import { parentPort } from 'node:worker_threads';
 import { MetricsCollector } from '../metrics-collector.js';
 import { breachLines } from '../properties/properties.js';
-import { runOutcomeOf } from '../run-outcome.js';
+import { progressOf, runOutcomeOf } from '../run-outcome.js';
 import { SimulationRun } from '../simulation-run.js';
 import { RunLogFolder } from './run-log-folder.js';
 import { usedBytes } from './used-memory.js';
-import type { RunProgress, SimulationTask, WorkerMessage } from './worker-pool.js';
+import type { SimulationTask, WorkerMessage } from './worker-pool.js';
 
 /** Milliseconds between two progress messages. */
 const progressMs = 200;
@@ -43,17 +43,6 @@ function run({ plan, traceDir, collectsMetrics, measuresMemory }: SimulationTask
   const metrics = collector?.metricsOf(simulation);
   const heldBytes = measuresMemory ? usedBytes().all - baselineBytes : 0;
   send({ kind: 'done', outcome, cost: { tookMs, heldBytes }, metrics });
-}
-
-function progressOf({ nowMs, phase, cluster, oracle }: SimulationRun): RunProgress {
-  const livingPeers = cluster.running(cluster.peers).length;
-  return {
-    virtualMs: nowMs,
-    phase,
-    livingPeers,
-    messages: oracle.messageCount,
-    deliveries: oracle.deliveryCount,
-  };
 }
 
 parentPort?.on('message', run);

@@ -1,5 +1,5 @@
-// The hash that tells versions of the judge apart. A class folder stores it, so that `lab grade-all`
-// can say which submissions another judge has graded, and retry those that it could not grade.
+// The hash that tells versions of the judge apart. A class folder stores it, so that
+// `lab grade-all` can say which submissions another judge has graded, and retry the ungraded ones.
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { filesBelow } from './readiness.js';

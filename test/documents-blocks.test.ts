@@ -56,6 +56,8 @@ function isCovered({ path, blocks }: Markdown, block: Block, index: number): boo
   const isOutput = before?.section === section && isRun(path, before);
   const [, file] = /^yaml \+?(\S+)$/.exec(info) ?? [];
   if (isRun(path, block)) return true;
+  // `npm run structure` draws these diagrams, and fails if they are outdated.
+  if (info === 'mermaid') return text.startsWith('%% imports in ');
   if (file !== undefined) return isReadLater(file, blocks.slice(index + 1));
   if (info === 'yaml') {
     const isWritten = isOutput && / --out \S+\.yaml$/.test(before.lines.at(-1) ?? '');

@@ -57,7 +57,8 @@ test('npm run check does the steps of .ci/run, but for those of a fresh clone', 
   const ci = readFileSync(join(root, '.ci/run'), 'utf8');
   const steps = [...ci.matchAll(/^ *step '.+' (npm .+)$/gm)].map((match) => match[1] as string);
   const checks = steps.filter((step) => !/^npm (start|ci)\b/.test(step));
-  expect(scripts.check.split(' && ')).toEqual(checks);
+  // CI runs its steps in three lanes at once, so their order differs.
+  expect(scripts.check.split(' && ').toSorted()).toEqual(checks.toSorted());
 });
 
 test("PROTOCOL.md's table of events is RECORDS: each event, its fields in order, its meaning", () => {

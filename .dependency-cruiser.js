@@ -1,0 +1,67 @@
+// The direction of imports, which `npm run structure` checks.
+
+/**
+ * The parts of each folder below packages/, from the lowest to the highest. A part may import only
+ * itself and those before it. `*` stands for all files and folders that its row does not name.
+ */
+export const layers = {
+  '': 'common runtime seed peer simulator library web cluster studies grader lab bench *',
+  'common/src': '* protocol log options node',
+  'runtime/src': 'version process files keys cli log sockets control *',
+  'seed/src': '* store membership voting seed cli',
+  'peer/src':
+    '* trust settings context neighbors discovery gossip liveness udp files ' +
+    'agent control handlers console peer create-peer cli',
+  'simulator/src':
+    '* network plans simulator cluster faults properties workloads testing ' +
+    'simulation-run metrics-collector run-outcome threads fuzz',
+  'library/src': '* testing',
+  'web/src': 'axis-ticks colors model read page *',
+  'cluster/src': '* ports state processes start',
+  'studies/src': 'statistics *',
+  'grader/src': '* history yaml program judge run grade report class adapt selftest',
+  'grader/src/class': 'marks-table start-check uploads saved-grading platforms *',
+  'grader/src/judge': '* projections check-helpers inactivity checks check-registry',
+  'grader/src/program': 'adapters sandbox submission',
+  'grader/src/run': 'proxy scenario guests *',
+  'lab/src': 'parser-fuzzing commands *',
+  'bench/src': '* measuring programs systems questions benchmarks main',
+};
+
+const rules = Object.entries(layers).flatMap(([folder, row]) => {
+  const names = row.split(' ');
+  const start = `^packages/${folder === '' ? '' : `${folder}/`}`;
+  const anyOf = (some) => `(${some.join('|')})[/.]`;
+  const named = anyOf(names.filter((name) => name !== '*'));
+  const pathOf = (name) => start + (name === '*' ? `(?!${named})` : anyOf([name]));
+  return names.slice(0, -1).map((name, index) => ({
+    name: `upward import from packages/${folder}${folder === '' ? '' : '/'}${name}`,
+    comment: 'Move the imported code down, or change the order in .dependency-cruiser.js.',
+    severity: 'error',
+    from: { path: pathOf(name) },
+    to: { path: names.slice(index + 1).map(pathOf) },
+  }));
+});
+
+export default {
+  forbidden: [
+    ...rules,
+    {
+      name: 'files that load each other',
+      severity: 'error',
+      from: {},
+      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
+    },
+    {
+      name: 'import that cannot be followed',
+      severity: 'error',
+      from: {},
+      to: { couldNotResolve: true },
+    },
+  ],
+  options: {
+    includeOnly: '^(packages/\\w+/src/|@hearsay/|\\.)',
+    tsPreCompilationDeps: true,
+    enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['hearsay-source'] },
+  },
+};

@@ -16,3 +16,15 @@ export function success<T>(value: T): { readonly ok: true; readonly value: T } {
 export function failure<E>(error: E): Failure<E> {
   return { ok: false, error };
 }
+
+/**
+ * Returns what `work` returns, or undefined if it throws. Use it only where a failure is expected
+ * and its cause makes no difference, as when a process in /proc may have exited.
+ */
+export function attempt<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}

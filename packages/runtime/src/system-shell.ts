@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { Shell, ShellCommand, ShellListener, ShellProcess } from '@hearsay/common/node/shell';
+import { attempt } from '@hearsay/common/result';
 
 /** Between SIGTERM and SIGKILL. */
 const graceMs = 1_000;
@@ -137,11 +138,8 @@ class SystemProcess implements ShellProcess {
     clearTimeout(this.killTimer);
     this.child?.unref();
     for (const stream of [this.child?.stdout, this.child?.stderr]) if (stream) discard(stream);
-    try {
-      if (this.folder !== undefined) rmSync(this.folder, { recursive: true, force: true });
-    } catch {
-      // On Windows, a background process keeps its input from being removed.
-    }
+    // On Windows, a background process keeps its input from being removed.
+    attempt(() => this.folder && rmSync(this.folder, { recursive: true, force: true }));
   }
 
   /** @returns whether the group has a process. */

@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { type Address, portMax } from '@hearsay/common/address';
+import { attempt } from '@hearsay/common/result';
 
 /**
  * `not-here`: the IP does not belong to this machine. `not-allowed`: the port needs more rights.
@@ -37,14 +38,9 @@ export async function portState(address: Address): Promise<PortState> {
  * the set is empty.
  */
 export function connectionPorts(): Set<number> {
-  try {
-    const lines = readFileSync('/proc/net/tcp', 'latin1').split('\n').slice(1);
-    return new Set(
-      lines.map((line) => Number.parseInt(/:\s\w+:(\w+)\s/.exec(line)?.[1] ?? '0', 16)),
-    );
-  } catch {
-    return new Set();
-  }
+  const table = attempt(() => readFileSync('/proc/net/tcp', 'latin1')) ?? '';
+  const portOf = (line: string) => Number.parseInt(/:\s\w+:(\w+)\s/.exec(line)?.[1] ?? '0', 16);
+  return new Set(table.split('\n').slice(1).map(portOf));
 }
 
 /** The first free port from `portFrom` on that is not reserved. */

@@ -4,6 +4,7 @@
  */
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import { noteFor } from '@hearsay/common/log/severity';
+import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 
 export interface Notice {
@@ -65,7 +66,7 @@ export function noticeFor({ role, address, record, wallMs }: LogEntry): Notice |
     case 'unreachable':
       return bad(`cannot be reached: ${record.remedy}`);
     case 'woke-late':
-      return plain(`was suspended for ${(record.lateMs / 1_000).toFixed(1)} s`);
+      return plain(`was suspended for ${formatSeconds(record.lateMs)}`);
     case 'left':
       return plain('left the network');
     case 'key-refused':

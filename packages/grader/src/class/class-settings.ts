@@ -5,6 +5,7 @@
  */
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
+import { attempt } from '@hearsay/common/result';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { parse } from 'csv-parse/sync';
 import { z } from 'zod';
@@ -62,11 +63,9 @@ export function lastSettingsLines(given: ClassSettings, used: ClassSettings): st
 }
 
 function readLast(folder: string): Partial<ClassSettings> {
-  try {
-    return savedSchema.parse(JSON.parse(readFileSync(join(folder, settingsFile), 'utf8')));
-  } catch {
-    return {}; // The first time, or a damaged file.
-  }
+  // The file is missing the first time, and it may be damaged.
+  const text = () => readFileSync(join(folder, settingsFile), 'utf8');
+  return attempt(() => savedSchema.parse(JSON.parse(text()))) ?? {};
 }
 
 /**
@@ -77,11 +76,8 @@ const keptFile = 'marks-first-version.csv';
 
 /** The rows, by the titles of the columns. There are none if that version never wrote the folder. */
 export function readFirstMarks(folder: string): Record<string, string>[] {
-  try {
-    return parse(readFileSync(sourceIn(folder)), { bom: true, columns: true });
-  } catch {
-    return []; // There is no such file, or a spreadsheet has changed it.
-  }
+  // There may be no such file, or a spreadsheet may have changed it.
+  return attempt(() => parse(readFileSync(sourceIn(folder)), { bom: true, columns: true })) ?? [];
 }
 
 /** Call this before the settings are saved. Throws if the file cannot be written. */

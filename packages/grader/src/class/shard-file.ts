@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import type { Shard } from '@hearsay/runtime/cli/shard';
 import { z } from 'zod';
 import { type Rubric, withShippedIds } from '../grade/rubric.js';
@@ -80,12 +80,9 @@ export function readShards(folders: readonly string[]): Result<FoundShards, stri
 }
 
 function readShardFile(folder: string): Result<FoundShard, string> {
-  let text: string;
-  try {
-    text = readFileSync(join(folder, fileName), 'utf8');
-  } catch {
+  const text = attempt(() => readFileSync(join(folder, fileName), 'utf8'));
+  if (text === undefined)
     return failure(`${folder} has no ${fileName}: name folders that were written with --shard`);
-  }
   try {
     const file = fileSchema.parse(JSON.parse(text));
     if (file.job.rubric) file.job.rubric = withShippedIds(file.job.rubric as Rubric);

@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { attempt } from '@hearsay/common/result';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { truncate } from '../report/event-text.js';
 import { nodesWith } from '../run/outcome.js';
@@ -64,12 +65,10 @@ export async function checkStart(
 }
 
 function firstLines(folder: string, node: string): string[] {
-  try {
-    const text = readFileSync(join(folder, `${node.replace(' ', '-')}.output.txt`), 'utf8');
-    return text.split('\n').filter((line) => line.trim() !== '');
-  } catch {
-    return []; // It printed nothing.
-  }
+  const path = join(folder, `${node.replace(' ', '-')}.output.txt`);
+  // There is no file if the node printed nothing.
+  const text = attempt(() => readFileSync(path, 'utf8')) ?? '';
+  return text.split('\n').filter((line) => line.trim() !== '');
 }
 
 function printableLine(line: string): string {

@@ -6,7 +6,7 @@
 
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { failure, success } from '@hearsay/common/result';
+import { attempt, failure, success } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
 import {
   type DecodedText,
@@ -78,13 +78,10 @@ export function readYamlFile<S extends z.ZodType>(
 
 function missingFileFix(file: string): string {
   const problem = 'there is no such file';
-  try {
-    const folder = dirname(file);
-    const [similar] = suggestNames(basename(file), readdirSync(folder));
-    return similar === undefined ? problem : `${problem}; did you mean ${join(folder, similar)}?`;
-  } catch {
-    return problem; // Nor may there be such a folder.
-  }
+  const folder = dirname(file);
+  // The folder may be missing as well.
+  const [similar] = suggestNames(basename(file), attempt(() => readdirSync(folder)) ?? []);
+  return similar === undefined ? problem : `${problem}; did you mean ${join(folder, similar)}?`;
 }
 
 /** Checks a text that was read already; `file` is only its name. */

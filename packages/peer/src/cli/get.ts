@@ -3,12 +3,13 @@
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { quote } from '@hearsay/common/control-characters';
+import { formatSeconds } from '@hearsay/common/number-format';
 import { described, file, flag, option, unset } from '@hearsay/common/options/builders';
 import { failure, success } from '@hearsay/common/result';
 import { type Cli, command, interruptedCode } from '@hearsay/runtime/cli/command';
 import { fileTarget, folderTarget } from '@hearsay/runtime/files/download-target';
 import type { FetchedFile, FileFetch } from '../files/file-fetch.js';
-import { secondsText, TransferProgress } from '../files/transfer-progress.js';
+import { TransferProgress } from '../files/transfer-progress.js';
 import { bytesText } from '../sizes.js';
 import { connectOption, nameArgument, openFileClient } from './file-command.js';
 
@@ -69,7 +70,7 @@ const get = command(program, async ({ connect, output, wanted, json }, cli) => {
   if (json) return 0;
   const isFromHere = senders.length === 0 && size > 0;
   const from = size > 0 ? ` from ${senders.join(' ')}` : '';
-  const how = isFromHere ? 'were already here' : `in ${secondsText(tookMs)}${from}`;
+  const how = isFromHere ? 'were already here' : `in ${formatSeconds(tookMs)}${from}`;
   cli.note([`${bytesText(size)} ${how}; SHA-256 verified`]);
   cli.print([path]);
   return 0;

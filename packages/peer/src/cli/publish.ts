@@ -3,9 +3,9 @@
 import { createReadStream } from 'node:fs';
 import type { PublishProgress, PublishResult } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
+import { formatSeconds } from '@hearsay/common/number-format';
 import { file, option, unset } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
-import { secondsText } from '../files/transfer-progress.js';
 import { parseTopicName } from '../settings/profile.js';
 import { bytesText } from '../sizes.js';
 import { ControlError, tooLargeError } from './control-client.js';
@@ -96,7 +96,7 @@ function resultText(result: PublishResult, bytes: number, ms: number): string {
   if (recipients === undefined) return `sent to ${pluralize(sentTo, 'neighbor')}`;
   if (deliveredTo === undefined) return `sent to ${pluralize(recipients, 'subscriber')}`;
   const peers = `${deliveredTo} of ${pluralize(recipients, 'peer')}`;
-  return `${bytesText(bytes)} delivered to ${peers} in ${secondsText(ms)}`;
+  return `${bytesText(bytes)} delivered to ${peers} in ${formatSeconds(ms)}`;
 }
 
 function problemsOf(result: PublishResult, topic: string | undefined): string[] {

@@ -6,7 +6,7 @@ import { isUtf8 } from 'node:buffer';
 import type { Message, Tags } from '@hearsay/common/api';
 import { quote } from '@hearsay/common/control-characters';
 import { isObject } from '@hearsay/common/protocol/agent-message';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import type { AgentError, AgentEvent } from '../agent/types.js';
 
 /** The version changes only if a client of the previous version would fail. */
@@ -147,10 +147,6 @@ export function encodeLine(line: object): Uint8Array {
 
 /** @returns undefined unless the line is a JSON object. */
 export function parseObject(line: string): Readonly<Record<string, unknown>> | undefined {
-  try {
-    const value: unknown = JSON.parse(line);
-    return isObject(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value: unknown = attempt(() => JSON.parse(line));
+  return isObject(value) ? value : undefined;
 }

@@ -12,6 +12,7 @@ import {
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import { quote } from '@hearsay/common/control-characters';
 import type { DownloadTarget, FileStore } from '@hearsay/common/node/file-store';
+import { formatSeconds } from '@hearsay/common/number-format';
 import {
   decodeFileMessage,
   type FileBlock,
@@ -32,7 +33,7 @@ import { FilePeers } from './file-peers.js';
 import { FileSearches } from './file-searches.js';
 import { FileServer } from './file-server.js';
 import type { FindProviders } from './provider-search.js';
-import { hashingText, secondsText } from './transfer-progress.js';
+import { hashingText } from './transfer-progress.js';
 
 export interface FileSharingOptions {
   readonly store: FileStore;
@@ -238,6 +239,6 @@ export class FileSharing implements ProtocolExtension {
     runtime.record({ event: 'file-got', file, bytes, hash, ms, holders });
     // There are no senders if the file is empty or was complete before.
     const from = holders.length > 0 ? ` from ${holders.join(' ')}` : '';
-    return `${quote(file)} downloaded: ${bytesText(bytes)} in ${secondsText(ms)}${from}`;
+    return `${quote(file)} downloaded: ${bytesText(bytes)} in ${formatSeconds(ms)}${from}`;
   }
 }

@@ -32,11 +32,6 @@ export class TransferProgress {
   }
 }
 
-/** `0.1 s`. */
-export function secondsText(ms: number): string {
-  return `${(ms / 1_000).toFixed(1)} s`;
-}
-
 function timeText(seconds: number): string {
   const whole = Math.ceil(seconds);
   if (whole < 60) return `${whole} s`;

@@ -14,6 +14,7 @@ import {
 import type { Writable } from 'node:stream';
 import { isatty, type ReadStream } from 'node:tty';
 import { LIMITS } from '@hearsay/common/limits';
+import { attempt } from '@hearsay/common/result';
 import { readProcess } from '../process/process-entry.js';
 
 /** Milliseconds between reads of unused input. */
@@ -48,7 +49,9 @@ export function makeNonBlocking(out: object): void {
  * that stops it.
  */
 export function discardInput(): () => void {
-  const terminal = isatty(0) && isatty(1) ? openTerminal() : undefined;
+  if (!isatty(0) || !isatty(1)) return () => {};
+  // The terminal is opened again, so that non-blocking mode does not affect the shell.
+  const terminal = attempt(() => openSync('/dev/tty', constants.O_RDONLY | constants.O_NONBLOCK));
   if (terminal === undefined) return () => {};
   const buffer = Buffer.alloc(lineBytesMax);
   const polling = setInterval(() => {
@@ -61,15 +64,6 @@ export function discardInput(): () => void {
   }, pollMs);
   polling.unref();
   return () => clearInterval(polling);
-}
-
-/** Opens the terminal again, so that non-blocking mode does not affect the shell. */
-function openTerminal(): number | undefined {
-  try {
-    return openSync('/dev/tty', constants.O_RDONLY | constants.O_NONBLOCK);
-  } catch {
-    return undefined;
-  }
 }
 
 /**

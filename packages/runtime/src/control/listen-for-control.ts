@@ -47,7 +47,7 @@ const checkMs = 1_000;
 /** Stale files are removed after the start, not during it. */
 const cleanUpDelayMs = 1_000;
 /** Sockets that one peer checks: fifty peers that start together must not all dial each other. */
-const sweptMax = 16;
+const checkedSocketsMax = 16;
 
 const openSockets = new Set<ControlSocket>();
 
@@ -206,7 +206,7 @@ function closeAll(): void {
 /** Removes files of killed peers. Each peer leaves few, and removes many. */
 async function removeStaleSockets(ownPath: string): Promise<void> {
   const others = socketsIn(dirname(ownPath)).filter(({ path }) => path !== ownPath);
-  for (let count = 0; count < sweptMax && others.length > 0; count += 1) {
+  for (let count = 0; count < checkedSocketsMax && others.length > 0; count += 1) {
     const [file] = others.splice(Math.floor(Math.random() * others.length), 1);
     if (file !== undefined) await removeIfStale(file.path);
   }

@@ -7,6 +7,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Address, formatAddress, parseAddress, parsePort } from '@hearsay/common/address';
+import { attempt } from '@hearsay/common/result';
 
 export const usesPipes = process.platform === 'win32';
 
@@ -105,12 +106,8 @@ export async function removeIfStale(path: string): Promise<boolean> {
 export function identityOf(path: string): string | undefined {
   // A named pipe lives as long as its server, and looking at it would connect to it.
   if (usesPipes) return undefined;
-  try {
-    const { ino, mtimeMs } = lstatSync(path);
-    return `${ino} ${mtimeMs}`;
-  } catch {
-    return undefined;
-  }
+  const stats = attempt(() => lstatSync(path));
+  return stats && `${stats.ino} ${stats.mtimeMs}`;
 }
 
 /** Leaves any other file of this name alone. */

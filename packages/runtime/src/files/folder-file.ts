@@ -19,6 +19,7 @@ import {
 } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import type { FileList, ListedFile } from '@hearsay/common/node/file-store';
+import { attempt } from '@hearsay/common/result';
 
 /** The caller closes it. */
 export interface OpenFile {
@@ -96,7 +97,10 @@ export function listFolder(root: string): FileList {
       if (splitPlainName(entry.name) === undefined) continue;
       // Linked folders are not followed: a link to a parent would never end.
       if (entry.isDirectory()) folders.push(`${name}/`);
-      else files.push(...listedFile(root, name));
+      else {
+        const found = attempt(() => findWithin(root, name));
+        if (found !== undefined) files.push({ name, size: found.stats.size });
+      }
     }
   }
   return sortedList(files, true);
@@ -112,15 +116,6 @@ function* readEntries(path: string) {
     }
   } catch {
     // Removed or not readable, so it is not shared.
-  }
-}
-
-function listedFile(root: string, name: string): readonly ListedFile[] {
-  try {
-    const found = findWithin(root, name);
-    return found === undefined ? [] : [{ name, size: found.stats.size }];
-  } catch {
-    return [];
   }
 }
 

@@ -94,7 +94,7 @@ export function describeProblem(path: string, { line, text, fix }: LineProblem):
   return `${path}:${line}: ${JSON.stringify(text)} is not valid: ${fix}`;
 }
 
-/** Removes the system call that Node appends. */
+/** The message of a system error, without the system call and the path that Node appends. */
 export function describeError(error: unknown): string {
   return (error as Error).message.replace(/, \w+( '.*')?$/, '');
 }

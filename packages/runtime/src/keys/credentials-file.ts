@@ -5,7 +5,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { accessSync, closeSync, constants, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { type FileUse, readTextFile } from '../files/text-file.js';
 import {
   type CertificateProblem,
@@ -42,7 +42,7 @@ export function readCredentials(
   if (!key.ok) return failure(`${keyFile}: ${key.error}`);
   const text = readTextFile(certificateFile, certificateUse);
   if (!text.ok) return text;
-  const certificate = parseCertificate(text.value);
+  const certificate = attempt(() => new X509Certificate(text.value));
   if (certificate === undefined) {
     return failure(`${certificateFile}: this is not a PEM certificate: ${createHint}`);
   }
@@ -85,21 +85,10 @@ function parseKey(text: string): Result<KeyObject, string> {
   if (/^-----BEGIN ENCRYPTED |^Proc-Type: .*ENCRYPTED/m.test(text)) {
     return failure('this key has a password, which is not supported: save it without one');
   }
-  try {
-    const key = createPrivateKey(text);
-    if (key.asymmetricKeyType === 'ed25519') return success(key);
-    return failure(`this is not an Ed25519 key (but ${key.asymmetricKeyType}): ${createHint}`);
-  } catch {
-    return failure(`this is not a PEM private key: ${createHint}`);
-  }
-}
-
-function parseCertificate(text: string): X509Certificate | undefined {
-  try {
-    return new X509Certificate(text);
-  } catch {
-    return undefined;
-  }
+  const key = attempt(() => createPrivateKey(text));
+  if (key === undefined) return failure(`this is not a PEM private key: ${createHint}`);
+  if (key.asymmetricKeyType === 'ed25519') return success(key);
+  return failure(`this is not an Ed25519 key (but ${key.asymmetricKeyType}): ${createHint}`);
 }
 
 function describe(problem: CertificateProblem, { validFrom, validTo }: X509Certificate): string {

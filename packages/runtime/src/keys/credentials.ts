@@ -7,7 +7,7 @@ import { KeyObject, webcrypto, X509Certificate } from 'node:crypto';
 import { type Fingerprint, fingerprintOf } from '@hearsay/common/fingerprint';
 import { LIMITS } from '@hearsay/common/limits';
 import type { HandshakeFailure } from '@hearsay/common/reasons';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
 
 export interface Credentials {
   readonly privateKey: KeyObject;
@@ -66,7 +66,8 @@ export function verifyCertificate(
   wallMs: number,
 ): Result<Fingerprint, CertificateProblem> {
   if (certificate === undefined) return failure('no-certificate');
-  const key = readPublicKey(certificate);
+  // Reading an unsupported type of key throws.
+  const key = attempt(() => certificate.publicKey);
   if (key?.asymmetricKeyType !== 'ed25519') return failure('certificate-unfit');
   if (!certificate.verify(key)) return failure('certificate-forged');
   const fromMs = Date.parse(certificate.validFrom) - LIMITS.clockSkewMs;
@@ -74,13 +75,4 @@ export function verifyCertificate(
   // Also false for invalid dates (NaN).
   if (!(fromMs <= wallMs && wallMs <= toMs)) return failure('certificate-expired');
   return success(fingerprintOf(key.export({ type: 'spki', format: 'der' })));
-}
-
-/** Reading an unsupported type of key throws. */
-function readPublicKey(certificate: X509Certificate): KeyObject | undefined {
-  try {
-    return certificate.publicKey;
-  } catch {
-    return undefined;
-  }
 }

@@ -18,6 +18,7 @@ import {
   write,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import { isSameFile } from '../files/folder-file.js';
 import { makeFolder } from '../files/make-folder.js';
 import { findLogOwner, isRegularFile, rotateLog } from './log-rotation.js';
 
@@ -40,8 +41,7 @@ interface LogFileListener {
 /** Identifies an open file independently of its name. */
 interface OpenedLog {
   readonly file: number;
-  readonly device: number;
-  readonly inode: number;
+  readonly stats: Stats;
 }
 
 export class LogFile {
@@ -226,7 +226,7 @@ export class LogFile {
 function isSameLog(opened: OpenedLog, error: NodeJS.ErrnoException | null, found: Stats): boolean {
   // The file may exist although it cannot be accessed.
   if (error !== null) return error.code !== 'ENOENT' && error.code !== 'ENOTDIR';
-  return found.dev === opened.device && found.ino === opened.inode;
+  return isSameFile(found, opened.stats);
 }
 
 /**
@@ -237,8 +237,7 @@ function openLog(path: string): OpenedLog {
   const isPipe = statSync(path, { throwIfNoEntry: false })?.isFIFO() ?? false;
   const { O_RDWR, O_WRONLY, O_CREAT, O_APPEND, O_NONBLOCK } = constants;
   const file = openSync(path, (isPipe ? O_RDWR : O_WRONLY | O_CREAT | O_APPEND) | O_NONBLOCK);
-  const { dev: device, ino: inode } = fstatSync(file);
-  return { file, device, inode };
+  return { file, stats: fstatSync(file) };
 }
 
 /** Throws if another node is writing the file. */

@@ -5,6 +5,7 @@
  * Callers poll, since file notifications differ between systems and drop events.
  */
 import { closeSync, constants, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { attempt } from '@hearsay/common/result';
 import { unicodeEncodingOf } from '../files/text-file.js';
 
 /** Without O_NONBLOCK, opening a named pipe would block the process. */
@@ -128,12 +129,8 @@ export class LogBlocks extends LogReader {
 
   /** Returns undefined if the file is gone or has other contents now. */
   reread(block: Block): string[] | undefined {
-    try {
-      const bytes = this.read(block.offset, block.bytes);
-      return bytes?.length === block.bytes ? this.linesIn(bytes) : undefined;
-    } catch {
-      return undefined;
-    }
+    const bytes = attempt(() => this.read(block.offset, block.bytes));
+    return bytes?.length === block.bytes ? this.linesIn(bytes) : undefined;
   }
 
   /** Returns the first or last lines, of which one may be cut. Throws if it cannot read them. */

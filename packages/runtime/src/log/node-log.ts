@@ -17,6 +17,7 @@ import winston from 'winston';
 import Transport from 'winston-transport';
 import type { Colors } from '../cli/colors.js';
 import type { Screen } from '../cli/terminal.js';
+import { describeError } from '../files/journal-file.js';
 import { LogFile } from './log-file.js';
 import { ScreenView } from './screen-view.js';
 
@@ -97,11 +98,8 @@ export class NodeLog {
     const { address, warn } = this.options;
     const name = `the log file ${this.path}`;
     const file = new LogFile(this.path, address, {
-      failed: ({ message }) => {
-        // Removes the system call and path that Node appends.
-        const why = message.replace(/, \w+( '.*')?$/, '');
-        warn(`cannot write ${name} (${why}); the node continues and will retry`);
-      },
+      failed: (error) =>
+        warn(`cannot write ${name} (${describeError(error)}); the node continues and will retry`),
       recovered: () => warn(`${name} can be written again`),
       replaced: () => warn(`${name} was removed or moved; a new one was created`),
       firstLine: () =>

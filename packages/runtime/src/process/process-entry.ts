@@ -1,5 +1,6 @@
 /** Reads what Linux tells about one process in /proc/PID/stat. Other systems tell nothing. */
 import { readFileSync } from 'node:fs';
+import { attempt } from '@hearsay/common/result';
 
 export interface ProcessEntry {
   readonly pid: number;
@@ -24,13 +25,10 @@ const ticksPerSecondKey = 17n;
 
 function systemNumbers(): { readonly pageBytes: number; readonly ticksPerSecond: number } {
   const numbers = new Map<bigint, number>();
-  try {
-    const pairs = readFileSync('/proc/self/auxv');
-    for (let at = 0; at + 16 <= pairs.length; at += 16) {
-      numbers.set(pairs.readBigUInt64LE(at), Number(pairs.readBigUInt64LE(at + 8)));
-    }
-  } catch {
-    // Not Linux; the values are not used.
+  // Other systems have no such file, and there the values are not used.
+  const pairs = attempt(() => readFileSync('/proc/self/auxv')) ?? Buffer.alloc(0);
+  for (let at = 0; at + 16 <= pairs.length; at += 16) {
+    numbers.set(pairs.readBigUInt64LE(at), Number(pairs.readBigUInt64LE(at + 8)));
   }
   return {
     pageBytes: numbers.get(pageBytesKey) ?? 4_096,
@@ -50,12 +48,8 @@ export function readProcess(
   pid: number,
   guard = (read: () => string) => read(),
 ): ProcessEntry | undefined {
-  let line: string;
-  try {
-    line = guard(() => readFileSync(`/proc/${pid}/stat`, 'latin1'));
-  } catch {
-    return undefined;
-  }
+  const line = attempt(() => guard(() => readFileSync(`/proc/${pid}/stat`, 'latin1')));
+  if (line === undefined) return undefined;
   // The name in parentheses may contain anything; the third field follows it.
   const fields = line.slice(line.lastIndexOf(')') + 2).split(' ');
   const field = (number: number): number => Number(fields[number - 3]);

@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs';
 import type { NodeRole } from '@hearsay/common/address';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
+import { attempt } from '@hearsay/common/result';
 
 /** For Node itself, the terminal, the log and the listening socket. */
 const reservedFiles = 64;
@@ -34,13 +35,9 @@ export function limitsForOpenFiles(openFilesMax: number | undefined): Limits {
  * The soft limit on Linux, which Node has already raised to the hard limit; undefined elsewhere.
  */
 export function openFilesMax(): number | undefined {
-  try {
-    const limits = readFileSync('/proc/self/limits', 'utf8');
-    const [, soft] = /^Max open files +(\d+)/m.exec(limits) ?? [];
-    return soft === undefined ? undefined : Number(soft);
-  } catch {
-    return undefined;
-  }
+  const limits = attempt(() => readFileSync('/proc/self/limits', 'utf8')) ?? '';
+  const [, soft] = /^Max open files +(\d+)/m.exec(limits) ?? [];
+  return soft === undefined ? undefined : Number(soft);
 }
 
 /** Warns if the process can accept fewer connections than usual. */

@@ -4,6 +4,7 @@
  */
 import { constants, setPriority, totalmem } from 'node:os';
 import { Worker } from 'node:worker_threads';
+import { attempt } from '@hearsay/common/result';
 import type { RunMetrics } from '../metrics-collector.js';
 import type { Plan } from '../plans/plan.js';
 import type { RunOutcome, RunProgress } from '../run-outcome.js';
@@ -150,9 +151,6 @@ export class WorkerPool {
  * inherit the priority.
  */
 function lowerPriority(): void {
-  try {
-    setPriority(constants.priority.PRIORITY_BELOW_NORMAL);
-  } catch {
-    // The simulation then runs at normal priority.
-  }
+  // If the system refuses, the simulation runs at normal priority.
+  attempt(() => setPriority(constants.priority.PRIORITY_BELOW_NORMAL));
 }

@@ -3,7 +3,7 @@
  * then one line for each event. docs/SEEING.md describes the format.
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { LogBlocks } from '@hearsay/runtime/log/log-reader';
 import { z } from 'zod';
 import { MemoryTexts } from '../model/line-texts.js';
@@ -127,9 +127,5 @@ export function readEventsFile(path: string): Result<LabRun[], string> {
 }
 
 function parseJson(line: string): Record<string, unknown> | undefined {
-  try {
-    return JSON.parse(line) ?? undefined;
-  } catch {
-    return undefined;
-  }
+  return attempt(() => JSON.parse(line)) ?? undefined;
 }

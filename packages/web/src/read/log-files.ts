@@ -1,6 +1,7 @@
 /** Finds the log files of a network in a folder. Links are never followed. */
-import { type Dirent, lstatSync, readdirSync } from 'node:fs';
+import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '@hearsay/common/result';
 import { LogBlocks } from '@hearsay/runtime/log/log-reader';
 import { eventOfLogLine } from './log-line-event.js';
 
@@ -24,12 +25,8 @@ export function isRotatedLog({ name }: FoundFile): boolean {
 
 /** Lists all files and links by name. @param depth the levels of subfolders that are read. */
 export function listFiles(folder: string, depth: number, subfolder = ''): FoundFile[] {
-  let entries: Dirent[];
-  try {
-    entries = readdirSync(join(folder, subfolder), { withFileTypes: true });
-  } catch {
-    return [];
-  }
+  const entries =
+    attempt(() => readdirSync(join(folder, subfolder), { withFileTypes: true })) ?? [];
   return entries.flatMap((entry) => {
     const name = subfolder === '' ? entry.name : `${subfolder}/${entry.name}`;
     if (entry.isDirectory()) return depth > 0 ? listFiles(folder, depth - 1, name) : [];
@@ -58,13 +55,9 @@ export function earlierLives(folder: string, files: readonly FoundFile[]): Found
   const rotated = files.filter(isRotatedLog);
   if (rotated.length === 0) return [];
   const timeAt = (end: 'first' | 'last', { name }: FoundFile): number | undefined => {
-    try {
-      const lines = new LogBlocks(join(folder, name)).peek(end);
-      const times = lines.flatMap((line) => eventOfLogLine(line)?.atMs ?? []);
-      return times.at(end === 'first' ? 0 : -1);
-    } catch {
-      return undefined;
-    }
+    const lines = attempt(() => new LogBlocks(join(folder, name)).peek(end)) ?? [];
+    const times = lines.flatMap((line) => eventOfLogLine(line)?.atMs ?? []);
+    return times.at(end === 'first' ? 0 : -1);
   };
   let startMs = Math.min(...files.filter(isLog).flatMap((file) => timeAt('first', file) ?? []));
   const newestFirst = rotated

@@ -5,6 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { freemem, totalmem } from 'node:os';
+import { attempt } from '@hearsay/common/result';
 
 const addressPattern = /EADDRINUSE|address (is )?already in use/i;
 const diskPattern = /ENOSPC|EDQUOT|no space left on device|disk quota exceeded/i;
@@ -39,11 +40,8 @@ export function machineFaultIn(
 /** How many processes the system has killed for lack of memory; 0 if it does not tell. */
 export function memoryKills(): number {
   const counts = killCountFiles.map((file) => {
-    try {
-      return Number(/^oom_kill (\d+)$/m.exec(readFileSync(file, 'latin1'))?.[1] ?? 0);
-    } catch {
-      return 0;
-    }
+    const text = attempt(() => readFileSync(file, 'latin1')) ?? '';
+    return Number(/^oom_kill (\d+)$/m.exec(text)?.[1] ?? 0);
   });
   return counts.reduce((sum, one) => sum + one, 0);
 }

@@ -8,6 +8,7 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
+import { attempt } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';
 import { CpuLoadMeter, diskUsage, diskUsageIfSmall, exceededLimit, type Limits } from './limits.js';
@@ -72,11 +73,8 @@ class SupervisedEntry {
 }
 
 function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
-  try {
-    return process.kill(-group, signal);
-  } catch {
-    return false; // Already exited.
-  }
+  // It fails if the group has already exited.
+  return attempt(() => process.kill(-group, signal)) ?? false;
 }
 
 export class ProcessSupervisor {

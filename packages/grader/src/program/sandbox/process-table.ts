@@ -1,6 +1,7 @@
 /** Reads the process table of Linux from /proc. Other systems have none. */
 import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
+import { attempt } from '@hearsay/common/result';
 import * as entries from '@hearsay/runtime/process/process-entry';
 
 export type ProcessEntry = entries.ProcessEntry;
@@ -42,20 +43,13 @@ export function readSchedulingTimes(pid: number): Map<number, SchedulingTimes> {
 }
 
 function threadsOf(pid: number): number[] {
-  try {
-    return readdirSync(`/proc/${pid}/task`).map(Number);
-  } catch {
-    return []; // The process has exited.
-  }
+  // The folder is gone if the process has exited.
+  return attempt(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? [];
 }
 
 /** Undefined if this user may not read it. */
 export function readEnvironment(pid: number): Buffer | undefined {
-  try {
-    return readFileSync(`/proc/${pid}/environ`);
-  } catch {
-    return undefined;
-  }
+  return attempt(() => readFileSync(`/proc/${pid}/environ`));
 }
 
 /** A nice value; the process gets about a tenth of the processor time of others. */
@@ -63,13 +57,8 @@ const lowPriority = 10;
 
 /** Applies to all threads, since Linux schedules each separately. */
 export function lowerPriority(pid: number): void {
-  for (const thread of threadsOf(pid)) {
-    try {
-      setPriority(thread, lowPriority);
-    } catch {
-      // The thread has exited.
-    }
-  }
+  // A thread may have exited in the meantime.
+  for (const thread of threadsOf(pid)) attempt(() => setPriority(thread, lowPriority));
 }
 
 /** Kept open, to be given up for a moment when there is no other. */
@@ -91,9 +80,5 @@ function withSpareFile<T>(read: () => T): T {
 }
 
 function openSpare(): number | undefined {
-  try {
-    return openSync('/dev/null', 'r');
-  } catch {
-    return undefined;
-  }
+  return attempt(() => openSync('/dev/null', 'r'));
 }

@@ -4,6 +4,7 @@
  */
 import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { basename, extname, join, relative } from 'node:path';
+import { attempt } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
 import { type Adapter, programConfigsOf } from '../adapters/adapter.js';
 import { splitShellWords } from '../adapters/shell-words.js';
@@ -91,21 +92,13 @@ export function subfoldersOf(folder: string): string[] {
 
 /** Empty if the folder cannot be read; the copy reports that later. */
 function entriesOf(folder: string): Dirent[] {
-  try {
-    const entries = readdirSync(folder, { withFileTypes: true });
-    return entries.filter(({ name }) => !isSystemName(name));
-  } catch {
-    return [];
-  }
+  const entries = attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
+  return entries.filter(({ name }) => !isSystemName(name));
 }
 
 /** Only regular files: reading a named pipe would block. */
 function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
+  return attempt(() => statSync(path).isFile()) ?? false;
 }
 
 /** The lab or the program creates these. */

@@ -142,7 +142,11 @@ function canBeTyped(command: string): boolean {
 test('every command in a document, also within a sentence, can be typed as it stands', () => {
   const commands = texts.filter((text) => /^np[mx] /.test(text));
   expect(commands.length).toBeGreaterThan(15);
-  expect(commands.filter((command) => !canBeTyped(command))).toEqual([]);
+  const remedy = "name only Hearsay's commands with their flags, and the scripts of package.json";
+  expect(
+    commands.filter((command) => !canBeTyped(command)),
+    remedy,
+  ).toEqual([]);
 });
 
 const helps = programs.map(({ words, help }): [string, string] => [words.join(' '), help]);

@@ -1,5 +1,6 @@
 /** What the programs answer to words that are not quite right, as they are started by a user. */
-import { spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { root } from '../markdown.js';
@@ -39,4 +40,16 @@ test('lab help soak is lab soak --help, and lab alone lists its commands with ex
   expect(help).toMatchObject({ status: 0, stdout: expect.stringContaining('Usage: lab soak') });
   expect(run('lab', 'help', 'soak').stdout).toBe(help.stdout);
   expect(run('lab')).toMatchObject({ status: 2, stderr: expect.stringMatching(/\n {2}soak /) });
+});
+
+test.each([
+  ['hearsay members --help', 0],
+  ['hearsay members --nope', 2],
+  ['lab strat', 2],
+] as const)('%s exits with %i even if its reader has gone', async (typed, code) => {
+  const [program, ...words] = typed.split(' ');
+  const child = spawn(process.execPath, [join(root, `packages/lab/bin/${program}.js`), ...words]);
+  child.stdout.destroy();
+  child.stderr.destroy();
+  expect(await once(child, 'exit')).toEqual([code, null]);
 });

@@ -123,11 +123,10 @@ export abstract class EmbeddedNode<
     return true;
   }
 
-  /** @param isLogged whether the logger has already got the record behind this warning. */
-  protected warn(line: string, isLogged = false): void {
+  protected warn(line: string): void {
     const { logger } = this.#options;
     const text = withOptionNames(line, this.#program.options);
-    if (logger !== undefined && !isLogged) this.environment.defer(() => logger.warn(text, {}));
+    if (logger !== undefined) this.environment.defer(() => logger.warn(text, {}));
     this.notify(() => (this as EventEmitter).emit('warning', text));
   }
 
@@ -187,14 +186,18 @@ export abstract class EmbeddedNode<
 
   protected record(record: LogRecord): void {
     this.#log?.record(record);
+    this.#tellLogger(record);
     const warning = this.handleRecord(record);
-    if (warning !== undefined) this.warn(warning, true);
+    if (warning !== undefined) this.warn(warning);
+  }
+
+  #tellLogger(record: LogRecord): void {
     const { logger } = this.#options;
     if (logger === undefined) return;
     const entry = { wallMs: 0, role: this.#program.name, address: this.address };
     // Loggers add the time themselves.
     const line = formatLogLine({ ...entry, record: withNote(record) }).replace(/^\S+ /, '');
-    const isWarning = warning !== undefined || severityOf(record) !== 'normal';
+    const isWarning = severityOf(record) !== 'normal';
     // The message list is printed for the user of a terminal, but would flood a program's log.
     const level = isForScreen(record) && !record.event.startsWith('ml-') ? 'info' : 'debug';
     this.environment.defer(() => logger[isWarning ? 'warn' : level]?.(line, { record }));

@@ -174,7 +174,7 @@ test('a reader that is cancelled while it waits takes no message with it', async
   expect((await receiver[Symbol.asyncIterator]().next()).value.text).toBe('first');
 });
 
-test('a warning reaches the logger once, as its record, and the listeners with its fix', async () => {
+test('the logger gets the record behind a warning, and then its remedy, as the listeners do', async () => {
   const network = createNetwork();
   const logged: unknown[] = [];
   const warn = (line: string) => line.match(/majority-lacking|too few seeds/) && logged.push(line);
@@ -182,7 +182,7 @@ test('a warning reaches the logger once, as its record, and the listeners with i
   const warnings: string[] = [];
   peer.on('warning', (text) => warnings.push(text));
   await network.run('1s');
-  expect(logged).toEqual([expect.stringContaining('majority-lacking')]);
+  expect(logged).toEqual([expect.stringContaining('majority-lacking'), warnings[0]]);
   expect(warnings).toEqual([expect.stringMatching(/too few seeds answer .* keeps trying/)]);
 });
 

@@ -214,7 +214,9 @@ export class RunPorts {
 async function lockSlots(slot: number, count: number, range: PortRange): Promise<Server[]> {
   const locks: Server[] = [];
   while (locks.length < count) {
-    const held = await holdPort({ ip: labIp, port: lockPort(slot + locks.length, range) });
+    const address = { ip: labIp, port: lockPort(slot + locks.length, range) };
+    // Without a free file descriptor, the caller releases its locks and tries again later.
+    const held = await holdPort(address).catch(() => 'taken');
     if (typeof held === 'string') break;
     locks.push(held.unref());
   }

@@ -36,12 +36,12 @@ export function command<O extends Options>(
 ): Command {
   const run = async (words: readonly string[]) => {
     const read = readCommandLine(program, words);
-    process.stderr.write(read.stderr);
+    writeIfRead(process.stderr, read.stderr);
     if (read.kind === 'run') {
       const cli = new Cli(prefix, read.args, read.values.json === true);
       return cli.run(() => job(read.values, cli));
     }
-    process.stdout.write(read.stdout);
+    writeIfRead(process.stdout, read.stdout);
     return read.code;
   };
   return { summary: program.summary, run };
@@ -51,9 +51,14 @@ export function command<O extends Options>(
 export function printHelpOrError(program: Program, words: readonly string[]): number {
   const read = readCommandLine(program, words.length === 0 ? ['--help'] : words);
   if (read.kind === 'run') return 0;
-  (words.length === 0 ? process.stderr : process.stdout).write(read.stdout);
-  process.stderr.write(read.stderr);
+  writeIfRead(words.length === 0 ? process.stderr : process.stdout, read.stdout);
+  writeIfRead(process.stderr, read.stderr);
   return words.length === 0 ? 2 : read.code;
+}
+
+/** Writes a help or a usage error. If the reader has gone (`| head`), the exit code stays. */
+function writeIfRead(out: NodeJS.WriteStream, text: string): void {
+  if (text !== '') out.once('error', () => {}).write(text);
 }
 
 /** What a job uses to talk to its user. Each kind of output first removes the progress line. */

@@ -67,9 +67,6 @@ const workspaceSources = {
   setup({ onResolve, onLoad, initialOptions }) {
     const x509 = initialOptions.outdir === undefined ? './x509.cjs' : '../x509.cjs';
     onResolve({ filter: /^\.\/x509\.js$/ }, () => ({ path: x509, external: true }));
-    onResolve({ filter: /^@hearsay\// }, ({ path }) => ({
-      path: sourceOf(path.slice('@hearsay/'.length)),
-    }));
     // zod's messages in sixty other languages would be half of its code, and slow every start.
     onLoad({ filter: /zod.v4.locales.index\.js$/ }, () => ({ contents: 'export {};' }));
     onLoad({ filter: /\.ts$/ }, ({ path }) =>
@@ -107,7 +104,7 @@ function commonJs(outfile, entries) {
     ([key, name]) => `exports['${key}'] = () => require('@hearsay/${name}');`,
   );
   return {
-    stdin: { contents: lines.join('\n') },
+    stdin: { contents: lines.join('\n'), resolveDir: root },
     outfile,
     // The sources are ES modules, and so strict.
     banner: { js: "'use strict';" },
@@ -140,6 +137,8 @@ function bundle(options) {
     target: 'node20.12',
     // Of ES modules only what is used is bundled.
     mainFields: ['module', 'main'],
+    // With the first condition, `@hearsay/…` means the sources and not the compiler's output.
+    conditions: ['hearsay-source', 'module'],
     // Leaves out winston's debugging of itself.
     define: { 'process.env.NODE_ENV': '"production"' },
     // Vega would use it for pictures that are not SVG.

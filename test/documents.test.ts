@@ -57,7 +57,7 @@ test('npm run check does the steps of .ci/run, but for those of a fresh clone', 
   const ci = readFileSync(join(root, '.ci/run'), 'utf8');
   const steps = [...ci.matchAll(/^ *step '.+' (npm .+)$/gm)].map((match) => match[1] as string);
   const checks = steps.filter((step) => !/^npm (start|ci)\b/.test(step));
-  // CI runs its steps in three lanes at once, so their order differs.
+  // CI runs some steps in the background, so their order differs.
   expect(scripts.check.split(' && ').toSorted()).toEqual(checks.toSorted());
 });
 

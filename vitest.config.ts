@@ -1,9 +1,9 @@
 // `npm test` runs `core` (the protocol, in virtual time), `tidy` (rules for sources and documents)
-// and `quick` (a network of real processes, the library, the commands of README.md and START.md).
-// `test:all` adds `tools` (pure parts of the lab, the page and the benchmarks), `unit` (sockets,
-// files, processes), `mocked` (tests that replace a module), `lab` (other people's programs),
-// `released` (what earlier releases promised), `e2e` (networks, and all documents) and `crowd`
-// (networks and installs that need the whole machine).
+// and `quick` (a network of real processes, the library, the commands of README.md).
+// `test:all` adds `large` (simulations of large networks), `tools` (pure parts of the lab, the page
+// and the benchmarks), `unit` (sockets, files, processes), `mocked` (tests that replace a module),
+// `lab` (other people's programs), `released` (what earlier releases promised), `e2e` (networks,
+// and all documents) and `crowd` (networks and installs that need the whole machine).
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -40,6 +40,11 @@ const mocking = readdirSync(packages)
 /** Tests that neither mock modules nor change the process can share the modules of a thread. */
 const shared = { pool: 'threads', isolate: false, testTimeout: 60_000 } as const;
 
+const large = [
+  'packages/simulator/test/simulation/{file-sharing,mesh,udp-graph}.test.ts',
+  'packages/peer/test/neighbors/{degrees,overlay-network,unstable-neighbors}.test.ts',
+  'packages/seed/test/registration-flood.test.ts',
+];
 const tools = [
   'packages/{bench,studies,web}/test/**/*.test.ts',
   'packages/cluster/test/{start,state}/*.test.ts',
@@ -89,8 +94,9 @@ export default defineConfig({
       project('core', {
         ...shared,
         include: ['packages/{common,seed,peer,simulator}/test/**/*.test.ts'],
-        exclude: ['packages/simulator/test/conformance/**'],
+        exclude: [...large, 'packages/simulator/test/conformance/**'],
       }),
+      project('large', { ...shared, include: large }),
       project('tools', { ...shared, include: tools }),
       project('unit', {
         include: [
@@ -114,7 +120,7 @@ export default defineConfig({
       }),
       project('quick', {
         include: quick,
-        env: { DOCUMENTS: 'README.md|docs/START.md' },
+        env: { DOCUMENTS: 'README.md' },
         testTimeout: 60_000,
         hookTimeout: 60_000,
       }),
@@ -124,7 +130,7 @@ export default defineConfig({
         ...realTime,
         include: ['test/e2e/**/*.test.ts', 'test/browser/network-*.test.ts'],
         exclude: [...crowded, 'test/e2e/{first-network,documents-flags}.test.ts'],
-        env: { DOCUMENTS: 'docs/(?!START)' },
+        env: { DOCUMENTS: 'docs/' },
       }),
       project('crowd', {
         ...realTime,

@@ -28,7 +28,7 @@ const drawn = text.replace(
 if (process.argv.includes('--update')) {
   writeFileSync(document, drawn);
 } else if (drawn.replaceAll('\r', '') !== text.replaceAll('\r', '')) {
-  problems.push(`the diagrams of ${document} are outdated: run npm run structure -- --update`);
+  problems.push(`the diagrams of ${document} are outdated: run npm run diagrams`);
 }
 for (const problem of problems) process.stderr.write(`${problem}\n`);
 process.exitCode = report.exitCode === 0 && problems.length === 0 ? 0 : 1;

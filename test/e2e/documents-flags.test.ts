@@ -130,7 +130,8 @@ function canBeTyped(command: string): boolean {
   const call = callOf(command);
   if (call === undefined) {
     const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
-    const [, script] = /^npm (?:run )?([a-z]+(?:[:-][a-z\d]+)*)$/.exec(command) ?? [];
+    const withoutFilter = command.replace(/^(npm run test:only) -- [\w./]+$/, '$1');
+    const [, script] = /^npm (?:run )?([a-z]+(?:[:-][a-z\d]+)*)$/.exec(withoutFilter) ?? [];
     return /^npm (ci|pack|install \S+)$/.test(command) || Object.hasOwn(scripts, script ?? '');
   }
   const program = programs.find(({ words }) => `${call} `.startsWith(`${words.join(' ')} `));

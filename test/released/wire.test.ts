@@ -41,7 +41,7 @@ async function startReleasedPeer() {
   return { address, dial };
 }
 
-test('it registers, becomes a neighbor, gossips both ways, and reports a dead peer', async () => {
+test('it becomes a neighbor, registers, gossips both ways, and reports a dead peer', async () => {
   const folder = emptyFolder();
   writeFileSync(join(folder, 'config.txt'), '127.0.0.1:9301\n');
   const seed = await startNode('seed', folder);
@@ -49,14 +49,16 @@ test('it registers, becomes a neighbor, gossips both ways, and reports a dead pe
   await seed.printed({ event: 'listed', peer: peer.address });
 
   const old = await startReleasedPeer();
+  // It connects before it is listed, since today's peer might otherwise dial it first.
+  const toPeer = old.dial(peer.address);
+  toPeer.say(`New Connect Request From:${old.address}:Hearsay/1`);
+  await toPeer.hears('New Connect Accepted');
+
   const toSeed = old.dial(seed.address);
   toSeed.say(`${old.address}:Hearsay/1`);
   await toSeed.hears(`${peer.address},${old.address}`);
   await seed.printed({ event: 'listed', peer: old.address });
 
-  const toPeer = old.dial(peer.address);
-  toPeer.say(`New Connect Request From:${old.address}:Hearsay/1`);
-  await toPeer.hears('New Connect Accepted');
   await toPeer.hears(/^Extensions:.*\brepair\b/);
   await toPeer.hears(new RegExp(`^\\d{10}\\.\\d{3}:${peer.address}:GOSSIP1$`));
   peer.type('Grüße: all');

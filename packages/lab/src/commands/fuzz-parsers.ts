@@ -107,7 +107,7 @@ export async function fuzzParser(
       const tookMs = performance.now() - startMs;
       if (tookMs <= slowestMs) continue;
       // Other programs may have slowed the parser, so its CPU time decides.
-      const ownMs = Math.min(tookMs, await leastProcessorMs(parser, [text]));
+      const ownMs = Math.min(tookMs, await leastProcessorMs(parser, [text], slowestMs));
       slowestMs = Math.max(slowestMs, ownMs);
       if (ownMs <= slowMs) continue;
       allowedMs ??= await allowanceMs(parser);
@@ -129,10 +129,14 @@ async function catchingCallbacks(result: boolean | Promise<boolean>): Promise<bo
   return Promise.race([result, crash]).finally(() => ended.abort());
 }
 
-/** The best of three runs. */
-async function leastProcessorMs({ accepts }: Parser, texts: readonly string[]): Promise<number> {
+/** The best of three runs, or the first that takes at most `enoughMs`. */
+async function leastProcessorMs(
+  { accepts }: Parser,
+  texts: readonly string[],
+  enoughMs = 0,
+): Promise<number> {
   let leastMs = Number.POSITIVE_INFINITY;
-  for (let run = 0; run < 3; run += 1) {
+  for (let run = 0; run < 3 && leastMs > enoughMs; run += 1) {
     const before = process.cpuUsage();
     for (const text of texts) await accepts(text);
     const { user, system } = process.cpuUsage(before);

@@ -63,6 +63,8 @@ const crowded = [
   'test/e2e/{attacks,package,thirty-peers}.test.ts',
   // It needs a lost point, and on a busy machine the lab rightly leaves that point open.
   'test/browser/network-commands.test.ts',
+  // Beside other networks, its simulation of 1,000 peers gets too little of the processor.
+  'test/browser/network-questions.test.ts',
 ];
 
 /** With more workers, the intervals of real programs would be too late on two processors. */
@@ -128,7 +130,7 @@ export default defineConfig({
       project('released', { ...realTime, include: ['test/released/*.test.ts'] }),
       project('e2e', {
         ...realTime,
-        include: ['test/e2e/**/*.test.ts', 'test/browser/network-*.test.ts'],
+        include: ['test/e2e/**/*.test.ts'],
         exclude: [...crowded, 'test/e2e/{first-network,documents-flags}.test.ts'],
         env: { DOCUMENTS: 'docs/' },
       }),

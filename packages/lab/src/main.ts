@@ -51,5 +51,7 @@ async function describeLab() {
 // Node 20 sometimes waits forever in a busy loop for connections that were reset while they closed.
 // So the process exits here, after its output has been written.
 const outputs = [process.stdout, process.stderr];
+// If a reader has gone (`| head`), there is nothing left to wait for, and the exit code stays.
+for (const out of outputs) out.on('error', () => {});
 await Promise.all(outputs.map((out) => new Promise((resolve) => out.write('', resolve))));
 process.exit();

@@ -115,8 +115,22 @@ export class Peer extends BaseNode {
       moved: (from, to) => this.peerMoved(from, to),
       addressDisputed: (id) => verifier.verify(id),
     });
-    const base = { runtime, timers, connections, log, random, limits, settings, self, selfId };
-    const context = { ...base, banList, knownKeys, peerStore };
+    // With a spread, V8 would give each peer's context a shape of its own. That slows down every
+    // message in a process with many peers.
+    const context = {
+      runtime,
+      timers,
+      connections,
+      log,
+      random,
+      limits,
+      settings,
+      self,
+      selfId,
+      banList,
+      knownKeys,
+      peerStore,
+    };
     this.context = context;
     if (settings.logsLiveness) connections.observer = new LivenessLog(context);
     const verifier = new AddressVerifier(context, (id) => this.discovery.addressVerified?.(id));

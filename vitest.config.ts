@@ -54,6 +54,7 @@ const programs = [
   'packages/grader/test/{program/sandbox,program/submission,run,run/proxy}/*.test.ts',
   'packages/grader/test/{class,selftest/reference}/*.test.ts',
   'packages/lab/test/commands/{class-settings,run}.test.ts',
+  'packages/grader/test/adapt/find-start.test.ts',
 ];
 const quick = [
   'test/e2e/{first-network,documents,documents-flags}.test.ts',

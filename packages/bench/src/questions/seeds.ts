@@ -162,7 +162,7 @@ async function measureRestart(peers: number, decide: string): Promise<Row> {
   const startedMs = Date.now();
   const restarted = await seed.restart();
   if (!restarted.ok) throw new Error(`the seed did not start again: ${restarted.error.code}`);
-  const listedS = ((await seed.untilAllListed()) - startedMs) / 1_000;
+  const listedS = ((await seed.untilAllListed(startedMs)) - startedMs) / 1_000;
   await seed.end();
   return { listedS };
 }
@@ -182,9 +182,11 @@ async function startSeedWithPeers(count: number, seedFlags: readonly string[]) {
     registerPeers: (held: number) => registerAll(peers, address, held),
     restart: () => cluster.startSeed(address, ['--quiet', ...seedFlags]),
     /** Resolves with the time at which the seed listed the last peer. */
-    untilAllListed: async () => {
+    untilAllListed: async (sinceMs = 0) => {
       const listed = () => cluster.network.seeds.get(process.address)?.open.listed.size ?? 0;
-      if (await cluster.waitUntil(() => listed() >= count, listedMs)) return lastListedMs;
+      // Until the new log lines of a restarted seed are read, the state still shows its old list.
+      const isDone = () => lastListedMs >= sinceMs && listed() >= count;
+      if (await cluster.waitUntil(isDone, listedMs)) return lastListedMs;
       throw new Error(
         `the seed listed only ${listed()} of ${count} peers in ${listedMs / 1_000} s`,
       );

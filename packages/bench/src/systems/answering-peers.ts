@@ -24,7 +24,9 @@ export async function listenAsPeers(count: number, { port }: Address): Promise<A
   for (const peer of peers) {
     const server = createServer((socket) => {
       socket.on('error', () => {});
-      createInterface({ input: socket }).on('line', (line) => {
+      // The reader repeats its socket's errors, such as the reset by a seed that is killed.
+      const lines = createInterface({ input: socket }).on('error', () => {});
+      lines.on('line', (line) => {
         const reply = replyTo(line, peer);
         if (reply !== undefined) socket.write(reply);
       });

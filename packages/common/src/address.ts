@@ -18,16 +18,10 @@ export type NodeId = string;
 
 export type NodeRole = 'seed' | 'peer';
 
-/** Why a text is not an address. `fix` tells the user what to write instead. */
-export interface AddressError {
-  readonly code: 'no-port' | 'bad-port' | 'bad-ip';
-  readonly fix: string;
-}
-
 export const portMax = 65_535;
 
-const ipv4Pattern =
-  /^(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)){3}$/;
+const octet = '(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)';
+const ipv4Pattern = new RegExp(`^${octet}(?:\\.${octet}){3}$`);
 const ipv6Pattern = /^[0-9a-fA-F:]+(?:\.\d+){0,3}$/;
 /** Underscores are allowed because Docker Compose uses them in host names. */
 const hostNamePattern = /^(?=.{1,253}$)\w[\w-]*(?:\.\w[\w-]*)*$/;
@@ -68,19 +62,14 @@ export function parsePort(text: string): number | undefined {
   return port <= portMax ? port : undefined;
 }
 
-/** Parses `IP:port`. Never throws. */
-export function parseAddress(text: string): Result<Address, AddressError> {
+/** Parses `IP:port`. Never throws. The error tells the user what to write instead. */
+export function parseAddress(text: string): Result<Address, string> {
   const [, host = '', portText] = /^(\[[^\]]*\]|[^:]*)(?::(.*))?$/s.exec(text) ?? [];
   const ip = parseIp(host);
-  if (ip === undefined) return failure({ code: 'bad-ip', fix: ipFix(host, text) });
-  if (portText === undefined) {
-    return failure({ code: 'no-port', fix: `add a port, like ${host}:5001` });
-  }
+  if (ip === undefined) return failure(ipFix(host, text));
+  if (portText === undefined) return failure(`add a port, like ${host}:5001`);
   const port = parsePort(portText);
-  if (port === undefined) {
-    return failure({ code: 'bad-port', fix: `use a port from 1 to ${portMax}` });
-  }
-  return success({ ip, port });
+  return port === undefined ? failure(`use a port from 1 to ${portMax}`) : success({ ip, port });
 }
 
 function ipFix(host: string, text: string): string {
@@ -125,25 +114,25 @@ export function addressOf(id: NodeId): Address {
   return address.value;
 }
 
-const octet = '(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)';
 const portBelow60000 = '(?:[1-9]\\d{0,3}|[1-5]\\d{4})';
-/** Matches almost every address as {@link formatAddress} writes it; others are parsed in full. */
+/** Lists can be long, so this recognizes almost every canonical address without parsing it. */
 const canonicalAddressPattern = new RegExp(`^${octet}(?:\\.${octet}){3}:${portBelow60000}$`);
 
-/**
- * The node IDs of a list in order; undefined if it is not a list. Lists can be long and almost all
- * items are canonical, so those are not parsed.
- */
+/** The ID of the node at `IP:port`; undefined if the text is not an address. */
+export function parseNodeId(text: string): NodeId | undefined {
+  if (canonicalAddressPattern.test(text)) return text;
+  const address = parseAddress(text);
+  return address.ok ? formatAddress(address.value) : undefined;
+}
+
+/** The node IDs of `a:1,b:2,…` in order; undefined if it is not a list. Empty items are skipped. */
 export function parseNodeIds(text: string): readonly NodeId[] | undefined {
   const ids: NodeId[] = [];
   for (const item of text.split(',')) {
-    if (canonicalAddressPattern.test(item)) {
-      ids.push(item);
-    } else if (item !== '') {
-      const peer = parseAddress(item);
-      if (!peer.ok) return undefined;
-      ids.push(formatAddress(peer.value));
-    }
+    if (item === '') continue;
+    const id = parseNodeId(item);
+    if (id === undefined) return undefined;
+    ids.push(id);
   }
   return ids.length > 0 ? ids : undefined;
 }

@@ -5,25 +5,13 @@
  *
  * A seed can have a host name instead of an IP; the runtime resolves it.
  */
-import {
-  type AddressError,
-  formatIp,
-  isWildcardIp,
-  parseAddress,
-  parseHost,
-  parseIp,
-} from './address.js';
+import { formatIp, isWildcardIp, parseAddress, parseHost, parseIp } from './address.js';
 import { LIMITS } from './limits.js';
-import { failure, type Result, success } from './result.js';
+import { failure, type LineProblem, type Result, success } from './result.js';
 
-export interface ConfigProblem {
+/** The quoted line is without its comment. */
+export interface ConfigProblem extends LineProblem {
   readonly code: 'bad-address' | 'other-format' | 'duplicate' | 'no-seeds' | 'too-many-seeds';
-  /** Counted from 1; for a problem of the whole text, the last line. */
-  readonly line: number;
-  /** The line without its comment, cut to `quotedCharactersMax`. */
-  readonly text: string;
-  /** Tells the user what to write. */
-  readonly fix: string;
 }
 
 export interface ConfigSeed {
@@ -87,7 +75,7 @@ export function parseConfig(
           const fix = `this looks like ${format}: write only IP:port on each line`;
           return failure([{ code: 'other-format', ...problem, fix }]);
         }
-        errors.push({ code: 'bad-address', ...problem, fix: seed.error.fix });
+        errors.push({ code: 'bad-address', ...problem, fix: seed.error });
         break;
       }
       const { host, port } = seed.value;
@@ -157,14 +145,12 @@ function hasIp(cell = ''): boolean {
 }
 
 /** Parses `HOST:port` of a seed. A wildcard IP is refused because other nodes cannot dial it. */
-function parseSeed(text: string, line: number): Result<ConfigSeed, AddressError> {
+function parseSeed(text: string, line: number): Result<ConfigSeed, string> {
   const [, name = ''] = /^([^:]*)(?::\d+)?$/.exec(text) ?? [];
   const host = parseHost(name);
   // The port is checked with any IP, since a host name is not an address.
   const address = parseAddress(host === undefined ? text : text.replace(name, '127.0.0.1'));
   if (!address.ok) return address;
   const seed = { host: host ?? address.value.ip, port: address.value.port, line };
-  return isWildcardIp(seed.host)
-    ? failure({ code: 'bad-ip', fix: 'write the IP that other nodes use' })
-    : success(seed);
+  return isWildcardIp(seed.host) ? failure('write the IP that other nodes use') : success(seed);
 }

@@ -9,6 +9,16 @@ export interface Failure<E> {
   readonly error: E;
 }
 
+/** A line of a file that cannot be read. */
+export interface LineProblem {
+  /** Lines are counted from 1. A problem of the whole file has its last line. */
+  readonly line: number;
+  /** The line, cut to `quotedCharactersMax`. */
+  readonly text: string;
+  /** Tells the user what to do. */
+  readonly fix: string;
+}
+
 export function success<T>(value: T): { readonly ok: true; readonly value: T } {
   return { ok: true, value };
 }

@@ -15,7 +15,7 @@ import { anyAddress, anyIp, toAddress } from './addresses.js';
 
 function mendOf(text: string): string | undefined {
   const address = parseAddress(text);
-  return address.ok ? undefined : address.error.fix;
+  return address.ok ? undefined : address.error;
 }
 
 describe("a node's ID is IP:port", () => {
@@ -128,29 +128,29 @@ describe('a port is a number from 1 to 65535', () => {
     expect(parsePort(text)).toBeUndefined();
     expect(parseAddress(`127.0.0.1:${text}`)).toEqual({
       ok: false,
-      error: { code: 'bad-port', fix: 'use a port from 1 to 65535' },
+      error: 'use a port from 1 to 65535',
     });
   });
 });
 
 describe('invalid addresses are reported with a fix', () => {
   test.each([
-    ['localhost:5001', 'bad-ip', '127.0.0.1 instead of localhost'],
-    ['localhost', 'bad-ip', '127.0.0.1 instead of localhost'],
-    ['127.0.0.1', 'no-port', 'add a port, like 127.0.0.1:5001'],
-    ['[::1]', 'no-port', 'add a port, like [::1]:5001'],
-    ['127.0.0.1:', 'bad-port', 'from 1 to 65535'],
-    ['', 'bad-ip', 'write IP:port'],
-    [':5001', 'bad-ip', 'write IP:port'],
-    ['5001', 'bad-ip', 'write IP:port'],
-    ['example.org:5001', 'bad-ip', 'write IP:port'],
-    ['[::1]5001', 'bad-ip', 'write IP:port'],
-    ['[127.0.0.1]:5001', 'bad-ip', 'write IP:port'],
-    ['::1:5001', 'bad-ip', 'write IPv6 in brackets'],
-  ])('%j is %s: %s', (text, code, fix) => {
+    ['localhost:5001', '127.0.0.1 instead of localhost'],
+    ['localhost', '127.0.0.1 instead of localhost'],
+    ['127.0.0.1', 'add a port, like 127.0.0.1:5001'],
+    ['[::1]', 'add a port, like [::1]:5001'],
+    ['127.0.0.1:', 'from 1 to 65535'],
+    ['', 'write IP:port'],
+    [':5001', 'write IP:port'],
+    ['5001', 'write IP:port'],
+    ['example.org:5001', 'write IP:port'],
+    ['[::1]5001', 'write IP:port'],
+    ['[127.0.0.1]:5001', 'write IP:port'],
+    ['::1:5001', 'write IPv6 in brackets'],
+  ])('%j: %s', (text, fix) => {
     expect(parseAddress(text)).toMatchObject({
       ok: false,
-      error: { code, fix: expect.stringContaining(fix) },
+      error: expect.stringContaining(fix),
     });
   });
 
@@ -177,7 +177,7 @@ describe('invalid addresses are reported with a fix', () => {
       fc.property(text, (garbage) => {
         const address = parseAddress(garbage);
         if (address.ok) expect(parseAddress(formatAddress(address.value))).toEqual(address);
-        else expect(address.error.fix).not.toBe('');
+        else expect(address.error).not.toBe('');
       }),
       { numRuns: 2_000 },
     );

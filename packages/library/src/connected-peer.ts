@@ -1,5 +1,5 @@
 /** The {@link api.ConnectedPeer} that `connectPeer` returns: a client of a control socket. */
-import { isObject } from '@hearsay/common/protocol/agent-message';
+import { isObject } from '@hearsay/common/json';
 import { publishRefusal, withoutRemoved } from '@hearsay/peer/agent/checks';
 import type { AgentEvent } from '@hearsay/peer/agent/types';
 import { connectControl } from '@hearsay/peer/cli/connect-control';

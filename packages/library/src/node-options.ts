@@ -1,8 +1,9 @@
 /** The options of `createPeer` and `createSeed`: those of the commands, and where they differ. */
 
+import { isObject } from '@hearsay/common/json';
 import type { Options } from '@hearsay/common/options/builders';
 import { integer } from '@hearsay/common/options/parsers';
-import { isObject, type TopicLimits } from '@hearsay/common/protocol/agent-message';
+import type { TopicLimits } from '@hearsay/common/protocol/agent-message';
 import { publishRates } from '@hearsay/peer/agent/agent';
 import {
   completeSettings,

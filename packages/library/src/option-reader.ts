@@ -4,6 +4,7 @@
  */
 
 import { inspect } from 'node:util';
+import { isObject } from '@hearsay/common/json';
 import {
   defaultsOf,
   type Option,
@@ -22,7 +23,7 @@ export function invalidOption(name: string, value: unknown, fix: string): Config
 
 /** Throws unless the options are an object with only these names. */
 export function checkNames(options: unknown, names: readonly string[]): void {
-  if (typeof options !== 'object' || options === null || Array.isArray(options)) {
+  if (!isObject(options)) {
     throw invalidOption('options', options, `Use an object, like { ${names[0]}: … }.`);
   }
   const unknown = Object.keys(options).find((name) => !names.includes(name));

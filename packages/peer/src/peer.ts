@@ -260,7 +260,7 @@ export class Peer extends BaseNode {
     if (source.connection !== undefined && this.agentExtension.receive(text, source)) return;
     const decoded = decode(text);
     if (!decoded.ok) {
-      this.log.recordDropped(decoded.error.reason, text, source.from);
+      this.log.recordDropped(decoded.error, text, source.from);
       return this.handleInvalid(source);
     }
     const message = decoded.value;
@@ -291,7 +291,7 @@ export class Peer extends BaseNode {
       const by = connection.from;
       this.log.write({ event: 'neighbor-refused', neighbor: by, reason: message.reason, by });
     } else if (message.kind === 'register') {
-      this.neighborLists.answer(connection, message.peer);
+      this.neighborLists.answer(connection, formatAddress(message.peer));
     } else {
       return false;
     }

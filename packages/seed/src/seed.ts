@@ -152,7 +152,7 @@ export class Seed extends BaseNode {
   protected onMessage(connection: Connection, text: string, registration?: Registration): void {
     const decoded = decode(text);
     if (!decoded.ok) {
-      this.log.recordDropped(decoded.error.reason, text, connection.from);
+      this.log.recordDropped(decoded.error, text, connection.from);
       // A classic program would wait minutes for an answer.
       if (!connection.isLineFramed && !registration) this.connections.close(connection);
       return;

@@ -7,8 +7,10 @@
  * Plain values are unquoted, so the messages of the assignment appear verbatim. Other values are
  * quoted and their control characters escaped.
  */
+
 import type { NodeRole } from '../address.js';
 import { controlCharacterPattern, quote, unquote, unquotedPattern } from '../control-characters.js';
+import { parseObject } from '../json.js';
 import { failure, type Result, success } from '../result.js';
 import {
   type EventName,
@@ -28,11 +30,8 @@ export interface LogEntry {
   readonly record: LogRecord;
 }
 
-/** Why a line is not a log line, and from which column (from 0) on. */
-export interface LogLineError {
-  readonly code: 'no-head' | 'unknown-event' | 'bad-field' | 'missing-field';
-  readonly column: number;
-}
+/** Why a line is not a log line. */
+type LogLineError = 'no-head' | 'unknown-event' | 'bad-field' | 'missing-field';
 
 const timePattern = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z/;
 /** An address contains at most one closing bracket, as in `[::1]:6001`. */
@@ -86,21 +85,21 @@ export function parseLogLine(line: string): Result<LogEntry, LogLineError> {
 function parseTextLine(line: string): Result<LogEntry, LogLineError> {
   const header = headerPattern.exec(line);
   const wallMs = parseTime(header?.[1]);
-  if (header === null || wallMs === undefined) return failure({ code: 'no-head', column: 0 });
+  if (header === null || wallMs === undefined) return failure('no-head');
   const [whole, , role, address = '', event = ''] = header;
-  if (!isEventName(event)) return failure({ code: 'unknown-event', column: whole.length });
+  if (!isEventName(event)) return failure('unknown-event');
   const texts = new Map<string, string>();
   let column = whole.length;
   while (column < line.length) {
     const equals = line.indexOf('=', column);
-    if (equals < 0) return failure({ code: 'bad-field', column });
+    if (equals < 0) return failure('bad-field');
     const value = readValue(line, equals + 1);
-    if (value === undefined) return failure({ code: 'bad-field', column });
+    if (value === undefined) return failure('bad-field');
     texts.set(line.slice(column + 1, equals), value.text);
     column = value.end;
   }
   const record = buildRecord(event, (name, kind) => parseField(texts.get(name), kind));
-  if (record === undefined) return failure({ code: 'missing-field', column });
+  if (record === undefined) return failure('missing-field');
   return success({ wallMs, role: role as LogEntry['role'], address, record });
 }
 
@@ -129,21 +128,14 @@ function findClosingQuote(line: string, from: number): number {
 }
 
 function parseJsonLine(line: string): Result<LogEntry, LogLineError> {
-  let parsed: Record<string, unknown>;
-  try {
-    parsed = JSON.parse(line) as Record<string, unknown>;
-  } catch {
-    return failure({ code: 'no-head', column: 0 });
-  }
+  const parsed = parseObject(line) ?? {};
   const { time, role, address, event } = parsed;
   const wallMs = parseTime(time);
   const isNode = (role === 'seed' || role === 'peer') && typeof address === 'string';
-  if (wallMs === undefined || !isNode) return failure({ code: 'no-head', column: 0 });
-  if (typeof event !== 'string' || !isEventName(event)) {
-    return failure({ code: 'unknown-event', column: 0 });
-  }
+  if (wallMs === undefined || !isNode) return failure('no-head');
+  if (typeof event !== 'string' || !isEventName(event)) return failure('unknown-event');
   const record = buildRecord(event, (name) => parsed[name]);
-  if (record === undefined) return failure({ code: 'missing-field', column: line.length });
+  if (record === undefined) return failure('missing-field');
   return success({ wallMs, role, address, record });
 }
 

@@ -9,13 +9,3 @@ export interface Journal {
   /** Replaces all lines after the header, or leaves the file as it is. Includes a sync. */
   replace(lines: string): boolean;
 }
-
-/** A line of such a file that cannot be read. */
-export interface LineProblem {
-  /** Counted from 1. */
-  readonly line: number;
-  /** The line, cut to `quotedCharactersMax`. */
-  readonly text: string;
-  /** Tells the user what to do. */
-  readonly fix: string;
-}

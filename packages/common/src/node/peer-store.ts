@@ -3,12 +3,11 @@
  * seen, so that an old message is not accepted as new. Stored in a file, or in memory for
  * simulations.
  */
-import { formatAddress, type NodeId, parseAddress } from '../address.js';
+import { type NodeId, parseNodeId } from '../address.js';
 import { type Fingerprint, isFingerprint } from '../fingerprint.js';
 import { LIMITS, type Limits } from '../limits.js';
 import { formatTimestamp, timestampMs } from '../protocol/message.js';
-import { failure, type Result, success } from '../result.js';
-import type { LineProblem } from './journal.js';
+import { failure, type LineProblem, type Result, success } from '../result.js';
 
 export interface KnownPeer {
   readonly id: NodeId;
@@ -141,9 +140,8 @@ function parsePeerStoreLine(line: string, isEnded: boolean, store: PeerStore): b
   // A crash can cut the last line: `…:80` may be the beginning of `…:8081`. A line with a complete
   // fingerprint is valid, since some editors omit the last line end.
   if (!isEnded && !isFingerprint(detail ?? '')) return true;
-  const address = parseAddress(subject);
-  if (!address.ok || more.length > 0) return false;
-  const id = formatAddress(address.value);
+  const id = parseNodeId(subject);
+  if (id === undefined || more.length > 0) return false;
   if (kind === 'forgotten' && detail === undefined) store.removePeer(id);
   else if (kind !== 'peer') return false;
   else if (detail === undefined) store.savePeer({ id });

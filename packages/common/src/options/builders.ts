@@ -133,13 +133,14 @@ export const count = numberBuilder(parsers.integer);
 /** A number that may have a fraction. */
 export const decimal = numberBuilder(parsers.decimal);
 
-export function port<U extends Usage, D = never>(
-  usage: U,
-  fallback: Default<D>,
-  details: OptionDetails,
-) {
-  return ofKind('number', option(usage, fallback, parsers.port, details));
+function builderWith<T, Kind extends OptionKind>(kind: Kind, parse: parsers.ValueParser<T>) {
+  return <U extends Usage, D = never>(usage: U, fallback: Default<D>, details: OptionDetails) =>
+    ofKind(kind, option(usage, fallback, parse, details));
 }
+
+export const port = builderWith('number', parsers.port);
+/** The name of a file or a folder. */
+export const file = builderWith('text', parsers.path);
 
 /** One of a few words. */
 export function choice<U extends Usage, const Word extends string, D = never>(
@@ -150,15 +151,6 @@ export function choice<U extends Usage, const Word extends string, D = never>(
 ) {
   const row = option<U, Word, D>(usage, fallback, parsers.oneOf(words), details);
   return ofKind('choice', { ...row, words });
-}
-
-/** The name of a file or a folder. */
-export function file<U extends Usage, D = never>(
-  usage: U,
-  fallback: Default<D>,
-  details: OptionDetails,
-) {
-  return option(usage, fallback, parsers.path, details);
 }
 
 /**

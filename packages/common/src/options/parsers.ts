@@ -71,10 +71,13 @@ export const ip: ValueParser<string> = (text) => {
 
 export const address: ValueParser<Address> = (text) => {
   const value = parseAddress(text);
-  if (value.ok) return value;
-  const { fix } = value.error;
-  return failure(`${fix.charAt(0).toUpperCase()}${fix.slice(1)}.`);
+  return value.ok ? value : failure(asSentence(value.error));
 };
+
+/** Turns a phrase into the error of a parser, which is a full sentence. */
+export function asSentence(phrase: string): string {
+  return `${phrase.charAt(0).toUpperCase()}${phrase.slice(1)}.`;
+}
 
 /** Refuses `~`, which the shell has not expanded: it would create a folder of that name. */
 export const path: ValueParser<string> = (text) =>

@@ -2,8 +2,10 @@
  * The messages of the extension `agent`: members, topics, queries and large messages. Each ends
  * with JSON, in which unknown fields are ignored. Decoding never throws.
  */
-import { formatAddress, type NodeId, parseAddress } from '../address.js';
+
+import { type NodeId, parseNodeId } from '../address.js';
 import type { Tags } from '../api.js';
+import { type Fields, isObject, parseObject } from '../json.js';
 import { LIMITS } from '../limits.js';
 
 export const agentExtension = 'agent';
@@ -119,12 +121,6 @@ export function isIntegerUpTo(value: unknown, max: number): value is number {
   return Number.isInteger(value) && (value as number) >= 1 && (value as number) <= max;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
-export function isObject(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 const isAbsentOr = (value: unknown, isValid: (value: unknown) => boolean) =>
   value === undefined || isValid(value);
 const isMapOf = (isValid: (value: unknown) => boolean) => (value: unknown) =>
@@ -175,41 +171,29 @@ export function decodeAgentMessage(text: string): AgentWireMessage | undefined {
 }
 
 function decodeMember(text: string): MemberClaim | undefined {
-  const [, word, record = '', addressText, number, body] = memberPattern.exec(text) ?? [];
+  const [, word, record = '', addressText = '', number, body] = memberPattern.exec(text) ?? [];
   const status = memberStatuses.find((one) => one === word);
-  const [member, fields] = [nodeIdOf(addressText), parseObject(body)];
+  const [member, fields] = [parseNodeId(addressText), body && parseObject(body)];
   if (status === undefined || member === undefined || !fields || !isProfile(fields)) return;
   const profile = fields as unknown as Profile;
   return { kind: 'member', status, address: member, incarnation: Number(number), profile, record };
 }
 
 function decodeBroadcast(text: string): Broadcast | undefined {
-  const [, type, timestamp = '', addressText, number, body] = broadcastPattern.exec(text) ?? [];
-  const [author, fields] = [nodeIdOf(addressText), parseObject(body)];
+  const [, type, timestamp = '', addressText = '', number, body] =
+    broadcastPattern.exec(text) ?? [];
+  const [author, fields] = [parseNodeId(addressText), body && parseObject(body)];
   if (author === undefined || !fields || !bodyChecks[type as 'Topic'](fields)) return;
   const typed = { ...fields, type } as BroadcastBody;
   return { kind: 'broadcast', timestamp, author, number: Number(number), body: typed };
 }
 
 function decodeAnswer(text: string): AnswerPart | undefined {
-  const [, answerId = '', addressText, body] = answerPattern.exec(text) ?? [];
-  const [from, fields] = [nodeIdOf(addressText), parseObject(body)];
-  if (from === undefined || typeof fields?.text !== 'string') return;
+  const [, answerId = '', addressText = '', body] = answerPattern.exec(text) ?? [];
+  const [from, fields] = [parseNodeId(addressText), body && parseObject(body)];
+  if (from === undefined || !fields || typeof fields.text !== 'string') return;
   if (!isAbsentOr(fields.error, isPrintable)) return;
   return { kind: 'answer', id: answerId, from, body: fields as AnswerPart['body'] };
-}
-
-function nodeIdOf(text: string | undefined): NodeId | undefined {
-  const parsed = text === undefined ? undefined : parseAddress(text);
-  return parsed?.ok ? formatAddress(parsed.value) : undefined;
-}
-
-function parseObject(text: string | undefined): Fields | undefined {
-  try {
-    return text === undefined ? undefined : (JSON.parse(text) as Fields);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Without a signature, except for a claim, whose record contains it. */

@@ -3,15 +3,15 @@
  * (registration or list) or a timestamp (gossip). Decoding never throws.
  *
  * A list with one address looks like a registration: code that expects a list calls {@link
- * decodePeerList}.
+ * parseNodeIds}.
  */
 
 import {
-  type Address,
   formatAddress,
   formatEndpoint,
   parseAddress,
   parseIp,
+  parseNodeIds,
   parsePort,
 } from '../address.js';
 import { quote } from '../control-characters.js';
@@ -22,12 +22,10 @@ import { failure, type Result, success } from '../result.js';
 import { isLocalTime, localTimeLength } from './local-time.js';
 import {
   checksumDigits,
-  type DatedGossip,
   type DeadNodeMessage,
   endsWithTag,
   type GossipMessage,
   hearsayTag,
-  type LivenessReply,
   type LivenessRequest,
   type Message,
   type MessageRange,
@@ -35,13 +33,8 @@ import {
 } from './message.js';
 import { respell } from './spellings.js';
 
-/** Why a text is not a message; `reason` is logged. */
-export interface DecodeError {
-  readonly code: 'unknown' | 'malformed';
-  readonly reason: string;
-}
-
-type Decoded = Result<Message, DecodeError>;
+/** The error says why a text is not a message, and is logged. */
+type Decoded = Result<Message, string>;
 
 // Twelve digits are enough until the year 33658 and cannot overflow. Python prints up to nine
 // decimals.
@@ -69,16 +62,8 @@ const controlPattern = /[\0-\x1f\x7f]/;
 const beyondAsciiPattern = /[^\0-\x7f]/;
 const extensionPattern = /^[A-Za-z0-9/.-]{1,32}$/;
 
-/**
- * A message under construction. Setting optional fields one by one is much faster than spreading an
- * object for each.
- */
-type Mutable<M> = { -readonly [K in keyof M]: M[K] };
-
-const unknown = failure<DecodeError>({ code: 'unknown', reason: 'unknown message' });
-
-function malformed(what: string): Result<never, DecodeError> {
-  return failure({ code: 'malformed', reason: `malformed ${what}` });
+function malformed(what: string): Decoded {
+  return failure(`malformed ${what}`);
 }
 
 /** Decodes one message in any known spelling. Only dated gossip may have line ends. */
@@ -130,8 +115,10 @@ export function decodeStandard(text: string): Decoded {
   }
   if (timestampPattern.test(title)) return decodeGossip(text);
   if (isLocalTime(text.slice(0, localTimeLength))) return decodeDatedGossip(text);
-  if (parseIp(title) === undefined) return unknown;
-  return text.includes(',') ? decodePeerList(text) : decodeOwnAddress(text, 'register');
+  if (parseIp(title) === undefined) return failure('unknown message');
+  if (!text.includes(',')) return decodeOwnAddress(text, 'register');
+  const peers = parseNodeIds(text);
+  return peers === undefined ? malformed('peer list') : success({ kind: 'peer-list', peers });
 }
 
 /** Decodes `ip:port`, which a Hearsay node follows with its tag. */
@@ -143,18 +130,6 @@ function decodeOwnAddress(text: string, kind: 'register' | 'connect-request'): D
   return success({ kind, from: address.value, isTagged });
 }
 
-/** Decodes `a:1,b:2,…`, even with only one address. Empty items are skipped. */
-export function decodePeerList(text: string): Result<Message & { kind: 'peer-list' }, DecodeError> {
-  const peers: Address[] = [];
-  for (const item of text.split(',')) {
-    if (item === '') continue;
-    const peer = parseAddress(item);
-    if (!peer.ok) return malformed('peer list');
-    peers.push(peer.value);
-  }
-  return peers.length > 0 ? success({ kind: 'peer-list', peers }) : unknown;
-}
-
 /** Decodes `Liveness Request:ts:ip[:port]` or `Liveness Reply:ts:ip[:port]:own ip[:own port]`. */
 function decodeLiveness(text: string, what: string): Decoded {
   const [, title, timestamp = '', ipText = '', portText, ownIpText, ownPortText] =
@@ -163,16 +138,11 @@ function decodeLiveness(text: string, what: string): Decoded {
   if (ip === undefined || port === null) return malformed(what);
   if (title === 'Request') {
     if (ownIpText !== undefined) return malformed(what);
-    const request: Mutable<LivenessRequest> = { kind: 'liveness-request', timestamp, ip };
-    if (port !== undefined) request.port = port;
-    return success(request);
+    return success({ kind: 'liveness-request', timestamp, ip, port });
   }
   const [ownIp, ownPort] = [parseIp(ownIpText ?? ''), optionalPort(ownPortText)];
   if (ownIp === undefined || ownPort === null) return malformed(what);
-  const reply: Mutable<LivenessReply> = { kind: 'liveness-reply', timestamp, ip, ownIp };
-  if (port !== undefined) reply.port = port;
-  if (ownPort !== undefined) reply.ownPort = ownPort;
-  return success(reply);
+  return success({ kind: 'liveness-reply', timestamp, ip, port, ownIp, ownPort });
 }
 
 /** Returns undefined if the port is absent, and null if it is invalid. */
@@ -192,10 +162,10 @@ function decodeDeadNode(text: string): Decoded {
     kind: 'dead-node',
     isForwarded: forwarded !== undefined,
     ip,
-    ...(port === undefined ? {} : { port }),
+    port,
     timestamp,
     reporterIp,
-    ...(reporterPort === undefined ? {} : { reporterPort }),
+    reporterPort,
     isTagged: tag !== undefined,
   });
 }
@@ -219,18 +189,16 @@ function decodeGossip(text: string): Decoded {
   const [, timestamp = '', ipText = '', portText, title, numberText, typed] =
     gossipPattern.exec(text) ?? [];
   const ip = parseIp(ipText);
-  const port = portText === undefined ? undefined : parsePort(portText);
+  const port = optionalPort(portText);
   const number = Number(numberText);
-  const isValid = ip !== undefined && (portText === undefined) === (port === undefined);
-  if (!isValid || number > LIMITS.messageNumberMax) return malformed('gossip');
-  const isTitled = title !== undefined;
-  const message: Mutable<GossipMessage> = { kind: 'gossip', timestamp, ip, number, isTitled };
-  if (port !== undefined) message.port = port;
-  if (typed === undefined) return success(message);
-  if (!isTitled || port === undefined || controlPattern.test(text) || !isShortInLogs(text))
+  if (ip === undefined || port === null || number > LIMITS.messageNumberMax)
     return malformed('gossip');
-  message.text = typed;
-  return success(message);
+  const isTitled = title !== undefined;
+  if (typed !== undefined) {
+    if (!isTitled || port === undefined || controlPattern.test(text) || !isShortInLogs(text))
+      return malformed('gossip');
+  }
+  return success({ kind: 'gossip', timestamp, ip, port, number, isTitled, text: typed });
 }
 
 /** An escaped character takes six or more in every peer's log, so a text may not have many. */
@@ -239,7 +207,7 @@ function isShortInLogs(text: string): boolean {
   return isPlain || quote(text).length <= 2 * LIMITS.messageBytesMax;
 }
 
-function decodeDatedGossip(text: string): Result<DatedGossip, DecodeError> {
+function decodeDatedGossip(text: string): Decoded {
   // A line end is allowed, since some users pipe text into a socket; a long run of escaped
   // characters is not.
   if (!isShortInLogs(text)) return malformed('dated gossip');
@@ -267,7 +235,7 @@ export function encode(message: Message): string {
     case 'register':
       return formatAddress(message.peer) + tagOf(message);
     case 'peer-list':
-      return message.peers.map(formatAddress).join(',');
+      return message.peers.join(',');
     case 'connect-request':
       return `New Connect Request From:${formatAddress(message.from)}${tagOf(message)}`;
     case 'connect-accepted':

@@ -5,7 +5,7 @@
  * known.
  */
 import { isUtf8 } from 'node:buffer';
-import { formatAddress, type NodeId, parseAddress } from '../address.js';
+import { type NodeId, parseNodeId } from '../address.js';
 
 export interface DatagramTrailer {
   readonly key: string;
@@ -30,8 +30,8 @@ export function decodeDatagram(
   if (!isUtf8(bytes)) return undefined;
   const fullText = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString();
   const [trailerLine = '', key, authorText = ''] = trailerPattern.exec(fullText) ?? [];
-  const author = parseAddress(authorText);
-  if (key === undefined || (authorText !== '' && !author.ok)) return { text: fullText };
+  const author = parseNodeId(authorText);
+  if (key === undefined || (authorText !== '' && author === undefined)) return { text: fullText };
   const text = fullText.slice(0, fullText.length - trailerLine.length);
-  return { text, trailer: { key, author: author.ok ? formatAddress(author.value) : undefined } };
+  return { text, trailer: { key, author } };
 }

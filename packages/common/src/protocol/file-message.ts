@@ -8,9 +8,11 @@
  *
  * A map is never valid UTF-8, so text datagrams (`protocol/datagram`) can use the same port.
  */
+
 import { decode, Encoder } from '@msgpack/msgpack';
 import { type Address, parseIp, portMax } from '../address.js';
-import { failure, type Result, success } from '../result.js';
+import { type Fields, isObject } from '../json.js';
+import { attempt, failure, type Result, success } from '../result.js';
 import { fieldBytes, isPlausibleMsgpack } from './msgpack-scan.js';
 
 /** Chosen by the client and returned unchanged. */
@@ -180,21 +182,10 @@ function toPair({ ip, port }: Address): readonly [string, number] {
 
 /** Decodes a datagram. The error is a short reason. Never throws. */
 export function decodeFileMessage(bytes: Uint8Array): Result<FileMessage, string> {
-  if (!isPlausibleMsgpack(bytes, entriesMax)) return failure('not msgpack');
-  let value: unknown;
-  try {
-    value = decode(bytes, decoderOptions);
-  } catch {
-    return failure('not msgpack');
-  }
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return failure('not a map');
-  return messageOf(value as Fields, bytes);
-}
-
-type Fields = Readonly<Record<string, unknown>>;
-
-function messageOf(fields: Fields, bytes: Uint8Array): Result<FileMessage, string> {
+  const isPlausible = isPlausibleMsgpack(bytes, entriesMax);
+  const fields = isPlausible ? attempt(() => decode(bytes, decoderOptions)) : undefined;
+  if (fields === undefined) return failure('not msgpack');
+  if (!isObject(fields)) return failure('not a map');
   const { msgtype } = fields;
   switch (msgtype) {
     case 'ping':

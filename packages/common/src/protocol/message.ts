@@ -5,7 +5,7 @@
  * Timestamps are kept as text, because a reply must repeat them exactly.
  */
 
-import type { Address } from '../address.js';
+import type { Address, NodeId } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { ConnectRefusal } from '../reasons.js';
 
@@ -16,7 +16,7 @@ export type Message =
   /** peer → seed, `ip:port`: register this peer and send the list. Idempotent. */
   | { readonly kind: 'register'; readonly peer: Address; readonly isTagged: boolean }
   /** seed → peer, `a:1,b:2,me:3`: the list, with the receiver last. */
-  | { readonly kind: 'peer-list'; readonly peers: readonly Address[] }
+  | { readonly kind: 'peer-list'; readonly peers: readonly NodeId[] }
   /** peer → peer, `New Connect Request From:ip:port`: become neighbors. */
   | { readonly kind: 'connect-request'; readonly from: Address; readonly isTagged: boolean }
   /** `New Connect Accepted` */
@@ -82,14 +82,14 @@ export interface LivenessRequest {
   readonly kind: 'liveness-request';
   readonly timestamp: Timestamp;
   readonly ip: string;
-  readonly port?: number;
+  readonly port?: number | undefined;
 }
 
 /** Repeats the fields of a request, and adds the responder's address. */
 export interface LivenessReply extends Omit<LivenessRequest, 'kind'> {
   readonly kind: 'liveness-reply';
   readonly ownIp: string;
-  readonly ownPort?: number;
+  readonly ownPort?: number | undefined;
 }
 
 /** Asks a neighbor to probe another node (A16). */
@@ -97,7 +97,7 @@ export interface LivenessInquiry {
   readonly kind: 'liveness-inquiry';
   readonly of: Address;
   /** The key that must answer there. */
-  readonly fingerprint?: Fingerprint;
+  readonly fingerprint?: Fingerprint | undefined;
 }
 
 /** A message for all peers: its timestamp, author and number (A7). */
@@ -106,12 +106,12 @@ export interface GossipMessage {
   readonly timestamp: Timestamp;
   readonly ip: string;
   /** Absent in the assignment's short form `ts:ip:n`. */
-  readonly port?: number;
+  readonly port?: number | undefined;
   readonly number: number;
   /** Whether the number is written as `GOSSIPn`, which classic programs require. */
   readonly isTitled: boolean;
   /** Text typed by a user. */
-  readonly text?: string;
+  readonly text?: string | undefined;
 }
 
 /** A message for all peers in the format of the classic datagram program. */
@@ -129,15 +129,22 @@ export interface DeadNodeMessage {
   /** Whether a seed has accepted and forwarded this report; then others do not forward it again. */
   readonly isForwarded: boolean;
   readonly ip: string;
-  readonly port?: number;
+  readonly port?: number | undefined;
   readonly timestamp: Timestamp;
   readonly reporterIp: string;
-  readonly reporterPort?: number;
+  readonly reporterPort?: number | undefined;
   /**
    * Whether it ends with {@link hearsayTag}: then a seed sent it, which does not know yet whether
    * the receiver is a Hearsay seed.
    */
   readonly isTagged: boolean;
+}
+
+/** A report as its first sender writes it. */
+export function deadReport(dead: Address, reporter: Address, wallMs: number): DeadNodeMessage {
+  const by = { reporterIp: reporter.ip, reporterPort: reporter.port };
+  const timestamp = formatTimestamp(wallMs);
+  return { kind: 'dead-node', ...dead, timestamp, ...by, isForwarded: false, isTagged: false };
 }
 
 /** Added to a Hearsay node's first message to a node of unknown kind. */

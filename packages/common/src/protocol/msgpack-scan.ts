@@ -26,13 +26,19 @@ function readHeader(
   return { end, childCount: typeByte < 0xde ? length : 2 * length };
 }
 
-/** Where a value ends, including nested values. */
-function endOfValue(bytes: Uint8Array, begin: number): number {
+/**
+ * Where a value ends, including nested values. The result is infinite if the data has less than one
+ * byte for each declared value, or more than `collectionsMax` arrays and maps.
+ */
+function endOfValue(bytes: Uint8Array, begin: number, collectionsMax = Infinity): number {
+  let collections = 0;
   let offset = begin;
   for (let values = 1; values > 0; values -= 1) {
+    if (offset + values > bytes.length || collections > collectionsMax) return Infinity;
     const { end, childCount } = readHeader(bytes, offset);
     offset = end;
     values += childCount;
+    if (childCount > 0) collections += 1;
   }
   return offset;
 }
@@ -53,21 +59,7 @@ export function fieldBytes(bytes: Uint8Array, name: string): Uint8Array | undefi
   return undefined;
 }
 
-/**
- * Whether the data contains at least one byte for each declared value.
- *
- * @param collectionsMax maximum number of arrays and maps.
- */
+/** Whether the data holds all that its headers declare, in at most this many arrays and maps. */
 export function isPlausibleMsgpack(bytes: Uint8Array, collectionsMax: number): boolean {
-  let collections = 0;
-  let offset = 0;
-  for (let values = 1; values > 0; values -= 1) {
-    if (offset + values > bytes.length) return false;
-    const { end, childCount } = readHeader(bytes, offset);
-    offset = end;
-    values += childCount;
-    if (childCount > 0) collections += 1;
-    if (collections > collectionsMax) return false;
-  }
-  return offset <= bytes.length;
+  return endOfValue(bytes, 0, collectionsMax) <= bytes.length;
 }

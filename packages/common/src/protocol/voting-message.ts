@@ -3,10 +3,10 @@
  * votes, certificates and digests over that connection, and gets the answers there. So unsigned
  * messages that need trust come only from an address of config.txt.
  */
-import { type Address, formatAddress, type NodeId, parseAddress } from '../address.js';
+import { type Address, type NodeId, parseNodeId } from '../address.js';
 import { type Fingerprint, isFingerprint } from '../fingerprint.js';
 import { encode, itemsOf } from './codec.js';
-import { type DeadNodeMessage, formatTimestamp } from './message.js';
+import { type DeadNodeMessage, deadReport } from './message.js';
 
 export type PeerKind = 'hearsay' | 'classic';
 
@@ -128,15 +128,7 @@ export function digestText(sums: readonly string[]): string {
  * seed would take any other text for a registration.
  */
 export function greetingText(self: Address, wallMs: number): string {
-  return encode({
-    kind: 'dead-node',
-    isForwarded: false,
-    ...noPeer,
-    timestamp: formatTimestamp(wallMs),
-    reporterIp: self.ip,
-    reporterPort: self.port,
-    isTagged: true,
-  });
+  return encode({ ...deadReport(noPeer, self, wallMs), isTagged: true });
 }
 
 export function isGreeting({ ip, port, isTagged }: DeadNodeMessage): boolean {
@@ -147,6 +139,5 @@ const noPeer: Address = { ip: '0.0.0.0', port: 1 };
 
 /** Only one spelling of an address can be signed, or one peer could be listed twice. */
 export function isNodeId(text: string): boolean {
-  const address = parseAddress(text);
-  return address.ok && formatAddress(address.value) === text;
+  return parseNodeId(text) === text;
 }

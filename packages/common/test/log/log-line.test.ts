@@ -176,7 +176,7 @@ describe('the parser', () => {
         const entry = parseLogLine(line);
         const format = line.startsWith('{') ? formatJsonLine : formatLogLine;
         if (!entry.ok) {
-          expect(entry.error.column).toBeLessThanOrEqual(line.length);
+          expect(entry.error).toMatch(/^(no-head|unknown-event|bad-field|missing-field)$/);
           return;
         }
         // Compares the lines, since they do not distinguish -0 from 0.
@@ -246,7 +246,7 @@ describe('the parser', () => {
       'no-head',
     ],
   ])('refuses %j: %s', (line, code) => {
-    expect(parseLogLine(line)).toMatchObject({ ok: false, error: { code } });
+    expect(parseLogLine(line)).toMatchObject({ ok: false, error: code });
   });
 
   test('accepts numbers in all formats that are written', () => {

@@ -12,6 +12,6 @@ export function expectDecoded(text: string, message: Message): void {
 export function expectMalformed(text: string, what: string): void {
   expect(decodeStandard(text)).toEqual({
     ok: false,
-    error: { code: 'malformed', reason: `malformed ${what}` },
+    error: `malformed ${what}`,
   });
 }

@@ -1,7 +1,8 @@
 /** Every message format of the protocol, with its decoded message. */
 
 import { describe, expect, test } from 'vitest';
-import { decodePeerList, decodeStandard, encode } from '../../src/protocol/codec.js';
+import { parseNodeIds } from '../../src/address.js';
+import { decodeStandard, encode } from '../../src/protocol/codec.js';
 import type { ConnectRefusal } from '../../src/reasons.js';
 import { toAddress } from '../addresses.js';
 import { expectDecoded, expectMalformed, sampleTimestamp } from './codec-assertions.js';
@@ -37,27 +38,22 @@ describe('registration, ip:port', () => {
 describe('peer list, a:1,b:2,…,me:3', () => {
   test('keeps its order, with the receiver last', () => {
     const text = '127.0.0.1:6001,[::1]:6002,127.0.0.1:6000';
-    expectDecoded(text, { kind: 'peer-list', peers: text.split(',').map(toAddress) });
+    expectDecoded(text, { kind: 'peer-list', peers: text.split(',') });
   });
 
   test('can contain duplicates, as classic seeds send them', () => {
-    expect(decodePeerList('127.0.0.1:1,127.0.0.1:1')).toMatchObject({
-      value: { peers: [toAddress('127.0.0.1:1'), toAddress('127.0.0.1:1')] },
-    });
+    expect(parseNodeIds('127.0.0.1:1,127.0.0.1:1')).toEqual(['127.0.0.1:1', '127.0.0.1:1']);
   });
 
   test.each(['127.0.0.1:6001,', ',127.0.0.1:6001', '127.0.0.1:6001,,'])(
     'may contain an empty item (%s)',
     (text) => {
-      expect(decodePeerList(text)).toEqual({
-        ok: true,
-        value: { kind: 'peer-list', peers: [toAddress('127.0.0.1:6001')] },
-      });
+      expect(parseNodeIds(text)).toEqual(['127.0.0.1:6001']);
     },
   );
 
   test('with one address is recognized by its trailing comma', () => {
-    expectDecoded('127.0.0.1:6001,', { kind: 'peer-list', peers: [toAddress('127.0.0.1:6001')] });
+    expectDecoded('127.0.0.1:6001,', { kind: 'peer-list', peers: ['127.0.0.1:6001'] });
   });
 
   test.each([
@@ -67,11 +63,11 @@ describe('peer list, a:1,b:2,…,me:3', () => {
     '127.0.0.1:6001,127.0.0.1:6002:Hearsay/1',
   ])('%j contains an invalid address and is not a list', (text) => {
     expectMalformed(text, 'peer list');
-    expect(decodePeerList(text)).toMatchObject({ ok: false });
+    expect(parseNodeIds(text)).toBeUndefined();
   });
 
   test.each(['', ',', ',,,'])('%j is empty and not a list', (text) => {
-    expect(decodePeerList(text)).toMatchObject({ ok: false, error: { code: 'unknown' } });
+    expect(parseNodeIds(text)).toBeUndefined();
   });
 });
 

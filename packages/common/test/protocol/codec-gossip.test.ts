@@ -151,7 +151,7 @@ describe('A7: gossip', () => {
     const beyond = ['1234567890123', '1.1234567890', '1.', '.1', '-1.0', '+1.0', '1.0.0', '1e9'];
     for (const timestamp of beyond) {
       expect(decodeStandard(`${timestamp}:10.0.0.7:1`)).toMatchObject({
-        error: { code: 'unknown' },
+        error: 'unknown message',
       });
     }
   });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { formatAddress, parseIp, parseNodeIds } from '../../src/address.js';
-import { decodePeerList, decodeStandard, encode } from '../../src/protocol/codec.js';
+import { formatAddress, parseAddress, parseIp, parseNodeIds } from '../../src/address.js';
+import { decodeStandard, encode } from '../../src/protocol/codec.js';
 import type { Message } from '../../src/protocol/message.js';
 import { anyAddress } from '../addresses.js';
 import { anyMessage, messagesOfKind } from './arbitrary-messages.js';
@@ -47,12 +47,10 @@ describe('an encoded message decodes to the same message', () => {
   test('a list with one address decodes as a registration, unless a list is expected', () => {
     fc.assert(
       fc.property(anyAddress, (peer) => {
-        const text = encode({ kind: 'peer-list', peers: [peer] });
+        const peers = [formatAddress(peer)];
+        const text = encode({ kind: 'peer-list', peers });
         expect(decodeStandard(text)).toMatchObject({ value: { kind: 'register', peer } });
-        expect(decodePeerList(text)).toEqual({
-          ok: true,
-          value: { kind: 'peer-list', peers: [peer] },
-        });
+        expect(parseNodeIds(text)).toEqual(peers);
       }),
     );
   });
@@ -63,8 +61,9 @@ describe('an encoded message decodes to the same message', () => {
         const message = decodeStandard(text);
         if (!message.ok) return;
         // A list with one address (`a:1,`) looks like a registration.
-        const again = message.value.kind === 'peer-list' ? decodePeerList : decodeStandard;
-        expect(again(encode(message.value))).toEqual(message);
+        const again = encode(message.value);
+        if (message.value.kind !== 'peer-list') expect(decodeStandard(again)).toEqual(message);
+        else expect(parseNodeIds(again)).toEqual(message.value.peers);
       }),
       { numRuns: 3_000, examples: [['0.0.0.10:10,']] },
     );
@@ -102,9 +101,8 @@ describe('the codec never throws', () => {
       fc.property(texts, (text) => {
         const message = decodeStandard(text);
         if (message.ok) expect(message.value.kind).toBe(kindByFirstField(text));
-        else expect(message.error.reason).toMatch(/^(unknown message|malformed [a-z ]+)$/);
-        const list = decodePeerList(text);
-        if (!list.ok) expect(list.error.reason).not.toBe('');
+        else expect(message.error).toMatch(/^(unknown message|malformed [a-z ]+)$/);
+        expect(parseNodeIds(text)).not.toEqual([]);
       }),
       { numRuns: 3_000 },
     );
@@ -115,9 +113,9 @@ describe('the codec never throws', () => {
     (title) => {
       expect(decodeStandard(title)).toEqual({
         ok: false,
-        error: { code: 'unknown', reason: 'unknown message' },
+        error: 'unknown message',
       });
-      expect(decodeStandard(`${title}:1`)).toMatchObject({ error: { code: 'unknown' } });
+      expect(decodeStandard(`${title}:1`)).toMatchObject({ error: 'unknown message' });
     },
   );
 
@@ -126,7 +124,7 @@ describe('the codec never throws', () => {
       'dead node:127.0.0.1:1.0:127.0.0.1',
       ' Dead Node:127.0.0.1:1.0:127.0.0.1',
     ]) {
-      expect(decodeStandard(text)).toMatchObject({ error: { code: 'unknown' } });
+      expect(decodeStandard(text)).toMatchObject({ error: 'unknown message' });
     }
   });
 });
@@ -147,8 +145,13 @@ test('A4: the node IDs of a list are its formatted addresses', () => {
   );
   fc.assert(
     fc.property(fc.array(item, { maxLength: 3 }), (items) => {
-      const list = decodePeerList(items.join(','));
-      const expected = list.ok ? list.value.peers.map(formatAddress) : undefined;
+      const parsed = items
+        .join(',')
+        .split(',')
+        .filter((one) => one !== '')
+        .map(parseAddress);
+      const ids = parsed.flatMap((one) => (one.ok ? formatAddress(one.value) : []));
+      const expected = ids.length > 0 && ids.length === parsed.length ? ids : undefined;
       expect(parseNodeIds(items.join(','))).toEqual(expected);
     }),
     { numRuns: 3_000 },

@@ -7,9 +7,10 @@
  */
 
 import type * as api from '@hearsay/common/api';
+import { isObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Timer } from '@hearsay/common/node/timers';
-import { isObject, type Profile, type TopicLimits } from '@hearsay/common/protocol/agent-message';
+import type { Profile, TopicLimits } from '@hearsay/common/protocol/agent-message';
 import { decode } from '@hearsay/common/protocol/codec';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';

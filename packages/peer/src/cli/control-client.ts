@@ -2,6 +2,7 @@
 
 import { connect, type Socket } from 'node:net';
 import type { AskResult, MemberInfo, PublishResult, TagChanges, Tags } from '@hearsay/common/api';
+import { parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 
@@ -17,7 +18,6 @@ import {
   type Greeting,
   type Method,
   type Params,
-  parseObject,
   protocolVersion,
 } from '../control/protocol.js';
 import { exactBytesText } from '../sizes.js';

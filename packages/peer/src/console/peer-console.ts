@@ -125,7 +125,7 @@ export class PeerConsole {
   /** After this, the peer accepts the next key that it finds at that address. */
   private forgetKey(text: string): string {
     const address = parseAddress(text);
-    if (!address.ok) return `/forget IP:PORT: ${address.error.fix}`;
+    if (!address.ok) return `/forget IP:PORT: ${address.error}`;
     const isForgotten = this.parts.context.knownKeys.forget(formatAddress(address.value));
     return isForgotten ? `forgotten: ${text}` : `no known key for ${text}`;
   }

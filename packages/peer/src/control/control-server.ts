@@ -2,8 +2,10 @@
  * The peer's side of the control socket, which translates between JSON and the agent. The peer
  * never waits for a client: a client that exceeds a limit is disconnected.
  */
+
 import { isUtf8 } from 'node:buffer';
 import type { Tags } from '@hearsay/common/api';
+import { parseObject } from '@hearsay/common/json';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
@@ -17,7 +19,6 @@ import {
   encodeLine,
   eventToJson,
   type Greeting,
-  parseObject,
   protocolVersion,
   type Request,
   readRequest,

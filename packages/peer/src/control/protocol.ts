@@ -5,8 +5,8 @@
 import { isUtf8 } from 'node:buffer';
 import type { Message, Tags } from '@hearsay/common/api';
 import { quote } from '@hearsay/common/control-characters';
-import { isObject } from '@hearsay/common/protocol/agent-message';
-import { attempt, failure, type Result, success } from '@hearsay/common/result';
+import { type Fields, isObject } from '@hearsay/common/json';
+import { failure, type Result, success } from '@hearsay/common/result';
 import type { AgentError, AgentEvent } from '../agent/types.js';
 
 /** The version changes only if a client of the previous version would fail. */
@@ -71,7 +71,7 @@ export type Params<M extends Method> = {
 export type Request = { [M in Method]: { method: M; params: Params<M> } }[Method];
 
 /** Unknown names are errors: with `tag` instead of `tags`, a query would go to all members. */
-export function readRequest(fields: Readonly<Record<string, unknown>>): Result<Request, string> {
+export function readRequest(fields: Fields): Result<Request, string> {
   const shown = (name: string) => quote(name.slice(0, 40));
   const { id: _, method, params = {}, ...rest } = fields;
   if (typeof method !== 'string' || !Object.hasOwn(parameters, method)) {
@@ -143,10 +143,4 @@ export function base64Of({ buffer, byteOffset, length }: Uint8Array): string {
 
 export function encodeLine(line: object): Uint8Array {
   return Buffer.from(`${JSON.stringify(line)}\n`);
-}
-
-/** @returns undefined unless the line is a JSON object. */
-export function parseObject(line: string): Readonly<Record<string, unknown>> | undefined {
-  const value: unknown = attempt(() => JSON.parse(line));
-  return isObject(value) ? value : undefined;
 }

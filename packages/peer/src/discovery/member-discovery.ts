@@ -3,10 +3,16 @@
  * (`--connect`). A member answers a registration like a seed, with its own neighbors, which can be
  * asked in turn. With fixed neighbors only, the peer looks for no others.
  */
-import { type Address, addressOf, formatAddress, type NodeId } from '@hearsay/common/address';
+import {
+  type Address,
+  addressOf,
+  formatAddress,
+  type NodeId,
+  parseNodeIds,
+} from '@hearsay/common/address';
 import { OneShotRequest, type OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
-import { decodePeerList, encode } from '@hearsay/common/protocol/codec';
+import { encode } from '@hearsay/common/protocol/codec';
 import type { PeerContext } from '../context.js';
 import type { Discovery, DiscoveryEvents } from '../neighbors/discovery.js';
 
@@ -102,7 +108,7 @@ export class MemberDiscovery implements Discovery {
       text: encode({ kind: 'register', peer: self, isTagged: true }),
       isLineFramed: false,
       answerTimeoutMs: limits.registerAnswerMs,
-      isAnswer: (text: string) => decodePeerList(text).ok,
+      isAnswer: (text: string) => parseNodeIds(text) !== undefined,
     };
     this.request = new OneShotRequest(this.context, request, (outcome) => {
       this.request = undefined;
@@ -112,8 +118,8 @@ export class MemberDiscovery implements Discovery {
 
   private handleAnswer(from: NodeId, outcome: OneShotRequestOutcome): void {
     const { selfId, log, runtime } = this.context;
-    const list = outcome.kind === 'answered' ? decodePeerList(outcome.text) : undefined;
-    if (!list?.ok) {
+    const list = outcome.kind === 'answered' ? parseNodeIds(outcome.text) : undefined;
+    if (list === undefined) {
       const reason = outcome.kind === 'failed' ? outcome.reason : 'unanswered';
       if (!this.wasUnanswered) log.write({ event: 'connect-failed', neighbor: from, reason });
       this.wasUnanswered = true;
@@ -122,7 +128,7 @@ export class MemberDiscovery implements Discovery {
       return;
     }
     this.wasUnanswered = false;
-    const peers = list.value.peers.map(formatAddress).filter((id) => id !== selfId);
+    const peers = list.filter((id) => id !== selfId);
     const newIds = [from, ...peers].filter((id) => id !== selfId && !this.known.has(id));
     if (newIds.length === 0) return;
     runtime.record({ event: 'list', peers, from });

@@ -6,7 +6,7 @@
  * Former neighbors are tried again as long as they are known. Peers that were only named by others
  * are removed after a while, because anyone can name peers that do not exist.
  */
-import { type Address, addressOf, formatAddress, type NodeId } from '@hearsay/common/address';
+import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
@@ -126,19 +126,19 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   private sendPeers(neighbor: Neighbor): void {
     const { runtime, limits, knownKeys } = this.context;
     if (this.listRates.get(neighbor)?.requests.take(runtime.monotonicMs()) !== true) return;
-    const others = [...this.events.neighborIds()]
-      .filter((id) => id !== neighbor.id && knownKeys.isVerified(id))
-      .map(addressOf);
+    const others = [...this.events.neighborIds()].filter(
+      (id) => id !== neighbor.id && knownKeys.isVerified(id),
+    );
     for (let at = 0; at < others.length; at += limits.listedPeersPerLineMax) {
-      const peers = [...others.slice(at, at + limits.listedPeersPerLineMax), neighbor.address];
+      const peers = [...others.slice(at, at + limits.listedPeersPerLineMax), neighbor.id];
       neighbor.send(encode({ kind: 'peer-list', peers }));
     }
   }
 
-  private handlePeerList(neighbor: Neighbor, addresses: readonly Address[]): void {
+  private handlePeerList(neighbor: Neighbor, ids: readonly NodeId[]): void {
     const { runtime, selfId, log } = this.context;
     if (this.listRates.get(neighbor)?.lines.take(runtime.monotonicMs()) !== true) return;
-    const peers = addresses.map(formatAddress).filter((id) => id !== selfId);
+    const peers = ids.filter((id) => id !== selfId);
     const newIds = peers.filter((id) => this.addMember(id, false));
     if (newIds.length > 0) log.writeRequired({ event: 'list', peers, from: neighbor.id });
     this.events.namedByNeighbor(peers);

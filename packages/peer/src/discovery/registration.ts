@@ -181,7 +181,7 @@ export class Registration implements ConnectionHandler {
         this.handleLoss('it is a peer, not a seed');
       return;
     }
-    const reason = message.ok ? `${message.value.kind} from a seed` : message.error.reason;
+    const reason = message.ok ? `${message.value.kind} from a seed` : message.error;
     this.context.log.recordDropped(reason, text, connection.from);
   }
 

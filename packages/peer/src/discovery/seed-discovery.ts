@@ -7,7 +7,7 @@ import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
-import { formatTimestamp } from '@hearsay/common/protocol/message';
+import { deadReport } from '@hearsay/common/protocol/message';
 import type { SeedLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import { confirmedIds, type Discovery, type DiscoveryEvents } from '../neighbors/discovery.js';
@@ -249,17 +249,7 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
   private sendDeadReport(deadPeer: NodeId): void {
     const { runtime, self } = this.context;
     const seeds = this.inState('registered');
-    const { ip, port } = addressOf(deadPeer);
-    const message = encode({
-      kind: 'dead-node',
-      isForwarded: false,
-      ip,
-      port,
-      timestamp: formatTimestamp(runtime.wallMs()),
-      reporterIp: self.ip,
-      reporterPort: self.port,
-      isTagged: false,
-    });
+    const message = encode(deadReport(addressOf(deadPeer), self, runtime.wallMs()));
     for (const seed of seeds) seed.send(message);
     const informedSeeds = seeds.map(({ seed }) => seed);
     runtime.record({ event: 'dead-reported', peer: deadPeer, message, seeds: informedSeeds });

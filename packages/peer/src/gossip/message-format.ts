@@ -63,15 +63,7 @@ export const numberedFormat: MessageFormat = {
 
   write({ self, number, wallMs, text }) {
     const timestamp = formatTimestamp(wallMs);
-    const typed = text === undefined ? {} : { text };
-    const message = encode({
-      kind: 'gossip',
-      timestamp,
-      ...self,
-      number,
-      isTitled: true,
-      ...typed,
-    });
+    const message = encode({ kind: 'gossip', timestamp, ...self, number, isTitled: true, text });
     return { message, stampMs: wallMs, isClassicSafe: true };
   },
 

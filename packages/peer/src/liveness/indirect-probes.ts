@@ -52,7 +52,7 @@ abstract class IndirectProbes {
   /** Asks some of the candidates to probe the suspect, and returns those. */
   protected startRound(suspect: Neighbor, candidates: readonly Neighbor[]): Neighbor[] {
     const { address: of, fingerprint } = suspect;
-    const inquiry = encode({ kind: 'liveness-inquiry', of, ...(fingerprint && { fingerprint }) });
+    const inquiry = encode({ kind: 'liveness-inquiry', of, fingerprint });
     const asked = this.context.random.shuffle(candidates).slice(0, witnessesMax);
     for (const witness of asked) witness.send(inquiry);
     const silentAnswersNeeded = Math.floor(asked.length / 2) + 1;

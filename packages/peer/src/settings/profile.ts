@@ -4,10 +4,11 @@
  */
 
 import { quote } from '@hearsay/common/control-characters';
+import { isObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
+import { asSentence } from '@hearsay/common/options/parsers';
 import {
   isKey,
-  isObject,
   isPrintable,
   isRate,
   isSize,
@@ -24,8 +25,7 @@ type Warn = (line: string) => void;
 
 /** The value, or the problem as a sentence. */
 export function unless<T>(problem: string | undefined, value: T): Result<T, string> {
-  if (problem === undefined) return success(value);
-  return failure(`${problem.charAt(0).toUpperCase()}${problem.slice(1)}.`);
+  return problem === undefined ? success(value) : failure(asSentence(problem));
 }
 
 export function parseName(text: string): Result<string, string> {

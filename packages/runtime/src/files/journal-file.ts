@@ -5,6 +5,7 @@
  * Such a file names the process that writes it, and other processes refuse to use it. This is no
  * lock: processes that start at the same time or in different containers do not notice each other.
  */
+
 import {
   appendFileSync,
   closeSync,
@@ -19,7 +20,8 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import type { Journal, LineProblem } from '@hearsay/common/node/journal';
+import type { Journal } from '@hearsay/common/node/journal';
+import type { LineProblem } from '@hearsay/common/result';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { hasFileOpen } from '../process/other-process.js';
 import { isSameFile } from './folder-file.js';

@@ -5,14 +5,13 @@
 import { type Address, addressOf } from '@hearsay/common/address';
 import { isFingerprint } from '@hearsay/common/fingerprint';
 import { LIMITS } from '@hearsay/common/limits';
-import type { LineProblem } from '@hearsay/common/node/journal';
 import {
   decodeRequest,
   isNodeId,
   type PeerKind,
   type SignedStatement,
 } from '@hearsay/common/protocol/voting-message';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { failure, type LineProblem, type Result, success } from '@hearsay/common/result';
 
 const formatVersion = 1;
 const headerPattern = /^# Hearsay seed data, format (\d+)$/;

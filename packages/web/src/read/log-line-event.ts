@@ -52,7 +52,7 @@ export function eventOfCutLine(start: string): NetworkEvent | undefined {
 
 function parseEvent(line: string): NetworkEvent | undefined {
   const entry = parseLogLine(line);
-  if (!entry.ok) return entry.error.code === 'unknown-event' ? eventOfCutLine(line) : undefined;
+  if (!entry.ok) return entry.error === 'unknown-event' ? eventOfCutLine(line) : undefined;
   const event = eventOfEntry(entry.value);
   const names = [event.node, event.other ?? '', ...(event.peers ?? []), ...(event.struck ?? [])];
   const isTooLong = ({ length }: string) => length > nameCharactersMax;

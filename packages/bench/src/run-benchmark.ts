@@ -40,7 +40,7 @@ export async function runBenchmark(
   { measure, missingFor } = { measure: measureInChild, missingFor: missingRequirementOf },
 ): Promise<BenchmarkResults> {
   const leftOut = new Set<string>();
-  const line = new ProgressLine(process.stderr, () => performance.now());
+  const line = new ProgressLine(process.stderr);
   const titleOf = (point: Row) =>
     varied.flatMap((name) => (name in point ? [`${name} ${point[name]}`] : [])).join(', ');
   const skip = (point: Row, reason: string): void => {

@@ -60,7 +60,7 @@ export function releasePorts({ server, datagrams }: Listening): void {
 }
 
 export function cannotListen({ inUseFix }: NodeSetup, errors: readonly ListenError[]): StartError {
-  const isTaken = errors.some(({ failure }) => failure === 'taken');
+  const isTaken = errors.some(({ code }) => code === 'EADDRINUSE');
   const line = describeListenErrors(errors, inUseFix);
   return new StartError(isTaken ? 'ADDRESS_IN_USE' : 'CANNOT_LISTEN', line);
 }

@@ -118,11 +118,8 @@ export class SimulatedEnvironment extends Scheduler implements Environment {
     );
     const free = wanted.find((one) => this.nodes.get(formatAddress(one))?.process.isDead !== false);
     if (free !== undefined) return free;
-    const taken = { failure: 'taken', code: 'EADDRINUSE' } as const;
-    throw cannotListen(
-      setup,
-      wanted.map((address) => ({ address, ...taken })),
-    );
+    const errors = wanted.map((address) => ({ address, code: 'EADDRINUSE' }));
+    throw cannotListen(setup, errors);
   }
 
   private unusedPort(ip: string, role: NodeRole): number {

@@ -66,7 +66,7 @@ export class Cli {
   /** Where text goes: stdout, or stderr if `--json` needs stdout. */
   readonly out: NodeJS.WriteStream;
   readonly style: TerminalStyle;
-  readonly progress = new ProgressLine(process.stderr, () => performance.now());
+  readonly progress = new ProgressLine(process.stderr);
   private readonly cleanups: (() => unknown)[] = [];
   private interrupt: AbortSignal | undefined;
 

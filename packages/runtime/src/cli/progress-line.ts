@@ -15,17 +15,11 @@ const plainIntervalMs = 10_000;
 const defaultColumns = 80;
 
 export class ProgressLine {
-  private nextPlainMs: number;
+  private nextPlainMs = performance.now() + plainIntervalMs;
   private isShown = false;
   private ticker: NodeJS.Timeout | undefined;
 
-  /** @param nowMs a monotonic clock. */
-  constructor(
-    private readonly out: LineStream,
-    private readonly nowMs: () => number,
-  ) {
-    this.nextPlainMs = nowMs() + plainIntervalMs;
-  }
+  constructor(private readonly out: LineStream) {}
 
   show(text: string): void {
     // The terminal is paused (Ctrl-S).
@@ -33,8 +27,8 @@ export class ProgressLine {
     if (this.out.isTTY === true) {
       this.isShown = true;
       this.out.write(`\r${clip(text, (this.out.columns || defaultColumns) - 1)}\x1b[K`);
-    } else if (this.nowMs() >= this.nextPlainMs) {
-      this.nextPlainMs = this.nowMs() + plainIntervalMs;
+    } else if (performance.now() >= this.nextPlainMs) {
+      this.nextPlainMs = performance.now() + plainIntervalMs;
       this.out.write(`${text}\n`);
     }
   }
@@ -43,8 +37,8 @@ export class ProgressLine {
   showEachSecond(textAfter: (passedMs: number) => string): void {
     this.clear();
     if (this.out.isTTY !== true) return;
-    const beganMs = this.nowMs();
-    this.ticker = setInterval(() => this.show(textAfter(this.nowMs() - beganMs)), 1_000);
+    const beganMs = performance.now();
+    this.ticker = setInterval(() => this.show(textAfter(performance.now() - beganMs)), 1_000);
     this.show(textAfter(0));
   }
 

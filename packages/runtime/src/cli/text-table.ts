@@ -31,22 +31,19 @@ export function formatTable(
   width: number,
   paint: CellPainter = (text) => text,
 ): string[] {
-  const variantIndexes = new Map(columns.map((column) => [column.name, 0]));
-  const variantOf = (column: Column): ColumnVariant | undefined =>
-    column.variants[variantIndexes.get(column.name) ?? 0];
-  let gap = 2;
-  const isTooWide = (): boolean => totalWidth(columns.map(variantOf), gap) > width;
-  if (isTooWide()) gap = 1;
+  const left = columns.map(({ name, variants }) => ({ name, variants: [...variants] }));
+  const currentColumns = () =>
+    left.flatMap(({ name, variants: [variant] }) =>
+      variant === undefined ? [] : { name, variant, width: variantWidth(variant) },
+    );
+  const isTooWide = (gap: number) =>
+    currentColumns().reduce((sum, column) => sum + gap + column.width, -gap) > width;
+  const gap = isTooWide(2) ? 1 : 2;
   for (const name of shrinkOrder) {
-    if (!isTooWide()) break;
-    variantIndexes.set(name, (variantIndexes.get(name) ?? 0) + 1);
+    if (!isTooWide(gap)) break;
+    left.find((column) => column.name === name)?.variants.shift();
   }
-  const shown = columns.flatMap((column) => {
-    const variant = variantOf(column);
-    return variant === undefined
-      ? []
-      : [{ name: column.name, variant, width: variantWidth(variant) }];
-  });
+  const shown = currentColumns();
   const rowCount = Math.max(0, ...shown.map(({ variant }) => variant.cells.length));
   const lineOf = (row: number): string => {
     let remaining = width;
@@ -68,11 +65,4 @@ export function formatTable(
 
 function variantWidth(variant: ColumnVariant): number {
   return Math.max(variant.title.length, ...variant.cells.map((cell) => widthOf(printable(cell))));
-}
-
-function totalWidth(variants: readonly (ColumnVariant | undefined)[], gap: number): number {
-  const widths = variants.flatMap((variant) =>
-    variant === undefined ? [] : [variantWidth(variant)],
-  );
-  return widths.reduce((sum, width) => sum + width, gap * Math.max(0, widths.length - 1));
 }

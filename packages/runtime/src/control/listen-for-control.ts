@@ -8,7 +8,8 @@ import { createServer, type Server, type Socket } from 'node:net';
 import { dirname } from 'node:path';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
+import { errorCodeOf } from '../files/system-error.js';
 import {
   folderProblem,
   folderVariable,
@@ -165,11 +166,8 @@ async function bind(server: Server, folder: string, path: string): Promise<strin
   const listen = () => once(server.listen({ path, exclusive: true }), 'listening');
   if (usesPipes) return listen().then(() => undefined);
   if (Buffer.byteLength(path) > pathBytesMax) return `${path} has over ${pathBytesMax} bytes`;
-  try {
-    mkdirSync(folder, { mode: 0o700 });
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-  }
+  const code = errorCodeOf(() => mkdirSync(folder, { mode: 0o700 }));
+  if (code !== undefined && code !== 'EEXIST') return `${folder} cannot be used (${code})`;
   const problem = folderProblem(folder);
   if (problem !== undefined) return problem;
   // A peer in another container can have the same address.
@@ -184,19 +182,10 @@ async function bind(server: Server, folder: string, path: string): Promise<strin
 /** Closing a server removes the file at its path, so a file that has replaced its own steps aside. */
 function unbind({ server, path, identity }: Binding): void {
   const aside = `${path}.${process.pid}`;
-  const hasMoved = identityOf(path) !== identity && tryToRename(path, aside);
+  // Renaming fails if the file is gone, or the folder is read-only.
+  const hasMoved = identityOf(path) !== identity && !errorCodeOf(() => renameSync(path, aside));
   server.close();
-  if (hasMoved) tryToRename(aside, path);
-}
-
-function tryToRename(from: string, to: string): boolean {
-  try {
-    renameSync(from, to);
-    return true;
-  } catch {
-    // The file is gone, or the folder is read-only.
-    return false;
-  }
+  if (hasMoved) attempt(() => renameSync(aside, path));
 }
 
 function closeAll(): void {

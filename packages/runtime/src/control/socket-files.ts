@@ -97,8 +97,10 @@ export async function removeIfStale(path: string): Promise<boolean> {
     });
     socket.on('error', ({ code }: NodeJS.ErrnoException) => resolved(code === 'ECONNREFUSED'));
   });
-  // A new peer may have taken the name meanwhile.
-  if (isRefused) removeSocket(path, before);
+  // A new peer may have taken the name meanwhile, and any other kind of file is left alone.
+  // Removing fails if the file is gone, or the folder is read-only.
+  if (isRefused && identityOf(path) === before)
+    attempt(() => lstatSync(path).isSocket() && rmSync(path));
   return identityOf(path) === undefined;
 }
 
@@ -108,15 +110,6 @@ export function identityOf(path: string): string | undefined {
   if (usesPipes) return undefined;
   const stats = attempt(() => lstatSync(path));
   return stats && `${stats.ino} ${stats.mtimeMs}`;
-}
-
-/** Leaves any other file of this name alone. */
-function removeSocket(path: string, identity: string | undefined): void {
-  try {
-    if (identityOf(path) === identity && lstatSync(path).isSocket()) rmSync(path);
-  } catch {
-    // It is gone, or the folder is read-only.
-  }
 }
 
 function pathIn(folder: string, name: string): string {

@@ -25,7 +25,7 @@ import type {
   PartialFile,
   RemoteFile,
 } from '@hearsay/common/node/file-store';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { FileDigest } from './file-digest.js';
 import { isSameFile, splitPlainName } from './folder-file.js';
 
@@ -322,16 +322,9 @@ export function freeBytes(folder: string, system: FileSystem = statfsSync(folder
 }
 
 function freeByDf(folder: string): number {
-  try {
-    const table = execFileSync('df', ['-Pk', folder], {
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-      timeout: dfTimeoutMs,
-    });
-    // The last line: name, total kilobytes, used, available, used percent, folder.
-    const kilobytes = /\s(\d+)\s+\d+%\s.*\n$/.exec(table)?.[1];
-    return kilobytes === undefined ? Number.POSITIVE_INFINITY : 1_024 * Number(kilobytes);
-  } catch {
-    return Number.POSITIVE_INFINITY;
-  }
+  const options = { stdio: 'pipe', timeout: dfTimeoutMs } as const;
+  const table = attempt(() => execFileSync('df', ['-Pk', folder], options).toString()) ?? '';
+  // The last line has these fields: name, total kilobytes, used, available, used percent, folder.
+  const kilobytes = /\s(\d+)\s+\d+%\s.*\n$/.exec(table)?.[1];
+  return kilobytes === undefined ? Number.POSITIVE_INFINITY : 1_024 * Number(kilobytes);
 }

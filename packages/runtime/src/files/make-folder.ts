@@ -1,6 +1,7 @@
 /** Creates folders. */
 import { accessSync, constants, mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { errorCodeOf } from './system-error.js';
 
 /**
  * Creates a folder and its parents; throws system errors. The `recursive` option of Node 20 never
@@ -21,14 +22,16 @@ function isFolder(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
 }
 
+/** Creates a folder. Returns the system's error code if no files can be written to it. */
+export function writeErrorOf(folder: string): string | undefined {
+  return errorCodeOf(() => {
+    makeFolder(folder);
+    accessSync(folder, constants.W_OK);
+  });
+}
+
 /** Creates a log folder. Returns one line if it cannot be written. */
 export function unwritableReason(logDir: string): string | undefined {
-  try {
-    makeFolder(logDir);
-    accessSync(logDir, constants.W_OK);
-    return undefined;
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    return `cannot write logs to ${logDir} (${code}): choose another folder with --log-dir`;
-  }
+  const code = writeErrorOf(logDir);
+  return code && `cannot write logs to ${logDir} (${code}): choose another folder with --log-dir`;
 }

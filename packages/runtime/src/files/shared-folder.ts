@@ -11,6 +11,7 @@ import type { FileList, FileStore, SharedFile } from '@hearsay/common/node/file-
 import { failure, type Result, success } from '@hearsay/common/result';
 import { FileDigest } from './file-digest.js';
 import { isUnchanged, listFolder, type OpenFile, openWithin } from './folder-file.js';
+import { codeOf } from './system-error.js';
 
 /** Each open file is one connection less. */
 const cachedFilesMax = 16;
@@ -122,10 +123,6 @@ class SharedFolder implements FileStore {
 
 /** Errors that any request for a wrong name causes. */
 const expectedCodes = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG', 'ELOOP', 'EINVAL']);
-
-function codeOf(error: unknown): string {
-  return (error as NodeJS.ErrnoException).code ?? `${error}`;
-}
 
 /** About 200 bytes each. */
 const digestsMax = 10_000;

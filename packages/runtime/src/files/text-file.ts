@@ -7,6 +7,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { codeOf } from './system-error.js';
 
 export interface DecodedText {
   /** Without a byte order mark. */
@@ -44,12 +45,9 @@ export function unicodeEncodingOf([first, second]: Buffer): 'utf-8' | 'utf-16le'
 }
 
 function firstLegacyLine(bytes: Buffer): number {
-  let line = 1;
-  for (let start = 0; ; line += 1) {
-    const end = bytes.indexOf('\n', start);
-    if (end < 0 || !isUtf8(bytes.subarray(start, end))) return line;
-    start = end + 1;
-  }
+  // Latin-1 has one character for each byte, so the lines keep their bytes.
+  const lines = bytes.toString('latin1').split('\n');
+  return 1 + lines.findIndex((line) => !isUtf8(Buffer.from(line, 'latin1')));
 }
 
 /** Describes the file in error messages. */
@@ -86,9 +84,7 @@ export function readTextFile(path: string, use: FileUse): Result<string, string>
     bytes = readUpTo(path, LIMITS.configBytesMax);
   } catch (error) {
     // The full path shows if the user is in the wrong folder.
-    return failure(
-      `${resolve(path)}: ${describeReadError((error as NodeJS.ErrnoException).code, use)}`,
-    );
+    return failure(`${resolve(path)}: ${describeReadError(codeOf(error), use)}`);
   }
   if (bytes.length > LIMITS.configBytesMax) {
     return failure(
@@ -99,7 +95,7 @@ export function readTextFile(path: string, use: FileUse): Result<string, string>
   return success(decodeText(bytes).text);
 }
 
-function describeReadError(code: string | undefined, { flag, createHint }: FileUse): string {
+function describeReadError(code: string, { flag, createHint }: FileUse): string {
   switch (code) {
     case 'ENOENT':
     case 'ENOTDIR':

@@ -6,6 +6,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { accessSync, closeSync, constants, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
+import { errorCodeOf } from '../files/system-error.js';
 import { type FileUse, readTextFile } from '../files/text-file.js';
 import {
   type CertificateProblem,
@@ -65,20 +66,12 @@ function isWorldReadable(path: string): Result<boolean, string> {
   const { mode, uid } = statSync(path);
   if (process.platform === 'win32' || (mode & 0o077) === 0) return success(false);
   const isOwn = uid === process.getuid?.();
-  if ((isOwn || (mode & 0o022) !== 0) && !isOnReadOnlyMount(path)) {
+  const isOnReadOnlyMount = errorCodeOf(() => accessSync(path, constants.W_OK)) === 'EROFS';
+  if ((isOwn || (mode & 0o022) !== 0) && !isOnReadOnlyMount) {
     const fix = isOwn ? `chmod 600 ${path}` : `copy it with install -m 600 ${path} my.key`;
     return failure(`${path}: other users may read or change this private key: ${fix}`);
   }
   return success((mode & 0o004) !== 0);
-}
-
-function isOnReadOnlyMount(path: string): boolean {
-  try {
-    accessSync(path, constants.W_OK);
-    return false;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EROFS';
-  }
 }
 
 function parseKey(text: string): Result<KeyObject, string> {

@@ -189,7 +189,9 @@ export class LogFile {
   private open(): OpenedLog {
     makeFolder(dirname(this.path));
     if (isRegularFile(this.path)) {
-      assertNotOwned(this.path, this.ownAddress);
+      const owner = findLogOwner(this.path, this.ownAddress);
+      if (owner !== undefined)
+        throw new Error(`${owner}, is writing it: choose another folder with --log-dir`);
       if (!this.hasWritten) rotateLog(this.path);
     }
     const opened = openLog(this.path);
@@ -238,14 +240,4 @@ function openLog(path: string): OpenedLog {
   const { O_RDWR, O_WRONLY, O_CREAT, O_APPEND, O_NONBLOCK } = constants;
   const file = openSync(path, (isPipe ? O_RDWR : O_WRONLY | O_CREAT | O_APPEND) | O_NONBLOCK);
   return { file, stats: fstatSync(file) };
-}
-
-/** Throws if another node is writing the file. */
-function assertNotOwned(path: string, ownAddress: string): void {
-  const owner = findLogOwner(path, ownAddress);
-  if (owner === undefined) return;
-  const { address, process } = owner;
-  throw new Error(
-    `${address}, process ${process}, is writing it: choose another folder with --log-dir`,
-  );
 }

@@ -48,18 +48,13 @@ export function isRegularFile(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
 }
 
-export interface LogOwner {
-  readonly address: string;
-  readonly process: number;
-}
-
 /**
- * Finds the running node that writes this file, by the process ID in its first record. This is no
- * lock: a node that has not written its first line yet is not found.
+ * Names the running node that writes this file, found by the process ID in its first record. This
+ * is no lock: a node that has not written its first line yet is not found.
  *
  * @param ownAddress this node's address; an earlier node with the same address must have ended.
  */
-export function findLogOwner(path: string, ownAddress?: string): LogOwner | undefined {
+export function findLogOwner(path: string, ownAddress?: string): string | undefined {
   const file = new LogBlocks(path);
   // If the file was truncated, this record need not be in the first line.
   const started = parseEntry(file.peek('first').find((line) => /(seed|peer)-started/.test(line)));
@@ -68,7 +63,7 @@ export function findLogOwner(path: string, ownAddress?: string): LogOwner | unde
   if (started === undefined || started.address === ownAddress) return undefined;
   if (record?.event !== 'seed-started' && record?.event !== 'peer-started') return undefined;
   if (last?.record.event === 'stopped' || !hasFileOpen(record.process, path)) return undefined;
-  return { address: started.address, process: record.process };
+  return `${started.address}, process ${record.process}`;
 }
 
 function parseEntry(line: string | undefined): LogEntry | undefined {

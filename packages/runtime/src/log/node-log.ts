@@ -105,12 +105,11 @@ export class NodeLog {
       firstLine: () =>
         this.firstRecord === undefined ? '' : `${this.toLine(this.firstRecord).text}\n`,
     });
-    this.addSink({
+    this.addOutput(`${name} is written too slowly or not at all`, {
       render: (lines) => lines.map(({ text }) => text),
       write: (lines) => file.write(lines),
       waitingBytes: () => file.waitingBytes,
       end: () => file.end(),
-      ...this.omissionHandlers(`${name} is written too slowly or not at all`),
     });
     return file;
   }
@@ -120,21 +119,12 @@ export class NodeLog {
     const view = new ScreenView(colors, screen.out.isTTY === true, advice);
     const render = ({ record, text }: LogLine) =>
       format === 'json' ? text : view.render(record, text);
-    this.addSink({
+    this.addOutput('the output is read too slowly or not at all', {
       render: (lines) => lines.filter(({ record }) => isForScreen(record)).flatMap(render),
       write: (lines) => screen.print(lines),
       waitingBytes: () => screen.waitingBytes,
       end: () => screen.flushed(),
-      ...this.omissionHandlers('the output is read too slowly or not at all'),
     });
-  }
-
-  /** Warns on stderr at once, and marks the gap in the output later. */
-  private omissionHandlers(why: string) {
-    return {
-      onFallenBehind: () => this.options.warn(`${why}: lines are omitted`),
-      gapLine: (count: number) => this.toLine({ event: 'left-out', count }),
-    };
   }
 
   private toLine(record: LogRecord): LogLine {
@@ -143,8 +133,13 @@ export class NodeLog {
     return { record, text: this.formatLine(entry) };
   }
 
-  private addSink(sink: LineSink): void {
-    const transport = new LineTransport(sink);
+  /** If lines are omitted, it warns on stderr at once, and marks the gap in the output later. */
+  private addOutput(why: string, output: Omit<LineSink, 'onFallenBehind' | 'gapLine'>): void {
+    const transport = new LineTransport({
+      ...output,
+      onFallenBehind: () => this.options.warn(`${why}: lines are omitted`),
+      gapLine: (count) => this.toLine({ event: 'left-out', count }),
+    });
     this.logger.add(transport);
     this.transports.push(transport);
   }

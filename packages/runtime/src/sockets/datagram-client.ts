@@ -17,7 +17,6 @@ export class DatagramClient {
   private handler: DatagramClientHandler | undefined;
   private isClosed = false;
   private readonly wakeTimer = new WakeTimer(
-    () => this.monotonicMs(),
     // Datagrams are delivered in the next poll, and immediates run after it.
     (onDelivered) => setImmediate(onDelivered),
     () => this.handler?.wake(),

@@ -1,6 +1,7 @@
 /** The UDP socket of a node. By default it uses the same port as the node's connections. */
 import { createSocket, type Socket } from 'node:dgram';
 import type { Address } from '@hearsay/common/address';
+import { errorCodeOf } from '../files/system-error.js';
 import { socketIp } from './socket-address.js';
 
 /** Buffer size in each direction: a tenth of a second of a fast network, while the node is busy. */
@@ -74,11 +75,7 @@ export class DatagramSocket {
 /** Requests the full size first, then smaller ones. Linux silently limits the size. */
 function growBuffer(presentBytes: number, set: (bytes: number) => void): void {
   for (let bytes = bufferBytesWanted; bytes > presentBytes; bytes /= 2) {
-    try {
-      set(bytes);
-      return;
-    } catch {
-      // Other systems refuse sizes above their limit.
-    }
+    // Other systems refuse sizes above their limit.
+    if (errorCodeOf(() => set(bytes)) === undefined) return;
   }
 }

@@ -2,13 +2,13 @@
  * Binds a node's ports. Several addresses can be tried: a seed without `--port` uses the first free
  * one of config.txt. Datagrams use the same port or their own.
  */
-import { createServer, type Server } from 'node:net';
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server } from 'node:net';
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { codeOf } from '../files/system-error.js';
 import { DatagramSocket } from './datagram-socket.js';
 import { socketIp } from './socket-address.js';
-
-type ListenFailure = 'taken' | 'not-this-machine' | 'link-local' | 'not-permitted' | 'failed';
 
 /** `same` as the connections, or another port; 0 chooses a free one. */
 export type DatagramPort = 'same' | number;
@@ -17,7 +17,6 @@ export interface ListenError {
   readonly address: Address;
   /** Only set if the datagram port has failed. */
   readonly datagramPort?: DatagramPort;
-  readonly failure: ListenFailure;
   /** The system's error code, such as `EADDRINUSE`. */
   readonly code: string;
 }
@@ -74,84 +73,53 @@ async function listenForBoth(
       return success({ server, listenAddress, datagrams });
     } catch (error) {
       server.close();
-      const { code = 'unknown' } = error as NodeJS.ErrnoException;
       if (datagramPort !== 'same' || address.port > 0 || portsLeft === 1) {
         const tried = { ip: listenAddress.ip, port };
-        return failure({ address: tried, datagramPort, failure: failureOf(code), code });
+        return failure({ address: tried, datagramPort, code: codeOf(error) });
       }
     }
   }
 }
 
-function listenOn(address: Address): Promise<Result<Listening, ListenError>> {
+async function listenOn(address: Address): Promise<Result<Listening, ListenError>> {
   const server = createServer({ allowHalfOpen: true });
-  return new Promise((resolve) => {
-    server.once('error', (error: NodeJS.ErrnoException) => {
-      const code = error.code ?? 'unknown';
-      resolve(failure({ address, failure: failureOf(code), code }));
-    });
-    // Exclusive, or the workers of `node:cluster` would share one port, and so one identity.
-    const options = { host: address.ip, port: address.port, backlog: backlogMax, exclusive: true };
-    server.listen(options, () => {
-      server.removeAllListeners('error');
-      // Later errors concern single connections, such as EMFILE if the process has too many open
-      // files.
-      server.on('error', () => {});
-      const { address: ip, port } = server.address() as { address: string; port: number };
-      resolve(success({ server, listenAddress: { ip: socketIp(ip), port } }));
-    });
-  });
+  // Exclusive, or the workers of `node:cluster` would share one port, and so one identity.
+  server.listen({ host: address.ip, port: address.port, backlog: backlogMax, exclusive: true });
+  const code = await once(server, 'listening').then(() => undefined, codeOf);
+  if (code !== undefined) return failure({ address, code });
+  // Later errors concern single connections, such as EMFILE if the process has too many open files.
+  server.on('error', () => {});
+  const { address: ip, port } = server.address() as AddressInfo;
+  return success({ server, listenAddress: { ip: socketIp(ip), port } });
 }
 
-function failureOf(code: string): ListenFailure {
-  switch (code) {
-    case 'EADDRINUSE':
-      return 'taken';
-    case 'EADDRNOTAVAIL':
-      return 'not-this-machine';
-    case 'EINVAL': // `fe80::…` without its interface.
-      return 'link-local';
-    case 'EACCES':
-    case 'EPERM':
-      return 'not-permitted';
-    default:
-      return 'failed';
-  }
-}
+const notPermitted = { cause: 'requires more permissions', fix: 'higher-port' } as const;
+
+/** What each error code of the system means for an address, and what the user should change. */
+const meanings: Record<string, { cause: string; fix?: 'other-host' | 'higher-port' }> = {
+  EADDRINUSE: { cause: 'is in use by another program' },
+  EADDRNOTAVAIL: { cause: 'is not an address of this machine', fix: 'other-host' },
+  // The system refuses `fe80::…` without its interface.
+  EINVAL: { cause: 'is a link-local address, which is not supported', fix: 'other-host' },
+  EACCES: notPermitted,
+  EPERM: notPermitted,
+};
 
 /** One line with all causes and the fix. */
 export function describeListenErrors(errors: readonly ListenError[], inUseFix?: string): string {
-  const causes = errors.map(({ address, datagramPort, failure, code }) => {
+  const causes = errors.map(({ address, datagramPort, code }) => {
     const use = datagramPort === undefined ? '' : ' for datagrams (UDP)';
-    return `${formatAddress(address)} ${causeOf(failure, code)}${use}`;
+    return `${formatAddress(address)} ${meanings[code]?.cause ?? `failed (${code})`}${use}`;
   });
   return `cannot listen: ${causes.join(', ')}; ${fixFor(errors, inUseFix)}`;
 }
 
-function causeOf(failure: ListenFailure, code: string): string {
-  switch (failure) {
-    case 'taken':
-      return 'is in use by another program';
-    case 'not-this-machine':
-      return 'is not an address of this machine';
-    case 'link-local':
-      return 'is a link-local address, which is not supported';
-    case 'not-permitted':
-      return 'requires more permissions';
-    case 'failed':
-      return `failed (${code})`;
-  }
-}
-
 function fixFor(errors: readonly ListenError[], inUseFix: string | undefined): string {
-  if (errors.every(({ failure }) => failure === 'not-this-machine' || failure === 'link-local')) {
-    return 'choose one of its addresses with --host';
-  }
-  if (inUseFix !== undefined && errors.some(({ failure }) => failure === 'taken')) return inUseFix;
+  const fixes = errors.map(({ code }) => meanings[code]?.fix);
+  if (fixes.every((fix) => fix === 'other-host')) return 'choose one of its addresses with --host';
+  if (inUseFix !== undefined && errors.some(({ code }) => code === 'EADDRINUSE')) return inUseFix;
   const isSeparatePort = errors.every(({ datagramPort = 'same' }) => datagramPort !== 'same');
   const flag = isSeparatePort ? '--share-port' : '--port';
-  if (errors.every((error) => error.failure === 'not-permitted')) {
-    return `choose a port from 1024 on with ${flag}`;
-  }
+  if (fixes.every((fix) => fix === 'higher-port')) return `choose a port from 1024 on with ${flag}`;
   return `choose another port with ${flag}, or stop the program that uses it`;
 }

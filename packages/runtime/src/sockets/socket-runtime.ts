@@ -67,9 +67,8 @@ export class SocketRuntime implements Runtime {
   private readonly lingering: BoundedMap<TcpConnection, true>;
   /** Connections with unsent bytes of this turn of the event loop. */
   private unflushed: TcpConnection[] = [];
-  private readonly reader = new FairReader(() => this.monotonicMs());
+  private readonly reader = new FairReader();
   private readonly wakeTimer = new WakeTimer(
-    () => this.monotonicMs(),
     (onDelivered) => this.reader.afterTurn(onDelivered),
     () => this.node.wake(),
   );

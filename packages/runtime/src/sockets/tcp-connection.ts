@@ -197,9 +197,6 @@ export class FairReader {
   private acceptingSinceMs: number | undefined;
   private turnCallbacks: (() => void)[] = [];
 
-  /** @param nowMs a monotonic clock. */
-  constructor(private readonly nowMs: () => number) {}
-
   /**
    * Call this only if nothing is pending for the source.
    * @returns false if the chunk is held: do not read before `resume` is called.
@@ -210,9 +207,9 @@ export class FairReader {
       this.pending.set(source, chunk);
       return false;
     }
-    const startMs = this.nowMs();
+    const startMs = performance.now();
     source.deliver(chunk);
-    this.spentMs += this.nowMs() - startMs;
+    this.spentMs += performance.now() - startMs;
     return true;
   }
 
@@ -248,7 +245,7 @@ export class FairReader {
 
   private runTurn(): void {
     this.isTurnScheduled = false;
-    const startMs = this.nowMs();
+    const startMs = performance.now();
     if (this.isAccepting(startMs)) return this.scheduleTurn();
     this.spentMs = 0;
     const endMs = startMs + turnMs;
@@ -258,7 +255,7 @@ export class FairReader {
       source.deliver(chunk.subarray(0, sliceBytesMax));
       if (chunk.length > sliceBytesMax) this.pending.set(source, chunk.subarray(sliceBytesMax));
       else source.resume();
-      if (this.nowMs() >= endMs) break;
+      if (performance.now() >= endMs) break;
     }
     if (this.pending.size > 0) this.scheduleTurn();
     for (const callback of this.turnCallbacks.splice(0)) callback();

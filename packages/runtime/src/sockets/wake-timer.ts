@@ -4,7 +4,7 @@
  * In each turn, Node's event loop runs timers first, then polls sockets, then runs immediates.
  * After a pause of the process, a plain timer would run before the poll, and neighbors would seem
  * late although their replies are waiting in the sockets. So the timer only schedules an immediate,
- * which runs after the poll.
+ * which runs after the poll. All times are those of `performance.now()`.
  */
 
 /** `setTimeout` fires at once for longer delays. */
@@ -19,12 +19,8 @@ export class WakeTimer {
   /** Changes whenever the timer is set or cleared, to ignore outdated callbacks. */
   private armCount = 0;
 
-  /**
-   * @param nowMs a monotonic clock.
-   * @param deliverPending handles the input of the next poll, then calls back.
-   */
+  /** @param deliverPending handles the input of the next poll, then calls back. */
   constructor(
-    private readonly nowMs: () => number,
     private readonly deliverPending: (onDelivered: () => void) => void,
     private readonly onWake: () => void,
   ) {}
@@ -48,7 +44,7 @@ export class WakeTimer {
   private arm(deadlineMs: number): void {
     this.disarm();
     this.armedMs = deadlineMs;
-    const delayMs = Math.ceil(deadlineMs - this.nowMs());
+    const delayMs = Math.ceil(deadlineMs - performance.now());
     if (delayMs > 0) {
       this.timeout = setTimeout(this.fireAfterPoll, Math.min(delayMs, timeoutMsMax));
     } else {
@@ -58,7 +54,7 @@ export class WakeTimer {
   }
 
   private readonly fireAfterPoll = (): void => {
-    const polledSinceMs = this.nowMs();
+    const polledSinceMs = performance.now();
     const { armCount } = this;
     this.deliverPending(() => {
       if (armCount === this.armCount) this.fireIfDue(polledSinceMs);

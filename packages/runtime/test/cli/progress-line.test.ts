@@ -20,7 +20,7 @@ test.each([
       isTTY: true,
       ...(columns === undefined ? {} : { columns }),
     });
-    const line = new ProgressLine(out, () => 0);
+    const line = new ProgressLine(out);
     for (const text of ['x'.repeat(200), '映画'.repeat(50), '\x1b[2J\n'.repeat(50)])
       line.show(text);
     expect(written).toHaveLength(3);
@@ -37,16 +37,20 @@ test.each([
 
 test('without a terminal, plain lines are printed at intervals and never cleared', () => {
   const { out, written } = createStream({});
-  let nowMs = 0;
-  const line = new ProgressLine(out, () => nowMs);
-  for (; nowMs <= 25_000; nowMs += 1_000) line.show(`${nowMs} ms`);
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const line = new ProgressLine(out);
+  for (let nowMs = 0; nowMs <= 25_000; nowMs += 1_000) {
+    line.show(`${nowMs} ms`);
+    vi.advanceTimersByTime(1_000);
+  }
   line.clear();
   expect(written).toEqual(['10000 ms\n', '20000 ms\n']);
 });
 
 test('nothing is written to a paused terminal', () => {
   const { out, written } = createStream({ isTTY: true, writableNeedDrain: true });
-  new ProgressLine(out, () => 0).show('half');
+  new ProgressLine(out).show('half');
   expect(written).toEqual([]);
 });
 
@@ -54,7 +58,7 @@ test('the elapsed time is shown each second until the line is cleared, which hap
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const { out, written } = createStream({ isTTY: true });
-  const line = new ProgressLine(out, () => Date.now());
+  const line = new ProgressLine(out);
   line.showEachSecond((ms) => `${ms} ms`);
   vi.advanceTimersByTime(1_500);
   line.clear();

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LIMITS } from '@hearsay/common/limits';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { FairReader, type ReadSource } from '../../src/sockets/tcp-connection.js';
 
 const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
@@ -9,7 +9,9 @@ const { briefBytesMax, sliceBytesMax, turnMs } = LIMITS;
 function createFairReader(costMs = 0) {
   let nowMs = 0;
   const delivered: string[] = [];
-  const reader = new FairReader(() => nowMs);
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  onTestFinished(() => clock.mockRestore());
+  const reader = new FairReader();
   const source = (name: string): ReadSource => ({
     deliver: (bytes) => {
       nowMs += costMs;

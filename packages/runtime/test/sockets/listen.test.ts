@@ -28,10 +28,7 @@ describe('listening', () => {
     const taken = await listenOnLoopback(createServer());
     const found = await listen([taken, { ip: '192.0.2.1', port: 5001 }]);
     if (found.ok) throw new Error('found');
-    expect(found.error.map(({ failure, code }) => [failure, code])).toEqual([
-      ['taken', 'EADDRINUSE'],
-      ['not-this-machine', 'EADDRNOTAVAIL'],
-    ]);
+    expect(found.error.map(({ code }) => code)).toEqual(['EADDRINUSE', 'EADDRNOTAVAIL']);
     expect(describeListenErrors(found.error)).toBe(
       `cannot listen: 127.0.0.1:${taken.port} is in use by another program, ` +
         '192.0.2.1:5001 is not an address of this machine; ' +
@@ -40,13 +37,17 @@ describe('listening', () => {
   });
 
   test.each([
-    ['not-this-machine', 'EADDRNOTAVAIL', '--host'],
-    ['link-local', 'EINVAL', '--host'],
-    ['not-permitted', 'EACCES', 'from 1024'],
-    ['failed', 'ENOTSUP', 'ENOTSUP'],
-  ] as const)('%s has its own fix', (failure, code, fix) => {
-    const address = { ip: '127.0.0.1', port: 80 };
-    expect(describeListenErrors([{ address, failure, code }])).toContain(fix);
+    ['EADDRNOTAVAIL', 'not an address of this machine', '--host'],
+    ['EINVAL', 'link-local', '--host'],
+    ['EACCES', 'more permissions', 'from 1024'],
+    ['EPERM', 'more permissions', 'from 1024'],
+    ['ENOTSUP', 'failed (ENOTSUP)', 'another port'],
+  ])('%s has its own cause and fix', (code, cause, fix) => {
+    const line = describeListenErrors([{ address: { ip: '127.0.0.1', port: 80 }, code }]);
+    expect(line.split('; ')).toEqual([
+      expect.stringContaining(cause),
+      expect.stringContaining(fix),
+    ]);
   });
 });
 

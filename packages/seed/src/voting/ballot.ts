@@ -9,6 +9,7 @@
  * finds and is not below a step that it has signed. So if the seed changes its mind, a higher step
  * overtakes its earlier vote, and a lying seed cannot use that vote later.
  */
+
 import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
@@ -18,24 +19,12 @@ import type { Timer } from '@hearsay/common/node/timers';
 import {
   isListing,
   type PeerKind,
-  type SignedStatement,
   type Statement,
   statementText,
 } from '@hearsay/common/protocol/voting-message';
-import type { ProbeOutcome, Prober, ProbeTarget } from '../membership/prober.js';
-import type { Certificates } from './certificates.js';
+import type { ProbeOutcome, ProbeTarget } from '../membership/prober.js';
 import type { HealthCheck } from './health-check.js';
-import type { Voters } from './voters.js';
-
-export interface BallotContext extends NodeContext {
-  readonly certificates: Certificates;
-  readonly voters: Voters;
-  readonly prober: Prober<Ballot>;
-  readonly health: HealthCheck;
-  /** A majority has signed one statement. */
-  certified(certificate: SignedStatement): void;
-  closed(ballot: Ballot): void;
-}
+import type { Voting } from './voting.js';
 
 interface Vote {
   readonly statement: Statement;
@@ -100,14 +89,15 @@ export class Ballot implements ProbeTarget {
   private readonly probeTimer: Timer;
 
   constructor(
-    private readonly context: BallotContext,
+    private readonly context: NodeContext,
+    private readonly voting: Voting,
     readonly id: NodeId,
     public kind: PeerKind,
   ) {
     this.address = addressOf(id);
     this.pauses = new Backoff(context.limits.roundPauseMs, context.limits.roundPauseMsMax);
     this.pauseTimer = context.timers.create((nowMs) => this.repeat(nowMs));
-    this.probeTimer = context.timers.create(() => context.prober.probe(this));
+    this.probeTimer = context.timers.create(() => voting.prober.probe(this));
   }
 
   get isListed(): boolean {
@@ -135,11 +125,11 @@ export class Ballot implements ProbeTarget {
    * if it agrees with them; otherwise the probe waits.
    */
   check(): void {
-    const { runtime, limits, prober } = this.context;
+    const { runtime, limits } = this.context;
     const notBeforeMs = this.foundAtMs + limits.refutedMs;
     const isDisputed = ({ isPending, statement }: Vote) =>
       isPending && !this.agrees(statement.step);
-    if (runtime.monotonicMs() >= notBeforeMs) prober.probe(this);
+    if (runtime.monotonicMs() >= notBeforeMs) this.voting.prober.probe(this);
     else if (this.votes.some(isDisputed)) this.probeTimer.set(notBeforeMs);
     else this.decide();
   }
@@ -154,9 +144,9 @@ export class Ballot implements ProbeTarget {
    * Takes the result of the ballot's own probe. A few timeouts are retried, as packets get lost.
    */
   probed(outcome: ProbeOutcome): void {
-    const { limits, prober } = this.context;
+    const { sweepStrikesMax } = this.context.limits;
     this.timeouts = outcome === 'silent' && this.isListed ? this.timeouts + 1 : 0;
-    if (this.timeouts > 0 && this.timeouts < limits.sweepStrikesMax) prober.probe(this);
+    if (this.timeouts > 0 && this.timeouts < sweepStrikesMax) this.voting.prober.probe(this);
     else this.found(outcome);
   }
 
@@ -187,8 +177,8 @@ export class Ballot implements ProbeTarget {
   close(): void {
     this.pauseTimer.clear();
     this.probeTimer.clear();
-    this.context.prober.cancel(this);
-    this.context.closed(this);
+    this.voting.prober.cancel(this);
+    this.voting.ballotClosed(this);
   }
 
   private advance(trigger: Trigger): void {
@@ -200,7 +190,7 @@ export class Ballot implements ProbeTarget {
   }
 
   private get step(): number {
-    return this.context.certificates.stepOf(this.id);
+    return this.voting.certificates.stepOf(this.id);
   }
 
   /** The lowest step that agrees with the last probe and with what was certified and signed. */
@@ -220,7 +210,8 @@ export class Ballot implements ProbeTarget {
   }
 
   private decide(): void {
-    const { runtime, random, health, limits, prober } = this.context;
+    const { runtime, random, limits } = this.context;
+    const { health, prober } = this.voting;
     if (!this.pauseTimer.isSet) this.pauseTimer.after(random.jitter(this.pauses.pauseMs));
     if (this.isAwaitingHealth) return;
     const isAsked = this.votes.some(({ isPending }) => isPending) || this.isRenewalRequested;
@@ -269,7 +260,7 @@ export class Ballot implements ProbeTarget {
 
   /** @param isRepeated whether to send a vote again. @returns whether it was sent. */
   private sign(statement: Statement, isRepeated = false): boolean {
-    const { voters, certificates } = this.context;
+    const { voters, certificates } = this.voting;
     const { signer } = voters;
     const { step, round } = statement;
     const text = statementText(statement);
@@ -294,23 +285,23 @@ export class Ballot implements ProbeTarget {
   }
 
   private count(vote: Vote): void {
-    const { voters, limits } = this.context;
+    const { voters } = this.voting;
     const all = [...this.votes, vote].filter(({ voter }) => voters.isVoter(voter));
     const dropped = all
       .filter(({ voter }) => voter === vote.voter)
       .sort(({ statement: a }, { statement: b }) => b.step - a.step || b.round - a.round)
-      .slice(limits.votesPerSeedMax);
+      .slice(this.context.limits.votesPerSeedMax);
     this.votes = all.filter((kept) => !dropped.includes(kept));
     const agreeing = all.filter(({ text }) => text === vote.text);
     if (agreeing.length < voters.needed) return;
     const { peer, peerKind, step, round } = vote.statement;
     const signatures = agreeing.slice(0, voters.needed).map(({ signature }) => signature);
-    this.context.certified({ peer, peerKind, step, round, signatures });
+    this.voting.adopt({ peer, peerKind, step, round, signatures });
   }
 
   /** Ends a pause: closes the ballot if nothing is left to decide, and otherwise probes again. */
   private repeat(nowMs: number): void {
-    const { prober } = this.context;
+    const { prober } = this.voting;
     const isSettled = this.outcome !== 'unknown' && this.wantedStep === this.step;
     const isOver = this.isListed ? isSettled : nowMs >= this.recheckUntilMs;
     const isBusy = this.isAwaitingHealth || this.votes.some(({ isPending }) => isPending);
@@ -322,7 +313,7 @@ export class Ballot implements ProbeTarget {
   }
 
   private recordMissingVotes(): void {
-    const { voters } = this.context;
+    const { voters } = this.voting;
     const { ownVote } = this;
     if (ownVote === undefined || this.signedStep <= this.step) return;
     const keys = this.votes.filter(({ text }) => text === ownVote.text).map(({ voter }) => voter);

@@ -13,9 +13,9 @@ import { Membership, type SeedContext } from '../membership/membership.js';
 import type { ProbeOutcome } from '../membership/prober.js';
 import type { Accusation, RegisteredPeer } from '../membership/registered-peer.js';
 import type { VotingOptions } from './voters.js';
-import { type CertifiedList, Voting } from './voting.js';
+import { Voting } from './voting.js';
 
-export class MajorityMembership extends Membership implements CertifiedList {
+export class MajorityMembership extends Membership {
   readonly voting: Voting;
 
   constructor(context: SeedContext, secret: string, options: VotingOptions) {
@@ -23,6 +23,7 @@ export class MajorityMembership extends Membership implements CertifiedList {
     this.voting = new Voting(context, options, this);
   }
 
+  /** Lists or removes the peer, as a certificate says. */
   apply({ peer: id, peerKind, step }: SignedStatement): void {
     const known = this.list.get(id);
     if (!isListing(step)) return this.removeCertified(known);

@@ -3,6 +3,7 @@
  * whose votes count. The connection stays open even if the seed does not vote, because classic
  * seeds loop on a closed one.
  */
+
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
@@ -20,13 +21,7 @@ import {
 import type { CloseReason } from '@hearsay/common/reasons';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { SeedContext } from '../membership/membership.js';
-import type { Certificates } from './certificates.js';
-
-export interface VoterLinkEvents {
-  /** @param absence why the seed does not vote; undefined if it does. */
-  stateChanged(link: VoterLink, absence: string | undefined): void;
-  renewalRequested(link: VoterLink, peer: NodeId): void;
-}
+import type { Voting } from './voting.js';
 
 const absences = {
   classic: 'it does not answer: a classic seed, which never votes, or a stopped one',
@@ -66,8 +61,7 @@ export class VoterLink implements ConnectionHandler {
   constructor(
     private readonly context: SeedContext,
     private readonly address: Address,
-    private readonly certificates: Certificates,
-    private readonly events: VoterLinkEvents,
+    private readonly voting: Voting,
   ) {
     const { timers, limits } = context;
     this.id = formatAddress(address);
@@ -150,11 +144,11 @@ export class VoterLink implements ConnectionHandler {
     this.greetingTimer.clear();
     this.dialTimer.clear();
     const key = fingerprint ?? announced;
-    if (key !== this.key) this.certificates.clearConfirmations(this.id);
+    if (key !== this.key) this.voting.certificates.clearConfirmations(this.id);
     this.key = key;
     this.isVoting = true;
     this.absence = undefined;
-    this.events.stateChanged(this, undefined);
+    this.voting.voters.linkChanged(this, undefined);
     this.sendDigest();
   }
 
@@ -172,21 +166,21 @@ export class VoterLink implements ConnectionHandler {
   private handleAnswer(answer: Exclude<VotingAnswer, { kind: 'key' | 'key-refusal' }>): void {
     switch (answer.kind) {
       case 'removal-held':
-        return this.certificates.confirmRemoval(this.id, answer.peer, answer.step);
+        return this.voting.certificates.confirmRemoval(this.id, answer.peer, answer.step);
       case 'renewal-request':
-        return this.events.renewalRequested(this, answer.peer);
+        return this.voting.renew(answer.peer, this);
       case 'differences':
         if (!this.isDigestPending) return;
         this.isDigestPending = false;
         this.dialPauses.reset();
         if (this.backlog !== undefined) return;
-        this.backlog = this.certificates.missingAt(this.id, new Set(answer.buckets));
+        this.backlog = this.voting.certificates.missingAt(this.id, new Set(answer.buckets));
         this.sendBacklog();
     }
   }
 
   private sendDigest(): void {
-    this.send(digestText(this.certificates.digest()));
+    this.send(digestText(this.voting.certificates.digest()));
     if (this.isDigestPending) return;
     this.isDigestPending = true;
     this.digestTimer.after(this.context.limits.digestIntervalMs);
@@ -221,6 +215,6 @@ export class VoterLink implements ConnectionHandler {
     this.isVoting = false;
     if (reason === this.absence) return;
     this.absence = reason;
-    this.events.stateChanged(this, reason);
+    this.voting.voters.linkChanged(this, reason);
   }
 }

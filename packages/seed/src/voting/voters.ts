@@ -1,12 +1,13 @@
 /** The seeds of config.txt as voters: their keys, their connections, and what a majority is. */
+
 import { formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { SignedText, Signer } from '@hearsay/common/signatures';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { SeedContext } from '../membership/membership.js';
-import type { Certificates } from './certificates.js';
-import { VoterLink, type VoterLinkEvents } from './voter-link.js';
+import { VoterLink } from './voter-link.js';
+import type { Voting } from './voting.js';
 
 export interface VotingOptions {
   /** Signs this seed's votes. With TLS, it uses the key of the node. */
@@ -15,12 +16,6 @@ export interface VotingOptions {
   readonly seedCount: number;
   /** The simulator replaces this, so that it checks each signature only once for all seeds. */
   readonly readSigned?: (text: string) => SignedText | undefined;
-}
-
-export interface VotersEvents {
-  /** A seed may have returned, so open rounds are worth repeating. */
-  seedReturned(): void;
-  renewalRequested: VoterLinkEvents['renewalRequested'];
 }
 
 export class Voters {
@@ -36,19 +31,12 @@ export class Voters {
   constructor(
     private readonly context: SeedContext,
     { signer, seedCount }: VotingOptions,
-    certificates: Certificates,
-    private readonly events: VotersEvents,
+    private readonly voting: Voting,
   ) {
     this.signer = signer;
     this.needed = Math.floor(seedCount / 2) + 1;
     this.selfId = formatAddress(context.self);
-    this.links = context.otherSeeds.map(
-      (seed) =>
-        new VoterLink(context, seed, certificates, {
-          stateChanged: (link, absence) => this.handleChange(link, absence),
-          renewalRequested: events.renewalRequested,
-        }),
-    );
+    this.links = context.otherSeeds.map((seed) => new VoterLink(context, seed, voting));
     this.refreshRate = new TokenBucket(2 * seedCount, 1);
     this.refreshTimer = context.timers.create((nowMs) => {
       this.refreshRate.take(nowMs);
@@ -97,7 +85,8 @@ export class Voters {
     for (const link of this.links) link.send(text);
   }
 
-  private handleChange(link: VoterLink, absence: string | undefined): void {
+  /** @param absence why the seed does not vote; undefined if it does. */
+  linkChanged(link: VoterLink, absence: string | undefined): void {
     const { id: seed, key = '' } = link;
     const { log, store } = this.context;
     const voters = 1 + this.links.filter(({ isVoting }) => isVoting).length;
@@ -107,6 +96,6 @@ export class Voters {
     // A key that came over plain TCP must not be trusted later, when the network uses TLS.
     if (link.isEncrypted) store?.save('voter', seed, key);
     log.writeRequired({ event: 'voter-present', seed, key, ...count });
-    this.events.seedReturned();
+    this.voting.repeatOpenRounds();
   }
 }

@@ -4,6 +4,7 @@
  *
  * Votes and certificates prove themselves, so it does not matter which connection brings them.
  */
+
 import { formatEndpoint, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
@@ -22,61 +23,39 @@ import {
 } from '@hearsay/common/protocol/voting-message';
 import { readSigned } from '@hearsay/common/signatures';
 import type { SeedContext } from '../membership/membership.js';
-import type { PeerList } from '../membership/peer-list.js';
 import { type ProbeOutcome, Prober } from '../membership/prober.js';
 import type { RegisteredPeer } from '../membership/registered-peer.js';
-import { Ballot, type BallotContext } from './ballot.js';
+import { Ballot } from './ballot.js';
 import { Certificates } from './certificates.js';
 import { HealthCheck } from './health-check.js';
+import type { MajorityMembership } from './majority-membership.js';
+import type { VoterLink } from './voter-link.js';
 import { Voters, type VotingOptions } from './voters.js';
-
-/** The list that the certificates decide. */
-export interface CertifiedList {
-  readonly list: PeerList;
-  /** Lists or removes the peer. */
-  apply(certificate: SignedStatement): void;
-}
 
 export class Voting {
   readonly certificates: Certificates;
   readonly voters: Voters;
+  /** The ballots share these two. */
+  readonly prober: Prober<Ballot>;
+  readonly health: HealthCheck;
   private readonly ballots = new Map<NodeId, Ballot>();
-  private readonly ballotContext: BallotContext;
   private readonly forgetTimer: Timer;
   private readonly readSigned: typeof readSigned;
 
   constructor(
     private readonly context: SeedContext,
     private readonly options: VotingOptions,
-    private readonly members: CertifiedList,
+    private readonly members: MajorityMembership,
   ) {
     this.readSigned = options.readSigned ?? readSigned;
     this.certificates = new Certificates(context);
-    this.voters = new Voters(context, options, this.certificates, {
-      seedReturned: () => {
-        for (const ballot of this.ballots.values()) ballot.repeatSoon();
-      },
-      renewalRequested: ({ probeRate }, peer) => {
-        const held = this.certificates.get(peer);
-        if (held !== undefined && probeRate.take(context.runtime.monotonicMs()))
-          this.ballotFor(peer, held.peerKind).renew();
-      },
-    });
-    this.ballotContext = {
-      ...context,
-      certificates: this.certificates,
-      voters: this.voters,
-      prober: new Prober<Ballot>(
-        context,
-        (ballot, outcome) => ballot.probed(outcome),
-        ({ kind }) => kind === 'classic',
-      ),
-      health: new HealthCheck(context, members.list),
-      certified: (certificate) => this.adopt(certificate),
-      closed: (ballot) => {
-        if (this.ballots.get(ballot.id) === ballot) this.ballots.delete(ballot.id);
-      },
-    };
+    this.voters = new Voters(context, options, this);
+    this.prober = new Prober<Ballot>(
+      context,
+      (ballot, outcome) => ballot.probed(outcome),
+      ({ kind }) => kind === 'classic',
+    );
+    this.health = new HealthCheck(context, members.list);
     this.forgetTimer = context.timers.create(() => {
       this.forgetTimer.after(context.limits.digestIntervalMs);
       this.certificates.forgetConfirmed(options.seedCount - 1);
@@ -106,9 +85,25 @@ export class Voting {
     ballot.propose(outcome);
   }
 
+  /** A seed may have returned, so open rounds are worth repeating. */
+  repeatOpenRounds(): void {
+    for (const ballot of this.ballots.values()) ballot.repeatSoon();
+  }
+
+  /** Another seed cannot check the peer's certificate, and requests a new round. */
+  renew(peer: NodeId, { probeRate }: VoterLink): void {
+    const held = this.certificates.get(peer);
+    if (held !== undefined && probeRate.take(this.context.runtime.monotonicMs()))
+      this.ballotFor(peer, held.peerKind).renew();
+  }
+
+  ballotClosed(ballot: Ballot): void {
+    if (this.ballots.get(ballot.id) === ballot) this.ballots.delete(ballot.id);
+  }
+
   restartProbes(): void {
-    this.ballotContext.prober.restart();
-    this.ballotContext.health.restartProbes();
+    this.prober.restart();
+    this.health.restartProbes();
   }
 
   /** Takes over a connection on which another seed has sent its greeting. */
@@ -218,7 +213,8 @@ export class Voting {
       .filter(({ signer }) => this.voters.isVoter(signer));
   }
 
-  private adopt(certificate: SignedStatement): void {
+  /** Stores a statement that a majority has signed, and changes the list. */
+  adopt(certificate: SignedStatement): void {
     const { peer, peerKind, step, round } = certificate;
     const wasListed = isListing(this.certificates.stepOf(peer));
     if (!this.certificates.add(certificate)) return;
@@ -239,7 +235,7 @@ export class Voting {
     if (known !== undefined) return known;
     if (this.ballots.size >= this.members.list.listedCount + this.context.limits.ballotsMax)
       this.closeOldestUnlisted();
-    const ballot = new Ballot(this.ballotContext, peer, this.members.list.get(peer)?.kind ?? kind);
+    const ballot = new Ballot(this.context, this, peer, this.members.list.get(peer)?.kind ?? kind);
     this.ballots.set(peer, ballot);
     return ballot;
   }

@@ -18,13 +18,9 @@ import {
   neighborsMaxOf,
   type PeerSettings,
   type PeerValues,
-  peerDefaults,
 } from './settings/options.js';
 
-/** These settings decide which parts a peer has. */
-type PartOptions = 'transport' | 'overlay' | 'alpha';
-
-export interface PeerOptions extends PeerParts, Partial<Pick<PeerValues, PartOptions>> {
+export interface PeerOptions extends PeerParts {
   /** Seeds to register with. Without seeds, peers are found through `neighbors` and `connect`. */
   readonly seeds?: readonly Address[] | undefined;
   /** Number of seeds in the config, if the addresses of some are not known. */
@@ -37,18 +33,17 @@ export interface PeerOptions extends PeerParts, Partial<Pick<PeerValues, PartOpt
 }
 
 export function createPeer(options: PeerOptions): Peer {
-  const { transport = peerDefaults.transport, overlay = peerDefaults.overlay } = options;
-  const { alpha = peerDefaults.alpha, seeds, seedCount, neighbors = [], connect = [] } = options;
+  const { seeds, seedCount, neighbors = [], connect = [] } = options;
+  const settings = completeSettings(options.settings ?? {});
   const discovery: DiscoveryFactory = (context, events) => {
-    if (overlay === 'mesh') return new MeshDiscovery(context, events, connect);
+    if (isMesh(settings)) return new MeshDiscovery(context, events, connect);
     if (seeds === undefined) return new MemberDiscovery(context, events, neighbors, connect);
     return new SeedDiscovery(context, events, seeds, seedCount);
   };
-  const settings = completeSettings({ ...options.settings, transport, overlay, alpha });
   return new Peer(options, settings, options.discovery ?? discovery);
 }
 
-export interface PeerStart extends Omit<PeerOptions, PartOptions | 'random' | 'isQuiet'> {
+export interface PeerStart extends Omit<PeerOptions, 'random'> {
   /** The random seed. */
   readonly rng: number;
   readonly started: StartFacts<'peer-started'>;
@@ -85,16 +80,7 @@ export function startPeer(values: PeerValues, start: PeerStart): Peer {
     rng,
     ...start.started,
   });
-  const random = new Random(rng);
-  return createPeer({
-    ...start,
-    random,
-    transport,
-    overlay,
-    alpha,
-    settings,
-    isQuiet: values.quiet,
-  });
+  return createPeer({ ...start, random: new Random(rng), settings });
 }
 
 /** The settings that depend on several options, or on the nodes that the options name. */

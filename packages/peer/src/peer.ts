@@ -2,6 +2,7 @@
  * A peer: connects its parts, starts and ends them, and gives each text that it receives to the
  * part that handles it. Its clock, sockets and random numbers come from outside.
  */
+
 import { type Address, formatAddress, formatEndpoint, type NodeId } from '@hearsay/common/address';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
@@ -10,14 +11,14 @@ import type { Connection } from '@hearsay/common/node/connections';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Timer } from '@hearsay/common/node/timers';
-import { decode } from '@hearsay/common/protocol/codec';
+import { decode, encodeLivenessReply } from '@hearsay/common/protocol/codec';
 import { isFileMessage } from '@hearsay/common/protocol/file-message';
 import type { Message } from '@hearsay/common/protocol/message';
 import type { Random } from '@hearsay/common/random';
-import type { KeyRefusal } from '@hearsay/common/reasons';
 import { Agent } from './agent/agent.js';
-import { AgentExtension, type AgentOptions } from './agent/agent-extension.js';
-import { type ConsoleOptions, PeerConsole } from './console/peer-console.js';
+import type { AgentOptions } from './agent/agent-context.js';
+import { AgentExtension } from './agent/agent-extension.js';
+import { PeerConsole } from './console/peer-console.js';
 import type { PeerContext } from './context.js';
 import { NeighborLists } from './discovery/neighbor-lists.js';
 import { FileSharing, type FileSharingOptions } from './files/file-sharing.js';
@@ -30,8 +31,7 @@ import { Liveness } from './liveness/liveness.js';
 import { LivenessLog } from './liveness/liveness-log.js';
 import { SelfCheck } from './liveness/self-check.js';
 import type { Discovery, DiscoveryFactory } from './neighbors/discovery.js';
-import type { Neighbor, NeighborSource, ProtocolExtension } from './neighbors/neighbor.js';
-import { type NeighborSelector, RankedSelector } from './neighbors/neighbor-selector.js';
+import type { ConnectionSource, Neighbor, ProtocolExtension } from './neighbors/neighbor.js';
 import { Neighbors } from './neighbors/neighbors.js';
 import { AddressVerifier } from './neighbors/probe.js';
 import type { PeerSettings } from './settings/options.js';
@@ -40,16 +40,16 @@ import { KnownKeys } from './trust/known-keys.js';
 import { type ReceivedDatagram, UdpGossip } from './udp/udp-gossip.js';
 
 /** What a peer starts with, besides its settings and its discovery. */
-export interface PeerParts extends AgentOptions, ConsoleOptions {
+export interface PeerParts extends AgentOptions {
   readonly runtime: Runtime;
   readonly random: Random;
   /** The address that other nodes use. */
   readonly self: Address;
   readonly limits?: Limits;
+  /** The path that `/log` shows. */
+  readonly logFile?: string | undefined;
   /** Fixed neighbors. */
   readonly neighbors?: readonly Address[];
-  /** Replaces the selection of neighbors by `alpha`. */
-  readonly neighborSelector?: NeighborSelector;
   readonly peerStore?: PeerStore | undefined;
   /** Required with `transport: 'udp'`. */
   readonly udp?: UdpOptions | undefined;
@@ -69,26 +69,23 @@ interface UdpOptions {
   readonly utcOffsetMsAt: (wallMs: number) => number;
 }
 
-/** The source of a text: a neighbor's connection, another connection, or a datagram. */
-type Source =
-  | NeighborSource
-  | { readonly from: string; readonly connection: Connection; readonly neighbor?: undefined }
-  | ReceivedDatagram;
+type Source = ConnectionSource | ReceivedDatagram;
 
 export class Peer extends BaseNode {
   readonly agent: Agent;
   /** Called when the peer ends, before its last records. */
   onStopping: (() => void) | undefined;
-  private readonly context: PeerContext;
-  private readonly discovery: Discovery;
-  private readonly neighbors: Neighbors;
-  private readonly messages: MessageList;
-  private readonly gossip: Gossip;
-  private readonly repair: Repair;
-  private readonly liveness: Liveness;
+  // The higher parts get this peer, and name in an interface which of these parts they use.
+  readonly context: PeerContext;
+  readonly discovery: Discovery;
+  readonly neighbors: Neighbors;
+  readonly messages: MessageList;
+  readonly gossip: Gossip;
+  readonly repair: Repair;
+  readonly liveness: Liveness;
+  readonly udpGossip: UdpGossip | undefined;
+  readonly files: FileSharing | undefined;
   private readonly selfCheck: SelfCheck;
-  private readonly udpGossip: UdpGossip | undefined;
-  private readonly files: FileSharing | undefined;
   private readonly agentExtension: AgentExtension;
   private readonly neighborLists: NeighborLists;
   private readonly console: PeerConsole;
@@ -132,6 +129,7 @@ export class Peer extends BaseNode {
       peerStore,
     };
     this.context = context;
+    connections.identityMismatch = (one) => knownKeys.acceptDialed(one.from, one.fingerprint);
     if (settings.logsLiveness) connections.observer = new LivenessLog(context);
     const verifier = new AddressVerifier(context, (id) => this.discovery.addressVerified?.(id));
     this.discovery = createDiscovery(context, {
@@ -142,8 +140,7 @@ export class Peer extends BaseNode {
       namedByNeighbor: (peers) => this.neighbors.namedByNeighbor(peers),
       majorityOffered: () => this.liveness.suspicions?.turnOn(this.neighbors.list()),
     });
-    const selector = parts.neighborSelector ?? new RankedSelector(settings.alpha);
-    this.neighbors = new Neighbors(context, selector, this.discovery, {
+    this.neighbors = new Neighbors(context, this.discovery, {
       received: (text, source) => this.receive(text, source),
       added: (neighbor) => this.neighborAdded(neighbor),
       removed: (neighbor) => this.neighborRemoved(neighbor),
@@ -172,24 +169,17 @@ export class Peer extends BaseNode {
       new UdpGossip(context, messages, neighbors, fixed, udp.secret, () => this.startGossip());
     this.files = parts.files && new FileSharing(context, parts.files);
     const { liveness, repair, udpGossip, files } = this;
-    const lower = { context, discovery, neighbors, liveness, messages, repair, udpGossip, files };
-    this.gossip = new Gossip(
-      context,
-      lower,
-      format,
-      udpGossip ?? neighbors,
-      parts.lastMessageNumber,
-    );
+    const targets = udpGossip ?? neighbors;
+    this.gossip = new Gossip(context, this, format, targets, parts.lastMessageNumber);
 
-    const agent = new AgentExtension(context, lower, parts);
+    const agent = new AgentExtension(context, this, parts);
     const indirectProbes = liveness.suspicions ?? liveness.udpWitnesses;
     const offered = [udpGossip, indirectProbes, repair, discovery.extension, files, agent];
     this.agentExtension = agent;
     this.extensions = offered.filter((one) => one !== undefined);
-    const all = { ...lower, gossip: this.gossip };
     const leave = () => this.leave();
-    this.agent = new Agent(all, agent, leave, () => this.scheduleWake());
-    this.console = new PeerConsole(all, this.agent, parts, () => this.stopping('quit'));
+    this.agent = new Agent(this, agent, leave, () => this.scheduleWake());
+    this.console = new PeerConsole(this, parts.logFile);
     this.statusTimer = timers.create(() => this.writeStatus());
     this.intervalTimer = timers.create((nowMs) => this.runIntervalTasks(nowMs));
     this.leaveTimer = timers.create(() => {
@@ -222,10 +212,6 @@ export class Peer extends BaseNode {
     this.gossip.listLog.writeNewest();
     this.runtime.record({ event: 'stopped', reason });
     this.runtime.exit();
-  }
-
-  protected override identityMismatch({ from, fingerprint }: Connection): KeyRefusal | undefined {
-    return this.context.knownKeys.acceptDialed(from, fingerprint);
   }
 
   protected onInputLine(line: string): void {
@@ -279,7 +265,7 @@ export class Peer extends BaseNode {
     }
     this.selfCheck.livenessRequested(formatEndpoint(message.ip, message.port), message);
     if (source.neighbor === undefined) this.agent.probesAnswered += 1;
-    this.replyToLivenessRequest(source.connection, message, this.context.self);
+    this.connections.send(source.connection, encodeLivenessReply(message, this.context.self));
   }
 
   /** Handles a message over a connection that belongs to no neighbor. */
@@ -398,15 +384,6 @@ export class Peer extends BaseNode {
 
   // Status
 
-  /** Number of the last own message, to continue from after a restart. */
-  get lastMessageNumber(): number {
-    return this.gossip.lastNumber;
-  }
-
-  get neighborIds(): Iterable<NodeId> {
-    return this.neighbors.ids();
-  }
-
   private writeStatus(): void {
     this.statusTimer.after(this.context.settings.statusIntervalMs);
     this.recordStatus(this.status());
@@ -417,7 +394,7 @@ export class Peer extends BaseNode {
     return {
       event: 'peer-status',
       seeds: this.discovery.registeredSeeds,
-      neighbors: [...this.neighbors.ids(), ...(this.udpGossip?.activeClassicPeers() ?? [])],
+      neighbors: [...(this.udpGossip ?? this.neighbors).ids()],
       struck: this.liveness.neighborsWithStrikes(),
       made,
       received,

@@ -52,10 +52,8 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4, hasProfile
           runtime,
           random: new Random(port),
           self: addressAt(port),
-          isQuiet: true,
           connect: port === 6001 ? [] : [addressAt(6001)],
-          overlay: 'mesh',
-          settings: { forwardsOnly: true, livenessIntervalMs: 1_000 },
+          settings: { overlay: 'mesh', forwardsOnly: true, livenessIntervalMs: 1_000 },
           profile: { version: '1', ...(hasProfiles && { name, tags, topics: { a: {}, b: {} } }) },
         });
         const parts = { runtime, shell: { start, after }, handlers, timeoutMs, concurrency };

@@ -22,7 +22,7 @@ import type { Connection } from '@hearsay/common/node/connections';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { StartFacts } from '@hearsay/common/options/node-options';
-import { decode, encode } from '@hearsay/common/protocol/codec';
+import { decode, encode, encodeLivenessReply } from '@hearsay/common/protocol/codec';
 import {
   type DeadNodeMessage,
   type Message,
@@ -32,7 +32,7 @@ import { isNumberedRegistration, toNumberedList } from '@hearsay/common/protocol
 import { isGreeting } from '@hearsay/common/protocol/voting-message';
 import type { Random } from '@hearsay/common/random';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import { Membership, type SeedContext } from './membership/membership.js';
+import { Membership } from './membership/membership.js';
 import { classicListText } from './membership/peer-list.js';
 import type { RegisteredPeer } from './membership/registered-peer.js';
 import { type SeedSettings, seedDefaults } from './settings.js';
@@ -107,12 +107,7 @@ export class Seed extends BaseNode {
     const node = { runtime, timers, connections, log, random, limits, self };
     this.store = options.store && new StoreWriter(node, options.store);
     const otherSeeds = seeds.filter((seed) => !sameAddress(seed, self));
-    const context: SeedContext = {
-      ...node,
-      otherSeeds,
-      store: this.store,
-      settings: this.settings,
-    };
+    const context = { ...node, otherSeeds, store: this.store, settings: this.settings };
     const secret = options.secret ?? String(random.fraction());
     const voter = majority && new MajorityMembership(context, secret, majority);
     this.membership = voter ?? new Membership(context, secret);
@@ -165,7 +160,10 @@ export class Seed extends BaseNode {
         if (this.voting && isGreeting(message)) return this.voting.accept(connection, message);
         return this.handleReport(connection, message, text);
       case 'liveness-request':
-        return this.replyToLivenessRequest(connection, message, this.options.self);
+        return void this.connections.send(
+          connection,
+          encodeLivenessReply(message, this.options.self),
+        );
       case 'extensions':
         return; // A seed uses none of the extensions that other nodes offer.
     }
@@ -213,7 +211,7 @@ export class Seed extends BaseNode {
       return refuseUnsaved(existing?.peer);
     const peer = this.membership.admit(address, connection.kind, fingerprint);
     // The connection may have been evicted to make room for the probe.
-    if (!this.connections.isOpen(connection)) return;
+    if (connection.isClosed) return;
     if (!peer.matchesKey(fingerprint)) return peer.rejectKey(connection, text);
     if (existing === undefined) this.attach(connection, peer, text);
     if (existing === undefined && this.voting && message.isTagged)

@@ -9,7 +9,6 @@ import { Random } from '@hearsay/common/random';
 import { signerOf } from '@hearsay/common/signatures';
 import { createPeer } from '@hearsay/peer/create-peer';
 import type { DiscoveryFactory } from '@hearsay/peer/neighbors/discovery';
-import type { NeighborSelector } from '@hearsay/peer/neighbors/neighbor-selector';
 import type { Peer } from '@hearsay/peer/peer';
 import type { PeerSettings } from '@hearsay/peer/settings/options';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
@@ -78,11 +77,6 @@ export function hearsayInProcess(options: HearsayOptions = {}): System<InProcess
 
 type BenchPeer = Awaited<ReturnType<typeof openPeer>>;
 
-/** Selects every eligible peer. */
-const connectToAll: NeighborSelector = {
-  pick: (union, isEligible, count) => union.filter(isEligible).slice(0, Math.max(0, count)),
-};
-
 async function openPeer(
   node: number,
   neighbors: Pick<PeerSettings, 'neighborsMin' | 'neighborsMax'>,
@@ -91,6 +85,7 @@ async function openPeer(
   { traffic, encryption }: HearsayOptions,
 ) {
   const credentials = encryption && (await makeCredentials());
+  const transport = traffic === undefined ? 'tcp' : 'udp';
   let log: NodeLog | undefined;
   let peer: Peer | undefined;
   const { discovery, connectTo } = fixedDiscovery();
@@ -103,11 +98,9 @@ async function openPeer(
         random: new Random(node),
         self,
         discovery,
-        neighborSelector: connectToAll,
         signer: credentials && encryption?.isSigned ? signerOf(credentials.privateKey) : undefined,
-        transport: traffic === undefined ? 'tcp' : 'udp',
         udp: { secret: `${node}`, name: `${node}`, utcOffsetMsAt: () => 0 },
-        settings: { ...neighbors, gossipCount: 0, forwardsOnly: true },
+        settings: { ...neighbors, transport, gossipCount: 0, forwardsOnly: true },
       });
       return peer;
     },

@@ -6,9 +6,7 @@
 import { type Address, formatAddress } from '../address.js';
 import type { Limits } from '../limits.js';
 import type { LogRecord } from '../log/records.js';
-import { encodeLivenessReply } from '../protocol/codec.js';
-import type { LivenessRequest } from '../protocol/message.js';
-import type { DialFailure, HandshakeFailure, KeyRefusal } from '../reasons.js';
+import type { DialFailure, HandshakeFailure } from '../reasons.js';
 import { type Connection, type ConnectionHandler, Connections } from './connections.js';
 import { RateLimitedLog } from './rate-limited-log.js';
 import type { ConnectionId, ConnectionInfo, Node, Runtime } from './runtime.js';
@@ -43,7 +41,6 @@ export abstract class BaseNode implements Node {
       closed: () => {},
     };
     const { timers, log } = this;
-    const identityMismatch = (connection: Connection) => this.identityMismatch(connection);
     this.connections = new Connections(
       runtime,
       timers,
@@ -52,17 +49,7 @@ export abstract class BaseNode implements Node {
       log,
       initialHandler,
       unidentifiedMax,
-      identityMismatch,
     );
-  }
-
-  /** Replies to a liveness request with its fields and this node's address (A10). */
-  protected replyToLivenessRequest(
-    connection: Connection,
-    request: LivenessRequest,
-    ownAddress: Address,
-  ): void {
-    this.connections.send(connection, encodeLivenessReply(request, ownAddress));
   }
 
   /** Logs a status record unless it is the same as the last one. */
@@ -70,11 +57,6 @@ export abstract class BaseNode implements Node {
     const text = JSON.stringify(record);
     if (text !== this.lastStatus) this.runtime.record(record);
     this.lastStatus = text;
-  }
-
-  /** Why a dialed node is not the expected one; for nodes that remember keys. */
-  protected identityMismatch(_connection: Connection): KeyRefusal | undefined {
-    return undefined;
   }
 
   protected abstract onStart(): void;

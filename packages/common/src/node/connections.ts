@@ -49,12 +49,12 @@ export class Connection {
   isLineFramed = false;
   /** Monotonic milliseconds when the other side last sent bytes, or when the connection opened. */
   lastActiveMs: number;
+  isClosed = false;
   /** @internal */ readonly decoder: FrameDecoder;
   /** @internal */ evictionClass: EvictionClass = 'retained';
   /** @internal */ readonly sendQueue = new SendQueue();
   /** @internal */ hasReceived = false;
   /** @internal */ isFull = false;
-  /** @internal */ isClosed = false;
   /** @internal */ messageEndTimer: Timer | undefined;
 
   /** @internal Made by {@link Connections}. */
@@ -83,18 +83,19 @@ export class Connection {
 
 export class Connections {
   private readonly all = new Map<ConnectionId, Connection>();
-  private readonly evictionPolicy: EvictionPolicy<Connection>;
+  private readonly evictionPolicy: EvictionPolicy;
   private readonly silenceTimer: Timer;
   /** Bytes in all send queues together. */
   private queuedBytes = 0;
   /** Messages dropped because a send queue was full. */
   lostMessages = 0;
   observer: TrafficObserver | undefined;
+  /** A node that remembers keys sets this. It says why a dialed node is not the expected one. */
+  identityMismatch: ((connection: Connection) => KeyRefusal | undefined) | undefined;
 
   /**
    * @param initialHandler handles each incoming connection until it passes it on.
    * @param unidentifiedMax maximum number of unidentified connections.
-   * @param identityMismatch why a dialed node is not the expected one; undefined if it is.
    */
   constructor(
     private readonly runtime: Runtime,
@@ -104,8 +105,6 @@ export class Connections {
     private readonly log: RateLimitedLog,
     private readonly initialHandler: ConnectionHandler,
     private readonly unidentifiedMax = connectionsMax,
-    private readonly identityMismatch: (connection: Connection) => KeyRefusal | undefined = () =>
-      undefined,
   ) {
     this.evictionPolicy = new EvictionPolicy(limits);
     this.silenceTimer = timers.create((nowMs) => this.closeSilent(nowMs));
@@ -136,13 +135,9 @@ export class Connections {
     return connection;
   }
 
-  isOpen(connection: Connection): boolean {
-    return !connection.isClosed;
-  }
-
   /** Keeps a connection open even if it is silent, and evicts it after unidentified ones. */
   retain(connection: Connection): void {
-    if (this.isOpen(connection)) this.evictionPolicy.assign(connection, 'retained');
+    if (!connection.isClosed) this.evictionPolicy.assign(connection, 'retained');
   }
 
   /** Sets the maximum message size. Peer lists are longer than other messages. */
@@ -208,7 +203,7 @@ export class Connections {
     if (dialed !== undefined) {
       dialed.lastActiveMs = nowMs;
       dialed.fingerprint = info.fingerprint;
-      const reason = this.identityMismatch(dialed);
+      const reason = this.identityMismatch?.(dialed);
       if (reason !== undefined) {
         this.send(dialed, encode({ kind: 'connect-refused', reason }));
         return this.closeAndNotify(dialed, 'another key');
@@ -339,18 +334,20 @@ export class Connections {
 
   /** Checks for silent connections when this one reaches its limit, or earlier. */
   private scheduleSilenceCheck(connection: Connection): void {
-    const atMs =
-      connection.lastActiveMs + this.evictionPolicy.silenceLimitMs(connection.evictionClass);
+    const atMs = this.evictionPolicy.silenceEndMs(connection);
     if (this.silenceTimer.atMs === undefined || atMs < this.silenceTimer.atMs)
       this.silenceTimer.set(atMs);
   }
 
   private closeSilent(nowMs: number): void {
-    for (;;) {
-      const { connection, nextMs } = this.evictionPolicy.overdue(nowMs);
-      if (connection !== undefined) this.closeAndNotify(connection, 'silent');
-      else if (Number.isFinite(nextMs)) return this.silenceTimer.set(nextMs);
-      else return;
+    const { evictionPolicy } = this;
+    for (const evictionClass of ['neverSent', 'unidentified'] as const) {
+      let next = evictionPolicy.longestSilent(evictionClass);
+      while (next !== undefined && evictionPolicy.silenceEndMs(next) <= nowMs) {
+        this.closeAndNotify(next, 'silent');
+        next = evictionPolicy.longestSilent(evictionClass);
+      }
+      if (next !== undefined) this.scheduleSilenceCheck(next);
     }
   }
 

@@ -3,43 +3,37 @@
  * silent. Unidentified connections are evicted first, the longest silent one before the others.
  */
 import type { Limits } from '../limits.js';
-import type { ConnectionId } from './runtime.js';
+import type { Connection } from './connections.js';
 
 /** Evicted in this order: never sent anything, sent something, retained by the node. */
 export type EvictionClass = 'neverSent' | 'unidentified' | 'retained';
-
-interface Evictable {
-  readonly id: ConnectionId;
-  readonly lastActiveMs: number;
-  evictionClass: EvictionClass;
-}
 
 /**
  * Unidentified connections are ordered by last activity. Retained connections carry most traffic
  * and are rarely evicted, so they are not reordered: their longest silent one is searched for.
  */
-export class EvictionPolicy<C extends Evictable> {
-  private readonly byClass: Record<EvictionClass, Map<ConnectionId, C>> = {
-    neverSent: new Map(),
-    unidentified: new Map(),
-    retained: new Map(),
+export class EvictionPolicy {
+  private readonly byClass: Record<EvictionClass, Set<Connection>> = {
+    neverSent: new Set(),
+    unidentified: new Set(),
+    retained: new Set(),
   };
 
   constructor(private readonly limits: Limits) {}
 
   /** Moves a connection to the end of a class. */
-  assign(connection: C, evictionClass: EvictionClass): void {
+  assign(connection: Connection, evictionClass: EvictionClass): void {
     this.delete(connection);
     connection.evictionClass = evictionClass;
-    this.byClass[evictionClass].set(connection.id, connection);
+    this.byClass[evictionClass].add(connection);
   }
 
-  markActive(connection: C): void {
+  markActive(connection: Connection): void {
     if (connection.evictionClass !== 'retained') this.assign(connection, 'unidentified');
   }
 
-  delete(connection: C): void {
-    this.byClass[connection.evictionClass].delete(connection.id);
+  delete(connection: Connection): void {
+    this.byClass[connection.evictionClass].delete(connection);
   }
 
   /** Includes those that never sent anything. */
@@ -48,7 +42,7 @@ export class EvictionPolicy<C extends Evictable> {
   }
 
   /** Makes room for a connection that the node dials. Retained connections stay. */
-  victimForOutgoing(): C | undefined {
+  victimForOutgoing(): Connection | undefined {
     return this.longestSilent('neverSent') ?? this.longestSilent('unidentified');
   }
 
@@ -57,7 +51,7 @@ export class EvictionPolicy<C extends Evictable> {
    * only after a short grace period: otherwise a flood could evict every new client before its
    * first message.
    */
-  victimForIncoming(nowMs: number): C | undefined {
+  victimForIncoming(nowMs: number): Connection | undefined {
     const first = this.longestSilent('neverSent');
     const isGraceOver =
       first !== undefined && first.lastActiveMs + this.limits.wordlessSparedMs <= nowMs;
@@ -65,32 +59,20 @@ export class EvictionPolicy<C extends Evictable> {
     return this.longestSilent('unidentified') ?? first ?? this.longestSilentRetained();
   }
 
-  silenceLimitMs(evictionClass: EvictionClass): number {
-    if (evictionClass === 'retained') return Number.POSITIVE_INFINITY;
-    return evictionClass === 'neverSent' ? this.limits.firstWordMs : this.limits.visitorSilenceMs;
+  /** The monotonic time at which an unidentified connection is closed, unless it sends something. */
+  silenceEndMs({ lastActiveMs, evictionClass }: Connection): number {
+    const { firstWordMs, visitorSilenceMs } = this.limits;
+    return lastActiveMs + (evictionClass === 'neverSent' ? firstWordMs : visitorSilenceMs);
   }
 
-  /** The first connection that exceeds its limit, and when the next one will. */
-  overdue(nowMs: number): { readonly connection: C | undefined; readonly nextMs: number } {
-    let nextMs = Number.POSITIVE_INFINITY;
-    for (const evictionClass of ['neverSent', 'unidentified'] as const) {
-      const connection = this.longestSilent(evictionClass);
-      if (connection === undefined) continue;
-      const atMs = connection.lastActiveMs + this.silenceLimitMs(evictionClass);
-      if (atMs <= nowMs) return { connection, nextMs };
-      nextMs = Math.min(nextMs, atMs);
-    }
-    return { connection: undefined, nextMs };
-  }
-
-  private longestSilent(evictionClass: 'neverSent' | 'unidentified'): C | undefined {
-    const [first] = this.byClass[evictionClass].values();
+  longestSilent(evictionClass: 'neverSent' | 'unidentified'): Connection | undefined {
+    const [first] = this.byClass[evictionClass];
     return first;
   }
 
-  private longestSilentRetained(): C | undefined {
-    let longest: C | undefined;
-    for (const connection of this.byClass.retained.values()) {
+  private longestSilentRetained(): Connection | undefined {
+    let longest: Connection | undefined;
+    for (const connection of this.byClass.retained) {
       if (longest === undefined || connection.lastActiveMs < longest.lastActiveMs)
         longest = connection;
     }

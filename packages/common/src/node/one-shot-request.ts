@@ -18,6 +18,8 @@ export type OneShotRequestOutcome =
       readonly kind: 'answered';
       readonly text: string;
       readonly fingerprint: Fingerprint | undefined;
+      /** Milliseconds from the opening of the connection to the answer. */
+      readonly ms: number;
     }
   | { readonly kind: 'failed'; readonly reason: RequestFailure };
 
@@ -44,8 +46,6 @@ export interface OneShotRequestOptions {
 
 /** Calls `onDone` once, never before the constructor returns. */
 export class OneShotRequest implements ConnectionHandler {
-  /** Milliseconds from the opening of the connection to the answer. */
-  elapsedMs = 0;
   private openedAtMs = 0;
   private readonly connection: Connection;
   private readonly timeout: Timer;
@@ -75,8 +75,9 @@ export class OneShotRequest implements ConnectionHandler {
   }
 
   messageReceived({ fingerprint, lastActiveMs }: Connection, text: string): void {
-    this.elapsedMs = lastActiveMs - this.openedAtMs;
-    if (this.options.isAnswer?.(text) === true) this.end({ kind: 'answered', text, fingerprint });
+    const ms = lastActiveMs - this.openedAtMs;
+    if (this.options.isAnswer?.(text) === true)
+      this.end({ kind: 'answered', text, fingerprint, ms });
   }
 
   closed(_connection: Connection, reason: CloseReason): void {

@@ -87,7 +87,7 @@ describe('a request that waits for an answer', () => {
     harness.receive(harness.id, 'yes\nyes\n');
     expect(harness.runtime.isClosed(harness.id)).toBe(true);
     harness.expectNothingMore();
-    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes' }]);
+    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes', ms: 0 }]);
   });
 
   test('accepts it unterminated, without waiting for a pause', () => {
@@ -96,7 +96,7 @@ describe('a request that waits for an answer', () => {
     expect(harness.outcomes).toEqual([]);
     harness.receive(harness.id, 's');
     harness.expectNothingMore();
-    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes' }]);
+    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes', ms: 0 }]);
   });
 
   test('ignores other messages', () => {
@@ -104,7 +104,7 @@ describe('a request that waits for an answer', () => {
     harness.receive(harness.id, 'no\nperhaps\n');
     expect(harness.outcomes).toEqual([]);
     harness.receive(harness.id, 'yes\n');
-    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes' }]);
+    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes', ms: 0 }]);
   });
 
   test.each(['ended', 'closed'] as const)('fails if the connection is %s first', (end) => {
@@ -156,7 +156,7 @@ describe('answerTimeoutMs', () => {
     harness.advance(answerTimeoutMs - 1);
     harness.receive(harness.id, 'yes\n');
     harness.expectNothingMore();
-    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes' }]);
+    expect(harness.outcomes).toEqual([{ kind: 'answered', text: 'yes', ms: answerTimeoutMs - 1 }]);
   });
 });
 

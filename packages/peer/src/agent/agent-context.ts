@@ -1,52 +1,64 @@
 /** What the parts of the agent have in common. */
+
 import type { NodeId } from '@hearsay/common/address';
-import type { SignedText, Signer } from '@hearsay/common/signatures';
+import type { Profile } from '@hearsay/common/protocol/agent-message';
+import { readSigned, type Signer } from '@hearsay/common/signatures';
 import type { PeerContext } from '../context.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
+import type { Neighbors } from '../neighbors/neighbors.js';
 import type { AgentEvent } from './types.js';
 
-export interface AgentContext {
-  readonly peer: PeerContext;
+export interface AgentOptions {
+  /** What the peer says about itself on the member list. */
+  readonly profile?: Profile | undefined;
+  /** Only a peer with TLS signs its messages. */
+  readonly signer?: Signer | undefined;
+  /** Reads signed messages; a cache can replace it where many peers run in one process. */
+  readonly readSigned?: typeof readSigned | undefined;
+}
+
+export class AgentContext {
   /** The neighbors that offer the extension. */
-  readonly partners: ReadonlySet<Neighbor>;
-  /** Only a peer with TLS signs its texts. */
+  readonly partners = new Set<Neighbor>();
+  readonly listeners = new Set<(event: AgentEvent) => void>();
   readonly signer: Signer | undefined;
-  readSigned(text: string): SignedText | undefined;
-  emit(event: AgentEvent): void;
-  /** @param isSevere bans the neighbor at once. */
-  recordOffence(neighbor: Neighbor | undefined, reason: string, isSevere?: boolean): void;
-}
+  readonly readSigned: typeof readSigned;
 
-export function signed({ signer }: AgentContext, text: string): string {
-  return text + (signer?.sign(text) ?? '');
-}
-
-/** Says why a text cannot be from its author, if so. A neighbor that sends a forgery is banned. */
-export function forgeryReason(
-  context: AgentContext,
-  text: string,
-  author: NodeId,
-  neighbor: Neighbor,
-): string | undefined {
-  if (context.signer === undefined) return undefined;
-  const proof = context.readSigned(text);
-  if (proof?.isGenuine() !== true) {
-    context.recordOffence(neighbor, 'forged messages', true);
-    return 'signature missing or wrong';
+  constructor(
+    readonly peer: PeerContext,
+    readonly neighbors: Neighbors,
+    options: AgentOptions,
+  ) {
+    this.signer = options.signer;
+    this.readSigned = options.readSigned ?? readSigned;
   }
-  const isOwnKey = context.peer.knownKeys.maySignFor(author, proof.signer);
-  return isOwnKey ? undefined : 'signed by another peer';
-}
 
-/** Sends a line to all partners but some. @returns those that it was sent to. */
-export function sendToPartners(
-  { partners }: AgentContext,
-  text: string,
-  isSkipped: (neighbor: Neighbor) => boolean = () => false,
-): NodeId[] {
-  const sentTo: NodeId[] = [];
-  for (const neighbor of partners) {
-    if (!isSkipped(neighbor) && neighbor.forwardByConnection(text)) sentTo.push(neighbor.id);
+  emit(event: AgentEvent): void {
+    for (const listener of [...this.listeners]) listener(event);
   }
-  return sentTo;
+
+  signed(text: string): string {
+    return text + (this.signer?.sign(text) ?? '');
+  }
+
+  /** Says why a text cannot be from its author, if so. A neighbor that forges one is banned. */
+  forgeryReason(text: string, author: NodeId, neighbor: Neighbor): string | undefined {
+    if (this.signer === undefined) return undefined;
+    const proof = this.readSigned(text);
+    if (proof?.isGenuine() !== true) {
+      this.neighbors.recordOffence(neighbor, 'forged messages', true);
+      return 'signature missing or wrong';
+    }
+    const isOwnKey = this.peer.knownKeys.maySignFor(author, proof.signer);
+    return isOwnKey ? undefined : 'signed by another peer';
+  }
+
+  /** Sends a line to all partners but some. @returns those that it was sent to. */
+  sendToPartners(text: string, isSkipped?: (neighbor: Neighbor) => boolean): NodeId[] {
+    const sentTo: NodeId[] = [];
+    for (const neighbor of this.partners) {
+      if (!isSkipped?.(neighbor) && neighbor.forwardByConnection(text)) sentTo.push(neighbor.id);
+    }
+    return sentTo;
+  }
 }

@@ -9,39 +9,19 @@ import {
   agentExtension,
   decodeAgentMessage,
   hasAgentTitle,
-  type Profile,
 } from '@hearsay/common/protocol/agent-message';
-import { readSigned, type Signer } from '@hearsay/common/signatures';
 import type { PeerContext } from '../context.js';
 import type { GossipParts } from '../gossip/gossip.js';
 import type { WithheldFilter } from '../gossip/repair.js';
-import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
-import type { AgentContext } from './agent-context.js';
+import type { ConnectionSource, Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
+import { AgentContext, type AgentOptions } from './agent-context.js';
 import { Answers } from './answers.js';
 import { Broadcasts } from './broadcasts.js';
 import { Members, type Overlay } from './members.js';
 import { Queries } from './queries.js';
 import { Topics } from './topics.js';
-import type { AgentEvent } from './types.js';
-
-export interface AgentOptions {
-  /** What the peer says about itself on the member list. */
-  readonly profile?: Profile | undefined;
-  /** Signs messages, with TLS. */
-  readonly signer?: Signer | undefined;
-  /** Reads signed messages; a cache can replace it where many peers run in one process. */
-  readonly readSigned?: typeof readSigned | undefined;
-}
-
-/** Where a text came from; `neighbor` is undefined for another connection. */
-interface Source {
-  readonly from: string;
-  readonly connection: Connection;
-  readonly neighbor?: Neighbor | undefined;
-}
 
 export class AgentExtension implements ProtocolExtension {
-  readonly listeners = new Set<(event: AgentEvent) => void>();
   readonly members: Members;
   readonly topics: Topics;
   readonly queries: Queries;
@@ -49,17 +29,12 @@ export class AgentExtension implements ProtocolExtension {
   isStopped = false;
   onStop: (() => void) | undefined;
   readonly context: AgentContext;
-  private readonly partners = new Set<Neighbor>();
   private readonly answers: Answers;
 
   constructor(peer: PeerContext, parts: GossipParts & Overlay, options: AgentOptions) {
-    const { partners } = this;
-    const { signer, profile = { version: 'unknown' }, readSigned: read = readSigned } = options;
-    const emit = (event: AgentEvent) => this.emit(event);
-    const recordOffence = parts.neighbors.recordOffence.bind(parts.neighbors);
-    const context = { peer, partners, signer, readSigned: read, emit, recordOffence };
+    const context = new AgentContext(peer, parts.neighbors, options);
     this.context = context;
-    this.members = new Members(context, parts, profile, (id) => this.answers.memberGone(id));
+    this.members = new Members(context, parts, options.profile ?? { version: 'unknown' });
     this.broadcasts = new Broadcasts(context, parts);
     this.answers = new Answers(context, this.members.list);
     this.topics = new Topics(context, this.members, this.broadcasts, this.answers);
@@ -87,10 +62,6 @@ export class AgentExtension implements ProtocolExtension {
     this.stop();
   }
 
-  emit(event: AgentEvent): void {
-    for (const listener of [...this.listeners]) listener(event);
-  }
-
   /** @returns which messages repair must hide from a neighbor, or undefined for none. */
   withheldFrom(neighbor: Neighbor): WithheldFilter {
     if (!this.members.list.isActive) return undefined;
@@ -104,19 +75,19 @@ export class AgentExtension implements ProtocolExtension {
   }
 
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
-    if (!names.includes(agentExtension) || this.partners.has(neighbor)) return;
+    if (!names.includes(agentExtension) || this.context.partners.has(neighbor)) return;
     this.members.list.activate();
-    this.partners.add(neighbor);
+    this.context.partners.add(neighbor);
     this.members.list.sendSum(neighbor);
     this.topics.contents.partnerAdded(neighbor);
   }
 
   neighborRemoved(neighbor: Neighbor): void {
-    if (this.partners.delete(neighbor)) this.topics.contents.partnerRemoved(neighbor);
+    if (this.context.partners.delete(neighbor)) this.topics.contents.partnerRemoved(neighbor);
   }
 
   /** @returns false if the text is not for the agent. */
-  receive(text: string, source: Source): boolean {
+  receive(text: string, source: ConnectionSource): boolean {
     if (!this.members.list.isActive) return false;
     const { limits, log } = this.context.peer;
     const isLong =
@@ -131,7 +102,7 @@ export class AgentExtension implements ProtocolExtension {
   }
 
   /** @returns why the message was dropped, if it was. */
-  private handle(text: string, { connection, neighbor }: Source): string | undefined {
+  private handle(text: string, { connection, neighbor }: ConnectionSource): string | undefined {
     if (neighbor !== undefined && this.broadcasts.receiveCopy(text, neighbor)) return undefined;
     const message = decodeAgentMessage(text);
     if (message === undefined) return 'malformed agent message';
@@ -140,7 +111,8 @@ export class AgentExtension implements ProtocolExtension {
       this.answers.receive(message);
       return undefined;
     }
-    if (neighbor === undefined || !this.partners.has(neighbor)) return 'agent was not offered';
+    if (neighbor === undefined || !this.context.partners.has(neighbor))
+      return 'agent was not offered';
     return this.handleOfPartner(text, message, neighbor);
   }
 

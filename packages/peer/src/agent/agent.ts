@@ -152,11 +152,11 @@ export class Agent {
       if (wantsEmpty || message.text !== '') listener({ event: 'message', message });
     };
     gossip.listeners.push(onGossip);
-    this.extension.listeners.add(listener);
+    this.extension.context.listeners.add(listener);
     this.run(() => repair.join());
     return () => {
       gossip.listeners = gossip.listeners.filter((one) => one !== onGossip);
-      this.extension.listeners.delete(listener);
+      this.extension.context.listeners.delete(listener);
     };
   }
 
@@ -294,7 +294,7 @@ export class Agent {
     const [author, signer] = [context.selfId, this.extension.context.signer?.fingerprint];
     const message = { text, author, receivedFrom: author, sentAt, id: hashed.hash, signer };
     const sentTo = gossip.sent - sentBefore;
-    this.extension.emit({ event: 'message', message });
+    this.extension.context.emit({ event: 'message', message });
     return success({ sentTo });
   }
 
@@ -333,7 +333,7 @@ export class Agent {
 
   neighbors(): api.Neighbor[] {
     const { neighbors, udpGossip } = this.parts;
-    const ids = [...neighbors.ids(), ...(udpGossip?.activeClassicPeers() ?? [])];
+    const ids = [...(udpGossip ?? neighbors).ids()];
     return ids.map((address) => ({ address, fingerprint: neighbors.get(address)?.fingerprint }));
   }
 

@@ -37,7 +37,13 @@ export class Answers {
   constructor(
     private readonly context: AgentContext,
     private readonly members: MemberList,
-  ) {}
+  ) {
+    context.listeners.add((change) => {
+      // A member that is dead or has left will not answer.
+      if (change.event !== 'dead' && change.event !== 'left') return;
+      for (const one of [...this.collections.values()]) one.stopWaitingFor(change.member.address);
+    });
+  }
 
   /** Collects the answers to a broadcast of this peer, until all expected ones have arrived. */
   collect(envelope: Envelope, { expected, timeoutMs, onAnswer, onEnd }: CollectOptions): void {
@@ -79,11 +85,6 @@ export class Answers {
   /** Late answers, second answers and those of unknown peers are ignored. */
   receive({ id, from, body }: AnswerPart): void {
     this.collections.get(id)?.receive(from, body);
-  }
-
-  /** A member that is dead or has left will not answer. */
-  memberGone(address: NodeId): void {
-    for (const collection of [...this.collections.values()]) collection.stopWaitingFor(address);
   }
 
   endAll(): void {

@@ -16,7 +16,7 @@ import { formatTimestamp, messageIdOf, timestampMs } from '@hearsay/common/proto
 import type { GossipParts } from '../gossip/gossip.js';
 import { GossipRateLimits } from '../gossip/gossip-rate-limits.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
-import { type AgentContext, forgeryReason, sendToPartners, signed } from './agent-context.js';
+import type { AgentContext } from './agent-context.js';
 
 /** A broadcast without its body. */
 export interface Envelope extends Omit<Message, 'text' | 'topic' | 'data'> {
@@ -50,7 +50,7 @@ export class Broadcasts {
   write(body: BroadcastBody): string | undefined {
     const { runtime, selfId: author, limits } = this.context.peer;
     const head = { timestamp: formatTimestamp(runtime.wallMs()), author, number: this.number + 1 };
-    const text = signed(this.context, encodeAgentMessage({ kind: 'broadcast', ...head, body }));
+    const text = this.context.signed(encodeAgentMessage({ kind: 'broadcast', ...head, body }));
     return Buffer.byteLength(text) > limits.messageBytesMax ? undefined : text;
   }
 
@@ -64,7 +64,7 @@ export class Broadcasts {
     this.number += 1;
     repair.join();
     const { hash: id } = messages.addOwn(text, sentAt, now);
-    const sentTo = sendToPartners(this.context, text);
+    const sentTo = this.context.sendToPartners(text);
     messages.history.recordRecipients(messages.history.newestRow, sentTo);
     const signer = this.context.signer?.fingerprint;
     const envelope = { author, receivedFrom: author, sentAt, id, signer };
@@ -91,7 +91,7 @@ export class Broadcasts {
       const limit = limitOf();
       if (limit !== undefined) return limit;
       if (this.rateLimits.take(neighbor, author, now.monotonicMs)) {
-        return forgeryReason(this.context, text, author, neighbor);
+        return this.context.forgeryReason(text, author, neighbor);
       }
       if (neighbor.isUnlisted) discovery.refreshSoon();
       return 'too many new messages';
@@ -135,7 +135,7 @@ export class Broadcasts {
   forwardPending(): void {
     if (this.pending.size === 0) return;
     for (const [text, { row, alreadyHave }] of this.pending) {
-      const sentTo = sendToPartners(this.context, text, ({ id }) => alreadyHave.includes(id));
+      const sentTo = this.context.sendToPartners(text, ({ id }) => alreadyHave.includes(id));
       this.parts.messages.history.recordRecipients(row, sentTo);
     }
     this.pending.clear();

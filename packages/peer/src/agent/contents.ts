@@ -17,7 +17,7 @@ import type { MessageId } from '@hearsay/common/protocol/message';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { PeerContext } from '../context.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
-import { type AgentContext, sendToPartners } from './agent-context.js';
+import type { AgentContext } from './agent-context.js';
 
 type TransferFailure = 'sends nothing' | 'too slow' | 'wrong content';
 
@@ -143,7 +143,7 @@ export class Contents {
     const line = encodeAgentMessage({ kind: 'block', id, index, data: block.toString('base64') });
     this.keep(content);
     if (block.length > 0 && neighbor.forwardByConnection(line)) content.onBlockSent?.(block.length);
-    else this.context.recordOffence(neighbor, 'too many requests for blocks');
+    else this.context.neighbors.recordOffence(neighbor, 'too many requests for blocks');
   }
 
   // One content
@@ -193,13 +193,13 @@ export class Contents {
     content.askTimer.after(content.holders.size > 0 ? contentPauseMs : grownMs);
     if (content.state !== 'wanted') return;
     if (content.holders.size > 0) this.startTransfers();
-    else sendToPartners(this.context, lineOf('Wanted', content));
+    else this.context.sendToPartners(lineOf('Wanted', content));
   }
 
   private offer(content: Content): void {
     content.state = 'held';
     this.keep(content);
-    sendToPartners(this.context, lineOf('Held', content), (one) => content.holders.has(one));
+    this.context.sendToPartners(lineOf('Held', content), (one) => content.holders.has(one));
   }
 
   private keep(content: Content): void {
@@ -267,11 +267,11 @@ export class Contents {
     this.failures.set(neighbor, failures);
     // The neighbor must offer each content again, so a suspended one fails only once in all.
     for (const { holders } of this.all.values()) holders.delete(neighbor);
-    if (reason === 'wrong content') this.context.recordOffence(neighbor, reason, true);
+    if (reason === 'wrong content') this.context.neighbors.recordOffence(neighbor, reason, true);
     else if (failures.empty >= brokenPromisesMax) {
-      this.context.recordOffence(neighbor, 'promises content and sends none', true);
+      this.context.neighbors.recordOffence(neighbor, 'promises content and sends none', true);
     }
-    if (content.holders.size === 0) sendToPartners(this.context, lineOf('Wanted', content));
+    if (content.holders.size === 0) this.context.sendToPartners(lineOf('Wanted', content));
   }
 }
 

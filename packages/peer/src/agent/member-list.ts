@@ -19,7 +19,7 @@ import {
 } from '@hearsay/common/protocol/agent-message';
 import { RateLimiter, TokenBucket } from '@hearsay/common/token-bucket';
 import type { Neighbor } from '../neighbors/neighbor.js';
-import { type AgentContext, forgeryReason, sendToPartners, signed } from './agent-context.js';
+import type { AgentContext } from './agent-context.js';
 import type { MemberEventName } from './types.js';
 
 export interface MemberEntry {
@@ -29,11 +29,6 @@ export interface MemberEntry {
   rttMs: number | undefined;
   /** This timer declares a suspect dead, or forgets a former member. */
   readonly timer: Timer;
-}
-
-export interface MemberListEvents {
-  activated(): void;
-  changed(event: MemberEventName, address: NodeId): void;
 }
 
 export function isLive(status: MemberStatus): boolean {
@@ -66,7 +61,7 @@ export class MemberList {
   constructor(
     private readonly context: AgentContext,
     profile: Profile,
-    private readonly events: MemberListEvents,
+    private readonly onActivated: () => void,
   ) {
     const { timers, limits, selfId: address } = context.peer;
     const claim = { kind: 'member', status: 'alive', incarnation: 0, record: '' } as const;
@@ -97,14 +92,14 @@ export class MemberList {
     const { random, limits } = this.context.peer;
     this.announce();
     this.compareTimer.after(random.jitter(limits.repairIntervalMs));
-    this.events.activated();
+    this.onActivated();
   }
 
   leave(): void {
     if (!this.isActive) return;
     this.own.timer.clear();
     this.own.status = 'left';
-    sendToPartners(this.context, encodeAgentMessage({ ...this.own.claim, status: 'left' }));
+    this.context.sendToPartners(encodeAgentMessage({ ...this.own.claim, status: 'left' }));
   }
 
   /** This peer has found a member suspect or dead. */
@@ -144,7 +139,7 @@ export class MemberList {
     const isVerified = claim.record === this.entries.get(claim.address)?.claim.record;
     const forgery = isVerified
       ? undefined
-      : forgeryReason(this.context, claim.record, claim.address, neighbor);
+      : this.context.forgeryReason(claim.record, claim.address, neighbor);
     if (forgery !== undefined) return forgery;
     if (!this.entries.has(claim.address) && !this.makeRoom()) return 'too many members';
     this.merge(claim, neighbor);
@@ -181,10 +176,10 @@ export class MemberList {
     if (!this.announceRate.take(nowMs)) return own.timer.set(this.announceRate.readyAtMs(nowMs));
     own.timer.clear();
     const incarnation = Math.max(this.knownIncarnation + 1, Math.floor(runtime.wallMs()));
-    const record = signed(this.context, `${selfId}:${incarnation}:${JSON.stringify(this.profile)}`);
+    const record = this.context.signed(`${selfId}:${incarnation}:${JSON.stringify(this.profile)}`);
     this.knownIncarnation = incarnation;
     own.claim = { ...own.claim, incarnation, record };
-    sendToPartners(this.context, encodeAgentMessage(own.claim));
+    this.context.sendToPartners(encodeAgentMessage(own.claim));
   }
 
   /** An unknown member that is dead is no news: peers would bring it back to each other forever. */
@@ -197,7 +192,7 @@ export class MemberList {
 
   private merge(claim: MemberClaim, from?: Neighbor): void {
     if (!this.isNews(claim)) return;
-    sendToPartners(this.context, encodeAgentMessage(claim), (neighbor) => neighbor === from);
+    this.context.sendToPartners(encodeAgentMessage(claim), (neighbor) => neighbor === from);
     const entry = this.entries.get(claim.address) ?? this.add(claim);
     const isSame = JSON.stringify(entry.claim.profile) === JSON.stringify(claim.profile);
     entry.claim = claim;
@@ -242,7 +237,6 @@ export class MemberList {
       ...(tags.length > 0 && { tags: tags.join(',') }),
       from,
     });
-    this.events.changed(change, peer);
     this.context.emit({ event: change, member: memberOf(entry) });
   }
 

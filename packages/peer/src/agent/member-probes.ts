@@ -4,7 +4,7 @@
  * round-trip times, all members are probed.
  */
 import { addressOf } from '@hearsay/common/address';
-import { isTimeout, type OneShotRequest } from '@hearsay/common/node/one-shot-request';
+import { isTimeout, type OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { PeerContext } from '../context.js';
 import { probeAddress } from '../neighbors/probe.js';
@@ -84,19 +84,15 @@ export class MemberProbes {
     done?: () => void,
   ): void {
     const { claim } = entry;
-    const request: OneShotRequest = probeAddress(
-      this.context,
-      addressOf(claim.address),
-      (outcome) => {
-        if (outcome.kind === 'answered') entry.rttMs = Math.round(10 * request.elapsedMs) / 10;
-        if (isTimeout(outcome) && attempts > 1)
-          return this.probe(entry, answerTimeoutMs, attempts - 1, done);
-        // A member that has sent a new record meanwhile is alive.
-        const isSilent = outcome.kind === 'failed' && outcome.reason !== 'no-resources';
-        if (isSilent && entry.claim === claim) this.members.accuse(claim.address, 'suspect');
-        done?.();
-      },
-      { answerTimeoutMs },
-    );
+    const onOutcome = (outcome: OneShotRequestOutcome): void => {
+      if (outcome.kind === 'answered') entry.rttMs = Math.round(10 * outcome.ms) / 10;
+      if (isTimeout(outcome) && attempts > 1)
+        return this.probe(entry, answerTimeoutMs, attempts - 1, done);
+      // A member that has sent a new record meanwhile is alive.
+      const isSilent = outcome.kind === 'failed' && outcome.reason !== 'no-resources';
+      if (isSilent && entry.claim === claim) this.members.accuse(claim.address, 'suspect');
+      done?.();
+    };
+    probeAddress(this.context, addressOf(claim.address), onOutcome, { answerTimeoutMs });
   }
 }

@@ -34,28 +34,23 @@ export class Members {
   /** Former neighbors are remembered while the lists of the seeds may still name them. */
   private readonly gone: BoundedMap<NodeId, { status: MemberStatus; untilMs: number }>;
 
-  /** @param onGone is called for a member that is dead or has left. */
   constructor(
     private readonly context: AgentContext,
     private readonly overlay: Overlay,
     profile: Profile,
-    onGone: (address: NodeId) => void,
   ) {
     const { runtime, limits, timers } = context.peer;
     this.gone = new BoundedMap(limits.removedPeersMax);
-    this.list = new MemberList(context, profile, {
-      activated: () => {
-        for (const neighbor of overlay.neighbors.list()) {
-          if (neighbor.connection !== undefined) neighbor.offer([agentExtension]);
-        }
-        this.probes.start();
-        this.settleEndMs = runtime.monotonicMs() + limits.memberSettleMsMax;
-        this.postponeSettling();
-      },
-      changed: (event, address) => {
-        if (event === 'join') this.postponeSettling();
-        if (event === 'dead' || event === 'left') onGone(address);
-      },
+    this.list = new MemberList(context, profile, () => {
+      for (const neighbor of overlay.neighbors.list()) {
+        if (neighbor.connection !== undefined) neighbor.offer([agentExtension]);
+      }
+      this.probes.start();
+      this.settleEndMs = runtime.monotonicMs() + limits.memberSettleMsMax;
+      this.postponeSettling();
+    });
+    context.listeners.add(({ event }) => {
+      if (event === 'join') this.postponeSettling();
     });
     this.probes = new MemberProbes(context.peer, this.list);
     this.settleTimer = timers.create((nowMs) => {
@@ -130,9 +125,7 @@ export class Members {
   private knownAddresses(): NodeId[] {
     const { discovery, neighbors, udpGossip } = this.overlay;
     const listed = discovery.usesSeeds === true ? discovery.knownPeers : [];
-    return [
-      ...new Set([...neighbors.ids(), ...(udpGossip?.activeClassicPeers() ?? []), ...listed]),
-    ];
+    return [...new Set([...(udpGossip ?? neighbors).ids(), ...listed])];
   }
 
   private isComplete(): boolean {

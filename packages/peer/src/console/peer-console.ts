@@ -10,14 +10,10 @@ import type { Liveness } from '../liveness/liveness.js';
 import { type ConsoleCommand, helpLines, parseCommand } from './command-parser.js';
 
 interface ConsoleParts extends AgentParts {
+  readonly agent: Agent;
   readonly liveness: Liveness;
   readonly files: FileSharing | undefined;
-}
-
-export interface ConsoleOptions {
-  /** Whether the user does not see the log records. */
-  readonly isQuiet?: boolean | undefined;
-  readonly logFile?: string | undefined;
+  stopping(reason: string): void;
 }
 
 const noFilesText = 'this peer shares no files: start it with --share DIR';
@@ -25,9 +21,7 @@ const noFilesText = 'this peer shares no files: start it with --share DIR';
 export class PeerConsole {
   constructor(
     private readonly parts: ConsoleParts,
-    private readonly agent: Agent,
-    private readonly options: ConsoleOptions,
-    private readonly quit: () => void,
+    private readonly logFile: string | undefined,
   ) {}
 
   handleLine(line: string): void {
@@ -49,7 +43,7 @@ export class PeerConsole {
       case 'files':
         return this.parts.files?.describe() ?? [noFilesText];
       case 'log':
-        return [this.options.logFile ?? 'there is no log file'];
+        return [this.logFile ?? 'there is no log file'];
       case 'ml':
         return this.describeMessageList();
       case 'forget':
@@ -63,8 +57,8 @@ export class PeerConsole {
         return [`unknown command ${name}.${guess} /help lists all commands`];
       }
     }
-    if (command.kind === 'leave') this.agent.leave();
-    if (command.kind === 'quit') this.quit();
+    if (command.kind === 'leave') this.parts.agent.leave();
+    if (command.kind === 'quit') this.parts.stopping('quit');
     return [];
   }
 
@@ -75,7 +69,7 @@ export class PeerConsole {
     const problem = gossip.publish(text);
     if (problem !== undefined) return [problem];
     // A typed message never waits, but the library and the control socket yield to it.
-    this.agent.takeTurn();
+    this.parts.agent.takeTurn();
     if ((udpGossip ?? neighbors).size === 0) {
       return [udpGossip?.silentPeersText ?? 'no neighbors yet: no peer has received it'];
     }
@@ -95,7 +89,7 @@ export class PeerConsole {
   /** The rows are log records, so they are printed only if the user does not see the log. */
   private describeMessageList(): string[] {
     const rows = this.parts.gossip.listLog.writeNewest();
-    if (this.options.isQuiet !== true) return [];
+    if (!this.parts.context.settings.quiet) return [];
     return [
       `${pluralize(this.parts.messages.size, 'message')}, the newest ${rows.length}:`,
       ...rows.map(({ hashed, from, sentTo }) => {

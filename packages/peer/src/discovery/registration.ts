@@ -6,6 +6,7 @@
  *
  * Lists are accepted only as answers to a request.
  */
+
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
@@ -16,18 +17,10 @@ import type { CloseReason, SeedLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import { checkHangUp } from '../neighbors/probe.js';
 import { looksLikeList, ReceivedPeerList } from './peer-lists.js';
+import type { SeedDiscovery } from './seed-discovery.js';
 
 /** `retrying`: the connection was lost, and is dialed again after a pause. */
 export type RegistrationState = 'unused' | 'connecting' | 'registering' | 'registered' | 'retrying';
-
-export interface RegistrationEvents {
-  /** @param isFirst whether the peer was not registered before. */
-  listReceived(isFirst: boolean): void;
-  /** The seed runs with `--decide majority`. */
-  majorityOffered(): void;
-  /** The seed did not answer, or the connection closed. */
-  registrationLost(registration: Registration, reason: SeedLoss, retryMs: number): void;
-}
 
 export class Registration implements ConnectionHandler {
   readonly seed: NodeId;
@@ -51,7 +44,7 @@ export class Registration implements ConnectionHandler {
   constructor(
     private readonly context: PeerContext,
     readonly address: Address,
-    private readonly events: RegistrationEvents,
+    private readonly discovery: SeedDiscovery,
   ) {
     this.seed = formatAddress(address);
     this.backoff = new Backoff(context.limits.seedPauseMs, context.limits.seedPauseMsMax);
@@ -132,7 +125,7 @@ export class Registration implements ConnectionHandler {
     const isFirst = this.state !== 'registered';
     if (isFirst) this.markRegistered(connection);
     this.peerList.write(isFirst);
-    this.events.listReceived(isFirst);
+    this.discovery.listReceived(isFirst);
     this.sendPending();
   }
 
@@ -176,7 +169,7 @@ export class Registration implements ConnectionHandler {
   private handleOther(connection: Connection, text: string): void {
     const message = decode(text);
     if (message.ok && message.value.kind === 'extensions') {
-      if (message.value.names.includes(majorityExtension)) this.events.majorityOffered();
+      if (message.value.names.includes(majorityExtension)) this.discovery.majorityOffered();
       if (message.value.names.includes(noSeedExtension))
         this.handleLoss('it is a peer, not a seed');
       return;
@@ -210,7 +203,7 @@ export class Registration implements ConnectionHandler {
     this.state = 'retrying';
     this.hasFailed = true;
     this.retryTimer.set(nowMs + retryMs);
-    this.events.registrationLost(this, reason, retryMs);
+    this.discovery.registrationLost(this, reason, retryMs);
   }
 
   private sendPending(): void {

@@ -12,9 +12,9 @@ import type { SeedLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import { confirmedIds, type Discovery, type DiscoveryEvents } from '../neighbors/discovery.js';
 import { MergedPeerList, PeerListLog } from './peer-lists.js';
-import { Registration, type RegistrationEvents, type RegistrationState } from './registration.js';
+import { Registration, type RegistrationState } from './registration.js';
 
-export class SeedDiscovery implements Discovery, RegistrationEvents {
+export class SeedDiscovery implements Discovery {
   readonly usesSeeds = true;
   /** The number of seeds to register with. */
   private readonly needed: number;
@@ -133,6 +133,7 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
     for (const registration of this.registrations) registration.resetAfterPause();
   }
 
+  /** @param isFirst whether the peer was not registered with that seed before. */
   listReceived(isFirst: boolean): void {
     if (isFirst && this.registeredSeeds.length < this.needed)
       for (const registration of this.registrations) registration.retrySoon();
@@ -142,11 +143,13 @@ export class SeedDiscovery implements Discovery, RegistrationEvents {
     if (!this.refreshTimer.isSet) this.scheduleRefresh();
   }
 
+  /** A seed runs with `--decide majority`. */
   majorityOffered(): void {
     this.comparesLists = true;
     this.events.majorityOffered();
   }
 
+  /** A seed did not answer, or its connection has closed. */
   registrationLost({ seed }: Registration, reason: SeedLoss, retryMs: number): void {
     // The seeds close the connection of a leaving peer.
     if (this.hasLeft) return;

@@ -15,7 +15,7 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import { confirmedIds, type Discovery } from './discovery.js';
 import type { Neighbor } from './neighbor.js';
-import type { NeighborSelector } from './neighbor-selector.js';
+import { selectByRank } from './neighbor-selector.js';
 import { checkHangUp } from './probe.js';
 
 /** What the pool remembers of a peer that it leaves alone for a while. */
@@ -39,7 +39,6 @@ export class CandidatePool {
   /** @param retry called when candidates may be available again. */
   constructor(
     private readonly context: PeerContext,
-    private readonly selector: NeighborSelector,
     private readonly discovery: Discovery,
     retry: () => void,
   ) {
@@ -69,13 +68,14 @@ export class CandidatePool {
    * in turn, so that a long list gets no more attempts than a short one.
    */
   private draw(isAvailable: (id: NodeId) => boolean, count: number): NodeId[] {
-    const { random } = this.context;
+    const { random, settings } = this.context;
     const { knownPeers, listsToCompare: lists = [] } = this.discovery;
-    if (lists.length < 2) return this.selector.pick(knownPeers, isAvailable, count, random);
+    if (lists.length < 2)
+      return selectByRank(knownPeers, settings.alpha, isAvailable, count, random);
     const picks: NodeId[] = [];
     const pickFrom = (ids: ReadonlySet<NodeId>, wanted: number): boolean => {
       const isCandidate = (id: NodeId) => ids.has(id) && !picks.includes(id) && isAvailable(id);
-      const drawn = this.selector.pick(knownPeers, isCandidate, wanted, random);
+      const drawn = selectByRank(knownPeers, settings.alpha, isCandidate, wanted, random);
       picks.push(...drawn);
       return drawn.length > 0;
     };

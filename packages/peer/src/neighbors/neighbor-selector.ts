@@ -7,39 +7,30 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
 
-export interface NeighborSelector {
-  /** Selects up to `count` different peers. @param knownPeers oldest first. */
-  pick(
-    knownPeers: readonly NodeId[],
-    isEligible: (id: NodeId) => boolean,
-    count: number,
-    random: Random,
-  ): NodeId[];
-}
-
-/** With `alpha` 0 all peers are equally likely; above 1 the oldest get nearly all connections. */
-export class RankedSelector implements NeighborSelector {
-  constructor(private readonly alpha: number) {}
-
-  pick(
-    knownPeers: readonly NodeId[],
-    isEligible: (id: NodeId) => boolean,
-    count: number,
-    random: Random,
-  ): NodeId[] {
-    // Weighted sampling without replacement (Efraimidis and Spirakis, 2006): each peer gets the key
-    // -ln(u)/weight, and the smallest keys win.
-    if (count <= 0) return [];
-    const smallest: { readonly id: NodeId; readonly key: number }[] = [];
-    knownPeers.forEach((id, index) => {
-      if (!isEligible(id)) return;
-      const weight = (index + 1) ** -this.alpha;
-      const key = -Math.log(1 - random.fraction()) / weight;
-      if (smallest.length === count && key >= (smallest.at(-1)?.key as number)) return;
-      const position = smallest.findIndex((other) => key < other.key);
-      smallest.splice(position === -1 ? smallest.length : position, 0, { id, key });
-      smallest.length = Math.min(smallest.length, count);
-    });
-    return smallest.map(({ id }) => id);
-  }
+/**
+ * Selects up to `count` different peers.
+ * @param knownPeers oldest first.
+ * @param alpha with 0 all peers are equally likely; above 1 the oldest get nearly all connections.
+ */
+export function selectByRank(
+  knownPeers: readonly NodeId[],
+  alpha: number,
+  isEligible: (id: NodeId) => boolean,
+  count: number,
+  random: Random,
+): NodeId[] {
+  // Weighted sampling without replacement (Efraimidis and Spirakis, 2006): each peer gets the key
+  // -ln(u)/weight, and the smallest keys win.
+  if (count <= 0) return [];
+  const smallest: { readonly id: NodeId; readonly key: number }[] = [];
+  knownPeers.forEach((id, index) => {
+    if (!isEligible(id)) return;
+    const weight = (index + 1) ** -alpha;
+    const key = -Math.log(1 - random.fraction()) / weight;
+    if (smallest.length === count && key >= (smallest.at(-1)?.key as number)) return;
+    const position = smallest.findIndex((other) => key < other.key);
+    smallest.splice(position === -1 ? smallest.length : position, 0, { id, key });
+    smallest.length = Math.min(smallest.length, count);
+  });
+  return smallest.map(({ id }) => id);
 }

@@ -12,10 +12,10 @@ import type { PeerContext } from '../context.js';
 import { banKeyOf } from '../trust/ban-list.js';
 import { ClassicSender } from './classic-sender.js';
 
-/** The source of a text that came over a neighbor's connection. */
-export interface NeighborSource {
-  readonly from: NodeId;
-  readonly neighbor: Neighbor;
+/** The source of a text that came over a connection, which may belong to a neighbor. */
+export interface ConnectionSource {
+  readonly from: string;
+  readonly neighbor?: Neighbor;
   readonly connection: Connection;
 }
 

@@ -32,11 +32,10 @@ import { banKeyOf } from '../trust/ban-list.js';
 import { CandidatePool } from './candidate-pool.js';
 import { ConnectAttempt, type ConnectOutcome } from './connect-attempt.js';
 import type { Discovery } from './discovery.js';
-import { Neighbor, type NeighborSource } from './neighbor.js';
-import type { NeighborSelector } from './neighbor-selector.js';
+import { type ConnectionSource, Neighbor } from './neighbor.js';
 
 export interface NeighborEvents {
-  received(text: string, source: NeighborSource): void;
+  received(text: string, source: ConnectionSource): void;
   added(neighbor: Neighbor): void;
   removed(neighbor: Neighbor): void;
   /** The connection closed, but the node is still a neighbor. */
@@ -64,11 +63,10 @@ export class Neighbors {
 
   constructor(
     private readonly context: PeerContext,
-    selector: NeighborSelector,
     private readonly discovery: Discovery,
     private readonly events: NeighborEvents,
   ) {
-    this.candidates = new CandidatePool(context, selector, discovery, () => this.connectMore());
+    this.candidates = new CandidatePool(context, discovery, () => this.connectMore());
   }
 
   get size(): number {
@@ -446,14 +444,14 @@ export class Neighbors {
     connection.handler = {
       nodeId: neighbor.id,
       messageReceived: (_, text) => this.events.received(text, source),
-      closed: () => this.connectionClosed(source),
+      closed: () => this.connectionClosed(neighbor, connection),
     };
     this.context.connections.retain(connection);
     neighbor.offer(this.events.extensionsFor(neighbor));
   }
 
   /** A closed connection does not mean a dead neighbor (A11): it is dialed again. */
-  private connectionClosed({ neighbor, connection }: NeighborSource): void {
+  private connectionClosed(neighbor: Neighbor, connection: Connection): void {
     if (neighbor.connection !== connection) return;
     const hasHeld = neighbor.disconnected();
     if (!neighbor.hasAnswered) return this.remove(neighbor, 'closed before it answered');

@@ -64,7 +64,11 @@ export class UdpGossip implements GossipTargets, ProtocolExtension {
 
   // Targets of gossip
 
-  /** Neighbors that are known to be present. */
+  /** The neighbors that are known to be present. */
+  ids(): NodeId[] {
+    return [...this.connected.ids(), ...this.activeClassicPeers()];
+  }
+
   get size(): number {
     return this.connected.size + this.activeClassicPeers().length;
   }

@@ -209,7 +209,7 @@ describe('a validator', () => {
       cluster.wait(10);
     }
     expect(records('shut-out')).toMatchObject([{ peer: idAt(1), reason: 'rejected messages' }]);
-    expect([...cluster.wait(10_000).peerAt(2).node.neighborIds]).toEqual([idAt(3)]);
+    expect([...cluster.wait(10_000).peerAt(2).node.neighbors.ids()]).toEqual([idAt(3)]);
   });
 
   test('rejectionMs: ignored messages, and rejected ones far apart, do not count', () => {

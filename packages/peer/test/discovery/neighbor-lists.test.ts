@@ -23,7 +23,7 @@ const neighborsOf = (peer: ReturnType<typeof startPeer>) =>
 test.each<[string, Partial<PeerOptions>]>([
   ['uses seeds', { seeds: [addressAt(5001)] }],
   ['uses seeds that do not run', { seeds: [addressAt(5009)] }],
-  ['forms a mesh', { overlay: 'mesh' }],
+  ['forms a mesh', { settings: { overlay: 'mesh' } }],
   ['has no seeds', {}],
 ])('a newcomer joins through a peer that %s, and finds its neighbors', (_, options) => {
   const cluster = new TestCluster({ seeds: 1 }).startSeeds();
@@ -45,7 +45,7 @@ test('a newcomer joins through an older peer, which sends no list', () => {
 
 test.each<[string, Partial<PeerOptions>]>([
   ['uses seeds', { seeds: [addressAt(5001)] }],
-  ['forms a mesh', { overlay: 'mesh' }],
+  ['forms a mesh', { settings: { overlay: 'mesh' } }],
 ])('A3: a peer that %s is no seed, even if a config.txt names it', (_, options) => {
   const cluster = new TestCluster({ seeds: 1 }).startSeeds();
   const named = startPeer(cluster, 6001, options);

@@ -24,12 +24,11 @@ export class AgentCluster extends TestCluster {
   start(port: number, neighbors: readonly number[] = [], description: Description = {}): this {
     const { transport = 'tcp' } = this.options;
     const options: Partial<PeerOptions> = {
-      transport,
       profile: { version: '1.2.3', ...description },
       signer: transport === 'tls' ? testSigner(`key of ${port}`) : undefined,
       udp: { secret: String(port), name: String(port), utcOffsetMsAt: () => 0 },
       neighbors: neighbors.map(addressAt),
-      settings: { neighborsMin: Math.max(1, neighbors.length) },
+      settings: { transport, neighborsMin: Math.max(1, neighbors.length) },
     };
     this.signers.set(port, options.signer);
     this.startWithoutSeeds(port, options);

@@ -92,7 +92,6 @@ describe('a peer warns that it cannot be reached', () => {
         random: new Random(1),
         self: toAddress('127.0.0.9:6999'),
         seeds: cluster.seedAddresses,
-        isQuiet: true,
         settings,
       });
     const peer = cluster.simulator.spawn(toAddress('127.0.0.1:6001'), make, 'peer');

@@ -1,18 +1,17 @@
 import { Random } from '@hearsay/common/random';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { RankedSelector } from '../../src/neighbors/neighbor-selector.js';
+import { selectByRank } from '../../src/neighbors/neighbor-selector.js';
 
 const knownPeers = Array.from({ length: 20 }, (_, rank) => `peer ${rank + 1}`);
 const anyPeer = () => true;
 
 /** How often each rank is chosen, one peer at a time. */
 function countsOf(alpha: number, draws: number, isEligible: (id: string) => boolean = anyPeer) {
-  const selector = new RankedSelector(alpha);
   const random = new Random(42);
   const counts = new Map<string, number>();
   for (let draw = 0; draw < draws; draw += 1) {
-    const [id] = selector.pick(knownPeers, isEligible, 1, random);
+    const [id] = selectByRank(knownPeers, alpha, isEligible, 1, random);
     counts.set(id as string, (counts.get(id as string) ?? 0) + 1);
   }
   return counts;
@@ -69,7 +68,7 @@ describe('choosing neighbors by rank', () => {
         (rng, numbers, count, modulus, alpha) => {
           const ids = numbers.map(String);
           const isEligible = (id: string) => Number(id) % 8 !== modulus;
-          const picks = new RankedSelector(alpha).pick(ids, isEligible, count, new Random(rng));
+          const picks = selectByRank(ids, alpha, isEligible, count, new Random(rng));
           const eligible = ids.filter(isEligible);
           expect(picks).toHaveLength(Math.max(0, Math.min(count, eligible.length)));
           expect(new Set(picks).size).toBe(picks.length);
@@ -81,8 +80,7 @@ describe('choosing neighbors by rank', () => {
   });
 
   test('A5: the same random numbers choose the same peers, others do not', () => {
-    const draw = (rng: number) =>
-      new RankedSelector(0.5).pick(knownPeers, anyPeer, 5, new Random(rng));
+    const draw = (rng: number) => selectByRank(knownPeers, 0.5, anyPeer, 5, new Random(rng));
     expect(draw(3)).toEqual(draw(3));
     expect(draw(3)).not.toEqual(draw(4));
   });
@@ -102,7 +100,7 @@ describe('the cost of choosing', () => {
             return { id, key: -Math.log(1 - random.fraction()) / weight };
           });
           const sorted = keys.sort((a, b) => a.key - b.key).map(({ id }) => id);
-          const picks = new RankedSelector(alpha).pick(knownPeers, anyPeer, count, new Random(rng));
+          const picks = selectByRank(knownPeers, alpha, anyPeer, count, new Random(rng));
           expect(picks).toEqual(sorted.slice(0, count));
         },
       ),
@@ -115,7 +113,7 @@ describe('the cost of choosing', () => {
     (count) => {
       const random = new Random(1);
       const isEligible = () => expect.unreachable();
-      expect(new RankedSelector(0.5).pick(knownPeers, isEligible, count, random)).toEqual([]);
+      expect(selectByRank(knownPeers, 0.5, isEligible, count, random)).toEqual([]);
       expect(random.fraction()).toBe(new Random(1).fraction());
     },
   );

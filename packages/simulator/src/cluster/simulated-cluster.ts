@@ -197,7 +197,7 @@ export class SimulatedCluster {
       const known = peer.peerStore?.peers ?? [];
       peer.metPeerIds = new Set([...known, ...peer.knownPeers].map(({ id }) => id));
     }
-    const lastNumber = keepsState ? (peer.instance?.node.lastMessageNumber ?? 0) : 0;
+    const lastNumber = keepsState ? (peer.instance?.node.gossip.lastNumber ?? 0) : 0;
     peer.instance = this.spawn(peer, (runtime) => this.factory.peer(runtime, peer, lastNumber));
     this.onPeerStarted?.(peer, peer.instance.node);
   }

@@ -4,7 +4,7 @@
  * for new neighbors later, so the death of one peer may split the graph.
  */
 import { Random } from '@hearsay/common/random';
-import { RankedSelector } from '@hearsay/peer/neighbors/neighbor-selector';
+import { selectByRank } from '@hearsay/peer/neighbors/neighbor-selector';
 import type { Plan } from '../plans/plan.js';
 
 /** The neighbors of each peer, by index; the graph is undirected. */
@@ -17,12 +17,11 @@ export function randomGraph({
   peer,
 }: Pick<Plan, 'rng' | 'peers' | 'peer'>): StaticGraph {
   const random = new Random(rng ^ 0x9a47);
-  const overlay = new RankedSelector(peer.alpha);
   const graph: number[][] = [];
   const before: string[] = [];
   for (let joiner = 0; joiner < peers; joiner += 1) {
     const hasRoom = (name: string) => (graph[Number(name)]?.length ?? 0) < peer.neighborsMax;
-    const picks = overlay.pick(before, hasRoom, peer.neighborsMin, random).map(Number);
+    const picks = selectByRank(before, peer.alpha, hasRoom, peer.neighborsMin, random).map(Number);
     graph.push(picks);
     for (const pick of picks) graph[pick]?.push(joiner);
     before.push(String(joiner));

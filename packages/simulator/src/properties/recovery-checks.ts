@@ -35,7 +35,7 @@ function* missingConnections(
   living: readonly LivePeer[],
 ): Generator<UnmetProperty> {
   for (const { member } of living) {
-    const linked = new Set(member.instance?.node.neighborIds);
+    const linked = new Set(member.instance?.node.neighbors.ids());
     const liveNeighbors = (cluster.staticNeighborsOf(member) ?? []).filter(isRunning);
     const missing = liveNeighbors.filter(({ id }) => !linked.has(id));
     if (missing.length === 0) continue;

@@ -54,7 +54,7 @@ export interface TestClusterOptions extends SimulatorOptions {
   readonly ipOf?: (port: number) => string;
 }
 
-type PeerParts = Omit<PeerOptions, 'runtime' | 'random' | 'self' | 'isQuiet' | 'limits'>;
+type PeerParts = Omit<PeerOptions, 'runtime' | 'random' | 'self' | 'limits'>;
 
 export class TestCluster {
   readonly simulator: Simulator;
@@ -116,24 +116,22 @@ export class TestCluster {
     const peerStore = previousStore.forNextRun(this.simulator.wallMs);
     this.peerStores.set(key, peerStore);
     return this.startWithoutSeeds(port, {
-      overlay: 'mesh',
       connect: members.map(addressAt),
-      alpha: 0,
       signer: this.options.transport === 'tls' ? testSigner(key) : undefined,
       peerStore,
-      settings: { logsPings: true, refusesClassic: true },
+      settings: { overlay: 'mesh', alpha: 0, logsPings: true, refusesClassic: true },
     });
   }
 
   /** Starts a peer with these neighbors, or with members through which it finds some. */
   startOnGraph(port: number, neighbors: readonly number[], members: readonly number[] = []) {
+    const { transport = 'udp' } = this.options;
     const neighborsMin = members.length > 0 ? 4 : Math.max(1, neighbors.length);
     return this.startWithoutSeeds(port, {
       neighbors: neighbors.map(addressAt),
       connect: members.map(addressAt),
-      transport: this.options.transport ?? 'udp',
       udp: { secret: `secret of ${port}`, name: idAt(port), utcOffsetMsAt: () => 3_600_000 },
-      settings: { neighborsMin, limitsAuthors: true, refusesClassic: true },
+      settings: { transport, neighborsMin, limitsAuthors: true, refusesClassic: true },
     });
   }
 
@@ -216,9 +214,12 @@ export class TestCluster {
 
   private spawn(self: Address, parts: PeerParts): SimulatedProcess<Peer> {
     const { limits } = this;
-    const [random, settings] = [this.randomOf(self), { ...fastPeer, ...parts.settings }];
+    const [random, settings] = [
+      this.randomOf(self),
+      { ...fastPeer, quiet: true, ...parts.settings },
+    ];
     const make = (runtime: Runtime) =>
-      createPeer({ ...parts, runtime, random, self, isQuiet: true, settings, limits });
+      createPeer({ ...parts, runtime, random, self, settings, limits });
     const instance = this.simulator.spawn(self, make, 'peer', undefined, parts.signer?.fingerprint);
     this.peers.set(formatAddress(self), instance);
     return instance;

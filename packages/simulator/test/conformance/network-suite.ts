@@ -160,10 +160,10 @@ class NetworkUnderTest {
       runtime,
       random: new Random(self.port),
       self,
-      isQuiet: true,
       limits,
       seeds: this.seeds,
       settings: {
+        quiet: true,
         ...links,
         ...times,
         gossipCount: 1,

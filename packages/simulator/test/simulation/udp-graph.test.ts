@@ -134,7 +134,7 @@ test('connected does not hold while two static neighbors have no connection', ()
   run.advance(5_000);
   expect([...unmetProperties(run.cluster)]).toEqual([]);
   const node = run.cluster.peers[0]?.instance?.node as NonNullable<unknown>;
-  const [, ...others] = (node as Peer).neighborIds;
+  const [, ...others] = (node as Peer).neighbors.ids();
   Object.defineProperty(node, 'neighborIds', { value: others });
   const [unmet, ...more] = unmetProperties(run.cluster);
   expect(unmet).toMatchObject({ property: 'connected', members: [{ name: 'peer 1' }, {}] });

@@ -8,16 +8,13 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { type AddressInfo, isIP } from 'node:net';
 import { hostname } from 'node:os';
 import { formatEndpoint, isLoopbackIp, isWildcardIp } from '@hearsay/common/address';
-import { failure, type Result, success } from '@hearsay/common/result';
+import type { Values } from '@hearsay/common/options/builders';
+import { UsageError } from '@hearsay/runtime/cli/usage-error';
+import { codeOf } from '@hearsay/runtime/files/system-error';
 import { z } from 'zod';
 import { pageDocument } from './page-document.js';
 import type { OpenedFolder } from './read/open-folder.js';
-
-export interface WebAddress {
-  readonly ip: string;
-  /** Undefined: the default port, or any if that is taken. */
-  readonly port: number | undefined;
-}
+import type { webOptions } from './web-options.js';
 
 export interface WebServer {
   readonly url: string;
@@ -37,11 +34,12 @@ const querySchema = z.object({
   filter: z.string().default(''),
 });
 
-/** The error is the system's code, such as `EADDRINUSE`. */
+/** Throws a {@link UsageError} if it cannot listen. */
 export async function serve(
   folder: OpenedFolder,
-  { ip, port }: WebAddress,
-): Promise<Result<WebServer, string>> {
+  { webHost: ip, webPort: port }: Values<typeof webOptions>,
+  warn: (line: string) => void,
+): Promise<WebServer> {
   const { html, policy } = pageDocument(folder);
   // An open page may still have the cursor of an earlier server at this address.
   const serverId = randomUUID();
@@ -78,18 +76,23 @@ export async function serve(
   }
 
   const listen = (port: number) =>
-    once(server.listen(port, ip), 'listening').then(
-      () => undefined,
-      (error: NodeJS.ErrnoException) => error.code ?? error.message,
-    );
+    once(server.listen(port, ip), 'listening').then(() => undefined, codeOf);
   let code = await listen(port ?? defaultWebPort);
   if (code === 'EADDRINUSE' && port === undefined) code = await listen(0);
-  if (code !== undefined) return failure(code);
+  if (code !== undefined) throw new UsageError(listenErrorText(code, ip, port));
+  if (!isLoopbackIp(ip)) warn(`every machine that reaches ${ip} can read these logs`);
   const shownIp = isWildcardIp(ip) ? '127.0.0.1' : ip;
-  return success({
+  return {
     url: `http://${formatEndpoint(shownIp, (server.address() as AddressInfo).port)}/`,
     close: () => server.close().closeAllConnections(),
-  });
+  };
+}
+
+function listenErrorText(code: string, ip: string, port: number | undefined): string {
+  if (code === 'EADDRINUSE') return `port ${port} is taken: choose another --web-port`;
+  if (code === 'EACCES') return `port ${port} needs root rights: choose a --web-port from 1024 on`;
+  if (code !== 'EADDRNOTAVAIL') return `cannot serve the page on ${ip} (${code})`;
+  return `${ip} is not an address of this machine: choose another --web-host`;
 }
 
 /**

@@ -9,10 +9,9 @@ async function start(port: number | undefined = 0) {
   const folder = await open(
     folderWith({ 'peerlog_6001.txt': started(6001), 'secret.txt': 'secret' }),
   );
-  const server = await serve(folder, { ip: '127.0.0.1', port });
-  if (!server.ok) throw new Error(server.error);
-  onTestFinished(server.value.close);
-  const url = new URL(server.value.url);
+  const server = await serve(folder, { webHost: '127.0.0.1', webPort: port }, expect.fail);
+  onTestFinished(server.close);
+  const url = new URL(server.url);
   const get = async (path: string, headers = {}, method = 'GET') => {
     const response = await new Promise<IncomingMessage>((resolve, reject) =>
       request({ host: '127.0.0.1', port: url.port, path, headers, method }, resolve)
@@ -86,8 +85,6 @@ test('a cursor gives an update on its own server, and everything on another', as
 
 test('a port that was asked for and is taken is an error', async () => {
   const { folder, url } = await start();
-  expect(await serve(folder, { ip: '127.0.0.1', port: Number(url.port) })).toEqual({
-    ok: false,
-    error: 'EADDRINUSE',
-  });
+  const second = serve(folder, { webHost: '127.0.0.1', webPort: Number(url.port) }, expect.fail);
+  await expect(second).rejects.toThrow(`port ${url.port} is taken: choose another --web-port`);
 });

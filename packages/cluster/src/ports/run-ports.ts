@@ -62,12 +62,6 @@ export function lockPort(slot: number, range: PortRange): number {
   return range.from + slot;
 }
 
-/** The ports from `from`, the node's own, to `to`. */
-export interface PortBlock {
-  readonly from: number;
-  readonly to: number;
-}
-
 function portsPerBlock(nodes: number): number {
   // There is one port for the node, one for each other node, and one for unidentified clients.
   return nodes + 1 + sparePorts;
@@ -77,20 +71,13 @@ export function slotsFor(nodes: number): number {
   return Math.ceil((nodes * portsPerBlock(nodes)) / portsPerSlot);
 }
 
-/** Assigns the blocks in the order of the names, beginning at a slot. */
-export function blocksFrom(
-  slot: number,
-  names: readonly string[],
-  range: PortRange,
-): Map<string, PortBlock> {
+/** The ports of each node's block. The blocks follow in the order of the names, from a slot on. */
+export function blocksFrom(slot: number, names: readonly string[], range: PortRange) {
   const size = portsPerBlock(names.length);
   const first = range.from + slotsIn(range) + slot * portsPerSlot;
-  return new Map(
-    names.map((name, index) => {
-      const from = first + index * size;
-      return [name, { from, to: from + size - 1 }];
-    }),
-  );
+  const blockAt = (index: number) =>
+    Array.from({ length: size }, (_, n) => first + index * size + n);
+  return new Map(names.map((name, index) => [name, blockAt(index)]));
 }
 
 /** For about this long, the system keeps ports of closed connections from being used again. */
@@ -105,18 +92,15 @@ export interface PortOptions {
 }
 
 export class RunPorts {
-  /** The next unused port of each block. */
-  private readonly nextPorts = new Map<string, number>();
   private readonly ownAddresses = new Map<string, Address>();
 
   private constructor(
-    private readonly blocks: ReadonlyMap<string, PortBlock>,
+    /** The ports of each node's block that have not been taken yet. */
+    private readonly unused: ReadonlyMap<string, number[]>,
     private readonly locks: readonly Server[],
     /** This has only the nodes with an IP of their own. */
     readonly ips: ReadonlyMap<string, string>,
-  ) {
-    for (const [name, { from }] of blocks) this.nextPorts.set(name, from);
-  }
+  ) {}
 
   /** The error is a sentence for the report. */
   static async claim(
@@ -181,11 +165,7 @@ export class RunPorts {
 
   /** The next unused port of a node's block, if any is left. */
   takePort(name: string): number | undefined {
-    const port = this.nextPorts.get(name);
-    const block = this.blocks.get(name);
-    if (port === undefined || block === undefined || port > block.to) return undefined;
-    this.nextPorts.set(name, port + 1);
-    return port;
+    return this.unused.get(name)?.shift();
   }
 
   release(): void {
@@ -195,7 +175,7 @@ export class RunPorts {
   /** @returns false if other programs use all ports of a block. */
   private async chooseOwnAddresses(): Promise<boolean> {
     const remembered = connectionPorts();
-    const all = [...this.blocks.keys()].map(async (name) => {
+    const all = [...this.unused.keys()].map(async (name) => {
       for (let skipped = 0; skipped <= sparePorts; skipped += 1) {
         const port = this.takePort(name);
         if (port === undefined || remembered.has(port)) continue;
@@ -206,7 +186,7 @@ export class RunPorts {
       }
       return false;
     });
-    return (await Promise.all(all)).every((isFound) => isFound);
+    return (await Promise.all(all)).every(Boolean);
   }
 }
 

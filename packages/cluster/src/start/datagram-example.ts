@@ -6,6 +6,7 @@
 
 import { createInterface } from 'node:readline';
 import type { LogEntry } from '@hearsay/common/log/log-line';
+import { count, file, type Values } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
 import { parseCommand } from '@hearsay/peer/console/command-parser';
 import type { Cli } from '@hearsay/runtime/cli/command';
@@ -13,29 +14,27 @@ import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
 import { isInteractive, Prompt, Screen } from '@hearsay/runtime/cli/terminal';
 import {
   type AdjacencyList,
+  firstPort,
+  portsSpan,
   reachableFrom,
   sixNodeGraphFrom,
 } from '@hearsay/simulator/testing/six-node-graph';
 import { LocalCluster } from '../processes/local-cluster.js';
 import type { NodeProcess } from '../processes/node-process.js';
 
-export interface DatagramExampleOptions {
-  readonly logDir: string;
-  /** The port of the first node. */
-  readonly port: number;
-}
+export const datagramOptions = {
+  port: count('--port N', `${firstPort}`, [1_024, 65_535 - portsSpan, 15_000], {
+    help: `port of the first node; the others use ports up to ${portsSpan} higher`,
+  }),
+  logDir: file('--log-dir DIR', 'logs/graph', { help: 'folder for the log files' }),
+};
 
 const ip = '127.0.0.1';
 /** Within this time a message reaches every node, and a death is detected. */
 const waitTimeoutMs = 10_000;
 
-/** Runs until the user ends it, and resolves to the exit code. */
-export function runDatagramExample(options: DatagramExampleOptions, cli: Cli) {
-  return new DatagramExample(options, cli).run();
-}
-
 /** Nodes are known by their ports. */
-class DatagramExample {
+export class DatagramExample {
   private readonly screen = new Screen(process.stdout);
   private readonly edges: AdjacencyList;
   private readonly nodes: readonly number[];
@@ -46,7 +45,7 @@ class DatagramExample {
   private commandQueue: Promise<unknown> = Promise.resolve();
 
   constructor(
-    { logDir, port }: DatagramExampleOptions,
+    { logDir, port }: Values<typeof datagramOptions>,
     private readonly cli: Cli,
   ) {
     this.edges = sixNodeGraphFrom(port);
@@ -60,6 +59,7 @@ class DatagramExample {
     );
   }
 
+  /** Runs until the user ends it, and resolves to the exit code. */
   async run(): Promise<number> {
     const { cluster } = this;
     const finish = () => void cluster.end();
@@ -90,9 +90,9 @@ class DatagramExample {
 
   /** Runs the commands from a pipe or file. If there are none, it runs the demonstration. */
   private async readCommands(): Promise<void> {
-    let count = 0;
+    let hasCommands = false;
     for await (const line of process.stdin.isTTY ? [] : createInterface(process.stdin)) {
-      count += 1;
+      hasCommands = true;
       await this.enqueueCommand(line);
     }
     // Losing an outer node affects no other node; losing an inner one cuts some off.
@@ -104,7 +104,7 @@ class DatagramExample {
       `kill ${inner}`,
       'hello again',
     ];
-    if (count === 0) for (const line of demo) await this.enqueueCommand(line);
+    if (!hasCommands) for (const line of demo) await this.enqueueCommand(line);
   }
 
   /** Runs the commands one after the other. */

@@ -8,6 +8,7 @@ import { type Address, formatAddress } from '@hearsay/common/address';
 import type { Cli } from '@hearsay/runtime/cli/command';
 import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import { unwritableReason } from '@hearsay/runtime/files/make-folder';
+import { errorCodeOf } from '@hearsay/runtime/files/system-error';
 import { readConfigFile } from '@hearsay/runtime/node-config';
 import { portState } from '../ports/port-state.js';
 
@@ -40,12 +41,9 @@ export async function preflight(
     hasSeeds && given === undefined && !lstatSync('config.txt', { throwIfNoEntry: false });
   const config = isDefault ? join(logDir, 'default-seeds.txt') : (given ?? 'config.txt');
   if (!hasSeeds) return { seeds: [], notes: [], config, isDefault };
-  try {
-    if (isDefault) writeFileSync(config, defaultSeedsText);
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
+  const code = isDefault && errorCodeOf(() => writeFileSync(config, defaultSeedsText));
+  if (code)
     throw new UsageError(`cannot write ${config} (${code}): choose another folder with --log-dir`);
-  }
   const file = orThrow(await readConfigFile(config, (line) => cli.tell(line)));
   const notes = [...file.warnings];
   const localSeeds: Address[] = [];

@@ -8,25 +8,31 @@
 import { join } from 'node:path';
 import { medianOf } from '@hearsay/common/averages';
 import { formatSeconds } from '@hearsay/common/number-format';
+import { count, file, time, type Values } from '@hearsay/common/options/builders';
 import { formatDuration } from '@hearsay/common/options/parsers';
 import { pluralize } from '@hearsay/common/pluralize';
 import { type Result, success } from '@hearsay/common/result';
-import type { Cli } from '@hearsay/runtime/cli/command';
+import { type Cli, jsonOption } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
 import type { LocalCluster, StartError } from '../processes/local-cluster.js';
 import { startTemporaryCluster } from '../processes/temporary-cluster.js';
 import { type Columns, tableOf } from './tables.js';
 
-export interface SoakOptions {
-  readonly runs: number;
-  readonly peers: number;
-  /** The interval of both liveness requests and gossip. */
-  readonly intervalMs: number;
-  /** Each run gets a folder in it. */
-  readonly logDir: string;
-  /** Whether to print the results as JSON on stdout, and all else on stderr. */
-  readonly json: boolean;
-}
+export const soakOptions = {
+  runs: count('--runs N', '20', [1, 10_000], {
+    help: 'number of networks, run one after the other',
+  }),
+  peers: count('--peers N', '8', [3, 200], { help: 'peers in each network' }),
+  intervalMs: time('--interval TIME', '500ms', ['100ms', '1m'], {
+    help: 'liveness and gossip interval',
+  }),
+  logDir: file('--log-dir DIR', 'logs/soak', {
+    help: 'folder for the log files, with a subfolder for each run',
+  }),
+  json: jsonOption,
+};
+
+type SoakOptions = Values<typeof soakOptions>;
 
 /** @returns the exit code: 0 if every run was good, otherwise 1. */
 export async function soak(options: SoakOptions, cli: Cli): Promise<number> {

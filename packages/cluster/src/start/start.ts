@@ -9,40 +9,61 @@
 import { once } from 'node:events';
 import { relative, resolve } from 'node:path';
 import { portMax } from '@hearsay/common/address';
+import {
+  choice,
+  count,
+  described,
+  file,
+  flag,
+  time,
+  unset,
+  type Values,
+} from '@hearsay/common/options/builders';
+import { decideOption } from '@hearsay/common/options/node-options';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { Result } from '@hearsay/common/result';
 import type { Cli } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { makeNonBlocking } from '@hearsay/runtime/cli/terminal';
-import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
-import type { WebServer } from '@hearsay/web/server';
+import { UsageError } from '@hearsay/runtime/cli/usage-error';
+import { webOptions } from '@hearsay/web/web-options';
 import { LocalCluster, type StartError } from '../processes/local-cluster.js';
-import type { LocalNode, NetworkState, Overlay } from '../state/network-state.js';
+import type { LocalNode, NetworkState } from '../state/network-state.js';
 import { type LiveView, PlainTextView, renderTables, TerminalView } from './live-view.js';
 import { type Notice, noticeFor } from './notice.js';
 import { type PreflightResult, portTakenMessage, preflight } from './preflight.js';
 import { formatSummary, summarizeNetwork } from './summary.js';
 
-export interface StartOptions {
-  /** `quick` is for watching; `assignment` uses the intervals of the assignment. */
-  readonly timing: 'quick' | 'assignment';
-  readonly transport: 'tcp' | 'tls';
-  readonly overlay: Overlay;
-  readonly decide?: 'alone' | 'majority' | undefined;
-  readonly peers: number;
-  /** With 0, the network runs until Ctrl-C. */
-  readonly forMs: number;
-  /** Whether to kill a random peer once the network has formed. */
-  readonly killOne: boolean;
-  /** If this is undefined, config.txt is used, or else the default seeds. */
-  readonly config: string | undefined;
-  readonly logDir: string;
-  /** Whether to print the summary as JSON on stdout, and all else on stderr. */
-  readonly json: boolean;
-  /** Serves the page of the network, if it is wanted. */
-  readonly servePage: (() => Promise<Result<WebServer, string>>) | undefined;
-}
+export const startOptions = {
+  peers: count('--peers N', '5', [0, 200], { help: 'number of peers' }),
+  forMs: time('--for TIME', described('until Ctrl-C', 0), ['1s', '24h', '30s'], {
+    help: 'time to run after all nodes have started',
+  }),
+  killOne: flag('--kill-one', { help: 'kill a random peer once the network has formed' }),
+  timing: choice('--timing WHICH', 'quick', ['quick', 'assignment'], {
+    help:
+      'quick: gossip and liveness requests every second; ' +
+      'assignment: ten messages, one every 5 s, and liveness requests every 13 s',
+  }),
+  overlay: choice('--overlay WHICH', 'ranked', ['ranked', 'mesh'], {
+    help:
+      'ranked: a few neighbors each, preferring older peers; mesh: every peer connects to ' +
+      'every other, without seeds',
+  }),
+  transport: choice('--transport HOW', unset('tcp, or tls in a mesh'), ['tcp', 'tls'], {
+    help: 'tcp, or tls for encrypted connections',
+  }),
+  decide: decideOption,
+  config: file('--config FILE', unset('config.txt, or three local seeds if there is none'), {
+    help: 'file that lists the seeds',
+  }),
+  logDir: file('--log-dir DIR', 'logs', { help: 'folder for the log files' }),
+  web: flag('--web', { help: 'also show the network in the browser; prints the address' }),
+  ...webOptions,
+  json: flag('--json', { help: 'print the summary as JSON on stdout, and all else on stderr' }),
+};
+
+type StartOptions = Values<typeof startOptions>;
 
 /** Each timing has a gossip interval, a number of messages and a liveness interval. */
 const timings = { quick: ['1s', '0', '1s'], assignment: ['5s', '10', '13s'] } as const;
@@ -66,13 +87,29 @@ export async function start(options: StartOptions, cli: Cli): Promise<number> {
     throw new UsageError('a mesh has no seeds that could vote: leave out --decide');
   const checked = await preflight(options.config, options.logDir, !isMesh, cli);
   for (const note of [...checked.notes, ...defaultSeedLines(checked, options)]) cli.tell(note);
-  const page = options.servePage && orThrow(await options.servePage());
+  const page =
+    options.web || options.webPort !== undefined ? await servePage(options, cli) : undefined;
   cli.atEnd(() => page?.close());
   const pageLines = page === undefined ? [] : [`see it in the browser: ${page.url}`];
   const code = await new LiveNetwork(options, checked, pageLines, cli).run();
   const folder = shellWord(displayPath(options.logDir));
   if (page && code === 0) cli.tell(`to see it again: npx hearsay lab watch ${folder}`);
   return code;
+}
+
+/** The code of the page is loaded only if it is wanted. */
+async function servePage(options: StartOptions, cli: Cli) {
+  const { followLogs } = await import('@hearsay/web/read/open-folder');
+  const { serve } = await import('@hearsay/web/server');
+  return serve(followLogs(options.logDir), options, (line) => cli.tell(line));
+}
+
+/**
+ * A mesh uses TLS by default: its peers keep trying to reconnect to lost peers, and only a key
+ * shows whether another node has taken the port.
+ */
+function transportOf({ transport, overlay }: StartOptions): 'tcp' | 'tls' {
+  return transport ?? (overlay === 'mesh' ? 'tls' : 'tcp');
 }
 
 class LiveNetwork {
@@ -183,7 +220,7 @@ class LiveNetwork {
   }
 
   private get commonFlags(): string[] {
-    return ['--quiet', '--status-interval', '1s', '--transport', this.options.transport];
+    return ['--quiet', '--status-interval', '1s', '--transport', transportOf(this.options)];
   }
 
   private startPeers(count: number) {
@@ -286,9 +323,9 @@ class LiveNetwork {
   }
 }
 
-function defaultSeedLines({ isDefault, config }: PreflightResult, { transport }: StartOptions) {
+function defaultSeedLines({ isDefault, config }: PreflightResult, options: StartOptions) {
   if (!isDefault) return [];
-  const tls = transport === 'tls' ? ' --transport tls' : '';
+  const tls = transportOf(options) === 'tls' ? ' --transport tls' : '';
   return [
     'no config.txt here: using the three default seeds, 127.0.0.1:5001 to 5003',
     `to join: npx hearsay peer --config ${shellWord(displayPath(config))}${tls}`,

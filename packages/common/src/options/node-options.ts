@@ -34,6 +34,11 @@ export const statusIntervalMs = time('--status-interval TIME', '10s', ['100ms', 
   help: 'interval between status records in the log file',
 });
 
+/** The `--decide` of the lab's commands, which they pass on to the seeds that they start. */
+export const decideOption = choice('--decide HOW', unset('alone'), ['alone', 'majority'], {
+  help: 'alone, or majority: the seeds vote on each change of their lists',
+});
+
 /** The fields of a node's first record that no option gives. They may also replace the others. */
 export type StartFacts<Event extends 'seed-started' | 'peer-started'> = Partial<RecordOf<Event>> &
   Pick<RecordOf<'seed-started'>, 'version' | 'node' | 'process'>;

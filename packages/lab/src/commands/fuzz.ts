@@ -1,13 +1,13 @@
 /** `lab fuzz`: simulates random networks, and shrinks the plan of each run that fails. */
 
 import { count, file, time, unset } from '@hearsay/common/options/builders';
-import { randomSeedMax } from '@hearsay/common/options/node-options';
+import { decideOption, randomSeedMax } from '@hearsay/common/options/node-options';
 import { type ShardFile, writeShardFile } from '@hearsay/grader/class/shard-file';
 import { jsonOption } from '@hearsay/runtime/cli/command';
 import { shardFolder, shardLine, shardOption } from '@hearsay/runtime/cli/shard';
 import { requireWritable } from '@hearsay/runtime/cli/writable';
 import { type FuzzResult, fuzzPlans, fuzzSummary } from '@hearsay/simulator/fuzz/fuzz-plans';
-import { decideOption, labCommand } from './lab-command.js';
+import { labCommand } from './lab-command.js';
 import { startThreads, threadsOption } from './threads.js';
 
 /** A small network without progress for this long will never finish. */

@@ -1,8 +1,6 @@
 /** `lab graph`, which `npm run example:datagram` runs: six nodes that gossip by datagram. */
 
-import { runDatagramExample } from '@hearsay/cluster/start/datagram-example';
-import { count, file } from '@hearsay/common/options/builders';
-import { firstPort, portsSpan } from '@hearsay/simulator/testing/six-node-graph';
+import { DatagramExample, datagramOptions } from '@hearsay/cluster/start/datagram-example';
 import { labCommand } from './lab-command.js';
 
 const program = {
@@ -12,12 +10,9 @@ const program = {
     'npm run example:datagram': 'until Ctrl-C',
     'npm run example:datagram -- --port 15000': 'the same, on other ports',
   },
-  options: {
-    port: count('--port N', `${firstPort}`, [1_024, 65_535 - portsSpan, 15_000], {
-      help: `port of the first node; the others use ports up to ${portsSpan} higher`,
-    }),
-    logDir: file('--log-dir DIR', 'logs/graph', { help: 'folder for the log files' }),
-  },
+  options: datagramOptions,
 };
 
-export const graphCommand = labCommand(program, runDatagramExample);
+export const graphCommand = labCommand(program, (values, cli) =>
+  new DatagramExample(values, cli).run(),
+);

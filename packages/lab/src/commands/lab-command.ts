@@ -1,5 +1,5 @@
 /** What the subcommands of `lab` share. */
-import { choice, count, type Options, unset } from '@hearsay/common/options/builders';
+import { count, type Options } from '@hearsay/common/options/builders';
 import { randomSeedMax } from '@hearsay/common/options/node-options';
 import type { Result } from '@hearsay/common/result';
 import { formatProblem, type Problem } from '@hearsay/grader/yaml/problem';
@@ -20,8 +20,4 @@ export function loaded<T>(result: Result<T, readonly Problem[]>): T {
 
 export const rngOption = count('--rng N', '1', [0, randomSeedMax, 7], {
   help: 'random seed of the lab',
-});
-
-export const decideOption = choice('--decide HOW', unset('alone'), ['alone', 'majority'], {
-  help: 'alone, or majority: the seeds vote on each change of their lists',
 });

@@ -12,7 +12,7 @@ import {
   unset,
   type Values,
 } from '@hearsay/common/options/builders';
-import { randomSeedMax } from '@hearsay/common/options/node-options';
+import { decideOption, randomSeedMax } from '@hearsay/common/options/node-options';
 import { duration, formatDuration, type ValueParser } from '@hearsay/common/options/parsers';
 import { failure, success } from '@hearsay/common/result';
 import { readYamlFile } from '@hearsay/grader/yaml/yaml-file';
@@ -20,6 +20,7 @@ import { interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { variableOf } from '@hearsay/runtime/cli/command-line';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { requireWritable } from '@hearsay/runtime/cli/writable';
+import { errorCodeOf } from '@hearsay/runtime/files/system-error';
 import type { Distribution } from '@hearsay/simulator/distribution';
 import { withExplicitFaults } from '@hearsay/simulator/plans/fault-schedule';
 import {
@@ -30,7 +31,7 @@ import {
 } from '@hearsay/simulator/plans/plan';
 import type { RunProgress } from '@hearsay/simulator/run-outcome';
 import { hasOtherLogs } from '@hearsay/simulator/threads/run-log-folder';
-import { decideOption, labCommand, loaded } from './lab-command.js';
+import { labCommand, loaded } from './lab-command.js';
 import { simulationLines } from './simulation-lines.js';
 import { startThreads } from './threads.js';
 
@@ -165,11 +166,9 @@ export const simCommand = labCommand(program, async (values, cli) => {
     path === undefined ? {} : loaded(readYamlFile(path, planSchema, planCharactersMax)).value;
   const plan = withFlags(given, values);
   if (save !== undefined) {
-    try {
-      writeFileSync(save, `${JSON.stringify(withExplicitFaults(plan), undefined, 2)}\n`);
-    } catch (error) {
-      throw new UsageError(`${save} cannot be written (${(error as NodeJS.ErrnoException).code})`);
-    }
+    const text = `${JSON.stringify(withExplicitFaults(plan), undefined, 2)}\n`;
+    const code = errorCodeOf(() => writeFileSync(save, text));
+    if (code !== undefined) throw new UsageError(`${save} cannot be written (${code})`);
   }
   if (traceDir !== undefined) {
     requireWritable(traceDir, '--trace');

@@ -11,9 +11,10 @@ import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import { readUpTo } from '@hearsay/runtime/files/text-file';
 import { isSavedPage } from '@hearsay/web/page-document';
 import { type OpenedFolder, openFolder } from '@hearsay/web/read/open-folder';
+import { serve } from '@hearsay/web/server';
 import { singleFile } from '@hearsay/web/single-file';
+import { webOptions } from '@hearsay/web/web-options';
 import { labCommand } from './lab-command.js';
-import { servePage, webOptions } from './serve-page.js';
 
 /** Only names of pages are accepted, so that a mistyped name cannot replace a log. */
 const parsePageName = (text: string) =>
@@ -61,7 +62,7 @@ export const watchCommand = labCommand(program, async (values, cli) => {
     if (!isEmpty) return save(folder, values.out, cli);
     throw new UsageError(`${given} has no logs: name a folder with seedlog and peerlog files`);
   }
-  const server = orThrow(await servePage(folder, values));
+  const server = await serve(folder, values, (line) => cli.tell(line));
   if (isEmpty) cli.tell(`${given} has no logs yet; the page shows them when nodes write some`);
   cli.tell(`open this address to see ${given}; Ctrl-C ends`);
   cli.print([server.url]);

@@ -31,19 +31,11 @@ export function listFiles(folder: string, depth: number, subfolder = ''): FoundF
     const name = subfolder === '' ? entry.name : `${subfolder}/${entry.name}`;
     if (entry.isDirectory()) return depth > 0 ? listFiles(folder, depth - 1, name) : [];
     const isLink = entry.isSymbolicLink();
-    try {
-      if (!entry.isFile() && !isLink) return [];
-      const { dev, ino, size, mtimeMs } = lstatSync(join(folder, name), { bigint: true });
-      return {
-        name,
-        isLink,
-        inode: `${dev} ${ino}`,
-        size: Number(size),
-        changedMs: Number(mtimeMs),
-      };
-    } catch {
-      return []; // It was just removed, or its name is not valid UTF-8.
-    }
+    const stats = attempt(() => lstatSync(join(folder, name), { bigint: true }));
+    // There are no stats if the file was just removed, or its name is not valid UTF-8.
+    if (stats === undefined || (!entry.isFile() && !isLink)) return [];
+    const { dev, ino, size, mtimeMs } = stats;
+    return { name, isLink, inode: `${dev} ${ino}`, size: Number(size), changedMs: Number(mtimeMs) };
   });
 }
 

@@ -3,6 +3,7 @@ import { existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { errorCodeOf } from '@hearsay/runtime/files/system-error';
 import { eventsFileName, type Run, readEventsFile } from './events-file.js';
 import { isLog, isRotatedLog, listFiles } from './log-files.js';
 import { LogFolder, type ReadProgress } from './log-folder.js';
@@ -28,17 +29,13 @@ export async function openFolder(
   given: string,
   options: OpenOptions = {},
 ): Promise<Result<OpenedFolder, string>> {
-  let folder: string;
-  try {
-    folder = realpathSync(given);
-    readdirSync(folder);
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOTDIR')
-      return failure(`${given} is a file: name its folder, ${dirname(given)}`);
+  const code = errorCodeOf(() => readdirSync(realpathSync(given)));
+  if (code === 'ENOTDIR') return failure(`${given} is a file: name its folder, ${dirname(given)}`);
+  if (code !== undefined) {
     const why = code === 'ENOENT' ? 'does not exist' : `cannot be read (${code})`;
     return failure(`${given} ${why}: name a folder with logs, such as logs or runs/latest`);
   }
+  const folder = realpathSync(given);
   const recorded = openLabRun(folder);
   if (recorded !== undefined) return recorded;
   if (isOfLab(folder)) {

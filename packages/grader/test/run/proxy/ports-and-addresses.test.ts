@@ -31,16 +31,16 @@ describe('the port plan', () => {
         const slot = chance % (slotCount - slotsFor(count) + 1);
         const blocks = [...blocksFrom(slot, createNames(count), range).values()];
         let before = lockPort(slotCount - 1, range);
-        for (const { from, to } of blocks) {
-          expect(from).toBeGreaterThan(before);
-          expect(to - from).toBeGreaterThanOrEqual(count);
-          before = to;
+        for (const block of blocks) {
+          expect(block[0]).toBeGreaterThan(before);
+          expect(new Set(block).size).toBeGreaterThan(count);
+          before = Math.max(...block);
         }
-        expect(blocks[0]?.from).toBeGreaterThanOrEqual(10_000);
+        expect(blocks[0]?.[0]).toBeGreaterThanOrEqual(10_000);
         expect(before).toBeLessThan(32_768);
         // The ports after it belong to the next free slot.
         const next = blocksFrom(slot + slotsFor(count), ['next'], range).get('next');
-        expect(before).toBeLessThan(next?.from ?? 0);
+        expect(before).toBeLessThan(next?.[0] ?? 0);
       }),
     );
   });

@@ -3,7 +3,6 @@
  * one round, mostly the ratio of two trials, so that a slow hour of the machine does not change it.
  */
 import { medianOf } from '@hearsay/common/averages';
-import { formatNumber, formatPercent } from '@hearsay/common/number-format';
 import { groupsOf, medianAt } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 
@@ -81,15 +80,4 @@ export function withPlainShare(rows: readonly Row[], column: string, plainOf: (r
       return { ...row, ofPlain: Number.isFinite(share) ? share : null };
     }),
   );
-}
-
-/** The median of all rounds as text, or a question mark if nothing was measured. */
-export function numberAt(rows: readonly Row[], column: string, point: Row, decimals = 0): string {
-  return formatNumber(medianAt(rows, column, point), decimals);
-}
-
-/** Like {@link numberAt}, for a share that is written in percent. */
-export function percentAt(rows: readonly Row[], column: string, point: Row): string {
-  const share = medianAt(rows, column, point);
-  return Number.isNaN(share) ? '?' : formatPercent(share);
 }

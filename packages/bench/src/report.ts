@@ -2,10 +2,10 @@
 import { medianOf } from '@hearsay/common/averages';
 import { formatNumber, formatPercent } from '@hearsay/common/number-format';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
-import { type Column, formatTable } from '@hearsay/runtime/cli/text-table';
-import { wrap } from '@hearsay/runtime/cli/wrap';
+import { type Columns, tableOf } from '@hearsay/runtime/cli/text-table';
 import { groupsOf, numbersOf } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
+import { answerLines, type TableColumn } from '@hearsay/studies/write-study';
 import type { Benchmark } from './benchmark.js';
 import type { GoalResult } from './goals.js';
 
@@ -15,19 +15,14 @@ const significantDigits = 3;
 const shareMin = 0.001;
 
 type ReportedBenchmark = Pick<Benchmark, 'varied' | 'columns' | 'conclude'>;
-type TableColumn = { readonly name: string; readonly cells: readonly string[] };
 
 /** The median and spread of each figure over all rounds, followed by the answer. */
 export function benchmarkLines(
   benchmark: ReportedBenchmark,
   rows: readonly Row[],
-  { columns: width, colors }: TerminalStyle,
+  style: TerminalStyle,
 ): string[] {
-  const columns = benchmarkTable(benchmark, rows).map((column) => columnOf(column, true));
-  const lines = formatTable(columns, [], width, (text, _, row) =>
-    row < 0 ? colors.dim(text) : text,
-  );
-  return [...lines, '', ...wrap(benchmark.conclude(rows).answer, width)];
+  return answerLines(benchmarkTable(benchmark, rows), benchmark.conclude(rows).answer, style);
 }
 
 /** The columns of the table, the varied ones first, with one cell for each point. */
@@ -54,20 +49,16 @@ export function goalLines(
   judgements: readonly GoalResult[],
   { columns, colors }: TerminalStyle,
 ): string[] {
-  const rows = judgements.map(({ goal, figure, isMet }) => ({
-    '': figure === undefined ? '????' : isMet ? 'MET' : 'MISSED',
-    goal: goal.name,
-    must: boundOf(goal),
-    measured: figure === undefined ? 'not measured' : formatDigits(figure.median) + goal.unit,
-    rounds:
-      figure === undefined ? '' : `${formatDigits(figure.low)} to ${formatDigits(figure.high)}`,
-  }));
-  const table = (['', 'goal', 'must', 'measured', 'rounds'] as const).map((name, at) =>
-    columnOf({ name, cells: rows.map((row) => row[name]) }, at >= 2),
-  );
-  return formatTable(table, ['rounds'], columns, (text, name, row) => {
+  const table: Columns<GoalResult> = {
+    verdict: [['', ({ figure, isMet }) => (!figure ? '????' : isMet ? 'MET' : 'MISSED')]],
+    goal: [['goal', ({ goal }) => goal.name]],
+    must: [['must', ({ goal }) => boundOf(goal), 'right']],
+    measured: [['measured', measuredText, 'right']],
+    rounds: [['rounds', rangeText, 'right'], undefined],
+  };
+  return tableOf(judgements, table, 'rounds', columns, (text, name, row) => {
     if (row < 0) return colors.dim(text);
-    if (name !== '') return text;
+    if (name !== 'verdict') return text;
     const { figure, isMet } = judgements[row] as GoalResult;
     return colors[figure === undefined ? 'yellow' : isMet ? 'green' : 'red'](text);
   });
@@ -79,9 +70,12 @@ function boundOf({ must, wanted, unit }: GoalResult['goal']): string {
   return bound + unit + (wanted === undefined ? '' : ` (${formatDigits(wanted)}${unit})`);
 }
 
-function columnOf({ name, cells }: TableColumn, isRightAligned: boolean): Column {
-  const align = isRightAligned ? ({ align: 'right' } as const) : {};
-  return { name, variants: [{ title: name, cells, ...align }, undefined] };
+function measuredText({ goal, figure }: GoalResult): string {
+  return figure === undefined ? 'not measured' : formatDigits(figure.median) + goal.unit;
+}
+
+function rangeText({ figure }: GoalResult): string {
+  return figure === undefined ? '' : `${formatDigits(figure.low)} to ${formatDigits(figure.high)}`;
 }
 
 /**

@@ -3,6 +3,7 @@
  * no system slows the next one. The process ends with its parent.
  */
 import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import type { Row } from '@hearsay/studies/study';
 import type { Size } from './benchmark.js';
 import { searchPath } from './installed.js';
@@ -24,35 +25,29 @@ const stderrCharactersMax = 4_096;
  * ends without an answer.
  * @param module replaces the child's program in tests.
  */
-export function measureInChild(
+export async function measureInChild(
   trial: TrialName,
   module = new URL('./child.js', import.meta.url),
 ): Promise<readonly Row[]> {
-  return new Promise((resolve, reject) => {
-    const child = fork(module, [JSON.stringify(trial)], {
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-      env: { ...process.env, PATH: searchPath },
-    });
-    const limit = setTimeout(() => {
-      stderr = `it was not done within ${trialMinutesMax} minutes`;
-      child.disconnect();
-    }, trialMinutesMax * 60_000);
-    let stderr = '';
-    let rows: readonly Row[] | undefined;
-    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      stderr = (stderr + text).slice(-stderrCharactersMax);
-    });
-    child.on('message', (value) => {
-      rows = value as Row[];
-    });
-    child.on('error', reject);
-    child.on('close', () => {
-      clearTimeout(limit);
-      if (rows !== undefined) resolve(rows);
-      else
-        reject(new Error(errorMessageIn(stderr) || 'the process ended without an error message'));
-    });
+  const child = fork(module, [JSON.stringify(trial)], {
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    env: { ...process.env, PATH: searchPath },
   });
+  const limit = setTimeout(() => {
+    stderr = `it was not done within ${trialMinutesMax} minutes`;
+    child.disconnect();
+  }, trialMinutesMax * 60_000);
+  let stderr = '';
+  let rows: readonly Row[] | undefined;
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+    stderr = (stderr + text).slice(-stderrCharactersMax);
+  });
+  child.on('message', (value) => {
+    rows = value as Row[];
+  });
+  await once(child, 'close').finally(() => clearTimeout(limit));
+  if (rows !== undefined) return rows;
+  throw new Error(errorMessageIn(stderr) || 'the process ended without an error message');
 }
 
 /** The message of an error, without the source lines that Node prints around it. */

@@ -3,11 +3,10 @@
  * ones.
  */
 
-import { formatPercent } from '@hearsay/common/number-format';
 import type { Random } from '@hearsay/common/random';
 import type { RunMetrics } from '@hearsay/simulator/metrics-collector';
 import { coverage, messagesBetween } from './measures.js';
-import { medianAt } from './rows.js';
+import { percentAt } from './rows.js';
 import { defineStudy } from './study.js';
 
 /**
@@ -78,7 +77,7 @@ export const attack = defineStudy({
     }),
   conclude: (rows) => {
     const at = (killed: Victims, links: number) =>
-      formatPercent(medianAt(rows, 'within1s', { killed, links, afterS: 0 }));
+      percentAt(rows, 'within1s', { killed, links, afterS: 0 });
     return {
       answer:
         `Right after the best-connected tenth of the peers fails, ${at(hubs, 4)} of deliveries ` +

@@ -107,7 +107,7 @@ function fitOf(all: readonly number[]): Row {
     from: law.from,
     tail: law.tail / all.length,
     p: goodnessOfFit(all, law, new Random(1), { samples }),
-    ratio: round(compareWithExponential(all, law).ratio, 2),
+    ratio: round(compareWithExponential(all, law), 2),
   };
 }
 

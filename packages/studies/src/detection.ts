@@ -1,7 +1,5 @@
-/** How fast dead peers are removed, and how often running ones, by packet loss and strikes. */
-import { formatNumber } from '@hearsay/common/number-format';
 import { detectionOf } from './measures.js';
-import { medianAt } from './rows.js';
+import { numberAt } from './rows.js';
 import { defineStudy } from './study.js';
 
 /** When the first peer dies, and the interval between two deaths, in ms. */
@@ -40,7 +38,7 @@ export const detection = defineStudy({
   measure: (run) => [detectionOf(run, forMs)],
   conclude: (rows) => {
     const at = (column: string, strikes: number, loss: number, decimals = 0) =>
-      formatNumber(medianAt(rows, column, { strikes, loss }), decimals);
+      numberAt(rows, column, { strikes, loss }, decimals);
     return {
       answer:
         `With 3 strikes (default), a dead peer is removed after ${at('detectionS', 3, 0)} s; ` +

@@ -1,11 +1,10 @@
 /** How well an observer that controls some peers can identify the author of a message. */
 
 import { meanOf } from '@hearsay/common/averages';
-import { formatNumber, formatPercent } from '@hearsay/common/number-format';
 import { Random } from '@hearsay/common/random';
 import type { MessageMetrics } from '@hearsay/simulator/metrics-collector';
 import { lastDeliveryMs, messagesBetween, round } from './measures.js';
-import { medianAt } from './rows.js';
+import { numberAt, percentAt } from './rows.js';
 import { defineStudy } from './study.js';
 
 /** The share of peers that the observer controls. */
@@ -72,10 +71,8 @@ export const diffusion = defineStudy({
     return [{ found: round(meanOf(found), 4), reachedS: round(reachedMs / 1_000, 3) }];
   },
   conclude: (rows) => {
-    const at = (meanMs: number) =>
-      formatPercent(medianAt(rows, 'found', { travelMs: 20, meanMs }), 0);
-    const reached = (meanMs: number) =>
-      formatNumber(medianAt(rows, 'reachedS', { travelMs: 20, meanMs }), 1);
+    const at = (meanMs: number) => percentAt(rows, 'found', { travelMs: 20, meanMs }, 0);
+    const reached = (meanMs: number) => numberAt(rows, 'reachedS', { travelMs: 20, meanMs }, 1);
     return {
       answer:
         `An observer that runs a tenth of the peers identifies ${at(0)} of senders by the first ` +

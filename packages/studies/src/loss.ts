@@ -1,7 +1,5 @@
-/** Coverage by packet loss, for 1 to 6 neighbors that each joining peer picks. */
-import { formatPercent } from '@hearsay/common/number-format';
 import { coverage, messagesBetween } from './measures.js';
-import { medianAt } from './rows.js';
+import { percentAt } from './rows.js';
 import { defineStudy } from './study.js';
 
 const peerCount = 80;
@@ -53,7 +51,7 @@ export const loss = defineStudy({
   },
   conclude: (rows) => {
     const at = (links: number, perSecond: number) =>
-      formatPercent(medianAt(rows, 'within1s', { perSecond, links, loss: 0.3 }));
+      percentAt(rows, 'within1s', { perSecond, links, loss: 0.3 });
     return {
       answer:
         `With 4 links per joining peer (default) and 30 % of packets lost, ${at(4, quiet)} of ` +

@@ -1,7 +1,5 @@
-/** How often neighbors should compare their messages. */
-import { formatPercent } from '@hearsay/common/number-format';
 import { coverage, messagesBetween, round } from './measures.js';
-import { medianAt } from './rows.js';
+import { medianAt, percentAt } from './rows.js';
 import { defineStudy, type Row } from './study.js';
 
 /** All peers have joined when the first measured message is sent. */
@@ -54,7 +52,7 @@ export const repair = defineStudy({
   },
   conclude: (rows) => {
     const at = (periodS: number, afterS: number) =>
-      formatPercent(medianAt(rows, 'delivered', { network: 'busy', periodS, afterS }), 0);
+      percentAt(rows, 'delivered', { network: 'busy', periodS, afterS }, 0);
     const cost = (periodS: number) => medianAt(rows, 'bytes', { network: 'calm', periodS });
     const periods = [...new Set(rows.map((row) => Number(row.periodS)))];
     return {

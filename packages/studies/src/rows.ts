@@ -1,6 +1,8 @@
 /** Queries on the rows of many runs. */
 import { medianOf } from '@hearsay/common/averages';
-import type { Row, Value } from './study.js';
+import { groupBy } from '@hearsay/common/group-by';
+import { formatNumber, formatPercent } from '@hearsay/common/number-format';
+import type { Row } from './study.js';
 
 /** The numbers of a column, without missing values. */
 export function numbersOf(rows: readonly Row[], column: string): number[] {
@@ -8,27 +10,28 @@ export function numbersOf(rows: readonly Row[], column: string): number[] {
 }
 
 /** The rows with these values in these columns. */
-export function rowsWith(rows: readonly Row[], values: Readonly<Record<string, Value>>): Row[] {
+export function rowsWith(rows: readonly Row[], values: Row): Row[] {
   return rows.filter((row) => Object.entries(values).every(([name, value]) => row[name] === value));
 }
 
 /** The median of a column over the rows with these values. */
-export function medianAt(
-  rows: readonly Row[],
-  column: string,
-  values: Readonly<Record<string, Value>>,
-): number {
+export function medianAt(rows: readonly Row[], column: string, values: Row): number {
   return medianOf(numbersOf(rowsWith(rows, values), column)) ?? Number.NaN;
+}
+
+/** That median as text, or a question mark if nothing was measured. */
+export function numberAt(rows: readonly Row[], column: string, point: Row, decimals = 0): string {
+  return formatNumber(medianAt(rows, column, point), decimals);
+}
+
+/** Like {@link numberAt}, for a share that is written in percent. */
+export function percentAt(rows: readonly Row[], column: string, point: Row, decimals = 1): string {
+  const share = medianAt(rows, column, point);
+  return Number.isNaN(share) ? '?' : formatPercent(share, decimals);
 }
 
 /** Groups rows by their values in some columns, in the order of the first row. */
 export function groupsOf(rows: readonly Row[], columns: readonly string[]): Row[][] {
-  const groups = new Map<string, Row[]>();
-  for (const row of rows) {
-    const key = JSON.stringify(columns.map((column) => row[column]));
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [row]);
-    else group.push(row);
-  }
-  return [...groups.values()];
+  const keyOf = (row: Row) => JSON.stringify(columns.map((column) => row[column]));
+  return [...groupBy(rows, keyOf).values()];
 }

@@ -3,7 +3,7 @@
 import { formatNumber } from '@hearsay/common/number-format';
 import type { SecondMetrics } from '@hearsay/simulator/metrics-collector';
 import { round } from './measures.js';
-import { medianAt } from './rows.js';
+import { medianAt, numberAt } from './rows.js';
 import { defineStudy } from './study.js';
 
 const seedCount = 3;
@@ -46,8 +46,7 @@ export const seeds = defineStudy({
     const most = sizes.at(-1) ?? 0;
     const hardest = sizes.toSorted((a, b) => load(b) - load(a))[0] ?? 0;
     const joining = Math.max(...sizes.map((peers) => medianAt(rows, 'joinKb', { peers })));
-    const at = (column: string, peers: number) =>
-      formatNumber(medianAt(rows, column, { peers }), 1);
+    const at = (column: string, peers: number) => numberAt(rows, column, { peers }, 1);
     return {
       answer:
         `When nothing changes, a seed sends at most ${at('restKb', hardest)} kB per second, with ` +

@@ -3,7 +3,7 @@
 import { meanOf } from '@hearsay/common/averages';
 import { formatNumber } from '@hearsay/common/number-format';
 import { lastDeliveryMs, messagesBetween, round } from './measures.js';
-import { medianAt } from './rows.js';
+import { numberAt } from './rows.js';
 import { defineStudy } from './study.js';
 
 /** All peers have joined when the first measured message is sent. */
@@ -47,7 +47,7 @@ export const spread = defineStudy({
     const sizes = rows.map(({ peers }) => Number(peers));
     const [least, most] = [Math.min(...sizes), Math.max(...sizes)];
     const at = (peers: number, column: string, decimals = 0) =>
-      formatNumber(medianAt(rows, column, { peers }), decimals);
+      numberAt(rows, column, { peers }, decimals);
     return {
       answer:
         `From ${formatNumber(least)} to ${formatNumber(most)} peers, the average path grows from ` +

@@ -1,7 +1,5 @@
-/** What indirect probes (A16) gain on bad networks, and how much later they remove dead peers. */
-import { formatNumber } from '@hearsay/common/number-format';
 import { detectionOf } from './measures.js';
-import { medianAt } from './rows.js';
+import { numberAt } from './rows.js';
 import { defineStudy } from './study.js';
 
 const forMs = 420_000;
@@ -68,7 +66,7 @@ export const witnesses = defineStudy({
   measure: (run) => [detectionOf(run, forMs)],
   conclude: (rows) => {
     const change = (column: string, network: Network) => {
-      const at = (probes: string) => formatNumber(medianAt(rows, column, { network, probes }), 1);
+      const at = (probes: string) => numberAt(rows, column, { network, probes }, 1);
       return `from ${at('off')} to ${at('on')}`;
     };
     return {

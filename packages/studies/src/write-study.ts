@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import { medianOf } from '@hearsay/common/averages';
 import { formatPercent } from '@hearsay/common/number-format';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
-import { type ColumnVariant, formatTable } from '@hearsay/runtime/cli/text-table';
+import { formatTable } from '@hearsay/runtime/cli/text-table';
 import { wrap } from '@hearsay/runtime/cli/wrap';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
 import { stringify } from 'csv-stringify/sync';
 import { groupsOf, numbersOf } from './rows.js';
-import type { Column, Conclusion, Row, Study, Value } from './study.js';
+import type { Column, Row, Study, Value } from './study.js';
 
 /** Significant digits of a number in the table. */
 const significantDigits = 4;
@@ -43,8 +43,9 @@ export async function writeStudy(
   writeFileSync(table, csvOf(study, rows));
   writeFileSync(picture, figure);
   const files = [table, picture];
+  const shown = studyTable(study, conclusion.table ?? mediansOf(study, rows));
   return {
-    lines: [...studyLines(study, rows, conclusion, style), '', files.join(' ')],
+    lines: [...answerLines(shown, conclusion.answer, style), '', files.join(' ')],
     json: { name, question: study.question, answer: conclusion.answer, files, rows },
   };
 }
@@ -71,23 +72,27 @@ export function studyListLines(
   );
 }
 
-/** The table of a study, and its answer below. */
-function studyLines(
-  study: Study,
-  rows: readonly Row[],
-  { answer, table }: Conclusion,
+export type TableColumn = { readonly name: string; readonly cells: readonly string[] };
+
+/** The table of a study or a benchmark, and its answer below. */
+export function answerLines(
+  table: readonly TableColumn[],
+  answer: string,
   { columns: width, colors }: TerminalStyle,
 ): string[] {
-  const shown = table ?? mediansOf(study, rows);
-  const variants = Object.keys(shown[0] ?? {}).map((name): ColumnVariant => {
-    const column = study.columns[name];
-    return { title: name, cells: shown.map((row) => cellOf(row[name], column)), align: 'right' };
-  });
-  const columns = variants.map((variant) => ({ name: variant.title, variants: [variant] }));
+  const columns = table.map(({ name, cells }) => ({
+    name,
+    variants: [{ title: name, cells, align: 'right' as const }],
+  }));
   const lines = formatTable(columns, [], width, (text, _, row) =>
     row < 0 ? colors.dim(text) : text,
   );
   return [...lines, '', ...wrap(answer, width)];
+}
+
+function studyTable({ columns }: Study, rows: readonly Row[]): TableColumn[] {
+  const cellsOf = (name: string) => rows.map((row) => cellOf(row[name], columns[name]));
+  return Object.keys(rows[0] ?? {}).map((name) => ({ name, cells: cellsOf(name) }));
 }
 
 /** A row for each point: the varied value, and the median of each measure. */

@@ -83,12 +83,9 @@ test('an exponential sample and a truncated power law are not plausible', () => 
 
 test('the likelihood ratio tells which law a sample is from', () => {
   const [lawful, decaying] = [powerLaw(2.5, 4), exponential()];
-  expect(compareWithExponential(lawful, fitPowerLaw(lawful, 4) as PowerLaw).ratio).toBeGreaterThan(
-    3,
-  );
-  const { ratio, pValue } = compareWithExponential(decaying, fitPowerLaw(decaying, 4) as PowerLaw);
+  expect(compareWithExponential(lawful, fitPowerLaw(lawful, 4) as PowerLaw)).toBeGreaterThan(3);
+  const ratio = compareWithExponential(decaying, fitPowerLaw(decaying, 4) as PowerLaw);
   expect(ratio).toBeLessThan(-3);
-  expect(pValue).toBeLessThan(0.01);
 });
 
 test('samples follow the distribution of the law', () => {

@@ -1,10 +1,10 @@
 /** Large messages and queries among real processes. */
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { medianOf, quantileOf } from '@hearsay/common/averages';
-import { medianAt, rowsWith } from '@hearsay/studies/rows';
+import { medianAt, numberAt, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Size } from '../benchmark.js';
-import { type Goal, numberAt } from '../goals.js';
+import type { Goal } from '../goals.js';
 import { readBytesOf } from '../measuring/usage.js';
 import { type Running, type System, shellCommand, withNodes } from '../system.js';
 import { gossipsubPrograms } from '../systems/gossipsub.js';

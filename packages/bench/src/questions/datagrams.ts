@@ -2,10 +2,10 @@
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { LIMITS } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
-import { groupsOf, rowsWith } from '@hearsay/studies/rows';
+import { groupsOf, numberAt, percentAt, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Size } from '../benchmark.js';
-import { figureAt, type Goal, numberAt, percentAt, ratioOf } from '../goals.js';
+import { figureAt, type Goal, ratioOf } from '../goals.js';
 import { classicSixNodes, regularGraph } from '../graph.js';
 import { LoadDriver, latencyOf } from '../measuring/load-driver.js';
 import { LossyTraffic } from '../measuring/lossy-traffic.js';

@@ -1,7 +1,6 @@
-/** Failure detection: how long it takes, and whether running nodes are ever taken for dead. */
-import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { setTimeout as elapsed } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
 import { medianOf, quantileOf } from '@hearsay/common/averages';
 import { formatNumber } from '@hearsay/common/number-format';
 import { medianAt, rowsWith } from '@hearsay/studies/rows';
@@ -120,8 +119,8 @@ function hearsayWith(...detectionFlags: string[]) {
 
 /** Keeps all processors busy for a while. */
 async function loadProcessors(forMs: number): Promise<void> {
-  const program = new URL('../programs/spin.js', import.meta.url);
-  const spinning = Array.from({ length: availableParallelism() }, () => fork(program));
+  const spin = () => new Worker('for (;;);', { eval: true });
+  const threads = Array.from({ length: availableParallelism() }, spin);
   await elapsed(forMs);
-  for (const one of spinning) one.kill('SIGKILL');
+  await Promise.all(threads.map((thread) => thread.terminate()));
 }

@@ -1,7 +1,8 @@
 /** Gossip among the nodes of one process: latency and throughput. */
 import { formatNumber } from '@hearsay/common/number-format';
+import { numberAt } from '@hearsay/studies/rows';
 import { type Benchmark, namesIn } from '../benchmark.js';
-import { type Goal, latencyGoals, numberAt, ratioOf } from '../goals.js';
+import { type Goal, latencyGoals, ratioOf } from '../goals.js';
 import { usualDegree } from '../graph.js';
 import { latencyOf, measureGossip } from '../measuring/load-driver.js';
 import { bare } from '../systems/bare.js';

@@ -1,6 +1,8 @@
 /** The cost of encrypted connections and signatures, compared with gossip in plain text. */
+
+import { numberAt, percentAt } from '@hearsay/studies/rows';
 import { type Benchmark, namesIn } from '../benchmark.js';
-import { numberAt, percentAt, ratioOf, withPlainShare } from '../goals.js';
+import { ratioOf, withPlainShare } from '../goals.js';
 import { usualDegree } from '../graph.js';
 import { latencyOf, measureGossip } from '../measuring/load-driver.js';
 import { gossipsub } from '../systems/gossipsub.js';

@@ -1,10 +1,10 @@
 /** Gossip among real processes as users run them: latency and maximum throughput. */
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { formatNumber } from '@hearsay/common/number-format';
-import { numbersOf, rowsWith } from '@hearsay/studies/rows';
+import { numberAt, numbersOf, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import { type Benchmark, namesIn, type Size } from '../benchmark.js';
-import { figureAt, latencyGoals, numberAt } from '../goals.js';
+import { figureAt, latencyGoals } from '../goals.js';
 import { latencyOf } from '../measuring/load-driver.js';
 import { usageDuring } from '../measuring/usage.js';
 import { type MessageTimes, type Running, withNodes } from '../system.js';

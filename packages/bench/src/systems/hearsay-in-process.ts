@@ -93,8 +93,9 @@ async function openPeer(
     credentials,
     makeNode: (sockets, self) => {
       if (logDir !== undefined) log = openPeerLog(self, logDir);
+      if (traffic !== undefined) observe(sockets, traffic);
       peer = createPeer({
-        runtime: traffic === undefined ? sockets : lossyRuntime(sockets, traffic),
+        runtime: sockets,
         random: new Random(node),
         self,
         discovery,
@@ -149,26 +150,13 @@ function fixedDiscovery() {
   return { discovery, connectTo };
 }
 
-/** A runtime between a peer and its real sockets, which counts all bytes and drops datagrams. */
-function lossyRuntime(sockets: Runtime, traffic: LossyTraffic): Runtime {
-  return {
-    monotonicMs: () => sockets.monotonicMs(),
-    wallMs: () => sockets.wallMs(),
-    dial: (to) => sockets.dial(to),
-    close: (connection) => sockets.close(connection),
-    wakeAt: (monotonicMs) => sockets.wakeAt(monotonicMs),
-    requestBatchEnd: () => sockets.requestBatchEnd(),
-    record: (record) => sockets.record(record),
-    print: (lines) => sockets.print(lines),
-    stopListening: () => sockets.stopListening(),
-    exit: () => sockets.exit(),
-    sendDatagram: (to, bytes) => {
-      if (traffic.send(bytes)) sockets.sendDatagram(to, bytes);
-    },
-    send: (connection, bytes) => {
-      traffic.sent.linkBytes += bytes.length;
-      return sockets.send(connection, bytes);
-    },
+/** Makes the sockets of a peer count all bytes that they send, and lose datagrams. */
+function observe(sockets: Runtime, traffic: LossyTraffic): void {
+  traffic.applyTo(sockets);
+  const send = sockets.send.bind(sockets);
+  sockets.send = (connection, bytes) => {
+    traffic.sent.linkBytes += bytes.length;
+    return send(connection, bytes);
   };
 }
 

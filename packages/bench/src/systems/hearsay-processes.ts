@@ -11,7 +11,7 @@ import {
 import { type Address, addressOf, type NodeRole } from '@hearsay/common/address';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import { connectControl } from '@hearsay/peer/cli/connect-control';
-import { FileClient, type FileClientRuntime } from '@hearsay/peer/files/file-client';
+import { FileClient } from '@hearsay/peer/files/file-client';
 import type { FetchedFile } from '@hearsay/peer/files/file-fetch';
 import { fileTarget } from '@hearsay/runtime/files/download-target';
 import { LogBlocks } from '@hearsay/runtime/log/log-reader';
@@ -185,14 +185,8 @@ async function fetchFile(
   traffic: LossyTraffic,
 ): Promise<void> {
   const socket = await DatagramClient.open(providers[0] as Address);
-  const lossySocket: FileClientRuntime = {
-    monotonicMs: () => socket.monotonicMs(),
-    wakeAt: (monotonicMs) => socket.wakeAt(monotonicMs),
-    sendDatagram: (to, bytes) => {
-      if (traffic.send(bytes)) socket.sendDatagram(to, bytes);
-    },
-  };
-  const client = new FileClient(lossySocket, providers, socket.secret);
+  traffic.applyTo(socket);
+  const client = new FileClient(socket, providers, socket.secret);
   socket.attach({
     wake: () => client.wake(),
     datagramReceived: (from, bytes) => {

@@ -14,9 +14,9 @@ import { pluralize } from '@hearsay/common/pluralize';
 import { type Result, success } from '@hearsay/common/result';
 import { type Cli, jsonOption } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
+import { type Columns, tableOf } from '@hearsay/runtime/cli/text-table';
 import type { LocalCluster, StartError } from '../processes/local-cluster.js';
 import { startTemporaryCluster } from '../processes/temporary-cluster.js';
-import { type Columns, tableOf } from './tables.js';
 
 export const soakOptions = {
   runs: count('--runs N', '20', [1, 10_000], {

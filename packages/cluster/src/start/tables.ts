@@ -1,33 +1,9 @@
 /** The tables of seeds and peers, and the order in which their columns shrink to fit a terminal. */
 import { addressOf, formatIp, type NodeId } from '@hearsay/common/address';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
-import { type CellPainter, formatTable } from '@hearsay/runtime/cli/text-table';
+import { type Columns, tableOf, type Variant } from '@hearsay/runtime/cli/text-table';
 import type { Counters } from '@hearsay/web/model/network-event';
 import type { LocalNode, NetworkState } from '../state/network-state.js';
-
-/** One way to show a column. Undefined hides the column. */
-type Variant<Row> =
-  | readonly [title: string, cellOf: (row: Row) => string, align?: 'right']
-  | undefined;
-
-/** Each column has a name, and its variants from the widest to the narrowest. */
-export type Columns<Row> = Record<string, Variant<Row>[]>;
-
-/**
- * @param shrinkOrder the names of the columns, in the order in which they take their next variant.
- */
-export function tableOf<Row>(
-  rows: readonly Row[],
-  columns: Columns<Row>,
-  shrinkOrder: string,
-  width: number,
-  paint?: CellPainter,
-): string[] {
-  const filled = (one: Variant<Row>) =>
-    one && { title: one[0], cells: rows.map(one[1]), ...(one[2] && { align: one[2] }) };
-  const all = Object.entries(columns).map(([name, list]) => ({ name, variants: list.map(filled) }));
-  return formatTable(all, shrinkOrder.split(' '), width, paint);
-}
 
 const shrinkOrders = {
   seeds: 'log registrations node peers refused peers reports peers removals pid',

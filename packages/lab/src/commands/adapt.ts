@@ -2,6 +2,7 @@
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
+import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { file, unset } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -126,11 +127,8 @@ function printInterrupted(drafts: readonly ClassDraft[], cli: Cli): number {
 
 /** Adapters of one dialect share a line, since the user needs to check only one of them. */
 function printClass(given: string, drafts: readonly ClassDraft[], cli: Cli): number {
-  const groups = new Map<string, ClassDraft[]>();
-  for (const draft of drafts.filter(({ file }) => file !== undefined)) {
-    groups.set(draft.dialect, [...(groups.get(draft.dialect) ?? []), draft]);
-  }
-  for (const group of groups.values()) {
+  const written = drafts.filter(({ file }) => file !== undefined);
+  for (const group of groupBy(written, ({ dialect }) => dialect).values()) {
     const [first] = group;
     const unclear = first?.notUnderstood ? `, ${first.notUnderstood} not understood` : '';
     cli.print([`${group.map(({ file }) => basename(file ?? '')).join(', ')}${unclear}`]);

@@ -66,3 +66,29 @@ export function formatTable(
 function variantWidth(variant: ColumnVariant): number {
   return Math.max(variant.title.length, ...variant.cells.map((cell) => widthOf(printable(cell))));
 }
+
+/** A variant whose cells come from the items of the rows. Undefined hides the column. */
+export type Variant<Row> =
+  | readonly [title: string, cellOf: (row: Row) => string, align?: 'right']
+  | undefined;
+
+/** Each column has a name, and its variants from the widest to the narrowest. */
+export type Columns<Row> = Record<string, Variant<Row>[]>;
+
+/**
+ * Like {@link formatTable}, with a row for each item.
+ *
+ * @param shrinkOrder the names of the columns, in the order in which they take their next variant.
+ */
+export function tableOf<Row>(
+  rows: readonly Row[],
+  columns: Columns<Row>,
+  shrinkOrder: string,
+  width: number,
+  paint?: CellPainter,
+): string[] {
+  const filled = (one: Variant<Row>) =>
+    one && { title: one[0], cells: rows.map(one[1]), ...(one[2] && { align: one[2] }) };
+  const all = Object.entries(columns).map(([name, list]) => ({ name, variants: list.map(filled) }));
+  return formatTable(all, shrinkOrder.split(' '), width, paint);
+}

@@ -37,7 +37,20 @@ const gapMax = 10;
  * @param tailStart the first number of the tail; by default the best one.
  */
 export function fitPowerLaw(numbers: readonly number[], tailStart?: number): PowerLaw | undefined {
-  return fitCounts(countsOf(numbers), tailStart);
+  const counts = countsOf(numbers);
+  let best: PowerLaw | undefined;
+  let [tail, logarithms] = [0, 0];
+  for (let at = counts.length - 1; at >= 0; at -= 1) {
+    const [from, count] = counts[at] as Count;
+    tail += count;
+    logarithms += count * Math.log(from);
+    if (tail < tailMin || (tailStart ?? from) !== from) continue;
+    const exponent = mostLikelyExponent(from, logarithms / tail);
+    const enough = best?.distance ?? Number.POSITIVE_INFINITY;
+    const distance = kolmogorovSmirnovDistance(counts, at, tail, exponent, enough);
+    if (distance < enough) best = { exponent, from, tail, distance };
+  }
+  return best;
 }
 
 /**
@@ -95,22 +108,6 @@ function countsOf(numbers: readonly number[]): Count[] {
   const counts = new Map<number, number>();
   for (const number of numbers) counts.set(number, (counts.get(number) ?? 0) + 1);
   return [...counts].sort(([a], [b]) => a - b);
-}
-
-function fitCounts(counts: readonly Count[], tailStart?: number): PowerLaw | undefined {
-  let best: PowerLaw | undefined;
-  let [tail, logarithms] = [0, 0];
-  for (let at = counts.length - 1; at >= 0; at -= 1) {
-    const [from, count] = counts[at] as Count;
-    tail += count;
-    logarithms += count * Math.log(from);
-    if (tail < tailMin || (tailStart ?? from) !== from) continue;
-    const exponent = mostLikelyExponent(from, logarithms / tail);
-    const enough = best?.distance ?? Number.POSITIVE_INFINITY;
-    const distance = kolmogorovSmirnovDistance(counts, at, tail, exponent, enough);
-    if (distance < enough) best = { exponent, from, tail, distance };
-  }
-  return best;
 }
 
 /**

@@ -3,6 +3,8 @@
  * sent, so each one bounds the offset between two clocks from one side. The estimate is the middle
  * between the tightest bounds. Bounds that contradict each other show that a clock has jumped.
  */
+
+import { append } from '@hearsay/common/group-by';
 import { type LineIndex, noMessage, rangeAt } from './line-index.js';
 import { kindCodes } from './network-event.js';
 
@@ -177,10 +179,4 @@ function orderingsIn(index: LineIndex, isSeed: (name: string) => boolean): Map<n
     }
   }
   return orderings;
-}
-
-function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [value]);
-  else list.push(value);
 }

@@ -1,5 +1,6 @@
 /** What the page knows about a network, and its state at any moment. */
 import type { NodeRole } from '@hearsay/common/address';
+import { append } from '@hearsay/common/group-by';
 import { pluralize } from '@hearsay/common/pluralize';
 import {
   type LifeKind,
@@ -52,9 +53,7 @@ export class Network {
     this.spansById = new Map([...(known?.spansById ?? []), ...changed]);
     this.spans = [...this.spansById.values(), ...overview.silences];
     for (const { kind, node, fromMs, toMs = Number.POSITIVE_INFINITY } of this.spans) {
-      if (!isLife(kind) || kind === 'running') continue;
-      if (!this.downTimes.has(node)) this.downTimes.set(node, []);
-      this.downTimes.get(node)?.push([fromMs, toMs]);
+      if (isLife(kind) && kind !== 'running') append(this.downTimes, node, [fromMs, toMs]);
     }
     this.marks = [...(known?.marks ?? []), ...overview.marks].sort((a, b) => a.atMs - b.atMs);
     this.nodes = overview.nodes.toSorted(

@@ -1,4 +1,6 @@
 /** The way of one gossip message. Hops come from the sender in each line, never from clocks. */
+
+import { groupBy } from '@hearsay/common/group-by';
 import type { Network } from './network.js';
 import type { Receipt } from './source.js';
 
@@ -52,14 +54,8 @@ export function spreadOf(network: Network, receipts: readonly Receipt[]): Spread
 
 function hopsOf(receipts: readonly Receipt[]): Hop[] {
   const firsts = new Map<string, Receipt>();
-  const children = new Map<string | undefined, Receipt[]>();
-  for (const receipt of receipts) {
-    if (firsts.has(receipt.node)) continue;
-    firsts.set(receipt.node, receipt);
-    const siblings = children.get(receipt.from);
-    if (siblings === undefined) children.set(receipt.from, [receipt]);
-    else siblings.push(receipt);
-  }
+  for (const receipt of receipts) if (!firsts.has(receipt.node)) firsts.set(receipt.node, receipt);
+  const children = groupBy(firsts.values(), ({ from }) => from);
   const hops = new Map<string, Hop>();
   const addTree = (node: string, receipt: Receipt | undefined, shownMs: number): void => {
     if (hops.has(node)) return;

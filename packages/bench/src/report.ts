@@ -2,7 +2,7 @@
 import { medianOf } from '@hearsay/common/averages';
 import { formatNumber, formatPercent } from '@hearsay/common/number-format';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
-import { type Columns, tableOf } from '@hearsay/runtime/cli/text-table';
+import { type Columns, formatTable } from '@hearsay/runtime/cli/text-table';
 import { groupsOf, numbersOf } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import { answerLines, type TableColumn } from '@hearsay/studies/write-study';
@@ -56,7 +56,7 @@ export function goalLines(
     measured: [['measured', measuredText, 'right']],
     rounds: [['rounds', rangeText, 'right'], undefined],
   };
-  return tableOf(judgements, table, 'rounds', columns, (text, name, row) => {
+  return formatTable(judgements, table, 'rounds', columns, (text, name, row) => {
     if (row < 0) return colors.dim(text);
     if (name !== 'verdict') return text;
     const { figure, isMet } = judgements[row] as GoalResult;

@@ -172,18 +172,13 @@ function firstWithCount([first = '', ...more]: readonly string[]): string {
 }
 
 function describe(placeOf: PlaceOf, problem: ConfigProblem): string {
-  const place = placeOf(problem.line);
   const quoted = JSON.stringify(problem.text);
-  switch (problem.code) {
-    case 'bad-address':
-      return `${place}: ${quoted} is not an address: ${problem.fix}`;
-    case 'other-format':
-      return `${place}: ${problem.fix}`;
-    case 'duplicate':
-      return `${place}: ${quoted} is a duplicate: ${problem.fix}`;
-    case 'too-many-seeds':
-      return `${place}: ${quoted} exceeds the maximum number of seeds: ${problem.fix}`;
-    case 'no-seeds':
-      return `${place}: no seeds in this file: ${problem.fix}`;
-  }
+  const causes: Record<ConfigProblem['code'], string> = {
+    'bad-address': `${quoted} is not an address: `,
+    'other-format': '',
+    duplicate: `${quoted} is a duplicate: `,
+    'too-many-seeds': `${quoted} exceeds the maximum number of seeds: `,
+    'no-seeds': 'no seeds in this file: ',
+  };
+  return `${placeOf(problem.line)}: ${causes[problem.code]}${problem.fix}`;
 }

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { medianOf } from '@hearsay/common/averages';
 import { formatPercent } from '@hearsay/common/number-format';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
-import { formatTable } from '@hearsay/runtime/cli/text-table';
+import type { Cli } from '@hearsay/runtime/cli/command';
+import { type CellPainter, type Columns, formatTable } from '@hearsay/runtime/cli/text-table';
 import { wrap } from '@hearsay/runtime/cli/wrap';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
 import { stringify } from 'csv-stringify/sync';
@@ -19,21 +20,15 @@ export interface StudyFilesOptions {
   readonly isQuick: boolean;
   /** The folder for the files. */
   readonly out: string;
-  readonly style: TerminalStyle;
 }
 
-/** The lines for the terminal, and the result as `--json` prints it. */
-export interface StudyOutput {
-  readonly lines: readonly string[];
-  readonly json: object;
-}
-
-/** Concludes from the rows of all runs. Throws if the files cannot be written. */
+/** Concludes from the rows of all runs, and prints that. Throws if it cannot write the files. */
 export async function writeStudy(
   study: Study,
   rows: readonly Row[],
-  { name, isQuick, out, style }: StudyFilesOptions,
-): Promise<StudyOutput> {
+  { name, isQuick, out }: StudyFilesOptions,
+  cli: Cli,
+): Promise<void> {
   const conclusion = study.conclude(rows);
   // Loaded only here, since Vega is larger than all the rest of the lab.
   const { drawFigure } = await import('./figure.js');
@@ -44,10 +39,8 @@ export async function writeStudy(
   writeFileSync(picture, figure);
   const files = [table, picture];
   const shown = studyTable(study, conclusion.table ?? mediansOf(study, rows));
-  return {
-    lines: [...answerLines(shown, conclusion.answer, style), '', files.join(' ')],
-    json: { name, question: study.question, answer: conclusion.answer, files, rows },
-  };
+  cli.print([...answerLines(shown, conclusion.answer, cli.style), '', files.join(' ')]);
+  cli.printJson({ name, question: study.question, answer: conclusion.answer, files, rows });
 }
 
 /** The columns are the varied values, the random seed, and the measured values. */
@@ -80,14 +73,11 @@ export function answerLines(
   answer: string,
   { columns: width, colors }: TerminalStyle,
 ): string[] {
-  const columns = table.map(({ name, cells }) => ({
-    name,
-    variants: [{ title: name, cells, align: 'right' as const }],
-  }));
-  const lines = formatTable(columns, [], width, (text, _, row) =>
-    row < 0 ? colors.dim(text) : text,
-  );
-  return [...lines, '', ...wrap(answer, width)];
+  const columns: Columns<number> = {};
+  for (const { name, cells } of table) columns[name] = [[name, (row) => cells[row] ?? '', 'right']];
+  const rows = [...(table[0]?.cells.keys() ?? [])];
+  const paint: CellPainter = (text, _, row) => (row < 0 ? colors.dim(text) : text);
+  return [...formatTable(rows, columns, '', width, paint), '', ...wrap(answer, width)];
 }
 
 function studyTable({ columns }: Study, rows: readonly Row[]): TableColumn[] {

@@ -14,7 +14,7 @@ import { pluralize } from '@hearsay/common/pluralize';
 import { type Result, success } from '@hearsay/common/result';
 import { type Cli, jsonOption } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
-import { type Columns, tableOf } from '@hearsay/runtime/cli/text-table';
+import { type Columns, formatTable } from '@hearsay/runtime/cli/text-table';
 import type { LocalCluster, StartError } from '../processes/local-cluster.js';
 import { startTemporaryCluster } from '../processes/temporary-cluster.js';
 
@@ -104,7 +104,12 @@ export function resultTable(runs: readonly SoakRun[]): string[] {
     verdict: [text('', (run) => (run.good ? 'good' : 'NOT GOOD'))],
   };
   const width = process.stdout.columns || Number.POSITIVE_INFINITY;
-  return tableOf([...runs, 'median', 'worst'], columns, 'peer wrong formed reported seeds', width);
+  return formatTable(
+    [...runs, 'median', 'worst'],
+    columns,
+    'peer wrong formed reported seeds',
+    width,
+  );
 }
 
 function formatOptionalTime(durationMs: number | null): string {

@@ -1,7 +1,7 @@
 /** The tables of seeds and peers, and the order in which their columns shrink to fit a terminal. */
 import { addressOf, formatIp, type NodeId } from '@hearsay/common/address';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
-import { type Columns, tableOf, type Variant } from '@hearsay/runtime/cli/text-table';
+import { type Columns, formatTable, type Variant } from '@hearsay/runtime/cli/text-table';
 import type { Counters } from '@hearsay/web/model/network-event';
 import type { LocalNode, NetworkState } from '../state/network-state.js';
 
@@ -115,7 +115,7 @@ export class NodeTables {
       ...own,
       log: [['log', ({ name }) => `${logDir}/${role}log_${addressOf(name).port}.txt`], undefined],
     };
-    return tableOf(nodes, columns, shrinkOrder, width, (text, column, row) => {
+    return formatTable(nodes, columns, shrinkOrder, width, (text, column, row) => {
       const state = states[row];
       if (row < 0 || state === 'removed') return colors.dim(text);
       if (column !== 'state') return text;

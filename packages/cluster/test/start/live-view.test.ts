@@ -132,9 +132,8 @@ test('any text stays on one line and within its column', () => {
       fc.string({ unit: 'binary', maxLength: 30 }),
       fc.integer({ min: 0, max: 30 }),
       (text, width) => {
-        const columns = [{ name: 'a', variants: [{ title: 'a', cells: [text] }] }];
         expect(clip(text, width)).not.toMatch(/[\p{Cc}\p{Zl}\p{Zp}\p{Cs}]/u);
-        for (const line of formatTable(columns, [], width))
+        for (const line of formatTable([text], { a: [['a', String]] }, '', width))
           expect(widthOf(line)).toBeLessThanOrEqual(width);
       },
     ),
@@ -151,12 +150,8 @@ test('columns are aligned after names in any script', () => {
     'e\u0301t\u0065\u0301',
     'x',
   ];
-  const variant = { title: 'marks', cells: cells.map(() => '10') };
-  const columns = [
-    { name: 'a', variants: [{ title: 'name', cells }] },
-    { name: 'b', variants: [variant] },
-  ];
-  const [head = '', ...rows] = formatTable(columns, [], 80);
+  const columns = { a: [['name', String]], b: [['marks', () => '10']] } as const;
+  const [head = '', ...rows] = formatTable(cells, columns, '', 80);
   const place = widthOf(head.slice(0, head.indexOf('marks')));
   for (const [index, row] of rows.entries()) {
     expect(row.startsWith(cells[index] as string)).toBe(true);

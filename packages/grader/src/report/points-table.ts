@@ -4,7 +4,7 @@
 
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { clip, printable } from '@hearsay/runtime/cli/printable';
-import { type ColumnVariant, formatTable } from '@hearsay/runtime/cli/text-table';
+import { type Columns, formatTable, type Variant } from '@hearsay/runtime/cli/text-table';
 import { wrap } from '@hearsay/runtime/cli/wrap';
 import { formatPoints, type Points } from '../grade/grade.js';
 import { stableName } from '../grade/rubric.js';
@@ -17,6 +17,8 @@ const itemWidthMin = 24;
 
 const words = { ...verdictLabels, part: 'PART' };
 
+type Row = GradeView['items'][number] | 'total';
+
 /** The table with its total. @param page the path of the report. */
 export function pointsTable(
   view: GradeView,
@@ -24,28 +26,27 @@ export function pointsTable(
   { columns, colors }: TerminalStyle,
 ): string[] {
   const { items, submission, rubric, score, open, possible, notGraded } = view;
-  const column = (title: keyof Points): ColumnVariant => {
-    const cells = items.map(({ [title]: points }) => (points === 0 ? '' : formatPoints(points)));
+  const column = (title: keyof Points): Variant<Row> => {
     const sum = title === 'open' || score !== undefined ? formatPoints(view[title]) : '-';
-    return { title, cells: [...cells, sum], align: 'right' };
+    const cellOf = (points: number) => (points === 0 ? '' : formatPoints(points));
+    return [title, (row) => (row === 'total' ? sum : cellOf(row[title])), 'right'];
   };
-  const texts = items.map(({ item, points }) => (points === 0 ? `${item} (advice)` : item));
-  const labels = [...texts, `of ${formatPoints(possible)} points`];
+  const labelOf = (row: Row) => {
+    if (row === 'total') return `of ${formatPoints(possible)} points`;
+    return row.points === 0 ? `${row.item} (advice)` : row.item;
+  };
   const room = Math.max(itemWidthMin, columns - pointsWidth);
-  const table = [
-    { name: 'verdict', variants: [{ title: '', cells: items.map(({ label }) => words[label]) }] },
-    { name: 'earned', variants: [column('earned')] },
-    { name: 'lost', variants: [column('lost'), undefined] },
-    { name: 'open', variants: [column('open')] },
-    {
-      name: 'item',
-      variants: [
-        { title: 'item', cells: labels },
-        { title: 'item', cells: labels.map((text) => clip(text, room)) },
-      ],
-    },
-  ];
-  const lines = formatTable(table, ['item', 'lost'], columns, (text, name, row) => {
+  const table: Columns<Row> = {
+    verdict: [['', (row) => (row === 'total' ? '' : words[row.label])]],
+    earned: [column('earned')],
+    lost: [column('lost'), undefined],
+    open: [column('open')],
+    item: [
+      ['item', labelOf],
+      ['item', (row) => clip(labelOf(row), room)],
+    ],
+  };
+  const lines = formatTable([...items, 'total'], table, 'item lost', columns, (text, name, row) => {
     const verdict = items[row]?.verdict;
     if (row < 0) return colors.dim(text);
     if (verdict === undefined) return colors.bold(text);

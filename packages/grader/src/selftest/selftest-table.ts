@@ -5,7 +5,7 @@
 
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { printable } from '@hearsay/runtime/cli/printable';
-import { type ColumnVariant, formatTable } from '@hearsay/runtime/cli/text-table';
+import { type Columns, formatTable } from '@hearsay/runtime/cli/text-table';
 import { failureLines } from '../report/scenario-lines.js';
 import type { VariationResult } from './selftest.js';
 import { fairnessOf, type SubmissionResult } from './submission-selftest.js';
@@ -15,19 +15,15 @@ export function selftestTable(
   results: readonly VariationResult[],
   { columns: width, colors }: TerminalStyle,
 ): string[] {
-  const text = (title: string, cellOf: (result: VariationResult) => string): ColumnVariant => ({
-    title,
-    cells: results.map(cellOf),
-  });
-  const columns = [
-    text('', ({ isAsPromised }) => (isAsPromised ? 'good' : 'NOT GOOD')),
-    text('submission', ({ variation }) => variation.name),
-    { ...text('points', ({ earned }) => String(earned)), align: 'right' as const },
-    text('lost', ({ lost }) => lost.map(printable).join(' | ') || '-'),
-  ].map((variant, index) => ({ name: String(index), variants: [variant] }));
-  return formatTable(columns, [], width, (cell, name, row) => {
+  const columns: Columns<VariationResult> = {
+    verdict: [['', ({ isAsPromised }) => (isAsPromised ? 'good' : 'NOT GOOD')]],
+    submission: [['submission', ({ variation }) => variation.name]],
+    points: [['points', ({ earned }) => String(earned), 'right']],
+    lost: [['lost', ({ lost }) => lost.map(printable).join(' | ') || '-']],
+  };
+  return formatTable(results, columns, '', width, (cell, name, row) => {
     if (row < 0) return colors.dim(cell);
-    if (name !== '0') return cell;
+    if (name !== 'verdict') return cell;
     return results[row]?.isAsPromised ? colors.green(cell) : colors.red(cell);
   }).map((line) => line.trimEnd());
 }

@@ -95,10 +95,8 @@ async function mergeStudyShards(found: FoundShards, values: MergeValues, cli: Cl
   if (study === undefined) throw new UsageError(`there is no study \`${name}\` in this version`);
   checkOut(out, found);
   const rows = joinShards(shards.map(({ results }) => results)).flat();
-  const { style } = cli;
-  const { lines, json } = await writeStudy(study, rows, { name, isQuick, out, style });
-  cli.print([style.colors.bold(study.question), '', ...lines]);
-  cli.printJson(json);
+  cli.print([cli.style.colors.bold(study.question), '']);
+  await writeStudy(study, rows, { name, isQuick, out }, cli);
   return 0;
 }
 

@@ -83,8 +83,6 @@ export const studyCommand = labCommand(program, async (values, cli) => {
     cli.printJson({ name, shard, runs });
     return 0;
   }
-  const { lines, json } = await writeStudy(study, runs.flat(), { name, isQuick, out, style });
-  cli.print(lines);
-  cli.printJson(json);
+  await writeStudy(study, runs.flat(), { name, isQuick, out }, cli);
   return 0;
 });

@@ -6,7 +6,7 @@ import { asList, oneOf } from '@hearsay/common/options/parsers';
 import { type MemberStatus, memberStatuses } from '@hearsay/common/protocol/agent-message';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { clip } from '@hearsay/runtime/cli/printable';
-import { type Column, formatTable } from '@hearsay/runtime/cli/text-table';
+import { type Columns, formatTable, type Variant } from '@hearsay/runtime/cli/text-table';
 import { hasTags } from '../agent/queries.js';
 import { controlCommand, exitCodes, tagFilter, tagTexts, valuesByKey } from './control-command.js';
 
@@ -54,34 +54,24 @@ function table(
   members: readonly MemberInfo[],
   { columns: width, colors }: TerminalStyle,
 ): string[] {
-  const variant = (title: string, cell: (member: MemberInfo) => string) => ({
-    title,
-    cells: members.map((member) => cell(member) || '-'),
-  });
-  const rtt = ({ rttMs }: MemberInfo) => (rttMs === undefined ? '' : `${rttMs.toFixed(1)}ms`);
-  const columns: Column[] = [
-    {
-      name: 'name',
-      variants: [variant('NAME', ({ name }) => name), variant('NAME', (one) => clip(one.name, 21))],
-    },
-    {
-      name: 'address',
-      variants: [
-        variant('ADDRESS', ({ address }) => address),
-        // The addresses of members without a name stay in the first column.
-        undefined,
-      ],
-    },
-    { name: 'status', variants: [variant('STATUS', ({ status }) => status)] },
-    { name: 'rtt', variants: [{ ...variant('RTT', rtt), align: 'right' }, undefined] },
-    { name: 'version', variants: [variant('VERSION', (one) => one.version ?? ''), undefined] },
-  ];
-  const tags = variant('TAGS', (member) => tagTexts(member.tags).join(','));
+  const rtt = ({ rttMs }: MemberInfo) => (rttMs === undefined ? '-' : `${rttMs.toFixed(1)}ms`);
+  const tags = (member: MemberInfo) => tagTexts(member.tags).join(',') || '-';
   // One member with long tags must not hide the other columns.
-  const shortTags = [80, 60, 45, 33, 24, 12].map((widthMax) => ({
-    ...tags,
-    cells: tags.cells.map((cell) => clip(cell, widthMax)),
-  }));
+  const shortTags = [80, 60, 45, 33, 24, 12].map(
+    (widthMax): Variant<MemberInfo> => ['TAGS', (member) => clip(tags(member), widthMax)],
+  );
+  const columns: Columns<MemberInfo> = {
+    name: [
+      ['NAME', ({ name }) => name || '-'],
+      ['NAME', ({ name }) => clip(name, 21) || '-'],
+    ],
+    // The addresses of members without a name stay in the first column.
+    address: [['ADDRESS', ({ address }) => address || '-'], undefined],
+    status: [['STATUS', ({ status }) => status]],
+    rtt: [['RTT', rtt, 'right'], undefined],
+    version: [['VERSION', ({ version }) => version || '-'], undefined],
+    tags: [['TAGS', tags], ...shortTags],
+  };
   const paints: Record<MemberStatus, (text: string) => string> = {
     alive: colors.green,
     suspect: colors.yellow,
@@ -93,11 +83,6 @@ function table(
     if (member === undefined) return colors.bold(column === 'tags' ? text.trimEnd() : text);
     return column === 'status' ? paints[member.status](text) : text;
   };
-  const lines = formatTable(
-    [...columns, { name: 'tags', variants: [tags, ...shortTags] }],
-    ['tags', 'tags', 'tags', 'tags', 'tags', 'version', 'name', 'rtt', 'tags', 'address'],
-    width,
-    paint,
-  );
-  return lines.map((line) => line.trimEnd());
+  const shrinkOrder = 'tags tags tags tags tags version name rtt tags address';
+  return formatTable(members, columns, shrinkOrder, width, paint).map((line) => line.trimEnd());
 }

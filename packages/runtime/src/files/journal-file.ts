@@ -26,6 +26,7 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import { hasFileOpen } from '../process/other-process.js';
 import { isSameFile } from './folder-file.js';
 import { makeFolder } from './make-folder.js';
+import { describeError } from './system-error.js';
 import { toUtf8 } from './text-file.js';
 
 const writerLine = `# Process ${process.pid} writes here.\n`;
@@ -94,11 +95,6 @@ export function checkSameFile(path: string, file: number): void {
 
 export function describeProblem(path: string, { line, text, fix }: LineProblem): string {
   return `${path}:${line}: ${JSON.stringify(text)} is not valid: ${fix}`;
-}
-
-/** The message of a system error, without the system call and the path that Node appends. */
-export function describeError(error: unknown): string {
-  return (error as Error).message.replace(/, \w+( '.*')?$/, '');
 }
 
 export class JournalFile implements Journal {

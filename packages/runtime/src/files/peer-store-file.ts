@@ -16,13 +16,8 @@ import {
   removedPeerLine,
 } from '@hearsay/common/node/peer-store';
 import { failure, type Result, success } from '@hearsay/common/result';
-import {
-  checkSameFile,
-  describeError,
-  describeProblem,
-  readJournal,
-  replaceJournal,
-} from './journal-file.js';
+import { checkSameFile, describeProblem, readJournal, replaceJournal } from './journal-file.js';
+import { describeError } from './system-error.js';
 
 /**
  * Opens or creates the file. The error is one line. Never throws.

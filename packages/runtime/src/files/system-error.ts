@@ -14,3 +14,8 @@ export function errorCodeOf(work: () => unknown): string | undefined {
     return codeOf(error);
   }
 }
+
+/** The message of a system error, without the system call and the path that Node appends. */
+export function describeError(error: unknown): string {
+  return (error as Error).message.replace(/, \w+( '.*')?$/, '');
+}

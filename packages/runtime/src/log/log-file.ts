@@ -20,23 +20,13 @@ import {
 import { dirname } from 'node:path';
 import { isSameFile } from '../files/folder-file.js';
 import { makeFolder } from '../files/make-folder.js';
+import { describeError } from '../files/system-error.js';
 import { findLogOwner, isRegularFile, rotateLog } from './log-rotation.js';
 
 /** Milliseconds between checks whether the file still exists and can be written. */
 const checkMs = 500;
 /** Milliseconds before retrying a full pipe (`mkfifo`). */
 const pipeRetryMs = 20;
-
-interface LogFileListener {
-  /** The file cannot be written; writing will be retried. */
-  readonly failed: (error: Error) => void;
-  /** All queued lines have been written after a failure. */
-  readonly recovered: () => void;
-  /** The file was removed or moved, and a new one was created. */
-  readonly replaced: () => void;
-  /** Identifies the run and its node; every new file starts with it. */
-  readonly firstLine: () => string;
-}
 
 /** Identifies an open file independently of its name. */
 interface OpenedLog {
@@ -66,10 +56,15 @@ export class LogFile {
   private checkTimer: NodeJS.Timeout | undefined;
   private readonly onChange = () => this.check();
 
+  /**
+   * @param warn receives a line when writing fails, works again, or continues in a new file.
+   * @param firstLine identifies the run and its node; every new file starts with it.
+   */
   constructor(
     private readonly path: string,
     private readonly ownAddress: string,
-    private readonly listener: LogFileListener,
+    private readonly warn: (line: string) => void,
+    private readonly firstLine: () => string,
   ) {
     // Unlike a timer, it polls without running JavaScript, which halves its cost for an idle node.
     watchFile(path, { interval: checkMs, persistent: false }, this.onChange);
@@ -99,7 +94,7 @@ export class LogFile {
         // Not the size that was found: it may include a write that is yet to be counted.
         this.size = 0;
         if (!this.isWriting) this.restartLine();
-        this.queue.push(Buffer.from(this.listener.firstLine()));
+        this.queue.push(Buffer.from(this.firstLine()));
       }
       this.writeNext();
     });
@@ -167,7 +162,7 @@ export class LogFile {
     }
     if (this.hasFailed && this.queue.length === 0) {
       this.hasFailed = false;
-      this.listener.recovered();
+      this.warn(`the log file ${this.path} can be written again`);
     }
     this.writeNext();
   }
@@ -180,7 +175,8 @@ export class LogFile {
       }, pipeRetryMs);
       return;
     }
-    if (!this.hasFailed) this.listener.failed(error);
+    const problem = `cannot write the log file ${this.path} (${describeError(error)})`;
+    if (!this.hasFailed) this.warn(`${problem}; the node continues and will retry`);
     this.hasFailed = true;
     this.checkSoon();
     this.onEnded?.();
@@ -197,8 +193,8 @@ export class LogFile {
     const opened = openLog(this.path);
     this.size = 0;
     if (this.hasWritten) {
-      this.listener.replaced();
-      this.queue.unshift(Buffer.from(this.listener.firstLine()));
+      this.warn(`the log file ${this.path} was removed or moved; a new one was created`);
+      this.queue.unshift(Buffer.from(this.firstLine()));
     }
     return opened;
   }

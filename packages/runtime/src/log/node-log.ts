@@ -17,7 +17,6 @@ import winston from 'winston';
 import Transport from 'winston-transport';
 import type { Colors } from '../cli/colors.js';
 import type { Screen } from '../cli/terminal.js';
-import { describeError } from '../files/journal-file.js';
 import { LogFile } from './log-file.js';
 import { ScreenView } from './screen-view.js';
 
@@ -96,16 +95,10 @@ export class NodeLog {
 
   private openFile(): LogFile {
     const { address, warn } = this.options;
-    const name = `the log file ${this.path}`;
-    const file = new LogFile(this.path, address, {
-      failed: (error) =>
-        warn(`cannot write ${name} (${describeError(error)}); the node continues and will retry`),
-      recovered: () => warn(`${name} can be written again`),
-      replaced: () => warn(`${name} was removed or moved; a new one was created`),
-      firstLine: () =>
-        this.firstRecord === undefined ? '' : `${this.toLine(this.firstRecord).text}\n`,
-    });
-    this.addOutput(`${name} is written too slowly or not at all`, {
+    const firstLine = () =>
+      this.firstRecord === undefined ? '' : `${this.toLine(this.firstRecord).text}\n`;
+    const file = new LogFile(this.path, address, warn, firstLine);
+    this.addOutput(`the log file ${this.path} is written too slowly or not at all`, {
       render: (lines) => lines.map(({ text }) => text),
       write: (lines) => file.write(lines),
       waitingBytes: () => file.waitingBytes,

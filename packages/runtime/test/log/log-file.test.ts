@@ -13,8 +13,12 @@ let file: LogFile;
 
 beforeEach(() => {
   path = join(scratchFolder(), 'log.txt');
-  const listener = { failed() {}, recovered() {}, replaced() {}, firstLine: () => 'again\n' };
-  file = new LogFile(path, '127.0.0.1:6001', listener);
+  file = new LogFile(
+    path,
+    '127.0.0.1:6001',
+    () => {},
+    () => 'again\n',
+  );
 });
 
 /** Returns the function that answers the check. */

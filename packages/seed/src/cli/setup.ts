@@ -5,12 +5,8 @@ import { type Address, formatAddress, isWildcardIp, sameAddress } from '@hearsay
 import { LIMITS } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
 import { keyFromSecret, signerOf } from '@hearsay/common/signatures';
-import {
-  describeError,
-  describeProblem,
-  JournalFile,
-  readJournal,
-} from '@hearsay/runtime/files/journal-file';
+import { describeProblem, JournalFile, readJournal } from '@hearsay/runtime/files/journal-file';
+import { describeError } from '@hearsay/runtime/files/system-error';
 import { type Credentials, credentialsOf } from '@hearsay/runtime/keys/credentials';
 import { type Machine, processFacts } from '@hearsay/runtime/machine';
 import { credentialsFor, readSeeds, type SeedSource } from '@hearsay/runtime/node-config';

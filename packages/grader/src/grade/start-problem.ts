@@ -6,11 +6,11 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
+import { roleOf } from '../history/run-event.js';
 import type { ProgramRun } from '../program/submission/node-folders.js';
 import { adapterMisfit } from '../program/submission/program-folder.js';
 import { isSystemName } from '../program/submission/submission-files.js';
-import type { ScenarioReport } from '../run/outcome.js';
-import { nodesWith } from '../run/outcome.js';
+import { nodesWith, type ScenarioReport } from '../run/outcome.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { nodeNamesOf } from '../run/scenario/node-selection.js';
 import { nodeCountsOf } from '../run/scenario/scenario.js';
@@ -75,11 +75,7 @@ function nodeStartsOf(report: ScenarioReport, scenarios: readonly NamedScenario[
   const listening = new Set(nodesWith(report, 'listening'));
   return nodesWith(report, 'started')
     .filter((node) => !labNodes.has(node))
-    .map((node) => ({
-      role: node.startsWith('seed') ? 'seed' : 'peer',
-      listens: listening.has(node),
-      report,
-    }));
+    .map((node) => ({ role: roleOf(node), listens: listening.has(node), report }));
 }
 
 /** The names of the first files, which show if a path is wrong. */

@@ -6,10 +6,16 @@
  * is.
  */
 
+import type { NodeRole } from '@hearsay/common/address';
 import type { FileMessage } from '@hearsay/common/protocol/file-message';
 
 /** As in scenarios and reports: `seed 1`, `peer 3`, `guest 1`. */
 export type NodeName = string;
+
+/** Guests and the lab's own client act as peers. */
+export function roleOf(name: NodeName): NodeRole {
+  return name.startsWith('seed') ? 'seed' : 'peer';
+}
 
 /** The identifying fields of a gossip message, however a program wraps or logs it. */
 export type MessageId = string;

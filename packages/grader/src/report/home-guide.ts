@@ -7,14 +7,13 @@
  */
 
 import { ownIpsFor } from '@hearsay/cluster/ports/run-ports';
-import type { Address } from '@hearsay/common/address';
-import { formatAddress } from '@hearsay/common/address';
+import { type Address, formatAddress } from '@hearsay/common/address';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { failure, type Result } from '@hearsay/common/result';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import type { NodeName } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
-import type { Adapter, ProgramConfig } from '../program/adapters/adapter.js';
+import { type Adapter, type ProgramConfig, programOf } from '../program/adapters/adapter.js';
 import {
   commandWords,
   createInvocation,
@@ -26,9 +25,8 @@ import {
 } from '../program/adapters/placeholders.js';
 import { seedListLines } from '../program/submission/node-folders.js';
 import { nodeNamesOf } from '../run/scenario/node-selection.js';
-import type { Scenario, Step } from '../run/scenario/scenario.js';
-import { linksOf, nodeCountsOf } from '../run/scenario/scenario.js';
-import { KnownNodes, neighborPlaceholders, nodePlaceholders } from '../run/startup-addresses.js';
+import { linksOf, nodeCountsOf, type Scenario, type Step } from '../run/scenario/scenario.js';
+import { KnownNodes, nodePlaceholders } from '../run/startup-addresses.js';
 import type { PlayedStep } from './played-steps.js';
 
 /** Something to type. */
@@ -197,15 +195,14 @@ class HomeNetwork {
 
   /** Starts nodes in terminals of their own, or again in those where they ran before. */
   start(names: readonly NodeName[], known: readonly NodeName[], isAgain = false): HomeStep[] {
-    const { seed, peer, 'one-process-for-all-seeds': isOneProcess } = this.adapter;
+    const isOneProcess = this.adapter['one-process-for-all-seeds'];
     this.known.add(names, known);
     for (const name of names) this.noteLogs(name);
     const started = names.filter((name) => !isOneProcess || !/^seed (?!1$)/.test(name));
     return started.map((name) => {
       const isSeed = name.startsWith('seed');
       const values = this.valuesFor(name);
-      const program = (isSeed ? seed : undefined) ?? peer;
-      const { line, answers } = this.commandOf(program, values);
+      const { line, answers } = this.commandOf(programOf(this.adapter, name), values);
       const where = isSeed && isOneProcess ? 'all seeds' : name;
       return { where, lines: [...(isAgain ? [] : this.folderLines(name, values)), line], answers };
     });
@@ -217,12 +214,10 @@ class HomeNetwork {
   }
 
   private noteLogs(name: NodeName): void {
-    const { seed, peer, 'chooses-ports': choosesPorts } = this.adapter;
-    const isSeed = name.startsWith('seed');
-    const { log } = (isSeed ? seed : undefined) ?? peer;
-    const values = { ...this.valuesFor(name), ...(choosesPorts && !isSeed && { port: '*' }) };
+    const choosesPort = this.adapter['chooses-ports'] && name.startsWith('peer');
+    const values = { ...this.valuesFor(name), ...(choosesPort && { port: '*' }) };
     const folder = this.hasOwnFolders ? `${ownFolderOf(name)}/` : '';
-    for (const one of log) {
+    for (const one of programOf(this.adapter, name).log) {
       const path = fillPlaceholders(one, values);
       const file = one === 'stdout' ? one : `${folder}${path}`;
       this.writers.set(file, (this.writers.get(file) ?? new Set()).add(name));
@@ -277,10 +272,10 @@ class HomeNetwork {
 
   private valuesFor(name: NodeName): PlaceholderValues {
     const address = this.addressOf(name);
+    const neighbors = this.known.of(name).map((other) => this.addressOf(other));
     return {
       ...folderValues,
-      ...nodePlaceholders(address, this.timing, this.scenario.network.seeds),
-      ...neighborPlaceholders(this.known.of(name).map((other) => this.addressOf(other))),
+      ...nodePlaceholders(address, this.timing, this.scenario.network.seeds, neighbors),
       advertised: formatAddress(address),
       shared: sharedFolderOf(name),
       'config-file': this.adapter.config.file,

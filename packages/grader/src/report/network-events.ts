@@ -7,7 +7,7 @@
 import { formatSeconds } from '@hearsay/common/number-format';
 import { onPurpose } from '@hearsay/web/model/network-event';
 import type { RecordedEvent } from '@hearsay/web/read/events-file';
-import type { LoggedEvent, RunEvent, RunEventOf } from '../history/run-event.js';
+import { type LoggedEvent, type RunEvent, type RunEventOf, roleOf } from '../history/run-event.js';
 import type { RunHistory } from '../history/run-history.js';
 import { neighborPeriodsIn } from '../judge/projections/neighbor-periods.js';
 import { peerListsIn, type SentPeerList } from '../judge/projections/peer-lists.js';
@@ -44,7 +44,7 @@ export function networkEventsOf(events: readonly RunEvent[]): TranslatedEvent[] 
     .sort((a, b) => a.atMs - b.atMs)
     .map(({ atMs, node, ...rest }) => ({
       atMs: Math.round(1_000 * atMs) / 1_000,
-      ...(isNode(node) ? { node, role: node.startsWith('seed') ? 'seed' : 'peer' } : { node: '' }),
+      ...(isNode(node) ? { node, role: roleOf(node) } : { node: '' }),
       ...rest,
     }));
 }

@@ -11,13 +11,13 @@ import type { Address, NodeRole } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { EventRecorder } from '../history/event-recorder.js';
 import type { NodeName } from '../history/run-event.js';
-import type { ProgramConfig } from '../program/adapters/adapter.js';
+import { programOf } from '../program/adapters/adapter.js';
 import type { LogReader } from '../program/adapters/log-reader.js';
 import { excerptOf } from '../program/adapters/message-splitter.js';
-import type { PlaceholderValues } from '../program/adapters/placeholders.js';
 import {
   createInvocation,
   type Invocation,
+  type PlaceholderValues,
   SetupError,
   setupFailure,
 } from '../program/adapters/placeholders.js';
@@ -56,8 +56,6 @@ export interface NodeSpec {
   readonly name: NodeName;
   readonly names: readonly NodeName[];
   readonly role: NodeRole;
-  readonly program: ProgramConfig;
-
   /** Empty if the program chooses its port. */
   readonly ports: readonly number[];
   /** The seeds as this node is to know them. */
@@ -248,7 +246,7 @@ export class NodeUnderTest {
     const values = await nodeFolders.prepare({ ...this.spec, values: await this.spec.values() });
     const { shared } = values;
     if (shared !== undefined && sharesFiles(adapter)) await files.copyTo(node, shared);
-    const invocation = createInvocation(this.spec.program, adapter, values);
+    const invocation = createInvocation(programOf(adapter, node), adapter, values);
     if (!invocation.ok) throw new SetupError(invocation.error);
     const { answers, environment, logsToStdout } = invocation.value;
     const [word = '', ...words] = invocation.value.command;

@@ -9,44 +9,34 @@ import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { RunPorts } from '@hearsay/cluster/ports/run-ports';
-import type { Address, NodeRole } from '@hearsay/common/address';
-import { formatAddress } from '@hearsay/common/address';
+import { type Address, formatAddress, type NodeRole } from '@hearsay/common/address';
 import { Random } from '@hearsay/common/random';
 import { type Result, success } from '@hearsay/common/result';
 import type { EventRecorder } from '../history/event-recorder.js';
-import type { NodeName, WireEvent } from '../history/run-event.js';
+import { type NodeName, roleOf, type WireEvent } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import { formatNames } from '../judge/check-helpers.js';
-import type { ProgramConfig } from '../program/adapters/adapter.js';
 import { classicProgram } from '../program/adapters/load-adapter.js';
 import { LogReader } from '../program/adapters/log-reader.js';
 import type { MessageCodec } from '../program/adapters/message-codec.js';
+import { MessageWriter } from '../program/adapters/message-writer.js';
 import {
   fillPlaceholders,
   type PlaceholderValues,
   setupFailure,
   trySetup,
+  usesPlaceholder,
 } from '../program/adapters/placeholders.js';
 import { FakePing } from '../program/sandbox/fake-ping.js';
 import { NodeFolders, type ProgramRun } from '../program/submission/node-folders.js';
-import { GuestNodes, labName, type SendRequest } from './guests/guest-nodes.js';
+import { GuestNodes, labName } from './guests/guest-nodes.js';
 import type { GuestBehavior } from './guests/guest-peer.js';
 import { type ScenarioFile, SharedFiles } from './guests/shared-files.js';
 import { type NodeSpec, NodeUnderTest, type RunContext } from './node-under-test.js';
 import type { WirePiece } from './proxy/proxy-connection.js';
 import { ProxyNetwork } from './proxy/proxy-network.js';
-import type { Step } from './scenario/scenario.js';
-import { isFileRequestKind, StepError } from './scenario/scenario.js';
-import {
-  connectsSeedsDirectly,
-  inSeedOrder,
-  isUnreadable,
-  KnownNodes,
-  neighborPlaceholders,
-  nodePlaceholders,
-  sharesFiles,
-  usesCommonAddresses,
-} from './startup-addresses.js';
+import { type Step, StepError } from './scenario/scenario.js';
+import { KnownNodes, nodePlaceholders, proxyModeFor } from './startup-addresses.js';
 
 export interface ScenarioNetworkOptions extends ProgramRun {
   readonly recorder: EventRecorder;
@@ -83,6 +73,8 @@ type NodeNameList = readonly NodeName[];
 export class ScenarioNetwork {
   /** A program that runs several nodes has an entry for each. */
   private readonly nodes = new Map<NodeName, NodeUnderTest>();
+  /** Knows where each node listens. */
+  readonly proxy: ProxyNetwork;
   readonly guests: GuestNodes;
   private readonly files: SharedFiles;
   private readonly fakePing: FakePing;
@@ -96,23 +88,24 @@ export class ScenarioNetwork {
   private constructor(
     private readonly options: ScenarioNetworkOptions,
     private readonly ports: RunPorts,
-    /** Knows where each node listens. */
-    readonly proxy: ProxyNetwork,
   ) {
-    const { seeds, peers, guestSeeds, codec, adapter, folder } = options;
-    const files = new SharedFiles(options.files, options.recorder);
+    const { seeds, peers, guestSeeds, codec, adapter, folder, recorder } = options;
+    const report = (event: WireEvent): void => recorder.add(event);
+    const proxy = new ProxyNetwork({ ...options, ...proxyModeFor(adapter), ports, report });
+    this.proxy = proxy;
+    const files = new SharedFiles(options.files, recorder);
     this.files = files;
-    this.guests = new GuestNodes({ ...options, examples: adapter.examples, ports, proxy, files });
+    const writer = new MessageWriter(codec, adapter.examples);
+    this.guests = new GuestNodes({ ...options, writer, ports, proxy, files });
     this.knownNodes = new KnownNodes(options.links);
     this.fakePing = new FakePing(join(folder, 'lent'), ({ ip, answered, caller: node }) => {
       const target = proxy.nameOf({ ip, port: undefined }) ?? ip;
-      if (node !== undefined)
-        options.recorder.add({ kind: 'pinged', node, whom: target, answered });
+      if (node !== undefined) recorder.add({ kind: 'pinged', node, whom: target, answered });
     });
     const contextFor = (run: ProgramRun): RunContext => ({
       ...run,
       files,
-      recorder: options.recorder,
+      recorder,
       nodeFolders: new NodeFolders(run),
       logReader: new LogReader(run.adapter, codec, proxy),
       sharedLogs: new Set(),
@@ -121,34 +114,31 @@ export class ScenarioNetwork {
     const context = contextFor(options);
     const programs = adapter['one-process-for-all-seeds'] ? [seeds] : seeds.map((name) => [name]);
     if (adapter.seed !== undefined && !guestSeeds) {
-      for (const names of programs) this.addNode(context, names, 'seed', adapter.seed);
+      for (const names of programs) this.addNode(context, names);
     }
     const classic =
       options.classic.length > 0
         ? contextFor({ ...options, ...classicProgram(), builds: undefined })
         : context;
     for (const name of peers) {
-      const own = options.classic.includes(name) ? classic : context;
-      this.addNode(own, [name], 'peer', own.adapter.peer);
+      this.addNode(options.classic.includes(name) ? classic : context, [name]);
     }
   }
 
   /** The error is a sentence. Throws if the machine lacks resources. */
   static async open(options: ScenarioNetworkOptions): Promise<Result<ScenarioNetwork, string>> {
-    const { seeds, peers, guests, codec, recorder, random } = options;
+    const { seeds, peers, guests, adapter } = options;
     const names = [...seeds, ...peers, ...guests, labName];
-    const { 'own-ips': hasOwnIps, 'port-digits': digits } = options.adapter;
-    const ownIps = hasOwnIps || usesCommonAddresses(options.adapter);
+    const ownIps = adapter['own-ips'] || proxyModeFor(adapter).hasSharedEndpoints;
+    const digits = adapter['port-digits'];
     // Not the run's own random source: consecutive runs would get the same ports, and programs that
     // do not reuse addresses could not listen there for a minute.
     const portRandom = new Random(randomInt(randomSeedMax));
     const ports = await RunPorts.claim(names, portRandom, { ownIps, digits });
     if (!ports.ok) return ports;
-    const report = (event: WireEvent): void => recorder.add(event);
-    const proxy = new ProxyNetwork(ports.value, codec, random, report, options.onPiece);
     let network: ScenarioNetwork | undefined;
     try {
-      network = new ScenarioNetwork(options, ports.value, proxy);
+      network = new ScenarioNetwork(options, ports.value);
       await network.prepare();
       return success(network);
     } catch (error) {
@@ -162,15 +152,10 @@ export class ScenarioNetwork {
   private async prepare(): Promise<void> {
     const { ports, proxy } = this;
     const { seeds, peers, guests, adapter, guestSeeds } = this.options;
-    for (const name of seeds) proxy.add(name, 'seed', ports.addressOf(name));
-    for (const name of [...guests, labName]) proxy.add(name, 'peer', ports.addressOf(name));
+    for (const name of [...seeds, ...guests, labName]) proxy.add(name, ports.addressOf(name));
     for (const name of peers) {
-      proxy.add(name, 'peer', adapter['chooses-ports'] ? undefined : ports.addressOf(name));
+      proxy.add(name, adapter['chooses-ports'] ? undefined : ports.addressOf(name));
     }
-    if (adapter.transport === 'udp' || sharesFiles(adapter)) proxy.enableDatagrams();
-    if (isUnreadable(adapter)) proxy.makeOpaque();
-    else if (usesCommonAddresses(adapter)) proxy.shareEndpoints();
-    if (!adapter.relayed) proxy.bypass();
     for (const name of [...seeds, ...peers]) await proxy.setListening(name, false);
     await proxy.neverListens(labName);
     if (guestSeeds) await this.guests.openSeeds(seeds);
@@ -276,7 +261,9 @@ export class ScenarioNetwork {
     const { adapter, seeds, recorder } = this.options;
     const isSomeSeeds = (group: NodeNameList): boolean =>
       group.length < seeds.length && group.every((name) => seeds.includes(name));
-    if (connectsSeedsDirectly(adapter) && [one, other].some(isSomeSeeds)) {
+    // Such seeds know each other by their own addresses.
+    const areDirect = adapter.folder === 'shared' || adapter['one-process-for-all-seeds'];
+    if (areDirect && [one, other].some(isSomeSeeds)) {
       const reason = 'the seeds share a folder or a process, so the lab cannot cut off one of them';
       throw new StepError('lab', reason);
     }
@@ -308,20 +295,9 @@ export class ScenarioNetwork {
   /** Guests join the running nodes. */
   async invite(names: NodeNameList, behavior: GuestBehavior): Promise<void> {
     await this.seedsSettled;
-    const living = [...this.nodes].filter(([, node]) => node.isRunning);
-    const namesOf = (role: string) =>
-      living.filter(([, { spec }]) => spec.role === role).map(([name]) => name);
+    const living = [...this.nodes].filter(([, node]) => node.isRunning).map(([name]) => name);
+    const namesOf = (role: NodeRole) => living.filter((name) => roleOf(name) === role);
     return this.guests.invite(names, behavior, namesOf('seed'), namesOf('peer'));
-  }
-
-  /** Sends to all seeds by default, or to all peers if it is about files. */
-  send(
-    names: NodeNameList,
-    request: Omit<SendRequest, 'to'> & { readonly to: NodeNameList | undefined },
-  ): Promise<void> {
-    const { seeds, peers } = this.options;
-    const to = request.to ?? (isFileRequestKind(request.what) ? peers : seeds);
-    return this.guests.send(names, { ...request, to });
   }
 
   /** Requests the lists of the running seeds, so that they are recorded. */
@@ -355,28 +331,22 @@ export class ScenarioNetwork {
     this.fakePing.setUnreachable(silent.flatMap(([name]) => this.ports.ips.get(name) ?? []));
   }
 
-  private addNode(
-    context: RunContext,
-    names: NodeNameList,
-    role: NodeRole,
-    program: ProgramConfig,
-  ): void {
+  private addNode(context: RunContext, names: NodeNameList): void {
     const { adapter } = this.options;
     const name = names[0] as NodeName;
+    const role = roleOf(name);
     const chooses = role === 'peer' && adapter['chooses-ports'];
     const own = names.map((one) => this.ports.addressOf(one));
     const spec: NodeSpec = {
       name,
       names,
       role,
-      program,
-
       ports: chooses ? [] : own.map(({ port }) => port),
       seeds: () => this.seedAddressesFor(role, name, names),
       values: () => this.valuesFor(name),
       onListening: async (at) => {
         const [first] = at ?? [];
-        if (chooses && first !== undefined) this.proxy.add(name, role, first);
+        if (chooses && first !== undefined) this.proxy.add(name, first);
         for (const one of names) await this.proxy.setListening(one, at !== undefined);
         this.updatePing();
         if (adapter.folder !== 'shared' || role !== 'seed' || at === undefined) return;
@@ -397,10 +367,9 @@ export class ScenarioNetwork {
     const addressOf = (other: NodeName) =>
       adapter.relayed ? proxy.endpointFor(name, other) : ports.addressOf(other);
     const neighbors = await Promise.all(this.knownNodes.of(name).map(addressOf));
-    const advertised = usesCommonAddresses(adapter) && (await proxy.advertisedAddressOf(name));
+    const advertised = proxy.options.hasSharedEndpoints && (await proxy.advertisedAddressOf(name));
     return {
-      ...nodePlaceholders(ports.addressOf(name), timing, seeds.length),
-      ...neighborPlaceholders(neighbors),
+      ...nodePlaceholders(ports.addressOf(name), timing, seeds.length, neighbors),
       ...(advertised && { advertised: formatAddress(advertised) }),
     };
   }
@@ -419,14 +388,16 @@ export class ScenarioNetwork {
     const isCommon = adapter.folder === 'shared';
     const areAll = !adapter.relayed || (isCommon && role === 'seed');
     const own = areAll ? seeds : ownNodes;
-    const addresses = seeds.map(async (seed) =>
+    // A seed that is not told its port takes the first address that is free, so its own is first.
+    const isToldPort = usesPlaceholder(adapter, 'port', adapter.seed && [adapter.seed]);
+    const isInOrder = role === 'peer' || isToldPort;
+    const listed = isInOrder ? seeds : [...new Set([...ownNodes, ...seeds])];
+    const addresses = listed.map(async (seed) =>
       own.includes(seed)
         ? this.ports.addressOf(seed)
         : this.proxy.endpointFor(isCommon ? undefined : client, seed),
     );
-    const all = await Promise.all(addresses);
-    const ownAddresses = ownNodes.map((name) => this.ports.addressOf(name));
-    return role === 'peer' ? all : inSeedOrder(all, ownAddresses, adapter);
+    return Promise.all(addresses);
   }
 }
 

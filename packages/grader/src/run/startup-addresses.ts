@@ -7,25 +7,20 @@ import { type Address, formatAddress } from '@hearsay/common/address';
 import type { NodeName } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import type { Adapter } from '../program/adapters/adapter.js';
-import type { PlaceholderValues } from '../program/adapters/placeholders.js';
-import { usesPlaceholder } from '../program/adapters/placeholders.js';
+import { type PlaceholderValues, usesPlaceholder } from '../program/adapters/placeholders.js';
+import type { ProxyOptions } from './proxy/proxy-network.js';
 
-/**
- * Whether every node has one address for all others. This is necessary if the lab cannot translate
- * addresses, because the traffic is unreadable, or because the program signs or hashes them.
- */
-export function usesCommonAddresses(adapter: Adapter): boolean {
-  return isUnreadable(adapter) || usesPlaceholder(adapter, 'advertised');
-}
-
-/** Whether connections are encrypted or binary. */
-export function isUnreadable(adapter: Adapter): boolean {
-  return adapter.encrypted || sharesFiles(adapter);
-}
-
-/** Whether the seeds know each other by their own addresses. */
-export function connectsSeedsDirectly(adapter: Adapter): boolean {
-  return adapter.folder === 'shared' || adapter['one-process-for-all-seeds'];
+/** How the proxy has to treat the traffic of a program. */
+export function proxyModeFor(adapter: Adapter) {
+  // The connections are encrypted or binary.
+  const isOpaque = adapter.encrypted || sharesFiles(adapter);
+  return {
+    isOpaque,
+    // The lab cannot translate addresses that it cannot read, or that the program signs or hashes.
+    hasSharedEndpoints: isOpaque || usesPlaceholder(adapter, 'advertised'),
+    hasDatagrams: adapter.transport === 'udp' || sharesFiles(adapter),
+    isBypassed: !adapter.relayed,
+  } satisfies Partial<ProxyOptions>;
 }
 
 export function sharesFiles(adapter: Adapter): boolean {
@@ -52,19 +47,12 @@ export class KnownNodes {
   }
 }
 
-export function neighborPlaceholders(neighbors: readonly Address[]): PlaceholderValues {
-  if (neighbors.length === 0) return {};
-  return {
-    neighbors: neighbors.map(formatAddress).join(','),
-    'neighbor-ports': neighbors.map(({ port }) => port).join(','),
-  };
-}
-
-/** What each node is told: its own address, the number of seeds, and its intervals. */
+/** What each node is told: its own address, the number of seeds, its intervals and neighbors. */
 export function nodePlaceholders(
   { ip, port }: Address,
   timing: Timing,
   seedCount: number,
+  neighbors: readonly Address[],
 ): PlaceholderValues {
   return {
     ip,
@@ -74,16 +62,9 @@ export function nodePlaceholders(
     'gossip-count': String(timing.gossipCount),
     'liveness-seconds': String(timing.livenessMs / 1_000),
     strikes: String(timing.strikes),
+    ...(neighbors.length > 0 && {
+      neighbors: neighbors.map(formatAddress).join(','),
+      'neighbor-ports': neighbors.map(({ port }) => port).join(','),
+    }),
   };
-}
-
-/** A seed that is not told its port takes the first address that is free: its own has to be first. */
-export function inSeedOrder(
-  all: readonly Address[],
-  own: readonly Address[],
-  adapter: Adapter,
-): Address[] {
-  const isToldPort = usesPlaceholder(adapter, 'port', adapter.seed && [adapter.seed]);
-  const isOwn = ({ port }: Address): number => Number(own.some((one) => one.port === port));
-  return isToldPort ? [...all] : all.toSorted((a, b) => isOwn(b) - isOwn(a));
 }

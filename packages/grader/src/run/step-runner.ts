@@ -22,8 +22,7 @@ import {
   type NodeSelection,
   nodeNamesOf,
 } from './scenario/node-selection.js';
-import type { Scenario, Step } from './scenario/scenario.js';
-import { StepError } from './scenario/scenario.js';
+import { isFileRequestKind, type Scenario, type Step, StepError } from './scenario/scenario.js';
 import type { ScenarioNetwork } from './scenario-network.js';
 
 const pollIntervalMs = 100;
@@ -196,10 +195,11 @@ export class StepRunner {
     if (step.lossy) return change({ lossRate: step.lossy });
     if (step.invite) return network.invite(names(step.invite), step.manner ?? 'good');
     if (step.send === undefined) return;
-    return network.send(this.names(step.by ?? firstGuest), {
+    const usualReceivers = isFileRequestKind(step.send) ? 'peer' : 'seed';
+    return network.guests.send(this.names(step.by ?? firstGuest), {
       what: step.send,
       count: step.count ?? 1,
-      to: step.to && this.names(step.to),
+      to: this.names(step.to ?? [{ role: usualReceivers }]),
       about: this.names(step.about ?? []),
       file: step.file,
     });

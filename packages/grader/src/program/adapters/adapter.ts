@@ -9,7 +9,7 @@
 
 import type { NodeRole } from '@hearsay/common/address';
 import { z } from 'zod';
-import { type LogEventName, logEvents } from '../../history/run-event.js';
+import { type LogEventName, logEvents, type NodeName, roleOf } from '../../history/run-event.js';
 import { dialectSchema, messageKinds } from './dialect.js';
 import { fixedDurationText } from './duration.js';
 
@@ -233,6 +233,11 @@ export type ProgramConfig = Adapter['peer'];
 /** The seeds' program, if there is one, then the peers'. */
 export function programConfigsOf({ seed, peer }: Adapter): ProgramConfig[] {
   return seed === undefined ? [peer] : [seed, peer];
+}
+
+/** The program that runs a node. Without a program for seeds, it is always that of the peers. */
+export function programOf({ seed, peer }: Adapter, node: NodeName): ProgramConfig {
+  return roleOf(node) === 'seed' ? (seed ?? peer) : peer;
 }
 
 /** Whether each node has its own log, even in a shared folder. */

@@ -32,7 +32,7 @@ export class MessageWriter {
 
   /** @param examples raw messages, with one character per byte. */
   constructor(
-    private readonly codec: MessageCodec,
+    readonly codec: MessageCodec,
     examples: Adapter['examples'],
   ) {
     this.examples = { ...examples };

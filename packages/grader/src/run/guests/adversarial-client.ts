@@ -13,13 +13,15 @@ import type { GuestPeer } from './guest-peer.js';
 
 export type AdversarialMessage = Exclude<keyof typeof provocations, FileRequestKind>;
 
-/** The addresses are those that the guest knows. */
-export interface MessageTargets {
+/** What a step of a scenario lets a guest send. */
+export interface SendRequest {
+  readonly what: keyof typeof provocations;
   readonly count: number;
   /** Receivers of messages that do not go to neighbors. */
-  readonly to: readonly { readonly name: NodeName; readonly address: Address }[];
+  readonly to: readonly NodeName[];
   /** Subjects of dead-node messages. */
-  readonly about: readonly Address[];
+  readonly about: readonly NodeName[];
+  readonly file: string | undefined;
 }
 
 /** The pause between two halves is longer than any program needs to read the first. */
@@ -29,36 +31,40 @@ const floodBatchSize = 100;
 /** Garbage is longer than what a classic program reads at once. */
 const garbageBytes = 2_048;
 
-/** Calls `onGossip` before each gossip message is sent. */
 export class AdversarialClient {
   private number = 0;
 
+  /**
+   * @param addressOf returns the address at which the guest knows a node.
+   * @param onGossip is called before each gossip message is sent.
+   */
   constructor(
-    private readonly guest: GuestPeer,
+    readonly guest: GuestPeer,
     private readonly random: Random,
+    private readonly addressOf: (node: NodeName) => Promise<Address>,
     private readonly onGossip: (text: string) => void,
   ) {}
 
-  async send(what: AdversarialMessage, targets: MessageTargets): Promise<void> {
+  async send(what: AdversarialMessage, request: SendRequest): Promise<void> {
     switch (what) {
       case 'gossip':
-        return this.repeat(targets.count, () => this.guest.sendToNeighbors([this.nextGossip()]));
+        return this.repeat(request.count, () => this.guest.sendToNeighbors([this.nextGossip()]));
       case 'glued':
-        return this.repeat(targets.count, () =>
+        return this.repeat(request.count, () =>
           this.guest.sendToNeighbors([this.nextGossip(), this.nextGossip()]),
         );
       case 'halved':
-        return this.repeat(targets.count, () => this.halved());
+        return this.repeat(request.count, () => this.halved());
       case 'flood':
-        return this.flood(targets.count);
+        return this.flood(request.count);
       case 'garbage':
-        return this.dialEach(targets, 'peer', (socket) => socket.end(this.garbage()));
+        return this.dialEach(request, 'peer', (socket) => socket.end(this.garbage()));
       case 'silence':
-        return this.dialEach(targets, 'peer', () => {});
+        return this.dialEach(request, 'peer', () => {});
       case 'dead-report':
-        return this.reportDead(targets);
+        return this.reportDead(request);
       case 'hang-up':
-        return this.dialEach(targets, 'seed', (socket) =>
+        return this.dialEach(request, 'seed', (socket) =>
           socket.end(this.guest.textFor('register'), 'latin1'),
         );
     }
@@ -70,8 +76,7 @@ export class AdversarialClient {
 
   private nextGossip(): string {
     this.number += 1;
-    const text = this.guest.textFor('gossip', { number: this.number });
-    this.guest.markSeen(text);
+    const text = this.guest.ownGossip(this.number);
     this.onGossip(text);
     return text;
   }
@@ -96,27 +101,28 @@ export class AdversarialClient {
 
   /** Opens `count` connections to each receiver, one after the other. */
   private async dialEach(
-    { count, to }: MessageTargets,
+    { count, to }: SendRequest,
     role: NodeRole,
     use: (socket: Socket) => void,
   ): Promise<void> {
-    for (const { address } of to) {
+    for (const name of to) {
       await this.repeat(count, async () => {
-        const socket = await this.guest.dial(address, role);
+        const socket = await this.guest.dial(await this.addressOf(name), role);
         if (socket !== undefined) use(socket);
       });
     }
   }
 
-  private async reportDead({ count, to, about }: MessageTargets): Promise<void> {
+  private async reportDead({ count, to, about }: SendRequest): Promise<void> {
     const { guest } = this;
-    const texts = about.flatMap((dead) =>
+    const accused = await Promise.all(about.map(this.addressOf));
+    const texts = accused.flatMap((dead) =>
       Array.from({ length: count }, () => guest.textFor('dead-node', { dead })),
     );
-    for (const { name, address: at } of to) {
+    for (const name of to) {
       const keptSocket = guest.keepsConnections ? guest.registrations.get(name) : undefined;
       for (const text of texts) {
-        const socket = keptSocket ?? (await guest.dial(at, 'seed'));
+        const socket = keptSocket ?? (await guest.dial(await this.addressOf(name), 'seed'));
         if (socket !== undefined) guest.send(socket, text);
         if (keptSocket === undefined) socket?.end();
       }

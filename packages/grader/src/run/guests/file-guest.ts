@@ -2,6 +2,7 @@
  * A simple client for nodes that share files. It starts with the request of the classic programs,
  * and requests further blocks only if the answer says that there are more.
  */
+
 import type { Address } from '@hearsay/common/address';
 import {
   decodeFileMessage,
@@ -9,7 +10,7 @@ import {
   type FileBlock,
   type FileRequest,
 } from '@hearsay/common/protocol/file-message';
-import { DatagramEndpoint } from '../proxy/proxy-endpoint.js';
+import type { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
 import type { FileRequestKind } from '../scenario/scenario.js';
 
 /** Some programs send large answers only once a second. */
@@ -29,25 +30,17 @@ interface GuestFetch {
   timer?: NodeJS.Timeout;
 }
 
-/** @param answers number of answers that the file came in. */
-export type FetchedHandler = (file: string, contents: Buffer, answers: number) => void;
-
 export class FileGuest {
-  private endpoint: DatagramEndpoint | undefined;
   private readonly fetches = new Map<string, GuestFetch>();
   private requestCount = 0;
 
+  /** @param onFetched also gets the number of answers that the file came in. */
   constructor(
+    private readonly socket: DatagramSocket,
     private readonly address: Address,
-    private readonly onFetched: FetchedHandler,
-  ) {}
-
-  /** False if the address is in use. */
-  async open(): Promise<boolean> {
-    this.endpoint ??= await DatagramEndpoint.open(this.address, (bytes) =>
-      this.handleDatagram(bytes),
-    );
-    return this.endpoint !== undefined;
+    private readonly onFetched: (file: string, contents: Buffer, answers: number) => void,
+  ) {
+    socket.onDatagram((_, bytes) => this.handleDatagram(Buffer.from(bytes)));
   }
 
   /**
@@ -69,12 +62,11 @@ export class FileGuest {
   close(): void {
     for (const { timer } of this.fetches.values()) clearTimeout(timer);
     this.fetches.clear();
-    this.endpoint?.close();
-    this.endpoint = undefined;
+    this.socket.close();
   }
 
   private send(request: FileRequest, to: Address): void {
-    this.endpoint?.send(encodeFileMessage(request), to);
+    this.socket.send(to, encodeFileMessage(request));
   }
 
   private startFetch(id: string, provider: Address, file: string): void {

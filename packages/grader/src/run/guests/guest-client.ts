@@ -17,6 +17,8 @@ const connectTimeoutMs = 3_000;
 const socketsMax = 512;
 
 export abstract class GuestClient {
+  protected readonly role: NodeRole = 'peer';
+  protected readonly codec: MessageCodec;
   private readonly sockets = new Set<Socket>();
   private server: Server | undefined;
   /** Why the guest could not answer a message, the first time that this happened. */
@@ -25,12 +27,12 @@ export abstract class GuestClient {
   private readonly pendingPieces = new Map<Socket, string[]>();
 
   constructor(
-    readonly codec: MessageCodec,
     protected readonly writer: MessageWriter,
     /** The address that the guest announces to others. */
     readonly address: Address,
-    private readonly role: NodeRole,
-  ) {}
+  ) {
+    this.codec = writer.codec;
+  }
 
   protected abstract handleMessage(message: CompleteMessage, socket: Socket): void;
 
@@ -56,15 +58,9 @@ export abstract class GuestClient {
     const socket = connect({ host: ip, port, noDelay: true });
     this.readFrom(socket, { from: role, to: 'peer' });
     return new Promise((resolve) => {
-      const timer = setTimeout(() => socket.destroy(), connectTimeoutMs);
-      socket.once('connect', () => {
-        clearTimeout(timer);
-        resolve(socket);
-      });
-      socket.once('close', () => {
-        clearTimeout(timer);
-        resolve(undefined);
-      });
+      socket.setTimeout(connectTimeoutMs, () => socket.destroy());
+      socket.once('connect', () => resolve(socket.setTimeout(0)));
+      socket.once('close', () => resolve(undefined));
     });
   }
 

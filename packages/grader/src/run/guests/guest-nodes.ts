@@ -8,37 +8,31 @@ import { setTimeout as elapsed } from 'node:timers/promises';
 import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Address } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
+import { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
 import type { EventRecorder } from '../../history/event-recorder.js';
 import type { MessageId, NodeName, RunEvent } from '../../history/run-event.js';
-import type { Adapter } from '../../program/adapters/adapter.js';
-import type { MessageCodec } from '../../program/adapters/message-codec.js';
 import { type CompleteMessage, excerptOf } from '../../program/adapters/message-splitter.js';
-import { MessageWriter } from '../../program/adapters/message-writer.js';
+import type { MessageWriter } from '../../program/adapters/message-writer.js';
 import type { PartialAddress } from '../../program/adapters/partial-address.js';
 import type { ProxyNetwork } from '../proxy/proxy-network.js';
 import { type FileRequestKind, isFileRequestKind, StepError } from '../scenario/scenario.js';
-import { AdversarialClient, type AdversarialMessage } from './adversarial-client.js';
+import {
+  AdversarialClient,
+  type AdversarialMessage,
+  type SendRequest,
+} from './adversarial-client.js';
 import { FileGuest } from './file-guest.js';
 import { GuestClient } from './guest-client.js';
 import { type GuestBehavior, GuestPeer, gossipIdOf } from './guest-peer.js';
 import type { SharedFiles } from './shared-files.js';
 
 export interface GuestNodesOptions {
-  readonly codec: MessageCodec;
-  readonly examples: Adapter['examples'];
+  readonly writer: MessageWriter;
   readonly ports: RunPorts;
   readonly proxy: ProxyNetwork;
   readonly recorder: EventRecorder;
   readonly random: Random;
   readonly files: SharedFiles;
-}
-
-export interface SendRequest {
-  readonly what: AdversarialMessage | FileRequestKind;
-  readonly count: number;
-  readonly to: readonly NodeName[];
-  readonly about: readonly NodeName[];
-  readonly file: string | undefined;
 }
 
 /** Name of the lab's own client. */
@@ -47,33 +41,25 @@ export const labName = 'lab';
 const answerTimeoutMs = 5_000;
 const pollIntervalMs = 20;
 
-interface GuestEntry {
-  readonly peer: GuestPeer;
-  readonly adversary: AdversarialClient;
-}
-
 /** These messages go to the neighbors of the guest. */
 const needsNeighbor = new Set<AdversarialMessage>(['gossip', 'glued', 'halved', 'flood']);
 
 export class GuestNodes {
-  private readonly peers = new Map<NodeName, GuestEntry>();
+  private readonly peers = new Map<NodeName, AdversarialClient>();
   private readonly seeds: GuestSeed[] = [];
   private readonly fileGuests = new Map<NodeName, FileGuest>();
 
   /** Guests whose ordinary messages were taken up. */
   private readonly heardGuests = new Set<NodeName>();
   private readonly client: ListClient;
-  private readonly writer: MessageWriter;
 
   constructor(private readonly options: GuestNodesOptions) {
-    const { codec, examples, proxy, ports } = options;
-    const writer = new MessageWriter(codec, examples);
-    this.writer = writer;
+    const { writer, proxy, ports } = options;
     proxy.onMessage = (from, { parsed, raw }) => {
       const isGuest = from === labName || from.startsWith('guest');
       if (!isGuest && parsed.kind !== 'other') writer.learn(parsed.kind, raw);
     };
-    this.client = new ListClient(codec, writer, ports.addressOf(labName), 'peer');
+    this.client = new ListClient(writer, ports.addressOf(labName));
   }
 
   /** Why a guest could not answer a program; what the program did then is not its fault. */
@@ -82,17 +68,17 @@ export class GuestNodes {
   }
 
   private get guests(): GuestClient[] {
-    return [...this.seeds, ...[...this.peers.values()].map(({ peer }) => peer)];
+    return [...this.seeds, ...[...this.peers.values()].map(({ guest }) => guest)];
   }
 
   /** Starts the seeds that the lab plays. Each lists a different guest. */
   async openSeeds(names: readonly NodeName[]): Promise<void> {
-    const { codec, ports } = this.options;
+    const { writer, ports } = this.options;
     for (const [index, name] of names.entries()) {
       const listed = `guest ${index + 1}`;
       await this.getOrCreate(listed, 'good');
       const at = await this.options.proxy.endpointFor(name, listed);
-      const seed = new GuestSeed(codec, this.writer, ports.addressOf(name), [at]);
+      const seed = new GuestSeed(writer, ports.addressOf(name), [at]);
       this.seeds.push(seed);
       await this.listen(name, seed);
     }
@@ -106,7 +92,7 @@ export class GuestNodes {
     peers: readonly NodeName[],
   ): Promise<void> {
     for (const name of names) {
-      const { peer } = await this.getOrCreate(name, behavior);
+      const { guest: peer } = await this.getOrCreate(name, behavior);
       for (const seed of seeds) await peer.register(seed, await this.endpointFor(name, seed));
       if (behavior === 'registering') continue;
       await this.assertAnswered(peer, seeds);
@@ -118,28 +104,16 @@ export class GuestNodes {
   }
 
   async send(names: readonly NodeName[], request: SendRequest): Promise<void> {
-    const { what, count, to, about } = request;
+    const { what } = request;
     for (const name of names) {
       if (isFileRequestKind(what)) {
         await this.sendFileRequest(name, what, request);
         continue;
       }
-      const guest = this.peers.get(name);
-      if (guest === undefined) throw new StepError('lab', `${name} was not invited`);
-      if (needsNeighbor.has(what) && guest.peer.neighborCount === 0) {
-        throw new StepError('lab', `no peer accepted ${name}, so it could not send anything`);
-      }
-      if (needsNeighbor.has(what)) await this.assertHeard(name, guest.peer);
-      const targets = to.map(async (other) => ({
-        name: other,
-        address: await this.endpointFor(name, other),
-      }));
-      const reportedAddresses = about.map((other) => this.endpointFor(name, other));
-      await guest.adversary.send(what, {
-        count,
-        to: await Promise.all(targets),
-        about: await Promise.all(reportedAddresses),
-      });
+      const adversary = this.peers.get(name);
+      if (adversary === undefined) throw new StepError('lab', `${name} was not invited`);
+      if (needsNeighbor.has(what)) await this.assertHeard(name, adversary.guest);
+      await adversary.send(what, request);
     }
   }
 
@@ -159,10 +133,12 @@ export class GuestNodes {
    * an unusual one.
    */
   private async assertHeard(name: NodeName, peer: GuestPeer): Promise<void> {
+    if (peer.neighborCount === 0) {
+      throw new StepError('lab', `no peer accepted ${name}, so it could not send anything`);
+    }
     if (this.heardGuests.has(name)) return;
     const { recorder } = this.options;
-    const text = peer.textFor('gossip', { number: 0 });
-    peer.markSeen(text);
+    const text = peer.ownGossip(0);
     const id = this.recordedIdOf(text);
     await peer.sendToNeighbors([text]);
     const isHeard = (event: RunEvent): boolean =>
@@ -180,7 +156,7 @@ export class GuestNodes {
 
   /** The proxy records a guest's own address, though the guest may announce another. */
   private recordedIdOf(text: string): MessageId | undefined {
-    return gossipIdOf(this.options.codec, this.options.proxy.withOwnAddresses(text));
+    return gossipIdOf(this.options.writer.codec, this.options.proxy.withOwnAddresses(text));
   }
 
   /** Creates a client for files at its first request, since it needs no invitation. */
@@ -192,11 +168,11 @@ export class GuestNodes {
     const { ports, files } = this.options;
     let guest = this.fileGuests.get(name);
     if (guest === undefined) {
-      guest = new FileGuest(ports.addressOf(name), (...fetched) =>
-        files.recordFetched(name, ...fetched),
-      );
+      const address = ports.addressOf(name);
+      const socket = await DatagramSocket.open(address).catch(() => undefined);
+      if (socket === undefined) throw new Error(`the port of ${name} is in use`);
+      guest = new FileGuest(socket, address, (...fetched) => files.recordFetched(name, ...fetched));
       this.fileGuests.set(name, guest);
-      if (!(await guest.open())) throw new Error(`the port of ${name} is in use`);
     }
     if (what === 'getfile') files.expectFile(name, file);
     for (const other of to)
@@ -208,7 +184,7 @@ export class GuestNodes {
    * asks.
    */
   async askSeeds(seeds: readonly NodeName[]): Promise<void> {
-    const { codec } = this.options;
+    const { codec } = this.options.writer;
     const before = this.client.listsReceived;
     for (const seed of seeds) {
       const at = await this.endpointFor(labName, seed);
@@ -227,17 +203,18 @@ export class GuestNodes {
     return this.options.proxy.endpointFor(from, target);
   }
 
-  private async getOrCreate(name: NodeName, behavior: GuestBehavior): Promise<GuestEntry> {
-    const { codec, proxy, recorder, random } = this.options;
+  private async getOrCreate(name: NodeName, behavior: GuestBehavior): Promise<AdversarialClient> {
+    const { writer, proxy, recorder, random } = this.options;
     const existing = this.peers.get(name);
     if (existing !== undefined) return existing;
-    const peer = new GuestPeer(codec, this.writer, await proxy.advertisedAddressOf(name), behavior);
-    const adversary = new AdversarialClient(peer, random, (text) =>
+    const peer = new GuestPeer(writer, await proxy.advertisedAddressOf(name), behavior);
+    const addressOf = (other: NodeName) => this.endpointFor(name, other);
+    const adversary = new AdversarialClient(peer, random, addressOf, (text) =>
       recorder.add({ kind: 'offered', node: name, id: this.recordedIdOf(text) ?? text, text }),
     );
-    this.peers.set(name, { peer, adversary });
+    this.peers.set(name, adversary);
     await this.listen(name, peer);
-    return { peer, adversary };
+    return adversary;
   }
 
   private async listen(name: NodeName, guest: GuestClient): Promise<void> {
@@ -259,17 +236,17 @@ async function waitFor(condition: () => boolean): Promise<boolean> {
  * a peer has chosen its neighbors from.
  */
 export class GuestSeed extends GuestClient {
+  protected override readonly role = 'seed';
   /** The peers that have registered. */
   private readonly askers = new Map<Socket, PartialAddress | undefined>();
 
   /** @param listedPeers the addresses at which this seed knows the peers of its list. */
   constructor(
-    codec: MessageCodec,
     writer: MessageWriter,
     address: Address,
     private readonly listedPeers: readonly Address[],
   ) {
-    super(codec, writer, address, 'seed');
+    super(writer, address);
   }
 
   protected handleMessage({ parsed }: CompleteMessage, socket: Socket): void {

@@ -7,8 +7,7 @@
  */
 
 import type { Socket } from 'node:net';
-import type { Address } from '@hearsay/common/address';
-import { formatAddress } from '@hearsay/common/address';
+import { type Address, formatAddress } from '@hearsay/common/address';
 import type { MessageId, NodeName } from '../../history/run-event.js';
 import { unwrapMessage } from '../../program/adapters/envelope.js';
 import type { MessageCodec } from '../../program/adapters/message-codec.js';
@@ -42,28 +41,26 @@ export class GuestPeer extends GuestClient {
   private readonly seenMessages = new Set<MessageId>();
 
   constructor(
-    codec: MessageCodec,
     writer: MessageWriter,
     address: Address,
     private readonly behavior: GuestBehavior,
   ) {
-    super(codec, writer, address, 'peer');
+    super(writer, address);
   }
 
-  /** False if the seed does not answer. */
-  async register(seed: NodeName, at: Address): Promise<boolean> {
+  /** Registers with a seed, if that accepts the connection. */
+  async register(seed: NodeName, at: Address): Promise<void> {
     const socket = await this.dial(at, 'seed');
-    if (socket === undefined) return false;
+    if (socket === undefined) return;
     this.registrations.set(seed, socket);
     this.say(socket, 'register');
-    return true;
   }
 
-  /** False if the peer does not answer. */
-  async requestConnection(at: Address): Promise<boolean> {
-    if (this.neighbors.has(formatAddress(at))) return true;
+  /** Asks a peer to become a neighbor, if that accepts the connection. */
+  async requestConnection(at: Address): Promise<void> {
+    if (this.neighbors.has(formatAddress(at))) return;
     const socket = await this.dial(at, 'peer');
-    if (socket === undefined) return false;
+    if (socket === undefined) return;
     this.requestedPeers.set(socket, at);
     this.requested.set(formatAddress(at), at);
     socket.once('close', () => this.requestedPeers.delete(socket));
@@ -71,7 +68,6 @@ export class GuestPeer extends GuestClient {
     if (this.codec.dialect.connections === 'one-way') socket.end();
     // Some formats have no request or no answer; then connecting is enough.
     if (!this.codec.has('connect') || !this.codec.has('accepted')) this.addNeighbor(socket);
-    return true;
   }
 
   /** The number of seeds that have answered its registration. */
@@ -79,9 +75,11 @@ export class GuestPeer extends GuestClient {
     return [...this.registrations.values()].filter((socket) => this.answered.has(socket)).length;
   }
 
-  /** Marks its own message, so that it is not forwarded again. */
-  markSeen(text: string): void {
+  /** Writes a gossip message of its own, which it will not forward if it comes back. */
+  ownGossip(number: number): string {
+    const text = this.textFor('gossip', { number });
     this.seenMessages.add(gossipIdOf(this.codec, text) ?? text);
+    return text;
   }
 
   get neighborCount(): number {
@@ -153,9 +151,7 @@ export class GuestPeer extends GuestClient {
     }
     this.answer(socket, 'accepted', asker);
     if (asker?.port === undefined) return;
-    const address = { ip: asker.ip, port: asker.port };
-    const keptSocket = this.keepsConnections ? socket : undefined;
-    this.neighbors.set(formatAddress(address), { address, socket: keptSocket });
+    this.keepNeighbor({ ip: asker.ip, port: asker.port }, socket);
   }
 
   /** Some programs have no such answer, or expect it on a connection of its own. */
@@ -182,8 +178,12 @@ export class GuestPeer extends GuestClient {
       this.requestedPeers.get(socket) ??
       [...this.requested.values()].find(({ port }) => named.includes(port));
     if (address === undefined) return;
+    if (!this.keepsConnections) socket.end();
+    this.keepNeighbor(address, socket);
+  }
+
+  private keepNeighbor(address: Address, socket: Socket): void {
     const keptSocket = this.keepsConnections ? socket : undefined;
-    if (keptSocket === undefined) socket.end();
     this.neighbors.set(formatAddress(address), { address, socket: keptSocket });
   }
 

@@ -15,29 +15,13 @@ import {
   RawMsgpack,
   type RequestId,
 } from '@hearsay/common/protocol/file-message';
-import type { FileMessageSummary } from '../../history/run-event.js';
-import { type NodeName, noConnection } from '../../history/run-event.js';
-import type { MessageCodec } from '../../program/adapters/message-codec.js';
+import { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
+import { type FileMessageSummary, type NodeName, noConnection } from '../../history/run-event.js';
 import { excerptOf } from '../../program/adapters/message-splitter.js';
-import type { ProxyContext } from './proxy-connection.js';
-import type { ProxyEndpoint } from './proxy-endpoint.js';
-import { DatagramEndpoint } from './proxy-endpoint.js';
+import type { ProxyNetwork } from './proxy-network.js';
 
 /** Beyond this limit, the oldest reply port is closed. Most are used only once. */
 const replyPortsMax = 128;
-
-export interface DatagramProxyContext
-  extends Pick<ProxyContext, 'directory' | 'conditions' | 'report'> {
-  readonly codec: MessageCodec;
-
-  /** Returns the endpoint at which the client knows the target, and creates it if necessary. */
-  readonly endpointFor: (
-    client: NodeName,
-    target: NodeName,
-  ) => ProxyEndpoint | Promise<ProxyEndpoint>;
-  readonly ipOf: (name: NodeName) => string;
-  readonly isNotListening: (name: NodeName) => boolean;
-}
 
 interface DatagramRoute {
   readonly from: NodeName;
@@ -51,7 +35,7 @@ interface DatagramRoute {
 export class DatagramProxy {
   private readonly fileMessages: FileMessageReader;
   /** The key is the address of the sending socket. */
-  private readonly replyPorts = new BoundedMap<string, Promise<DatagramEndpoint | undefined>>(
+  private readonly replyPorts = new BoundedMap<string, Promise<DatagramSocket | undefined>>(
     replyPortsMax,
     (oldest) => void oldest.then((port) => port?.close()),
   );
@@ -62,29 +46,27 @@ export class DatagramProxy {
    */
   private readonly activeNodes = new Set<NodeName>();
 
-  constructor(private readonly context: DatagramProxyContext) {
-    this.fileMessages = new FileMessageReader((address) => context.directory.nameOf(address));
+  constructor(private readonly proxy: ProxyNetwork) {
+    this.fileMessages = new FileMessageReader((address) => proxy.nameOf(address));
   }
 
   /** Drops the datagram if the receiver is not listening. */
-  forward(route: DatagramRoute, bytes: Buffer): void {
+  forward(route: DatagramRoute, bytes: Uint8Array): void {
     const { from, source, to } = route;
-    const { directory, conditions, isNotListening } = this.context;
-    const own = directory.addressOf(from);
+    const { proxy } = this;
+    const own = proxy.addressOf(from);
     const isFromOtherPort = own !== undefined && own.port !== source.port;
     this.activeNodes.add(from);
-    const canReceive = this.activeNodes.has(to) || !isNotListening(to);
-    const delayMs = canReceive ? conditions.datagramDelayMs(from, to) : undefined;
+    const canReceive = this.activeNodes.has(to) || !proxy.notListening.has(to);
+    const delayMs = canReceive ? proxy.conditions.datagramDelayMs(from, to) : undefined;
     this.reportDatagram(route, bytes, isFromOtherPort, delayMs === undefined);
-    const address = route.deliverTo ?? directory.addressOf(to);
+    const address = route.deliverTo ?? proxy.addressOf(to);
     if (delayMs === undefined || address === undefined) return;
-    const send = (port: Pick<DatagramEndpoint, 'send'> | undefined): void => {
-      if (delayMs === 0) port?.send(bytes, address);
-      else setTimeout(() => port?.send(bytes, address), delayMs).unref();
+    const send = (port: DatagramSocket | undefined): void => {
+      if (delayMs === 0) port?.send(address, bytes);
+      else setTimeout(() => port?.send(address, bytes), delayMs).unref();
     };
-    const port = isFromOtherPort
-      ? this.replyPortFor(from, source)
-      : this.context.endpointFor(to, from);
+    const port = isFromOtherPort ? this.replyPortFor(from, source) : proxy.datagramsFor(to, from);
     // A promise would delay each of the thousands of datagrams of a large file.
     if (port instanceof Promise) void port.then(send);
     else send(port);
@@ -102,7 +84,7 @@ export class DatagramProxy {
 
   private reportDatagram(
     { from, to }: DatagramRoute,
-    bytes: Buffer,
+    bytes: Uint8Array,
     isFromOtherPort: boolean,
     isLost: boolean,
   ): void {
@@ -110,7 +92,7 @@ export class DatagramProxy {
       ? this.fileMessages.read(from, to, bytes)
       : this.parseDatagram(bytes);
     if (described === undefined) return;
-    this.context.report({
+    this.proxy.options.report({
       kind: 'said',
       connection: noConnection,
       from,
@@ -121,22 +103,23 @@ export class DatagramProxy {
     });
   }
 
-  private parseDatagram(bytes: Buffer) {
-    const { directory, codec } = this.context;
-    const text = bytes.toString();
-    const message = directory.withNames(codec.read(text, { from: 'peer', to: 'peer' }));
-    return { message, text: excerptOf(text) };
+  private parseDatagram(bytes: Uint8Array) {
+    const text = Buffer.from(bytes).toString();
+    const parsed = this.proxy.options.codec.read(text, { from: 'peer', to: 'peer' });
+    return { message: this.proxy.withNames(parsed), text: excerptOf(text) };
   }
 
-  private replyPortFor(node: NodeName, source: Address): Promise<DatagramEndpoint | undefined> {
-    const { directory, ipOf } = this.context;
-    return this.replyPorts.getOrCreate(formatAddress(source), () =>
-      DatagramEndpoint.open({ ip: ipOf(node), port: 0 }, (bytes, responder) => {
-        const from = directory.nameOf(responder);
+  private replyPortFor(node: NodeName, source: Address): Promise<DatagramSocket | undefined> {
+    return this.replyPorts.getOrCreate(formatAddress(source), async () => {
+      const ip = this.proxy.options.ports.ipOf(node);
+      const port = await DatagramSocket.open({ ip, port: 0 }).catch(() => undefined);
+      port?.onDatagram((responder, bytes) => {
+        const from = this.proxy.nameOf(responder);
         if (from !== undefined)
           this.forward({ from, source: responder, to: node, deliverTo: source }, bytes);
-      }),
-    );
+      });
+      return port;
+    });
   }
 }
 

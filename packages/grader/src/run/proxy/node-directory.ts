@@ -5,22 +5,21 @@
 
 import { networkInterfaces } from 'node:os';
 import { labIp } from '@hearsay/cluster/ports/run-ports';
-import { type Address, formatEndpoint, isWildcardIp, type NodeRole } from '@hearsay/common/address';
+import { type Address, formatEndpoint, isWildcardIp } from '@hearsay/common/address';
 import type { NodeName, WireMessage } from '../../history/run-event.js';
 import { changeTexts } from '../../program/adapters/envelope.js';
 import type { ParsedMessage } from '../../program/adapters/message-codec.js';
-import type { PartialAddress } from '../../program/adapters/partial-address.js';
-import { applyChanges, findAddresses } from '../../program/adapters/partial-address.js';
-
-interface DirectoryEntry {
-  readonly role: NodeRole;
-  /** Undefined until a program that chooses its own port has announced it. */
-  address: Address | undefined;
-}
+import {
+  applyChanges,
+  findAddresses,
+  type PartialAddress,
+} from '../../program/adapters/partial-address.js';
 
 export class NodeDirectory {
-  private readonly nodes = new Map<NodeName, DirectoryEntry>();
-  private readonly namesByPort = new Map<number, NodeName>();
+  /** An address is undefined until a program that chooses its own port has announced it. */
+  private readonly addresses = new Map<NodeName, Address | undefined>();
+  /** Has each node's own port, and the ports at which other nodes know it. */
+  protected readonly namesByPort = new Map<number, NodeName>();
   private readonly namesByIp: ReadonlyMap<string, NodeName>;
 
   /** The nodes for which the lab has dialed, by the local port of its connection. */
@@ -30,7 +29,7 @@ export class NodeDirectory {
   );
 
   /** @param ownIps the IPs of the nodes that have one of their own. */
-  constructor(private readonly ownIps: ReadonlyMap<NodeName, string>) {
+  constructor(readonly ownIps: ReadonlyMap<NodeName, string>) {
     this.namesByIp = new Map([...ownIps].map(([name, ip]) => [ip, name]));
   }
 
@@ -40,19 +39,12 @@ export class NodeDirectory {
    * @param address undefined if the program chooses its port; it is then learned from the first
    * registration.
    */
-  add(name: NodeName, role: NodeRole, address: Address | undefined): void {
-    this.nodes.set(name, { role, address: undefined });
-    if (address !== undefined) this.setAddress(name, address);
-  }
-
-  /** Adds a port at which other nodes know the target. */
-  addEndpoint(target: NodeName, port: number): void {
-    this.namesByPort.set(port, target);
-  }
-
-  /** Forgets a port, so that messages that still contain it no longer name the node. */
-  removeEndpoint(port: number): void {
-    this.namesByPort.delete(port);
+  add(name: NodeName, address: Address | undefined): void {
+    // A node that listens on all IPs is reached at the lab's.
+    const isEverywhere = address !== undefined && isWildcardIp(address.ip);
+    const ip = this.ownIps.get(name) ?? labIp;
+    this.addresses.set(name, isEverywhere ? { ip, port: address.port } : address);
+    if (address !== undefined) this.namesByPort.set(address.port, name);
   }
 
   /**
@@ -61,17 +53,13 @@ export class NodeDirectory {
    * port is a fault of the program, and must have the same effect as without the lab.
    */
   learnAddress(name: NodeName, { ip, port }: PartialAddress): void {
-    const known = this.nodes.get(name)?.address?.port ?? port;
+    const known = this.addressOf(name)?.port ?? port;
     if (port === undefined || port !== known || !this.isLocalIp(ip)) return;
-    if ((this.namesByPort.get(port) ?? name) === name) this.setAddress(name, { ip, port });
+    if ((this.namesByPort.get(port) ?? name) === name) this.add(name, { ip, port });
   }
 
   get firstWithoutAddress(): NodeName | undefined {
-    return [...this.nodes].find(([, { address }]) => address === undefined)?.[0];
-  }
-
-  ownIpOf(name: NodeName): string | undefined {
-    return this.ownIps.get(name);
+    return [...this.addresses].find(([, address]) => address === undefined)?.[0];
   }
 
   /**
@@ -79,12 +67,15 @@ export class NodeDirectory {
    * nodes that write down the same message then have the same text.
    */
   withOwnAddresses(text: string): string {
-    return changeTexts(text, (one) =>
-      translateAddresses(one, this.mentionsIn(one), (node) => this.addressOf(node)),
-    );
+    return this.withAddresses(text, (node) => this.addressOf(node));
   }
 
-  mentionsIn(text: string): AddressMention[] {
+  /** Replaces the address of each node that a text mentions, also inside an envelope. */
+  withAddresses(text: string, addressOf: (node: NodeName) => Address | undefined): string {
+    return changeTexts(text, (one) => translateAddresses(one, this.mentionsIn(one), addressOf));
+  }
+
+  private mentionsIn(text: string): AddressMention[] {
     return findMentions(text, (address) => this.nameOf(address));
   }
 
@@ -137,19 +128,7 @@ export class NodeDirectory {
 
   /** Undefined until it is known. */
   addressOf(name: NodeName): Address | undefined {
-    return this.nodes.get(name)?.address;
-  }
-
-  roleOf(name: NodeName): NodeRole {
-    return this.nodes.get(name)?.role ?? 'peer';
-  }
-
-  private setAddress(name: NodeName, { ip, port }: Address): void {
-    const entry = this.nodes.get(name);
-    if (entry === undefined) return;
-    // A node that listens on all IPs is reached at the lab's.
-    entry.address = { ip: isWildcardIp(ip) ? (this.ownIps.get(name) ?? labIp) : ip, port };
-    this.namesByPort.set(port, name);
+    return this.addresses.get(name);
   }
 
   private isLocalIp(ip: string): boolean {

@@ -5,24 +5,23 @@
  * Both sides behave as without the lab: if the target does not accept, the client's connection is
  * reset; if one side ends or resets its stream, so does the lab on the other side.
  */
-import type { Socket } from 'node:net';
-import { connect } from 'node:net';
+
+import { connect, type Socket } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { labIp } from '@hearsay/cluster/ports/run-ports';
 import { type Address, formatEndpoint } from '@hearsay/common/address';
-import type { NodeName, WireEvent } from '../../history/run-event.js';
+import { type NodeName, roleOf, type WireEvent } from '../../history/run-event.js';
 import { changeTexts } from '../../program/adapters/envelope.js';
-import type { Direction, ParsedMessage } from '../../program/adapters/message-codec.js';
-import {
-  type CompleteMessage,
-  excerptOf,
-  type MessageSplitter,
-} from '../../program/adapters/message-splitter.js';
+import type { ParsedMessage } from '../../program/adapters/message-codec.js';
+import { type CompleteMessage, excerptOf } from '../../program/adapters/message-splitter.js';
 import type { PartialAddress } from '../../program/adapters/partial-address.js';
-import type { LinkConditions } from './link-conditions.js';
-import type { NodeDirectory } from './node-directory.js';
-import { translateAddresses } from './node-directory.js';
-import { ProxyStream, resetConnection, type StreamHandler } from './proxy-stream.js';
+import type { ProxyNetwork } from './proxy-network.js';
+import {
+  ProxyStream,
+  resetConnection,
+  type StreamHandler,
+  type Translated,
+} from './proxy-stream.js';
 
 /** Data that arrived in one piece, with the nodes' own addresses and one character per byte. */
 export interface WirePiece {
@@ -32,29 +31,6 @@ export interface WirePiece {
   /** Whether the sender opened the connection. */
   readonly isFromDialer: boolean;
   readonly text: string;
-}
-
-export interface ProxyContext {
-  readonly directory: NodeDirectory;
-  readonly conditions: LinkConditions;
-  /** Parses one direction of a connection. Undefined if it is encrypted. */
-  splitterFor(route: Direction): MessageSplitter | undefined;
-  /** Whether addresses in messages are translated for their reader. */
-  translates(): boolean;
-  report(event: WireEvent): void;
-  onMessage(from: NodeName, message: CompleteMessage): void;
-  /** Called with all data, before it is split into messages. */
-  onPiece?(piece: WirePiece): void;
-  /** @param reader undefined if it is not identified yet. */
-  addressFor(reader: NodeName | undefined, node: NodeName): Address | Promise<Address>;
-  /** Resolves when the node that dials can be called back. */
-  untilNoticed(dialer: NodeName): Promise<void>;
-
-  /** A message could not be parsed or translated. */
-  onUnreadable(): void;
-  /** One side has finished sending; the other may never close. */
-  onHalfClosed(connection: ProxyConnection): void;
-  onClosed(connection: ProxyConnection): void;
 }
 
 /** Events that wait until the dialer is identified. */
@@ -87,7 +63,7 @@ export class ProxyConnection {
     private dialer: NodeName | undefined,
     private readonly target: NodeName,
     private readonly dialerSocket: Socket,
-    private readonly context: ProxyContext,
+    private readonly proxy: ProxyNetwork,
   ) {
     this.isIdentified = dialer !== undefined;
     this.dialerFallbackName = formatEndpoint(
@@ -105,13 +81,13 @@ export class ProxyConnection {
 
   /** Connects to the target and starts forwarding. */
   async connect(): Promise<void> {
-    const { dialerSocket, context } = this;
-    const { directory, conditions } = context;
+    const { dialerSocket, proxy } = this;
     // Some programs identify nodes by the IP that a connection comes from.
-    const localIp = this.dialer === undefined ? undefined : directory.ownIpOf(this.dialer);
+    const localIp = this.dialer === undefined ? undefined : proxy.ownIps.get(this.dialer);
     const handler = this.streamHandlerFor(true);
     const early = await readFirstPiece(dialerSocket);
-    const canSendEarly = early !== undefined && conditions.hasNoFaults && !handler.isPartial(early);
+    const canSendEarly =
+      early !== undefined && proxy.conditions.hasNoFaults && !handler.isPartial(early);
     const translatedEarly = canSendEarly ? await this.translateEarly(early) : undefined;
     const isSentEarly = translatedEarly !== undefined && early !== undefined;
     let port: number | undefined;
@@ -120,13 +96,13 @@ export class ProxyConnection {
       const isFirst = port === undefined;
       port = localPort;
       if (isFirst || this.isIdentified)
-        this.whenIdentified((from) => directory.addSocket(port ?? 0, from));
+        this.whenIdentified((from) => proxy.addSocket(port ?? 0, from));
       if (!isFirst || this.isClosed) return;
       this.report(true, { kind: 'dialed' });
       if (isSentEarly) void handler.transform(early);
     };
-    if (this.dialer !== undefined) await context.untilNoticed(this.dialer);
-    const address = directory.addressOf(this.target);
+    if (this.dialer !== undefined) await proxy.untilNoticed(this.dialer);
+    const address = proxy.addressOf(this.target);
     const dial = async () =>
       address &&
       connectTo(address, localIp, (socket) => {
@@ -149,14 +125,13 @@ export class ProxyConnection {
   }
 
   /** Data that is sent together with the connection, before the target has accepted it. */
-  private translateEarly(piece: Buffer): Buffer | Promise<Buffer> {
-    const { directory, splitterFor } = this.context;
-    const splitter = splitterFor({ from: 'peer', to: directory.roleOf(this.target) });
+  private translateEarly(piece: Buffer): Translated {
+    const splitter = this.proxy.splitterFor({ from: 'peer', to: roleOf(this.target) });
     if (splitter === undefined) return piece;
-    const text = directory.withOwnAddresses(piece.toString('latin1'));
+    const text = this.proxy.withOwnAddresses(piece.toString('latin1'));
     // Only this message may tell which port the dialer has chosen.
     for (const { parsed } of splitter.split(text)) this.identifyDialer(parsed);
-    return this.context.translates() ? this.translateFor(true, text) : piece;
+    return this.translateFor(true, piece, text);
   }
 
   /** Resets the connection on both sides. */
@@ -188,36 +163,34 @@ export class ProxyConnection {
     if (!isClosed) return;
     this.isClosed = true;
     this.flushReports();
-    this.context.onClosed(this);
+    this.proxy.onClosed(this);
   }
 
   private streamHandlerFor(isFromDialer: boolean): StreamHandler {
-    const { directory, conditions } = this.context;
-    const dialerRole = this.dialer === undefined ? 'peer' : directory.roleOf(this.dialer);
-    const ends = [dialerRole, directory.roleOf(this.target)] as const;
-    const [from, to] = isFromDialer ? ends : [ends[1], ends[0]];
-    const splitter = this.context.splitterFor({ from, to });
+    const { proxy } = this;
+    const [from, to] = this.inOrder(isFromDialer, this.dialer ?? this.dialerFallbackName);
+    const splitter = proxy.splitterFor({ from: roleOf(from), to: roleOf(to) });
     return {
       isPartial: (piece) => splitter?.isCutShort(piece.toString('latin1')) ?? false,
       delayMs: () =>
         this.dialer === undefined
           ? 0
-          : conditions.delayMs(...this.inOrder(isFromDialer, this.dialer)),
+          : proxy.conditions.delayMs(...this.inOrder(isFromDialer, this.dialer)),
       transform: (piece) => {
         if (splitter === undefined) return piece;
-        const text = directory.withOwnAddresses(piece.toString('latin1'));
+        const text = proxy.withOwnAddresses(piece.toString('latin1'));
         this.reportPiece(isFromDialer, text);
         const messages = splitter.split(text);
         for (const message of messages) this.handleMessage(isFromDialer, message);
-        if (from === 'seed' && to === 'peer') this.watchLists(messages);
-        return this.context.translates() ? this.translateFor(isFromDialer, text) : piece;
+        if (roleOf(from) === 'seed' && roleOf(to) === 'peer') this.watchLists(messages);
+        return this.translateFor(isFromDialer, piece, text);
       },
       onEnd: () => {
         for (const message of splitter?.finish() ?? []) this.handleMessage(isFromDialer, message);
         if (this.hasEnded || this.isClosed) return;
         this.hasEnded = true;
         this.report(isFromDialer, { kind: 'hung-up' });
-        this.context.onHalfClosed(this);
+        this.proxy.onHalfClosed(this);
       },
       endSink: (sink) => {
         const isLast = isFromDialer && sink.readableEnded;
@@ -228,10 +201,10 @@ export class ProxyConnection {
   }
 
   private reportPiece(isFromDialer: boolean, text: string): void {
-    const { connectionId: connection, dialer, context } = this;
+    const { connectionId: connection, dialer, proxy } = this;
     if (dialer === undefined) return;
     const [from, to] = this.inOrder(isFromDialer, dialer);
-    context.onPiece?.({ connection, from, to, isFromDialer, text });
+    proxy.options.onPiece?.({ connection, from, to, isFromDialer, text });
   }
 
   private inOrder(isFromDialer: boolean, dialer: NodeName): [NodeName, NodeName] {
@@ -242,8 +215,8 @@ export class ProxyConnection {
     const { text, parsed } = complete;
     if (isFromDialer) this.identifyDialer(parsed);
     const from = isFromDialer ? this.dialer : this.target;
-    if (from !== undefined) this.context.onMessage(from, complete);
-    const message = this.context.directory.withNames(parsed);
+    if (from !== undefined) this.proxy.onMessage(from, complete);
+    const message = this.proxy.withNames(parsed);
     this.report(isFromDialer, { kind: 'said', message, text: excerptOf(decodeUtf8(text)) });
     if (isFromDialer) this.flushReports();
   }
@@ -253,34 +226,36 @@ export class ProxyConnection {
    * own.
    */
   private identifyDialer(parsed: ParsedMessage): void {
-    const { directory } = this.context;
+    const { proxy } = this;
     const sender = 'peer' in parsed ? parsed.peer : undefined;
     if (sender === undefined) return;
     const isIntroduction = parsed.kind === 'register' || parsed.kind === 'connect';
     this.dialer ??=
-      directory.nameOf(sender) ?? (isIntroduction ? directory.firstWithoutAddress : undefined);
+      proxy.nameOf(sender) ?? (isIntroduction ? proxy.firstWithoutAddress : undefined);
     if (this.dialer === undefined) return;
-    if (isIntroduction) directory.learnAddress(this.dialer, sender);
-    if (this.context.conditions.isCut(this.dialer, this.target)) this.reset();
+    if (isIntroduction) proxy.learnAddress(this.dialer, sender);
+    if (this.proxy.conditions.isCut(this.dialer, this.target)) this.reset();
   }
 
-  /** Replaces the nodes' own addresses with those at which the reader knows them. */
-  private translateFor(isFromDialer: boolean, text: string): Buffer | Promise<Buffer> {
-    const { directory } = this.context;
+  /**
+   * Replaces the nodes' own addresses with those at which the reader knows them.
+   *
+   * @param text is the piece with the nodes' own addresses.
+   */
+  private translateFor(isFromDialer: boolean, piece: Buffer, text: string): Translated {
+    const { proxy } = this;
+    if (proxy.options.hasSharedEndpoints) return piece;
     const mentioned = new Set<NodeName>();
     changeTexts(text, (one) => {
-      for (const node of directory.nodesIn(one)) mentioned.add(node);
+      for (const node of proxy.nodesIn(one)) mentioned.add(node);
       return one;
     });
     if (mentioned.size === 0) return Buffer.from(text, 'latin1');
     const reader = isFromDialer ? this.target : this.dialer;
     const translate = async (): Promise<Buffer> => {
       const addresses = new Map<NodeName, Address>();
-      for (const node of mentioned)
-        addresses.set(node, await this.context.addressFor(reader, node));
-      const translated = changeTexts(text, (one) =>
-        translateAddresses(one, directory.mentionsIn(one), (node) => addresses.get(node)),
-      );
+      for (const node of mentioned) addresses.set(node, await proxy.addressFor(reader, node));
+      const translated = proxy.withAddresses(text, (node) => addresses.get(node));
       return Buffer.from(translated, 'latin1');
     };
     return translate();
@@ -289,11 +264,11 @@ export class ProxyConnection {
   /** Detects lists whose addresses were not translated: peers could then connect directly. */
   private watchLists(messages: readonly CompleteMessage[]): void {
     const isUnknown = (peer: PartialAddress) =>
-      peer.port !== undefined && this.context.directory.nameOf(peer) === undefined;
+      peer.port !== undefined && this.proxy.nameOf(peer) === undefined;
     for (const { parsed, text } of messages) {
       const hasUnknownPeers = parsed.kind === 'list' && parsed.peers.some(isUnknown);
       if (hasUnknownPeers || (parsed.kind === 'other' && isBinary(text)))
-        this.context.onUnreadable();
+        this.proxy.wireComplete = false;
     }
   }
 
@@ -302,7 +277,7 @@ export class ProxyConnection {
     const { connectionId } = this;
     this.whenIdentified((dialer) => {
       const [from, to] = this.inOrder(isFromDialer, dialer);
-      this.context.report({ connection: connectionId, from, to, ...details });
+      this.proxy.options.report({ connection: connectionId, from, to, ...details });
     });
   }
 

@@ -7,13 +7,14 @@
  * receiver.
  */
 
-import { createSocket, type Socket as DatagramSocket } from 'node:dgram';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '@hearsay/common/address';
+import { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
 
 export class ProxyEndpoint {
   private server: Server | undefined;
-  private datagramEndpoint: DatagramEndpoint | undefined;
+  /** Receives the client's datagrams, and sends it those of the target. */
+  datagrams: DatagramSocket | undefined;
   private port: number | undefined;
   /** Updates run one at a time; the last one decides. */
   private updated: Promise<void> = Promise.resolve();
@@ -22,13 +23,13 @@ export class ProxyEndpoint {
   /**
    * @param takePort returns an unused port, if any is left.
    * @param onConnection receives paused sockets.
-   * @param onDatagram undefined if the nodes use no UDP.
+   * @param onDatagram is undefined if the nodes use no UDP.
    */
   constructor(
     private readonly ip: string,
     private readonly takePort: () => number | undefined,
     private readonly onConnection: (socket: Socket) => void,
-    private readonly onDatagram?: DatagramCallback,
+    private readonly onDatagram?: (source: Address, bytes: Uint8Array) => void,
   ) {}
 
   /** Undefined if no port was free. Valid after {@link setListening} has resolved. */
@@ -37,15 +38,9 @@ export class ProxyEndpoint {
     return port === undefined ? undefined : { ip, port };
   }
 
-  /** Sends a datagram to the client from this endpoint. */
-  send(bytes: Uint8Array, client: Address): void {
-    this.datagramEndpoint?.send(bytes, client);
-  }
-
   async destroy(): Promise<void> {
     await this.setListening(false);
-    this.datagramEndpoint?.close();
-    this.datagramEndpoint = undefined;
+    this.datagrams?.close();
   }
 
   /** Resolves when connections are accepted, or refused. */
@@ -73,8 +68,9 @@ export class ProxyEndpoint {
   /** Binds the UDP port too, or gives up this port. */
   private async bindDatagrams(port: number): Promise<boolean> {
     if (this.onDatagram === undefined) return true;
-    this.datagramEndpoint = await DatagramEndpoint.open({ ip: this.ip, port }, this.onDatagram);
-    if (this.datagramEndpoint !== undefined) return true;
+    this.datagrams = await DatagramSocket.open({ ip: this.ip, port }).catch(() => undefined);
+    this.datagrams?.onDatagram(this.onDatagram);
+    if (this.datagrams !== undefined) return true;
     this.server?.close();
     this.server = undefined;
     this.port = undefined;
@@ -92,56 +88,5 @@ export class ProxyEndpoint {
         resolve(true);
       });
     });
-  }
-}
-
-/** @param source the sender's address. */
-export type DatagramCallback = (bytes: Buffer, source: Address) => void;
-
-/**
- * Large files arrive as hundreds of datagrams in a row, and a busy lab must not look like packet
- * loss. The system may allow less.
- */
-const receiveBufferBytes = 4 * 1_024 * 1_024;
-
-/**
- * A UDP socket of the lab. Each proxy endpoint has one, which receives the client's datagrams and
- * sends it those of the target.
- */
-export class DatagramEndpoint {
-  private constructor(private readonly socket: DatagramSocket) {}
-
-  /**
-   * Undefined if the port is in use.
-   *
-   * @param address port 0 selects any free port.
-   */
-  static open(
-    { ip, port }: Address,
-    onDatagram: DatagramCallback,
-  ): Promise<DatagramEndpoint | undefined> {
-    const socket = createSocket({ type: 'udp4', recvBufferSize: receiveBufferBytes });
-    return new Promise((resolve) => {
-      socket.once('error', () => {
-        socket.close();
-        resolve(undefined);
-      });
-      socket.bind({ address: ip, port, exclusive: true }, () => {
-        // As on any network, senders do not learn about failures.
-        socket.removeAllListeners('error').on('error', () => undefined);
-        socket.on('message', (bytes, from) =>
-          onDatagram(bytes, { ip: from.address, port: from.port }),
-        );
-        resolve(new DatagramEndpoint(socket));
-      });
-    });
-  }
-
-  send(bytes: Uint8Array, { ip, port }: Address): void {
-    this.socket.send(bytes, port, ip, () => undefined);
-  }
-
-  close(): void {
-    this.socket.close();
   }
 }

@@ -17,13 +17,14 @@ import type { Address } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Random } from '@hearsay/common/random';
 import { openFilesMax } from '@hearsay/runtime/sockets/connection-limits';
+import type { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
 import type { NodeName, WireEvent } from '../../history/run-event.js';
-import type { MessageCodec } from '../../program/adapters/message-codec.js';
-import { MessageSplitter } from '../../program/adapters/message-splitter.js';
+import type { Direction, MessageCodec } from '../../program/adapters/message-codec.js';
+import { type CompleteMessage, MessageSplitter } from '../../program/adapters/message-splitter.js';
 import { DatagramProxy } from './datagram-proxy.js';
 import { type LinkChange, LinkConditions } from './link-conditions.js';
 import { NodeDirectory } from './node-directory.js';
-import { ProxyConnection, type ProxyContext, type WirePiece } from './proxy-connection.js';
+import { ProxyConnection, type WirePiece } from './proxy-connection.js';
 import { ProxyEndpoint } from './proxy-endpoint.js';
 import { resetConnection } from './proxy-stream.js';
 
@@ -53,6 +54,23 @@ const filesShareMax = 0.8;
  */
 const halfClosedMax = Math.min(2_000, Math.floor((0.25 * filesMax) / filesPerConnection));
 
+export interface ProxyOptions {
+  readonly ports: RunPorts;
+  readonly codec: MessageCodec;
+  readonly random: Random;
+  report(event: WireEvent): void;
+  /** Called with all data, before it is split into messages. */
+  onPiece?(piece: WirePiece): void;
+  /** Whether UDP is forwarded too. */
+  readonly hasDatagrams?: boolean;
+  /** Gives each node one endpoint, and forwards messages unchanged. Each must have its own IP. */
+  readonly hasSharedEndpoints?: boolean;
+  /** Whether connections are forwarded without being read. This needs shared endpoints. */
+  readonly isOpaque?: boolean;
+  /** Whether nodes are told each other's own addresses, so that they connect directly. */
+  readonly isBypassed?: boolean;
+}
+
 /** As a directory, it also knows the address of each node and of each endpoint. */
 export class ProxyNetwork extends NodeDirectory {
   /** The number of connections of all runs in this process. */
@@ -64,53 +82,41 @@ export class ProxyNetwork extends NodeDirectory {
   );
   private hasLackedFiles = false;
 
-  private readonly conditions: LinkConditions;
+  readonly conditions: LinkConditions;
   private readonly endpoints = new Map<string, EndpointEntry>();
   private readonly connections = new Set<ProxyConnection>();
 
-  private readonly notListening = new Set<NodeName>();
+  readonly notListening = new Set<NodeName>();
   /** When nodes that are not known to listen first connected to others. */
   private readonly firstDialsMs = new Map<NodeName, number>();
   private connectionCount = 0;
-  private hasSeenAll = true;
-  private isBypassed = false;
+  /** Whether all traffic could be read and translated so far. */
+  wireComplete: boolean;
   /** Undefined if the nodes use no UDP. */
-  private datagramProxy: DatagramProxy | undefined;
-  private isOpaque = false;
-  private hasSharedEndpoints = false;
-  private readonly context: ProxyContext;
+  private readonly datagramProxy: DatagramProxy | undefined;
   /** Called with each message, by the name of its sender. */
-  onMessage: ProxyContext['onMessage'] = () => undefined;
+  onMessage: (from: NodeName, message: CompleteMessage) => void = () => undefined;
 
-  constructor(
-    private readonly ports: RunPorts,
-    private readonly codec: MessageCodec,
-    random: Random,
-    report: (event: WireEvent) => void,
-    onPiece?: (piece: WirePiece) => void,
-  ) {
-    super(ports.ips);
-    this.conditions = new LinkConditions(random);
-    this.context = {
-      directory: this,
-      conditions: this.conditions,
-      splitterFor: (route) => (this.isOpaque ? undefined : new MessageSplitter(codec, route)),
-      translates: () => !this.hasSharedEndpoints,
-      report,
-      onMessage: (from, message) => this.onMessage(from, message),
-      ...(onPiece && { onPiece }),
-      addressFor: (reader, node) => this.addressFor(reader, node),
-      untilNoticed: (dialer) => this.untilNoticed(dialer),
+  constructor(readonly options: ProxyOptions) {
+    super(options.ports.ips);
+    this.conditions = new LinkConditions(options.random);
+    this.wireComplete = !options.isOpaque && !options.isBypassed;
+    if (options.hasDatagrams) this.datagramProxy = new DatagramProxy(this);
+  }
 
-      onUnreadable: () => {
-        this.hasSeenAll = false;
-      },
-      onHalfClosed: (connection) => ProxyNetwork.halfClosed.set(connection, true),
-      onClosed: (connection) => {
-        if (this.connections.delete(connection)) ProxyNetwork.openConnections -= 1;
-        ProxyNetwork.halfClosed.delete(connection);
-      },
-    };
+  /** Makes a parser for one direction of a connection; undefined if the traffic is not read. */
+  splitterFor(direction: Direction): MessageSplitter | undefined {
+    return this.options.isOpaque ? undefined : new MessageSplitter(this.options.codec, direction);
+  }
+
+  /** One side of a connection has finished sending; the other may never close. */
+  onHalfClosed(connection: ProxyConnection): void {
+    ProxyNetwork.halfClosed.set(connection, true);
+  }
+
+  onClosed(connection: ProxyConnection): void {
+    if (this.connections.delete(connection)) ProxyNetwork.openConnections -= 1;
+    ProxyNetwork.halfClosed.delete(connection);
   }
 
   /** Why connections may have failed though the programs did nothing wrong. */
@@ -118,43 +124,10 @@ export class ProxyNetwork extends NodeDirectory {
     return this.hasLackedFiles ? `the lab may open only ${filesMax} files` : undefined;
   }
 
-  /** Whether all traffic could be read. */
-  get wireComplete(): boolean {
-    return this.hasSeenAll;
-  }
-
-  /** Lets nodes connect to each other directly. */
-  bypass(): void {
-    this.isBypassed = true;
-    this.hasSeenAll = false;
-  }
-
-  /** Also forwards UDP. Call this before the first endpoint is created. */
-  enableDatagrams(): void {
-    this.datagramProxy = new DatagramProxy({
-      ...this.context,
-      codec: this.codec,
-      endpointFor: (client, target) => this.currentEndpoint(client, target),
-      ipOf: (name) => this.ports.ipOf(name),
-      isNotListening: (name) => this.notListening.has(name),
-    });
-  }
-
-  /** Gives each node one endpoint, and forwards messages unchanged. Each must have its own IP. */
-  shareEndpoints(): void {
-    this.hasSharedEndpoints = true;
-  }
-
   /** The address that a node has to announce, so that others reach it through the proxy. */
   async advertisedAddressOf(name: NodeName): Promise<Address> {
-    return this.hasSharedEndpoints ? this.endpointFor(undefined, name) : this.ports.addressOf(name);
-  }
-
-  /** Like {@link shareEndpoints}, and the traffic is not read. */
-  makeOpaque(): void {
-    this.shareEndpoints();
-    this.isOpaque = true;
-    this.hasSeenAll = false;
+    const { hasSharedEndpoints, ports } = this.options;
+    return hasSharedEndpoints ? this.endpointFor(undefined, name) : ports.addressOf(name);
   }
 
   /**
@@ -164,12 +137,12 @@ export class ProxyNetwork extends NodeDirectory {
    * their messages.
    */
   async endpointFor(client: NodeName | undefined, target: NodeName): Promise<Address> {
-    const owner = this.hasSharedEndpoints ? undefined : client;
+    const owner = this.options.hasSharedEndpoints ? undefined : client;
     const { address } = await this.openEndpoint(owner, target);
     if (address !== undefined) return address;
     // Without a free port, the two can only connect directly.
-    this.hasSeenAll = false;
-    return this.addressOf(target) ?? this.ports.addressOf(target);
+    this.wireComplete = false;
+    return this.addressOf(target) ?? this.options.ports.addressOf(target);
   }
 
   /** Gives a node new endpoints and closes the old ones. */
@@ -177,7 +150,8 @@ export class ProxyNetwork extends NodeDirectory {
     const oldEndpoints = [...this.endpoints].filter(([, entry]) => entry.target === target);
     for (const [key, { endpoint }] of oldEndpoints) {
       this.endpoints.delete(key);
-      if (endpoint.address !== undefined) this.removeEndpoint(endpoint.address.port);
+      // Messages that still contain the old port no longer name the node.
+      if (endpoint.address !== undefined) this.namesByPort.delete(endpoint.address.port);
     }
     await Promise.all(oldEndpoints.map(([, { endpoint }]) => endpoint.destroy()));
   }
@@ -190,18 +164,18 @@ export class ProxyNetwork extends NodeDirectory {
     let entry = this.endpoints.get(key);
     if (entry === undefined) {
       const endpoint = new ProxyEndpoint(
-        this.ports.ipOf(target),
-        () => this.ports.takePort(target),
+        this.options.ports.ipOf(target),
+        () => this.options.ports.takePort(target),
         (socket) => this.accept(client, target, socket),
         this.datagramProxy &&
-          ((bytes, source) => this.forwardDatagram(client, source, target, bytes)),
+          ((source, bytes) => this.forwardDatagram(client, source, target, bytes)),
       );
       entry = { client, target, endpoint };
       this.endpoints.set(key, entry);
     }
     await this.update(entry);
     const { address } = entry.endpoint;
-    if (address !== undefined) this.addEndpoint(target, address.port);
+    if (address !== undefined) this.namesByPort.set(address.port, target);
     return entry.endpoint;
   }
 
@@ -230,7 +204,7 @@ export class ProxyNetwork extends NodeDirectory {
    * Resolves when a node that has just started can be called back. It may listen already, but the
    * lab needs some time to notice, and refuses connections until then.
    */
-  private async untilNoticed(name: NodeName): Promise<void> {
+  async untilNoticed(name: NodeName): Promise<void> {
     const firstMs = this.firstDialsMs.get(name) ?? performance.now();
     if (this.notListening.has(name)) this.firstDialsMs.set(name, firstMs);
     while (this.notListening.has(name) && performance.now() < firstMs + noticeMs)
@@ -281,15 +255,14 @@ export class ProxyNetwork extends NodeDirectory {
   }
 
   private accept(client: NodeName | undefined, target: NodeName, socket: Socket): void {
-    const ip = this.hasSharedEndpoints ? socket.remoteAddress : undefined;
+    const ip = this.options.hasSharedEndpoints ? socket.remoteAddress : undefined;
     const dialer = ip === undefined ? client : this.nameOf({ ip, port: undefined });
     if (dialer !== undefined && this.conditions.isCut(dialer, target)) {
       resetConnection(socket);
       return;
     }
     this.connectionCount += 1;
-    const { connectionCount, context } = this;
-    const connection = new ProxyConnection(connectionCount, dialer, target, socket, context);
+    const connection = new ProxyConnection(this.connectionCount, dialer, target, socket, this);
     this.connections.add(connection);
     ProxyNetwork.openConnections += 1;
     const files = ProxyNetwork.openConnections * filesPerConnection;
@@ -302,26 +275,27 @@ export class ProxyNetwork extends NodeDirectory {
     client: NodeName | undefined,
     source: Address,
     target: NodeName,
-    bytes: Buffer,
+    bytes: Uint8Array,
   ): void {
     // A program without its own IP may still send from its own port.
-    const byIp = this.hasSharedEndpoints ? { ip: source.ip, port: undefined } : source;
+    const byIp = this.options.hasSharedEndpoints ? { ip: source.ip, port: undefined } : source;
     const from = client ?? this.nameOf(byIp) ?? this.nameOf(source);
     if (from !== undefined) this.datagramProxy?.forward({ from, source, to: target }, bytes);
   }
 
-  /** Returns no promise if the endpoint exists already. */
-  private currentEndpoint(
+  /** The socket from which a client gets the target's datagrams; a promise if it is not open yet. */
+  datagramsFor(
     client: NodeName,
     target: NodeName,
-  ): ProxyEndpoint | Promise<ProxyEndpoint> {
-    const one = this.hasSharedEndpoints ? undefined : client;
-    const endpoint = this.endpoints.get(endpointKey(one, target))?.endpoint;
-    return endpoint?.address === undefined ? this.openEndpoint(one, target) : endpoint;
+  ): DatagramSocket | Promise<DatagramSocket | undefined> {
+    const one = this.options.hasSharedEndpoints ? undefined : client;
+    const open = this.endpoints.get(endpointKey(one, target))?.endpoint.datagrams;
+    return open ?? this.openEndpoint(one, target).then(({ datagrams }) => datagrams);
   }
 
-  private addressFor(reader: NodeName | undefined, node: NodeName): Address | Promise<Address> {
-    const isKnown = reader === node || this.isBypassed;
+  /** The address of a node in a message. `reader` is undefined if it is not identified yet. */
+  addressFor(reader: NodeName | undefined, node: NodeName): Address | Promise<Address> {
+    const isKnown = reader === node || this.options.isBypassed;
     const own = isKnown ? this.addressOf(node) : undefined;
     return own ?? this.endpointFor(reader, node);
   }

@@ -10,30 +10,24 @@ const waitingBytesMax = 262_144;
 /** Time to wait for the rest of a partial piece. It usually comes within a millisecond. */
 const partialPieceMs = 30;
 
+/** Data to forward. It is a promise if an endpoint for one of its addresses must be opened first. */
+export type Translated = Buffer | Promise<Buffer>;
+
 export interface StreamHandler {
-  /** Returns the data to forward. */
-  transform(piece: Buffer): Buffer | Promise<Buffer>;
+  transform(piece: Buffer): Translated;
   /** Whether the piece seems to end in the middle of a message. */
   isPartial(piece: Buffer): boolean;
   /** Current delay of the link. */
   delayMs(): number;
-  /** `reset`: the connection was reset. */
-  onEnd(how: 'end' | 'reset'): void;
+  /** The source has ended its stream, or has reset the connection. */
+  onEnd(): void;
   endSink(sink: Socket): void;
 }
 
-interface QueuedPiece {
-  readonly dueMs: number;
-  /** Data to write, or the end of the stream. */
-  readonly content: Buffer | Promise<Buffer> | 'end' | 'reset';
-  readonly bytes: number;
-}
-
 export class ProxyStream {
-  private readonly queue: QueuedPiece[] = [];
+  /** Resolves when all that has arrived so far is forwarded. */
+  private forwarded: Promise<void> = Promise.resolve();
   private waitingBytes = 0;
-  private lastDueMs = 0;
-  private isRunning = false;
   private partialPiece: Buffer | undefined;
   private timer: NodeJS.Timeout | undefined;
 
@@ -81,31 +75,22 @@ export class ProxyStream {
 
   private finish(how: 'end' | 'reset'): void {
     this.flush();
-    this.handler.onEnd(how);
+    this.handler.onEnd();
     this.enqueue(how, 0);
   }
 
-  private enqueue(content: QueuedPiece['content'], bytes: number): void {
-    const delayMs = this.handler.delayMs();
-    // Keeps the order when the delay becomes shorter.
-    this.lastDueMs = Math.max(this.lastDueMs, delayMs === 0 ? 0 : performance.now() + delayMs);
-    this.queue.push({ dueMs: this.lastDueMs, content, bytes });
-    if (!this.isRunning) void this.drainQueue();
-  }
-
-  private async drainQueue(): Promise<void> {
-    this.isRunning = true;
-    for (let item = this.queue.shift(); item !== undefined; item = this.queue.shift()) {
-      const { dueMs, content, bytes } = item;
-      const earlyMs = dueMs === 0 ? 0 : dueMs - performance.now();
+  /** @param content is the data to write, or the end of the stream. */
+  private enqueue(content: Translated | 'end' | 'reset', bytes: number): void {
+    const dueMs = performance.now() + this.handler.delayMs();
+    this.forwarded = this.forwarded.then(async () => {
+      const earlyMs = dueMs - performance.now();
       if (earlyMs > 0) await elapsed(earlyMs, undefined, { ref: false });
       if (content === 'end') this.handler.endSink(this.sink);
       else if (content === 'reset') resetConnection(this.sink);
-      else await this.write(content instanceof Promise ? await content : content);
+      else await this.write(await content);
       this.waitingBytes -= bytes;
       if (this.source.isPaused() && this.waitingBytes <= waitingBytesMax) this.source.resume();
-    }
-    this.isRunning = false;
+    });
   }
 
   /** Resolves when the system has taken the data, so that each piece is a separate write. */
@@ -126,10 +111,9 @@ export class ProxyStream {
 const closeTimeoutMs = 100;
 
 /**
- * Resets connections. Node 20 rejects a reset (`EINVAL`) while the socket is still closing
- * normally, and then never frees it; a lab that grades a class would run out of file descriptors.
- *
- * Resets the connection as soon as possible.
+ * Resets a connection as soon as possible. Node 20 rejects a reset (`EINVAL`) while the socket is
+ * still closing normally, and then never frees it; a lab that grades a class would run out of file
+ * descriptors.
  */
 export function resetConnection(socket: Socket | undefined): void {
   const isEnding = socket?.writableEnded === true && !socket.writableFinished;

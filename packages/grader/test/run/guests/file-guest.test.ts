@@ -3,6 +3,7 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { decodeFileMessage, encodeFileMessage } from '@hearsay/common/protocol/file-message';
+import { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { FileGuest } from '../../../src/run/guests/file-guest.js';
 
@@ -16,8 +17,9 @@ beforeEach(async () => {
   node = createSocket('udp4').bind(0, '127.0.0.1');
   await once(node, 'listening');
   fetched = [];
-  guest = new FileGuest({ ip: '127.0.0.1', port: 0 }, (_, contents) => fetched.push(contents));
-  await guest.open();
+  const address = { ip: '127.0.0.1', port: 0 };
+  const socket = await DatagramSocket.open(address);
+  guest = new FileGuest(socket, address, (_, contents) => fetched.push(contents));
 });
 
 afterEach(() => {

@@ -28,7 +28,7 @@ const listed = [{ ip: '127.0.0.1', port: 6001 }];
 async function answersOf(dialect: object, ...words: string[]): Promise<string[]> {
   const port = await freePort();
   const address = { ip: '127.0.0.1', port };
-  const seed = new GuestSeed(createCodec(dialect), createWriter(dialect), address, listed);
+  const seed = new GuestSeed(createWriter(dialect), address, listed);
   await seed.listen({ ip: '127.0.0.1', port });
   cleanups.push(() => seed.close());
   const socket = connect(port, '127.0.0.1');
@@ -98,15 +98,10 @@ test.each([
 ])('if %s, a guest becomes a neighbor by connecting', async (_, dialect, greeting) => {
   const { port, received } = await startPeer();
   const guest = new GuestPeer(
-    ...([
-      createCodec(dialect),
-      createWriter(dialect),
-      { ip: '127.0.0.1', port: 1 },
-      'good',
-    ] as const),
+    ...([createWriter(dialect), { ip: '127.0.0.1', port: 1 }, 'good'] as const),
   );
   cleanups.push(() => guest.close());
-  expect(await guest.requestConnection({ ip: '127.0.0.1', port })).toBe(true);
+  await guest.requestConnection({ ip: '127.0.0.1', port });
   expect(guest.neighborCount).toBe(1);
   await guest.sendToNeighbors(['hello']);
   await vi.waitFor(() => expect(received.join('')).toBe([...greeting, 'hello'].join('')));
@@ -115,7 +110,7 @@ test.each([
 test('a guest seed that does not know how the program lists peers says so', async () => {
   const dialect = { list: '/Peers: (?<peers>.*)/' };
   const address = { ip: '127.0.0.1', port: await freePort() };
-  const seed = new GuestSeed(createCodec(dialect), createWriter(dialect), address, listed);
+  const seed = new GuestSeed(createWriter(dialect), address, listed);
   await seed.listen(address);
   cleanups.push(() => seed.close());
   const socket = connect(address.port, address.ip);
@@ -127,7 +122,7 @@ test('a guest seed that does not know how the program lists peers says so', asyn
 test('a guest leaves out an answer that the program does not have', async () => {
   const dialect = { 'liveness-reply': [], connections: 'kept' };
   const address = { ip: '127.0.0.1', port: await freePort() };
-  const guest = new GuestPeer(createCodec(dialect), createWriter(dialect), address, 'good');
+  const guest = new GuestPeer(createWriter(dialect), address, 'good');
   await guest.listen(address);
   cleanups.push(() => guest.close());
   const socket = connect(address.port, address.ip);
@@ -163,7 +158,7 @@ async function invite(...answers: readonly string[]): Promise<void> {
     advertisedAddressOf: addressOf,
     setListening() {},
   };
-  const options = { codec: createCodec({}), examples: {}, ports: { addressOf }, proxy };
+  const options = { writer: createWriter({}), ports: { addressOf }, proxy };
   const guests = new GuestNodes({ ...options, recorder: { add() {} } } as never);
   cleanups.push(() => guests.close());
   const seeds = answers.map((_, index) => `seed ${index + 1}`);

@@ -15,13 +15,12 @@ let sockets: Map<NodeName, Socket>;
 let received: [to: NodeName, text: string, fromPort: number][];
 
 beforeEach(async () => {
-  harness = await ProxyHarness.open(names, dialect);
-  harness.proxy.enableDatagrams();
+  harness = await ProxyHarness.open(names, dialect, { hasDatagrams: true });
   sockets = new Map();
   received = [];
   for (const name of names) {
     const { ip, port } = harness.ports.addressOf(name);
-    harness.proxy.add(name, 'peer', { ip, port });
+    harness.proxy.add(name, { ip, port });
     const socket = createSocket('udp4');
     socket.on('message', (bytes, from) => received.push([name, bytes.toString(), from.port]));
     socket.bind(port, ip);

@@ -20,14 +20,16 @@ let sockets: Map<NodeName, Socket>;
 let received: [to: NodeName, bytes: number, from: string][];
 
 beforeEach(async () => {
-  harness = await ProxyHarness.open(names, {}, { ownIps: isLinux });
-  harness.proxy.makeOpaque();
-  harness.proxy.enableDatagrams();
+  harness = await ProxyHarness.open(
+    names,
+    {},
+    { ownIps: isLinux, hasSharedEndpoints: true, isOpaque: true, hasDatagrams: true },
+  );
   sockets = new Map();
   received = [];
   for (const name of names) {
     const { ip, port } = harness.ports.addressOf(name);
-    harness.proxy.add(name, 'peer', { ip, port });
+    harness.proxy.add(name, { ip, port });
     const socket = createSocket('udp4');
     socket.on('message', (bytes, { address, port: fromPort }) =>
       received.push([name, bytes.length, `${address}:${fromPort}`]),

@@ -61,13 +61,14 @@ test('2 seeds and 4 peers of Hearsay form one network through the proxy', async 
   cleanups.push(() => ports.release());
   const events: WireEvent[] = [];
   const codec = new MessageCodec(dialect);
-  const proxy = new ProxyNetwork(ports, codec, new Random(1), (event) => events.push(event));
+  const report = (event: WireEvent) => events.push(event);
+  const proxy = new ProxyNetwork({ ports, codec, random: new Random(1), report });
   cleanups.push(() => proxy.close());
   const folder = mkdtempSync(join(tmpdir(), 'hearsay-switchboard-'));
   cleanups.push(() => rmSync(folder, { recursive: true, force: true }));
 
-  for (const name of seeds) proxy.add(name, 'seed', ports.addressOf(name));
-  for (const name of peers) proxy.add(name, 'peer', ports.addressOf(name));
+  for (const name of seeds) proxy.add(name, ports.addressOf(name));
+  for (const name of peers) proxy.add(name, ports.addressOf(name));
   const nodes = new Map<string, NodeProcess>();
   for (const name of [...seeds, ...peers]) {
     const config = join(folder, `${name}.txt`);

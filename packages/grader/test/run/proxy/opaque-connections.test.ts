@@ -10,8 +10,11 @@ const names = ['peer 1', 'peer 2', 'peer 3'];
 let harness: ProxyHarness;
 
 beforeEach(async () => {
-  harness = await ProxyHarness.open(names, {}, { ownIps: true });
-  harness.proxy.makeOpaque();
+  harness = await ProxyHarness.open(
+    names,
+    {},
+    { ownIps: true, hasSharedEndpoints: true, isOpaque: true },
+  );
   for (const name of names) await harness.start(name);
 });
 
@@ -58,8 +61,7 @@ test.runIf(process.platform === 'linux')(
   'with shared endpoints alone, messages are read but not translated',
   async () => {
     await harness.close();
-    harness = await ProxyHarness.open(names, {}, { ownIps: true });
-    harness.proxy.shareEndpoints();
+    harness = await ProxyHarness.open(names, {}, { ownIps: true, hasSharedEndpoints: true });
     for (const name of names) await harness.start(name);
     const { ip, port } = harness.ports.addressOf('peer 1');
     const text = `New Connect Request From:${ip}:${port}\n`;

@@ -112,7 +112,7 @@ test('a reset is forwarded after the data before it', async () => {
 });
 
 test('connections to a node that does not listen are refused or reset', async () => {
-  harness.proxy.add('peer 3', 'peer', harness.ports.addressOf('peer 3'));
+  harness.proxy.add('peer 3', harness.ports.addressOf('peer 3'));
   const unknown = await harness.dial('peer 1', 'peer 3');
   await waitUntil('it is cut off', () => unknown.events.includes('close'));
   expect(unknown.events[0]).toBe('ECONNRESET');
@@ -133,7 +133,7 @@ async function startProcess(command: string, ...args: string[]) {
   const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   children.push(child);
   await once(child.stdout, 'data');
-  harness.proxy.add('peer 3', 'peer', harness.ports.addressOf('peer 3'));
+  harness.proxy.add('peer 3', harness.ports.addressOf('peer 3'));
   return child;
 }
 
@@ -219,7 +219,7 @@ test('a message is recorded before its receiver can act on it', async () => {
     socket.once('data', () => recorded.push(sentEvents().length)).on('error', () => {});
   });
   await once(server.listen(port, ip), 'listening');
-  harness.proxy.add('peer 3', 'peer', { ip, port });
+  harness.proxy.add('peer 3', { ip, port });
   for (let count = 1; count <= 20; count += 1) {
     (await harness.dial('peer 1', 'peer 3')).send('word');
     await waitUntil('it arrives', () => recorded.length === count);
@@ -290,7 +290,7 @@ test('if nodes share a config, clients are identified by their first message', a
 
 test('a node that chooses its port is known after its registration', async () => {
   const chosen = { ip: '127.0.0.1', port: harness.ports.takePort('peer 3') as number };
-  harness.proxy.add('peer 3', 'peer', undefined);
+  harness.proxy.add('peer 3', undefined);
   await harness.listen('peer 3', chosen);
   const [three, seed] = await harness.connect('peer 3', 'seed 1');
   three.send(`0.0.0.0:${chosen.port}`);
@@ -304,7 +304,7 @@ test('a node that chooses its port is known after its registration', async () =>
 
 test('a registration that comes together with the connection is translated too', async () => {
   const chosen = { ip: '127.0.0.1', port: harness.ports.takePort('peer 3') as number };
-  harness.proxy.add('peer 3', 'peer', undefined);
+  harness.proxy.add('peer 3', undefined);
   const three = await harness.dial('peer 3', 'seed 1');
   three.send(`127.0.0.1:${chosen.port}`);
   const atSeed = `127.0.0.1:${await harness.knownPort('seed 1', 'peer 3')}`;

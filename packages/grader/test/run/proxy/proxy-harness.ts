@@ -8,7 +8,7 @@ import { expect, vi } from 'vitest';
 import type { NodeName, WireEvent } from '../../../src/history/run-event.js';
 import { dialectSchema } from '../../../src/program/adapters/dialect.js';
 import { MessageCodec } from '../../../src/program/adapters/message-codec.js';
-import { ProxyNetwork } from '../../../src/run/proxy/proxy-network.js';
+import { ProxyNetwork, type ProxyOptions } from '../../../src/run/proxy/proxy-network.js';
 
 /** One end of a connection, with the data it has received. */
 export class TestConnection {
@@ -50,20 +50,21 @@ export class ProxyHarness {
   private constructor(
     readonly ports: RunPorts,
     readonly codec: MessageCodec,
+    mode: Partial<ProxyOptions>,
   ) {
     const report = (event: WireEvent) => this.events.push(event);
-    this.proxy = new ProxyNetwork(ports, codec, new Random(1), report);
+    this.proxy = new ProxyNetwork({ ...mode, ports, codec, random: new Random(1), report });
   }
 
   static async open(
     names: readonly NodeName[],
     dialect: object = {},
-    options: PortOptions = {},
+    { ownIps = false, ...mode }: Pick<PortOptions, 'ownIps'> & Partial<ProxyOptions> = {},
   ): Promise<ProxyHarness> {
     const random = new Random(Math.floor(Math.random() * 2 ** 31));
-    const ports = await RunPorts.claim(names, random, options);
+    const ports = await RunPorts.claim(names, random, { ownIps });
     if (!ports.ok) throw new Error(ports.error);
-    return new ProxyHarness(ports.value, new MessageCodec(dialectSchema.parse(dialect)));
+    return new ProxyHarness(ports.value, new MessageCodec(dialectSchema.parse(dialect)), mode);
   }
 
   /** Makes a node listen at its address. */
@@ -71,8 +72,7 @@ export class ProxyHarness {
     name: NodeName,
     address: Address | undefined = this.ports.addressOf(name),
   ): Promise<void> {
-    const role = name.startsWith('seed') ? 'seed' : 'peer';
-    this.proxy.add(name, role, address);
+    this.proxy.add(name, address);
     await this.listen(name, address);
   }
 

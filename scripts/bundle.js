@@ -59,7 +59,7 @@ const replacements = {
     "export const projectFolder = fileURLToPath(new URL('../../', import.meta.url));",
   [sourceOf('web/page-folder')]: "export const pageFolder = new URL('../page/', import.meta.url);",
   [sourceOf('grader/class/judge-hash')]:
-    `export const hashJudge = async () => '${judgeHashOf(join(root, 'packages/grader/src/judge'))}';`,
+    `export const judgeHash = '${judgeHashOf(join(root, 'packages/grader/src/judge'))}';`,
 };
 
 const workspaceSources = {

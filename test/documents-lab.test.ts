@@ -18,8 +18,7 @@ import {
   provocations,
   scenarioSchema,
 } from '@hearsay/grader/run/scenario/scenario';
-import { loadVariations } from '@hearsay/grader/selftest/selftest';
-import { selftestMarkdown } from '@hearsay/grader/selftest/selftest-table';
+import { loadVariations, selftestMarkdown } from '@hearsay/grader/selftest/selftest';
 import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
 import { expect, test } from 'vitest';
 import { codeIn, Markdown, plain, root } from './markdown.js';

@@ -13,6 +13,7 @@ export const classFiles = { table: 'marks.csv', page: 'class.html' } as const;
 
 /** Where the files are written, and what the page says above the table. */
 export interface OverviewOptions {
+  /** The folder of the class's reports. */
   readonly out: string;
   /** The title of the page. */
   readonly title: string;
@@ -22,7 +23,7 @@ export interface OverviewOptions {
 /** What a row needs of a submission. */
 type GradedSubmission = Pick<
   PreparedSubmission,
-  'student' | 'folderName' | 'saved' | 'runnable' | 'otherAttempts'
+  'student' | 'folderName' | 'saved' | 'runnable' | 'otherAttempts' | 'problem'
 >;
 
 /**
@@ -30,9 +31,8 @@ type GradedSubmission = Pick<
  * decided.
  */
 export function rowFor(
-  { student, folderName, saved, runnable, otherAttempts }: GradedSubmission,
+  { student, folderName, saved, runnable, otherAttempts, problem }: GradedSubmission,
   { rubric, corrections }: GradingSetup,
-  problem: string | undefined,
 ): ClassRow {
   const attempts = pluralize(otherAttempts, 'other attempt');
   const others =

@@ -10,7 +10,6 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import { joinShards, type Shard } from '@hearsay/runtime/cli/shard';
 import type { Corrections } from '../grade/corrections.js';
 import type { Correction } from '../grade/grade.js';
-import type { NamedSubmission } from '../grade/student-lookup.js';
 import { isInside, removeFolder } from '../program/submission/submission-files.js';
 import type { GradingSetup } from '../report/grading-setup.js';
 import { type OverviewOptions, rowFor, writeOverview } from './class-overview.js';
@@ -18,16 +17,14 @@ import { updateGrade } from './grade-submission.js';
 import type { ClassRow } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
 import { loadSavedGrading } from './saved-grading.js';
-import { type ShardFile, writeShardFile } from './shard-file.js';
+import { type FoundShards, type ShardFile, writeShardFile } from './shard-file.js';
 
 /** A submission as the file has it. The paths in the folder of the reports are relative to it. */
 interface ShardSubmission
   extends Pick<
     PreparedSubmission,
-    'student' | 'aliases' | 'folderName' | 'otherAttempts' | 'runnable'
+    'student' | 'aliases' | 'folderName' | 'otherAttempts' | 'runnable' | 'problem'
   > {
-  /** Why it could not be graded. */
-  readonly problem?: string | undefined;
   readonly isGraded: boolean;
   /** The decisions of staff that were applied, by item. */
   readonly corrections: readonly (readonly [string, Correction])[];
@@ -51,19 +48,14 @@ export interface ClassPart {
   readonly students: readonly string[];
 }
 
-/**
- * Writes the file of a part.
- *
- * @param problems why submissions could not be graded.
- */
+/** Writes the file of a part. */
 export function writeClassShard(
   submissions: readonly PreparedSubmission[],
-  problems: ReadonlyMap<PreparedSubmission, string>,
   { shard, students }: ClassPart,
   { out, title, setup: { rubric, corrections } }: OverviewOptions,
 ): void {
   const results = submissions.map((one): ShardSubmission => {
-    const { student, aliases, folderName, otherAttempts, runnable, saved } = one;
+    const { student, aliases, folderName, otherAttempts, runnable, problem, saved } = one;
     return {
       student,
       aliases,
@@ -72,7 +64,7 @@ export function writeClassShard(
       runnable: withSubmissionFolder(runnable, (folder) =>
         isInside(out, folder) ? relative(out, folder) : folder,
       ),
-      problem: problems.get(one),
+      problem,
       isGraded: saved?.graded !== undefined,
       corrections: [...(corrections.get(student) ?? [])],
     };
@@ -87,14 +79,6 @@ function withSubmissionFolder(
 ): PreparedSubmission['runnable'] {
   if (!runnable.ok) return runnable;
   return success({ ...runnable.value, submission: change(runnable.value.submission) });
-}
-
-/** A part of a class, and the folder that it is in. */
-type FoundClassShard = ClassShard & { readonly folder: string };
-
-/** The submissions of all parts, by which corrections can name them. */
-export function submissionsIn(shards: readonly ClassShard[]): readonly NamedSubmission[] {
-  return shards.flatMap(({ results }) => results);
 }
 
 /** Names the parts that were interrupted, whose last submissions are not graded yet. */
@@ -115,12 +99,11 @@ export function unfinishedLines(shards: readonly ClassShard[]): string[] {
  * @param corrections by default those that the parts have applied.
  */
 export async function mergeClass(
-  shards: readonly FoundClassShard[],
+  shards: FoundShards<ClassShard>,
   out: string,
   corrections?: Corrections,
 ): Promise<Result<readonly ClassRow[], string>> {
   const [first] = shards;
-  if (first === undefined) return failure('there are no parts');
   for (const { folder, results } of shards) {
     // A submission may have changed the file, and folders are replaced below.
     const strange = results.find(({ folderName }) => !/^[\w-]+$/.test(folderName));
@@ -138,7 +121,7 @@ export async function mergeClass(
   const applied = new Map(all.map((one) => [one.student, new Map(one.corrections)]));
   const setup = { rubric: first.job.rubric, corrections: corrections ?? applied };
   const rows: ClassRow[] = [];
-  for (const { folder, problem, ...one } of all) {
+  for (const { folder, ...one } of all) {
     for (const kind of ['reports', 'submissions']) {
       await replaceBy(join(folder, kind, one.folderName), join(out, kind, one.folderName));
     }
@@ -149,7 +132,7 @@ export async function mergeClass(
       runnable.ok && saved
         ? await updateGrade({ ...one, reportFolder }, runnable.value, setup, saved)
         : saved;
-    rows.push(rowFor({ ...one, runnable, saved: updated }, setup, problem));
+    rows.push(rowFor({ ...one, runnable, saved: updated }, setup));
   }
   writeOverview(rows, { out, title: first.job.class, setup });
   return success(rows);

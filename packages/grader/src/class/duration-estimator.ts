@@ -7,7 +7,7 @@ import { countedPart, type Rubric } from '../grade/rubric.js';
 import { checks } from '../judge/check-registry.js';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { defaultDeadline, durationMs } from '../program/adapters/duration.js';
-import { atOwnIntervals, withOwnIntervals } from '../run/own-intervals.js';
+import { atOwnIntervals } from '../run/own-intervals.js';
 import { timingOf } from '../run/run-scenario.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import type { Scenario } from '../run/scenario/scenario.js';
@@ -34,10 +34,8 @@ export function estimateDurationMs(
 
 /** Milliseconds that it takes to confirm failures in all scenarios that can cost points. */
 export function estimateConfirmationMs(adapter: Adapter, rubric: Rubric): number {
-  const own = withOwnIntervals(adapter);
-  return sumOf(countedPart(rubric).scenarios, ({ scenario }) =>
-    estimateScenarioMs(own, atOwnIntervals(scenario), 1),
-  );
+  const runs = countedPart(rubric).scenarios.map((one) => atOwnIntervals(adapter, one.scenario));
+  return sumOf(runs, (run) => estimateScenarioMs(run.adapter, run.scenario, 1));
 }
 
 /** @param awaitedShare the share of its deadline after which an expectation is decided. */

@@ -12,9 +12,8 @@ import { itemsOfShard } from '@hearsay/runtime/cli/shard';
 import { hasGrade, sumOf } from '../grade/grade.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import type { ScheduleCallbacks } from '../run/schedule.js';
-import { type OverviewOptions, rowFor, writeOverview } from './class-overview.js';
-import type { ClassPart } from './class-shard.js';
-import { writeClassShard } from './class-shard.js';
+import { rowFor, writeOverview } from './class-overview.js';
+import { type ClassPart, writeClassShard } from './class-shard.js';
 import {
   DurationEstimator,
   estimateConfirmationMs,
@@ -40,10 +39,7 @@ import { checkStart, type StartFailure } from './start-check.js';
 import { findSubmissions } from './uploads/find-submissions.js';
 
 /** A class and how it is graded. */
-export interface ClassOptions
-  extends GradingOptions,
-    OverviewOptions,
-    Omit<PrepareOptions, 'scenarios'> {
+export interface ClassOptions extends GradingOptions, Omit<PrepareOptions, 'scenarios'> {
   /** The part of the class to grade; by default all. */
   readonly part?: ClassPart | undefined;
   /** Whether to run a student's submission again although it was graded before. */
@@ -66,12 +62,11 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
   const submissions = await prepareAll(prepareOptions, crashed);
   // Keep the complete table of an earlier run instead of writing half of one.
   if (signal.aborted) return [];
-  const failures = new Map<PreparedSubmission, string>();
-  const rows = () => submissions.map((one) => rowFor(one, setup, failures.get(one)));
+  const rows = () => submissions.map((one) => rowFor(one, setup));
 
   const writeAll = (): void => {
     writeOverview(rows(), options);
-    if (part !== undefined) writeClassShard(submissions, failures, part, options);
+    if (part !== undefined) writeClassShard(submissions, part, options);
   };
 
   // Submissions that may cause problems come last: those that do not start, and those during which
@@ -113,15 +108,13 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
       progress.onConfirming(one, id, doubts);
     const saved = await gradeSubmission(one, options, reportProgress, onRepeat);
     if (signal.aborted && !saved.ok) break;
+    one.problem = saved.ok ? undefined : saved.error;
     if (saved.ok) {
       one.saved = saved.value;
-      failures.delete(one);
       estimator.addMeasurement(estimateMs, saved.value.graded?.tookMs ?? 0);
-    } else {
-      failures.set(one, saved.error);
     }
     writeAll();
-    progress.onGraded(rowFor(one, setup, failures.get(one)));
+    progress.onGraded(rowFor(one, setup));
     if (queue.length === 0) queue.push(...(await newlyRunnable(submissions, prepareOptions)));
   }
   return rows();

@@ -14,6 +14,7 @@ import { removeFolder } from '../program/submission/submission-files.js';
 import { asDraft, type GradingSetup, gradeAndWrite } from '../report/grading-setup.js';
 import type { ScheduleCallbacks } from '../run/schedule.js';
 import { runSuite, type ScheduleOptions } from '../run/suite-run.js';
+import type { OverviewOptions } from './class-overview.js';
 import { rowOf } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
 import {
@@ -25,10 +26,7 @@ import {
 } from './saved-grading.js';
 
 /** How submissions are run. */
-export interface GradingOptions extends Omit<ScheduleOptions, 'callbacks'> {
-  /** The folder of the class's reports. */
-  readonly out: string;
-  readonly setup: GradingSetup;
+export interface GradingOptions extends OverviewOptions, Omit<ScheduleOptions, 'callbacks'> {
   /** Whether failures are not confirmed by a second run. */
   readonly isDraft: boolean;
   readonly rng: number;

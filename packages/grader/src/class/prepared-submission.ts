@@ -9,12 +9,11 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import type { GradedProgram } from '../grade/start-problem.js';
 import { loadAdapter } from '../program/adapters/load-adapter.js';
-import { findProgramFolder } from '../program/submission/program-folder.js';
+import { findProgramFolder, ownAdapterFile } from '../program/submission/program-folder.js';
 import { contentHash, removeFolder } from '../program/submission/submission-files.js';
-import { ownAdapterFile } from '../report/grading-setup.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { formatProblem } from '../yaml/problem.js';
-import { hashJudge } from './judge-hash.js';
+import { judgeHash } from './judge-hash.js';
 import { jsonHash, loadSavedGrading, type RunHashes, type SavedGrading } from './saved-grading.js';
 import type { StudentSubmission } from './uploads/find-submissions.js';
 import { unpackSubmission } from './uploads/unpack-submission.js';
@@ -29,12 +28,9 @@ const firstJudgeHash = '0dccaea0bd0726b414417799977d1543507641c384b69c72c5465ab4
 const formerTexts: Readonly<Record<string, { readonly title: string; readonly about?: string }>> =
   JSON.parse(readFileSync(join(projectFolder, 'packages/lab/former-scenario-texts.json'), 'utf8'));
 
-/** The scenarios with their former texts, as earlier versions hashed them. */
-function withFormerTexts(scenarios: readonly NamedScenario[]): readonly NamedScenario[] {
-  return scenarios.map(({ id, scenario }) => ({
-    id,
-    scenario: { ...scenario, ...formerTexts[id] },
-  }));
+/** A scenario with its former texts, as earlier versions hashed it. */
+function withFormerTexts({ id, scenario }: NamedScenario): NamedScenario {
+  return { id, scenario: { ...scenario, ...formerTexts[id] } };
 }
 
 function withoutTexts({ id, scenario }: NamedScenario): unknown {
@@ -61,6 +57,8 @@ export interface PreparedSubmission extends StudentSubmission {
   readonly unpacked: Result<string, string>;
   runnable: Result<RunnableSubmission, NotRunnable>;
   saved: SavedGrading | undefined;
+  /** Why the lab could not grade it this time. */
+  problem?: string | undefined;
 }
 
 /** Settings for preparing a submission. */
@@ -162,14 +160,13 @@ async function makeRunnable(
     const root = ownAdapter === undefined ? unpacked.value : dirname(ownAdapter);
     const submission = await findProgramFolder(root, adapter);
     const content = await contentHash(submission);
-    const judgeHash = await hashJudge();
     const hashOf = (hashed: readonly unknown[], described: unknown = adapter) =>
       jsonHash({ content, adapter: described, scenarios: hashed, judge: firstJudgeHash });
     const runHash = hashOf(scenarios.map(withoutTexts));
     // The adapters of the first version had no `examples`.
     const { examples, ...formerAdapter } = adapter;
     const adapters = Object.keys(examples).length === 0 ? [adapter, formerAdapter] : [adapter];
-    const earlierRunHashes = [scenarios, withFormerTexts(scenarios)].flatMap((hashed) =>
+    const earlierRunHashes = [scenarios, scenarios.map(withFormerTexts)].flatMap((hashed) =>
       adapters.map((described) => hashOf(hashed, described)),
     );
     return success({ submission, adapter, runHash, earlierRunHashes, judgeHash });

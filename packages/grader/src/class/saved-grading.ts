@@ -2,6 +2,7 @@
  * Saves the results of a submission in its report's folder for the next run of the command. They
  * are valid only for the same submission, adapter and scenarios.
  */
+
 import { createHash } from 'node:crypto';
 import {
   createReadStream,
@@ -15,6 +16,8 @@ import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
+import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
+import { attempt } from '@hearsay/common/result';
 import type { RunEvent } from '../history/run-event.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import type { ClassRow } from './marks-table.js';
@@ -58,13 +61,11 @@ export function loadSavedGrading(
   folder: string,
   { runHash, earlierRunHashes }: RunHashes,
 ): SavedGrading | undefined {
-  try {
-    const saved = JSON.parse(readFileSync(join(folder, gradingFile), 'utf8')) as SavedGrading;
-    const isOfThisRun = [runHash, ...earlierRunHashes].includes(saved.runHash);
-    return isOfThisRun ? { ...saved, runHash } : undefined;
-  } catch {
-    return undefined; // The file is missing or incomplete.
-  }
+  // The file may be missing or incomplete.
+  const text = () => readFileSync(join(folder, gradingFile), 'utf8');
+  const saved = attempt(() => JSON.parse(text()) as SavedGrading);
+  const isOfThisRun = saved && [runHash, ...earlierRunHashes].includes(saved.runHash);
+  return isOfThisRun ? { ...saved, runHash } : undefined;
 }
 
 /** Saves the results. Throws if the file cannot be written. */
@@ -132,28 +133,18 @@ export async function loadReports(folder: string): Promise<ScenarioReport[]> {
   const reports: ScenarioReport[] = [];
   let report: SavedReport | undefined;
   let events: RunEvent[] = [];
-  const text = createGunzip().setEncoding('utf8');
-  await pipeline(createReadStream(join(folder, reportsFile)), text, async (pieces) => {
-    for await (const line of linesOf(pieces)) {
-      if (report === undefined) report = JSON.parse(line) as SavedReport;
-      else events.push(JSON.parse(line) as RunEvent);
-      if (events.length < report.factsCount) continue;
-      reports.push(restoreReport(report, events, folder));
-      report = undefined;
-      events = [];
-    }
+  const lines = splitterOfSingleLines((line) => {
+    if (report === undefined) report = JSON.parse(String(line)) as SavedReport;
+    else events.push(JSON.parse(String(line)) as RunEvent);
+    if (events.length < report.factsCount) return;
+    reports.push(restoreReport(report, events, folder));
+    report = undefined;
+    events = [];
+  });
+  await pipeline(createReadStream(join(folder, reportsFile)), createGunzip(), async (pieces) => {
+    for await (const piece of pieces) lines.push(piece);
   });
   return reports;
-}
-
-/** Node's `readline` also splits at characters that JSON allows inside a line. */
-async function* linesOf(pieces: AsyncIterable<string>): AsyncGenerator<string> {
-  let rest = '';
-  for await (const piece of pieces) {
-    const lines = (rest + piece).split('\n');
-    rest = lines.pop() ?? '';
-    yield* lines;
-  }
 }
 
 function restoreReport(

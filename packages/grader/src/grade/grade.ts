@@ -134,38 +134,26 @@ export type PointsVerdict = Verdict | 'advice';
  * Tells which unmet expectations of a graded submission cost points. A scenario checks more than a
  * rubric demands, and staff can decide that a failure costs nothing.
  */
-export class PointCosts {
-  /** For each expectation with points: whether an item that needs it has lost or open points. */
-  private readonly areMissing = new Map<string, boolean>();
+export class PointCosts<Item extends RubricItem & Points = RubricItem & Points> {
+  constructor(private readonly items: readonly Item[]) {}
 
-  private readonly inItems: ReadonlySet<string>;
-
-  constructor(items: readonly (RubricItem & Points)[]) {
-    this.inItems = new Set(items.flatMap(({ shownBy }) => shownBy));
-    for (const { shownBy, lost, open } of items.filter(({ points }) => points > 0)) {
-      for (const reference of shownBy) {
-        const isMissing = lost + open > 0 || this.areMissing.get(reference) === true;
-        this.areMissing.set(reference, isMissing);
-      }
-    }
+  /** The items of the rubric, and its advice, that show the expectation. */
+  itemsShowing(scenario: string, { name }: Outcome): Item[] {
+    return this.items.filter(({ shownBy }) => shownBy.includes(`${scenario}/${name}`));
   }
 
   /** Whether an expectation was not met, or is open, without a cost in points. */
-  isFree(scenario: string, { name, verdict }: Outcome): boolean {
-    return verdict !== 'pass' && this.areMissing.get(`${scenario}/${name}`) !== true;
-  }
-
-  /** Whether an item of the rubric, or its advice, shows the expectation. */
-  isInItem(scenario: string, { name }: Outcome): boolean {
-    return this.inItems.has(`${scenario}/${name}`);
+  isFree(scenario: string, outcome: Outcome): boolean {
+    const items = this.itemsShowing(scenario, outcome);
+    return outcome.verdict !== 'pass' && !items.some(({ lost, open }) => lost + open > 0);
   }
 
   /** `pass` if all points of the scenario are earned, whatever else it found. */
   verdictOf({ id, outcomes }: ScenarioReport): PointsVerdict {
     const costly = outcomes.filter((outcome) => !this.isFree(id, outcome));
     if (costly.length === outcomes.length) return verdictOfAll(outcomes);
-    const hasPoints = outcomes.some(({ name }) => this.areMissing.has(`${id}/${name}`));
-    if (!hasPoints) return 'advice';
+    const items = outcomes.flatMap((outcome) => this.itemsShowing(id, outcome));
+    if (items.every(({ points }) => points === 0)) return 'advice';
     return costly.length === 0 ? 'pass' : verdictOfAll(costly);
   }
 }

@@ -1,9 +1,8 @@
 /**
- * What grading one submission and grading a class have in common: reading the rubric, the
- * corrections and the adapter first, and weighing and writing the reports at the end.
+ * What grading one submission and grading a class have in common: reading the rubric and the
+ * corrections first, and weighing and writing the reports at the end.
  */
 
-import { join } from 'node:path';
 import { success } from '@hearsay/common/result';
 import {
   type CorrectableSubmissions,
@@ -14,7 +13,6 @@ import {
 import { gradeOf } from '../grade/grade.js';
 import { loadRubric, type Rubric } from '../grade/rubric.js';
 import { type GradedProgram, startProblem } from '../grade/start-problem.js';
-import { findFolderWith } from '../program/submission/program-folder.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import type { Checked } from '../yaml/problem.js';
 import { gradeView } from './grade-view.js';
@@ -43,12 +41,6 @@ export function loadGradingSetup(
 export function asDraft(setup: GradingSetup): GradingSetup {
   const title = `${setup.rubric.title} (draft: failures are not confirmed)`;
   return { ...setup, rubric: { ...setup.rubric, title } };
-}
-
-/** The adapter file in the submission's folder; undefined if there is none. */
-export async function ownAdapterFile(submission: string): Promise<string | undefined> {
-  const folder = await findFolderWith(submission, ['adapter.yaml']);
-  return folder && join(folder, 'adapter.yaml');
 }
 
 /**

@@ -11,7 +11,7 @@ import {
 import { singleFile } from '@hearsay/web/single-file';
 import { PointCosts } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
-import type { Outcome, ScenarioReport } from '../run/outcome.js';
+import type { ScenarioReport } from '../run/outcome.js';
 import { evidenceOf, sampleEvenly, selectEvents } from './event-selection.js';
 import { truncate } from './event-text.js';
 import type { ItemView } from './grade-view.js';
@@ -96,7 +96,7 @@ function headerOf(
       verdict: outcome.verdict,
       expected: outcome.expected,
       saw: truncate(outcome.saw, sawCharactersMax),
-      points: pointsOf(id, outcome, items),
+      points: items.length === 0 ? undefined : pointsOf(costs.itemsShowing(id, outcome)),
       isFree: items.length > 0 && costs.isFree(id, outcome),
       evidence: outcome.evidence.map((event) => numbers.get(event) as number),
     })),
@@ -104,10 +104,9 @@ function headerOf(
 }
 
 /** `0 of 10 points for “Seeds remove dead peers”`, for each item that needs the expectation. */
-function pointsOf(id: string, { name }: Outcome, items: readonly ItemView[]): string | undefined {
-  if (items.length === 0) return undefined;
+function pointsOf(items: readonly ItemView[]): string {
   const texts = items
-    .filter(({ shownBy, points }) => points > 0 && shownBy.includes(`${id}/${name}`))
+    .filter(({ points }) => points > 0)
     .map((item) => `${item.pointsText} points for “${item.item}”`);
   return texts.length === 0 ? 'No points depend on this.' : texts.join('; ');
 }

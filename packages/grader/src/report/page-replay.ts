@@ -10,7 +10,7 @@ import { projectFolder } from '@hearsay/runtime/project-folder';
 import { formatNames } from '../judge/check-helpers.js';
 import type { Adapter } from '../program/adapters/adapter.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
-import { atOwnIntervals, withOwnIntervals } from '../run/own-intervals.js';
+import { atOwnIntervals } from '../run/own-intervals.js';
 import { timingOf } from '../run/run-scenario.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { linesOf } from './event-text.js';
@@ -67,11 +67,9 @@ ${isInProject && labBlock(id)}
     }
     const { adapter } = this.program;
     // A failure was confirmed by a second run, which leaves the program its own intervals.
-    const [playedAdapter, played] = basename(report.folder).startsWith(`${basename(id)}-again`)
-      ? [withOwnIntervals(adapter), atOwnIntervals(scenario)]
-      : [adapter, scenario];
-    const { timing } = timingOf(playedAdapter, played);
-    return { adapter: playedAdapter, scenario: played, report, timing };
+    const isRepetition = basename(report.folder).startsWith(`${basename(id)}-again`);
+    const run = isRepetition ? atOwnIntervals(adapter, scenario) : { adapter, scenario };
+    return { ...run, report, timing: timingOf(run.adapter, run.scenario).timing };
   }
 }
 

@@ -71,7 +71,7 @@ ${
         html`<p class="soft">Expected here: ${namesOf(outcomes)}.</p>`,
         free.length > 0 && html`<p>Not met, but this costs no points: ${namesOf(free)}.</p>`,
         free
-          .filter((outcome) => !costs.isInItem(id, outcome))
+          .filter((outcome) => costs.itemsShowing(id, outcome).length === 0)
           .map((outcome) => outcomeBlock(outcome, id, { isFree: true })),
       ]
 }

@@ -53,9 +53,8 @@ export function scenarioLines(
   return [
     `${colorize(verdictLabels[verdict], verdict, colors)}  ${colors.bold(id)}${about}${colors.dim(time)}`,
     ...(passed.length === 0 ? [] : below(passed.join(', '), '      met: ')).map(colors.dim),
-    ...byReason(others).flatMap(({ names, saw, verdict: one }) => {
-      const text = `${names.join(', ')}: ${saw}`;
-      const [first = '', ...more] = below(text, `      ${verdictLabels[one]}  `);
+    ...byReason(others).flatMap(({ name, saw, verdict: one }) => {
+      const [first = '', ...more] = below(`${name}: ${saw}`, `      ${verdictLabels[one]}  `);
       return [
         first.replace(verdictLabels[one], colorize(verdictLabels[one], one, colors)),
         ...more,
@@ -68,20 +67,15 @@ export function scenarioLines(
   ];
 }
 
-interface Reason extends Pick<Outcome, 'verdict' | 'saw'> {
-  /** The expectations that have this result. */
-  readonly names: string[];
-}
-
-/** Results with the same sentence, as of a program that did not start, are one. */
-function byReason(outcomes: readonly Outcome[]): Reason[] {
-  const reasons: Reason[] = [];
-  for (const { name, verdict, saw } of outcomes) {
-    const same = reasons.find((one) => one.verdict === verdict && one.saw === saw);
-    if (same === undefined) reasons.push({ names: [name], verdict, saw });
-    else same.names.push(name);
+/** Results with the same sentence, as of a program that did not start, become one with all names. */
+function byReason(outcomes: readonly Outcome[]): Outcome[] {
+  const reasons = new Map<string, Outcome>();
+  for (const outcome of outcomes) {
+    const key = `${outcome.verdict} ${outcome.saw}`;
+    const same = reasons.get(key);
+    reasons.set(key, same ? { ...same, name: `${same.name}, ${outcome.name}` } : outcome);
   }
-  return reasons;
+  return [...reasons.values()];
 }
 
 /**

@@ -3,12 +3,13 @@
  * if the lab was on time and few processes were waiting for a processor. A busy processor alone
  * does no harm: some programs spin, and the system still schedules the others.
  */
+
 import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setImmediate as turn } from 'node:timers/promises';
-import type { RunEvent } from '../history/run-event.js';
-import { spinningCpuShare } from '../history/run-event.js';
+import { attempt } from '@hearsay/common/result';
+import { type RunEvent, spinningCpuShare } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 
 export interface HostLoad {
@@ -81,13 +82,10 @@ export class HostLoadMeter {
 /** Runnable threads per processor, without the one that asks. */
 export function runnablePerCpu(): number {
   const processors = availableParallelism();
-  try {
-    const [, , , running = ''] = readFileSync('/proc/loadavg', 'latin1').split(' ');
-    return Math.max(0, Number.parseInt(running, 10) - 1) / processors;
-  } catch {
-    // Other systems only provide the average of a minute.
-    return (loadavg()[0] ?? 0) / processors;
-  }
+  const running = attempt(() => readFileSync('/proc/loadavg', 'latin1'))?.split(' ')[3];
+  // Other systems only provide the average of a minute.
+  if (running === undefined) return (loadavg()[0] ?? 0) / processors;
+  return Math.max(0, Number.parseInt(running, 10) - 1) / processors;
 }
 
 /** Whether the load can explain a late program. */

@@ -36,16 +36,15 @@ export function shortenableIntervals(adapter: Adapter): Record<'gossip' | 'liven
   };
 }
 
-/** Leaves out the replacements of intervals and counts; addresses are still replaced. */
-export function withOwnIntervals(adapter: Adapter): Adapter {
+/**
+ * The same run at the program's own intervals. Replacements of intervals and counts are left out;
+ * addresses are still replaced. A program that is told its intervals is told those of its adapter.
+ */
+export function atOwnIntervals(adapter: Adapter, scenario: Scenario) {
   const replace = adapter.replace.filter(({ with: text }) => {
     const used = allPlaceholders.filter((name) => hasPlaceholder(text, name));
     return used.length === 0 || !used.every((name) => intervals.has(name));
   });
-  return { ...adapter, replace };
-}
-
-/** A program that is told its intervals is told those of its adapter's `timing`. */
-export function atOwnIntervals(scenario: Scenario): Scenario {
-  return { ...scenario, timing: 'assignment' };
+  const own: Scenario = { ...scenario, timing: 'assignment' };
+  return { adapter: { ...adapter, replace }, scenario: own };
 }

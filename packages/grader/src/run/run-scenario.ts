@@ -5,6 +5,7 @@ import { Random } from '@hearsay/common/random';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { EventRecorder } from '../history/event-recorder.js';
+import { roleOf } from '../history/run-event.js';
 import {
   assignmentTiming,
   type HistoryNode,
@@ -23,8 +24,7 @@ import type { Outcome, ScenarioReport } from './outcome.js';
 import { quickTiming, shortenableIntervals } from './own-intervals.js';
 import type { NamedScenario } from './scenario/load-scenarios.js';
 import { firstGuest, nodeNamesOf } from './scenario/node-selection.js';
-import type { Scenario } from './scenario/scenario.js';
-import { linksOf, nodeCountsOf } from './scenario/scenario.js';
+import { linksOf, nodeCountsOf, type Scenario } from './scenario/scenario.js';
 import { ScenarioNetwork } from './scenario-network.js';
 import { sharesFiles } from './startup-addresses.js';
 import { type StepResults, StepRunner } from './step-runner.js';
@@ -88,11 +88,10 @@ export async function runScenario(
   const peers = nodeNamesOf([{ role: 'peer' }], nodeCounts);
   const guests = nodeNamesOf([{ role: 'guest' }], nodeCounts);
   const classic = nodeNamesOf(network.classic ?? [], nodeCounts);
-  const nodes: HistoryNode[] = [
-    ...seeds.map((name): HistoryNode => ({ name, role: 'seed', isGuest: guestSeeds })),
-    ...peers.map((name): HistoryNode => ({ name, role: 'peer', isGuest: classic.includes(name) })),
-    ...[...guests, labName].map((name): HistoryNode => ({ name, role: 'peer', isGuest: true })),
-  ];
+  const judged = [...(guestSeeds ? [] : seeds), ...peers.filter((name) => !classic.includes(name))];
+  const nodes = [...seeds, ...peers, ...guests, labName].map(
+    (name): HistoryNode => ({ name, role: roleOf(name), isGuest: !judged.includes(name) }),
+  );
   const codec = new MessageCodec(adapter.dialect);
   const recorder = new EventRecorder({
     nodes,

@@ -353,7 +353,7 @@ export class ScenarioNetwork {
         // The seed has read the shared list, so it can now name the addresses that peers dial.
         const seeds = () => this.seedAddressesFor('peer', name, []);
         const request = { name, seeds, values: await spec.values() };
-        await context.nodeFolders.rewriteSeedList(request).catch(setupFailure);
+        await context.nodeFolders.prepare(request).catch(setupFailure);
       },
     };
     const node = new NodeUnderTest(context, spec);

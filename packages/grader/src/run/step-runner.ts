@@ -30,8 +30,7 @@ const pollIntervalMs = 100;
 const allNodes: NodeSelection = [{ role: 'seed' }, { role: 'peer' }, { role: 'guest' }];
 
 interface PendingExpectation {
-  readonly index: number;
-
+  readonly step: Step;
   readonly check: Check;
   readonly question: CheckParameters;
   readonly deadlineMs: number;
@@ -40,7 +39,7 @@ interface PendingExpectation {
 export type StepResults = Pick<ScenarioReport, 'outcomes' | 'notes' | 'wasCutShort'>;
 
 export class StepRunner {
-  private readonly judgements = new Map<number, CheckResult>();
+  private readonly judgements = new Map<Step, CheckResult>();
   private readonly permanentExpectations: PendingExpectation[] = [];
   private readonly notes: string[] = [];
   private readonly limitMs: number;
@@ -90,18 +89,19 @@ export class StepRunner {
   /** The consecutive expectations from this step on. */
   private expectationsFrom(start: number): PendingExpectation[] {
     const group: PendingExpectation[] = [];
-    for (const [offset, step] of this.scenario.steps.slice(start).entries()) {
+    for (const step of this.scenario.steps.slice(start)) {
       if (step.expect === undefined) break;
-      group.push({ index: start + offset, ...this.expectationOf(step, step.expect) });
+      group.push(this.expectationOf(step, step.expect));
     }
     return group;
   }
 
-  private expectationOf(step: Step, name: CheckName): Omit<PendingExpectation, 'index'> {
+  private expectationOf(step: Step, name: CheckName): PendingExpectation {
     const { about, count, text, within = defaultDeadline } = step;
     const sinceMs = this.lastActionMs;
     const question = { about: about && this.names(about), sinceMs, count, text };
-    return { check: checks[name], question, deadlineMs: sinceMs + durationMs(within, this.timing) };
+    const deadlineMs = sinceMs + durationMs(within, this.timing);
+    return { step, check: checks[name], question, deadlineMs };
   }
 
   private names(selection: NodeSelection): NodeName[] {
@@ -118,7 +118,7 @@ export class StepRunner {
       pending = pending.filter((one) => {
         const judgement = one.check.judge(history, one.question);
         if (judgement.verdict !== 'pass' && !due.includes(one)) return true;
-        this.judgements.set(one.index, judgement);
+        this.judgements.set(one.step, judgement);
         return false;
       });
       if (pending.length > 0) await this.pause(pollIntervalMs);
@@ -128,15 +128,14 @@ export class StepRunner {
   private async judgePermanentExpectations(): Promise<void> {
     if (this.permanentExpectations.some(({ check }) => check.needsSeedLists)) await this.askSeeds();
     const history = this.recorder.history(this.network, true);
-    for (const { index, check, question } of this.permanentExpectations) {
-      this.judgements.set(index, check.judge(history, question));
+    for (const { step, check, question } of this.permanentExpectations) {
+      this.judgements.set(step, check.judge(history, question));
     }
   }
 
   private outcomes(): Outcome[] {
     return this.scenario.steps.flatMap(
-      (step, index) =>
-        outcomeOf(step, this.judgements.get(index) ?? this.judgementIfNotReached()) ?? [],
+      (step) => outcomeOf(step, this.judgements.get(step) ?? this.judgementIfNotReached()) ?? [],
     );
   }
 

@@ -15,7 +15,7 @@ import { mayPing, readProject } from '../program/submission/project-text.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import { CapacityLimiter } from './capacity-limiter.js';
 import { outcomeOf, type ScenarioReport } from './outcome.js';
-import { atOwnIntervals, shortenableIntervals, withOwnIntervals } from './own-intervals.js';
+import { atOwnIntervals, shortenableIntervals } from './own-intervals.js';
 import { runScenario } from './run-scenario.js';
 import type { NamedScenario } from './scenario/load-scenarios.js';
 import { type Job, runSchedule, type ScheduleCallbacks } from './schedule.js';
@@ -120,7 +120,7 @@ async function createJobs(
       run: async (attempt) => {
         const runFolder = join(folder, id + '-again'.repeat(attempt - 1));
         const isConfirmation = attempt > 1 && scored !== undefined;
-        const named = { id, scenario: isConfirmation ? atOwnIntervals(scenario) : scenario };
+        const named = { id, scenario };
         try {
           if (isConfirmation && isFirstConfirmation) await builds?.forgetFailures();
           isFirstConfirmation &&= !isConfirmation;
@@ -129,8 +129,8 @@ async function createJobs(
             return reportWithoutRun(named, 'fail', built.error.fix, runFolder);
           const run = () =>
             runScenario({
-              ...named,
-              adapter: isConfirmation ? withOwnIntervals(adapter) : adapter,
+              id,
+              ...(isConfirmation ? atOwnIntervals(adapter, scenario) : { adapter, scenario }),
               submission,
               mayPing: canPing,
               builds,

@@ -6,14 +6,17 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { failure, success } from '@hearsay/common/result';
+import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
+import { printable } from '@hearsay/runtime/cli/printable';
+import { type Columns, formatTable } from '@hearsay/runtime/cli/text-table';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { z } from 'zod';
 import { type Grade, gradeOf } from '../grade/grade.js';
-import type { Rubric } from '../grade/rubric.js';
-import { countedPart, loadRubric } from '../grade/rubric.js';
+import { countedPart, loadRubric, type Rubric } from '../grade/rubric.js';
 import type { Verdict } from '../judge/check.js';
 import { loadAdapter } from '../program/adapters/load-adapter.js';
+import { failureLines } from '../report/scenario-lines.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import { runSuites, type ScheduleOptions, type SuiteRun } from '../run/suite-run.js';
 import type { Checked, Problem } from '../yaml/problem.js';
@@ -155,4 +158,59 @@ function makeVariation(reference: string, { name, replace }: Variation, to: stri
     }
     writeFileSync(path, pieces.join(replacement));
   }
+}
+
+/** The table for a terminal: each variation, its points, and the items that it lost. */
+export function selftestTable(
+  results: readonly VariationResult[],
+  { columns: width, colors }: TerminalStyle,
+): string[] {
+  const columns: Columns<VariationResult> = {
+    verdict: [['', ({ isAsPromised }) => (isAsPromised ? 'good' : 'NOT GOOD')]],
+    submission: [['submission', ({ variation }) => variation.name]],
+    points: [['points', ({ earned }) => String(earned), 'right']],
+    lost: [['lost', ({ lost }) => lost.map(printable).join(' | ') || '-']],
+  };
+  return formatTable(results, columns, '', width, (cell, name, row) => {
+    if (row < 0) return colors.dim(cell);
+    if (name !== 'verdict') return cell;
+    return results[row]?.isAsPromised ? colors.green(cell) : colors.red(cell);
+  }).map((line) => line.trimEnd());
+}
+
+/** All differences from what was expected, with the evidence. */
+export function selftestFailures(
+  results: readonly VariationResult[],
+  style: TerminalStyle,
+): string[] {
+  return results
+    .filter(({ isAsPromised }) => !isAsPromised)
+    .flatMap(({ variation, lost, open, reports }) => {
+      const missed = variation.loses.filter((item) => !lost.includes(item));
+      const extra = lost.filter((item) => !variation.loses.includes(item));
+      return [
+        '',
+        style.colors.bold(`${variation.name}: ${variation.about}`),
+        ...missed.map((item) => `  should have lost, but did not: ${item}`),
+        ...extra.map((item) => `  lost, but should not have: ${item}`),
+        ...open.map((item) => `  open: ${item}`),
+        ...new Set(
+          reports.flatMap(({ notes }) => notes.map((note) => `  note: ${printable(note)}`)),
+        ),
+        ...failureLines(reports, style),
+      ];
+    });
+}
+
+/** The table as Markdown, for docs/GRADING.md. */
+export function selftestMarkdown(results: readonly VariationResult[]): string[] {
+  const rows = results.map(
+    ({ variation: { name, about }, lost, earned }) =>
+      `| ${name} | ${about} | ${lost.join('; ') || 'nothing'} | ${earned} |`,
+  );
+  return [
+    '| submission | what is different | loses | points |',
+    '| --- | --- | --- | ---: |',
+    ...rows,
+  ];
 }

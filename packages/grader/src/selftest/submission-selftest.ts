@@ -7,6 +7,8 @@ import { readdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { basename, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
+import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
+import { printable } from '@hearsay/runtime/cli/printable';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { z } from 'zod';
 import { adaptSubmission } from '../adapt/adapt-submission.js';
@@ -15,6 +17,7 @@ import { countedPart, loadRubric, type Rubric, scoredExpectations } from '../gra
 import type { Adapter } from '../program/adapters/adapter.js';
 import { parseAdapter } from '../program/adapters/load-adapter.js';
 import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import { failureLines } from '../report/scenario-lines.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import { runSuites, type ScheduleOptions, type SuiteRun } from '../run/suite-run.js';
 import { type Checked, formatProblem } from '../yaml/problem.js';
@@ -173,4 +176,42 @@ export function fairnessOf(results: readonly SubmissionResult[]) {
   const isFair =
     accusations === 0 && found >= foundShareMin * defects && openPoints <= openShareMax * possible;
   return { accusations, defects, found, possible, openPoints, isFair };
+}
+
+/** Each submission with what the grader got wrong. */
+export function submissionTable(results: readonly SubmissionResult[]): string[] {
+  const rows = results.map(({ name, language, defects, missed, accused, earned, openPoints }) => {
+    const found = `${defects.length - missed.length} of ${defects.length}`;
+    return [name, language, found, accused.length, openPoints, earned].join(' | ');
+  });
+  return [
+    'submission | language | defects found | false accusations | open points | earned',
+    '--- | --- | --- | ---: | ---: | ---:',
+    ...rows,
+  ].map((row) => `| ${row} |`);
+}
+
+/** The figures of all submissions together, and the details of each mistake. */
+export function submissionLines(
+  results: readonly SubmissionResult[],
+  style: TerminalStyle,
+): string[] {
+  const { accusations, found, defects, openPoints, possible } = fairnessOf(results);
+  const mistakes = results.flatMap(({ name, problem, accused, missed, open, reports }) => {
+    const all = [
+      ...(problem === undefined ? [] : [`  no adapter: ${printable(problem)}`]),
+      ...accused.map((item) => `  falsely accused: ${item}`),
+      ...missed.map((what) => `  not found: ${what}`),
+      ...open.map((item) => `  open: ${item}`),
+    ];
+    if (all.length === 0) return [];
+    return ['', style.colors.bold(name), ...all, ...failureLines(reports, style)];
+  });
+  return [
+    ...mistakes,
+    '',
+    `false accusations: ${accusations}`,
+    `defects found: ${found} of ${defects}`,
+    `open points: ${openPoints} of ${possible}`,
+  ];
 }

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { findSubmissions } from '../../src/class/uploads/find-submissions.js';
 import { folderNames, parseFileName } from '../../src/class/uploads/student-names.js';
 import { unpackSubmission } from '../../src/class/uploads/unpack-submission.js';
-import { ownAdapterFile } from '../../src/report/grading-setup.js';
+import { ownAdapterFile } from '../../src/program/submission/program-folder.js';
 import { folderWith } from './temporary-folder.js';
 import { zipOf } from './zip.js';
 

@@ -1,7 +1,7 @@
 /** The lab shortens an interval only if all that belongs to it shrinks too. */
 import { expect, test } from 'vitest';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
-import { withOwnIntervals } from '../../src/run/own-intervals.js';
+import { atOwnIntervals } from '../../src/run/own-intervals.js';
 import { timingOf } from '../../src/run/run-scenario.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
 
@@ -39,7 +39,10 @@ test('with its own intervals, a program still gets the addresses that it needs',
   const texts = ['{port}', '{gossip-seconds}', '{port}, {gossip-seconds}', 'True'];
   const replace = texts.map((text) => ({ in: 'a.py', find: 'x', with: text }));
   const adapter = adapterSchema.parse({ name: 'A', peer: { run: 'p' }, replace, dialect: {} });
-  expect(withOwnIntervals(adapter).replace.map((one) => one.with)).toEqual([
+  const scenario = scenarioSchema.parse({ title: 'A', steps: [{ start: 'everything' }] });
+  const own = atOwnIntervals(adapter, scenario);
+  expect(own.scenario.timing).toBe('assignment');
+  expect(own.adapter.replace.map((one) => one.with)).toEqual([
     '{port}',
     '{port}, {gossip-seconds}',
     'True',

@@ -5,8 +5,10 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { count, described, file, flag, option, unset } from '@hearsay/common/options/builders';
 import { path } from '@hearsay/common/options/parsers';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
-import { findProgramFolder } from '@hearsay/grader/program/submission/program-folder';
-import { ownAdapterFile } from '@hearsay/grader/report/grading-setup';
+import {
+  findProgramFolder,
+  ownAdapterFile,
+} from '@hearsay/grader/program/submission/program-folder';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { projectFolder } from '@hearsay/runtime/project-folder';

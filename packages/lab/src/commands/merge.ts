@@ -3,12 +3,7 @@
 import { copyFileSync, existsSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { file, unset, type Values } from '@hearsay/common/options/builders';
-import {
-  type ClassShard,
-  mergeClass,
-  submissionsIn,
-  unfinishedLines,
-} from '@hearsay/grader/class/class-shard';
+import { type ClassShard, mergeClass, unfinishedLines } from '@hearsay/grader/class/class-shard';
 import { lockFolder } from '@hearsay/grader/class/folder-lock';
 import { loadWorksheet, writeMoodleGrades } from '@hearsay/grader/class/platforms/moodle-grades';
 import { closingLines, ungradedCount } from '@hearsay/grader/class/progress';
@@ -63,7 +58,7 @@ async function mergeClassShards(found: FoundShards, values: MergeValues, cli: Cl
   }
   const out = resolve(values.out ?? classFolder(title));
   checkOut(out, found);
-  const submissions = submissionsIn(shards);
+  const submissions = shards.flatMap(({ results }) => results);
   const corrections =
     values.corrections !== undefined || existsSync(defaultCorrectionsFile)
       ? loaded(loadCorrections(values.corrections, rubric, { submissions, areAll: true }))

@@ -3,9 +3,11 @@
 import { join, relative, resolve } from 'node:path';
 import { described, file } from '@hearsay/common/options/builders';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
-import { findProgramFolder } from '@hearsay/grader/program/submission/program-folder';
+import {
+  findProgramFolder,
+  ownAdapterFile,
+} from '@hearsay/grader/program/submission/program-folder';
 import { formatEvent } from '@hearsay/grader/report/event-text';
-import { ownAdapterFile } from '@hearsay/grader/report/grading-setup';
 import { failureLines, scenarioLines, summaryLines } from '@hearsay/grader/report/scenario-lines';
 import { writeRun } from '@hearsay/grader/report/write-report';
 import { exitCodeOf, type ScenarioReport, verdictOfAll } from '@hearsay/grader/run/outcome';

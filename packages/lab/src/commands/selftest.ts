@@ -5,18 +5,19 @@ import { loadRubric } from '@hearsay/grader/grade/rubric';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { processLimitFor } from '@hearsay/grader/run/suite-run';
-import { loadVariations, runSelftest } from '@hearsay/grader/selftest/selftest';
 import {
+  loadVariations,
+  runSelftest,
   selftestFailures,
   selftestMarkdown,
   selftestTable,
-  submissionLines,
-  submissionTable,
-} from '@hearsay/grader/selftest/selftest-table';
+} from '@hearsay/grader/selftest/selftest';
 import {
   fairnessOf,
   loadKnownSubmissions,
   runSubmissionSelftest,
+  submissionLines,
+  submissionTable,
 } from '@hearsay/grader/selftest/submission-selftest';
 
 import { type Cli, interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';

@@ -8,8 +8,7 @@ import { dirname, join, resolve } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { parseDocument } from 'yaml';
 import type { Rubric } from '../../grade/rubric.js';
-import type { Adapter } from '../../program/adapters/adapter.js';
-import { programConfigsOf } from '../../program/adapters/adapter.js';
+import { type Adapter, programConfigsOf } from '../../program/adapters/adapter.js';
 
 /** A file of the archive. */
 export interface ArchiveFile {
@@ -61,10 +60,11 @@ export function autograderFiles(parts: AutograderParts): ArchiveFile[] {
     ...shippedScenarios,
     ...(needsClassic ? classicFiles : []),
   ];
+  const project = [...paths.flatMap(filesAt), ...courseFiles(parts)];
   return [
     { path: 'setup.sh', content: setupScript([...needed, ...packages]), isProgram: true },
     { path: 'run_autograder', content: runScript(adapter !== undefined), isProgram: true },
-    ...[...paths.flatMap(filesAt), ...courseFiles(parts)].map(inProject),
+    ...project.map((file) => ({ ...file, path: `hearsay/${file.path}` })),
   ];
 }
 
@@ -86,10 +86,6 @@ function gradingModules(): string[] {
     }
   }
   return [...names].map((name) => `dist/tools/${name}`);
-}
-
-function inProject(file: ArchiveFile): ArchiveFile {
-  return { ...file, path: `hearsay/${file.path}` };
 }
 
 /** The files at a path of the project. */

@@ -2,10 +2,12 @@
  * The environment of foreign programs: the lab's own, without private variables, and with settings
  * that make programs print each line immediately. An adapter can override all of them.
  */
+
 import { execFile, execFileSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
+import { attempt } from '@hearsay/common/result';
 import { folderVariable } from '@hearsay/runtime/control/socket-files';
 import { readUpTo } from '@hearsay/runtime/files/text-file';
 
@@ -19,16 +21,10 @@ const privatePattern =
  * prompts.
  */
 function findLineBuffering(): Record<string, string> {
-  try {
-    const printed = execFileSync('stdbuf', ['-i0', '-oL', 'env'], {
-      encoding: 'utf8',
-      stdio: ['ignore', 'pipe', 'ignore'],
-    });
-    const lines = printed.matchAll(/^(_STDBUF_\w+|LD_PRELOAD|DYLD_\w+)=(.*)$/gm);
-    return Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value]));
-  } catch {
-    return {};
-  }
+  // Not every system has `stdbuf`.
+  const printed = attempt(() => execFileSync('stdbuf', ['-i0', '-oL', 'env'], { stdio: 'pipe' }));
+  const lines = String(printed ?? '').matchAll(/^(_STDBUF_\w+|LD_PRELOAD|DYLD_\w+)=(.*)$/gm);
+  return Object.fromEntries([...lines].map(([, name = '', value = '']) => [name, value]));
 }
 
 let lineBuffering: Record<string, string> | undefined;

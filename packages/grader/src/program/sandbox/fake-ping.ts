@@ -30,7 +30,7 @@ export class FakePing {
    */
   constructor(
     readonly folder: string,
-    onCall: (call: PingCall) => void = () => {},
+    onCall: (call: PingCall) => void,
   ) {
     mkdirSync(folder, { recursive: true });
     const command = join(folder, 'ping');

@@ -6,9 +6,9 @@
 import { execFile } from 'node:child_process';
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
 import type { CpuLoad } from '../../history/run-event.js';
 import type { Adapter } from '../adapters/adapter.js';
-import type { ProcessEntry } from './process-table.js';
 import { readSchedulingTimes, type SchedulingTimes } from './process-table.js';
 
 export type Limits = Adapter['limits'];
@@ -53,7 +53,7 @@ export function withLimits(command: readonly string[], limits: Limits): string[]
   return ['/bin/sh', '-c', script, 'sh', ...bounds.map(String), ...command];
 }
 
-function diskLimitText(limits: Limits): string {
+export function diskLimitText(limits: Limits): string {
   return `more than ${limits.disk} MiB written`;
 }
 
@@ -70,14 +70,6 @@ export function exceededLimit(
     return `more than ${limits['cpu-seconds']} seconds of processor time`;
   }
   return diskBytes > limits.disk * mebibyte ? diskLimitText(limits) : undefined;
-}
-
-/** The limit for which the system itself ended the process. */
-export function limitExceededBySignal(
-  signal: NodeJS.Signals | null,
-  limits: Limits,
-): string | undefined {
-  return signal === 'SIGXFSZ' ? diskLimitText(limits) : undefined;
 }
 
 const periodMs = 1_000;

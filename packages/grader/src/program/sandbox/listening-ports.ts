@@ -2,9 +2,12 @@
  * Finds the ports that a program listens on without connecting to them: many programs treat any
  * connection as a peer, and some exit when it closes. Only Linux provides this information.
  */
+
 import { closeSync, openSync, readdirSync, readlinkSync, readSync } from 'node:fs';
 import { type Address, parseIp } from '@hearsay/common/address';
+import { attempt } from '@hearsay/common/result';
 import { hasProcessTable } from './process-table.js';
+import type { SandboxedProgram } from './sandboxed-program.js';
 
 /** Socket states in /proc/net; UDP sockets have only one. */
 const listeningStates = { tcp: '0A', udp: '07' } as const;
@@ -115,22 +118,13 @@ const ipv6Tables = {
 /** Inodes of the process's open sockets. */
 function socketsOf(pid: number): string[] {
   const folder = `/proc/${pid}/fd`;
-  try {
-    return readdirSync(folder).flatMap((name) => {
-      try {
-        return /^socket:\[(\d+)\]$/.exec(readlinkSync(`${folder}/${name}`))?.[1] ?? [];
-      } catch {
-        return []; // Closed in the meantime.
-      }
-    });
-  } catch {
-    return [];
-  }
+  // The process may exit, or close a file, in the meantime.
+  const names = attempt(() => readdirSync(folder)) ?? [];
+  const targets = names.map((name) => attempt(() => readlinkSync(`${folder}/${name}`)) ?? '');
+  return targets.flatMap((target) => /^socket:\[(\d+)\]$/.exec(target)?.[1] ?? []);
 }
 
-/** `unknown` if the system does not provide this information. */
-function listeningAt(processes: readonly number[], socketType: SocketType): Address[] | 'unknown' {
-  if (!hasProcessTable) return 'unknown';
+function listeningAt(processes: readonly number[], socketType: SocketType): Address[] {
   const sockets = [...new Set(processes.flatMap(socketsOf))];
   // Most polls happen while a program is still loading.
   if (sockets.length === 0) return [];
@@ -147,18 +141,13 @@ export type Readiness =
   | { readonly kind: 'exited' }
   | { readonly kind: 'unknown' };
 
-interface ListeningProgram {
-  readonly processes: readonly number[];
-  readonly exit: unknown;
-}
-
 /**
  * Waits until a program listens on all these ports, or on any port if there are none.
  *
  * @param withinMs timeout in milliseconds.
  */
 export async function waitUntilListening(
-  program: ListeningProgram,
+  program: SandboxedProgram,
   ports: readonly number[],
   withinMs: number,
   socketType: SocketType = 'tcp',
@@ -166,8 +155,8 @@ export async function waitUntilListening(
   const deadlineMs = performance.now() + withinMs;
   for (;;) {
     if (program.exit !== undefined) return { kind: 'exited' };
+    if (!hasProcessTable) return { kind: 'unknown' };
     const at = listeningAt(program.processes, socketType);
-    if (at === 'unknown') return { kind: 'unknown' };
     const open = new Set(at.map(({ port }) => port));
     if (at.length > 0 && ports.every((port) => open.has(port))) return { kind: 'listening', at };
     if (performance.now() >= deadlineMs) return { kind: 'silent', at };

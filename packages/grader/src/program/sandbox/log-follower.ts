@@ -7,6 +7,7 @@
 
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { attempt } from '@hearsay/common/result';
 import { LogReader } from '@hearsay/runtime/log/log-reader';
 import {
   lineText,
@@ -34,14 +35,10 @@ export function matchingFiles(name: string, folder: string): string[] {
   const literals = basename(name).split('*');
   const pattern = literals.map((text) => text.replace(/[^\w]/g, '\\$&')).join('.*');
   const below = dirname(name);
-  try {
-    const names = readdirSync(join(folder, below));
-    return names
-      .filter((one) => new RegExp(`^${pattern}$`, 's').test(one))
-      .map((one) => join(below, one));
-  } catch {
-    return [];
-  }
+  // The program may not have created the folder yet.
+  const names = attempt(() => readdirSync(join(folder, below))) ?? [];
+  const matches = (one: string) => new RegExp(`^${pattern}$`, 's').test(one);
+  return names.filter(matches).map((one) => join(below, one));
 }
 
 class FollowedFile {

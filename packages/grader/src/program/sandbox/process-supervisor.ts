@@ -9,10 +9,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
+import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';
 import { CpuLoadMeter, diskUsage, diskUsageIfSmall, exceededLimit, type Limits } from './limits.js';
-import { hasProcessTable, lowerPriority, type ProcessEntry } from './process-table.js';
+import { hasProcessTable, lowerPriority } from './process-table.js';
 import { ProcessTracker } from './process-tracker.js';
 
 export interface SupervisedNode {
@@ -58,9 +59,7 @@ class SupervisedEntry {
   /** Bytes that it has written into its folder. */
   diskBytes = 0;
   readonly loadMeter = new CpuLoadMeter();
-  /** Share of the time in which it recently wanted a processor. */
-  cpuShare = 0;
-  /** Consecutive reports of a spinning node. */
+  /** How many of the latest reports in a row have shown it spinning. */
   busyReports = 0;
 
   constructor(
@@ -116,7 +115,7 @@ export class ProcessSupervisor {
 
   /** Number of nodes that are spinning. */
   get busyNodeCount(): number {
-    return [...this.entries.values()].filter(({ cpuShare }) => cpuShare > spinningCpuShare).length;
+    return [...this.entries.values()].filter(({ busyReports }) => busyReports > 0).length;
   }
 
   signal(node: number, signal: NodeJS.Signals): void {
@@ -184,18 +183,16 @@ export class ProcessSupervisor {
     this.lastScanMs = performance.now();
     const seen = new Map<number, ProcessEntry[]>();
     const killed = new Set<number>();
-    const isComplete = hasProcessTable
-      ? this.tracker.scan((process, node) => {
-          const entry = this.entries.get(node);
-          // A process of an ended node must have been hidden until now.
-          if ((entry === undefined || entry.mustDie) && !killed.has(process.group)) {
-            killed.add(process.group);
-            signalGroup(process.group, 'SIGKILL');
-          }
-          seen.set(node, [...(seen.get(node) ?? []), process]);
-          onProcess(process, node);
-        })
-      : true;
+    const isComplete = this.tracker.scan((process, node) => {
+      const entry = this.entries.get(node);
+      // A process of an ended node must have been hidden until now.
+      if ((entry === undefined || entry.mustDie) && !killed.has(process.group)) {
+        killed.add(process.group);
+        signalGroup(process.group, 'SIGKILL');
+      }
+      seen.set(node, [...(seen.get(node) ?? []), process]);
+      onProcess(process, node);
+    });
     for (const [node, entry] of this.entries) {
       entry.processes = seen.get(node) ?? [];
       const isRunning = hasProcessTable
@@ -230,7 +227,6 @@ export class ProcessSupervisor {
   private reportLoad(entry: SupervisedEntry): void {
     const load = hasProcessTable ? entry.loadMeter.measure(entry.processes) : undefined;
     if (load === undefined) return;
-    entry.cpuShare = load.share;
     entry.busyReports = load.share > spinningCpuShare ? entry.busyReports + 1 : 0;
     // New threads start with normal priority.
     if (entry.busyReports >= busyReportsMax)

@@ -4,18 +4,17 @@ import { setPriority } from 'node:os';
 import { attempt } from '@hearsay/common/result';
 import * as entries from '@hearsay/runtime/process/process-entry';
 
-export type ProcessEntry = entries.ProcessEntry;
-
 export const hasProcessTable = process.platform === 'linux';
 
-/** In ascending order. */
+/** The IDs of all processes, in ascending order; empty if the system does not list them. */
 export function processIds(): number[] {
+  if (!hasProcessTable) return [];
   const names = withSpareFile(() => readdirSync('/proc')).filter((name) => /^\d+$/.test(name));
   return names.map(Number).sort((a, b) => a - b);
 }
 
 /** Undefined if the process has exited. It works even if no more files can be opened. */
-export function readProcess(pid: number): ProcessEntry | undefined {
+export function readProcess(pid: number): entries.ProcessEntry | undefined {
   return entries.readProcess(pid, withSpareFile);
 }
 
@@ -30,14 +29,12 @@ export interface SchedulingTimes {
 export function readSchedulingTimes(pid: number): Map<number, SchedulingTimes> {
   const times = new Map<number, SchedulingTimes>();
   for (const thread of threadsOf(pid)) {
-    try {
-      const counts = readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1').split(' ');
-      // Both are in nanoseconds.
-      const [ranMs = 0, waitedMs = 0] = counts.map((count) => Number(count) / 1e6);
-      times.set(thread, { ranMs, waitedMs });
-    } catch {
-      // The thread has exited.
-    }
+    // The file is gone if the thread has exited.
+    const text = attempt(() => readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'));
+    if (text === undefined) continue;
+    // Both are in nanoseconds.
+    const [ranMs = 0, waitedMs = 0] = text.split(' ').map((count) => Number(count) / 1e6);
+    times.set(thread, { ranMs, waitedMs });
   }
   return times;
 }

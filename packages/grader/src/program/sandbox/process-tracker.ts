@@ -6,8 +6,10 @@
  *
  * Processes older than the lab are ignored, and their environment is not read.
  */
+
 import { randomBytes } from 'node:crypto';
-import { type ProcessEntry, processIds, readEnvironment, readProcess } from './process-table.js';
+import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
+import { processIds, readEnvironment, readProcess } from './process-table.js';
 
 const markerVariable = 'HEARSAY_LAB';
 /**
@@ -15,16 +17,10 @@ const markerVariable = 'HEARSAY_LAB';
  */
 const checksMax = 2;
 
-interface TrackedProcess {
-  readonly node: number;
-  readonly session: number;
-  readonly startTicks: number;
-}
-
 export class ProcessTracker {
   /** Prefix of all markers of this lab; unique on this machine. */
   readonly marker = `${markerVariable}=${randomBytes(16).toString('hex')}.`;
-  private readonly tracked = new Map<number, TrackedProcess>();
+  private readonly tracked = new Map<number, ProcessEntry & { readonly node: number }>();
   /** Number of scans of each unrelated process. */
   private readonly unrelated = new Map<number, number>();
   private readonly startTicks = readProcess(process.pid)?.startTicks ?? 0;

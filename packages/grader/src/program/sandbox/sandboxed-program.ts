@@ -12,10 +12,9 @@ import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/runnin
 import type { CpuLoad } from '../../history/run-event.js';
 import type { ProgramConfig } from '../adapters/adapter.js';
 import { programEnvironment } from './environment.js';
-import { type Limits, limitExceededBySignal, withLimits } from './limits.js';
+import { diskLimitText, type Limits, withLimits } from './limits.js';
 import { OutputPipe } from './output-pipe.js';
-import type { OutputLine } from './output-recorder.js';
-import { OutputRecorder } from './output-recorder.js';
+import { type OutputLine, OutputRecorder } from './output-recorder.js';
 import type { ProcessSupervisor } from './process-supervisor.js';
 
 export interface SandboxedProgramOptions {
@@ -97,9 +96,18 @@ export class SandboxedProgram extends RunningProcess {
     return this.supervisor.processesOf(this.node);
   }
 
-  /** Writes a line to its standard input. Returns false if it does not read its input. */
-  type(line: string): boolean {
-    return this.writeLine(line, false);
+  /**
+   * Writes a line to its standard input. Returns false if it does not read its input.
+   *
+   * @param atPrompt whether the program is known to have asked.
+   */
+  type(line: string, atPrompt = false): boolean {
+    const { stdin } = this.child;
+    if (stdin === null || !stdin.writable || stdin.writableLength > inputCharactersMax)
+      return false;
+    stdin.write(`${line}\n`);
+    this.output.recordInput(line, atPrompt);
+    return true;
   }
 
   protected signal(signal: NodeJS.Signals): void {
@@ -133,8 +141,9 @@ export class SandboxedProgram extends RunningProcess {
         finish(127, null);
       });
     });
-    const limit = limitExceededBySignal(firstExit.signal, this.options.limits);
-    if (limit !== undefined) this.reportExceededLimit(limit);
+    // The system itself enforces the limit on the size of a file.
+    if (firstExit.signal === 'SIGXFSZ')
+      this.reportExceededLimit(diskLimitText(this.options.limits));
     await this.supervisor.whenEnded(this.node);
     // Only a process that escaped the supervisor could still hold the pipe.
     const timer = setTimeout(() => pipe.close(), outputGraceMs);
@@ -159,16 +168,7 @@ export class SandboxedProgram extends RunningProcess {
   }
 
   private answer(output: Buffer): void {
-    for (const answer of this.prompts.answersTo(output)) this.writeLine(answer, true);
-  }
-
-  private writeLine(line: string, atPrompt: boolean): boolean {
-    const { stdin } = this.child;
-    if (stdin === null || !stdin.writable || stdin.writableLength > inputCharactersMax)
-      return false;
-    stdin.write(`${line}\n`);
-    this.output.recordInput(line, atPrompt);
-    return true;
+    for (const answer of this.prompts.answersTo(output)) this.type(answer, true);
   }
 }
 

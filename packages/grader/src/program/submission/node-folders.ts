@@ -47,35 +47,28 @@ export interface NodeFolderRequest {
 const sharedFolderName = 'all';
 
 export class NodeFolders {
-  private readonly createdFolders = new Map<string, Promise<PlaceholderValues>>();
+  private readonly createdFolders = new Map<string, Promise<FolderValues>>();
   /** How often each node has been given a new folder. */
   private readonly replacements = new Map<NodeName, number>();
   private readonly abortController = new AbortController();
 
-  private readonly adapter: Adapter;
-  /** The folder that was last copied: the submission, or a build of it. */
-  private submission: string;
-
-  constructor(private readonly run: ProgramRun) {
-    this.adapter = run.adapter;
-    this.submission = run.submission;
-  }
+  constructor(private readonly run: ProgramRun) {}
 
   /** Builds the program before a node starts, since that may take long. `prepare` reports errors. */
   async build(values: PlaceholderValues): Promise<void> {
-    await this.run.builds?.folderFor(this.adapter.replace, this.commonValues(values));
+    await this.run.builds?.folderFor(this.run.adapter.replace, this.commonValues(values));
   }
 
   /** Nodes that share a folder run the same copy, so it must not contain the values of one node. */
   private commonValues(values: PlaceholderValues): PlaceholderValues {
-    if (this.adapter.folder === 'own') return values;
+    if (this.run.adapter.folder === 'own') return values;
     const { ip, port, neighbors, 'neighbor-ports': neighborPorts, advertised, ...common } = values;
     return common;
   }
 
   /** Relative to the folder of the run. */
   folderNameFor(node: NodeName): string {
-    if (this.adapter.folder === 'shared') return sharedFolderName;
+    if (this.run.adapter.folder === 'shared') return sharedFolderName;
     const replacements = this.replacements.get(node);
     return node.replace(' ', '-') + (replacements === undefined ? '' : `-${replacements + 1}`);
   }
@@ -93,38 +86,30 @@ export class NodeFolders {
 
   /**
    * Creates the folder when the node first starts, and returns the values of all placeholders. A
-   * restarted program finds its old files. Throws a `SetupError`.
+   * restarted program finds its old files. In a shared folder, each call writes the list of seeds
+   * anew, so that a node finds the one that was written for it. Throws a `SetupError`.
    */
   async prepare(request: NodeFolderRequest): Promise<PlaceholderValues> {
     const name = this.folderNameFor(request.name);
     const creation = this.createdFolders.get(name) ?? this.create(name, request);
     this.createdFolders.set(name, creation);
     const created = await creation;
-    if (this.adapter.folder === 'shared') return this.rewriteSeedList(request);
+    const { folder, config } = this.run.adapter;
     // The node's addresses may have changed since its first start.
-    return { ...created, ...request.values };
-  }
-
-  /** In a shared folder, each node finds the seed list that was written for it when it starts. */
-  async rewriteSeedList({ name, values, seeds }: NodeFolderRequest): Promise<PlaceholderValues> {
-    const { adapter, submission } = this;
-    const folder = join(this.run.folder, this.folderNameFor(name));
-    const options = { submission, folder, adapter, values, seeds: await seeds() };
-    const located = await withFolderValues(options);
-    await writeSeedList(options, located);
-    return located;
+    if (folder === 'own') return { ...created, ...request.values };
+    await writeSeedList(config, await request.seeds(), created);
+    return { ...request.values, ...created };
   }
 
   /** Copies the program, and runs the adapter's `prepare` command in the copy. */
-  private async create(name: string, request: NodeFolderRequest): Promise<PlaceholderValues> {
+  private async create(name: string, request: NodeFolderRequest): Promise<FolderValues> {
     const folder = join(this.run.folder, name);
     const values = this.commonValues(request.values);
-    const built = await this.run.builds?.folderFor(this.adapter.replace, values);
+    const built = await this.run.builds?.folderFor(this.run.adapter.replace, values);
     if (built?.ok === false) throw built.error;
     // A build contains the values already.
-    const adapter = built === undefined ? this.adapter : { ...this.adapter, replace: [] };
-    const submission = built?.value ?? this.submission;
-    this.submission = submission;
+    const adapter = built === undefined ? this.run.adapter : { ...this.run.adapter, replace: [] };
+    const submission = built?.value ?? this.run.submission;
     const seeds = await request.seeds();
     const located = await fillNodeFolder({ submission, folder, adapter, values, seeds });
     if (adapter.prepare === undefined) return located;
@@ -158,11 +143,17 @@ export function createNodeFolder(
   return fillNodeFolder(options).then(success, setupFailure);
 }
 
-async function fillNodeFolder(options: NodeFolderOptions): Promise<PlaceholderValues> {
-  const { adapter } = options;
+/** The values of a node, with the placeholders that are paths. */
+type FolderValues = PlaceholderValues & Record<'submission' | 'folder' | 'config-file', string>;
+
+async function fillNodeFolder(options: NodeFolderOptions): Promise<FolderValues> {
+  const { adapter, values, seeds } = options;
   await mkdir(options.folder, { recursive: true });
-  const located = await withFolderValues(options);
-  const { submission, folder } = located;
+  const folder = await realpath(options.folder);
+  const submission = await realpath(options.submission).catch(() => options.submission);
+  const configFile = join(folder, fillPlaceholders(adapter.config.file, values));
+  const places = { 'config-file': configFile, shared: join(folder, 'shared') };
+  const located = { ...values, submission, folder, ...places };
   if (adapter.copy) {
     const copied = await copySubmission(submission, folder);
     if (!copied.ok) throw new SetupError(copied.error.fix, submission);
@@ -171,19 +162,8 @@ async function fillNodeFolder(options: NodeFolderOptions): Promise<PlaceholderVa
   } else if (adapter.replace.length > 0) {
     throw new SetupError('only a copy can be changed: write `copy: true`');
   }
-  await writeSeedList(options, located);
+  await writeSeedList(adapter.config, seeds, located);
   return located;
-}
-
-type FolderValues = PlaceholderValues & Record<'submission' | 'folder' | 'config-file', string>;
-
-/** Adds the placeholders that are paths to the values of a node. The folder must exist. */
-async function withFolderValues({ adapter, ...options }: NodeFolderOptions): Promise<FolderValues> {
-  const name = fillPlaceholders(adapter.config.file, options.values);
-  const folder = await realpath(options.folder);
-  const submission = await realpath(options.submission).catch(() => options.submission);
-  const places = { 'config-file': join(folder, name), shared: join(folder, 'shared') };
-  return { ...options.values, submission, folder, ...places };
 }
 
 /**
@@ -210,10 +190,12 @@ async function clearOldLogs(adapter: Adapter, values: FolderValues): Promise<voi
   }
 }
 
-async function writeSeedList(options: NodeFolderOptions, values: FolderValues): Promise<void> {
-  const { folder, 'config-file': path } = values;
-  const { config } = options.adapter;
-  const lines = seedListLines(config, options.seeds, 'config');
+async function writeSeedList(
+  config: Adapter['config'],
+  seeds: readonly Address[],
+  { folder, 'config-file': path }: FolderValues,
+): Promise<void> {
+  const lines = seedListLines(config, seeds, 'config');
   if (!isInside(folder, path)) throw outsideFolderError(path);
   await mkdir(dirname(path), { recursive: true });
   if (!(await resolvesInside(folder, path))) throw outsideFolderError(path);

@@ -28,6 +28,12 @@ export async function findProgramFolder(root: string, adapter: Adapter): Promise
   return (files.length > 0 && (await findFolderWith(root, files))) || root;
 }
 
+/** The adapter file in the submission's folder; undefined if there is none. */
+export async function ownAdapterFile(submission: string): Promise<string | undefined> {
+  const folder = await findFolderWith(submission, ['adapter.yaml']);
+  return folder && join(folder, 'adapter.yaml');
+}
+
 /** Files that never belong to a program: reports, pictures and the like. */
 const documentPattern = /\.(?:pdf|docx?|odt|pptx?|xlsx?|png|jpe?g|gif|mp4|mov|zip|tar|gz)$/i;
 
@@ -63,10 +69,7 @@ function fileWordsIn(command: string): string[] {
  * The topmost folder that contains all these files. Undefined if there is none, or if several on
  * one level differ. Links are not followed.
  */
-export async function findFolderWith(
-  root: string,
-  files: readonly string[],
-): Promise<string | undefined> {
+async function findFolderWith(root: string, files: readonly string[]): Promise<string | undefined> {
   let folders = [root];
   for (let level = 0; level <= levelsMax; level += 1) {
     const matching = folders.filter((folder) => files.every((file) => isFile(join(folder, file))));

@@ -7,9 +7,10 @@
  * receiver.
  */
 
-import { createServer, type Server, type Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import type { Address } from '@hearsay/common/address';
-import { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
+import type { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
+import { listen } from '@hearsay/runtime/sockets/listen';
 
 export class ProxyEndpoint {
   private server: Server | undefined;
@@ -52,12 +53,12 @@ export class ProxyEndpoint {
 
   private async update(): Promise<void> {
     // Even a closed endpoint listens once, to find a free port.
-    if (this.port === undefined) {
-      for (let port = this.takePort(); port !== undefined; port = this.takePort()) {
-        if ((await this.listen(port)) && (await this.bindDatagrams(port))) break;
-      }
+    while (this.port === undefined) {
+      const port = this.takePort();
+      if (port === undefined) return;
+      await this.listen(port);
     }
-    if (this.shouldListen && this.server === undefined && this.port !== undefined) {
+    if (this.shouldListen && this.server === undefined) {
       await this.listen(this.port);
     } else if (!this.shouldListen) {
       this.server?.close();
@@ -65,28 +66,16 @@ export class ProxyEndpoint {
     }
   }
 
-  /** Binds the UDP port too, or gives up this port. */
-  private async bindDatagrams(port: number): Promise<boolean> {
-    if (this.onDatagram === undefined) return true;
-    this.datagrams = await DatagramSocket.open({ ip: this.ip, port }).catch(() => undefined);
-    this.datagrams?.onDatagram(this.onDatagram);
-    if (this.datagrams !== undefined) return true;
-    this.server?.close();
-    this.server = undefined;
-    this.port = undefined;
-    return false;
-  }
-
-  private listen(port: number): Promise<boolean> {
-    const options = { allowHalfOpen: true, noDelay: true, pauseOnConnect: true };
-    const server = createServer(options, this.onConnection);
-    return new Promise((resolve) => {
-      server.once('error', () => resolve(false));
-      server.listen({ host: this.ip, port, exclusive: true }, () => {
-        this.server = server;
-        this.port = port;
-        resolve(true);
-      });
-    });
+  /** Does nothing if the port is in use. The first time, it also binds the UDP port. */
+  private async listen(port: number): Promise<void> {
+    const { ip, onConnection, onDatagram } = this;
+    const needsDatagrams = onDatagram !== undefined && this.datagrams === undefined;
+    const listening = await listen([{ ip, port }], needsDatagrams ? 'same' : undefined);
+    if (!listening.ok) return;
+    const { server, datagrams } = listening.value;
+    this.port = port;
+    this.server = server.on('connection', (socket) => onConnection(socket.setNoDelay().pause()));
+    this.datagrams ??= datagrams;
+    if (needsDatagrams) datagrams?.onDatagram(onDatagram);
   }
 }

@@ -13,7 +13,6 @@ import { isSystemName } from '../program/submission/submission-files.js';
 import { nodesWith, type ScenarioReport } from '../run/outcome.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { nodeNamesOf } from '../run/scenario/node-selection.js';
-import { nodeCountsOf } from '../run/scenario/scenario.js';
 
 /** How a submission was run. */
 export type GradedProgram = Pick<ProgramRun, 'adapter' | 'submission'>;
@@ -70,7 +69,7 @@ interface NodeStart {
  */
 function nodeStartsOf(report: ScenarioReport, scenarios: readonly NamedScenario[]): NodeStart[] {
   const { network } = scenarios.find(({ id }) => id === report.id)?.scenario ?? {};
-  const labNodes = new Set(network?.classic && nodeNamesOf(network.classic, nodeCountsOf(network)));
+  const labNodes = new Set(network?.classic && nodeNamesOf(network.classic, network));
   // Seeds that the lab plays listen too, but were never started.
   const listening = new Set(nodesWith(report, 'listening'));
   return nodesWith(report, 'started')

@@ -25,7 +25,7 @@ import {
 } from '../program/adapters/placeholders.js';
 import { seedListLines } from '../program/submission/node-folders.js';
 import { nodeNamesOf } from '../run/scenario/node-selection.js';
-import { linksOf, nodeCountsOf, type Scenario, type Step } from '../run/scenario/scenario.js';
+import { linksOf, type Scenario, type Step } from '../run/scenario/scenario.js';
 import { KnownNodes, nodePlaceholders } from '../run/startup-addresses.js';
 import type { PlayedStep } from './played-steps.js';
 
@@ -94,7 +94,7 @@ export function homeGuideFor(
   if (labStep !== undefined) return failure(labReasonOf(labStep.step));
   const terminals = new Set(played.flatMap(({ nodes }) => nodes)).size;
   if (terminals > terminalsMax) return failure(`it starts ${terminals} nodes`);
-  const home = new HomeNetwork(scenario, adapter, timing);
+  const home = new HomeNetwork(network, adapter, timing);
   const guide = trySetup(() => {
     const steps = [...home.preparations(), ...played.flatMap(stepsOf(home))];
     return { changes: home.changes(), steps, logs: home.logs() };
@@ -122,7 +122,7 @@ function stepsOf(home: HomeNetwork): (played: PlayedStep) => HomeStep[] {
     });
     const { start, restart, say, fetch, knowing, new: renewed } = step;
     if (start !== undefined) {
-      const known = nodeNamesOf(knowing ?? [], home.counts);
+      const known = nodeNamesOf(knowing ?? [], home.network);
       return home.start(nodes, known).map((one) => ({ ...one, where: `${later}${one.where}` }));
     }
     if (restart !== undefined) {
@@ -141,19 +141,16 @@ function stepsOf(home: HomeNetwork): (played: PlayedStep) => HomeStep[] {
 
 /** The nodes of a scenario, with the addresses that they have at home. */
 class HomeNetwork {
-  readonly counts;
   private readonly addresses = new Map<NodeName, Address>();
   private readonly known: KnownNodes;
   private readonly writers = new Map<string, Set<NodeName>>();
 
   constructor(
-    private readonly scenario: Scenario,
+    readonly network: Scenario['network'],
     private readonly adapter: Adapter,
     private readonly timing: Timing,
   ) {
-    const { network } = scenario;
-    this.counts = nodeCountsOf(network);
-    const names = nodeNamesOf([{ role: 'seed' }, { role: 'peer' }], this.counts);
+    const names = nodeNamesOf([{ role: 'seed' }, { role: 'peer' }], this.network);
     const ips = adapter['own-ips'] ? ownIpsFor(names) : new Map<NodeName, string>();
     for (const name of names) {
       const [role, number] = name.split(' ') as ['seed' | 'peer', string];
@@ -275,7 +272,7 @@ class HomeNetwork {
     const neighbors = this.known.of(name).map((other) => this.addressOf(other));
     return {
       ...folderValues,
-      ...nodePlaceholders(address, this.timing, this.scenario.network.seeds, neighbors),
+      ...nodePlaceholders(address, this.timing, this.network.seeds, neighbors),
       advertised: formatAddress(address),
       shared: sharedFolderOf(name),
       'config-file': this.adapter.config.file,
@@ -285,7 +282,7 @@ class HomeNetwork {
   /** Writes the file that lists the seeds. */
   private seedListCommands(): string[] {
     const { config } = this.adapter;
-    const seeds = nodeNamesOf([{ role: 'seed' }], this.counts).map((name) => this.addressOf(name));
+    const seeds = nodeNamesOf([{ role: 'seed' }], this.network).map((name) => this.addressOf(name));
     if (seeds.length === 0) return [];
     const words = seedListLines(config, seeds).map(shellWord);
     const name = shellWord(fillPlaceholders(config.file, folderValues));
@@ -297,9 +294,9 @@ class HomeNetwork {
   /** Creates the files that peers share. */
   private fileLines(): string[] {
     if (!usesPlaceholder(this.adapter, 'shared')) return [];
-    const peers = nodeNamesOf([{ role: 'peer' }], this.counts);
-    const files = this.scenario.network.files.map(({ name, bytes, at }) => {
-      const paths = nodeNamesOf(at, this.counts).map((node) => `${sharedFolderOf(node)}/${name}`);
+    const peers = nodeNamesOf([{ role: 'peer' }], this.network);
+    const files = this.network.files.map(({ name, bytes, at }) => {
+      const paths = nodeNamesOf(at, this.network).map((node) => `${sharedFolderOf(node)}/${name}`);
       return `head -c ${bytes} /dev/urandom | tee ${paths.map(shellWord).join(' ')} > /dev/null`;
     });
     return [`mkdir -p ${peers.map(sharedFolderOf).join(' ')}`, ...files];

@@ -1,5 +1,5 @@
 /** Writes `events.ndjson` and `network.html` beside a report. */
-import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { formatNumber } from '@hearsay/common/number-format';
 import {
@@ -29,20 +29,17 @@ export function writeNetworkPage(
   items: readonly ItemView[],
 ): void {
   if (reports.length === 0) return;
-  const file = openSync(join(folder, eventsFileName), 'w');
+  const file = join(folder, eventsFileName);
+  writeFileSync(file, '');
   const runs: LabRun[] = [];
-  try {
-    for (const report of reports) {
-      const { events, notes } = eventsOf(report);
-      const header = { ...headerOf(subject, report, events, items), notes };
-      const lines = [header, ...events.map(({ source: _, ...event }) => event)];
-      writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
-      const run = new LabRun(header);
-      for (const event of events) run.add(event);
-      runs.push(run);
-    }
-  } finally {
-    closeSync(file);
+  for (const report of reports) {
+    const { events, notes } = eventsOf(report);
+    const header = { ...headerOf(subject, report, events, items), notes };
+    const lines = [header, ...events.map(({ source: _, ...event }) => event)];
+    appendFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
+    const run = new LabRun(header);
+    for (const event of events) run.add(event);
+    runs.push(run);
   }
   const page = singleFile(subject, runs);
   if (!page.ok) throw new Error(page.error);

@@ -19,8 +19,7 @@ import {
   type NodeSelection,
   nodeNamesOf,
 } from '../run/scenario/node-selection.js';
-import type { Action, Scenario, Step } from '../run/scenario/scenario.js';
-import { actionNames, nodeCountsOf } from '../run/scenario/scenario.js';
+import { type Action, actionNames, type Scenario, type Step } from '../run/scenario/scenario.js';
 
 /** An action of a scenario that was carried out. */
 export interface PlayedStep {
@@ -51,13 +50,12 @@ export function playedStepsFor(
   { network, steps }: Scenario,
   report: ScenarioReport,
 ): PlayedStep[] {
-  const counts = nodeCountsOf(network);
   const end = Math.max(...outcomes.map((outcome) => judgedAfter(outcome, steps)));
   let sinceMs = 0;
   const played = steps.slice(0, end).flatMap((step): PlayedStep[] => {
     const action = actionNames.find((name) => step[name] !== undefined);
     if (action === undefined || observations.includes(action)) return [];
-    const nodes = nodesOf(step, counts);
+    const nodes = nodesOf(step, network);
     const times = report.events.flatMap((event) => {
       const isTrace = event.atMs >= sinceMs && traces[action]?.includes(event.kind);
       return isTrace && 'node' in event && nodes.includes(event.node) ? event : [];
@@ -103,9 +101,8 @@ export function describeSteps(
   { network }: Scenario,
   timing: Timing,
 ): string {
-  const counts = nodeCountsOf(network);
   const groups = (pair: readonly NodeSelection[] | undefined = []): string => {
-    const [one = [], other = []] = pair.map((selection) => nodeNamesOf(selection, counts));
+    const [one = [], other = []] = pair.map((selection) => nodeNamesOf(selection, network));
     const isPair = one.length === 1 && other.length === 1;
     const sides = [formatNames(one), formatNames(other)];
     return isPair ? sides.join(' and ') : `${sides.join(' on one side and ')} on the other`;
@@ -120,8 +117,7 @@ export function describeSteps(
 /** What a network has besides its nodes. */
 function settingOf(network: Scenario['network']): string[] {
   const { links, files, classic, seeds } = network;
-  const counts = nodeCountsOf(network);
-  const namesOf = (selection: NodeSelection) => formatNames(nodeNamesOf(selection, counts));
+  const namesOf = (selection: NodeSelection) => formatNames(nodeNamesOf(selection, network));
   const pairs = links.map((pair) => pair.join('-')).join(', ');
   return [
     ...(network['guest-seeds'] ? [`the lab played ${pluralize(seeds, 'seed')} itself`] : []),
@@ -156,7 +152,7 @@ function textOf(
   if (step.lossy) return `${Math.round(step.lossy * 100)} % of the traffic${between} was lost`;
   if (step.invite) return `the lab's ${names} joined${mannerTexts[step.manner ?? 'good']}`;
   const times = step.count === undefined || step.count === 1 ? '' : `, ${step.count} times`;
-  const about = formatNames(nodeNamesOf(step.about ?? [], { seed: 0, peer: 0, guest: 0 }));
+  const about = formatNames(nodeNamesOf(step.about ?? [], {}));
   const sent = sentTexts[step.send ?? 'gossip'](step.file ?? about);
   return `the lab's ${names} ${sent}${times}`;
 }

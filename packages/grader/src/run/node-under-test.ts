@@ -74,14 +74,15 @@ export class NodeUnderTest {
   /** The limit that the program was killed for. */
   private exceededLimit: string | undefined;
   private startCount = 0;
-  private skippedBytes = 0;
+  /** Whether some of its output or of its logs was not read. */
+  hasSkippedOutput = false;
   /** Whether the lab ended the current process. */
   private wasEndedByLab = false;
   /** Whether the scenario has ended. */
   private isOver = false;
   private memoryKillsBefore = 0;
-  /** What the machine lacked, if this ended the program. */
-  private fault: string | undefined;
+  /** What the machine lacked, as a sentence, if this has ended the program. */
+  machineFault: string | undefined;
 
   constructor(
     private readonly context: RunContext,
@@ -99,10 +100,6 @@ export class NodeUnderTest {
   /** Running and not suspended. */
   get isResponsive(): boolean {
     return this.isRunning && this.program?.isSuspended === false;
-  }
-
-  get hasSkippedOutput(): boolean {
-    return this.skippedBytes > 0;
   }
 
   /** Builds the program with the values of this node. `start` reports errors. */
@@ -140,11 +137,6 @@ export class NodeUnderTest {
     await onListening(ready.kind === 'listening' ? ready.at : []);
     this.recordEvent('listening');
     return success(undefined);
-  }
-
-  /** What the machine lacked, as a sentence, if this has ended the program. */
-  get machineFault(): string | undefined {
-    return this.fault && `${this.spec.name} ended because ${this.fault}`;
   }
 
   /** Resolves when it has exited. */
@@ -187,7 +179,7 @@ export class NodeUnderTest {
 
   private closeLogs(): void {
     this.logFollower?.finish();
-    this.skippedBytes += this.logFollower?.skippedBytes ?? 0;
+    if (this.logFollower?.skippedBytes) this.hasSkippedOutput = true;
     this.logFollower = undefined;
   }
 
@@ -322,11 +314,13 @@ export class NodeUnderTest {
     const { code, signal } = await program.exited;
     const asked = this.wasEndedByLab;
     const how = (signal ?? `exit code ${code}`) + (asked ? '' : this.exitDetails);
-    this.skippedBytes += program.skippedBytes;
+    if (program.skippedBytes > 0) this.hasSkippedOutput = true;
     if (!asked && this.exceededLimit === undefined) {
       const wasKilled = signal === 'SIGKILL' && memoryKills() > this.memoryKillsBefore;
-      const fault = machineFaultIn(this.crashMessage.text ?? '');
-      this.fault ??= wasKilled ? 'the memory was full' : fault;
+      const fault = wasKilled
+        ? 'the memory was full'
+        : machineFaultIn(this.crashMessage.text ?? '');
+      this.machineFault ??= fault && `${this.spec.name} ended because ${fault}`;
     }
     const { names, onListening } = this.spec;
     for (const node of names) this.context.recorder.add({ kind: 'ended', node, asked, how });

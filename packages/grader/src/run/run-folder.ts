@@ -1,6 +1,8 @@
 /** Creates the folder of a run, `runs/<time>-<name>/`, and updates the link `latest`. */
+
 import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { attempt } from '@hearsay/common/result';
 
 /** Runs with the same name that start within a second. */
 const sameNameMax = 100;
@@ -11,26 +13,19 @@ export function createRunFolder(runsFolder: string, name: string, wallMs: number
   const letters = name.normalize('NFKD').replace(/\p{M}/gu, '');
   const safeName = letters.replace(/[^\w.-]+/g, '-');
   mkdirSync(runsFolder, { recursive: true });
-  for (let attempt = 1; ; attempt += 1) {
-    const folder = resolve(runsFolder, `${time}-${safeName}${attempt === 1 ? '' : `-${attempt}`}`);
+  for (let count = 1; ; count += 1) {
+    const folder = resolve(runsFolder, `${time}-${safeName}${count === 1 ? '' : `-${count}`}`);
     try {
       mkdirSync(folder);
     } catch (error) {
       const isThere = (error as NodeJS.ErrnoException).code === 'EEXIST';
-      if (isThere && attempt < sameNameMax) continue;
+      if (isThere && count < sameNameMax) continue;
       throw error;
     }
-    updateLink(folder, join(runsFolder, 'latest'));
+    // Some systems have no symbolic links, and another run may be creating this one.
+    const link = join(runsFolder, 'latest');
+    attempt(() => rmSync(link, { force: true }));
+    attempt(() => symlinkSync(basename(folder), link));
     return folder;
-  }
-}
-
-/** Does nothing on systems without symbolic links. */
-function updateLink(folder: string, link: string): void {
-  try {
-    rmSync(link, { force: true });
-    symlinkSync(basename(folder), link);
-  } catch {
-    // Another run has just created the link.
   }
 }

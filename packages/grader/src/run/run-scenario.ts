@@ -24,7 +24,7 @@ import type { Outcome, ScenarioReport } from './outcome.js';
 import { quickTiming, shortenableIntervals } from './own-intervals.js';
 import type { NamedScenario } from './scenario/load-scenarios.js';
 import { firstGuest, nodeNamesOf } from './scenario/node-selection.js';
-import { linksOf, nodeCountsOf, type Scenario } from './scenario/scenario.js';
+import { linksOf, type Scenario } from './scenario/scenario.js';
 import { ScenarioNetwork } from './scenario-network.js';
 import { sharesFiles } from './startup-addresses.js';
 import { type StepResults, StepRunner } from './step-runner.js';
@@ -83,7 +83,7 @@ export async function runScenario(
   const { timing, expectedTiming } = timingOf(adapter, scenario);
   const guestSeeds = network['guest-seeds'];
   const guestCount = Math.max(guestSeeds ? network.seeds : 0, guestCountOf(scenario));
-  const nodeCounts = { ...nodeCountsOf(network), guest: guestCount };
+  const nodeCounts = { ...network, guests: guestCount };
   const seeds = nodeNamesOf([{ role: 'seed' }], nodeCounts);
   const peers = nodeNamesOf([{ role: 'peer' }], nodeCounts);
   const guests = nodeNamesOf([{ role: 'guest' }], nodeCounts);

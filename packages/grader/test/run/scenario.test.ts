@@ -33,7 +33,7 @@ test.each(['5', 's', '5 s + ', '3 peers', '-1s', ''])('"%s" is not a duration', 
   expect(parseDuration(text)).toBeUndefined();
 });
 
-const nodeCounts = { seed: 3, peer: 5, guest: 1 };
+const nodeCounts = { seeds: 3, peers: 5, guests: 1 };
 
 test.each([
   ['everything', 'seed 1, seed 2, seed 3, peer 1, peer 2, peer 3, peer 4, peer 5'],

@@ -40,7 +40,7 @@ test('if the lab cannot ask the seeds for their lists, the other expectations ar
       { expect: 'keeps-running', rule: 'A2' },
     ],
   });
-  const counts = { seed: 0, peer: 1, guest: 0 };
+  const counts = scenario.network;
   const { signal } = new AbortController();
   const results = await new StepRunner(scenario, timing, counts, recorder, network, signal).run();
   expect(results.outcomes.map(({ verdict }) => verdict)).toEqual(['unknown', 'pass']);

@@ -94,7 +94,7 @@ export class ProcessSupervisor {
     supervised: SupervisedNode,
     spawnFirst: (markerVariables: Record<string, string>) => number | undefined,
   ): number {
-    this.watchdog.start();
+    this.watchdog.start([...this.entries.values()].map(({ leaderPid }) => leaderPid));
     this.nodeCount += 1;
     const node = this.nodeCount;
     const folderBytes = diskUsageIfSmall(supervised.folder);
@@ -258,13 +258,12 @@ const script = join(projectFolder, 'packages/lab/bin/watchdog.sh');
  */
 class Watchdog {
   private child: ChildProcess | undefined;
-  private readonly groups = new Set<number>();
 
   /** @param marker text in the environment of all processes to kill. */
   constructor(private readonly marker: string) {}
 
-  /** Must be called before the first node starts. */
-  start(): void {
+  /** Call it before each node starts, with the process groups of those that are running. */
+  start(groups: readonly number[]): void {
     if (this.child !== undefined) return;
     const child = spawn('/bin/sh', [script, this.marker], {
       stdio: ['pipe', 'ignore', 'ignore'],
@@ -281,18 +280,17 @@ class Watchdog {
     // It must not keep the lab running.
     child.unref();
     (child.stdin as unknown as { unref?: () => void } | null)?.unref?.();
-    for (const group of this.groups) child.stdin?.write(`+ ${group}\n`);
+    for (const group of groups) this.add(group);
   }
 
   /** Adds a process group. */
   add(group: number): void {
-    this.groups.add(group);
     this.child?.stdin?.write(`+ ${group}\n`);
   }
 
   /** Removes a process group, whose number may be reused. */
   remove(group: number): void {
-    if (this.groups.delete(group)) this.child?.stdin?.write(`- ${group}\n`);
+    this.child?.stdin?.write(`- ${group}\n`);
   }
 
   /** Resolves when the watchdog has exited. */

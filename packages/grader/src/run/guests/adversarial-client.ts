@@ -4,7 +4,6 @@
  */
 
 import type { Socket } from 'node:net';
-import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
 import type { NodeName } from '../../history/run-event.js';
@@ -24,8 +23,6 @@ export interface SendRequest {
   readonly file: string | undefined;
 }
 
-/** The pause between two halves is longer than any program needs to read the first. */
-const halvesDelayMs = 400;
 /** Messages written at once. */
 const floodBatchSize = 100;
 /** Garbage is longer than what a classic program reads at once. */
@@ -54,7 +51,9 @@ export class AdversarialClient {
           this.guest.sendToNeighbors([this.nextGossip(), this.nextGossip()]),
         );
       case 'halved':
-        return this.repeat(request.count, () => this.halved());
+        return this.repeat(request.count, () =>
+          this.guest.sendHalvesToNeighbors(this.nextGossip()),
+        );
       case 'flood':
         return this.flood(request.count);
       case 'garbage':
@@ -79,13 +78,6 @@ export class AdversarialClient {
     const text = this.guest.ownGossip(this.number);
     this.onGossip(text);
     return text;
-  }
-
-  private halved(): Promise<void> {
-    const text = this.nextGossip();
-    const middle = Math.floor(text.length / 2);
-    const halves = [text.slice(0, middle), text.slice(middle)];
-    return this.guest.sendInPieces(halves, () => elapsed(halvesDelayMs));
   }
 
   private async flood(count: number): Promise<void> {

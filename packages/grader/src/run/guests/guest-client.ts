@@ -4,6 +4,7 @@
  */
 
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import type { MessageKind } from '../../program/adapters/dialect.js';
 import type { Direction, MessageCodec } from '../../program/adapters/message-codec.js';
@@ -15,6 +16,8 @@ import { StepError } from '../scenario/scenario.js';
 const connectTimeoutMs = 3_000;
 /** A guest accepts no more connections than this, since some programs connect without end. */
 const socketsMax = 512;
+/** The pause between two halves is longer than any program needs to read the first. */
+const halvesDelayMs = 400;
 
 export abstract class GuestClient {
   protected readonly role: NodeRole = 'peer';
@@ -23,8 +26,8 @@ export abstract class GuestClient {
   private server: Server | undefined;
   /** Why the guest could not answer a message, the first time that this happened. */
   problem: string | undefined;
-  /** Messages held back on connections where a message is being sent in pieces. */
-  private readonly pendingPieces = new Map<Socket, string[]>();
+  /** Messages held back on connections where a message is being sent in halves. */
+  private readonly heldBack = new Map<Socket, string[]>();
 
   constructor(
     protected readonly writer: MessageWriter,
@@ -80,25 +83,21 @@ export abstract class GuestClient {
   /** Sends messages in one write. */
   send(socket: Socket, ...texts: readonly string[]): void {
     const piece = texts.join('');
-    const held = this.pendingPieces.get(socket);
+    const held = this.heldBack.get(socket);
     if (held !== undefined) held.push(piece);
     else if (socket.writable) socket.write(piece, 'latin1');
   }
 
-  /** Sends one message in pieces. Other messages wait until it is complete. */
-  async sendPieces(
-    socket: Socket,
-    pieces: readonly string[],
-    pause: () => Promise<unknown>,
-  ): Promise<void> {
+  /** Sends one message in two writes with a pause. Other messages wait until it is complete. */
+  async sendHalves(socket: Socket, text: string): Promise<void> {
+    const middle = Math.floor(text.length / 2);
+    this.send(socket, text.slice(0, middle));
     const held: string[] = [];
-    this.pendingPieces.set(socket, held);
-    for (const [index, piece] of pieces.entries()) {
-      if (index > 0) await pause();
-      if (socket.writable) socket.write(piece, 'latin1');
-    }
-    this.pendingPieces.delete(socket);
-    if (socket.writable && held.length > 0) socket.write(held.join(''), 'latin1');
+    this.heldBack.set(socket, held);
+    await elapsed(halvesDelayMs);
+    this.heldBack.delete(socket);
+    this.send(socket, text.slice(middle));
+    if (held.length > 0) this.send(socket, ...held);
   }
 
   /** Closes all connections without a message. */

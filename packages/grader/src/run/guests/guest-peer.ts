@@ -35,9 +35,8 @@ export class GuestPeer extends GuestClient {
   readonly registrations = new Map<NodeName, Socket>();
   private readonly answered = new Set<Socket>();
   private readonly neighbors = new Map<string, GuestNeighbor>();
-  private readonly requestedPeers = new Map<Socket, Address>();
-  /** All peers that it has asked, since an answer may come on another connection. */
-  private readonly requested = new Map<string, Address>();
+  /** The peers that it has asked, by the connection. An answer may come on another one. */
+  private readonly requested = new Map<Socket, Address>();
   private readonly seenMessages = new Set<MessageId>();
 
   constructor(
@@ -61,9 +60,7 @@ export class GuestPeer extends GuestClient {
     if (this.neighbors.has(formatAddress(at))) return;
     const socket = await this.dial(at, 'peer');
     if (socket === undefined) return;
-    this.requestedPeers.set(socket, at);
-    this.requested.set(formatAddress(at), at);
-    socket.once('close', () => this.requestedPeers.delete(socket));
+    this.requested.set(socket, at);
     if (this.codec.has('connect')) this.say(socket, 'connect');
     if (this.codec.dialect.connections === 'one-way') socket.end();
     // Some formats have no request or no answer; then connecting is enough.
@@ -92,12 +89,12 @@ export class GuestPeer extends GuestClient {
     await Promise.all(others.map((neighbor) => this.sendTo(neighbor, texts)));
   }
 
-  /** Sends one message to each neighbor in pieces, with pauses in between. */
-  async sendInPieces(pieces: readonly string[], pause: () => Promise<unknown>): Promise<void> {
+  /** Sends one message to each neighbor in two halves, with a pause in between. */
+  async sendHalvesToNeighbors(text: string): Promise<void> {
     const neighbors = [...this.neighbors.values()].map(async (neighbor) => {
       const socket = await this.socketTo(neighbor);
       if (socket === undefined) return;
-      await this.sendPieces(socket, pieces, pause);
+      await this.sendHalves(socket, text);
       if (!this.keepsConnections) socket.end();
     });
     await Promise.all(neighbors);
@@ -175,7 +172,7 @@ export class GuestPeer extends GuestClient {
   private addNeighbor(socket: Socket, raw = ''): void {
     const named = findAddresses(raw).map(({ port }) => port);
     const address =
-      this.requestedPeers.get(socket) ??
+      this.requested.get(socket) ??
       [...this.requested.values()].find(({ port }) => named.includes(port));
     if (address === undefined) return;
     if (!this.keepsConnections) socket.end();

@@ -60,8 +60,8 @@ export class ProxyConnection {
   /** @param dialer undefined if it is identified later, by its first message. */
   constructor(
     private readonly connectionId: number,
-    private dialer: NodeName | undefined,
-    private readonly target: NodeName,
+    public dialer: NodeName | undefined,
+    readonly target: NodeName,
     private readonly dialerSocket: Socket,
     private readonly proxy: ProxyNetwork,
   ) {
@@ -72,11 +72,6 @@ export class ProxyConnection {
     );
     dialerSocket.on('error', () => undefined);
     dialerSocket.on('close', () => this.close());
-  }
-
-  /** The first is undefined until the dialer is identified. */
-  get ends(): readonly [NodeName | undefined, NodeName] {
-    return [this.dialer, this.target];
   }
 
   /** Connects to the target and starts forwarding. */

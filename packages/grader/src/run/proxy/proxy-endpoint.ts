@@ -16,7 +16,8 @@ export class ProxyEndpoint {
   private server: Server | undefined;
   /** Receives the client's datagrams, and sends it those of the target. */
   datagrams: DatagramSocket | undefined;
-  private port: number | undefined;
+  /** Undefined if no port was free. It is valid after {@link setListening} has resolved. */
+  address: Address | undefined;
   /** Updates run one at a time; the last one decides. */
   private updated: Promise<void> = Promise.resolve();
   private shouldListen = false;
@@ -33,12 +34,6 @@ export class ProxyEndpoint {
     private readonly onDatagram?: (source: Address, bytes: Uint8Array) => void,
   ) {}
 
-  /** Undefined if no port was free. Valid after {@link setListening} has resolved. */
-  get address(): Address | undefined {
-    const { ip, port } = this;
-    return port === undefined ? undefined : { ip, port };
-  }
-
   async destroy(): Promise<void> {
     await this.setListening(false);
     this.datagrams?.close();
@@ -53,13 +48,13 @@ export class ProxyEndpoint {
 
   private async update(): Promise<void> {
     // Even a closed endpoint listens once, to find a free port.
-    while (this.port === undefined) {
+    while (this.address === undefined) {
       const port = this.takePort();
       if (port === undefined) return;
       await this.listen(port);
     }
     if (this.shouldListen && this.server === undefined) {
-      await this.listen(this.port);
+      await this.listen(this.address.port);
     } else if (!this.shouldListen) {
       this.server?.close();
       this.server = undefined;
@@ -73,7 +68,7 @@ export class ProxyEndpoint {
     const listening = await listen([{ ip, port }], needsDatagrams ? 'same' : undefined);
     if (!listening.ok) return;
     const { server, datagrams } = listening.value;
-    this.port = port;
+    this.address = { ip, port };
     this.server = server.on('connection', (socket) => onConnection(socket.setNoDelay().pause()));
     this.datagrams ??= datagrams;
     if (needsDatagrams) datagrams?.onDatagram(onDatagram);

@@ -80,7 +80,8 @@ export class ProxyNetwork extends NodeDirectory {
     halfClosedMax,
     (_, oldest) => oldest.destroy(),
   );
-  private hasLackedFiles = false;
+  /** Why connections may have failed though the programs did nothing wrong. */
+  machineFault: string | undefined;
 
   readonly conditions: LinkConditions;
   private readonly endpoints = new Map<string, EndpointEntry>();
@@ -117,11 +118,6 @@ export class ProxyNetwork extends NodeDirectory {
   onClosed(connection: ProxyConnection): void {
     if (this.connections.delete(connection)) ProxyNetwork.openConnections -= 1;
     ProxyNetwork.halfClosed.delete(connection);
-  }
-
-  /** Why connections may have failed though the programs did nothing wrong. */
-  get machineFault(): string | undefined {
-    return this.hasLackedFiles ? `the lab may open only ${filesMax} files` : undefined;
   }
 
   /** The address that a node has to announce, so that others reach it through the proxy. */
@@ -189,7 +185,7 @@ export class ProxyNetwork extends NodeDirectory {
     this.firstDialsMs.delete(name);
     if (!isListening) this.datagramProxy?.forget(name);
     for (const connection of isListening ? [] : this.connections) {
-      if (connection.ends[1] === name) connection.resetTarget();
+      if (connection.target === name) connection.resetTarget();
     }
     await this.updateEndpoints(name);
   }
@@ -220,7 +216,7 @@ export class ProxyNetwork extends NodeDirectory {
     this.conditions.add(one, other, change);
     const updated = this.updateEndpoints();
     for (const connection of change.cut ? [...this.connections] : []) {
-      const [dialer, target] = connection.ends;
+      const { dialer, target } = connection;
       if (dialer !== undefined && this.conditions.isCut(dialer, target)) connection.reset();
     }
     await updated;
@@ -266,7 +262,8 @@ export class ProxyNetwork extends NodeDirectory {
     this.connections.add(connection);
     ProxyNetwork.openConnections += 1;
     const files = ProxyNetwork.openConnections * filesPerConnection;
-    this.hasLackedFiles ||= files > filesShareMax * filesMax;
+    if (files > filesShareMax * filesMax)
+      this.machineFault = `the lab may open only ${filesMax} files`;
     void connection.connect();
   }
 

@@ -50,24 +50,19 @@ export class ProxyStream {
   private receive(piece: Buffer): void {
     const combined =
       this.partialPiece === undefined ? piece : Buffer.concat([this.partialPiece, piece]);
+    this.partialPiece = combined;
     clearTimeout(this.timer);
-    this.partialPiece = undefined;
-    if (combined.length < waitingBytesMax && this.handler.isPartial(combined)) {
-      this.partialPiece = combined;
-      this.timer = setTimeout(() => this.flush(), partialPieceMs).unref();
-    } else {
-      this.forward(combined);
-    }
+    const mayGoOn = combined.length < waitingBytesMax && this.handler.isPartial(combined);
+    if (mayGoOn) this.timer = setTimeout(() => this.flush(), partialPieceMs).unref();
+    else this.flush();
   }
 
+  /** Forwards what has been received, even if it ends in the middle of a message. */
   private flush(): void {
     const piece = this.partialPiece;
     clearTimeout(this.timer);
     this.partialPiece = undefined;
-    if (piece !== undefined) this.forward(piece);
-  }
-
-  private forward(piece: Buffer): void {
+    if (piece === undefined) return;
     this.waitingBytes += piece.length;
     this.enqueue(this.handler.transform(piece), piece.length);
     if (this.waitingBytes > waitingBytesMax) this.source.pause();

@@ -15,7 +15,6 @@ import { parseYaml, readYamlFile, type YamlFile } from '../../yaml/yaml-file.js'
 import { firstGuest, type NodeSelection, nodeNamesOf, nodeNumberMax } from './node-selection.js';
 import {
   isFileRequestKind,
-  nodeCountsOf,
   type Scenario,
   type Step,
   scenarioCharactersMax,
@@ -147,15 +146,11 @@ function missingStepProblems({ steps }: Scenario): PathProblem[] {
     if (send === undefined || isFileRequestKind(send)) return [];
     const invited = steps
       .slice(0, index)
-      .flatMap(({ invite = [] }) => guestsIn(invite, nodeNumberMax));
-    const absent = guestsIn(by, 1).find((guest) => !invited.includes(guest));
+      .flatMap(({ invite = [] }) => nodeNamesOf(invite, { guests: nodeNumberMax }));
+    const absent = nodeNamesOf(by, { guests: 1 }).find((guest) => !invited.includes(guest));
     if (absent === undefined) return [];
     return [[['steps', index, 'send'], `add \`- invite: ${absent}\` before this step`]];
   });
-}
-
-function guestsIn(selection: NodeSelection, guestCount: number): string[] {
-  return nodeNamesOf(selection, { seed: 0, peer: 0, guest: guestCount });
 }
 
 /** Undefined if there is no such check: the name may be wrong. */
@@ -229,10 +224,9 @@ function nodeProblems(step: Step, network: Scenario['network']): KeyProblem[] {
 }
 
 function missingNodeProblems(network: Scenario['network'], selection: NodeSelection): string[] {
-  const nodeCounts = { ...nodeCountsOf(network), guest: Number.POSITIVE_INFINITY };
   return selection.flatMap(({ role, to = 0 }) =>
-    to > nodeCounts[role]
-      ? `there is no ${role} ${to}: the network has ${nodeCounts[role]} ${role}s`
+    role !== 'guest' && to > network[`${role}s`]
+      ? `there is no ${role} ${to}: the network has ${network[`${role}s`]} ${role}s`
       : [],
   );
 }
@@ -247,7 +241,7 @@ function fileProblems(network: Scenario['network']): PathProblem[] {
   );
   if (missing.length > 0) return missing;
   const bytesOf = ({ bytes, at }: (typeof files)[number]): number =>
-    bytes * nodeNamesOf(at, nodeCountsOf(network)).length;
+    bytes * nodeNamesOf(at, network).length;
   const bytes = files.reduce((sum, file) => sum + bytesOf(file), 0);
   if (bytes <= filesBytesMax) return [];
   const fix = `the nodes have ${bytes} bytes of files: reduce them to ${filesBytesMax}`;

@@ -35,11 +35,12 @@ export function parseNodeSelection(text: string): NodeSelection | undefined {
   return groups.every((group) => group !== undefined) ? groups.flat() : undefined;
 }
 
-export type NodeCounts = Readonly<Record<NodeGroup['role'], number>>;
+/** The numbers of nodes, as the `network` of a scenario has them. Only its steps name guests. */
+export type NodeCounts = Readonly<Partial<Record<`${NodeGroup['role']}s`, number>>>;
 
 /** The names of the selected nodes, even of those whose numbers the network does not have. */
 export function nodeNamesOf(selection: NodeSelection, nodeCounts: NodeCounts): NodeName[] {
-  const names = selection.flatMap(({ role, from = 1, to = nodeCounts[role] }) =>
+  const names = selection.flatMap(({ role, from = 1, to = nodeCounts[`${role}s`] ?? 0 }) =>
     Array.from({ length: Math.max(0, to - from + 1) }, (_, index) => `${role} ${from + index}`),
   );
   return [...new Set(names)];

@@ -11,7 +11,7 @@ import type { NodeName } from '../../history/run-event.js';
 import { checkNames } from '../../judge/check-registry.js';
 import { messagesMax } from '../../program/adapters/adapter.js';
 import { scenarioDurationText } from '../../program/adapters/duration.js';
-import { type NodeCounts, type NodeSelection, nodeSelectionText } from './node-selection.js';
+import { type NodeSelection, nodeSelectionText } from './node-selection.js';
 
 /**
  * A file of this length has room for hundreds of steps, and is parsed within a tenth of a second.
@@ -238,12 +238,8 @@ export const modifiersOf: Readonly<Partial<Record<Action, readonly (keyof typeof
   send: ['by', 'to', 'about', 'count', 'file'],
 };
 
-const optionalActions = Object.fromEntries(
-  Object.entries(actions).map(([name, schema]) => [name, schema.optional()]),
-) as { [A in Action]: z.ZodOptional<(typeof actions)[A]> };
-
 const stepSchema = z
-  .strictObject({ ...optionalActions, ...modifiers })
+  .strictObject({ ...z.object(actions).partial().shape, ...modifiers })
   .check(({ value: step, issues }) => {
     const given = Object.keys(step).filter((key) => step[key as keyof typeof step] !== undefined);
     const done = actionNames.filter((name) => given.includes(name));
@@ -354,11 +350,6 @@ export class StepError extends Error {
   ) {
     super(message);
   }
-}
-
-/** The numbers of nodes in a network. Guests are not counted, since only the steps name them. */
-export function nodeCountsOf({ seeds, peers }: Scenario['network']): NodeCounts {
-  return { seed: seeds, peer: peers, guest: 0 };
 }
 
 /** The initial neighbors in a network, by their names. */

@@ -11,7 +11,7 @@ export const layers = {
   'seed/src': '* store membership voting seed cli',
   'peer/src':
     '* trust settings context neighbors discovery gossip liveness udp files ' +
-    'agent control handlers console peer create-peer cli',
+    'agent control handlers console peer start-peer cli',
   'simulator/src':
     '* network plans simulator cluster faults properties workloads testing ' +
     'simulation-run metrics-collector run-outcome threads fuzz',

@@ -25,8 +25,9 @@ function countRepeats(bytes: Buffer, from: number, end: number): number {
 export class LineSplitter {
   /** Completed lines, not counting the one being reported. */
   lineCount = 0;
+  /** The length of the unfinished line. */
+  pendingBytes = 0;
   private pieces: Buffer[] = [];
-  private pendingLength = 0;
   /** Whether the start of the current line was skipped. */
   private isSkipping = false;
 
@@ -40,17 +41,12 @@ export class LineSplitter {
     private readonly onSkipped: (bytes: number) => void,
   ) {}
 
-  /** Length of the unfinished line. */
-  get pendingBytes(): number {
-    return this.pendingLength;
-  }
-
   /** The chunk may be reused after the call. */
   push({ buffer, byteOffset, length }: Uint8Array): void {
     const chunk = Buffer.from(buffer, byteOffset, length);
     let from = 0;
     for (let end = chunk.indexOf(lineEnd); end >= 0; end = chunk.indexOf(lineEnd, from)) {
-      if (this.pendingLength > 0 || this.isSkipping) {
+      if (this.pendingBytes > 0 || this.isSkipping) {
         this.buffer(chunk.subarray(from, end));
         this.finish(1);
         this.lineCount += 1;
@@ -74,16 +70,16 @@ export class LineSplitter {
    */
   finish(endBytes = 0): void {
     const line = this.pieces.length === 1 ? this.pieces[0] : Buffer.concat(this.pieces);
-    const { pendingLength, isSkipping } = this;
+    const { pendingBytes, isSkipping } = this;
     this.reset();
-    if (isSkipping || pendingLength > this.lineBytesMax) this.onSkipped(pendingLength + endBytes);
+    if (isSkipping || pendingBytes > this.lineBytesMax) this.onSkipped(pendingBytes + endBytes);
     else this.onLine(line as Buffer, 1);
   }
 
   /** Discards the unfinished line. */
   reset(): void {
     this.pieces = [];
-    this.pendingLength = 0;
+    this.pendingBytes = 0;
     this.isSkipping = false;
   }
 
@@ -95,8 +91,8 @@ export class LineSplitter {
   }
 
   private buffer(piece: Buffer): void {
-    this.pendingLength += piece.length;
-    if (this.pendingLength > this.lineBytesMax || this.isSkipping) this.pieces = [];
+    this.pendingBytes += piece.length;
+    if (this.pendingBytes > this.lineBytesMax || this.isSkipping) this.pieces = [];
     else if (piece.length > 0) this.pieces.push(piece);
   }
 }

@@ -1,6 +1,6 @@
 /** What the parts of a peer share. */
 import type { NodeId } from '@hearsay/common/address';
-import type { NodeContext } from '@hearsay/common/node/node-context';
+import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import type { PeerSettings } from './settings/options.js';
 import type { BanList } from './trust/ban-list.js';

@@ -20,7 +20,10 @@ import type { AgentOptions } from './agent/agent-context.js';
 import { AgentExtension } from './agent/agent-extension.js';
 import { PeerConsole } from './console/peer-console.js';
 import type { PeerContext } from './context.js';
+import { MemberDiscovery } from './discovery/member-discovery.js';
+import { MeshDiscovery } from './discovery/mesh-discovery.js';
 import { NeighborLists } from './discovery/neighbor-lists.js';
+import { SeedDiscovery } from './discovery/seed-discovery.js';
 import { FileSharing, type FileSharingOptions } from './files/file-sharing.js';
 import { Gossip } from './gossip/gossip.js';
 import { datedFormat, numberedFormat, signedFormat } from './gossip/message-format.js';
@@ -28,19 +31,18 @@ import { MessageList } from './gossip/message-list.js';
 import { Repair, type WithheldFilter } from './gossip/repair.js';
 import { MessageHashCache } from './gossip/seen-messages.js';
 import { Liveness } from './liveness/liveness.js';
-import { LivenessLog } from './liveness/liveness-log.js';
+import { livenessLog } from './liveness/liveness-log.js';
 import { SelfCheck } from './liveness/self-check.js';
 import type { Discovery, DiscoveryFactory } from './neighbors/discovery.js';
 import type { ConnectionSource, Neighbor, ProtocolExtension } from './neighbors/neighbor.js';
 import { Neighbors } from './neighbors/neighbors.js';
 import { AddressVerifier } from './neighbors/probe.js';
-import type { PeerSettings } from './settings/options.js';
+import { completeSettings, type PeerSettings } from './settings/options.js';
 import { BanList } from './trust/ban-list.js';
 import { KnownKeys } from './trust/known-keys.js';
 import { type ReceivedDatagram, UdpGossip } from './udp/udp-gossip.js';
 
-/** What a peer starts with, besides its settings and its discovery. */
-export interface PeerParts extends AgentOptions {
+export interface PeerOptions extends AgentOptions {
   readonly runtime: Runtime;
   readonly random: Random;
   /** The address that other nodes use. */
@@ -48,8 +50,17 @@ export interface PeerParts extends AgentOptions {
   readonly limits?: Limits;
   /** The path that `/log` shows. */
   readonly logFile?: string | undefined;
+  readonly settings?: Partial<PeerSettings>;
+  /** Seeds to register with. Without seeds, peers are found through `neighbors` and `connect`. */
+  readonly seeds?: readonly Address[] | undefined;
+  /** Number of seeds in the config, if the addresses of some are not known. */
+  readonly seedCount?: number | undefined;
+  /** Peers to join through. */
+  readonly connect?: readonly Address[];
   /** Fixed neighbors. */
   readonly neighbors?: readonly Address[];
+  /** Replaces the discovery that follows from the options above. */
+  readonly discovery?: DiscoveryFactory;
   readonly peerStore?: PeerStore | undefined;
   /** Required with `transport: 'udp'`. */
   readonly udp?: UdpOptions | undefined;
@@ -95,10 +106,11 @@ export class Peer extends BaseNode {
   private readonly leaveTimer: Timer;
   private reports = 0;
 
-  constructor(parts: PeerParts, settings: PeerSettings, createDiscovery: DiscoveryFactory) {
-    const { runtime, random, self, limits = LIMITS, peerStore, signer, readSigned } = parts;
+  constructor(options: PeerOptions) {
+    const { runtime, random, self, limits = LIMITS, peerStore, signer, readSigned } = options;
+    const settings = completeSettings(options.settings ?? {});
     super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
-    const udp = settings.transport === 'udp' ? parts.udp : undefined;
+    const udp = settings.transport === 'udp' ? options.udp : undefined;
     if (settings.transport === 'udp' && !udp) throw new Error("transport 'udp' needs `udp`");
     const { timers, connections, log } = this;
     const selfId = formatAddress(self);
@@ -130,8 +142,9 @@ export class Peer extends BaseNode {
     };
     this.context = context;
     connections.identityMismatch = (one) => knownKeys.acceptDialed(one.from, one.fingerprint);
-    if (settings.logsLiveness) connections.observer = new LivenessLog(context);
+    if (settings.logsLiveness) connections.observer = livenessLog(context);
     const verifier = new AddressVerifier(context, (id) => this.discovery.addressVerified?.(id));
+    const createDiscovery = options.discovery ?? discoveryFor(options);
     this.discovery = createDiscovery(context, {
       knownPeersChanged: () => this.neighbors.knownPeersChanged(),
       neighborIds: () => this.neighbors.ids(),
@@ -159,27 +172,27 @@ export class Peer extends BaseNode {
 
     const streamFormat = signer === undefined ? numberedFormat : signedFormat(signer, readSigned);
     const format = udp === undefined ? streamFormat : datedFormat(udp.utcOffsetMsAt, udp.name);
-    const hashCache = parts.hashCache ?? new MessageHashCache(limits.recentTextsMin);
+    const hashCache = options.hashCache ?? new MessageHashCache(limits.recentTextsMin);
     const messages = new MessageList(limits, hashCache, peerStore);
     this.messages = messages;
     this.repair = new Repair(context, messages, format, (neighbor) => this.withheldFrom(neighbor));
-    const fixed = parts.neighbors ?? [];
+    const fixed = options.neighbors ?? [];
     this.udpGossip =
       udp &&
       new UdpGossip(context, messages, neighbors, fixed, udp.secret, () => this.startGossip());
-    this.files = parts.files && new FileSharing(context, parts.files);
+    this.files = options.files && new FileSharing(context, options.files);
     const { liveness, repair, udpGossip, files } = this;
     const targets = udpGossip ?? neighbors;
-    this.gossip = new Gossip(context, this, format, targets, parts.lastMessageNumber);
+    this.gossip = new Gossip(context, this, format, targets, options.lastMessageNumber);
 
-    const agent = new AgentExtension(context, this, parts);
+    const agent = new AgentExtension(context, this, options);
     const indirectProbes = liveness.suspicions ?? liveness.udpWitnesses;
     const offered = [udpGossip, indirectProbes, repair, discovery.extension, files, agent];
     this.agentExtension = agent;
     this.extensions = offered.filter((one) => one !== undefined);
     const leave = () => this.leave();
     this.agent = new Agent(this, agent, leave, () => this.scheduleWake());
-    this.console = new PeerConsole(this, parts.logFile);
+    this.console = new PeerConsole(this, options.logFile);
     this.statusTimer = timers.create(() => this.writeStatus());
     this.intervalTimer = timers.create((nowMs) => this.runIntervalTasks(nowMs));
     this.leaveTimer = timers.create(() => {
@@ -408,4 +421,13 @@ export class Peer extends BaseNode {
       lost: this.connections.lostMessages,
     };
   }
+}
+
+function discoveryFor(options: PeerOptions): DiscoveryFactory {
+  const { seeds, seedCount, neighbors = [], connect = [] } = options;
+  return (context, events) => {
+    if (context.settings.overlay === 'mesh') return new MeshDiscovery(context, events, connect);
+    if (seeds === undefined) return new MemberDiscovery(context, events, neighbors, connect);
+    return new SeedDiscovery(context, events, seeds, seedCount);
+  };
 }

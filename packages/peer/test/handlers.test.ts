@@ -4,11 +4,11 @@ import type { Answer } from '@hearsay/common/api';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ShellCommand, ShellListener } from '@hearsay/common/node/shell';
 import { Random } from '@hearsay/common/random';
+import { Peer } from '@hearsay/peer/peer';
 import { variableOf } from '@hearsay/runtime/cli/command-line';
 import { Simulator } from '@hearsay/simulator/simulator';
 import { addressAt } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
-import { createPeer } from '../src/create-peer.js';
 import { HANDLER_LIMITS, Handlers } from '../src/handlers/handlers.js';
 import { parseHandler } from '../src/settings/handler.js';
 import { peerOptions } from '../src/settings/options.js';
@@ -48,7 +48,7 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4, hasProfile
     simulator.spawn(
       addressAt(port),
       (runtime) => {
-        const peer = createPeer({
+        const peer = new Peer({
           runtime,
           random: new Random(port),
           self: addressAt(port),

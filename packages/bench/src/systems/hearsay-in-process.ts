@@ -7,9 +7,8 @@ import { type Address, formatAddress, type NodeId } from '@hearsay/common/addres
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import { signerOf } from '@hearsay/common/signatures';
-import { createPeer } from '@hearsay/peer/create-peer';
 import type { DiscoveryFactory } from '@hearsay/peer/neighbors/discovery';
-import type { Peer } from '@hearsay/peer/peer';
+import { Peer } from '@hearsay/peer/peer';
 import type { PeerSettings } from '@hearsay/peer/settings/options';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
 import { makeCredentials } from '@hearsay/runtime/keys/credentials';
@@ -94,7 +93,7 @@ async function openPeer(
     makeNode: (sockets, self) => {
       if (logDir !== undefined) log = openPeerLog(self, logDir);
       if (traffic !== undefined) observe(sockets, traffic);
-      peer = createPeer({
+      peer = new Peer({
         runtime: sockets,
         random: new Random(node),
         self,

@@ -2,15 +2,27 @@
  * The common part of seeds and peers: passes the runtime's events to the connections and timers,
  * and requests one wake for the next timer after each event.
  */
-
 import { type Address, formatAddress } from '../address.js';
 import type { Limits } from '../limits.js';
 import type { LogRecord } from '../log/records.js';
+import type { Random } from '../random.js';
 import type { DialFailure, HandshakeFailure } from '../reasons.js';
 import { type Connection, type ConnectionHandler, Connections } from './connections.js';
 import { RateLimitedLog } from './rate-limited-log.js';
 import type { ConnectionId, ConnectionInfo, Node, Runtime } from './runtime.js';
 import { Timers } from './timers.js';
+
+/** What the parts of one node share. */
+export interface NodeContext {
+  readonly runtime: Runtime;
+  readonly timers: Timers;
+  readonly connections: Connections;
+  readonly log: RateLimitedLog;
+  readonly random: Random;
+  readonly limits: Limits;
+  /** The address that this node advertises. */
+  readonly self: Address;
+}
 
 export abstract class BaseNode implements Node {
   protected readonly timers: Timers;

@@ -36,10 +36,7 @@ export interface ConnectionHandler {
 }
 
 /** Sees the messages of all connections, except those that are forwarded for other nodes. */
-export interface TrafficObserver {
-  sent(connection: Connection, text: string): void;
-  received(connection: Connection, text: string): void;
-}
+export type TrafficObserver = (way: 'sent' | 'received', on: Connection, text: string) => void;
 
 /** One connection. Its handler may change `handler` and `isLineFramed`. */
 export class Connection {
@@ -148,7 +145,7 @@ export class Connections {
   /** Sends a message. Returns false if the connection is closed or its queue is full. */
   send(connection: Connection, text: string): boolean {
     const isSent = this.sendOrQueue(connection, text, false);
-    if (isSent) this.observer?.sent(connection, text);
+    if (isSent) this.observer?.('sent', connection, text);
     return isSent;
   }
 
@@ -295,7 +292,7 @@ export class Connections {
   private deliver(connection: Connection, event: FrameEvent | undefined): void {
     if (event === undefined || connection.isClosed) return;
     if (event.kind === 'message') {
-      this.observer?.received(connection, event.text);
+      this.observer?.('received', connection, event.text);
       connection.handler.messageReceived(connection, event.text);
       return;
     }

@@ -6,8 +6,8 @@
 import type { Address } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { CloseReason, RequestFailure } from '../reasons.js';
+import type { NodeContext } from './base-node.js';
 import type { Connection, ConnectionHandler } from './connections.js';
-import type { NodeContext } from './node-context.js';
 import type { Timer } from './timers.js';
 
 /** Exactly one outcome is reported. Without `isAnswer`, `sent` is all that can be known. */

@@ -49,10 +49,7 @@ export function isNumberedRegistration(text: string): boolean {
 
 /** The list for such a peer: `a:1:0;b:2:0`. The seed does not know the number of neighbors. */
 export function toNumberedList(list: string): string {
-  return list
-    .split(',')
-    .map((address) => `${address}:0`)
-    .join(';');
+  return `${list.replaceAll(',', ':0;')}:0`;
 }
 
 /**

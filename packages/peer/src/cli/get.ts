@@ -80,9 +80,9 @@ function showProgress(fetch: FileFetch, cli: Cli): void {
   const progress = new TransferProgress();
   let hasToldWhy = false;
   const timer = setInterval(() => {
-    const { bytes, size } = fetch.progress ?? {};
-    const isKnown = bytes !== undefined && size !== undefined;
-    cli.progress.show(isKnown ? progress.line(performance.now(), bytes, size) : fetch.waitingText);
+    const has = fetch.progress;
+    const line = has && progress.line(performance.now(), has.bytes, has.size);
+    cli.progress.show(line ?? fetch.waitingText);
     // Without a terminal there is no progress line, so the user is told once why nothing arrives.
     if (process.stderr.isTTY || hasToldWhy || !fetch.isWaitingForHash) return;
     hasToldWhy = true;

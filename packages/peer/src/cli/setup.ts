@@ -16,11 +16,11 @@ import {
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
 import { version } from '@hearsay/runtime/version';
-import { startPeer } from '../create-peer.js';
 import { Handlers } from '../handlers/handlers.js';
 import type { Peer } from '../peer.js';
 import { conflictIn, type PeerValues, usesSeeds } from '../settings/options.js';
 import { mergeTags, mergeTopics, profileProblem } from '../settings/profile.js';
+import { startPeer } from '../start-peer.js';
 
 /** The nodes that the options name. */
 interface Contacts {

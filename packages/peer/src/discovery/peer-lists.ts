@@ -1,9 +1,11 @@
 /** Peer lists (A4): the list of one seed, the merged list of all seeds, and their log records. */
+
 import { type NodeId, parseNodeIds } from '@hearsay/common/address';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Timer } from '@hearsay/common/node/timers';
 import { normalizeList } from '@hearsay/common/protocol/spellings';
 import type { PeerContext } from '../context.js';
+import { haveSameItems } from '../same-items.js';
 
 /**
  * The list of one seed. A Hearsay seed sends a whole list each time; a classic seed sends one list,
@@ -130,7 +132,7 @@ export class MergedPeerList {
    * merged list has changed.
    */
   merge(lists: readonly (readonly NodeId[])[]): boolean {
-    if (areSame(lists, this.lists)) return false;
+    if (haveSameItems(lists, this.lists)) return false;
     this.lists = lists;
     const merged = new Set<NodeId>();
     const longest = Math.max(0, ...lists.map(({ length }) => length));
@@ -146,14 +148,10 @@ export class MergedPeerList {
       for (const id of next) if (merged.size < this.idsMax) merged.add(id);
     }
     const ids = [...merged];
-    if (areSame(ids, this.ids)) return false;
+    if (haveSameItems(ids, this.ids)) return false;
     this.ids = ids;
     return true;
   }
-}
-
-function areSame<T>(some: readonly T[], others: readonly T[]): boolean {
-  return some.length === others.length && some.every((item, index) => item === others[index]);
 }
 
 /**

@@ -74,10 +74,9 @@ export class FileFetch {
 
   /** A line for `/files`. */
   describe(): string {
-    const { bytes, size } = this.progress ?? {};
-    const isKnown = bytes !== undefined && size !== undefined;
-    const state = isKnown ? `${bytesText(bytes)} of ${bytesText(size)} received` : this.waitingText;
-    return `${quote(this.options.filename)}  ${state}`;
+    const has = this.progress;
+    const state = has && `${bytesText(has.bytes)} of ${bytesText(has.size)} received`;
+    return `${quote(this.options.filename)}  ${state ?? this.waitingText}`;
   }
 
   receive(block: FileBlock): boolean {

@@ -7,6 +7,8 @@ export interface OutgoingMessage extends GossipText {
   readonly isClassicSafe: boolean;
   /** Its row in the {@link MessageHistory}. */
   readonly historyRow: number;
+  /** The nodes that have it: its author, and those that sent a copy. */
+  readonly alreadyHave: (GossipTarget | undefined)[];
 }
 
 export interface GossipTarget {

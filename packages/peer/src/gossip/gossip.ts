@@ -26,11 +26,6 @@ import { MessageListLog } from './message-list-log.js';
 import type { Repair } from './repair.js';
 import type { HashedMessage } from './seen-messages.js';
 
-/** A message to send, with the nodes that have it: its author, and those that sent a copy. */
-interface FloodedMessage extends OutgoingMessage {
-  readonly alreadyHave: (GossipTarget | undefined)[];
-}
-
 /** The parts of a peer that gossip and the agent's broadcasts build on. */
 export interface GossipParts {
   readonly messages: MessageList;
@@ -57,7 +52,7 @@ export class Gossip {
    * Messages to forward at the end of this batch. Several neighbors often send a message at the
    * same time: by the end of the batch it is known which of them do not need a copy (A9).
    */
-  private pending = new Map<string, FloodedMessage>();
+  private pending = new Map<string, OutgoingMessage>();
   readonly diffusion: Diffusion | undefined;
 
   /** @param lastNumber the number of the last own message, which is 0 unless the peer restarts. */
@@ -281,7 +276,7 @@ export class Gossip {
   }
 
   /** Returns the number of neighbors to which the message was sent. */
-  private sendToTargets(message: FloodedMessage): number {
+  private sendToTargets(message: OutgoingMessage): number {
     const { alreadyHave, isClassicSafe } = message;
     const { targets, diffusion } = this;
     const sentTo: NodeId[] = [];

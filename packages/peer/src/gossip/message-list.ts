@@ -6,12 +6,14 @@
  * refused. So a message whose digest was evicted is too old to be accepted again. If the list is
  * full, digests are evicted early; then all messages up to their timestamps are refused.
  */
+
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';
 import type { PeerStore, StoredMessage } from '@hearsay/common/node/peer-store';
 import { checksumDigits, type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { GossipRefusal } from '@hearsay/common/reasons';
+import { haveSameItems } from '../same-items.js';
 import {
   type DigestHalves,
   DigestSet,
@@ -241,7 +243,7 @@ export class MessageHistory {
     const index = this.indexOf(this.count - 1 - others);
     const from = this.sources[index] as string;
     const last = this.lastRecipients.get(from);
-    if (last !== undefined && areEqual(last, neighbors)) {
+    if (last !== undefined && haveSameItems(last, neighbors)) {
       this.recipients[index] = last;
       return;
     }
@@ -367,7 +369,3 @@ export class MessageHistory {
 const digitZero = 0x30;
 const digitNine = 0x39;
 const letterA = 0x61;
-
-function areEqual(a: readonly NodeId[], b: readonly NodeId[]): boolean {
-  return a.length === b.length && a.every((id, at) => id === b[at]);
-}

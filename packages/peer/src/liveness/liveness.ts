@@ -35,19 +35,23 @@ export interface LivenessEvents {
   dead(neighbor: Neighbor): void;
 }
 
-interface Watch {
-  readonly neighbor: Neighbor;
-  strikes: number;
-  isAnswerPending: boolean;
+/** What this peer knows about the liveness of one neighbor. */
+class Watch {
+  strikes = 0;
+  isAnswerPending = false;
   /** Monotonic time of the last request over the connection. */
   requestedAtMs: number | undefined;
-  answeredAtAddress: boolean;
+  answeredAtAddress = false;
   /** With `--transport udp`: a witness could reach it, so this interval counts no strike. */
-  isConfirmedByOthers: boolean;
+  isConfirmedByOthers = false;
   addressProbe: OneShotRequest | undefined;
   /** Ends the fast probe that is running or waits for its next attempt. */
   cancelFastProbe: (() => void) | undefined;
-  readonly intervalTimer: Timer;
+
+  constructor(
+    readonly neighbor: Neighbor,
+    readonly intervalTimer: Timer,
+  ) {}
 }
 
 export class Liveness {
@@ -82,17 +86,9 @@ export class Liveness {
    */
   watch(neighbor: Neighbor): void {
     const { timers, random, runtime, settings } = this.context;
-    const watch: Watch = {
-      neighbor,
-      strikes: 0,
-      isAnswerPending: false,
-      requestedAtMs: runtime.monotonicMs(),
-      answeredAtAddress: false,
-      isConfirmedByOthers: false,
-      addressProbe: undefined,
-      cancelFastProbe: undefined,
-      intervalTimer: timers.create((nowMs) => this.tick(watch, nowMs)),
-    };
+    const intervalTimer = timers.create((nowMs) => this.tick(watch, nowMs));
+    const watch: Watch = new Watch(neighbor, intervalTimer);
+    watch.requestedAtMs = runtime.monotonicMs();
     const isHearsay = neighbor.kind === 'hearsay';
     const firstFraction = isHearsay ? random.fraction() : 1;
     watch.intervalTimer.after(firstFraction * settings.livenessIntervalMs);

@@ -158,7 +158,7 @@ export class CandidatePool {
   /** A dead neighbor is retried if it was reachable before, as a partition may have cut it off. */
   recordDead({ id, isProven, hasAnswered }: Neighbor): void {
     const wasThere = isProven || (hasAnswered && this.failuresOf(id) === 0);
-    if (wasThere) this.lost.add(id, this.context.runtime.monotonicMs());
+    if (wasThere) this.lost.setNewest(id, this.context.runtime.monotonicMs());
   }
 
   private failuresOf(id: NodeId): number {
@@ -184,10 +184,6 @@ export class CandidatePool {
 export class ReconnectQueue extends BoundedMap<NodeId, number> {
   constructor(private readonly limits: Limits) {
     super(limits.lostNeighborsMax);
-  }
-
-  add(id: NodeId, nowMs: number): void {
-    this.setNewest(id, nowMs);
   }
 
   /** The next eligible peer. Peers that were lost too long ago are forgotten. */

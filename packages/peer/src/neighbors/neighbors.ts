@@ -115,7 +115,7 @@ export class Neighbors {
   foundAfterPartition(peers: readonly NodeId[]): void {
     const { runtime, random, settings } = this.context;
     for (const id of random.shuffle(peers).slice(0, settings.neighborsMin))
-      this.candidates.lost.add(id, runtime.monotonicMs());
+      this.candidates.lost.setNewest(id, runtime.monotonicMs());
   }
 
   /** These peers are connected to a neighbor, so they are alive. */

@@ -1,6 +1,6 @@
 /** Joining with --connect, through each kind of peer. */
 import { Random } from '@hearsay/common/random';
-import { createPeer, type PeerOptions } from '@hearsay/peer/create-peer';
+import { Peer, type PeerOptions } from '@hearsay/peer/peer';
 import { addressAt, idAt, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
 import { acceptingPeer, ScriptedListener } from '../helpers/scripted-nodes.js';
@@ -10,7 +10,7 @@ function startPeer({ simulator }: TestCluster, port: number, options: Partial<Pe
   const random = new Random(port);
   const peer = simulator.spawn(
     self,
-    (runtime) => createPeer({ ...options, runtime, random, self }),
+    (runtime) => new Peer({ ...options, runtime, random, self }),
     'peer',
   );
   simulator.run({ forMs: 1_000 });

@@ -10,7 +10,7 @@ import type {
   PublishOptions,
   QueryOptions,
 } from '@hearsay/peer/agent/types';
-import type { PeerOptions } from '@hearsay/peer/create-peer';
+import type { PeerOptions } from '@hearsay/peer/peer';
 import { addressAt, idAt, TestCluster, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { ScriptedDialer } from './scripted-nodes.js';
 

@@ -1,7 +1,7 @@
 /** Indirect probes over TCP (A16): a peer asks other neighbors before it reports one. */
 import { LIMITS } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
-import { createPeer } from '@hearsay/peer/create-peer';
+import { Peer } from '@hearsay/peer/peer';
 import type { PeerSettings } from '@hearsay/peer/settings/options';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator } from '@hearsay/simulator/simulator';
@@ -208,7 +208,7 @@ describe('a witness', () => {
       self,
       (runtime) => {
         runtime.dial = () => 1_000_000;
-        return createPeer({ runtime, random: new Random(1), self, settings: on });
+        return new Peer({ runtime, random: new Random(1), self, settings: on });
       },
       'peer',
     );

@@ -2,7 +2,7 @@
 import { LIMITS } from '@hearsay/common/limits';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
-import { createPeer } from '@hearsay/peer/create-peer';
+import { Peer } from '@hearsay/peer/peer';
 import { recordsOf, TestCluster, toAddress } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import {
@@ -87,7 +87,7 @@ describe('a peer warns that it cannot be reached', () => {
     const cluster = new TestCluster({ seeds: 2 });
     cluster.startSeeds();
     const make = (runtime: Runtime) =>
-      createPeer({
+      new Peer({
         runtime,
         random: new Random(1),
         self: toAddress('127.0.0.9:6999'),

@@ -95,7 +95,7 @@ const anyPeer = () => true;
 
 function queueOf(ids: readonly string[], lostNeighborsMax: number = LIMITS.lostNeighborsMax) {
   const queue = new ReconnectQueue({ ...LIMITS, lostNeighborsMax });
-  for (const id of ids) queue.add(id, 0);
+  for (const id of ids) queue.setNewest(id, 0);
   return queue;
 }
 
@@ -124,7 +124,7 @@ describe('lost neighbors', () => {
 
   test('one that is lost again is retried for the full time again', () => {
     const queue = queueOf(['a']);
-    queue.add('a', 1_000);
+    queue.setNewest('a', 1_000);
     expect(queue.next(LIMITS.lostNeighborMs + 1_000, anyPeer)).toBe('a');
   });
 

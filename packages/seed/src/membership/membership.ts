@@ -11,7 +11,7 @@
 
 import { type Address, formatAddress, formatEndpoint, formatIp } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import type { NodeContext } from '@hearsay/common/node/node-context';
+import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
 import type { PeerKind } from '@hearsay/common/protocol/voting-message';
 import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';

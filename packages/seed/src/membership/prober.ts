@@ -4,7 +4,7 @@
  * other listed peers, other unlisted peers, and last those that timed out before.
  */
 import type { Fingerprint } from '@hearsay/common/fingerprint';
-import type { NodeContext } from '@hearsay/common/node/node-context';
+import type { NodeContext } from '@hearsay/common/node/base-node';
 import { OneShotRequest, type OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';

@@ -2,8 +2,8 @@
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
+import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { Connection } from '@hearsay/common/node/connections';
-import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { Timer } from '@hearsay/common/node/timers';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
 import type { PeerKind } from '@hearsay/common/protocol/voting-message';

@@ -8,8 +8,8 @@
  * to forward them. The connection stays open, because classic seeds loop on a closed one.
  */
 import { type Address, formatAddress, formatEndpoint } from '@hearsay/common/address';
+import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
-import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';

@@ -5,8 +5,9 @@
  *
  * After an error the data stays in memory, and the whole file is written anew until that works.
  */
+
+import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { Journal } from '@hearsay/common/node/journal';
-import type { NodeContext } from '@hearsay/common/node/node-context';
 import type { Timer } from '@hearsay/common/node/timers';
 import { deleted, type Section, type SeedData } from './seed-data.js';
 

@@ -14,7 +14,7 @@ import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { RecordOf } from '@hearsay/common/log/records';
-import type { NodeContext } from '@hearsay/common/node/node-context';
+import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { Timer } from '@hearsay/common/node/timers';
 import {
   isListing,

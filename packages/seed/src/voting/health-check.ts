@@ -3,7 +3,7 @@
  * is probably in this seed or its network, and the seed abstains (Dadgar, Phillips and Currey,
  * "Lifeguard", DSN-W 2018). A refused connection shows that the network works.
  */
-import type { NodeContext } from '@hearsay/common/node/node-context';
+import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { PeerList } from '../membership/peer-list.js';
 import { type ProbeOutcome, Prober, type ProbeTarget } from '../membership/prober.js';
 

@@ -6,8 +6,7 @@ import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import type { Signer } from '@hearsay/common/signatures';
-import { createPeer, type PeerOptions } from '@hearsay/peer/create-peer';
-import type { Peer } from '@hearsay/peer/peer';
+import { Peer, type PeerOptions } from '@hearsay/peer/peer';
 import type { PeerSettings } from '@hearsay/peer/settings/options';
 import { Seed } from '@hearsay/seed/seed';
 import type { SeedSettings } from '@hearsay/seed/settings';
@@ -219,7 +218,7 @@ export class TestCluster {
       { ...fastPeer, quiet: true, ...parts.settings },
     ];
     const make = (runtime: Runtime) =>
-      createPeer({ ...parts, runtime, random, self, settings, limits });
+      new Peer({ ...parts, runtime, random, self, settings, limits });
     const instance = this.simulator.spawn(self, make, 'peer', undefined, parts.signer?.fingerprint);
     this.peers.set(formatAddress(self), instance);
     return instance;

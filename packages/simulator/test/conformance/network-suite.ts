@@ -8,8 +8,7 @@ import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Node, Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
-import { createPeer } from '@hearsay/peer/create-peer';
-import type { Peer } from '@hearsay/peer/peer';
+import { Peer } from '@hearsay/peer/peer';
 import type { PeerSettings } from '@hearsay/peer/settings/options';
 import { Seed } from '@hearsay/seed/seed';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -156,7 +155,7 @@ class NetworkUnderTest {
   private peer(runtime: Runtime, self: Address, own: Partial<PeerSettings>): Peer {
     const links = { strikesMax: 3, neighborsMin: 2, neighborsMax: 16 };
     const times = { gossipIntervalMs: 60_000, livenessIntervalMs: intervalMs };
-    return createPeer({
+    return new Peer({
       runtime,
       random: new Random(self.port),
       self,

@@ -1,16 +1,9 @@
-/**
- * Builds a peer. `createPeer` completes its settings and chooses its discovery. `startPeer` first
- * applies the rules of the `peer` command to the values of the options, and logs the start.
- */
-import { type Address, formatAddress } from '@hearsay/common/address';
+/** Applies the rules of the `peer` command to the values of its options, and starts a peer. */
+import { formatAddress } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import type { StartFacts } from '@hearsay/common/options/node-options';
 import { Random } from '@hearsay/common/random';
-import { MemberDiscovery } from './discovery/member-discovery.js';
-import { MeshDiscovery } from './discovery/mesh-discovery.js';
-import { SeedDiscovery } from './discovery/seed-discovery.js';
-import type { DiscoveryFactory } from './neighbors/discovery.js';
-import { Peer, type PeerParts } from './peer.js';
+import { Peer, type PeerOptions } from './peer.js';
 import {
   completeSettings,
   isMesh,
@@ -19,29 +12,6 @@ import {
   type PeerSettings,
   type PeerValues,
 } from './settings/options.js';
-
-export interface PeerOptions extends PeerParts {
-  /** Seeds to register with. Without seeds, peers are found through `neighbors` and `connect`. */
-  readonly seeds?: readonly Address[] | undefined;
-  /** Number of seeds in the config, if the addresses of some are not known. */
-  readonly seedCount?: number | undefined;
-  /** Peers to join through. */
-  readonly connect?: readonly Address[];
-  readonly settings?: Partial<PeerSettings>;
-  /** Replaces the discovery that follows from the options above. */
-  readonly discovery?: DiscoveryFactory;
-}
-
-export function createPeer(options: PeerOptions): Peer {
-  const { seeds, seedCount, neighbors = [], connect = [] } = options;
-  const settings = completeSettings(options.settings ?? {});
-  const discovery: DiscoveryFactory = (context, events) => {
-    if (isMesh(settings)) return new MeshDiscovery(context, events, connect);
-    if (seeds === undefined) return new MemberDiscovery(context, events, neighbors, connect);
-    return new SeedDiscovery(context, events, seeds, seedCount);
-  };
-  return new Peer(options, settings, options.discovery ?? discovery);
-}
 
 export interface PeerStart extends Omit<PeerOptions, 'random'> {
   /** The random seed. */
@@ -80,7 +50,7 @@ export function startPeer(values: PeerValues, start: PeerStart): Peer {
     rng,
     ...start.started,
   });
-  return createPeer({ ...start, random: new Random(rng), settings });
+  return new Peer({ ...start, random: new Random(rng), settings });
 }
 
 /** The settings that depend on several options, or on the nodes that the options name. */

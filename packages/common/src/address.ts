@@ -125,7 +125,7 @@ export function parseNodeId(text: string): NodeId | undefined {
   return address.ok ? formatAddress(address.value) : undefined;
 }
 
-/** The node IDs of `a:1,b:2,…` in order; undefined if it is not a list. Empty items are skipped. */
+/** The node IDs of `a:1,b:2,…` in order, without empty items; undefined if it is not a list. */
 export function parseNodeIds(text: string): readonly NodeId[] | undefined {
   const ids: NodeId[] = [];
   for (const item of text.split(',')) {

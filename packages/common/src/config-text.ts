@@ -45,13 +45,10 @@ const otherFormats: readonly (readonly [format: string, pattern: RegExp])[] = [
 /**
  * Parses the text of a config file. Never throws.
  *
- * @param seedsMax maximum number of different seeds.
  * @returns 1 to `seedsMax` different seeds in file order, or all problems in file order.
  */
-export function parseConfig(
-  text: string,
-  seedsMax: number = LIMITS.seedsMax,
-): Result<Config, readonly ConfigProblem[]> {
+export function parseConfig(text: string): Result<Config, readonly ConfigProblem[]> {
+  const { seedsMax } = LIMITS;
   const seeds = new Map<string, ConfigSeed>();
   const warnings: ConfigProblem[] = [];
   const errors: ConfigProblem[] = [];

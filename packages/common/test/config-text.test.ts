@@ -10,8 +10,8 @@ function seedsOf(text: string): string[] {
   return config.value.seeds.map(({ host, port }) => `${formatIp(host)}:${port}`);
 }
 
-function problemsOf(text: string, seedsMax?: number) {
-  const config = parseConfig(text, seedsMax);
+function problemsOf(text: string) {
+  const config = parseConfig(text);
   return config.ok ? [] : config.error;
 }
 
@@ -164,12 +164,12 @@ describe('problems are reported with line and fix', () => {
   );
 
   test('seedsMax seeds are accepted without counting duplicates; the next one is an error', () => {
-    const text = '127.0.0.1:1\n127.0.0.1:2\n127.0.0.1:2\n127.0.0.1:3\n';
-    expect(problemsOf(text, 3)).toEqual([]);
-    expect(problemsOf(text, 2)).toMatchObject([{ code: 'too-many-seeds', line: 4 }]);
-    const many = Array.from({ length: LIMITS.seedsMax + 1 }, (_, i) => `127.0.0.1:${i + 1}\n`);
-    expect(problemsOf(many.slice(1).join(''))).toEqual([]);
-    expect(problemsOf(many.join(''))).toMatchObject([{ code: 'too-many-seeds' }]);
+    const many = Array.from({ length: LIMITS.seedsMax }, (_, i) => `127.0.0.1:${i + 1}\n`);
+    const text = `${many.join('')}127.0.0.1:2\n`;
+    expect(problemsOf(text)).toEqual([]);
+    expect(problemsOf(`${text}127.0.0.2:1\n`)).toMatchObject([
+      { code: 'too-many-seeds', line: LIMITS.seedsMax + 2 },
+    ]);
   });
 
   test('the parser never throws, and returns either seeds or problems', () => {

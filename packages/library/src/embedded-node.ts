@@ -9,7 +9,6 @@ import { formatLogLine } from '@hearsay/common/log/log-line';
 import { isForScreen, type LogRecord } from '@hearsay/common/log/records';
 import { severityOf, withNote } from '@hearsay/common/log/severity';
 import type { Node } from '@hearsay/common/node/runtime';
-import type { Options as OptionTable } from '@hearsay/common/options/builders';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
 import { unwritableReason } from '@hearsay/runtime/files/make-folder';
 import type { NodeLog } from '@hearsay/runtime/log/node-log';
@@ -18,14 +17,9 @@ import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError } from '@hearsay/runtime/start-error';
 import type { Environment, RunningNode } from './environment.js';
 import { AbortError, ConfigError, ListenError } from './errors.js';
-import { withOptionNames } from './flag-options.js';
+import { optionTables, withOptionNames } from './flag-options.js';
 import { ListenedEmitter } from './listened-emitter.js';
 import type { NodeEvents, PeerOptions } from './types.js';
-
-interface Program {
-  readonly name: NodeRole;
-  readonly options: OptionTable;
-}
 
 type Options = Pick<PeerOptions, 'logDir' | 'logFormat' | 'logger' | 'signal' | 'knownPeers'>;
 
@@ -40,7 +34,7 @@ export abstract class EmbeddedNode<
   fingerprint: string | undefined;
   readonly #environment: Environment;
   readonly #options: Options;
-  readonly #program: Program;
+  readonly #role: NodeRole;
   #setup: NodeSetup<N> | undefined;
   #running: RunningNode<N> | undefined;
   #log: NodeLog | undefined;
@@ -51,11 +45,11 @@ export abstract class EmbeddedNode<
   readonly #quietUntilMs = new Map<string, number>();
   readonly #onAbort = () => void this.close();
 
-  protected constructor(environment: Environment, options: Options, program: Program) {
+  protected constructor(environment: Environment, options: Options, role: NodeRole) {
     super();
     this.#environment = environment;
     this.#options = options;
-    this.#program = program;
+    this.#role = role;
   }
 
   /** This runs inside the node. @returns the text of a `warning` event, if one is due. */
@@ -125,7 +119,7 @@ export abstract class EmbeddedNode<
 
   protected warn(line: string): void {
     const { logger } = this.#options;
-    const text = withOptionNames(line, this.#program.options);
+    const text = withOptionNames(line, optionTables[this.#role]);
     if (logger !== undefined) this.environment.defer(() => logger.warn(text, {}));
     this.notify(() => (this as EventEmitter).emit('warning', text));
   }
@@ -161,7 +155,7 @@ export abstract class EmbeddedNode<
     const problem = unwritableReason(logDir);
     if (problem !== undefined) throw new StartError('INVALID_FILE', problem);
     this.#log = new Log({
-      role: this.#program.name,
+      role: this.#role,
       address: this.address,
       port,
       dir: resolve(logDir),
@@ -194,7 +188,7 @@ export abstract class EmbeddedNode<
   #tellLogger(record: LogRecord): void {
     const { logger } = this.#options;
     if (logger === undefined) return;
-    const entry = { wallMs: 0, role: this.#program.name, address: this.address };
+    const entry = { wallMs: 0, role: this.#role, address: this.address };
     // Loggers add the time themselves.
     const line = formatLogLine({ ...entry, record: withNote(record) }).replace(/^\S+ /, '');
     const isWarning = severityOf(record) !== 'normal';
@@ -205,13 +199,12 @@ export abstract class EmbeddedNode<
 
   #publicError(error: unknown): unknown {
     const { signal } = this.#options;
-    const { name, options } = this.#program;
     if (signal?.aborted) {
       const cause = signal.reason;
-      return new AbortError('ABORT_ERR', `the start of the ${name} was aborted`, { cause });
+      return new AbortError('ABORT_ERR', `the start of the ${this.#role} was aborted`, { cause });
     }
     if (!(error instanceof StartError)) return error;
-    const message = withOptionNames(error.message, options);
+    const message = withOptionNames(error.message, optionTables[this.#role]);
     return error.code === 'ADDRESS_IN_USE' || error.code === 'CANNOT_LISTEN'
       ? new ListenError(error.code, message)
       : new ConfigError(error.code, message);

@@ -11,7 +11,6 @@ import { isLive } from '@hearsay/peer/agent/member-list';
 import type { AgentEvent, Done, Reply } from '@hearsay/peer/agent/types';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
 import type { Peer } from '@hearsay/peer/peer';
-import { peerOptions } from '@hearsay/peer/settings/options';
 import { errorOf, orThrow, readAskOptions, readPublishOptions } from './call-options.js';
 
 import { EmbeddedNode } from './embedded-node.js';
@@ -49,7 +48,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   }
 
   private constructor(environment: Environment, options: api.PeerOptions) {
-    super(environment, options, { name: 'peer', options: peerOptions });
+    super(environment, options, 'peer');
     this.#values = readPeerOptions(options, environment);
     this.#queue = new MessageQueue(this.#values.queueSize);
   }

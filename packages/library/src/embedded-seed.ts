@@ -2,7 +2,6 @@
 import type { LogRecord } from '@hearsay/common/log/records';
 import { setUpSeed } from '@hearsay/seed/cli/setup';
 import type { Seed as SeedNode } from '@hearsay/seed/seed';
-import { seedOptions } from '@hearsay/seed/settings';
 import { EmbeddedNode } from './embedded-node.js';
 import type { Environment } from './environment.js';
 import { readSeedOptions } from './node-options.js';
@@ -11,7 +10,7 @@ import type { Member, Seed, SeedEvents, SeedOptions } from './types.js';
 export class EmbeddedSeed extends EmbeddedNode<SeedNode, SeedEvents> implements Seed {
   static async start(environment: Environment, options: SeedOptions): Promise<Seed> {
     const values = readSeedOptions(options, environment);
-    const seed = new EmbeddedSeed(environment, options, { name: 'seed', options: seedOptions });
+    const seed = new EmbeddedSeed(environment, options, 'seed');
     return seed.start((machine) => setUpSeed(values, machine));
   }
 

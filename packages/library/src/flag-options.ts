@@ -11,6 +11,8 @@ import type { Option, Options } from '@hearsay/common/options/builders';
 import { peerOptions } from '@hearsay/peer/settings/options';
 import { seedOptions } from '@hearsay/seed/settings';
 
+export const optionTables = { peer: peerOptions, seed: seedOptions };
+
 /** A library has no terminal, and a program has listeners instead of handlers. */
 const commandOnly = ['--quiet', '--stdin', '--on', '--handler-timeout', '--handlers-max'] as const;
 
@@ -72,11 +74,8 @@ export function shippedDeclaration(): string {
     '// The flags of the commands. types.d.ts replaces those that differ in the library.',
     "import type { Duration } from './types.js';",
   ];
-  for (const [type, options] of Object.entries({
-    PeerFlags: peerOptions,
-    SeedFlags: seedOptions,
-  })) {
-    lines.push(`export interface ${type} {`);
+  for (const [role, options] of Object.entries(optionTables)) {
+    lines.push(`export interface ${role === 'peer' ? 'PeerFlags' : 'SeedFlags'} {`);
     for (const { name, row } of offeredRows(options)) {
       const comment = withOptionNames(`${row.help} (default: ${row.fallbackText})`, options);
       const words = row.words?.map((word) => `'${word}'`).join(' | ');

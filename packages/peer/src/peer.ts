@@ -2,7 +2,6 @@
  * A peer: connects its parts, starts and ends them, and gives each text that it receives to the
  * part that handles it. Its clock, sockets and random numbers come from outside.
  */
-
 import { type Address, formatAddress, formatEndpoint, type NodeId } from '@hearsay/common/address';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
@@ -185,7 +184,7 @@ export class Peer extends BaseNode {
     const targets = udpGossip ?? neighbors;
     this.gossip = new Gossip(context, this, format, targets, options.lastMessageNumber);
 
-    const agent = new AgentExtension(context, this, options);
+    const agent = new AgentExtension(this, options);
     const indirectProbes = liveness.suspicions ?? liveness.udpWitnesses;
     const offered = [udpGossip, indirectProbes, repair, discovery.extension, files, agent];
     this.agentExtension = agent;

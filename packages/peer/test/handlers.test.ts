@@ -4,12 +4,12 @@ import type { Answer } from '@hearsay/common/api';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ShellCommand, ShellListener } from '@hearsay/common/node/shell';
 import { Random } from '@hearsay/common/random';
+import { HANDLER_LIMITS, Handlers } from '@hearsay/peer/handlers/handlers';
 import { Peer } from '@hearsay/peer/peer';
 import { variableOf } from '@hearsay/runtime/cli/command-line';
 import { Simulator } from '@hearsay/simulator/simulator';
 import { addressAt } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test } from 'vitest';
-import { HANDLER_LIMITS, Handlers } from '../src/handlers/handlers.js';
 import { parseHandler } from '../src/settings/handler.js';
 import { peerOptions } from '../src/settings/options.js';
 
@@ -43,6 +43,7 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4, hasProfile
     };
   };
   const handlers = on.map(parseHandler).flatMap((one) => (one.ok ? one.value : []));
+  const handling = { on: handlers, handlerTimeoutMs: timeoutMs, handlersMax: concurrency };
   const tags = { 'data-center': 'a' };
   const spawn = (port: number, name: string) =>
     simulator.spawn(
@@ -53,11 +54,11 @@ function network(on: string[], { timeoutMs = 60_000, concurrency = 4, hasProfile
           random: new Random(port),
           self: addressAt(port),
           connect: port === 6001 ? [] : [addressAt(6001)],
-          settings: { overlay: 'mesh', forwardsOnly: true, livenessIntervalMs: 1_000 },
+          settings: { ...handling, overlay: 'mesh', forwardsOnly: true, livenessIntervalMs: 1_000 },
           profile: { version: '1', ...(hasProfiles && { name, tags, topics: { a: {}, b: {} } }) },
         });
-        const parts = { runtime, shell: { start, after }, handlers, timeoutMs, concurrency };
-        const running = port === 6001 ? new Handlers(peer.agent, parts) : undefined;
+        const running =
+          port === 6001 ? new Handlers(peer.context, peer.agent, { start, after }) : undefined;
         peer.onStopping = () => running?.stop();
         return peer;
       },

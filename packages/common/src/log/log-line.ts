@@ -7,7 +7,6 @@
  * Plain values are unquoted, so the messages of the assignment appear verbatim. Other values are
  * quoted and their control characters escaped.
  */
-
 import type { NodeRole } from '../address.js';
 import { controlCharacterPattern, quote, unquote, unquotedPattern } from '../control-characters.js';
 import { parseObject } from '../json.js';

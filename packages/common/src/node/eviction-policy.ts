@@ -59,7 +59,7 @@ export class EvictionPolicy {
     return this.longestSilent('unidentified') ?? first ?? this.longestSilentRetained();
   }
 
-  /** The monotonic time at which an unidentified connection is closed, unless it sends something. */
+  /** The monotonic time at which an unidentified connection is closed if it stays silent. */
   silenceEndMs({ lastActiveMs, evictionClass }: Connection): number {
     const { firstWordMs, visitorSilenceMs } = this.limits;
     return lastActiveMs + (evictionClass === 'neverSent' ? firstWordMs : visitorSilenceMs);

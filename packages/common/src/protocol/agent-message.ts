@@ -2,7 +2,6 @@
  * The messages of the extension `agent`: members, topics, queries and large messages. Each ends
  * with JSON, in which unknown fields are ignored. Decoding never throws.
  */
-
 import { type NodeId, parseNodeId } from '../address.js';
 import type { Tags } from '../api.js';
 import { type Fields, isObject, parseObject } from '../json.js';

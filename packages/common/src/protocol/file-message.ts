@@ -8,7 +8,6 @@
  *
  * A map is never valid UTF-8, so text datagrams (`protocol/datagram`) can use the same port.
  */
-
 import { decode, Encoder } from '@msgpack/msgpack';
 import { type Address, parseIp, portMax } from '../address.js';
 import { type Fields, isObject } from '../json.js';

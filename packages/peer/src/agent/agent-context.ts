@@ -1,12 +1,19 @@
 /** What the parts of the agent have in common. */
-
 import type { NodeId } from '@hearsay/common/address';
 import type { Profile } from '@hearsay/common/protocol/agent-message';
 import { readSigned, type Signer } from '@hearsay/common/signatures';
 import type { PeerContext } from '../context.js';
+import type { Gossip, GossipParts } from '../gossip/gossip.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
-import type { Neighbors } from '../neighbors/neighbors.js';
+import type { UdpGossip } from '../udp/udp-gossip.js';
 import type { AgentEvent } from './types.js';
+
+/** The parts of the peer that the agent builds on. */
+export interface AgentParts extends GossipParts {
+  readonly context: PeerContext;
+  readonly gossip: Gossip;
+  readonly udpGossip: UdpGossip | undefined;
+}
 
 export interface AgentOptions {
   /** What the peer says about itself on the member list. */
@@ -18,6 +25,7 @@ export interface AgentOptions {
 }
 
 export class AgentContext {
+  readonly peer: PeerContext;
   /** The neighbors that offer the extension. */
   readonly partners = new Set<Neighbor>();
   readonly listeners = new Set<(event: AgentEvent) => void>();
@@ -25,10 +33,10 @@ export class AgentContext {
   readonly readSigned: typeof readSigned;
 
   constructor(
-    readonly peer: PeerContext,
-    readonly neighbors: Neighbors,
+    readonly parts: AgentParts,
     options: AgentOptions,
   ) {
+    this.peer = parts.context;
     this.signer = options.signer;
     this.readSigned = options.readSigned ?? readSigned;
   }
@@ -46,7 +54,7 @@ export class AgentContext {
     if (this.signer === undefined) return undefined;
     const proof = this.readSigned(text);
     if (proof?.isGenuine() !== true) {
-      this.neighbors.recordOffence(neighbor, 'forged messages', true);
+      this.parts.neighbors.recordOffence(neighbor, 'forged messages', true);
       return 'signature missing or wrong';
     }
     const isOwnKey = this.peer.knownKeys.maySignFor(author, proof.signer);

@@ -10,14 +10,12 @@ import {
   decodeAgentMessage,
   hasAgentTitle,
 } from '@hearsay/common/protocol/agent-message';
-import type { PeerContext } from '../context.js';
-import type { GossipParts } from '../gossip/gossip.js';
 import type { WithheldFilter } from '../gossip/repair.js';
 import type { ConnectionSource, Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
-import { AgentContext, type AgentOptions } from './agent-context.js';
+import { AgentContext, type AgentOptions, type AgentParts } from './agent-context.js';
 import { Answers } from './answers.js';
 import { Broadcasts } from './broadcasts.js';
-import { Members, type Overlay } from './members.js';
+import { Members } from './members.js';
 import { Queries } from './queries.js';
 import { Topics } from './topics.js';
 
@@ -31,11 +29,11 @@ export class AgentExtension implements ProtocolExtension {
   readonly context: AgentContext;
   private readonly answers: Answers;
 
-  constructor(peer: PeerContext, parts: GossipParts & Overlay, options: AgentOptions) {
-    const context = new AgentContext(peer, parts.neighbors, options);
+  constructor(parts: AgentParts, options: AgentOptions) {
+    const context = new AgentContext(parts, options);
     this.context = context;
-    this.members = new Members(context, parts, options.profile ?? { version: 'unknown' });
-    this.broadcasts = new Broadcasts(context, parts);
+    this.members = new Members(context, options.profile ?? { version: 'unknown' });
+    this.broadcasts = new Broadcasts(context);
     this.answers = new Answers(context, this.members.list);
     this.topics = new Topics(context, this.members, this.broadcasts, this.answers);
     this.queries = new Queries(context, this.members, this.broadcasts, this.answers);

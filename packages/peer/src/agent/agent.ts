@@ -14,20 +14,13 @@ import type { Profile, TopicLimits } from '@hearsay/common/protocol/agent-messag
 import { decode } from '@hearsay/common/protocol/codec';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import type { PeerContext } from '../context.js';
-import type { Gossip, GossipParts } from '../gossip/gossip.js';
 import type { EncodedMessage } from '../gossip/message-format.js';
 import type { HistoryEntry } from '../gossip/message-list.js';
 import { profileProblem, tagsProblem, topicProblem } from '../settings/profile.js';
+import type { AgentParts } from './agent-context.js';
 import type { AgentExtension } from './agent-extension.js';
 import * as checks from './checks.js';
-import type { Overlay } from './members.js';
 import type * as types from './types.js';
-
-export interface AgentParts extends GossipParts, Overlay {
-  readonly context: PeerContext;
-  readonly gossip: Gossip;
-}
 
 interface RateOptions {
   readonly transport: string;

@@ -13,7 +13,6 @@ import {
   encodeAgentMessage,
 } from '@hearsay/common/protocol/agent-message';
 import { formatTimestamp, messageIdOf, timestampMs } from '@hearsay/common/protocol/message';
-import type { GossipParts } from '../gossip/gossip.js';
 import { GossipRateLimits } from '../gossip/gossip-rate-limits.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { AgentContext } from './agent-context.js';
@@ -38,10 +37,7 @@ export class Broadcasts {
   /** Broadcasts wait for the end of the batch, as gossip does: more neighbors may send a copy. */
   private readonly pending = new Map<string, { row: number; alreadyHave: NodeId[] }>();
 
-  constructor(
-    private readonly context: AgentContext,
-    private readonly parts: GossipParts,
-  ) {
+  constructor(private readonly context: AgentContext) {
     this.unforwarded = new BoundedMap(context.peer.limits.recentMessagesMax);
     this.rateLimits = new GossipRateLimits(context.peer.limits);
   }
@@ -57,7 +53,7 @@ export class Broadcasts {
   /** Sends the text that `write` has just returned. */
   send(text: string): { envelope: Envelope; sentTo: number } {
     const { runtime, selfId: author } = this.context.peer;
-    const { messages, repair } = this.parts;
+    const { messages, repair } = this.context.parts;
     const now = { monotonicMs: runtime.monotonicMs(), wallMs: runtime.wallMs() };
     // The time is read back from the text, so that all peers sort it into the same repair range.
     const sentAt = timestampMs(text.split(':', 2)[1] as string);
@@ -82,7 +78,7 @@ export class Broadcasts {
     limitOf: () => string | undefined,
   ): Arrival | undefined {
     const { runtime, selfId, settings, log } = this.context.peer;
-    const { messages, repair, discovery } = this.parts;
+    const { messages, repair, discovery } = this.context.parts;
     const now = { monotonicMs: runtime.monotonicMs(), wallMs: runtime.wallMs() };
     const sentAt = timestampMs(timestamp);
     const from = neighbor.id;
@@ -127,7 +123,8 @@ export class Broadcasts {
 
   /** @returns whether the text is a copy of a recent broadcast, whose sender then needs none. */
   receiveCopy(text: string, neighbor: Neighbor): boolean {
-    if (broadcastTypeOf(text) === undefined || !this.parts.messages.isRecent(text)) return false;
+    if (broadcastTypeOf(text) === undefined || !this.context.parts.messages.isRecent(text))
+      return false;
     this.pending.get(text)?.alreadyHave.push(neighbor.id);
     return true;
   }
@@ -136,7 +133,7 @@ export class Broadcasts {
     if (this.pending.size === 0) return;
     for (const [text, { row, alreadyHave }] of this.pending) {
       const sentTo = this.context.sendToPartners(text, ({ id }) => alreadyHave.includes(id));
-      this.parts.messages.history.recordRecipients(row, sentTo);
+      this.context.parts.messages.history.recordRecipients(row, sentTo);
     }
     this.pending.clear();
   }

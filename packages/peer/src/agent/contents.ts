@@ -143,7 +143,7 @@ export class Contents {
     const line = encodeAgentMessage({ kind: 'block', id, index, data: block.toString('base64') });
     this.keep(content);
     if (block.length > 0 && neighbor.forwardByConnection(line)) content.onBlockSent?.(block.length);
-    else this.context.neighbors.recordOffence(neighbor, 'too many requests for blocks');
+    else this.context.parts.neighbors.recordOffence(neighbor, 'too many requests for blocks');
   }
 
   // One content
@@ -267,9 +267,10 @@ export class Contents {
     this.failures.set(neighbor, failures);
     // The neighbor must offer each content again, so a suspended one fails only once in all.
     for (const { holders } of this.all.values()) holders.delete(neighbor);
-    if (reason === 'wrong content') this.context.neighbors.recordOffence(neighbor, reason, true);
+    if (reason === 'wrong content')
+      this.context.parts.neighbors.recordOffence(neighbor, reason, true);
     else if (failures.empty >= brokenPromisesMax) {
-      this.context.neighbors.recordOffence(neighbor, 'promises content and sends none', true);
+      this.context.parts.neighbors.recordOffence(neighbor, 'promises content and sends none', true);
     }
     if (content.holders.size === 0) this.context.sendToPartners(lineOf('Wanted', content));
   }

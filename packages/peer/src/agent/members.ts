@@ -11,18 +11,9 @@ import {
   type MemberStatus,
   type Profile,
 } from '@hearsay/common/protocol/agent-message';
-import type { Discovery } from '../neighbors/discovery.js';
-import type { Neighbors } from '../neighbors/neighbors.js';
-import type { UdpGossip } from '../udp/udp-gossip.js';
 import type { AgentContext } from './agent-context.js';
 import { isLive, type MemberEntry, MemberList, memberOf, nameOf } from './member-list.js';
 import { MemberProbes } from './member-probes.js';
-
-export interface Overlay {
-  readonly discovery: Discovery;
-  readonly neighbors: Neighbors;
-  readonly udpGossip: UdpGossip | undefined;
-}
 
 export class Members {
   readonly list: MemberList;
@@ -36,13 +27,12 @@ export class Members {
 
   constructor(
     private readonly context: AgentContext,
-    private readonly overlay: Overlay,
     profile: Profile,
   ) {
     const { runtime, limits, timers } = context.peer;
     this.gone = new BoundedMap(limits.removedPeersMax);
     this.list = new MemberList(context, profile, () => {
-      for (const neighbor of overlay.neighbors.list()) {
+      for (const neighbor of context.parts.neighbors.list()) {
         if (neighbor.connection !== undefined) neighbor.offer([agentExtension]);
       }
       this.probes.start();
@@ -67,7 +57,7 @@ export class Members {
       ...others.map((address) => {
         const gone = this.gone.get(address);
         const isGone = gone !== undefined && nowMs < gone.untilMs;
-        const status = isGone && !this.overlay.neighbors.get(address) ? gone.status : 'alive';
+        const status = isGone && !this.context.parts.neighbors.get(address) ? gone.status : 'alive';
         return { address, name: address, tags: {}, status, rttMs: undefined, version: undefined };
       }),
     ];
@@ -91,7 +81,7 @@ export class Members {
 
   refresh(done: () => void): void {
     // Only the seeds know whether peers without a record are still there.
-    if (this.withoutAgent().length > 0) this.overlay.discovery.refreshSoon();
+    if (this.withoutAgent().length > 0) this.context.parts.discovery.refreshSoon();
     this.whenSettled(() => this.probes.measureAll(done));
   }
 
@@ -123,13 +113,13 @@ export class Members {
 
   /** Without seeds, no node checks whether the other known peers are alive. */
   private knownAddresses(): NodeId[] {
-    const { discovery, neighbors, udpGossip } = this.overlay;
+    const { discovery, neighbors, udpGossip } = this.context.parts;
     const listed = discovery.usesSeeds === true ? discovery.knownPeers : [];
     return [...new Set([...(udpGossip ?? neighbors).ids(), ...listed])];
   }
 
   private isComplete(): boolean {
-    const { discovery, neighbors } = this.overlay;
+    const { discovery, neighbors } = this.context.parts;
     if (discovery.isJoining === true || neighbors.isConnecting) return false;
     return this.knownAddresses().every((address) => this.list.entries.has(address));
   }

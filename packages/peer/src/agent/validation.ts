@@ -91,7 +91,7 @@ export class Validation {
     // Verdicts that come after the ban must not prolong it.
     const isConnected = this.context.partners.has(neighbor);
     if (known.count >= limits.rejectedMessagesMax && author === neighbor.id && isConnected) {
-      this.context.neighbors.recordOffence(neighbor, 'rejected messages', true);
+      this.context.parts.neighbors.recordOffence(neighbor, 'rejected messages', true);
     }
   }
 }

@@ -92,9 +92,7 @@ export async function setUpPeer(
       });
       peer.agent.limitRate(values);
       if (values.on.length > 0 && machine.shell !== undefined) {
-        const { on: handlers, handlerTimeoutMs: timeoutMs, handlersMax: concurrency } = values;
-        const parts = { runtime, shell: machine.shell, handlers, timeoutMs, concurrency };
-        const running = new Handlers(peer.agent, parts);
+        const running = new Handlers(peer.context, peer.agent, machine.shell);
         peer.onStopping = () => running.stop();
       }
       return peer;

@@ -3,7 +3,8 @@
 import { formatAddress, parseAddress } from '@hearsay/common/address';
 import { quote } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { Agent, AgentParts } from '../agent/agent.js';
+import type { Agent } from '../agent/agent.js';
+import type { AgentParts } from '../agent/agent-context.js';
 import type { FileSharing } from '../files/file-sharing.js';
 import { isAscii } from '../gossip/message-format.js';
 import type { Liveness } from '../liveness/liveness.js';

@@ -2,7 +2,6 @@
  * The peer's side of the control socket, which translates between JSON and the agent. The peer
  * never waits for a client: a client that exceeds a limit is disconnected.
  */
-
 import { isUtf8 } from 'node:buffer';
 import type { Tags } from '@hearsay/common/api';
 import { parseObject } from '@hearsay/common/json';

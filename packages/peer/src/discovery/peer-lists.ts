@@ -1,5 +1,4 @@
 /** Peer lists (A4): the list of one seed, the merged list of all seeds, and their log records. */
-
 import { type NodeId, parseNodeIds } from '@hearsay/common/address';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Timer } from '@hearsay/common/node/timers';

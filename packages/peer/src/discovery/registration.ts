@@ -6,7 +6,6 @@
  *
  * Lists are accepted only as answers to a request.
  */
-
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';

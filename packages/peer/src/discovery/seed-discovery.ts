@@ -24,9 +24,8 @@ export class SeedDiscovery implements Discovery {
   private readonly earlyRefreshTimer: Timer;
   private refreshedAtMs = Number.NEGATIVE_INFINITY;
   private readonly unionLog: PeerListLog;
-  /** Whether all seeds that were asked first have answered or failed. */
-  private isFirstRoundDone = false;
   private hasMerged = false;
+  /** Undefined until all seeds that were asked first have answered or failed. */
   private hasMajority: boolean | undefined;
   /** The known peers while fewer seeds than a majority answered. */
   private minorityList: ReadonlySet<NodeId> | undefined;
@@ -79,7 +78,7 @@ export class SeedDiscovery implements Discovery {
   }
 
   get isJoining(): boolean {
-    return !this.isFirstRoundDone;
+    return this.hasMajority === undefined;
   }
 
   get registeredSeeds(): readonly NodeId[] {
@@ -170,7 +169,6 @@ export class SeedDiscovery implements Discovery {
     const isPending = this.inState('connecting', 'registering').length > 0;
     const hasMajority = registered.length >= this.needed;
     if (!hasMajority && isPending) return;
-    this.isFirstRoundDone = true;
     if (hasMajority === this.hasMajority) return;
     this.hasMajority = hasMajority;
     const event = hasMajority ? 'majority-reached' : 'majority-lacking';
@@ -185,7 +183,7 @@ export class SeedDiscovery implements Discovery {
 
   /** Waits for all pending lists, because merging long lists is slow. */
   private mergeLists(): void {
-    if (this.hasLeft || !this.isFirstRoundDone || this.isRefreshing) return;
+    if (this.hasLeft || this.isJoining || this.isRefreshing) return;
     if (this.updateMergedList()) this.events.knownPeersChanged();
     if (this.hasMajority === false) this.minorityList ??= new Set(this.knownPeers);
     else this.connectAcrossPartition();

@@ -6,7 +6,6 @@
  * refused. So a message whose digest was evicted is too old to be accepted again. If the list is
  * full, digests are evicted early; then all messages up to their timestamps are refused.
  */
-
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';

@@ -4,12 +4,12 @@
  */
 import type { NamedMember, Query, Tags } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
-import type { Runtime } from '@hearsay/common/node/runtime';
 import type { OutputStream, Shell, ShellCommand } from '@hearsay/common/node/shell';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent/agent.js';
 import type { AgentEvent, Reply } from '../agent/types.js';
+import type { PeerContext } from '../context.js';
 import { eventToJson } from '../control/protocol.js';
 import type { Handler } from '../settings/handler.js';
 
@@ -25,14 +25,6 @@ export const HANDLER_LIMITS = {
   outputLinesMax: 200,
   lineCharactersMax: 1_000,
 } as const;
-
-interface HandlerParts {
-  readonly runtime: Pick<Runtime, 'monotonicMs' | 'record'>;
-  readonly shell: Shell;
-  readonly handlers: readonly Handler[];
-  readonly timeoutMs: number;
-  readonly concurrency: number;
-}
 
 interface Job {
   readonly event: AgentEvent;
@@ -64,10 +56,11 @@ export class Handlers {
   private isStopped = false;
 
   constructor(
+    private readonly context: PeerContext,
     agent: Agent,
-    private readonly parts: HandlerParts,
+    private readonly shell: Shell,
   ) {
-    const { handlers } = parts;
+    const handlers = context.settings.on;
     this.self = agent.self;
     this.queues = handlers.map((handler) => ({ handler, jobs: [], bytes: 0, unlogged: 0 }));
     agent.listen((event) => this.handle(event));
@@ -111,7 +104,7 @@ export class Handlers {
     if (this.isStopped) return;
     const content = event.event === 'message' ? (event.message.data ?? event.message.text) : '';
     const bytes = Buffer.byteLength(content);
-    queue.jobs.push({ event, bytes, arrivedMs: this.parts.runtime.monotonicMs(), reply });
+    queue.jobs.push({ event, bytes, arrivedMs: this.context.runtime.monotonicMs(), reply });
     queue.bytes += bytes;
     const { waitingEventsMax, waitingBytesMax } = HANDLER_LIMITS;
     while (queue.jobs.length > waitingEventsMax || queue.bytes > waitingBytesMax) {
@@ -123,7 +116,7 @@ export class Handlers {
   private startWaiting(): void {
     for (let queue = this.nextQueue(); queue !== undefined; queue = this.nextQueue()) {
       const job = takeOldest(queue);
-      const waitedMs = this.parts.runtime.monotonicMs() - job.arrivedMs;
+      const waitedMs = this.context.runtime.monotonicMs() - job.arrivedMs;
       if (job.event.event === 'query' && waitedMs >= job.event.query.timeoutMs) {
         this.drop(queue, job, 'not run: the query has expired while other handlers ran');
       } else {
@@ -134,12 +127,13 @@ export class Handlers {
 
   /** Among the handlers that may start, this finds the one whose event has waited longest. */
   private nextQueue(): Queue | undefined {
+    const { handlersMax } = this.context.settings;
     const isForQueries = ({ handler }: Queue) => handler.event === 'query';
     const ready = this.queues.filter((queue) => {
       const rivals = [...this.runs].filter(
         (run) => isForQueries(run.queue) === isForQueries(queue),
       );
-      if (queue.jobs.length === 0 || rivals.length >= this.parts.concurrency) return false;
+      if (queue.jobs.length === 0 || rivals.length >= handlersMax) return false;
       return isForQueries(queue) || rivals.every((run) => run.queue !== queue);
     });
     const sinceMs = ({ jobs }: Queue) => (jobs[0] as Job).arrivedMs;
@@ -147,7 +141,8 @@ export class Handlers {
   }
 
   private start(queue: Queue, job: Job): void {
-    const { shell, runtime, timeoutMs } = this.parts;
+    const { runtime } = this.context;
+    const timeoutMs = this.context.settings.handlerTimeoutMs;
     const { on, command } = queue.handler;
     this.lastNumber += 1;
     const [number, startMs] = [this.lastNumber, runtime.monotonicMs()];
@@ -177,10 +172,10 @@ export class Handlers {
       else runtime.record({ event: 'handler-failed', ...fields, reason });
       if (exceededLimit === undefined) answer(reason);
     };
-    const cancelTimeout = shell.after(timeoutMs, () =>
+    const cancelTimeout = this.shell.after(timeoutMs, () =>
       endAtLimit(`timed out after ${timeoutMs / 1_000} s (--handler-timeout)`),
     );
-    const child = shell.start(commandFor(command, job.event, this.self), {
+    const child = this.shell.start(commandFor(command, job.event, this.self), {
       output: (stream, bytes) => {
         const wantsMore = output[stream].add(bytes);
         if (job.reply !== undefined && output.stdout.bytes > LIMITS.answerBytesMax) {
@@ -203,7 +198,7 @@ export class Handlers {
 
   private drop(queue: Queue, job: Job, reason: string): void {
     job.reply?.({ text: '', error: reason });
-    if (this.dropRecords.take(this.parts.runtime.monotonicMs()))
+    if (this.dropRecords.take(this.context.runtime.monotonicMs()))
       this.recordDrop(queue, job, reason);
     else queue.unlogged += 1;
   }
@@ -213,7 +208,7 @@ export class Handlers {
     const reason = queue.unlogged === 0 ? cause : `${cause}; nor were ${queue.unlogged} before it`;
     queue.unlogged = 0;
     const about = subjectOf(job.event);
-    this.parts.runtime.record({ event: 'handler-failed', on, command, about, reason });
+    this.context.runtime.record({ event: 'handler-failed', on, command, about, reason });
   }
 }
 

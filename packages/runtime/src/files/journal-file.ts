@@ -5,7 +5,6 @@
  * Such a file names the process that writes it, and other processes refuse to use it. This is no
  * lock: processes that start at the same time or in different containers do not notice each other.
  */
-
 import {
   appendFileSync,
   closeSync,

@@ -5,7 +5,6 @@
  *
  * After an error the data stays in memory, and the whole file is written anew until that works.
  */
-
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { Journal } from '@hearsay/common/node/journal';
 import type { Timer } from '@hearsay/common/node/timers';

@@ -9,7 +9,6 @@
  * finds and is not below a step that it has signed. So if the seed changes its mind, a higher step
  * overtakes its earlier vote, and a lying seed cannot use that vote later.
  */
-
 import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Fingerprint } from '@hearsay/common/fingerprint';

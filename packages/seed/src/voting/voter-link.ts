@@ -3,7 +3,6 @@
  * whose votes count. The connection stays open even if the seed does not vote, because classic
  * seeds loop on a closed one.
  */
-
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Fingerprint } from '@hearsay/common/fingerprint';

@@ -1,5 +1,4 @@
 /** The seeds of config.txt as voters: their keys, their connections, and what a majority is. */
-
 import { formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { Timer } from '@hearsay/common/node/timers';

@@ -4,7 +4,6 @@
  *
  * Votes and certificates prove themselves, so it does not matter which connection brings them.
  */
-
 import { formatEndpoint, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';

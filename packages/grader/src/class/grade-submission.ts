@@ -121,10 +121,11 @@ export async function updateGrade(
   saved: SavedGrading,
 ): Promise<SavedGrading> {
   const { graded, ...rest } = saved;
-  const { isDraft = false } = graded ?? {};
+  if (graded === undefined) return saved;
+  const { isDraft = false } = graded;
   const setup = isDraft ? asDraft(given) : given;
   const weightHash = gradingHashOf(student, setup);
-  if (graded === undefined || graded.weightHash === weightHash) return saved;
+  if (graded.weightHash === weightHash) return saved;
   const hasSamePoints = samePointsVersions.some(
     (version) => graded.weightHash === gradingHashOf(student, setup, version),
   );

@@ -6,8 +6,7 @@
 
 import { escapeName } from '@hearsay/common/control-characters';
 import { stringify } from 'csv-stringify/sync';
-import type { Grade } from '../grade/grade.js';
-import { formatPoints, hasGrade, type Points, roundPoints } from '../grade/grade.js';
+import { formatPoints, type Grade, hasGrade, type Points, roundPoints } from '../grade/grade.js';
 import { gradeView } from '../report/grade-view.js';
 
 /** The whole file. The columns are the rubric's items with their points. */

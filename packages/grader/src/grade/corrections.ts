@@ -11,8 +11,7 @@ import { closest } from 'fastest-levenshtein';
 import { z } from 'zod';
 import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
-import type { Correction } from './grade.js';
-import { roundPoints } from './grade.js';
+import { type Correction, roundPoints } from './grade.js';
 import { isNamed, type Rubric, type RubricItem, stableName, wasNamed } from './rubric.js';
 import {
   findStudent,

@@ -9,7 +9,7 @@
 import type { NodeRole } from '@hearsay/common/address';
 import type { FileMessage } from '@hearsay/common/protocol/file-message';
 
-/** As in scenarios and reports: `seed 1`, `peer 3`, `guest 1`. */
+/** Nodes are named as in scenarios and reports: `seed 1`, `peer 3`, `guest 1`. */
 export type NodeName = string;
 
 /** Guests and the lab's own client act as peers. */
@@ -56,7 +56,7 @@ export type LabEvent =
       readonly bytes: number;
       /** Whether the contents are correct. */
       readonly isRight: boolean;
-      /** Only of guests: the number of answers that the file came in. */
+      /** Only guests count the answers that the file came in. */
       readonly answers?: number;
     }
   /** A line was written to its standard input. */
@@ -106,7 +106,7 @@ export interface FileMessageSummary {
   readonly file?: string;
   /** Stays the same while a search is forwarded, if the program supports it. */
   readonly search?: string | undefined;
-  /** Of `getfile`: whether the sender has proved its address. */
+  /** A `getfile` request says whether the sender has proved its address. */
   readonly isKnown?: boolean;
   /** Peers in a list; of `searchresult`, the provider. */
   readonly peers?: readonly NodeName[];
@@ -174,14 +174,14 @@ export interface LoggedEvent {
   readonly about?: NodeName;
   /** The peers of a list or a union; of `other`, all nodes in the line. */
   readonly peers?: readonly NodeName[];
-  /** Of `made`, `received` and `ml-entry`. */
+  /** The events `made`, `received` and `ml-entry` name a gossip message. */
   readonly id?: MessageId;
-  /** Of `received`: the sender. The line may name it by its socket, which the proxy can resolve. */
+  /** The sender of a `received` message. The proxy can resolve a socket that the line names. */
   readonly from?: NodeName;
   /** The time stated in the line. */
   readonly time?: string;
   readonly file: string;
-  /** From 1. */
+  /** Lines count from 1. */
   readonly line: number;
   /** Escaped and shortened. */
   readonly text: string;

@@ -5,8 +5,15 @@
 
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { Grade, GradedItem, ItemOutcome } from '../grade/grade.js';
-import { formatPoints, hasGrade, PointCosts, type Points } from '../grade/grade.js';
+import {
+  formatPoints,
+  type Grade,
+  type GradedItem,
+  hasGrade,
+  type ItemOutcome,
+  PointCosts,
+  type Points,
+} from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import { explanationOf } from './event-text.js';
 import { type PlayedProgram, Replay } from './page-replay.js';
@@ -35,7 +42,7 @@ export interface GradeView extends Grade, Points {
   readonly items: readonly ItemView[];
   /** The items with points; the others are advice. */
   readonly scored: readonly ItemView[];
-  /** Undefined if there is no grade. */
+  /** This is undefined if there is no grade. */
   readonly score: number | undefined;
   /** `7 of 10 points` or `no grade`. */
   readonly scoreText: string;

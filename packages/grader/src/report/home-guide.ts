@@ -47,7 +47,7 @@ export type SourceChange = Adapter['replace'][number] & {
 
 /** A log of the program, and the nodes that write it. */
 export interface HomeLog {
-  /** From the folder of the program on; `stdout` for what a node prints. */
+  /** The path is relative to the folder of the program; `stdout` is what a node prints. */
   readonly file: string;
   readonly nodes: readonly NodeName[];
 }

@@ -9,8 +9,7 @@
 import { html, type Markup } from '@hearsay/common/html';
 import { durationOf } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
-import type { Outcome, ScenarioReport } from '../run/outcome.js';
-import { countOf } from '../run/outcome.js';
+import { countOf, type Outcome, type ScenarioReport } from '../run/outcome.js';
 import { formatEvent, linesOf, truncate } from './event-text.js';
 import type { GradeView, ItemView } from './grade-view.js';
 

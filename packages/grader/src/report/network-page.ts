@@ -18,7 +18,7 @@ import type { ItemView } from './grade-view.js';
 import { networkEventsOf, type TranslatedEvent } from './network-events.js';
 import { networkPageName, sawCharactersMax } from './page-scenario.js';
 
-/** Of a scenario: copies of messages, liveness requests, log lines that change nothing. */
+/** A scenario keeps so many copies of messages, liveness requests and lines that change nothing. */
 const routineEventsMax = 1_500;
 
 /** Throws if a file cannot be written. @param items of the rubric; empty without one. */

@@ -14,7 +14,7 @@ import {
 } from '../run/outcome.js';
 import { evidenceOf, outlineOf } from './event-selection.js';
 import { eventTextOf, truncate } from './event-text.js';
-import { diagramLabel, diagramLegend, drawDiagram, sequenceDiagramOf } from './sequence-diagram.js';
+import { diagramLegend, drawDiagram, sequenceDiagramOf } from './sequence-diagram.js';
 
 /** The page beside the report that shows the network through time. */
 export const networkPageName = 'network.html';
@@ -49,7 +49,7 @@ class="soft">${formatSeconds(tookMs)}</span></summary>
 ${about !== undefined && html`<p class="soft">${oneLine(about)}</p>`}
 ${notes.map((note) => html`<p class="soft">Note: ${note}</p>`)}
 ${isOverloaded(strain) && html`<p class="soft">${busy}</p>`}
-${diagram.lanes.length > 0 && [drawDiagram(diagram, diagramLabel(diagram)), diagramLegend(diagram)]}
+${diagram.lanes.length > 0 && [drawDiagram(diagram), diagramLegend(diagram)]}
 ${
   diagram.lanesLeftOut > 0 &&
   html`<p

@@ -191,7 +191,7 @@ function strokeGroupOf({ event }: DrawnEvent): StrokeGroup {
 }
 
 /** The diagram, with the names of the nodes at its left. */
-export function drawDiagram(diagram: SequenceDiagram, label: string): Markup {
+export function drawDiagram(diagram: SequenceDiagram): Markup {
   const { lanes, drawnEvents, cuts, durationMs } = diagram;
   const laneHeight = lanes.length < manyLanes ? laneHeights.few : laneHeights.many;
   const height = lanes.length * laneHeight + footHeight;
@@ -206,7 +206,7 @@ export function drawDiagram(diagram: SequenceDiagram, label: string): Markup {
 <svg class="names" width="62" height="${height}" aria-hidden="true">${lanes.map(
     ({ name }, position) => html`<text x="0" y="${baselineOf(position)}">${name}</text>`,
   )}</svg>
-<svg class="plot" width="100%" height="${height}" role="img" aria-label="${label}">
+<svg class="plot" width="100%" height="${height}" role="img" aria-label="${diagramLabel(diagram)}">
 ${ticks.map(
   (ms) => html`<line class="grid" x1="${at(ms)}" x2="${at(ms)}" y1="0" y2="${baseline + 5}"/>
 <text class="tick" x="${at(ms)}" y="${height - 5}"${anchorAt(ms)}>${ms / 1_000} s</text>`,
@@ -320,7 +320,7 @@ ${hasEvidence && html`<span class="dot shown">evidence of a verdict</span>`}</p>
 }
 
 /** The diagram in one sentence, for screen readers. */
-export function diagramLabel({ lanes, durationMs }: SequenceDiagram): string {
+function diagramLabel({ lanes, durationMs }: SequenceDiagram): string {
   const ends = lanes.flatMap(({ name, runs }) =>
     runs.flatMap(({ end, toMs }) =>
       end === undefined ? [] : `${name} ${end} at ${formatSeconds(toMs)}`,

@@ -52,17 +52,17 @@ export interface RunContext extends ProgramRun {
 }
 
 export interface NodeSpec {
-  /** The first node, if the program runs several. */
+  /** This is the first node, if the program runs several. */
   readonly name: NodeName;
   readonly names: readonly NodeName[];
   readonly role: NodeRole;
-  /** Empty if the program chooses its port. */
+  /** There are none if the program chooses its port. */
   readonly ports: readonly number[];
   /** The seeds as this node is to know them. */
   readonly seeds: () => Promise<readonly Address[]>;
   /** The values of its placeholders at the next start. */
   readonly values: () => Promise<PlaceholderValues>;
-  /** Called when the program listens, and with undefined when it has exited. */
+  /** It is called when the program listens, and with undefined when it has exited. */
   readonly onListening: (at: readonly Address[] | undefined) => Promise<void>;
 }
 
@@ -248,8 +248,7 @@ export class NodeUnderTest {
     this.followLogs(invocation.value, folder);
     this.startCount += 1;
     this.hasListened = false;
-    const crashMessage = new CrashMessage();
-    this.crashMessage = crashMessage;
+    this.crashMessage = new CrashMessage();
     this.exceededLimit = undefined;
     this.memoryKillsBefore = memoryKills();
     const startSuffix = this.startCount === 1 ? '' : `-${this.startCount}`;
@@ -265,7 +264,7 @@ export class NodeUnderTest {
     };
     return new SandboxedProgram(options, supervisor, {
       onLine: (line) => {
-        crashMessage.addLine(line.text);
+        this.crashMessage.addLine(line.text);
         if (logsToStdout) this.readLine(node, output, line);
       },
       onLoad: (load) => recorder.add({ kind: 'load', node, ...load }),
@@ -353,7 +352,7 @@ export class CrashMessage {
     if (this.lines.length > linesMax) this.lines.shift();
   }
 
-  /** Undefined if there is no output. */
+  /** This is undefined if there is no output. */
   get text(): string | undefined {
     const { lines } = this;
     const explained = lines.findIndex((one) => explainedErrorPattern.test(one));

@@ -54,7 +54,7 @@ export interface ScenarioNetworkOptions extends ProgramRun {
   readonly timing: Timing;
   readonly codec: MessageCodec;
   readonly random: Random;
-  /** Called with all data between the nodes. */
+  /** It is called with all data between the nodes. */
   readonly onPiece?: (piece: WirePiece) => void;
 }
 
@@ -227,10 +227,9 @@ export class ScenarioNetwork {
     return this.start(names);
   }
 
-  /** Peers that are running and listening. */
+  /** The number of peers that are running and listening. */
   private get listeningPeers(): number {
-    const peers = [...this.nodes.values()].filter(({ spec }) => spec.role === 'peer');
-    return peers.filter((peer) => peer.isListening).length;
+    return this.options.peers.filter((name) => this.nodes.get(name)?.isListening).length;
   }
 
   async signal(names: NodeNameList, action: 'kill' | 'suspend' | 'resume'): Promise<void> {

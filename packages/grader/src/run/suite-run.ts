@@ -54,8 +54,8 @@ const quickProcessesPerCpu = 14;
 /** More programs can run at the assignment's intervals, since they are mostly idle. */
 const slowProcessesPerCpu = 60;
 /**
- * For nodes that share files. They answer quickly, so the lab spends its time on starting
- * processes, and many at once would make it late.
+ * Fewer nodes run at once if they share files. They answer quickly, so the lab spends its time on
+ * starting processes, and many at once would make it late.
  */
 const sharingProcessesPerCpu = 6;
 /** A network with shorter intervals counts as quick. */

@@ -4,11 +4,14 @@
  */
 import type { Result } from '@hearsay/common/result';
 
-/** One problem. Lines and columns count from 1; line 0 means the whole file. */
-export interface Problem {
-  readonly file: string;
+/** Lines and columns count from 1; line 0 means the whole file. */
+export interface Position {
   readonly line: number;
   readonly column: number;
+}
+
+export interface Problem extends Position {
+  readonly file: string;
   /** What is wrong and what to write instead, without a capital and a full stop. */
   readonly fix: string;
 }

@@ -5,11 +5,10 @@
  */
 import { pluralize } from '@hearsay/common/pluralize';
 import { type Document, Lexer, LineCounter, Parser, parseDocument, visit } from 'yaml';
+import type { Position, Problem } from './problem.js';
 import { quotedValue } from './unquoted-text.js';
 
-interface Correction extends Position {
-  readonly fix: string;
-}
+type Correction = Omit<Problem, 'file'>;
 
 /** How to correct a line, and perhaps the lines that belong to it. */
 interface Attempt {
@@ -184,12 +183,6 @@ export function explainSyntaxError({
  * Levels of a document. People use ten, and keys that are nested maps take the library cubic time.
  */
 const levelsMax = 100;
-
-/** Lines and columns count from 1. */
-export interface Position {
-  readonly line: number;
-  readonly column: number;
-}
 
 export interface YamlSyntax {
   readonly text: string;

@@ -22,7 +22,7 @@ export interface ArchiveFile {
 export interface AutograderParts {
   readonly rubricFile: string;
   readonly rubric: Rubric;
-  /** Undefined if each submission brings its own. */
+  /** This is undefined if each submission brings its own. */
   readonly adapter: { readonly file: string; readonly value: Adapter } | undefined;
   /** More Ubuntu packages, besides those that the adapter's commands need. */
   readonly packages: readonly string[];

@@ -46,7 +46,7 @@ export interface Worksheet {
 
 interface WorksheetRow {
   readonly cells: readonly string[];
-  /** As it is in the file, without its line end. */
+  /** This is the row as it is in the file, without its line end. */
   readonly raw: string;
   /** The number of its first line in the file. */
   readonly line: number;
@@ -147,7 +147,7 @@ function widthOf(cells: readonly string[]): number {
   return cells.filter((cell) => cell.trim() !== '').length;
 }
 
-/** False for a note or a row of sums below the table. */
+/** Returns false for a note or a row of sums below the table. */
 function isStudent(row: WorksheetRow): boolean {
   return widthOf(row.cells) >= (idOf(row) === '' ? columnsMin : 2);
 }
@@ -331,8 +331,6 @@ export function writeMoodleGrades(
 
 /** A line if an earlier worksheet is left there, whose grades may have changed since. */
 export function oldWorksheetLines(file: string): string[] {
-  const isOld = existsSync(file);
-  return isOld
-    ? [`Moodle: ${relative('', file)} is from an earlier time; renew it with --moodle`]
-    : [];
+  if (!existsSync(file)) return [];
+  return [`Moodle: ${relative('', file)} is from an earlier time; renew it with --moodle`];
 }

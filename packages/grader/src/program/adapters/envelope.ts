@@ -6,6 +6,7 @@
 import { changePickled, isPickled, splitPickles, unpickle } from './pickle.js';
 
 export interface EnvelopedMessage {
+  /** The message as it was sent, with its length or its terminator. */
   readonly raw: string;
   /** The message without its length, and with a pickled object as JSON. */
   readonly text: string;
@@ -53,7 +54,7 @@ const framings: readonly Framing[] = [
   },
 ];
 
-/** Undefined if the data has no envelope. Texts hold one character per byte. */
+/** Returns undefined if the data has no envelope. Texts hold one character per byte. */
 export function unwrapMessages(piece: string): EnvelopedMessage[] | undefined {
   return framesIn(piece)?.frames.map(({ header, content }) => ({
     raw: header + content,

@@ -11,8 +11,7 @@ import type { RunHistory } from '../../history/run-history.js';
 import { type Adapter, isLogPerNode } from './adapter.js';
 import { type MessageCodec, messageIdOf } from './message-codec.js';
 import { findAddress, findAddresses, type PartialAddress } from './partial-address.js';
-import type { Fields, Template } from './template.js';
-import { compileChecked } from './template.js';
+import { compileChecked, type Fields, type Template } from './template.js';
 
 /** An event keeps this much of its line, which is enough for a list of thirty peers. */
 const textCharactersMax = 1_000;
@@ -28,7 +27,7 @@ export interface NodeNameLookup {
 }
 
 export interface LineSource {
-  /** Undefined if several nodes write to the file. */
+  /** This is undefined if several nodes write to the file. */
   readonly node: NodeName | undefined;
   readonly role: NodeRole;
   readonly file: string;

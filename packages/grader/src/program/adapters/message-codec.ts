@@ -14,8 +14,7 @@ import {
   type PartialAddress,
   parsePartialAddress,
 } from './partial-address.js';
-import type { FieldPlace, Fields, Template } from './template.js';
-import { compileChecked } from './template.js';
+import { compileChecked, type FieldPlace, type Fields, type Template } from './template.js';
 
 export interface Direction {
   readonly from: NodeRole;
@@ -156,7 +155,7 @@ export class MessageCodec {
     return (whole ?? complete[0])?.write(values);
   }
 
-  /** Undefined if the templates leave a part of the list open. */
+  /** Returns undefined if the templates leave a part of the list open. */
   writeList(peers: readonly PartialAddress[]): string | undefined {
     const texts = peers.map(({ ip, port }) =>
       this.listItem.write(port === undefined ? { ip } : { ip, port: String(port) }),

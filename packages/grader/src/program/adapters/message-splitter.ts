@@ -4,7 +4,7 @@
  * buffering is bounded.
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { isPartialFrame, unwrapMessages } from './envelope.js';
+import { type EnvelopedMessage, isPartialFrame, unwrapMessages } from './envelope.js';
 import type { Direction, MessageCodec, ParsedMessage } from './message-codec.js';
 import { readCharactersMax } from './template.js';
 
@@ -14,11 +14,7 @@ const excerptCharactersMax = 1_024;
 /** A text that ends inside an address, or has just begun. */
 const incompletePattern = /^.$|(?<![\d.])\d{1,3}\.(?:\d{1,3}\.?){0,3}(?:[:,]\d{0,4})?$/s;
 
-export interface CompleteMessage {
-  /** As it was sent, with its length or its end. */
-  readonly raw: string;
-  /** Without a length before it, and in readable form. */
-  readonly text: string;
+export interface CompleteMessage extends EnvelopedMessage {
   readonly parsed: ParsedMessage;
 }
 

@@ -222,7 +222,8 @@ function withoutLastItem(example: string): string {
   });
 }
 
-interface AddressPart {
+/** The position of an address's IP or port in a text. */
+export interface AddressPart {
   readonly part: 'ip' | 'port';
   readonly start: number;
   readonly end: number;

@@ -83,7 +83,7 @@ export class CpuLoadMeter {
   private usedSeconds = 0;
   private schedulingTimes: ReadonlyMap<number, SchedulingTimes> = new Map();
 
-  /** Undefined if the last measurement is too recent. */
+  /** Returns undefined if the last measurement is too recent. */
   measure(processes: readonly ProcessEntry[]): CpuLoad | undefined {
     const nowMs = performance.now();
     const overMs = nowMs - this.sinceMs;

@@ -89,10 +89,10 @@ const readBuffer = Buffer.alloc(1_500);
 /** A line about a connection: two addresses, and a state other than listening. */
 const connectedPattern = / [\dA-F]+:[\dA-F]{4} [\dA-F]+:[\dA-F]{4} (?!0A)[\dA-F]{2} /;
 
-/** Number, two addresses, state, queues, timer, retransmissions, user, timeout. */
+/** These are a number, two addresses, state, queues, timer, retransmissions, user and timeout. */
 const fieldsBeforeInode = 9;
 
-/** Undefined if the socket does not listen. */
+/** Returns undefined if the socket does not listen. */
 function listeningAddress(
   [, local = '', , state]: readonly string[],
   socketType: SocketType,

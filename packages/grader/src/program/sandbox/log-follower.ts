@@ -18,7 +18,7 @@ import {
 } from './output-recorder.js';
 
 export interface LogFileLine extends OutputLine {
-  /** Relative to the program's folder. */
+  /** The path is relative to the program's folder. */
   readonly file: string;
 }
 

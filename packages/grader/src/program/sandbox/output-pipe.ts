@@ -22,8 +22,9 @@ const readBytesMax = 524_288;
 /** Shared by all pipes, which are read one at a time. */
 const chunk = Buffer.allocUnsafeSlow(65_536);
 
-/** File descriptors. */
+/** The file descriptors of a pipe. */
 interface PipeEnds {
+  /** The caller closes this end once the program has it. */
   readonly writeFd: number;
   readonly readFd: number;
 }
@@ -52,16 +53,12 @@ function createPipes(): PipeEnds[] {
 }
 
 export class OutputPipe {
-  /** The caller closes this end once the program has it. */
-  readonly writeFd: number;
-  private readonly readFd: number;
+  readonly ends: PipeEnds;
   private isOpen = true;
 
   constructor() {
     if (pipePool.length === 0) pipePool.push(...createPipes());
-    const { writeFd, readFd } = pipePool.pop() as PipeEnds;
-    this.writeFd = writeFd;
-    this.readFd = readFd;
+    this.ends = pipePool.pop() as PipeEnds;
   }
 
   /**
@@ -80,7 +77,7 @@ export class OutputPipe {
 
   /** Stops reading, even if a process can still write. */
   close(): void {
-    if (this.isOpen) closeSync(this.readFd);
+    if (this.isOpen) closeSync(this.ends.readFd);
     this.isOpen = false;
   }
 
@@ -89,7 +86,7 @@ export class OutputPipe {
     let read = 0;
     try {
       for (let piece = -1; piece !== 0 && read < readBytesMax; read += piece) {
-        piece = readSync(this.readFd, chunk);
+        piece = readSync(this.ends.readFd, chunk);
         if (piece > 0) onPiece(chunk.subarray(0, piece));
         else this.close();
       }

@@ -22,7 +22,7 @@ export interface SupervisedNode {
   readonly limits: Limits;
   /** The node exceeded a limit, described in words, and is being killed. */
   onLimitExceeded(limit: string): void;
-  /** About once a second, if the system provides the data. */
+  /** It is called about once a second, if the system provides the data. */
   onLoad(load: CpuLoad): void;
 }
 
@@ -107,7 +107,7 @@ export class ProcessSupervisor {
     return node;
   }
 
-  /** Empty if the system does not list processes. */
+  /** Returns the process IDs of a node, or none if the system does not list processes. */
   processesOf(node: number): number[] {
     if (performance.now() - this.lastScanMs > scanValidMs) this.scan();
     return (this.entries.get(node)?.processes ?? []).map(({ pid }) => pid);

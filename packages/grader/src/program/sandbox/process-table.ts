@@ -13,19 +13,19 @@ export function processIds(): number[] {
   return names.map(Number).sort((a, b) => a - b);
 }
 
-/** Undefined if the process has exited. It works even if no more files can be opened. */
+/** Returns undefined if the process has exited. It works even if no more files can be opened. */
 export function readProcess(pid: number): entries.ProcessEntry | undefined {
   return entries.readProcess(pid, withSpareFile);
 }
 
-/** In milliseconds, since the thread started. */
+/** The times are in milliseconds, and count from the start of the thread. */
 export interface SchedulingTimes {
   readonly ranMs: number;
   /** Time it was ready to run, but waited for a processor. */
   readonly waitedMs: number;
 }
 
-/** By thread ID; empty if the system does not provide the data. */
+/** Returns the times by thread ID; the map is empty if the system does not provide them. */
 export function readSchedulingTimes(pid: number): Map<number, SchedulingTimes> {
   const times = new Map<number, SchedulingTimes>();
   for (const thread of threadsOf(pid)) {
@@ -44,7 +44,7 @@ function threadsOf(pid: number): number[] {
   return attempt(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? [];
 }
 
-/** Undefined if this user may not read it. */
+/** Returns undefined if this user may not read it. */
 export function readEnvironment(pid: number): Buffer | undefined {
   return attempt(() => readFileSync(`/proc/${pid}/environ`));
 }

@@ -15,7 +15,7 @@ import { programEnvironment } from './environment.js';
 import { diskLimitText, type Limits, withLimits } from './limits.js';
 import { OutputPipe } from './output-pipe.js';
 import { type OutputLine, OutputRecorder } from './output-recorder.js';
-import type { ProcessSupervisor } from './process-supervisor.js';
+import type { ProcessSupervisor, SupervisedNode } from './process-supervisor.js';
 
 export interface SandboxedProgramOptions {
   /** Words, with all placeholders filled in. */
@@ -33,15 +33,11 @@ export interface SandboxedProgramOptions {
   readonly output: string;
 }
 
-export interface ProgramCallbacks {
+export interface ProgramCallbacks extends Partial<Omit<SupervisedNode, 'folder' | 'limits'>> {
   /** Output as it comes; prompts have no line end. The buffer is valid only during the call. */
   onOutput?(piece: Buffer): void;
-  /** From stdout or stderr. */
+  /** It is called with each line of stdout and stderr. */
   onLine?(line: OutputLine): void;
-  /** About once a second. */
-  onLoad?(load: CpuLoad): void;
-  /** It exceeded a limit, described in words, and is being killed. */
-  onLimitExceeded?(limit: string): void;
 }
 
 /** Time to exit after SIGTERM. */
@@ -52,7 +48,7 @@ const outputGraceMs = 1_000;
 const inputCharactersMax = 65_536;
 
 export class SandboxedProgram extends RunningProcess {
-  /** Undefined if no process could be started. */
+  /** This is undefined if no process could be started. */
   readonly pid: number | undefined;
   /** Resolves when none of its processes is left and its output is read. */
   readonly exited: Promise<ExitStatus>;
@@ -77,9 +73,9 @@ export class SandboxedProgram extends RunningProcess {
       onLoad: (load: CpuLoad) => callbacks.onLoad?.(load),
     };
     this.node = supervisor.start(supervised, (markerVariables) =>
-      this.start(pipe.writeFd, markerVariables),
+      this.start(pipe.ends.writeFd, markerVariables),
     );
-    closeSync(pipe.writeFd);
+    closeSync(pipe.ends.writeFd);
     this.pid = this.child.pid;
     this.exited = this.watchExit(pipe);
     // Some programs read their input without asking.

@@ -29,7 +29,7 @@ export interface ProgramRun {
   readonly adapter: Adapter;
   /** The folder of the submission. */
   readonly submission: string;
-  /** Undefined if there is nothing to build. */
+  /** This is undefined if there is nothing to build. */
   readonly builds?: ProgramBuilds | undefined;
   /** A new folder, in which the programs run and leave their logs. */
   readonly folder: string;
@@ -66,7 +66,7 @@ export class NodeFolders {
     return common;
   }
 
-  /** Relative to the folder of the run. */
+  /** Returns the node's folder, relative to that of the run. */
   folderNameFor(node: NodeName): string {
     if (this.run.adapter.folder === 'shared') return sharedFolderName;
     const replacements = this.replacements.get(node);
@@ -132,7 +132,7 @@ export interface NodeFolderOptions {
   readonly adapter: Adapter;
   /** The placeholders that are paths are added to these. */
   readonly values: PlaceholderValues;
-  /** In the order of the config file. */
+  /** The seeds are in the order of the config file. */
   readonly seeds: readonly Address[];
 }
 

@@ -93,13 +93,13 @@ export function subfoldersOf(folder: string): string[] {
     .toSorted();
 }
 
-/** Empty if the folder cannot be read; the copy reports that later. */
+/** Returns no entries if the folder cannot be read; the copy reports that later. */
 function entriesOf(folder: string): Dirent[] {
   const entries = attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
   return entries.filter(({ name }) => !isSystemName(name));
 }
 
-/** Only regular files: reading a named pipe would block. */
+/** Only regular files count, since reading a named pipe would block. */
 function isFile(path: string): boolean {
   return attempt(() => statSync(path).isFile()) ?? false;
 }

@@ -2,7 +2,6 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { attempt } from '@hearsay/common/result';
 import { decodeText } from '@hearsay/runtime/files/text-file';
 import { isSystemName, libraryFolderNames } from './submission-files.js';
 
@@ -34,10 +33,13 @@ export function readProject(folder: string): ProjectFiles {
 
 /** The text of a file; empty if it is too large, is no text or cannot be read. */
 function textOf(path: string): string {
-  const text = attempt(
-    () => statSync(path).size <= bytesMax && decodeText(readFileSync(path)).text,
-  );
-  return text && !text.includes('\0') ? text : '';
+  try {
+    if (statSync(path).size > bytesMax) return '';
+    const { text } = decodeText(readFileSync(path));
+    return text.includes('\0') ? '' : text;
+  } catch {
+    return '';
+  }
 }
 
 /** Finds the command `ping`, its protocol, and the method of Java that uses it. */

@@ -15,7 +15,7 @@ import type { FileRequestKind } from '../scenario/scenario.js';
 
 /** Some programs send large answers only once a second. */
 const requestTimeoutMs = 1_200;
-/** Consecutive requests without new data. */
+/** A fetch is given up after so many requests in a row without new data. */
 const failuresMax = 10;
 
 interface GuestFetch {

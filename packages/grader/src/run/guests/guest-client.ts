@@ -56,7 +56,7 @@ export abstract class GuestClient {
     });
   }
 
-  /** Undefined if the connection fails. Answers go to `handleMessage`. */
+  /** Returns undefined if the connection fails. Answers go to `handleMessage`. */
   dial({ ip, port }: Address, role: NodeRole): Promise<Socket | undefined> {
     const socket = connect({ host: ip, port, noDelay: true });
     this.readFrom(socket, { from: role, to: 'peer' });

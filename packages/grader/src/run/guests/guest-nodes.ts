@@ -73,11 +73,11 @@ export class GuestNodes {
 
   /** Starts the seeds that the lab plays. Each lists a different guest. */
   async openSeeds(names: readonly NodeName[]): Promise<void> {
-    const { writer, ports } = this.options;
+    const { writer, ports, proxy } = this.options;
     for (const [index, name] of names.entries()) {
       const listed = `guest ${index + 1}`;
       await this.getOrCreate(listed, 'good');
-      const at = await this.options.proxy.endpointFor(name, listed);
+      const at = await proxy.endpointFor(name, listed);
       const seed = new GuestSeed(writer, ports.addressOf(name), [at]);
       this.seeds.push(seed);
       await this.listen(name, seed);
@@ -91,13 +91,14 @@ export class GuestNodes {
     seeds: readonly NodeName[],
     peers: readonly NodeName[],
   ): Promise<void> {
+    const { proxy } = this.options;
     for (const name of names) {
       const { guest: peer } = await this.getOrCreate(name, behavior);
-      for (const seed of seeds) await peer.register(seed, await this.endpointFor(name, seed));
+      for (const seed of seeds) await peer.register(seed, await proxy.endpointFor(name, seed));
       if (behavior === 'registering') continue;
       await this.assertAnswered(peer, seeds);
       if (behavior === 'refusing') continue;
-      for (const other of peers) await peer.requestConnection(await this.endpointFor(name, other));
+      for (const other of peers) await peer.requestConnection(await proxy.endpointFor(name, other));
       // Some peers answer late or never; messages sent next should reach all that accept.
       await waitFor(() => peer.neighborCount >= peers.length);
     }
@@ -165,7 +166,7 @@ export class GuestNodes {
     what: FileRequestKind,
     { to, file = '', count }: SendRequest,
   ) {
-    const { ports, files } = this.options;
+    const { ports, proxy, files } = this.options;
     let guest = this.fileGuests.get(name);
     if (guest === undefined) {
       const address = ports.addressOf(name);
@@ -176,7 +177,7 @@ export class GuestNodes {
     }
     if (what === 'getfile') files.expectFile(name, file);
     for (const other of to)
-      guest.sendRequests(what, await this.endpointFor(name, other), file, count);
+      guest.sendRequests(what, await proxy.endpointFor(name, other), file, count);
   }
 
   /**
@@ -184,12 +185,12 @@ export class GuestNodes {
    * asks.
    */
   async askSeeds(seeds: readonly NodeName[]): Promise<void> {
-    const { codec } = this.options.writer;
+    const { writer, proxy } = this.options;
     const before = this.client.listsReceived;
     for (const seed of seeds) {
-      const at = await this.endpointFor(labName, seed);
+      const at = await proxy.endpointFor(labName, seed);
       const socket = await this.client.dial(at, 'seed');
-      const kind = codec.has('list-request') ? 'list-request' : 'register';
+      const kind = writer.codec.has('list-request') ? 'list-request' : 'register';
       if (socket !== undefined) this.client.say(socket, kind);
     }
     await waitFor(() => this.client.listsReceived >= before + seeds.length);
@@ -199,16 +200,12 @@ export class GuestNodes {
     for (const guest of [this.client, ...this.guests, ...this.fileGuests.values()]) guest.close();
   }
 
-  private endpointFor(from: NodeName, target: NodeName) {
-    return this.options.proxy.endpointFor(from, target);
-  }
-
   private async getOrCreate(name: NodeName, behavior: GuestBehavior): Promise<AdversarialClient> {
     const { writer, proxy, recorder, random } = this.options;
     const existing = this.peers.get(name);
     if (existing !== undefined) return existing;
     const peer = new GuestPeer(writer, await proxy.advertisedAddressOf(name), behavior);
-    const addressOf = (other: NodeName) => this.endpointFor(name, other);
+    const addressOf = (other: NodeName) => proxy.endpointFor(name, other);
     const adversary = new AdversarialClient(peer, random, addressOf, (text) =>
       recorder.add({ kind: 'offered', node: name, id: this.recordedIdOf(text) ?? text, text }),
     );

@@ -145,7 +145,7 @@ export class FileMessageReader {
 
   constructor(private readonly nameOf: (address: Address) => NodeName | undefined) {}
 
-  /** Undefined if the datagram is not to be reported. */
+  /** Returns undefined if the datagram is not to be reported. */
   read(from: NodeName, to: NodeName, bytes: Uint8Array): DescribedMessage | undefined {
     const decoded = decodeFileMessage(bytes);
     if (!decoded.ok)

@@ -9,6 +9,7 @@ import { type Address, formatEndpoint, isWildcardIp } from '@hearsay/common/addr
 import type { NodeName, WireMessage } from '../../history/run-event.js';
 import { changeTexts } from '../../program/adapters/envelope.js';
 import type { ParsedMessage } from '../../program/adapters/message-codec.js';
+import type { AddressPart } from '../../program/adapters/message-writer.js';
 import {
   applyChanges,
   findAddresses,
@@ -126,7 +127,7 @@ export class NodeDirectory {
     }
   }
 
-  /** Undefined until it is known. */
+  /** Returns undefined until it is known. */
   addressOf(name: NodeName): Address | undefined {
     return this.addresses.get(name);
   }
@@ -147,11 +148,8 @@ function missingFieldOf({ time, peer, saysMore }: Extract<ParsedMessage, { kind:
 }
 
 /** The position of a node's IP or port in a text. */
-export interface AddressMention {
+export interface AddressMention extends AddressPart {
   readonly node: NodeName;
-  readonly part: 'ip' | 'port';
-  readonly start: number;
-  readonly end: number;
 }
 
 /**

@@ -16,7 +16,7 @@ export class ProxyEndpoint {
   private server: Server | undefined;
   /** Receives the client's datagrams, and sends it those of the target. */
   datagrams: DatagramSocket | undefined;
-  /** Undefined if no port was free. It is valid after {@link setListening} has resolved. */
+  /** This is undefined if no port was free. It is valid after {@link setListening} has resolved. */
   address: Address | undefined;
   /** Updates run one at a time; the last one decides. */
   private updated: Promise<void> = Promise.resolve();

@@ -39,10 +39,6 @@ interface EndpointEntry {
   readonly endpoint: ProxyEndpoint;
 }
 
-function endpointKey(client: NodeName | undefined, target: NodeName): string {
-  return `${client ?? ''} → ${target}`;
-}
-
 const filesMax = openFilesMax() ?? Number.POSITIVE_INFINITY;
 /** Files for each connection: one to the node that dials, and one to its target. */
 const filesPerConnection = 2;
@@ -59,7 +55,7 @@ export interface ProxyOptions {
   readonly codec: MessageCodec;
   readonly random: Random;
   report(event: WireEvent): void;
-  /** Called with all data, before it is split into messages. */
+  /** It is called with all data, before it is split into messages. */
   onPiece?(piece: WirePiece): void;
   /** Whether UDP is forwarded too. */
   readonly hasDatagrams?: boolean;
@@ -93,9 +89,9 @@ export class ProxyNetwork extends NodeDirectory {
   private connectionCount = 0;
   /** Whether all traffic could be read and translated so far. */
   wireComplete: boolean;
-  /** Undefined if the nodes use no UDP. */
+  /** This is undefined if the nodes use no UDP. */
   private readonly datagramProxy: DatagramProxy | undefined;
-  /** Called with each message, by the name of its sender. */
+  /** It is called with each message, by the name of its sender. */
   onMessage: (from: NodeName, message: CompleteMessage) => void = () => undefined;
 
   constructor(readonly options: ProxyOptions) {
@@ -133,8 +129,7 @@ export class ProxyNetwork extends NodeDirectory {
    * their messages.
    */
   async endpointFor(client: NodeName | undefined, target: NodeName): Promise<Address> {
-    const owner = this.options.hasSharedEndpoints ? undefined : client;
-    const { address } = await this.openEndpoint(owner, target);
+    const { address } = await this.openEndpoint(client, target);
     if (address !== undefined) return address;
     // Without a free port, the two can only connect directly.
     this.wireComplete = false;
@@ -152,23 +147,30 @@ export class ProxyNetwork extends NodeDirectory {
     await Promise.all(oldEndpoints.map(([, { endpoint }]) => endpoint.destroy()));
   }
 
+  /** Finds or creates the endpoint at which a client knows the target, without opening it. */
+  private entryFor(asking: NodeName | undefined, target: NodeName): EndpointEntry {
+    const { hasSharedEndpoints, ports } = this.options;
+    const client = hasSharedEndpoints ? undefined : asking;
+    const key = `${client ?? ''} → ${target}`;
+    const known = this.endpoints.get(key);
+    if (known !== undefined) return known;
+    const endpoint = new ProxyEndpoint(
+      ports.ipOf(target),
+      () => ports.takePort(target),
+      (socket) => this.accept(client, target, socket),
+      this.datagramProxy &&
+        ((source, bytes) => this.forwardDatagram(client, source, target, bytes)),
+    );
+    const entry = { client, target, endpoint };
+    this.endpoints.set(key, entry);
+    return entry;
+  }
+
   private async openEndpoint(
     client: NodeName | undefined,
     target: NodeName,
   ): Promise<ProxyEndpoint> {
-    const key = endpointKey(client, target);
-    let entry = this.endpoints.get(key);
-    if (entry === undefined) {
-      const endpoint = new ProxyEndpoint(
-        this.options.ports.ipOf(target),
-        () => this.options.ports.takePort(target),
-        (socket) => this.accept(client, target, socket),
-        this.datagramProxy &&
-          ((source, bytes) => this.forwardDatagram(client, source, target, bytes)),
-      );
-      entry = { client, target, endpoint };
-      this.endpoints.set(key, entry);
-    }
+    const entry = this.entryFor(client, target);
     await this.update(entry);
     const { address } = entry.endpoint;
     if (address !== undefined) this.namesByPort.set(address.port, target);
@@ -285,9 +287,8 @@ export class ProxyNetwork extends NodeDirectory {
     client: NodeName,
     target: NodeName,
   ): DatagramSocket | Promise<DatagramSocket | undefined> {
-    const one = this.options.hasSharedEndpoints ? undefined : client;
-    const open = this.endpoints.get(endpointKey(one, target))?.endpoint.datagrams;
-    return open ?? this.openEndpoint(one, target).then(({ datagrams }) => datagrams);
+    const open = this.entryFor(client, target).endpoint.datagrams;
+    return open ?? this.openEndpoint(client, target).then(({ datagrams }) => datagrams);
   }
 
   /** The address of a node in a message. `reader` is undefined if it is not identified yet. */

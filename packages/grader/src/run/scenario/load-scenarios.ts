@@ -153,7 +153,7 @@ function missingStepProblems({ steps }: Scenario): PathProblem[] {
   });
 }
 
-/** Undefined if there is no such check: the name may be wrong. */
+/** Returns undefined if there is no such check: the name may be wrong. */
 function checkNamed(name: CheckName | undefined): Check | undefined {
   return Object.hasOwn(checks, String(name)) ? checks[name as CheckName] : undefined;
 }

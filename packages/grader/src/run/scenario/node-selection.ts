@@ -29,7 +29,7 @@ function parseNodeGroup(text: string): NodeGroup[] | undefined {
   return from >= 1 && from <= to && to <= nodeNumberMax ? [{ ...group, from, to }] : undefined;
 }
 
-/** Undefined if the text is invalid. */
+/** Returns undefined if the text is invalid. */
 export function parseNodeSelection(text: string): NodeSelection | undefined {
   const groups = text.split(',').map((part) => parseNodeGroup(part.trim()));
   return groups.every((group) => group !== undefined) ? groups.flat() : undefined;

@@ -135,7 +135,7 @@ test('connected does not hold while two static neighbors have no connection', ()
   expect([...unmetProperties(run.cluster)]).toEqual([]);
   const node = run.cluster.peers[0]?.instance?.node as NonNullable<unknown>;
   const [, ...others] = (node as Peer).neighbors.ids();
-  Object.defineProperty(node, 'neighborIds', { value: others });
+  (node as Peer).neighbors.ids = () => others;
   const [unmet, ...more] = unmetProperties(run.cluster);
   expect(unmet).toMatchObject({ property: 'connected', members: [{ name: 'peer 1' }, {}] });
   expect(more).toEqual([]);

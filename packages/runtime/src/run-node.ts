@@ -46,11 +46,7 @@ export async function runNode<N extends Node>(
   // The node must still write its last records after the terminal was closed.
   process.stderr.on('error', () => {});
   for (const out of [process.stdout, process.stderr]) makeNonBlocking(out);
-  try {
-    await run.start();
-  } catch (error) {
-    await run.crash(error as Error);
-  }
+  await run.start().catch((error) => run.crash(error));
 }
 
 function warn({ role }: NodeSetup, line: string): void {

@@ -193,11 +193,10 @@ function writeFile(folder: string, name: string, content: string | Uint8Array): 
 function discard(stream: Readable): void {
   stream.removeAllListeners('data');
   if (isWindows || stream.destroyed || stream.readableEnded) return void stream.resume();
-  try {
-    const reader = spawn('cat', { stdio: [stream, 'ignore', 'ignore'], detached: true, cwd: '/' });
-    reader.on('error', () => {}).unref();
-  } catch {
-    // No further process can be started, so the writer loses its pipe.
-  }
+  // If no further process can be started, the writer loses its pipe.
+  const reader = attempt(() =>
+    spawn('cat', { stdio: [stream, 'ignore', 'ignore'], detached: true, cwd: '/' }),
+  );
+  reader?.on('error', () => {}).unref();
   stream.destroy();
 }

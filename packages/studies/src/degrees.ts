@@ -5,7 +5,7 @@ import { Random } from '@hearsay/common/random';
 import { round } from './measures.js';
 import { groupsOf, medianAt, numbersOf, rowsWith } from './rows.js';
 import { compareWithExponential } from './statistics/likelihood-ratio.js';
-import { fitPowerLaw, goodnessOfFit, tailShare } from './statistics/power-law.js';
+import { countsOf, fitPowerLaw, goodnessOfFit, tailShare } from './statistics/power-law.js';
 import { defineStudy, type GuideLine, type Row } from './study.js';
 
 /** Samples per p-value, for an accuracy of 0.03 (Clauset et al., section 4.1). */
@@ -56,16 +56,12 @@ export const degrees = defineStudy({
   measure: ({ metrics }) => {
     const all = Object.values(metrics.degrees);
     const fit = fitOf(all);
-    return [...new Set(all)]
-      .toSorted((a, b) => a - b)
-      .map((degree) => ({ degree, peers: all.filter((one) => one === degree).length, ...fit }));
+    return countsOf(all).map(([degree, peers]) => ({ degree, peers, ...fit }));
   },
   conclude: (rows) => {
     const runs = groupsOf(rows, ['choice', 'rng']);
-    const fits = runs.map(([row = {}]): Row => {
-      const { degree: _, peers: _peers, ...fit } = row;
-      return fit;
-    });
+    // Each row of a run has the columns of its fit.
+    const fits = runs.map(([first = {}]) => first);
     const medianOfFits = (column: string, choice: Choice, decimals = 2) =>
       medianAt(fits, column, { choice }).toFixed(decimals);
     const plausibleIn = (choice: Choice) => {

@@ -82,17 +82,14 @@ export interface Study<S extends Sweep = Sweep> {
    * and then again with the faults. Both runs are equal until then, so the metrics of the first
    * apply to the second.
    */
-  readonly intervention?: Intervention<S>;
+  readonly intervention?: {
+    readonly atMs: number;
+    faults(metrics: RunMetrics, point: PointOf<S>, random: Random): readonly Fault[];
+  };
   /** Returns one or more rows with the measured columns. */
   measure(run: StudyRun, point: PointOf<S>): readonly Row[];
   /** The answer from the rows, which may also come from a saved CSV. */
   conclude(rows: readonly Row[]): Conclusion;
-}
-
-/** Faults that are chosen from the metrics at a time. */
-export interface Intervention<S extends Sweep = Sweep> {
-  readonly atMs: number;
-  faults(metrics: RunMetrics, point: PointOf<S>, random: Random): readonly Fault[];
 }
 
 /** Checks a study against the types of its varied values, and hides these types from callers. */

@@ -49,10 +49,7 @@ export async function listen(
 ): Promise<Result<Listening, readonly ListenError[]>> {
   const errors: ListenError[] = [];
   for (const address of addresses) {
-    const listening =
-      datagramPort === undefined
-        ? await listenOn(address)
-        : await listenForBoth(address, datagramPort);
+    const listening = await listenForBoth(address, datagramPort);
     if (listening.ok) return listening;
     errors.push(listening.error);
   }
@@ -61,11 +58,11 @@ export async function listen(
 
 async function listenForBoth(
   address: Address,
-  datagramPort: DatagramPort,
+  datagramPort: DatagramPort | undefined,
 ): Promise<Result<Listening, ListenError>> {
   for (let portsLeft = freePortsMax; ; portsLeft -= 1) {
     const listening = await listenOn(address);
-    if (!listening.ok) return listening;
+    if (!listening.ok || datagramPort === undefined) return listening;
     const { server, listenAddress } = listening.value;
     const port = datagramPort === 'same' ? listenAddress.port : datagramPort;
     try {

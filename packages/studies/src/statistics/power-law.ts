@@ -103,8 +103,8 @@ export function samplePowerLaw(
 
 type Count = readonly [number: number, count: number];
 
-/** Sorted by number. */
-function countsOf(numbers: readonly number[]): Count[] {
+/** How often each number occurs, sorted by number. */
+export function countsOf(numbers: readonly number[]): Count[] {
   const counts = new Map<number, number>();
   for (const number of numbers) counts.set(number, (counts.get(number) ?? 0) + 1);
   return [...counts].sort(([a], [b]) => a - b);

@@ -127,11 +127,9 @@ function linksIn({ spans, overview }: Network, peers: ReadonlySet<string>) {
     }
   }
   return [...links.values()].map(({ source, target, linkedMs }) => {
-    const [one, other] = [source, target].map((name) => periods.get(name)) as [
-      [number, number],
-      [number, number],
-    ];
-    const commonMs = Math.min(one[1], other[1]) - Math.max(one[0], other[0]);
+    const [firstMs, lastMs] = periods.get(source) as [number, number];
+    const [otherFirstMs, otherLastMs] = periods.get(target) as [number, number];
+    const commonMs = Math.min(lastMs, otherLastMs) - Math.max(firstMs, otherFirstMs);
     return { source, target, share: Math.min(1, (linkedMs + 1) / (Math.max(0, commonMs) + 1)) };
   });
 }

@@ -72,10 +72,8 @@ export class Player {
     let place = Math.max(0, times.findIndex((atMs) => atMs > this.session.atMs) - 1);
     return (elapsedMs) => {
       place = Math.min(last, place + (elapsedMs * last) / spreadMs);
-      const [fromMs, toMs] = [times[Math.floor(place)], times[Math.ceil(place)]] as [
-        number,
-        number,
-      ];
+      const fromMs = times[Math.floor(place)] as number;
+      const toMs = times[Math.ceil(place)] as number;
       this.session.moveTo(fromMs + (toMs - fromMs) * (place % 1));
       return place < last;
     };

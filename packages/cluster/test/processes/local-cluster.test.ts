@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -157,6 +157,29 @@ test('a seed whose port is in use gives an error that says so', async () => {
   expect(started).toMatchObject({ ok: false, error: { code: 'port-taken' } });
   other.close();
   cluster = seeds;
+});
+
+test('once a killed seed has started again, the state no longer shows its old list', async () => {
+  const address = { ip, port: range.portFrom };
+  const config = join(folder, 'config.txt');
+  writeFileSync(config, `${ip}:${address.port}\n`);
+  cluster = new LocalCluster(
+    { config, logDir: folder },
+    { onEntry: (entry) => entries.push(entry) },
+  );
+  await cluster.startSeed(address, ['--quiet']);
+  const seed = cluster.nodes[0] as NodeProcess;
+  const listed = () => cluster.network.seeds.get(seed.address)?.open.listed.size;
+  const line = `${new Date().toISOString()} [seed ${seed.address}] listed peer=${ip}:6001\n`;
+  // The line is added after the seed's first status, which would replace the list.
+  await cluster.waitUntil(() => entries.some(({ record }) => record.event === 'seed-status'));
+  appendFileSync(seed.logFile, line);
+  await cluster.waitUntil(() => listed() === 1);
+  seed.kill();
+  await seed.exited;
+  expect(listed()).toBe(1);
+  expect(await cluster.startSeed(address, ['--quiet'])).toMatchObject({ ok: true });
+  expect(listed()).toBe(0);
 });
 
 test('a peer uses another port if one is in use', async () => {

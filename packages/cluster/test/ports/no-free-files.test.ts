@@ -1,0 +1,48 @@
+/** A claim of ports in a process that really has no file descriptors left. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { expect, test } from 'vitest';
+
+/**
+ * Ten nodes need three lock ports, but only one descriptor is free. The program closes its files
+ * as soon as the system has refused a lock port.
+ */
+const program = `
+import { closeSync, openSync } from 'node:fs';
+import { createServer, Server } from 'node:net';
+import { RunPorts } from '@hearsay/cluster/ports/run-ports';
+import { Random } from '@hearsay/common/random';
+import { attempt } from '@hearsay/common/result';
+
+// The first server makes Node open descriptors of its own.
+await new Promise((done) => {
+  const server = createServer().listen(0, '127.0.0.1', () => server.close(done));
+});
+const files = [];
+for (let file; (file = attempt(() => openSync('/dev/null'))); ) files.push(file);
+closeSync(files.pop());
+
+const refusals = [];
+const { emit } = Server.prototype;
+Server.prototype.emit = function (event, error, ...rest) {
+  if (event === 'error' && error.code === 'EMFILE') {
+    refusals.push(error.code);
+    for (const file of files.splice(0)) closeSync(file);
+  }
+  return emit.call(this, event, error, ...rest);
+};
+
+const names = Array.from({ length: 10 }, (_, index) => 'peer ' + index);
+const { ok } = await RunPorts.claim(names, new Random(1));
+console.log(JSON.stringify({ refusals, ok }));
+`;
+
+test.skipIf(process.platform === 'win32')(
+  'a claim that runs out of file descriptors tries again, and succeeds once there are some',
+  async () => {
+    const command = 'ulimit -n 128; exec "$0" --input-type=module -e "$1"';
+    const words = ['-c', command, process.execPath, program];
+    const { stdout } = await promisify(execFile)('sh', words, { cwd: import.meta.dirname });
+    expect(JSON.parse(stdout)).toEqual({ refusals: ['EMFILE'], ok: true });
+  },
+);

@@ -1,3 +1,4 @@
+/** How fast dead peers are removed, and how often running ones, by packet loss and strikes. */
 import { detectionOf } from './measures.js';
 import { numberAt } from './rows.js';
 import { defineStudy } from './study.js';

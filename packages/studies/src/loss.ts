@@ -1,3 +1,4 @@
+/** Coverage by packet loss, for 1 to 6 neighbors that each joining peer picks. */
 import { coverage, messagesBetween } from './measures.js';
 import { percentAt } from './rows.js';
 import { defineStudy } from './study.js';

@@ -1,3 +1,4 @@
+/** How often neighbors should compare their messages. */
 import { coverage, messagesBetween, round } from './measures.js';
 import { medianAt, percentAt } from './rows.js';
 import { defineStudy, type Row } from './study.js';

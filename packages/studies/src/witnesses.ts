@@ -1,3 +1,4 @@
+/** What indirect probes (A16) gain on bad networks, and how much later they remove dead peers. */
 import { detectionOf } from './measures.js';
 import { numberAt } from './rows.js';
 import { defineStudy } from './study.js';

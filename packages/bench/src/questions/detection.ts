@@ -1,3 +1,4 @@
+/** Failure detection: how long it takes, and whether running nodes are ever taken for dead. */
 import { availableParallelism } from 'node:os';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';

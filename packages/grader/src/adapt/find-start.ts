@@ -9,9 +9,11 @@ import type { Address, NodeRole } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { type Adapter, adapterSchema } from '../program/adapters/adapter.js';
 import {
+  commandWords,
   createInvocation,
-  fillCommand,
   type PlaceholderValues,
+  setupFailure,
+  trySetup,
 } from '../program/adapters/placeholders.js';
 import { programEnvironment, resolveInterpreter } from '../program/sandbox/environment.js';
 import { waitUntilListening } from '../program/sandbox/listening-ports.js';
@@ -116,7 +118,7 @@ async function buildCopy(
   onTry(build);
   const copied = await copySubmission(submission, folder);
   if (!copied.ok) return failure(copied.error.fix);
-  const command = fillCommand(build, { submission: folder, folder });
+  const command = trySetup(() => commandWords(build, { submission: folder, folder }));
   if (!command.ok) return failure(command.error.fix);
   const { limits } = adapterSchema.parse({ name: 'x', peer: { run: 'x' } });
   const output = `${folder}.output.txt`;
@@ -298,8 +300,8 @@ class StartFinder {
     const adapter = adapterSchema.parse({ ...keys, seed, peer: seed });
     const values = await this.valuesFor(adapter, folder, own);
     if (!values.ok) return values;
-    const invocation = createInvocation(adapter.peer, adapter, values.value);
-    if (!invocation.ok) return invocation;
+    const invocation = trySetup(() => createInvocation(adapter.peer, adapter, values.value));
+    if (!invocation.ok) return failure(invocation.error.fix);
     const [word = '', ...words] = invocation.value.command;
     let said = '';
     let idleMs = 0;
@@ -335,7 +337,7 @@ class StartFinder {
       const isAsking = said === '' ? idleMs > silenceMs : idleMs > quietMs && isQuestion(said);
       if (isAsking && at.length === 0 && answers.length < answersMax) {
         const answer = answerFor(said, answers);
-        const line = fillCommand(`'${answer.type}'`, values.value);
+        const line = trySetup(() => commandWords(`'${answer.type}'`, values.value));
         answers.push(answer);
         program.type(line.ok ? (line.value[0] ?? '') : '');
         said = '';
@@ -361,7 +363,7 @@ class StartFinder {
     const values = { ip, port: String(port), 'seeds-count': String(this.seedAddresses.length) };
     const created = await createNodeFolder({
       ...{ submission: this.built, folder, adapter, values, seeds: this.seedAddresses },
-    });
+    }).then(success, setupFailure);
     return created.ok ? success({ ...created.value, ...values }) : failure(created.error.fix);
   }
 }

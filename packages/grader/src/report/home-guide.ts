@@ -19,7 +19,6 @@ import {
   createInvocation,
   fillPlaceholders,
   type PlaceholderValues,
-  SetupError,
   trySetup,
   usesPlaceholder,
 } from '../program/adapters/placeholders.js';
@@ -258,9 +257,7 @@ class HomeNetwork {
   }
 
   private commandOf(program: ProgramConfig, values: PlaceholderValues) {
-    const invocation = createInvocation(program, this.adapter, values);
-    if (!invocation.ok) throw new SetupError(invocation.error);
-    const { command, answers, environment } = invocation.value;
+    const { command, answers, environment } = createInvocation(program, this.adapter, values);
     const variables = Object.entries(environment).map(
       ([name, text]) => `${name}=${shellWord(text)}`,
     );

@@ -101,14 +101,9 @@ export function describeSteps(
   { network }: Scenario,
   timing: Timing,
 ): string {
-  const groups = (pair: readonly NodeSelection[] | undefined = []): string => {
-    const [one = [], other = []] = pair.map((selection) => nodeNamesOf(selection, network));
-    const isPair = one.length === 1 && other.length === 1;
-    const sides = [formatNames(one), formatNames(other)];
-    return isPair ? sides.join(' and ') : `${sides.join(' on one side and ')} on the other`;
-  };
-  const texts = played.map(({ step, nodes, span }, index) => {
-    const text = textOf(step, nodes, groups, timing);
+  const texts = played.map((one, index) => {
+    const { span } = one;
+    const text = textOf(one, network, timing);
     return span === undefined || index === 0 ? text : `${text} after ${formatSeconds(span.fromMs)}`;
   });
   return [...settingOf(network), ...texts].join('; ');
@@ -127,12 +122,13 @@ function settingOf(network: Scenario['network']): string[] {
   ];
 }
 
-function textOf(
-  step: Step,
-  nodes: readonly NodeName[],
-  groups: (pair: readonly NodeSelection[] | undefined) => string,
-  timing: Timing,
-): string {
+function textOf({ step, nodes }: PlayedStep, network: NodeCounts, timing: Timing): string {
+  const groups = (pair: readonly NodeSelection[]): string => {
+    const [one = [], other = []] = pair.map((selection) => nodeNamesOf(selection, network));
+    const isPair = one.length === 1 && other.length === 1;
+    const sides = [formatNames(one), formatNames(other)];
+    return isPair ? sides.join(' and ') : `${sides.join(' on one side and ')} on the other`;
+  };
   const names = formatNames(nodes);
   const were = nodes.length === 1 ? 'was' : 'were';
   const between = step.between === undefined ? '' : ` between ${groups(step.between)}`;

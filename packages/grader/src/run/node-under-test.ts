@@ -239,13 +239,12 @@ export class NodeUnderTest {
     const { shared } = values;
     if (shared !== undefined && sharesFiles(adapter)) await files.copyTo(node, shared);
     const invocation = createInvocation(programOf(adapter, node), adapter, values);
-    if (!invocation.ok) throw new SetupError(invocation.error);
-    const { answers, environment, logsToStdout } = invocation.value;
-    const [word = '', ...words] = invocation.value.command;
+    const { answers, environment, logsToStdout } = invocation;
+    const [word = '', ...words] = invocation.command;
     const command = [await resolveInterpreter(word, submission, environment), ...words];
     if (this.isOver) throw new SetupError('the scenario is over');
     const { folder } = this;
-    this.followLogs(invocation.value, folder);
+    this.followLogs(invocation, folder);
     this.startCount += 1;
     this.hasListened = false;
     this.crashMessage = new CrashMessage();

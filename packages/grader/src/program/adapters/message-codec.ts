@@ -70,6 +70,9 @@ const listItemCharactersMax = 256;
 
 /** The templates have already been validated. */
 export class MessageCodec {
+  readonly terminator: string;
+  /** Whether a message may contain line ends. */
+  readonly spansLines: boolean;
   private readonly templates: Readonly<Record<SingleKind, readonly Template[]>>;
   private readonly list: Template;
   private readonly listItem: Template;
@@ -82,6 +85,8 @@ export class MessageCodec {
   private readonly nonGossipPrefixes: readonly string[];
 
   constructor(readonly dialect: Dialect) {
+    this.terminator = { newline: '\n', 'zero-byte': '\0', nothing: '' }[dialect['ends-with']];
+    this.spansLines = JSON.stringify(dialect).includes('\\n');
     const compiled = readingOrder.map((kind) => [
       kind,
       dialect[kind].map((text) => compileChecked(text, 'whole')),
@@ -96,10 +101,6 @@ export class MessageCodec {
     this.startsWithClock = dialect.gossip.some((text) => text.startsWith('{clock}'));
   }
 
-  get terminator(): string {
-    return { newline: '\n', 'zero-byte': '\0', nothing: '' }[this.dialect['ends-with']];
-  }
-
   /** Some messages have no terminator. */
   terminatorFor(text: string): string {
     const isBare = this.dialect['without-end'].some((kind) =>
@@ -108,11 +109,6 @@ export class MessageCodec {
         : this.templates[kind].some((template) => template.read(text) !== undefined),
     );
     return isBare ? '' : this.terminator;
-  }
-
-  /** Whether a message may contain line ends. */
-  get spansLines(): boolean {
-    return JSON.stringify(this.dialect).includes('\\n');
   }
 
   has(kind: MessageKind): boolean {

@@ -25,7 +25,6 @@ export class MessageSplitter {
   private hasLines = false;
   /** Whether a zero byte ends a message. In other dialects it is part of binary data. */
   private readonly endsWithZero: boolean;
-  private readonly spansLines: boolean;
   private readonly ends: RegExp;
 
   constructor(
@@ -33,14 +32,13 @@ export class MessageSplitter {
     private readonly direction: Direction,
   ) {
     this.endsWithZero = codec.terminator === '\0';
-    this.spansLines = codec.spansLines;
     this.ends = this.endsWithZero ? /(?<=[\n\0])/ : /(?<=\n)/;
   }
 
   split(piece: string): CompleteMessage[] {
     const envelopes = this.pending === '' ? unwrapMessages(piece) : undefined;
     if (envelopes !== undefined) return envelopes.map(({ raw, text }) => this.complete(text, raw));
-    if (this.spansLines && this.pending === '' && this.isKnown(piece)) {
+    if (this.codec.spansLines && this.pending === '' && this.isKnown(piece)) {
       return [this.complete(piece)];
     }
     return piece.split(this.ends).flatMap((line) => this.splitLine(line));

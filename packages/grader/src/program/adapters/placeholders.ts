@@ -76,10 +76,6 @@ export function commandWords(line: string, values: PlaceholderValues, place?: st
   return words.value.map((word) => fillPlaceholders(word, values, place));
 }
 
-export function fillCommand(line: string, values: PlaceholderValues): Result<string[], SetupError> {
-  return trySetup(() => commandWords(line, values));
-}
-
 /**
  * Whether the adapter passes a value to the program. If not, the program has its own, for example
  * its own gossip interval. The build command is excluded: it runs before the lab chooses any value.
@@ -116,15 +112,15 @@ export interface Invocation {
   readonly logsToStdout: boolean;
 }
 
-/** The error says what to fix in the adapter. */
+/** Throws a `SetupError` that says what to fix in the adapter. */
 export function createInvocation(
   { run, joining, log, answers }: ProgramConfig,
   { environment, folder }: Adapter,
   values: PlaceholderValues,
-): Result<Invocation, string> {
+): Invocation {
   const line = joining !== undefined && values.neighbors !== undefined ? `${run} ${joining}` : run;
   const fill = (key: string, text: string): string => fillPlaceholders(text, values, `\`${key}\``);
-  const filled = trySetup(() => ({
+  return {
     command: commandWords(line, values, '`run`'),
     logFiles: log
       .map((one) => ({
@@ -137,6 +133,5 @@ export function createInvocation(
     environment: Object.fromEntries(
       Object.entries(environment).map(([name, text]) => [name, fill('environment', text)]),
     ),
-  }));
-  return filled.ok ? filled : failure(filled.error.fix);
+  };
 }

@@ -7,7 +7,6 @@
 import { mkdir, realpath, truncate, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Address } from '@hearsay/common/address';
-import { type Result, success } from '@hearsay/common/result';
 import type { NodeName } from '../../history/run-event.js';
 import { type Adapter, programConfigsOf } from '../adapters/adapter.js';
 import {
@@ -15,7 +14,6 @@ import {
   fillPlaceholders,
   type PlaceholderValues,
   SetupError,
-  setupFailure,
   trySetup,
 } from '../adapters/placeholders.js';
 import { matchingFiles } from '../sandbox/log-follower.js';
@@ -111,7 +109,7 @@ export class NodeFolders {
     const adapter = built === undefined ? this.run.adapter : { ...this.run.adapter, replace: [] };
     const submission = built?.value ?? this.run.submission;
     const seeds = await request.seeds();
-    const located = await fillNodeFolder({ submission, folder, adapter, values, seeds });
+    const located = await createNodeFolder({ submission, folder, adapter, values, seeds });
     if (adapter.prepare === undefined) return located;
     const command = commandWords(adapter.prepare, located, '`prepare`');
     const prepare = { command, folder, limits: adapter.limits, output: `${folder}.prepare.txt` };
@@ -136,17 +134,11 @@ export interface NodeFolderOptions {
   readonly seeds: readonly Address[];
 }
 
-/** Returns the given values and those of the folder, for the command line and the answers. */
-export function createNodeFolder(
-  options: NodeFolderOptions,
-): Promise<Result<PlaceholderValues, SetupError>> {
-  return fillNodeFolder(options).then(success, setupFailure);
-}
-
 /** The values of a node, with the placeholders that are paths. */
 type FolderValues = PlaceholderValues & Record<'submission' | 'folder' | 'config-file', string>;
 
-async function fillNodeFolder(options: NodeFolderOptions): Promise<FolderValues> {
+/** Returns the values for the command line and the answers. Throws a `SetupError`. */
+export async function createNodeFolder(options: NodeFolderOptions): Promise<FolderValues> {
   const { adapter, values, seeds } = options;
   await mkdir(options.folder, { recursive: true });
   const folder = await realpath(options.folder);

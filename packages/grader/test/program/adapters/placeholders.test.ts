@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { adapterSchema } from '../../../src/program/adapters/adapter.js';
 import {
-  fillCommand,
+  commandWords,
   fillPlaceholders,
   SetupError,
   usesPlaceholder,
@@ -67,14 +67,11 @@ test.each([
 });
 
 test('a value with spaces and quotes stays one word', () => {
-  const command = fillCommand('python3 {submission}/peer.py --port={port}', {
+  const command = commandWords('python3 {submission}/peer.py --port={port}', {
     submission: "/tmp/Ann's work; rm",
     port: '6001',
   });
-  expect(command).toEqual({
-    ok: true,
-    value: ['python3', "/tmp/Ann's work; rm/peer.py", '--port=6001'],
-  });
+  expect(command).toEqual(['python3', "/tmp/Ann's work; rm/peer.py", '--port=6001']);
 });
 
 test('other braces are unchanged, and doubled ones produce a literal placeholder', () => {

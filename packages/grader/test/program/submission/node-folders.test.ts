@@ -12,8 +12,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { success } from '@hearsay/common/result';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Adapter, adapterSchema } from '../../../src/program/adapters/adapter.js';
+import { setupFailure } from '../../../src/program/adapters/placeholders.js';
 import { createNodeFolder } from '../../../src/program/submission/node-folders.js';
 import { copiedBytesMax } from '../../../src/program/submission/submission-files.js';
 
@@ -44,7 +46,10 @@ const seeds = [
 function createFolder(more: object = {}) {
   const plain = { name: 'x', seed: { run: 'seed' }, peer: { run: 'peer' } };
   const adapter: Adapter = adapterSchema.parse({ ...plain, ...more });
-  return createNodeFolder({ submission, folder, adapter, values: { port: '6001' }, seeds });
+  return createNodeFolder({ submission, folder, adapter, values: { port: '6001' }, seeds }).then(
+    success,
+    setupFailure,
+  );
 }
 
 test('a node gets a copy of the submission, its own config, and the paths of both', async () => {

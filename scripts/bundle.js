@@ -69,6 +69,15 @@ const workspaceSources = {
     onResolve({ filter: /^\.\/x509\.js$/ }, () => ({ path: x509, external: true }));
     // zod's messages in sixty other languages would be half of its code, and slow every start.
     onLoad({ filter: /zod.v4.locales.index\.js$/ }, () => ({ contents: 'export {};' }));
+    // string-width prepares its tables of emoji when it loads, which is a third of a command's
+    // start. esbuild loads a module that is required within a function only at the first call.
+    onResolve({ filter: /^string-width$/ }, ({ kind, path }) =>
+      kind === 'import-statement' ? { path, namespace: 'on-demand' } : undefined,
+    );
+    onLoad({ filter: /./, namespace: 'on-demand' }, ({ path }) => ({
+      contents: `export default (...values) => require('${path}').default(...values);`,
+      resolveDir: join(root, 'packages/runtime'),
+    }));
     onLoad({ filter: /\.ts$/ }, ({ path }) =>
       path in replacements ? { contents: replacements[path] } : undefined,
     );

@@ -9,8 +9,6 @@ import stringWidth from 'string-width';
 /** Everything except ASCII and the symbols that this program prints in any locale. */
 const nonAsciiPattern = /[^\x20-\x7e·…⌊⌋±×≤≥→]/gu;
 
-const graphemes = new Intl.Segmenter();
-
 /**
  * Whether the terminal shows non-ASCII letters. An empty locale counts as UTF-8, since containers
  * set none.
@@ -28,8 +26,9 @@ export function printable(text: string): string {
     : text.replace(nonAsciiPattern, escapeCharacter);
 }
 
+/** Most texts need no library, which the bundles load only at its first call. */
 export function widthOf(text: string): number {
-  return stringWidth(text);
+  return text.search(nonAsciiPattern) < 0 ? text.length : stringWidth(text);
 }
 
 /** Never splits a grapheme. */
@@ -37,7 +36,7 @@ export function truncateToWidth(text: string, width: number): string {
   if (widthOf(text) <= width) return text;
   let end = 0;
   let used = 0;
-  for (const { segment } of graphemes.segment(text)) {
+  for (const { segment } of new Intl.Segmenter().segment(text)) {
     used += widthOf(segment);
     if (used > width) break;
     end += segment.length;

@@ -19,7 +19,8 @@ const followed = documents().filter(({ blocks }) => blocks.some(isTyped));
 
 /** How a command is changed so that it takes seconds. */
 const shortcuts: readonly [RegExp, string][] = [
-  [/fuzz --runs 20/, 'fuzz --runs 2'],
+  // CI runs the first 300 plans of each kind.
+  [/( fuzz .*--runs) 20/, '$1 2'],
   // Both parts of two. Exit code 1 says that a submission has no grade.
   [
     /^(.*)3\/20(.*)$/,
@@ -127,8 +128,14 @@ function missing(shown: readonly string[], printed: readonly string[]): string[]
   });
 }
 
+/** npx takes longer than most commands, so only the first block of a document goes through it. */
+function withoutNpx(command: string): string {
+  return command.replace('npx --no-install ', 'node_modules/.bin/');
+}
+
 /** Types the commands of a block, and compares what they print with the block below it. */
-async function follow(session: Session, project: string, block: Block, below?: Block) {
+async function follow(session: Session, project: string, blocks: readonly Block[], block: Block) {
+  const below = blocks[blocks.indexOf(block) + 1];
   const read = (path: string): string => readFileSync(join(project, path), 'utf8');
   const commands = commandsOf(block);
   const [, written] = / --out (\S+\.yaml)$/.exec(commands.at(-1) ?? '') ?? [];
@@ -139,7 +146,8 @@ async function follow(session: Session, project: string, block: Block, below?: B
     const recipe = recipes.find(({ command }) => command.test(line));
     recipe?.prepare?.(project, line);
     const command = shortcuts.reduce((text, [long, short]) => text.replace(long, short), line);
-    const { exit, stdout, stderr, transcript } = await session.run(command, project);
+    const typed = block === blocks.find(isTyped) ? command : withoutNpx(command);
+    const { exit, stdout, stderr, transcript } = await session.run(typed, project);
     if (transcript.includes('the machine was too busy to tell')) return;
     printed.push(...stdout.split('\n'), ...stderr.split('\n'));
     const exits = recipe?.exits ?? [line === commands.at(-1) ? exitOf(shown) : 0];
@@ -166,11 +174,11 @@ test.concurrent.each(followed)(
     const session = new Session();
     try {
       const project = setUpCourse(session.folder);
-      for (const [index, block] of blocks.entries()) {
+      for (const block of blocks) {
         const [, more, name] = /^yaml (\+?)([^/]+)$/.exec(block.info) ?? [];
         const text = `${block.lines.join('\n')}\n`;
         if (name !== undefined) (more ? appendFileSync : writeFileSync)(join(project, name), text);
-        if (isTyped(block)) await follow(session, project, block, blocks[index + 1]);
+        if (isTyped(block)) await follow(session, project, blocks, block);
       }
     } finally {
       await session.end();

@@ -77,7 +77,8 @@ test.each([
 
 test('a breach is named, with a command that plays it again, and the exit code is 1', async () => {
   // A seed that lists five peers at the most cannot list twelve.
-  const plan = { peers: 12, forMs: 5_000, limits: { peersMax: 5 } };
+  const peer = { livenessIntervalMs: 1_000 };
+  const plan = { peers: 12, forMs: 5_000, peer, limits: { peersMax: 5 } };
   writeFileSync(join(folder, "it's tight.json"), JSON.stringify(plan));
   const command = `HEARSAY_SEEDS=2 ${lab} sim "it's tight.json" --trace story`;
   const { exit, stdout } = await session.run(command, folder);
@@ -142,9 +143,10 @@ test('lab fuzz prints the number of runs and the first random seed', async () =>
 });
 
 test('lab fuzz-parsers prints a result for each parser', async () => {
-  const { exit, stdout } = await session.run(`${lab} fuzz-parsers --inputs 500`, folder);
+  // CI runs the same command with 20,000 texts, of which these are the first.
+  const { exit, stdout } = await session.run(`${lab} fuzz-parsers --inputs 20`, folder);
   expect(exit).toBe(0);
   for (const parser of ['frame', 'message', 'config', 'log line', 'scenario']) {
-    expect(stdout).toMatch(new RegExp(`passed  ${parser} +500 texts`));
+    expect(stdout).toMatch(new RegExp(`passed  ${parser} +20 texts`));
   }
 });

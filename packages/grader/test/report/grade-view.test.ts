@@ -147,3 +147,12 @@ test('an item whose scenario did not run says so', () => {
     '1 expectation could not be checked, since the scenario did not run.',
   );
 });
+
+test('an unmet expectation costs points until staff gives its item all of them', () => {
+  const isFree = (reference: string, points?: number) => {
+    const { costs, items } = gradeView(gradeWith(reference, points));
+    return items[0]?.outcomes.map((outcome) => costs.isFree(outcome.scenario, outcome));
+  };
+  expect([isFree(failed), isFree(unknown), isFree(failed, 3)]).toEqual([[false], [false], [false]]);
+  expect([isFree(failed, 4), isFree(unknown, 4)]).toEqual([[true], [true]]);
+});

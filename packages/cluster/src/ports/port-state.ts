@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
-import { type Address, portMax } from '@hearsay/common/address';
+import type { Address } from '@hearsay/common/address';
 import { attempt } from '@hearsay/common/result';
 
 /**
@@ -41,19 +41,4 @@ export function connectionPorts(): Set<number> {
   const table = attempt(() => readFileSync('/proc/net/tcp', 'latin1')) ?? '';
   const portOf = (line: string) => Number.parseInt(/:\s\w+:(\w+)\s/.exec(line)?.[1] ?? '0', 16);
   return new Set(table.split('\n').slice(1).map(portOf));
-}
-
-/** The first free port from `portFrom` on that is not reserved. */
-export async function freePort(
-  ip: string,
-  portFrom: number,
-  reserved: ReadonlySet<number> = new Set(),
-): Promise<number | undefined> {
-  for (let port = portFrom; port <= portMax; port += 1) {
-    if (reserved.has(port)) continue;
-    const state = await portState({ ip, port });
-    if (state === 'free') return port;
-    if (state === 'not-here') return undefined;
-  }
-  return undefined;
 }

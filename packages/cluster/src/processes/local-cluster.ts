@@ -6,11 +6,17 @@
  */
 import { availableParallelism } from 'node:os';
 import { setTimeout as elapsed } from 'node:timers/promises';
-import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
+import {
+  type Address,
+  formatAddress,
+  type NodeId,
+  type NodeRole,
+  portMax,
+} from '@hearsay/common/address';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { rotateAllLogs } from '@hearsay/runtime/log/log-rotation';
-import { freePort, portState } from '../ports/port-state.js';
+import { portState } from '../ports/port-state.js';
 import { type Death, NetworkState, type Overlay } from '../state/network-state.js';
 import { LogTail, NodeProcess } from './node-process.js';
 
@@ -113,14 +119,17 @@ export class LocalCluster {
   async startPeer({ ip, portFrom }: AddressRange, flags?: Flags): Started {
     const node = formatAddress({ ip, port: portFrom });
     let lastError: StartError = { code: 'no-port', node, stderr: '' };
-    for (let attempts = 0; attempts < portAttemptsMax && !this.isEnding; attempts += 1) {
-      const port = await freePort(ip, portFrom, this.usedPorts);
-      if (port === undefined) break;
-      // Another start may have taken the port in the meantime.
+    let attempts = 0;
+    for (let port = portFrom; port <= portMax && attempts < portAttemptsMax; port += 1) {
       if (this.usedPorts.has(port)) continue;
+      const state = await portState({ ip, port });
+      if (state === 'not-here') break;
+      // Another start may have taken the port in the meantime.
+      if (state !== 'free' || this.usedPorts.has(port)) continue;
       const started = await this.startPeerAt({ ip, port }, flags);
       if (started.ok || started.error.code !== 'port-taken') return started;
       lastError = started.error;
+      attempts += 1;
     }
     return failure(lastError);
   }

@@ -141,7 +141,8 @@ export class RunPorts {
       const locks = await lockSlots(slot, needed, range);
       if (locks.length === needed) {
         const ports = new RunPorts(blocksFrom(slot, names, range), locks, ips);
-        if (await ports.chooseOwnAddresses()) return ports;
+        // Without a free file descriptor, the locks are released, and the claim tries again.
+        if (await ports.chooseOwnAddresses().catch(() => false)) return ports;
       }
       for (const server of locks) server.close();
       // Continue after the first slot that is taken.

@@ -4,10 +4,10 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 
 /**
- * Ten nodes need three lock ports, but only one descriptor is free. The program closes its files
- * as soon as the system has refused a lock port.
+ * Ten nodes need three lock ports, and then each tests a port of its own. The program leaves too
+ * few descriptors for that, and closes its files as soon as the system has refused a port.
  */
-const program = `
+const programWith = (freeFiles: number) => `
 import { closeSync, openSync } from 'node:fs';
 import { createServer, Server } from 'node:net';
 import { RunPorts } from '@hearsay/cluster/ports/run-ports';
@@ -20,7 +20,7 @@ await new Promise((done) => {
 });
 const files = [];
 for (let file; (file = attempt(() => openSync('/dev/null'))); ) files.push(file);
-closeSync(files.pop());
+for (const file of files.splice(0, ${freeFiles})) closeSync(file);
 
 const refusals = [];
 const { emit } = Server.prototype;
@@ -34,15 +34,18 @@ Server.prototype.emit = function (event, error, ...rest) {
 
 const names = Array.from({ length: 10 }, (_, index) => 'peer ' + index);
 const { ok } = await RunPorts.claim(names, new Random(1));
-console.log(JSON.stringify({ refusals, ok }));
+console.log(JSON.stringify({ refusal: refusals[0], ok }));
 `;
 
-test.skipIf(process.platform === 'win32')(
-  'a claim that runs out of file descriptors tries again, and succeeds once there are some',
-  async () => {
+test.skipIf(process.platform === 'win32').each([
+  ['locks ports', 1],
+  ['tests the ports of the nodes', 4],
+])(
+  'a claim that runs out of file descriptors while it %s succeeds once there are some',
+  async (_, freeFiles) => {
     const command = 'ulimit -n 128; exec "$0" --input-type=module -e "$1"';
-    const words = ['-c', command, process.execPath, program];
+    const words = ['-c', command, process.execPath, programWith(freeFiles)];
     const { stdout } = await promisify(execFile)('sh', words, { cwd: import.meta.dirname });
-    expect(JSON.parse(stdout)).toEqual({ refusals: ['EMFILE'], ok: true });
+    expect(JSON.parse(stdout)).toEqual({ refusal: 'EMFILE', ok: true });
   },
 );

@@ -150,6 +150,8 @@ function bundle(options) {
     conditions: ['hearsay-source', 'module'],
     // Leaves out winston's debugging of itself.
     define: { 'process.env.NODE_ENV': '"production"' },
+    // yaml's build for Node reads an environment variable for each token, to debug itself.
+    alias: { yaml: './node_modules/yaml/browser/index.js' },
     // Vega would use it for pictures that are not SVG.
     external: ['canvas'],
     plugins: [workspaceSources],

@@ -72,6 +72,15 @@ test('a peer removes its socket at the end, and runs on without a usable folder'
   expect([await on.interrupt(), await off.interrupt(), off.stderr]).toEqual([0, 0, '']);
 });
 
+test('the table of members counts two columns for a wide character', async () => {
+  await startPeer(6001, '--name 東京サーバー');
+  const [header = '', row = ''] = (await expectRun('LC_ALL=C.UTF-8 hearsay members', 0)).split(
+    '\n',
+  );
+  // Its six characters take twelve columns, so the next cell comes six characters earlier.
+  expect(row.indexOf('127.0.0.1')).toBe(header.indexOf('ADDRESS') - 6);
+});
+
 test('a tag that changes while running shows in the members of another peer', async () => {
   await startPeer(6001);
   await startPeer(6002, '--name two --tag role=web --tag old=1');

@@ -3,7 +3,7 @@
 // `test:all` adds `large` (simulations of large networks), `tools` (pure parts of the lab, the page
 // and the benchmarks), `unit` (sockets, files, processes), `mocked` (tests that replace a module),
 // `lab` (other people's programs), `released` (what earlier releases promised), `e2e` (networks,
-// and all documents) and `crowd` (networks and installs that need the whole machine).
+// and all documents), `heavy` (what needs a processor) and `crowd` (what needs the whole machine).
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -60,12 +60,14 @@ const quick = [
   'test/e2e/{first-network,documents,documents-flags}.test.ts',
   'packages/library/test/*.test.ts',
 ];
+/**
+ * Beside other networks, installs and a simulation of 1,000 peers get too little processor time.
+ */
+const heavy = ['test/e2e/package.test.ts', 'test/browser/network-questions.test.ts'];
 const crowded = [
-  'test/e2e/{attacks,package,thirty-peers}.test.ts',
+  'test/e2e/{attacks,thirty-peers}.test.ts',
   // It needs a lost point, and on a busy machine the lab rightly leaves that point open.
   'test/browser/network-commands.test.ts',
-  // Beside other networks, its simulation of 1,000 peers gets too little of the processor.
-  'test/browser/network-questions.test.ts',
 ];
 
 /** With more workers, the intervals of real programs would be too late on two processors. */
@@ -132,14 +134,15 @@ export default defineConfig({
       project('e2e', {
         ...realTime,
         include: ['test/e2e/**/*.test.ts'],
-        exclude: [...crowded, 'test/e2e/{first-network,documents-flags}.test.ts'],
+        exclude: [...heavy, ...crowded, 'test/e2e/{first-network,documents-flags}.test.ts'],
         env: { DOCUMENTS: 'docs/' },
       }),
+      project('heavy', { ...realTime, include: heavy, sequence: { groupOrder: 2 } }),
       project('crowd', {
         ...realTime,
         include: crowded,
         maxWorkers: 1,
-        sequence: { groupOrder: 2 },
+        sequence: { groupOrder: 3 },
       }),
     ],
   },

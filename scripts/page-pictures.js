@@ -1,5 +1,5 @@
-// `npm run page-pictures`: makes the screenshots in docs/seeing/, from the plans in examples/seeing/
-// and from a graded program. Needs Chromium: CHROME_PATH, or /usr/bin/chromium.
+// `npm run page-pictures`: makes the screenshots in docs/seeing/, from the plans in
+// examples/seeing/ and from a graded program. Needs Chromium: CHROME_PATH, or /usr/bin/chromium.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -42,7 +42,9 @@ function foldersWithoutOrder() {
     .filter((folder) => !(folder in layers));
 }
 
-/** The lines of a Mermaid diagram. It leaves out each arrow that a chain of other arrows implies. */
+/**
+ * The lines of a Mermaid diagram. It leaves out each arrow that a chain of other arrows implies.
+ */
 function diagramOf(folder) {
   const partOf = (path) => new RegExp(`^${folder}/([^/]+)/`).exec(path)?.[1];
   const imports = new Map();

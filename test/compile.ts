@@ -1,4 +1,6 @@
-/** Compiles the changed sources before Vitest runs tests, since the tests load the compiled code. */
+/**
+ * Compiles the changed sources before Vitest runs tests, since the tests load the compiled code.
+ */
 import { spawnSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,6 @@
-/** The compiler refuses what would make the core impure. `npm run types` compiles the core itself. */
+/**
+ * The compiler refuses what would make the core impure. `npm run types` compiles the core itself.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -63,7 +63,8 @@ test('the page makes no markup from text', () => {
 
 test('no line is over 100 columns: break the text or the expression', () => {
   // A regular expression and the name of a test cannot be broken without harm.
-  const unbreakable = /^\s*\/.*\/[a-z]*[,;]?$|^\s*(test|describe)\b.*\(['"`]|^\s*['"`].*['"`],$/;
+  const unbreakable =
+    /^\s*\/(?![/*]).*\/[a-z]*[,;]?$|^\s*(test|describe)\b.*\(['"`]|^\s*['"`].*['"`],$/;
   const wide = code.flatMap(({ path, lines }) =>
     lines.flatMap((line, index) =>
       [...line].length > 100 && !unbreakable.test(line) ? [`${path}:${index + 1}`] : [],

@@ -29,7 +29,9 @@ export function useBrowser() {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  /** The test fails if the page throws, breaks its policy, opens a dialog or asks another origin. */
+  /**
+   * The test fails if the page throws, breaks its policy, opens a dialog or asks another origin.
+   */
   async function open(url: string, options: BrowserContextOptions = {}): Promise<Page> {
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, ...options });
     const problems: string[] = [];

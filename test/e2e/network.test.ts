@@ -1,4 +1,6 @@
-/** Networks of real processes in which a node fails and returns. Log files are the only evidence. */
+/**
+ * Networks of real processes in which a node fails and returns. Log files are the only evidence.
+ */
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { afterEach, expect, test } from 'vitest';
 import { RealNetwork } from './real-network.js';

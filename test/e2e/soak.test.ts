@@ -1,4 +1,6 @@
-/** One run of `npm run soak` with a suspended peer. documents.test.ts runs one with a killed peer. */
+/**
+ * One run of `npm run soak` with a suspended peer. documents.test.ts runs one with a killed peer.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

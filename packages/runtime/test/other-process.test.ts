@@ -38,7 +38,9 @@ test.runIf(canOpenTerminal).each([
 });
 
 describe('a node that npx started', () => {
-  /** Runs the node as npx does: as a child of a shell, which waits for it or does something else. */
+  /**
+   * Runs the node as npx does: as a child of a shell, which waits for it or does something else.
+   */
   function runBehindShell(behaviour: Behaviour, script: string, then = 'wait'): SpawnedNode {
     const node = spawnNode(behaviour, {
       quiet: true,

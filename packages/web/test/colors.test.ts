@@ -1,4 +1,6 @@
-/** Colors as color-blind people see them, by the matrices of Machado, Oliveira and Fernandes (2009). */
+/**
+ * Colors as color-blind people see them, by the matrices of Machado, Oliveira and Fernandes (2009).
+ */
 import { expect, test } from 'vitest';
 import { darkColors, lightColors } from '../src/colors.js';
 

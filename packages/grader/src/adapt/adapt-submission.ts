@@ -1,4 +1,6 @@
-/** Drafts the adapter of one submission: finds out how it starts, watches it, and learns from that. */
+/**
+ * Drafts the adapter of one submission: finds out how it starts, watches it, and learns from that.
+ */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { claimPorts } from '@hearsay/cluster/ports/run-ports';

@@ -19,7 +19,9 @@ const answersByWord: readonly (readonly [asked: RegExp, type: string])[] = [
   [/y\/n|\(y\)|yes/i, 'y'],
 ];
 
-/** Whether the program's last words are a question: they end without a line end, or with a colon. */
+/**
+ * Whether the program's last words are a question: they end without a line end, or with a colon.
+ */
 export function isQuestion(said: string): boolean {
   const lines = said.split('\n');
   const last = lines.at(-1) ?? '';

@@ -74,7 +74,9 @@ function readLast(folder: string): Partial<ClassSettings> {
  */
 const keptFile = 'marks-first-version.csv';
 
-/** The rows, by the titles of the columns. There are none if that version never wrote the folder. */
+/**
+ * The rows, by the titles of the columns. There are none if that version never wrote the folder.
+ */
 export function readFirstMarks(folder: string): Record<string, string>[] {
   // There may be no such file, or a spreadsheet may have changed it.
   return attempt(() => parse(readFileSync(sourceIn(folder)), { bom: true, columns: true })) ?? [];

@@ -77,7 +77,9 @@ export class DurationEstimator {
   }
 }
 
-/** How long grading takes, for the reader: without repetitions, and if all failures are repeated. */
+/**
+ * How long grading takes, for the reader: without repetitions, and if all failures are repeated.
+ */
 export function durationText(firstMs: number, confirmationMs: number): string {
   return (
     `takes about ${formatRoughly(firstMs)}, and up to ${formatRoughly(firstMs + confirmationMs)} ` +

@@ -46,7 +46,9 @@ export function writeNetworkPage(
   writeFileSync(join(folder, networkPageName), page.value.html);
 }
 
-/** A class of hundreds would fill the disk with routine events, so only a sample of them is kept. */
+/**
+ * A class of hundreds would fill the disk with routine events, so only a sample of them is kept.
+ */
 function eventsOf(report: ScenarioReport): { events: TranslatedEvent[]; notes: string[] } {
   const all = networkEventsOf(selectEvents(report, Number.POSITIVE_INFINITY).events);
   const evidence = evidenceOf(report);

@@ -30,7 +30,9 @@ export class Replay {
     private readonly reports: readonly ScenarioReport[],
   ) {}
 
-  /** What was done before an expectation was not met; undefined if nothing was, or if it was met. */
+  /**
+   * What was done before an expectation was not met; undefined if nothing was, or if it was met.
+   */
   doneBefore(outcome: Outcome, id: string): string | undefined {
     const found = outcome.verdict === 'pass' ? undefined : this.find(id);
     if (found === undefined) return undefined;

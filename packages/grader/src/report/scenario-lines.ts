@@ -67,7 +67,9 @@ export function scenarioLines(
   ];
 }
 
-/** Results with the same sentence, as of a program that did not start, become one with all names. */
+/**
+ * Results with the same sentence, as of a program that did not start, become one with all names.
+ */
 function byReason(outcomes: readonly Outcome[]): Outcome[] {
   const reasons = new Map<string, Outcome>();
   for (const outcome of outcomes) {

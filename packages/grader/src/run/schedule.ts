@@ -128,7 +128,9 @@ function dependsOnTiming({ verdict, check, isUnseen = false }: Outcome): boolean
   return verdict === 'fail' && (isUnseen || !isLoadIndependent);
 }
 
-/** Changes failures that the load may have caused to `unknown`; otherwise returns the same report. */
+/**
+ * Changes failures that the load may have caused to `unknown`; otherwise returns the same report.
+ */
 function withUncertainFailures(
   report: ScenarioReport,
   wasBusy: (strain: HostLoad) => boolean,

@@ -205,7 +205,9 @@ class CorrectNetwork {
     }
   }
 
-  /** By what a program recognizes a message. Without the time, one with a new time is no new one. */
+  /**
+   * By what a program recognizes a message. Without the time, one with a new time is no new one.
+   */
   private keyOf(id: string): string {
     return this.defect === 'new-times' ? id.slice(id.indexOf(' ') + 1) : id;
   }

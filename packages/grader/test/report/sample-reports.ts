@@ -282,7 +282,9 @@ export function gradeWithoutLoss(): Grade {
   return gradeOf('team-08', { ...rubric, items }, reports);
 }
 
-/** How the program of the sample grade was run. @param text the name and a part of a source file. */
+/**
+ * How the program of the sample grade was run. @param text the name and a part of a source file.
+ */
 export function samplePlayed(text = hostileText): PlayedProgram {
   const adapter = loadAdapter(join(projectFolder, 'adapters/asks-for-its-port.yaml'));
   const scenarios = loadScenarios(

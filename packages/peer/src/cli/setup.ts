@@ -1,4 +1,6 @@
-/** Turns the options of a peer into a node that is ready to run: for the command and the library. */
+/**
+ * Turns the options of a peer into a node that is ready to run: for the command and the library.
+ */
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { type Address, formatAddress, isLoopbackIp, sameAddress } from '@hearsay/common/address';
 import type { Profile } from '@hearsay/common/protocol/agent-message';

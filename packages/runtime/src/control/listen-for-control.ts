@@ -179,7 +179,9 @@ async function bind(server: Server, folder: string, path: string): Promise<strin
   return undefined;
 }
 
-/** Closing a server removes the file at its path, so a file that has replaced its own steps aside. */
+/**
+ * Closing a server removes the file at its path, so a file that has replaced its own steps aside.
+ */
 function unbind({ server, path, identity }: Binding): void {
   const aside = `${path}.${process.pid}`;
   // Renaming fails if the file is gone, or the folder is read-only.

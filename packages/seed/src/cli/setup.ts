@@ -1,4 +1,6 @@
-/** Turns the options of a seed into a node that is ready to run: for the command and the library. */
+/**
+ * Turns the options of a seed into a node that is ready to run: for the command and the library.
+ */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { type Address, formatAddress, isWildcardIp, sameAddress } from '@hearsay/common/address';

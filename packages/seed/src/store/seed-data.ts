@@ -27,7 +27,9 @@ export const deleted = 'deleted';
 const ownValues = new Map([
   /** An Ed25519 key as PKCS #8, in Base64. */
   ['key', /^MC4CAQAwBQYDK2VwBCIEI[\w+/]{43}$/],
-  /** The certificate of that key for TLS, as DER in Base64. The last word shows that it is whole. */
+  /**
+   * The certificate of that key for TLS, as DER in Base64. The last word shows that it is whole.
+   */
   ['tls', /^[\w+/]+=* end$/],
   ['floor', /^\d{0,14}[02468]$/],
 ]);

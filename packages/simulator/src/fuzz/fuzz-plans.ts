@@ -1,4 +1,6 @@
-/** Runs random simulations, and shrinks the plan of each that fails to the least that still fails. */
+/**
+ * Runs random simulations, and shrinks the plan of each that fails to the least that still fails.
+ */
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';

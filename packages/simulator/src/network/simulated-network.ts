@@ -117,7 +117,9 @@ export class SimulatedNetwork {
     return socket;
   }
 
-  /** Sends a datagram to the process that listens there on arrival, if any. `from` may be forged. */
+  /**
+   * Sends a datagram to the process that listens there on arrival, if any. `from` may be forged.
+   */
   sendDatagram(from: Address, to: Address, bytes: Uint8Array): void {
     const [fromId, toId] = [formatAddress(from), formatAddress(to)];
     this.datagramTap?.(fromId, toId, bytes);

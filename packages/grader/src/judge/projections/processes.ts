@@ -23,7 +23,9 @@ class Processes implements Projection {
     return this.loads.get(node) ?? [];
   }
 
-  /** The number of lines typed at a node. A typed command may make a program do anything, even exit. */
+  /**
+   * The number of lines typed at a node. A typed command may make a program do anything, even exit.
+   */
   linesTypedAt(node: NodeName, fromMs: number, toMs = Number.POSITIVE_INFINITY): number {
     return this.typedLines.filter(
       (line) => line.node === node && line.atMs >= fromMs && line.atMs <= toMs,

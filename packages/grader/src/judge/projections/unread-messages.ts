@@ -35,7 +35,9 @@ class UnreadMessages implements Projection {
     if (event.message.kind === 'other') this.messages.getOrCreate(event.from, event.to).push(event);
   }
 
-  /** Whether a message has the sender's port and no other, so that it cannot report another node. */
+  /**
+   * Whether a message has the sender's port and no other, so that it cannot report another node.
+   */
   isAboutSender({ from, text }: UnreadMessage): boolean {
     const own = this.ownPorts.get(from);
     const ports = [...portsIn(text)];

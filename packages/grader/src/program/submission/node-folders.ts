@@ -52,7 +52,9 @@ export class NodeFolders {
 
   constructor(private readonly run: ProgramRun) {}
 
-  /** Builds the program before a node starts, since that may take long. `prepare` reports errors. */
+  /**
+   * Builds the program before a node starts, since that may take long. `prepare` reports errors.
+   */
   async build(values: PlaceholderValues): Promise<void> {
     await this.run.builds?.folderFor(this.run.adapter.replace, this.commonValues(values));
   }

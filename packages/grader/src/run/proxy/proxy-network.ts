@@ -42,7 +42,9 @@ interface EndpointEntry {
 const filesMax = openFilesMax() ?? Number.POSITIVE_INFINITY;
 /** Files for each connection: one to the node that dials, and one to its target. */
 const filesPerConnection = 2;
-/** The share of the allowed files that connections may take; without more, the system drops some. */
+/**
+ * The share of the allowed files that connections may take; without more, the system drops some.
+ */
 const filesShareMax = 0.8;
 /**
  * Connections that one side has ended, of all runs. Many programs open one for each message and
@@ -282,7 +284,9 @@ export class ProxyNetwork extends NodeDirectory {
     if (from !== undefined) this.datagramProxy?.forward({ from, source, to: target }, bytes);
   }
 
-  /** The socket from which a client gets the target's datagrams; a promise if it is not open yet. */
+  /**
+   * The socket from which a client gets the target's datagrams; a promise if it is not open yet.
+   */
   datagramsFor(
     client: NodeName,
     target: NodeName,

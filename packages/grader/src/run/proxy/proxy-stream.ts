@@ -10,7 +10,9 @@ const waitingBytesMax = 262_144;
 /** Time to wait for the rest of a partial piece. It usually comes within a millisecond. */
 const partialPieceMs = 30;
 
-/** Data to forward. It is a promise if an endpoint for one of its addresses must be opened first. */
+/**
+ * Data to forward. It is a promise if an endpoint for one of its addresses must be opened first.
+ */
 export type Translated = Buffer | Promise<Buffer>;
 
 export interface StreamHandler {

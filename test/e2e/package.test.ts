@@ -3,6 +3,7 @@
  * `npm pack`, and from a git URL. Needs the registry, and the ports of the default seeds.
  */
 import { exec } from 'node:child_process';
+import { once } from 'node:events';
 import {
   cpSync,
   existsSync,
@@ -13,13 +14,14 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { version } from '@hearsay/runtime/version';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Markdown, root } from '../markdown.js';
 
 const scratch = mkdtempSync(join(tmpdir(), 'hearsay-package-'));
@@ -48,6 +50,14 @@ function run(command: string, cwd: string) {
   return promisify(exec)(command, { cwd, env }).catch((error) => {
     throw new Error(`${error.message}\n${error.stdout}`);
   });
+}
+
+/** CI runs this file with several versions of Node at once, so they take turns at these ports. */
+async function takeDefaultSeedPorts(): Promise<void> {
+  const turn = createServer();
+  const take = () => once(turn.listen(9299, '127.0.0.1'), 'listening');
+  await vi.waitFor(take, { timeout: 240_000, interval: 200 });
+  onTestFinished(() => void turn.close());
 }
 
 beforeAll(async () => {
@@ -100,6 +110,7 @@ describe.each([
   });
 
   test('hearsay start runs a network without a config.txt, and writes only logs/', async () => {
+    await takeDefaultSeedPorts();
     const before = readdirSync(project);
     const { stdout, stderr } = await run(`npm_config_yes=false ${readmeStart} --for 3s`, project);
     expect(stderr).toContain('no config.txt here: using the three default seeds');

@@ -1,5 +1,5 @@
 // Builds dist/ from the TypeScript sources: the commands and the library with all that they use,
-// the library's types, and the licences of the bundled packages. docs/ARCHITECTURE.md has the why.
+// the library's types, and the licences of the bundled packages. CONTRIBUTING.md has the why.
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join } from 'node:path';

@@ -1,5 +1,5 @@
 // `npm run structure`: lets dependency-cruiser check the direction of all imports, and compares the
-// diagrams of docs/ARCHITECTURE.md with them. With --update, it draws the diagrams again.
+// diagrams of CONTRIBUTING.md with them. With --update, it draws the diagrams again.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,7 +7,7 @@ import { cruise, format } from 'dependency-cruiser';
 import settings, { layers } from '../.dependency-cruiser.js';
 
 process.chdir(fileURLToPath(new URL('..', import.meta.url)));
-const document = 'docs/ARCHITECTURE.md';
+const document = 'CONTRIBUTING.md';
 
 const { output: result } = await cruise(
   readdirSync('packages').map((name) => `packages/${name}/src`),

@@ -11,10 +11,11 @@
  * - `sh yours`: the same, with stand-ins for the files and the machine of the reader
  * - `sh daily`: block after block, in one folder (e2e/daily-use.test.ts)
  * - `sh installed`, `ts`: in a project that has installed Hearsay (e2e/package.test.ts)
+ * - `text`, `mermaid`: an illustration or a diagram, which must not contain a command
  */
 import type { Block } from './markdown.js';
 
-/** The fences of the scripts in PLATFORMS.md, which e2e/documents-platforms.test.ts runs. */
+/** The fences of the scripts in learning-platforms.md, which e2e/documents-platforms.test.ts runs. */
 export const platformScripts = {
   github: 'yaml .github/workflows/grade.yaml',
   classroom50: 'python autograder.py',
@@ -31,11 +32,11 @@ export const runElsewhere: readonly { command: RegExp; file: string; text: strin
   { command: /^npm test$/, file: '.ci/run', text: 'npm run test:all' },
   { command: /^apt-get install (.+)$/, file: '.ci/run', text: 'install_packages $1' },
   // These take minutes, or an hour. CI limits the longest with `--only` or `--quick`.
-  { command: /^npx --no-install lab selftest (.+)$/, file: '.ci/run', text: 'selftest -- $1' },
+  { command: /^hearsay lab selftest (.+)$/, file: '.ci/run', text: 'selftest -- $1' },
   { command: /^npm run bench$/, file: 'test/e2e/bench.test.ts', text: '--quick --json' },
   // The tests of the lab run every study of this list, and e2e/study.test.ts the command.
   {
-    command: /^npx --no-install lab study (\w+)$/,
+    command: /^hearsay lab study (\w+)$/,
     file: 'packages/studies/src/studies.ts',
     text: '$1',
   },
@@ -50,7 +51,7 @@ export function commandsOf({ lines }: Block): string[] {
 
 /** Whether a block starts a node on the reader's machine, which is then run like `sh watch`. */
 export function startsOwnNode({ info, lines }: Block): boolean {
-  return info === 'sh yours' && /^npx --no-install (seed|peer) /.test(lines.at(-1) ?? '');
+  return info === 'sh yours' && /^hearsay (seed|peer) /.test(lines.at(-1) ?? '');
 }
 
 /** Whether a block is the configuration of logrotate, which e2e/documents.test.ts runs. */

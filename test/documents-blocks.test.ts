@@ -15,23 +15,10 @@ const runEverywhere = /^(sh (run|watch|logs|nc|files|lab|yours)|js|js gossip)$/;
 /** The fences that tests run only in one document. */
 const runIn: Readonly<Record<string, readonly string[]>> = {
   'README.md': ['sh installed', 'ts'],
-  'docs/API.md': ['ts'],
-  'docs/DAILY-USE.md': ['sh daily', 'python'],
-  'docs/PLATFORMS.md': Object.values(platformScripts),
+  'docs/guides/library.md': ['ts'],
+  'docs/guides/members-topics-queries.md': ['sh daily', 'python'],
+  'docs/guides/learning-platforms.md': Object.values(platformScripts),
 };
-
-/** Blocks with nothing to run, by their first lines. The output of a command needs no entry. */
-const illustrations: readonly [path: string, firstLine: RegExp, what: string][] = [
-  ['docs/CLI.md', /./, 'the help of a command'],
-  ['docs/', /^\d{4}-\d\d-\d\dT/, 'log lines, which documents.test.ts parses'],
-  ['docs/ARCHITECTURE.md', /^bytes received|^README\.md/, 'a diagram, and the tree of files'],
-  ['docs/DATAGRAMS.md', /^5030 ─/, 'a diagram'],
-  ['docs/FILES.md', / s left /, 'a progress bar'],
-  ['docs/SCENARIOS.md', /^seed-1\/seedlog/, 'an excerpt of a report'],
-  ['docs/PROTOCOL.md', /^address +=/, 'the grammar'],
-  ['docs/GRADING.md', /^not graded: |^first +printf/, 'an excerpt of a report'],
-  ['docs/CLASSES.md', /^corrections\.yaml:\d/, 'an error message'],
-];
 
 /** The adapters with which .ci/run grades the reference programs, without their comments. */
 const referenceAdapters = ['reference', 'reference-graph', 'reference-files'].map((name) =>
@@ -56,23 +43,22 @@ function isCovered({ path, blocks }: Markdown, block: Block, index: number): boo
   const isOutput = before?.section === section && isRun(path, before);
   const [, file] = /^yaml \+?(\S+)$/.exec(info) ?? [];
   if (isRun(path, block)) return true;
-  // `npm run structure` draws these diagrams, and fails if they are outdated.
-  if (info === 'mermaid') return text.startsWith('%% imports in ');
+  const hasCommand = lines.some((line) => /^(\$ |np[mx] |node |hearsay )/.test(line));
+  if (info === 'text' || info === 'mermaid') return !hasCommand;
+  // The hosts of these seeds do not exist here, so the files are only read.
+  if (info === 'text config.txt') return parseConfig(text).ok;
   if (file !== undefined) return isReadLater(file, blocks.slice(index + 1));
   if (info === 'yaml') {
     const isWritten = isOutput && / --out \S+\.yaml$/.test(before.lines.at(-1) ?? '');
     return isWritten || referenceAdapters.includes(text.replaceAll(/^ *#.*\n/gm, ''));
   }
-  if (info !== '' || lines.some((line) => /^(\$ |np[mx] |node )/.test(line))) return false;
-  // The hosts of these seeds do not exist here, so the files are only read.
-  if (path === 'docs/CONFIG.md') return parseConfig(text).ok;
-  const isIllustration = illustrations.some(
-    ([place, firstLine]) => path.startsWith(place) && firstLine.test(lines[0] ?? ''),
-  );
-  return isOutput || isIllustration || isForLogrotate(block);
+  if (info !== '' || hasCommand) return false;
+  // documents.test.ts parses log lines.
+  const isLog = /^\d{4}-\d\d-\d\dT/.test(text);
+  return isOutput || isLog || isForLogrotate(block);
 }
 
-test('every fenced block is run by a test, or is listed as an illustration', () => {
+test('every fenced block is run by a test, or is marked as an illustration', () => {
   const left = all.flatMap((document) =>
     document.blocks
       .filter((block, index) => !isCovered(document, block, index))

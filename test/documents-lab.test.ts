@@ -1,5 +1,5 @@
 /**
- * The reference tables of SCENARIOS.md, GRADING.md and ADAPTERS.md are the schemas, row by row: to
+ * The reference tables of scenarios.md, grading.md and adapters.md are the schemas, row by row: to
  * change a row, change its description in the schema. Every YAML file that they show can be read.
  */
 import { readFileSync } from 'node:fs';
@@ -23,10 +23,10 @@ import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
 import { expect, test } from 'vitest';
 import { codeIn, Markdown, plain, root } from './markdown.js';
 
-const scenarios = new Markdown('docs/SCENARIOS.md');
-const grading = new Markdown('docs/GRADING.md');
-const classes = new Markdown('docs/CLASSES.md');
-const adapters = new Markdown('docs/ADAPTERS.md');
+const scenarios = new Markdown('docs/guides/scenarios.md');
+const grading = new Markdown('docs/guides/grading.md');
+const classes = new Markdown('docs/guides/grading-a-class.md');
+const adapters = new Markdown('docs/guides/adapters.md');
 
 /** The rows of one table below a heading. */
 function rowsBelow(document: Markdown, heading: string, index = 0): readonly (readonly string[])[] {
@@ -105,12 +105,12 @@ const leastScenario = { title: 'A scenario', steps: [{ start: 'everything' }] };
 const leastAdapter = { name: 'A program', seed: { run: 'seed' }, peer: { run: 'peer' } };
 const leastRubric = { title: 'A rubric', items: [{ item: 'x', points: 1, 'shown-by': ['a/b'] }] };
 
-test("SCENARIOS.md's table of a file is its schema, with the defaults", () => {
+test("scenarios.md's table of a file is its schema, with the defaults", () => {
   const parts = partsOf(described(scenarioSchema)).filter(([part]) => !part.startsWith('steps.'));
   compare(rowsBelow(scenarios, 'The file'), parts, scenarioSchema, leastScenario);
 });
 
-test("SCENARIOS.md's tables of steps have all actions and what goes with them, with examples", () => {
+test("scenarios.md's tables of steps have all actions and what goes with them, with examples", () => {
   const { properties = {} } = described(scenarioSchema).properties?.steps?.items || {};
   const says = (key: string): string => properties[key]?.description ?? '';
   const keyOf = (example = ''): string => plain(example).split(':')[0] as string;
@@ -138,7 +138,7 @@ test("SCENARIOS.md's tables of steps have all actions and what goes with them, w
   }
 });
 
-test("SCENARIOS.md's tables of guests are the manners and provocations", () => {
+test("scenarios.md's tables of guests are the manners and provocations", () => {
   const written = [0, 1].map((index) =>
     Object.fromEntries(
       rowsBelow(scenarios, 'Guests', index).map(([name = '', says]) => [plain(name), says]),
@@ -147,7 +147,7 @@ test("SCENARIOS.md's tables of guests are the manners and provocations", () => {
   expect(written).toEqual([manners, provocations]);
 });
 
-test("SCENARIOS.md's table of expectations is the vocabulary", () => {
+test("scenarios.md's table of expectations is the vocabulary", () => {
   const rows = Object.entries(checks).map(([name, check]: [string, Check]) => [
     `\`${name}\``,
     check.rules.length === 16 ? 'any' : check.rules.join(' '),
@@ -160,7 +160,7 @@ test("SCENARIOS.md's table of expectations is the vocabulary", () => {
   expect(rowsBelow(scenarios, 'Expectations')).toEqual(rows);
 });
 
-test('SCENARIOS.md says the intervals of a quick network as they are', () => {
+test('scenarios.md says the intervals of a quick network as they are', () => {
   const tellable = { run: 'x {gossip-seconds} {gossip-count} {liveness-seconds}' };
   const adapter = adapterSchema.parse({ ...leastAdapter, peer: tellable });
   const { timing } = timingOf(adapter, scenarioSchema.parse(leastScenario));
@@ -170,12 +170,12 @@ test('SCENARIOS.md says the intervals of a quick network as they are', () => {
   expect(text).toContain(`a liveness request every ${livenessMs / 1_000} s`);
 });
 
-test("GRADING.md's table of a rubric is its schema", () => {
+test("grading.md's table of a rubric is its schema", () => {
   const parts = partsOf(described(rubricSchema));
   compare(rowsBelow(grading, 'Points'), parts, rubricSchema, leastRubric);
 });
 
-test("ADAPTERS.md's tables of an adapter are its schema, with the defaults", () => {
+test("adapters.md's tables of an adapter are its schema, with the defaults", () => {
   const parts = partsOf(described(adapterSchema));
   // Seeds and peers are started alike; messages and log lines have tables of their own.
   const own = parts.filter(([part]) => !/^(peer|dialect|lines)\./.test(part));
@@ -192,7 +192,7 @@ test("ADAPTERS.md's tables of an adapter are its schema, with the defaults", () 
   );
 });
 
-test("ADAPTERS.md's tables of fields are those that adapters may use", () => {
+test("adapters.md's tables of fields are those that adapters may use", () => {
   const written = [0, 1].map((index) =>
     Object.fromEntries(
       rowsBelow(adapters, 'Fields in braces', index).map(([name = '', says]) => [
@@ -204,7 +204,7 @@ test("ADAPTERS.md's tables of fields are those that adapters may use", () => {
   expect(written).toEqual([placeholders, fieldMeanings]);
 });
 
-test("GRADING.md's table of the self-test is what is promised of the reference and its mutants", () => {
+test("grading.md's table of the self-test is what is promised of the reference and its mutants", () => {
   const rubric = loadRubric(join(root, 'rubrics/2025.yaml'));
   if (!rubric.ok) throw new Error(JSON.stringify(rubric.error));
   const file = join(root, 'packages/lab/reference/mutants.yaml');
@@ -244,7 +244,7 @@ test.each([scenarios, grading, classes])(
   },
 );
 
-test("ADAPTERS.md's example of an adapter is that of the reference submission", () => {
+test("adapters.md's example of an adapter is that of the reference submission", () => {
   const example = adapters.blocks.find(({ lines }) => lines[0] === 'name: reference');
   const file = readFileSync(join(root, 'packages/lab/reference/adapter.yaml'), 'utf8');
   expect(example?.lines.join('\n')).toBe(file.replaceAll(/^#.*\n/gm, '').trim());

@@ -1,5 +1,5 @@
 /**
- * The figures in PERFORMANCE.md are those of the files in docs/benchmarks. After a new measurement
+ * The figures in performance.md are those of the files in docs/benchmarks. After a new measurement
  * `npm run figures` updates the document. A benchmark without a file has no figures there.
  */
 import { existsSync, readFileSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { drawResults, type SavedResults } from '@hearsay/bench/results';
 import { expect, test } from 'vitest';
 import { Markdown, root } from './markdown.js';
 
-const path = 'docs/PERFORMANCE.md';
+const path = 'docs/reference/performance.md';
 const all = Object.entries(benchmarks);
 
 /** Where the results of a benchmark are kept. */
@@ -43,7 +43,7 @@ function measuredLines(name: string, benchmark: Benchmark): string[] {
   ];
 }
 
-test('PERFORMANCE.md has a chapter for each benchmark, with its question, and room for figures', () => {
+test('performance.md has a chapter for each benchmark, with its question, and room for figures', () => {
   const { prose } = new Markdown(path);
   const found = [...prose.matchAll(/^## (.*)$|^<!-- measured: (\w+) -->$/gm)];
   const places = found.flatMap(([, , name], at) =>
@@ -52,7 +52,7 @@ test('PERFORMANCE.md has a chapter for each benchmark, with its question, and ro
   expect(places).toEqual(all.map(([name, { question }]) => [name, question]));
 });
 
-test('the figures in PERFORMANCE.md are those of docs/benchmarks: npm run figures', async () => {
+test('the figures in performance.md are those of docs/benchmarks: npm run figures', async () => {
   const text = readFileSync(join(root, path), 'utf8');
   const current = text.replaceAll(
     /(<!-- measured: (\w+) -->\n).*?(?=<!-- end -->)/gs,

@@ -1,5 +1,5 @@
 /**
- * SIMULATOR.md lists the plans, faults and properties of the simulator. e2e/documents-lab.test.ts
+ * simulator.md lists the plans, faults and properties of the simulator. e2e/documents-lab.test.ts
  * runs its commands.
  */
 import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
@@ -8,7 +8,7 @@ import { properties } from '@hearsay/simulator/properties/properties';
 import { expect, test } from 'vitest';
 import { codeIn, Markdown, plain } from './markdown.js';
 
-const simulator = new Markdown('docs/SIMULATOR.md');
+const simulator = new Markdown('docs/guides/simulator.md');
 
 /** A schema as JSON Schema describes it; only what is used here. */
 interface Described {
@@ -33,7 +33,7 @@ function partsOf({ properties: parts = {} }: Described, prefix = ''): [string, s
 
 const rowsBelow = (heading: string) => simulator.tablesBelow(heading)[0]?.rows ?? [];
 
-test("SIMULATOR.md's table of a plan is its schema, with the defaults", () => {
+test("simulator.md's table of a plan is its schema, with the defaults", () => {
   const rows = rowsBelow('The plan').map(([part = '', says, usual = '']) => {
     const [text] = codeIn(usual);
     return [plain(part), says, text === undefined ? undefined : JSON.parse(text)];
@@ -45,7 +45,7 @@ test("SIMULATOR.md's table of a plan is its schema, with the defaults", () => {
   );
 });
 
-test("SIMULATOR.md's table of faults has every kind, with all that goes with it", () => {
+test("simulator.md's table of faults has every kind, with all that goes with it", () => {
   const faults = Object.entries(faultSchemas).map(([kind, schema]) => {
     const { description, properties: parts = {} } = described(schema);
     return [kind, description, Object.keys(parts).filter((part) => part !== 'kind')];
@@ -56,12 +56,12 @@ test("SIMULATOR.md's table of faults has every kind, with all that goes with it"
   expect(rows).toEqual(faults);
 });
 
-test("SIMULATOR.md's table of properties has all of them", () => {
+test("simulator.md's table of properties has all of them", () => {
   const rows = rowsBelow('Properties').map(([name = '', says]) => [plain(name), says]);
   expect(rows).toEqual(Object.entries(properties));
 });
 
-test('the plan that SIMULATOR.md shows can be played', () => {
+test('the plan that simulator.md shows can be played', () => {
   const shown = simulator.blocks.filter(({ info }) => info.startsWith('yaml '));
   expect(shown.length).toBeGreaterThan(0);
   for (const { lines } of shown) {

@@ -1,5 +1,5 @@
 /**
- * What STUDIES.md shows is what the studies find: its figures are drawn from the tables beside
+ * What studies.md shows is what the studies find: its figures are drawn from the tables beside
  * them, and say what these say. After a change to how figures look, `npm run figures` draws them
  * anew; after a change to a study, run its command again with `--out docs/studies`.
  */
@@ -13,7 +13,7 @@ import { expect, test } from 'vitest';
 import { bytesToAgree, digests, idsOfTwo } from './digest-cost.js';
 import { Markdown, root } from './markdown.js';
 
-const document = new Markdown('docs/STUDIES.md');
+const document = new Markdown('docs/reference/studies.md');
 const columnsHeading = 'The columns of the tables';
 const all = Object.entries(studies);
 
@@ -35,7 +35,7 @@ function rowsOf(name: string): Row[] {
   );
 }
 
-test('STUDIES.md has a chapter for each study, with its question and its command', () => {
+test('studies.md has a chapter for each study, with its question and its command', () => {
   const headings = document.prose.match(/^## .*$/gm)?.map((line) => line.slice(3));
   expect(headings).toEqual([...all.map(([, { question }]) => question), columnsHeading]);
   const commands = document.blocks.filter(({ info }) => info === 'sh lab');
@@ -43,7 +43,7 @@ test('STUDIES.md has a chapter for each study, with its question and its command
   expect(named).toEqual(all.map(([name]) => name));
 });
 
-test("STUDIES.md's table of columns is what the studies measure", () => {
+test("studies.md's table of columns is what the studies measure", () => {
   const rows = document.tablesBelow(columnsHeading)[0]?.rows;
   const known = all.flatMap(([name, { columns }]) =>
     Object.entries(columns).map(([column, { title, isShare }]) => {
@@ -53,7 +53,7 @@ test("STUDIES.md's table of columns is what the studies measure", () => {
   expect(rows).toEqual(known);
 });
 
-test('the bytes by which STUDIES.md compares digests are those of real messages', () => {
+test('the bytes by which studies.md compares digests are those of real messages', () => {
   const [table] = document.tablesBelow(studies.repair?.question ?? '');
   expect(table?.header.slice(2)).toEqual(Object.keys(digests));
   const rows = [300, 4_000].flatMap((messages) =>

@@ -114,7 +114,9 @@ export function plain(text: string): string {
 
 /** All documents of the project. */
 export function documents(): Markdown[] {
-  const ofDocs = readdirSync(join(root, 'docs')).filter((name) => name.endsWith('.md'));
-  const paths = ['README.md', 'CHANGELOG.md', ...ofDocs.map((name) => `docs/${name}`)];
+  const inDocs = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.md'))
+    .map((path) => `docs/${path.replaceAll('\\', '/')}`);
+  const paths = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...inDocs.toSorted()];
   return paths.map((path) => new Markdown(path));
 }

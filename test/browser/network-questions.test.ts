@@ -1,4 +1,4 @@
-/** Each question that the page answers, and its keys, on the simulated runs of docs/SEEING.md. */
+/** Each question that the page answers, and its keys, on the simulated runs of docs/guides/web-view.md. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

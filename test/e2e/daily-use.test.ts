@@ -1,4 +1,4 @@
-/** Types the commands of docs/DAILY-USE.md, and checks what they print and what they do. */
+/** Types the commands of docs/guides/members-topics-queries.md, and checks what they print and what they do. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CONTROL_LIMITS } from '@hearsay/peer/control/protocol';
@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { type Block, Markdown } from '../markdown.js';
 import { DailySession, patiently } from './control-harness.js';
 
-const document = new Markdown('docs/DAILY-USE.md');
+const document = new Markdown('docs/guides/members-topics-queries.md');
 const usedBlocks = new Set<Block>();
 
 function blockWith(text: string): Block {

@@ -1,5 +1,5 @@
 /**
- * docs/CLI.md is made from what the programs' own `--help` prints (`npm run cli-docs` rewrites it).
+ * docs/reference/commands.md is made from what the programs' own `--help` prints (`npm run cli-docs` rewrites it).
  * Every flag in a document exists, and every command in a document or a help can be typed as it
  * stands.
  */
@@ -82,8 +82,8 @@ function titleOf(called: string): string {
   return scripts[called as keyof typeof scripts] ?? called;
 }
 
-test('docs/CLI.md has the help of every command; `npm run cli-docs` rewrites it', async () => {
-  await expect(cliPage).toMatchFileSnapshot(join(root, 'docs/CLI.md'));
+test('docs/reference/commands.md has the help of every command; `npm run cli-docs` rewrites it', async () => {
+  await expect(cliPage).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'));
 });
 
 /** All that stands in code font or in a fenced block, a line each; YAML has flags of others. */

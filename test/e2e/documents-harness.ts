@@ -22,6 +22,8 @@ const commandTimeoutMs = 240_000;
 /** Milliseconds in which Ctrl-C must have ended a command. */
 const exitTimeoutMs = 10_000;
 const ip = '127.0.0.1';
+/** The search path of a reader who has followed the README, and so can type `hearsay`. */
+const pathWithHearsay = [join(root, 'node_modules/.bin'), process.env.PATH].join(delimiter);
 
 /** The ports that the documents use: of the seeds in config.txt, and of two peers. */
 const seedPorts = ['5001', '5002', '5003'];
@@ -127,7 +129,7 @@ export class Session {
   protected readonly ports = new Map<string, number>();
   private readonly config = join(this.folder, 'config.txt');
   private readonly logDir = join(this.folder, 'logs');
-  private readonly path = [...netcatFolders(this.folder), process.env.PATH].join(delimiter);
+  private readonly path = [...netcatFolders(this.folder), pathWithHearsay].join(delimiter);
   private readonly commands: RunningCommand[] = [];
 
   constructor() {
@@ -193,7 +195,9 @@ export class Session {
 
   /** The environment of a person who has set nothing but where config, logs and sockets are. */
   private environment(): NodeJS.ProcessEnv {
-    const set = Object.entries(process.env).filter(([name]) => !/^HEARSAY_|_COLOR$/.test(name));
+    const set = Object.entries(process.env).filter(
+      ([name]) => !/^HEARSAY_|_COLOR$|^npm_(lifecycle|command)/.test(name),
+    );
     return {
       ...Object.fromEntries(set),
       PATH: this.path,

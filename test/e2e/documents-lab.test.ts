@@ -95,7 +95,8 @@ const recipes: readonly Recipe[] = [
     // It accepts only the results of a full run.
     command: /^npm run figures$/,
     prepare: (project) => replaceIn(join(project, 'docs/benchmarks/parts.json'), 'quick', 'full'),
-    check: (read) => expect(read('docs/PERFORMANCE.md')).toMatch(/^One round on .*parts\.json/m),
+    check: (read) =>
+      expect(read('docs/reference/performance.md')).toMatch(/^One round on .*parts\.json/m),
   },
 ];
 
@@ -128,11 +129,6 @@ function missing(shown: readonly string[], printed: readonly string[]): string[]
   });
 }
 
-/** npx takes longer than most commands, so only the first block of a document goes through it. */
-function withoutNpx(command: string): string {
-  return command.replace('npx --no-install ', 'node_modules/.bin/');
-}
-
 /** Types the commands of a block, and compares what they print with the block below it. */
 async function follow(session: Session, project: string, blocks: readonly Block[], block: Block) {
   const below = blocks[blocks.indexOf(block) + 1];
@@ -146,8 +142,7 @@ async function follow(session: Session, project: string, blocks: readonly Block[
     const recipe = recipes.find(({ command }) => command.test(line));
     recipe?.prepare?.(project, line);
     const command = shortcuts.reduce((text, [long, short]) => text.replace(long, short), line);
-    const typed = block === blocks.find(isTyped) ? command : withoutNpx(command);
-    const { exit, stdout, stderr, transcript } = await session.run(typed, project);
+    const { exit, stdout, stderr, transcript } = await session.run(command, project);
     if (transcript.includes('the machine was too busy to tell')) return;
     printed.push(...stdout.split('\n'), ...stderr.split('\n'));
     const exits = recipe?.exits ?? [line === commands.at(-1) ? exitOf(shown) : 0];

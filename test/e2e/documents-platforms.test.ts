@@ -1,5 +1,5 @@
 /**
- * Makes the archive with the command of PLATFORMS.md, and grades with it as each platform does: by
+ * Makes the archive with the command of learning-platforms.md, and grades with it as each platform does: by
  * the document's own script, in the folders and with the variables that the platform provides.
  */
 import {
@@ -20,7 +20,7 @@ import { handIn, setUpCourse } from './documents-course.js';
 import { Session } from './documents-harness.js';
 import { recipeNode, runWorkflow } from './documents-workflow.js';
 
-const { blocks } = new Markdown('docs/PLATFORMS.md');
+const { blocks } = new Markdown('docs/guides/learning-platforms.md');
 const session = new Session();
 const at = (...path: string[]): string => join(session.folder, ...path);
 const read = (...path: string[]): string => readFileSync(at(...path), 'utf8');

@@ -2,7 +2,7 @@
  * Types the commands that the documents show, and checks what they do. The word after `sh` at a
  * block's fence says how; document-blocks.ts lists these words.
  *
- * `npm test` types those of README.md and START.md, `npm run test:all` also all others. Ports,
+ * `npm test` types those of README.md and getting-started.md, `npm run test:all` also all others. Ports,
  * config file and log folder are replaced by the test's own, and networks end after 8 seconds.
  * Commands within a sentence are not run; documents-flags.test.ts checks their options.
  */
@@ -15,25 +15,20 @@ import { commandsOf, isForLogrotate, startsOwnNode } from '../document-blocks.js
 import { codeIn, documents, root } from '../markdown.js';
 import { DocumentNetwork, Session } from './documents-harness.js';
 
-/**
- * What a long-running command prints when it works, and what when Ctrl-C has ended it. npx puts a
- * shell between, which takes a SIGINT that a whole process group gets for its own as well, and dies
- * of it; that the node itself ends in good order, its last line says.
- */
-const node = { ends: / stopped reason=SIGINT$/, exits: [0, 'SIGINT'], seeds: false };
+/** What a long-running command prints when it works, and when Ctrl-C has ended it. */
+const node = { ends: / stopped reason=SIGINT$/, seeds: false };
 const watchedCommands = [
   {
     command: /^npm start\b/,
     works: /^\S+ 5 peers · messages [1-9]/,
     ends: /^messages +\d+ made/,
-    exits: [0],
     seeds: false,
   },
-  { command: /^npx .*\bseed\b/, works: / seed-started /, ...node },
-  { command: /^npx .*\bpeer\b.* --transport udp/, works: / peer-started .*transport=udp/, ...node },
-  { command: /^npx .*\bpeer\b.* --share docs/, works: / peer-started .*share=docs/, ...node },
-  { command: /^npx .*(hearsay|--overlay) mesh/, works: / peer-started .*overlay=mesh/, ...node },
-  { command: /^npx .*\bpeer\b/, works: / majority-reached /, ...node, seeds: true },
+  { command: /^hearsay seed\b/, works: / seed-started /, ...node },
+  { command: /^hearsay peer\b.* --transport udp/, works: / peer-started .*transport=udp/, ...node },
+  { command: /^hearsay peer\b.* --share docs/, works: / peer-started .*share=docs/, ...node },
+  { command: /^hearsay (mesh|.* --overlay mesh)/, works: / peer-started .*overlay=mesh/, ...node },
+  { command: /^hearsay peer\b/, works: / majority-reached /, ...node, seeds: true },
 ];
 
 const fenced = documents().flatMap(({ path, blocks }) =>
@@ -73,9 +68,7 @@ async function withSharingPeer(act: (session: Session) => Promise<void>): Promis
   const session = new Session();
   try {
     await session.begin();
-    const sharingPeer = session.start(
-      'exec npx --no-install peer --share docs --no-seeds --port 6001',
-    );
+    const sharingPeer = session.start('exec hearsay peer --share docs --no-seeds --port 6001');
     await sharingPeer.untilPrinted(/ peer-started /);
     await act(session);
   } finally {
@@ -118,7 +111,7 @@ describe('the commands', () => {
       const running = session.start(`exec ${command}`);
       await running.untilPrinted(sign.works);
       expect(running.exit, running.transcript()).toBeUndefined();
-      expect(sign.exits, running.transcript()).toContain(await running.interrupt());
+      expect(await running.interrupt(), running.transcript()).toBe(0);
       if (!sign.seeds)
         expect(session.nodesCutShort(), 'every node writes its last records').toEqual([]);
       expect(running.transcript()).toMatch(new RegExp(sign.ends, 'm'));
@@ -195,7 +188,7 @@ describe('the commands', () => {
       writeFileSync(file, session.localize(lines.join('\n')));
       const { exit, stdout, transcript } = await session.run(`node --input-type=module < ${file}`);
       expect(exit, transcript).toBe(0);
-      expect(stdout).toBe(`${statSync(join(root, 'docs/PROTOCOL.md')).size} bytes\n`);
+      expect(stdout).toBe(`${statSync(join(root, 'docs/reference/protocol.md')).size} bytes\n`);
     });
   });
 

@@ -134,6 +134,6 @@ test('the commands talk to a peer of the library, and fetch what it shares', asy
   command.child.stdin.write('hello\n');
   // It would not be the first if the command had sent an automatic message.
   await command.printed(/gossip-received \S+:GOSSIP1:echo-hello /);
-  await node([peerCommand, 'get', 'API.md', '--connect', address], folder);
-  expect(readFileSync(join(folder, 'API.md'))).toEqual(readFileSync(join(root, 'docs/API.md')));
+  await node([peerCommand, 'get', 'library.md', '--connect', address], folder);
+  expect(readFileSync(join(folder, 'library.md'))).toEqual(readFileSync(join(root, 'docs/guides/library.md')));
 });

@@ -79,7 +79,7 @@ afterAll(() => rmSync(scratch, { recursive: true }));
 test('the archive is under 3 MB, and has the manual and licences but no sources or tests', async () => {
   expect(statSync(archive).size).toBeLessThan(3e6);
   const paths = (await run(`tar -tzf "${archive}"`, scratch)).stdout.split('\n');
-  for (const path of ['README.md', 'docs/API.md', 'dist/THIRD-PARTY-LICENSES.txt']) {
+  for (const path of ['README.md', 'docs/guides/library.md', 'dist/THIRD-PARTY-LICENSES.txt']) {
     expect(paths).toContain(`package/${path}`);
   }
   expect(paths.filter((path) => /(?<!\.d)\.ts$|\/test\/|\/logs\//.test(path))).toEqual([]);
@@ -134,8 +134,8 @@ describe.each([
     await expect(npx('hearsay strat')).rejects.toThrow('Did you mean hearsay start?');
   });
 
-  test('the examples of README.md and API.md pass the type checker and print what is shown', async () => {
-    const blocks = ['README.md', 'docs/API.md'].flatMap((path) => new Markdown(path).blocks);
+  test('the examples of README.md and library.md pass the type checker and print what is shown', async () => {
+    const blocks = ['README.md', 'docs/guides/library.md'].flatMap((path) => new Markdown(path).blocks);
     const examples = blocks.flatMap(({ info, lines }, at) =>
       info === 'ts' ? [{ file: `example-${at}`, lines, output: blocks[at + 1]?.lines }] : [],
     );

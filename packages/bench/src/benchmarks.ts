@@ -1,5 +1,5 @@
 /**
- * All benchmarks, in the order of docs/PERFORMANCE.md. Each has the same name as its file, by which
+ * All benchmarks, in the order of docs/reference/performance.md. Each has the same name as its file, by which
  * the process of a trial finds it.
  */
 

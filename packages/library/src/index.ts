@@ -1,4 +1,4 @@
-/** `hearsay`: seeds and peers inside your own program. See docs/API.md. */
+/** `hearsay`: seeds and peers inside your own program. See docs/guides/library.md. */
 import { PeerClient } from './connected-peer.js';
 import { EmbeddedPeer } from './embedded-peer.js';
 import { EmbeddedSeed } from './embedded-seed.js';

@@ -64,9 +64,9 @@ test('a wrong seed is refused with its line in the config, or its index in the l
   }
 });
 
-test('every option is a flag with a shipped type, or has its own type and a row in API.md', () => {
+test('every option is a flag with a shipped type, or has its own type and a row in library.md', () => {
   const types = readFileSync(join(root, 'packages/library/src/types.ts'), 'utf8');
-  const { prose } = new Markdown('docs/API.md');
+  const { prose } = new Markdown('docs/guides/library.md');
   const own = [...peerOptionNames, ...seedOptionNames].filter(
     (name) => !shippedDeclaration().includes(`\n    ${name}: `),
   );

@@ -1,4 +1,4 @@
-/** All studies by name, in the order of docs/STUDIES.md. */
+/** All studies by name, in the order of docs/reference/studies.md. */
 import { attack } from './attack.js';
 import { degrees } from './degrees.js';
 import { detection } from './detection.js';

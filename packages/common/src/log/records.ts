@@ -1,6 +1,6 @@
 /**
  * Every log record, with its meaning, its fields and how it is shown. The types of the records, the
- * log lines and their parser are derived from this table. A test compares the table in PROTOCOL.md
+ * log lines and their parser are derived from this table. A test compares the table in protocol.md
  * with the fields and the comments here.
  *
  * A field is a text, a number or a list of node addresses, and `?` marks an optional one. Fields

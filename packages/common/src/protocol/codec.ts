@@ -77,7 +77,7 @@ export function decode(text: string): Decoded {
   return isRequest ? success({ ...respelled.value, timestamp: requestTime }) : respelled;
 }
 
-/** Decodes a message that is spelled as in docs/PROTOCOL.md. */
+/** Decodes a message that is spelled as in docs/reference/protocol.md. */
 export function decodeStandard(text: string): Decoded {
   const colon = text.indexOf(':');
   const title =

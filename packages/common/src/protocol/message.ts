@@ -1,6 +1,6 @@
 /**
  * The messages of the network. Their texts are those of most public programs of the assignment;
- * docs/PROTOCOL.md compares them with the assignment.
+ * docs/reference/protocol.md compares them with the assignment.
  *
  * Timestamps are kept as text, because a reply must repeat them exactly.
  */

@@ -1,7 +1,7 @@
 /**
  * Reads rubrics: the items that one edition of the assignment requires, and their points. Several
  * rubrics can weigh the same scenarios differently. This schema defines `rubrics/*.yaml`, and its
- * descriptions are the reference in docs/GRADING.md.
+ * descriptions are the reference in docs/guides/grading.md.
  */
 
 import { readdirSync } from 'node:fs';

@@ -202,7 +202,7 @@ export function selftestFailures(
     });
 }
 
-/** The table as Markdown, for docs/GRADING.md. */
+/** The table as Markdown, for docs/guides/grading.md. */
 export function selftestMarkdown(results: readonly VariationResult[]): string[] {
   const rows = results.map(
     ({ variation: { name, about }, lost, earned }) =>

@@ -101,7 +101,7 @@ function startHelp(problem: string, folder: string): string {
   return (
     `${problem}\n` +
     `The programs' output is in ${relative('', folder)}. Write the adapter by hand: ` +
-    'docs/ADAPTERS.md has an example.'
+    'docs/guides/adapters.md has an example.'
   );
 }
 

@@ -77,7 +77,7 @@ const program = {
     'lab sim --loss 5% --churn 2m': 'lost packets, and peers that restart',
     'lab sim plan.yaml --trace story': 'runs a plan and keeps the log files',
   },
-  args: { usage: '[PLAN]', help: 'file with a plan (docs/SIMULATOR.md); options override it' },
+  args: { usage: '[PLAN]', help: 'file with a plan (docs/guides/simulator.md); options override it' },
   options: {
     peers: count('--peers N', asInPlan(usual.peers), [1, 200_000, 100], {
       heading: 'Nodes:',

@@ -1,6 +1,6 @@
 /**
  * The protocol of the control socket: one JSON object per line. Its methods and results are those
- * of the agent. docs/DAILY-USE.md describes it.
+ * of the agent. docs/guides/members-topics-queries.md describes it.
  */
 import { isUtf8 } from 'node:buffer';
 import type { Message, Tags } from '@hearsay/common/api';

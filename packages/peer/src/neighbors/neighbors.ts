@@ -1,6 +1,6 @@
 /**
  * The neighbors of a peer: connecting, accepting, replacing and removing them. These rules keep the
- * number of connections stable and the network connected (docs/PROTOCOL.md, Overlay):
+ * number of connections stable and the network connected (docs/reference/protocol.md, Overlay):
  * - a new peer picks `neighborsMin` neighbors by rank, and accepts up to `neighborsMax`;
  * - a lost neighbor is replaced by the end that dialed it, or by an end that has too few left;
  * - two peers have one connection: if both dial at the same time, that of the smaller address

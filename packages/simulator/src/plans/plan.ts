@@ -2,7 +2,7 @@
  * The plan of a simulated run: its nodes, its network and its faults. A run depends on nothing
  * else, so a file with the plan repeats it.
  *
- * This schema is the grammar, and its descriptions are the reference in docs/SIMULATOR.md. Times
+ * This schema is the grammar, and its descriptions are the reference in docs/guides/simulator.md. Times
  * are milliseconds of virtual time from the start; nodes are called `seed 1`, `peer 3`.
  */
 import { LIMITS, type Limits } from '@hearsay/common/limits';
@@ -272,7 +272,7 @@ export const planSchema = z
     limits: z
       .partialRecord(z.enum(limitNames), positive)
       .default({})
-      .describe('changed limits, by their names in PROTOCOL.md'),
+      .describe('changed limits, by their names in protocol.md'),
     network: network.prefault({}).describe('delays and losses of the network'),
     churn: churn.nullable().default(null).describe('peers that stop and start again at random'),
     files: files.nullable().default(null).describe('files that peers share and fetch'),

@@ -5,7 +5,7 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { Member } from '../cluster/cluster-member.js';
 
-/** Names and descriptions, as in docs/SIMULATOR.md. */
+/** Names and descriptions, as in docs/guides/simulator.md. */
 export const properties = {
   'delivered-once': 'no process accepts a message twice, nor after a restart with its state',
   'delivered-if-made':

@@ -1,6 +1,6 @@
 /**
  * What one line says about a network. Log lines and the events of the lab both become these.
- * docs/SEEING.md has the kinds that the lab writes; `read/log-line-event.ts` has those of logs.
+ * docs/guides/web-view.md has the kinds that the lab writes; `read/log-line-event.ts` has those of logs.
  */
 
 import type { NodeRole } from '@hearsay/common/address';

@@ -1,6 +1,6 @@
 /**
  * `events.ndjson`: the runs that the lab has recorded. Each has one line with its verdicts, and
- * then one line for each event. docs/SEEING.md describes the format.
+ * then one line for each event. docs/guides/web-view.md describes the format.
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';

@@ -1,7 +1,7 @@
 /**
  * An adapter describes how to start, feed and read one implementation of the assignment, so that it
  * can be judged unchanged. This schema is the grammar of the YAML file; its descriptions become the
- * reference in docs/ADAPTERS.md.
+ * reference in docs/guides/adapters.md.
  *
  * Texts with `{fields}` are templates, which the lab fills in or reads back (`template.ts`).
  * Command lines use the {@link placeholders}.

@@ -1,6 +1,6 @@
 /**
  * The grammar of scenarios: a network, what happens to it, and what is expected, as a YAML file.
- * The descriptions below become the reference in docs/SCENARIOS.md.
+ * The descriptions below become the reference in docs/guides/scenarios.md.
  *
  * Steps run in order. Consecutive expectations are awaited together, and their deadlines count from
  * the step before them. Those that must always hold are checked from their position to the end.

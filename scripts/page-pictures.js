@@ -1,4 +1,4 @@
-// `npm run page-pictures`: makes the screenshots in docs/seeing/, from the plans in
+// `npm run page-pictures`: makes the screenshots in docs/pictures/, from the plans in
 // examples/seeing/ and from a graded program. Needs Chromium: CHROME_PATH, or /usr/bin/chromium.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -55,8 +55,8 @@ try {
     const page = await browser.newPage({ viewport: { width: 1200, height: 820 }, colorScheme });
     await page.goto(url);
     await page.locator('.panel :is(li, tbody tr)').first().waitFor();
-    await page.screenshot({ path: join(root, `docs/seeing/${name}.png`) });
-    process.stdout.write(`docs/seeing/${name}.png\n`);
+    await page.screenshot({ path: join(root, `docs/pictures/${name}.png`) });
+    process.stdout.write(`docs/pictures/${name}.png\n`);
   }
 } finally {
   await browser.close();

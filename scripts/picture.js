@@ -1,6 +1,6 @@
-// `npm run picture`: draws docs/network.svg, the picture in the README. It runs `npm start` in a
-// terminal, kills a peer, and turns the screen on which a new one joins into SVG. Each text has its
-// own place and length, so that columns stay aligned in any font. Needs `script` (util-linux).
+// `npm run picture`: draws docs/pictures/network.svg. It runs `npm start` in a terminal, kills a
+// peer, and turns the screen on which a new one joins into SVG. Each text has its own place and
+// length, so that columns stay aligned in any font. Needs `script` (util-linux).
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -72,4 +72,4 @@ const svg = `<svg xmlns="http://www.w3.org/2000/svg" ${size} role="img" aria-lab
 ${texts.join('')}</g>
 </svg>
 `;
-writeFileSync(new URL('../docs/network.svg', import.meta.url), svg);
+writeFileSync(new URL('../docs/pictures/network.svg', import.meta.url), svg);

@@ -24,7 +24,7 @@ import {
 import { root } from '../markdown.js';
 import { hasBrowser, launchBrowser } from './browser.js';
 
-const pictures = ['docs', 'docs/studies', 'docs/benchmarks'].flatMap((folder) =>
+const pictures = ['docs/pictures', 'docs/studies', 'docs/benchmarks'].flatMap((folder) =>
   readdirSync(join(root, folder)).flatMap((name) =>
     name.endsWith('.svg') ? [`${folder}/${name}`] : [],
   ),

@@ -29,6 +29,7 @@ export const platformScripts = {
 export const runElsewhere: readonly { command: RegExp; file: string; text: string }[] = [
   // These would remove the packages that the test uses, run it in itself, or need root.
   { command: /^npm ci$/, file: 'scripts/prepare.js', text: "['ci'," },
+  { command: /^npm link$/, file: 'test/e2e/package.test.ts', text: ' npm link`' },
   { command: /^npm test$/, file: '.ci/run', text: 'npm run test:all' },
   { command: /^apt-get install (.+)$/, file: '.ci/run', text: 'install_packages $1' },
   // These take minutes, or an hour. CI limits the longest with `--only` or `--quick`.

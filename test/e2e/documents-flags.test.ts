@@ -1,7 +1,7 @@
 /**
- * docs/reference/commands.md is made from what the programs' own `--help` prints (`npm run cli-docs` rewrites it).
- * Every flag in a document exists, and every command in a document or a help can be typed as it
- * stands.
+ * docs/reference/commands.md is made from the programs' own `--help` (`npm run cli-docs` rewrites
+ * it). Every flag in a document exists, and every command in a document or a help can be typed as
+ * it stands.
  */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -21,8 +21,9 @@ async function helpText([program, ...words]: readonly string[]): Promise<string>
 const controlCommands = ['members', 'publish', 'ask', 'monitor', 'tag', 'leave'];
 
 const labCommands = [
+  ...['start', 'watch', 'graph', 'soak'],
   ...['run', 'adapt', 'check', 'grade', 'grade-all', 'merge', 'gradescope', 'selftest'],
-  ...['watch', 'sim', 'study', 'fuzz', 'fuzz-parsers'],
+  ...['sim', 'study', 'fuzz', 'fuzz-parsers'],
 ];
 
 /** The programs, by the words that call each, and their helps; `lab` is also what its parts are. */
@@ -38,9 +39,6 @@ const programs = await Promise.all(
       ['peer', 'get'],
       ['peer'],
       ['bench'],
-      ['lab', 'start'],
-      ['lab', 'soak'],
-      ['lab', 'graph'],
     ],
     ...[...labCommands.map((part) => ['lab', part]), ['lab']],
   ].map(async (words) => ({ words, help: await helpText(words) })),
@@ -54,36 +52,48 @@ function flagsOf(help: string): string[] {
   return flags.filter((flag) => flag !== '--help' && flag !== '--version') as string[];
 }
 
-const cliPage = `# Commands
-
-This page is what \`--help\` prints. \`npm start\`, \`npm run soak\` and \`npm run bench\` take
-their options behind \`--\`: \`npm start -- --peers 8\`. Type the other commands in the project's
-folder, after \`npm ci\`, or in a project that has [installed Hearsay](../README.md#install).
-
-- Every option has an environment variable: \`--log-dir\` is \`HEARSAY_LOG_DIR\`. The option counts
-  before the variable, and an empty variable counts as not set. \`HEARSAY_TAG\` and
-  \`HEARSAY_TOPIC\` are only for \`peer\`.
-- Times are \`500ms\`, \`5s\`, \`2m\`; a number alone is seconds.
-
-${programs
-  .toSorted((a, b) => order(a.words) - order(b.words))
-  .map(({ words, help }) => `## ${titleOf(words.join(' '))}\n\n\`\`\`\n${help.trim()}\n\`\`\`\n`)
-  .join('\n')}`;
-
-/** The nodes first, then what `npm` starts, then the lab. */
-function order([program = '', part = '']: readonly string[]): number {
-  if (part === 'mesh' || controlCommands.includes(part)) return 1.2;
-  if (program !== 'lab') return ['hearsay', 'seed', 'peer', 'bench'].indexOf(program) - 1;
-  return ['start', 'soak', 'graph'].includes(part) ? 1.5 : 3;
+/** A row for each command: how it is typed, and the first sentence of its help. */
+function rowsOf(commands: readonly string[]): string {
+  const rows = commands.map((command) => {
+    const help = programs.find(({ words }) => words.join(' ') === command)?.help ?? '';
+    const summary = help
+      .split('\n\n')[1]
+      ?.replaceAll('\n', ' ')
+      .split(/(?<=\.) /)[0];
+    const typed =
+      command === 'bench' ? 'npm run bench' : command.replace(/^(hearsay )?/, 'hearsay ');
+    return `| \`${typed}\` | ${summary} |`;
+  });
+  return ['| command | what it does |', '| --- | --- |', ...rows].join('\n');
 }
 
-function titleOf(called: string): string {
-  const scripts = { 'lab start': 'npm start', 'lab soak': 'npm run soak', bench: 'npm run bench' };
-  return scripts[called as keyof typeof scripts] ?? called;
-}
+const commandsPage = `# Commands
 
-test('docs/reference/commands.md has the help of every command; `npm run cli-docs` rewrites it', async () => {
-  await expect(cliPage).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'));
+This page lists all commands. Add \`--help\` to a command to see its options, their defaults and examples.
+
+- Times are written \`500ms\`, \`5s\` or \`2m\`. A number without a unit means seconds.
+- Every option has an environment variable. For example, \`HEARSAY_LOG_DIR\` sets \`--log-dir\`. If both are given, the
+  option wins. An empty variable counts as not set. Only \`hearsay peer\` reads \`HEARSAY_TAG\` and \`HEARSAY_TOPIC\`.
+- With npm, options follow two dashes, as in \`npm start -- --peers 8\`.
+
+## Running nodes
+
+${rowsOf(['seed', 'peer', 'hearsay mesh', 'peer keygen', 'peer search', 'peer get'])}
+
+## Talking to a running peer
+
+${rowsOf(controlCommands.map((part) => `hearsay ${part}`))}
+
+## The lab
+
+The lab is the tool that tests, grades and simulates networks. \`npm start\` and \`hearsay start\` both run
+\`hearsay lab start\`.
+
+${rowsOf([...labCommands.map((part) => `lab ${part}`), 'bench'])}
+`;
+
+test('commands.md lists every command; `npm run cli-docs` rewrites it', async () => {
+  await expect(commandsPage).toMatchFileSnapshot(join(root, 'docs/reference/commands.md'));
 });
 
 /** All that stands in code font or in a fenced block, a line each; YAML has flags of others. */
@@ -121,7 +131,7 @@ function callOf(command: string): string | undefined {
   if (script === 'bench') return `bench ${words}`;
   if (script === 'example:datagram') return `lab graph ${words}`;
   if (script !== undefined) return `lab ${script} ${words}`;
-  const called = /^npx (?:--no-install |(?=hearsay))(.+)$/.exec(command)?.[1];
+  const called = /^(?:npx --no-install |(?:npx )?(?=hearsay))(.+)$/.exec(command)?.[1];
   return called?.replace(/^hearsay start/, 'lab start').replace(/^hearsay (?=seed|peer|lab)/, '');
 }
 
@@ -132,7 +142,7 @@ function canBeTyped(command: string): boolean {
     const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
     const withoutFilter = command.replace(/^(npm run test:only) -- [\w./]+$/, '$1');
     const [, script] = /^npm (?:run )?([a-z]+(?:[:-][a-z\d]+)*)$/.exec(withoutFilter) ?? [];
-    return /^npm (ci|pack|install \S+)$/.test(command) || Object.hasOwn(scripts, script ?? '');
+    return /^npm (ci|pack|link|install \S+)$/.test(command) || Object.hasOwn(scripts, script ?? '');
   }
   const program = programs.find(({ words }) => `${call} `.startsWith(`${words.join(' ')} `));
   if (program === undefined) return false;
@@ -141,7 +151,7 @@ function canBeTyped(command: string): boolean {
 }
 
 test('every command in a document, also within a sentence, can be typed as it stands', () => {
-  const commands = texts.filter((text) => /^np[mx] /.test(text));
+  const commands = texts.filter((text) => /^(np[mx]|hearsay) /.test(text));
   expect(commands.length).toBeGreaterThan(15);
   const remedy = "name only Hearsay's commands with their flags, and the scripts of package.json";
   expect(

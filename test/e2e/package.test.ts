@@ -89,6 +89,14 @@ test('README.md shows no other commands for an installed package than the two th
   expect(otherCommands).toEqual([]);
 });
 
+test('npm link puts hearsay on the path, and its hints then need no npx', async () => {
+  const prefix = join(scratch, 'prefix');
+  mkdirSync(prefix);
+  await run(`npm_config_prefix="${prefix}" npm link`, root);
+  const { stdout } = await run(`PATH="${prefix}/bin:$PATH" hearsay peer --help`, scratch);
+  expect(stdout).toContain('Examples:\n  hearsay peer');
+});
+
 describe.each([
   ['the archive', archive, tsc7],
   ['a git URL', `git+${pathToFileURL(repository)}`, tsc6],
@@ -135,7 +143,9 @@ describe.each([
   });
 
   test('the examples of README.md and library.md pass the type checker and print what is shown', async () => {
-    const blocks = ['README.md', 'docs/guides/library.md'].flatMap((path) => new Markdown(path).blocks);
+    const blocks = ['README.md', 'docs/guides/library.md'].flatMap(
+      (path) => new Markdown(path).blocks,
+    );
     const examples = blocks.flatMap(({ info, lines }, at) =>
       info === 'ts' ? [{ file: `example-${at}`, lines, output: blocks[at + 1]?.lines }] : [],
     );

@@ -84,7 +84,7 @@ test('a breach is named, with a command that plays it again, and the exit code i
   const { exit, stdout } = await session.run(command, folder);
   expect(exit).toBe(1);
   expect(stdout).toMatch(/properties \d+ do(es)? not hold/);
-  const [, variables, words] = /again: (.*) npx --no-install lab (.*)/.exec(stdout) ?? [];
+  const [, variables, words] = /again: (.*) hearsay lab (.*)/.exec(stdout) ?? [];
   const again = await session.run(`${variables} ${lab} ${words}`, folder);
   const withoutSpeed = (text: string) => text.replace(/^speed .*/m, '');
   expect(withoutSpeed(again.stdout)).toBe(withoutSpeed(stdout));

@@ -6,6 +6,7 @@
  * its connections are replaced. Only then does a new peer start in its place, on a new port: the
  * others know the key of the old address, and would refuse another one there.
  */
+
 import { once } from 'node:events';
 import { relative, resolve } from 'node:path';
 import { portMax } from '@hearsay/common/address';
@@ -25,6 +26,7 @@ import type { Cli } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { makeNonBlocking } from '@hearsay/runtime/cli/terminal';
+import { typedCommand } from '@hearsay/runtime/cli/typed-command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { webOptions } from '@hearsay/web/web-options';
 import { LocalCluster, type StartError } from '../processes/local-cluster.js';
@@ -93,7 +95,7 @@ export async function start(options: StartOptions, cli: Cli): Promise<number> {
   const pageLines = page === undefined ? [] : [`see it in the browser: ${page.url}`];
   const code = await new LiveNetwork(options, checked, pageLines, cli).run();
   const folder = shellWord(displayPath(options.logDir));
-  if (page && code === 0) cli.tell(`to see it again: npx hearsay lab watch ${folder}`);
+  if (page && code === 0) cli.tell(`to see it again: ${typedCommand('lab watch')} ${folder}`);
   return code;
 }
 
@@ -328,7 +330,7 @@ function defaultSeedLines({ isDefault, config }: PreflightResult, options: Start
   const tls = transportOf(options) === 'tls' ? ' --transport tls' : '';
   return [
     'no config.txt here: using the three default seeds, 127.0.0.1:5001 to 5003',
-    `to join: npx hearsay peer --config ${shellWord(displayPath(config))}${tls}`,
+    `to join: ${typedCommand('peer')} --config ${shellWord(displayPath(config))}${tls}`,
   ];
 }
 

@@ -16,6 +16,7 @@ import { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-super
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { type Cli, interruptedCode } from '@hearsay/runtime/cli/command';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
+import { typedCommand } from '@hearsay/runtime/cli/typed-command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { isFolder, runsOption } from './grading.js';
 import { labCommand } from './lab-command.js';
@@ -87,7 +88,7 @@ export const adaptCommand = labCommand(program, async ({ out, runs }, cli) => {
     cli.note([
       `${kinds} not understood; the end of the draft lists them.`,
       'Correct the draft, then check it:',
-      `npx --no-install lab check ${checked} --adapter ${shellWord(out ?? 'FILE')}`,
+      `${typedCommand('lab check')} ${checked} --adapter ${shellWord(out ?? 'FILE')}`,
     ]);
     return 0;
   } catch (error) {
@@ -141,7 +142,7 @@ function printClass(given: string, drafts: readonly ClassDraft[], cli: Cli): num
   cli.note([
     'Adapters on one line are alike: check one of them, and correct the others in the same way.',
     'Then grade the class:',
-    `npx --no-install lab grade-all ${shellWord(given)}`,
+    `${typedCommand('lab grade-all')} ${shellWord(given)}`,
   ]);
   return missing.length === 0 ? 0 : 1;
 }

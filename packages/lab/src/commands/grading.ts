@@ -10,6 +10,7 @@ import {
   ownAdapterFile,
 } from '@hearsay/grader/program/submission/program-folder';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
+import { typedCommand } from '@hearsay/runtime/cli/typed-command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { loaded } from './lab-command.js';
@@ -79,7 +80,7 @@ export async function loadSubmission(given: string, adapterGiven: string | undef
   }
   const adapterFile = adapterGiven ?? (await ownAdapterFile(folder));
   if (adapterFile === undefined) {
-    const fix = `use --adapter, or draft one: npx --no-install lab adapt ${shellWord(given)}`;
+    const fix = `use --adapter, or draft one: ${typedCommand('lab adapt')} ${shellWord(given)}`;
     throw new UsageError(`${given} has no adapter.yaml: ${fix}`);
   }
   const adapter = loaded(loadAdapter(adapterFile));

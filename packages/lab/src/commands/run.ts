@@ -25,7 +25,7 @@ const program = {
   examples: {
     'lab run scenarios/': 'all scenarios, against Hearsay',
     'lab run scenarios/gossip.yaml': 'one',
-    'lab run scenarios/ --submission ../mine --adapter my.yaml': 'against another program',
+    'lab run scenarios/ --submission ../mine': 'against another program',
   },
   args: { usage: 'PATH...', help: 'scenario files, or folders that contain them' },
   options: {

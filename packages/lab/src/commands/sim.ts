@@ -18,6 +18,7 @@ import { failure, success } from '@hearsay/common/result';
 import { readYamlFile } from '@hearsay/grader/yaml/yaml-file';
 import { interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { variableOf } from '@hearsay/runtime/cli/command-line';
+import { typedCommand } from '@hearsay/runtime/cli/typed-command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { requireWritable } from '@hearsay/runtime/cli/writable';
 import { errorCodeOf } from '@hearsay/runtime/files/system-error';
@@ -77,7 +78,10 @@ const program = {
     'lab sim --loss 5% --churn 2m': 'lost packets, and peers that restart',
     'lab sim plan.yaml --trace story': 'runs a plan and keeps the log files',
   },
-  args: { usage: '[PLAN]', help: 'file with a plan (docs/guides/simulator.md); options override it' },
+  args: {
+    usage: '[PLAN]',
+    help: 'file with a plan (docs/guides/simulator.md); options override it',
+  },
   options: {
     peers: count('--peers N', asInPlan(usual.peers), [1, 200_000, 100], {
       heading: 'Nodes:',
@@ -239,5 +243,5 @@ function repeatCommand(): string {
     const value = process.env[name];
     return value === undefined ? [] : [`${name}=${quote(value)}`];
   });
-  return [...variables, 'npx --no-install lab', ...process.argv.slice(2).map(quote)].join(' ');
+  return [...variables, typedCommand('lab'), ...process.argv.slice(2).map(quote)].join(' ');
 }

@@ -20,7 +20,7 @@ const combinationsMax = 32;
 export const ask = controlCommand(
   {
     name: 'hearsay ask',
-    summary: 'Asks all members, or those with tags. Their query handlers answer.',
+    summary: 'Sends a query to all members or to those with certain tags, and prints the answers.',
     incomplete: 'no answer, or a member failed or is silent',
     acts: true,
     examples: {

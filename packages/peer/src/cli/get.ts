@@ -27,7 +27,7 @@ const program = {
     'same command resumes.',
   examples: {
     'peer get notes.txt --connect 127.0.0.1:6001': 'into this folder',
-    'peer get notes.txt --connect 127.0.0.1:6001 -o mine.txt': 'under another name',
+    'peer get notes.txt --connect 127.0.0.1:6001 -o a.txt': 'under another name',
   },
   args: nameArgument,
   options: {

@@ -1,6 +1,8 @@
 /** The `peer` command. */
+
 import { existsSync } from 'node:fs';
 import { commandLineOrExit, variableOf } from '@hearsay/runtime/cli/command-line';
+import { typedCommand } from '@hearsay/runtime/cli/typed-command';
 import { commandMachine } from '@hearsay/runtime/machine';
 import { usesSeeds } from '../settings/options.js';
 import { peerProgram, runPeer } from './run-peer.js';
@@ -17,7 +19,7 @@ const startsAlone =
 if (startsAlone) {
   machine.warn(
     `there is no ${values.config}, so this peer starts a network without seeds, which others ` +
-      'join with --connect. For an encrypted full mesh, use: npx --no-install hearsay mesh',
+      `join with --connect. For an encrypted full mesh, use: ${typedCommand('mesh')}`,
   );
 }
 runPeer({ ...values, noSeeds: values.noSeeds || startsAlone }, machine);

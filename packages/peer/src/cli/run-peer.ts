@@ -1,4 +1,5 @@
 /** Runs a peer as this process, for the commands `peer` and `hearsay mesh`. */
+import { typedCommand } from '@hearsay/runtime/cli/typed-command';
 import type { Machine } from '@hearsay/runtime/machine';
 import { runNode } from '@hearsay/runtime/run-node';
 import { orExit } from '@hearsay/runtime/start-error';
@@ -15,13 +16,12 @@ export const peerProgram = {
     'peer --gossip-count 0': 'send messages without end',
     'peer --liveness-interval 500ms': 'detect dead peers within 2 s',
     'peer --detect fast': 'detect killed peers at once',
-    'peer --transport udp --port 5000 --neighbors 5010,5020':
-      'a node with fixed neighbors, without seeds',
+    'peer --transport udp --port 5000 --neighbors 5010':
+      'a node with a fixed neighbor, without seeds',
     'peer --period 3 --port 8081 --connect 127.0.0.1:8080':
       'join through another peer, and show the pings',
     'peer --share files --no-seeds --port 6001': 'share a folder, for peer search and peer get',
-    'peer --name web-3 --tag role=web --on query:load=uptime':
-      'a named member that answers the query "load"',
+    'peer --tag role=web --on query:load=uptime': 'a tagged member that answers the query "load"',
     'peer keygen': 'create a key for --transport tls',
   },
   commands: {
@@ -55,7 +55,7 @@ function adviceWithoutSeeds({ config, transport, periodMs }: PeerValues): string
   const name = config.includes(' ') ? `"${config}"` : config;
   const configOption = config === peerDefaults.config ? '' : ` --config ${name}`;
   const tlsOption = transport === 'tls' ? ' --transport tls' : '';
-  const seed = `npx --no-install seed${configOption}${tlsOption}`;
+  const seed = `${typedCommand('seed')}${configOption}${tlsOption}`;
   const advice = `Too few seeds answer. Start one in another terminal: ${seed}`;
   if (periodMs === undefined) return advice;
   return `${advice}\nOther peers can still join with --connect. For no seeds, add --no-seeds.`;

@@ -15,6 +15,7 @@ import {
 } from 'commander';
 import { version } from '../version.js';
 import { isPastedFlag, type KnownFlag, suggestReplacement, suggestValue } from './did-you-mean.js';
+import { typedCommand } from './typed-command.js';
 
 /** The minimum width of terminals. */
 const helpColumns = 80;
@@ -22,7 +23,7 @@ const helpColumns = 80;
 export interface Program<O extends Options = Options> {
   readonly name: string;
   readonly summary: string;
-  /** Command lines, each with what it does. The help says how npx runs those without `npm`. */
+  /** Command lines, each with what it does. The help puts `hearsay` before those without `npm`. */
   readonly examples: Readonly<Record<string, string>>;
   /**
    * The positional arguments; without this, none are accepted. The usage is `FILE` for one,
@@ -144,7 +145,7 @@ function createCommand(program: Program): Command {
       .configureHelp({ optionDescription: (option) => option.description, minWidthToWrap: 16 })
       .addHelpText('after', `\nExamples:\n${exampleLines(program).join('\n')}`)
       .addHelpText('after', variablesHelp(program))
-      .showHelpAfterError(`(examples and all options: npx --no-install ${program.name} --help)`)
+      .showHelpAfterError(`(examples and all options: ${typedCommand(program.name)} --help)`)
       // `parseArgs` reports these with a suggestion.
       .allowUnknownOption()
       .allowExcessArguments()
@@ -161,7 +162,7 @@ function variablesHelp({ options }: Program): string {
 /** Aligns descriptions beside the commands, or puts them below if a line would be too wide. */
 function exampleLines({ examples }: Program): string[] {
   const rows = Object.entries(examples).map(([typed, does]) => ({
-    command: typed.startsWith('npm ') ? typed : `npx --no-install ${typed}`,
+    command: typed.startsWith('npm ') ? typed : typedCommand(typed),
     does,
   }));
   const width = Math.max(...rows.map(({ command }) => command.length));

@@ -6,6 +6,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { accessSync, closeSync, constants, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
+import { typedCommand } from '../cli/typed-command.js';
 import { errorCodeOf } from '../files/system-error.js';
 import { type FileUse, readTextFile } from '../files/text-file.js';
 import {
@@ -15,7 +16,7 @@ import {
   verifyCertificate,
 } from './credentials.js';
 
-const createHint = 'create a pair with npx --no-install peer keygen';
+const createHint = `create a pair with ${typedCommand('peer keygen')}`;
 const keyUse: FileUse = { flag: '--key', content: 'private key', createHint };
 const certificateUse: FileUse = { flag: '--cert', content: 'certificate', createHint };
 

@@ -2,6 +2,7 @@ import { homedir } from 'node:os';
 import { file, flag, list, option, port, time, unset } from '@hearsay/common/options/builders';
 import { afterEach, describe, expect, expectTypeOf, test, vi } from 'vitest';
 import { type CommandLine, readCommandLine } from '../../src/cli/command-line.js';
+import { typedCommand } from '../../src/cli/typed-command.js';
 import { version } from '../../src/version.js';
 
 const program = {
@@ -131,7 +132,7 @@ describe('a mistake is reported on stderr with exit code 2', () => {
   test('a mistyped flag is reported with the right one and its value', () => {
     expect(errorOutput('--prot', '6001')).toBe(
       "peer: unknown option '--prot'\nDid you mean --port 6001?\n" +
-        '(examples and all options: npx --no-install peer --help)\n',
+        `(examples and all options: ${typedCommand('peer')} --help)\n`,
     );
   });
 
@@ -243,9 +244,7 @@ describe('help', () => {
     const line = read(flag);
     if (line.kind !== 'exit') throw new Error('it ran');
     expect(line).toMatchObject({ code: 0, stderr: '' });
-    expect(line.stdout).toContain(
-      '\nExamples:\n  npx --no-install peer                       start a peer on a free',
-    );
+    expect(line.stdout).toContain(`\nExamples:\n  ${typedCommand('peer')}`);
     const oneLine = line.stdout.replace(/\s+/g, ' ');
     expect(oneLine).toContain('time between two messages (default: 5s)');
     expect(oneLine).toContain('Network: --port <N> port to listen on (default: a free one)');

@@ -63,7 +63,7 @@ test.each([
   [
     'no key',
     { cert: good.cert },
-    /peer\.key: there is no such file: create a pair with npx --no-install peer keygen/,
+    /peer\.key: there is no such file: create a pair with .*hearsay peer keygen/,
   ],
   ['no certificate', { key: good.key }, /peer\.crt: there is no such file: .* with --cert$/],
   ['a key that is none', { ...good, key: 'hello' }, /peer\.key: this is not a PEM private key: /],

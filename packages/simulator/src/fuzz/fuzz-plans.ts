@@ -1,10 +1,12 @@
 /**
  * Runs random simulations, and shrinks the plan of each that fails to the least that still fails.
  */
+
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Shard } from '@hearsay/runtime/cli/shard';
+import { typedCommand } from '@hearsay/runtime/cli/typed-command';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
 import type { Plan } from '../plans/plan.js';
 import { randomMajorityPlan, randomPlan } from '../plans/random-plan.js';
@@ -129,7 +131,7 @@ export function fuzzSummary(
 /** The command that repeats a run. Its plan file is replaced while the plan shrinks. */
 function commandFor(failure: FailedRun, corpus: string): string {
   const file = relative('', join(corpus, planFileOf(failure)));
-  return `npx --no-install lab sim ${file} --trace story`;
+  return `${typedCommand('lab sim')} ${file} --trace story`;
 }
 
 /** Writes a plan and its breach into the corpus. */

@@ -1,0 +1,31 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { typedCommand } from '../../src/cli/typed-command.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'hearsay-path-'));
+const linked = join(folder, 'bin');
+const local = join(folder, 'node_modules', '.bin');
+for (const place of [linked, local]) {
+  mkdirSync(place, { recursive: true });
+  writeFileSync(join(place, 'hearsay'), '');
+}
+afterAll(() => rmSync(folder, { recursive: true }));
+
+test('a user with hearsay on the path gets commands as the manual writes them', () => {
+  expect(typedCommand('lab check', { PATH: linked })).toBe('hearsay lab check');
+  expect(typedCommand('hearsay mesh', { PATH: local })).toBe('hearsay mesh');
+  const underNpm = { PATH: [local, linked].join(delimiter), npm_command: 'start' };
+  expect(typedCommand('seed', underNpm)).toBe('hearsay seed');
+});
+
+test('any other user gets commands that go through npx and install nothing', () => {
+  expect(typedCommand('lab check', { PATH: folder })).toBe('npx --no-install hearsay lab check');
+  expect(typedCommand('seed', {})).toBe('npx --no-install hearsay seed');
+});
+
+test('a folder that only npm has put on the path does not count', () => {
+  const underNpm = { PATH: local, npm_command: 'exec' };
+  expect(typedCommand('seed', underNpm)).toBe('npx --no-install hearsay seed');
+});

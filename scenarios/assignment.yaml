@@ -1,7 +1,8 @@
-title: The whole assignment, with its own intervals
+title: The network follows the whole assignment, with the assignment's real intervals
 about: |
-  A message every 5 s, ten in total; liveness every 13 s. The other scenarios check one thing each with
-  short intervals. This one checks them together, as in a course, in about three minutes.
+  Each peer sends ten gossip messages, one every 5 s, and a liveness request every 13 s. The other
+  scenarios use short intervals and check one rule each. This scenario checks the rules together,
+  and takes about three minutes.
 network: { peers: 6, messages: 10 }
 timing: assignment
 limit: 5m

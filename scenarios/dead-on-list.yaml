@@ -1,7 +1,7 @@
-title: A dead peer on the lists does not hide the others
+title: A seed keeps listing the live peers while a dead peer is on its Peer List
 about: |
-  Peer 3 dies right after it has registered, so it is still on the lists that the next peer gets. A seed
-  that tries to reach it must go on, and list all who are alive.
+  Peer 3 is killed right after it has registered, so it is still on the Peer Lists when peer 4
+  joins. A seed that fails to reach peer 3 must keep working, and must still list all live peers.
 network: { peers: 4 }
 steps:
   - start: seeds, peers 1-3

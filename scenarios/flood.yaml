@@ -1,4 +1,4 @@
-title: The network survives a flood of messages and garbage
+title: The network survives a flood of messages and malformed input
 network: { peers: 5 }
 steps:
   - start: seeds, peers 1-4

@@ -1,7 +1,7 @@
 title: A false dead-node message does not remove a live peer
 about: |
-  Every edition asks how a malicious peer can abuse these messages, and how to prevent it. In the older
-  editions a seed trusts every report; the edition of 2026 demands a solution.
+  Every edition asks how a malicious peer can abuse dead-node messages, and how to prevent that. The
+  older editions let a seed trust every dead-node message. The 2026 edition requires a defense.
 steps:
   - start: everything
   - wait-for: overlay-connected

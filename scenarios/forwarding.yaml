@@ -1,4 +1,4 @@
-title: Peers forward every message to all other neighbors, once per link, and it reaches all peers
+title: Each message is forwarded to all other neighbors, once per link, and reaches all peers
 network: { peers: 6 }
 steps:
   - start: everything

@@ -1,7 +1,8 @@
-title: Two messages that arrive in one piece are both processed
+title: A peer processes both messages when two arrive in one TCP read
 about: |
-  TCP transports bytes, not messages. On a busy network one read can return two messages. (A program
-  with a connection for each message gets the two over two connections at the same time.)
+  TCP carries a stream of bytes, so on a busy network one read can return two messages. If a program
+  opens a new connection for each message, the lab sends the two messages over two connections at
+  the same time.
 network: { peers: 4 }
 steps:
   - start: everything

@@ -1,4 +1,4 @@
-title: Each peer sends ten messages, at the right intervals
+title: Each peer generates ten gossip messages at the set interval
 network: { messages: 10 }
 steps:
   - start: everything

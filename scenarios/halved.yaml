@@ -1,4 +1,4 @@
-title: A message that arrives in two pieces is processed as one
+title: A peer reassembles a message that arrives in two TCP reads
 network: { peers: 4 }
 steps:
   - start: everything

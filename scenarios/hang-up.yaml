@@ -1,7 +1,8 @@
 title: A seed stays idle after peers close their connections
 about: |
-  A program that reads the end of a stream in a loop, as if it were a message, keeps a CPU core busy
-  forever, and a few such connections keep the whole machine busy.
+  After the other side has closed a connection, every read returns at once with no data. A program
+  that keeps reading spins in a busy loop and uses a whole CPU core. A few such connections overload
+  the machine.
 network: { peers: 2 }
 steps:
   - start: everything

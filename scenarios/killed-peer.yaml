@@ -1,8 +1,8 @@
-title: A peer that is killed is reported to the seeds, which remove it
+title: A killed peer is reported to the seeds, and the seeds remove it
 about: |
-  The process ends and its connections break. Its neighbors must not report it at once: a neighbor is
-  dead after three liveness requests in a row without an answer. The first peer is killed, since all that
-  come later can choose it as a neighbor.
+  The lab kills peer 1, so its connections break. Its neighbors must not report it at once, because
+  a neighbor counts as dead only after three missed liveness replies in a row. The lab picks peer 1
+  because every later peer can choose it as a neighbor.
 steps:
   - start: everything
   - wait-for: overlay-connected

@@ -1,4 +1,4 @@
-title: A peer that joins late takes part
+title: A peer that joins late registers, gets neighbors and gossips
 steps:
   - start: seeds, peers 1-4
   - wait-for: overlay-connected

@@ -1,4 +1,4 @@
-title: Neighbors send each other liveness requests and answer them
+title: Neighbors exchange liveness requests and replies
 network: { peers: 4 }
 steps:
   - start: everything

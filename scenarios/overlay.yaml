@@ -1,4 +1,4 @@
-title: Peers connect to others and form one connected network
+title: The peers connect to each other and form a connected graph
 network: { peers: 8 }
 steps:
   - start: everything

@@ -1,5 +1,6 @@
-title: No live peer is reported dead
-about: Nothing happens to the network, for as long as it would take to detect a dead peer.
+title: No live peer is reported as dead
+about: |
+  The lab leaves the network undisturbed for longer than it takes to detect a dead peer.
 steps:
   - start: everything
   - expect: keeps-running

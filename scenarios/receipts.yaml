@@ -1,4 +1,4 @@
-title: Each first receipt is logged once, with its time and sender
+title: A peer logs each message once, with a local timestamp and the sender's address
 steps:
   - start: everything
   - expect: receipts-logged-once

@@ -1,4 +1,4 @@
-title: A peer that refuses a connection is not treated as a neighbor
+title: A peer that refuses a connection is not counted as a neighbor
 network: { peers: 4 }
 steps:
   - start: seeds

@@ -1,7 +1,7 @@
 title: Every peer registers with a majority of the seeds
 about: |
-  With five seeds, a majority is three. Each peer chooses its three at random and keeps the connections
-  open, to receive changes and to send reports.
+  With five seeds, a majority is three. Each peer chooses its seeds at random. It keeps the
+  connections open, so that it can receive updates and send dead-node messages.
 network: { seeds: 5, peers: 6 }
 steps:
   - start: everything

@@ -1,7 +1,8 @@
-title: The network keeps working while a seed fails and returns
+title: The network keeps working while a seed is down, and after the seed restarts
 about: |
-  Two of three seeds are still a majority, so a new peer can join. The seed returns with an empty list,
-  and a peer that joins later can register with it.
+  The lab kills one of three seeds. The other two are still a majority, so a new peer can join. The
+  killed seed then restarts with an empty Peer List, and a peer that joins later can register with
+  it.
 steps:
   - start: seeds, peers 1-3
   - wait-for: overlay-connected

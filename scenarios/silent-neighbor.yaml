@@ -1,5 +1,7 @@
-title: A neighbor that gossips but never answers is reported dead
-about: The guest gossips and keeps its connections, but answers no liveness request.
+title: A neighbor that gossips but never replies to liveness requests is reported as dead
+about: |
+  The lab plays a peer, called a guest. The guest gossips and keeps its connections open, but it
+  never replies to a liveness request.
 network: { peers: 4 }
 steps:
   - start: everything

@@ -1,4 +1,4 @@
-title: No peer is reported dead because of slow and lossy links
+title: Slow and lossy links do not cause a live peer to be reported as dead
 network: { peers: 4 }
 steps:
   - start: everything

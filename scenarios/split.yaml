@@ -1,6 +1,7 @@
-title: A network reconnects after a partition
+title: The peers reconnect after a network partition heals
 about: |
-  Each side declares the other dead. When the partition heals, peers must try to reconnect.
+  During the partition, the peers on each side declare the peers on the other side dead. After the
+  partition heals, the peers must try to reconnect.
 network: { seeds: 3, peers: 6 }
 steps:
   - start: everything

@@ -1,8 +1,9 @@
-title: A suspended peer is reported dead
+title: A frozen peer is reported as dead
 about: |
-  A stopped process (SIGSTOP) keeps its connections, and its operating system accepts new ones. Only
-  the missing answers show that it has stopped. Some programs wait seconds for each answer, and ask
-  other peers before they report.
+  The lab freezes peer 1 with SIGSTOP. The connections of a frozen process stay open, and the
+  operating system still accepts new ones, so only the missed liveness replies show the failure. The
+  time limit is long, because some programs wait seconds for each reply or ask other peers before
+  they report.
 steps:
   - start: everything
   - wait-for: overlay-connected

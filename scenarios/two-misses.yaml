@@ -1,4 +1,4 @@
-title: A peer that misses two liveness requests is not reported
+title: A peer that misses only two liveness replies is not reported as dead
 steps:
   - start: everything
   - wait-for: overlay-connected

@@ -1,4 +1,4 @@
-title: What a person types at a peer reaches everybody
+title: A line that is typed at one peer reaches all other peers
 network: { peers: 4 }
 steps:
   - start: everything

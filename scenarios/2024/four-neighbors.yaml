@@ -1,7 +1,8 @@
-title: No peer connects to more than four others, and the interval of liveness requests is fixed
+title: A peer connects to at most four other peers, and keeps to the liveness interval
 about: |
-  The editions of 2020 and 2024 demand this, later ones do not. Without a limit, some of ten peers would
-  choose more. Others may connect to a peer that has chosen four.
+  Only the 2020 and 2024 editions limit the number of neighbors. The scenario runs ten peers, so
+  that a program without the limit chooses more than four. A peer that has chosen four neighbors may
+  still accept connections from other peers.
 network: { peers: 10, messages: 3 }
 steps:
   - start: everything

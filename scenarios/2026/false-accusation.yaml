@@ -1,7 +1,8 @@
-title: Several peers that report a live peer as dead do not remove it
+title: The seeds keep a live peer that several peers falsely report as dead
 about: |
-  Three guests tell all seeds that peer 1 is dead, so counting reports is not enough. Then they report a
-  peer that is really dead: seeds that ignore all reports keep this one too.
+  The lab plays three peers, called guests. They tell all seeds that the live peer 1 is dead, so a
+  seed that only counts the reports removes it wrongly. Then the lab kills peer 2 and the guests
+  report it, so a seed that ignores all reports fails too.
 limit: 60s + 12 liveness + 12 gossip
 steps:
   - start: everything

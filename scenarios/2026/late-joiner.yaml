@@ -1,5 +1,6 @@
-title: A peer that joins late takes part, after the seeds have voted on it
-about: Each registration waits for a vote, so the peer gets more time than in the older editions.
+title: A peer that joins late is listed and gets neighbors after the seeds have voted
+about: |
+  The seeds vote on each registration, so the new peer gets more time than in the older editions.
 steps:
   - start: seeds, peers 1-4
   - wait-for: overlay-connected

@@ -1,8 +1,9 @@
-title: One seed that is wrong about a peer does not change the lists of the others
+title: One seed that is wrong about a peer cannot change the Peer Lists of the other seeds
 about: |
-  The lab makes seed 1 lie in the program's own words. It cuts this seed off from two live peers, and
-  tells only this seed that they are dead. It also lets a guest register that only this seed can reach.
-  The other seeds must find out for themselves before they agree.
+  The lab misleads seed 1, so that this seed makes false claims in the program's own protocol. It
+  cuts seed 1 off from two live peers, and tells only seed 1 that they are dead. It also registers a
+  guest (a peer that the lab plays) that only seed 1 can reach. The other seeds must check each
+  claim themselves before they agree.
 limit: 60s + 12 liveness + 12 gossip
 steps:
   - start: everything

@@ -1,7 +1,9 @@
-title: Seeds without a majority neither add nor remove a peer
+title: A minority of the seeds can neither add nor remove a peer
 about: |
-  Two of four seeds are one too few. A peer and a guest register with them, and a peer dies and is
-  reported. Their lists must not change. When the other seeds return, the new peer should be listed.
+  The lab kills two of four seeds, so the remaining two are not a majority. A new peer and a guest
+  (a peer that the lab plays) register with them, and another peer is killed and reported. The Peer
+  Lists of the two seeds must not change. After the other seeds restart, the new peer should be
+  listed.
 network: { seeds: 4, peers: 5 }
 limit: 60s + 12 liveness + 12 gossip
 steps:

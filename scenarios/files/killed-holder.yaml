@@ -1,4 +1,4 @@
-title: A file arrives complete although one of its two providers is killed half way
+title: A file arrives complete even when one of its two providers is killed halfway
 network:
   peers: 4
   files:

@@ -1,4 +1,4 @@
-title: A large file arrives in blocks, at a client and at a user's node
+title: A large file is transferred in blocks, both to a simple client and to another node
 about: |
   The client requests one block after the other, as a simple script would.
 network:

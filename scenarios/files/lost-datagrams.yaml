@@ -1,4 +1,4 @@
-title: A hundred megabytes arrive whole though one datagram in twenty gets lost
+title: A 100 MB file arrives complete even when 5% of the datagrams are lost
 network:
   peers: 3
   files:

@@ -1,7 +1,7 @@
-title: Requests with a forged sender address cannot flood another node
+title: Requests with a forged sender address cannot make a node flood that address
 about: |
-  The sender address of a datagram can be forged. So a node sends large answers only to addresses that it
-  has verified. The classic programs do not do this.
+  An attacker can forge the sender address of a datagram. A node should therefore send large replies
+  only to addresses that it has verified. The classic programs do not verify addresses.
 network:
   peers: 1
   files:

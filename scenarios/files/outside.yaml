@@ -17,7 +17,7 @@ steps:
   - send: getfile
     file: /etc/passwd
     by: guest 3
-  # A file that does not exist.
+  # This file does not exist.
   - send: getfile
     file: nowhere.txt
     by: guest 4

@@ -1,7 +1,7 @@
-title: A node answers pings, searches and requests for its peers
+title: A node answers ping, search and getpeerlist requests
 about: |
-  The guest behaves like a classic client. It requests the peers twice: by the second time it may be on the
-  list itself, and must still be left out.
+  The lab plays a simple client, called a guest. The guest requests the peer list twice. By the
+  second request the node may know the guest as a peer, and must still leave it out of the reply.
 network:
   peers: 3
   files:

@@ -1,4 +1,4 @@
-title: A search finds a file through other nodes, and ends
+title: A search is forwarded until it finds the file, and does not circulate forever
 network:
   peers: 5
   files:
@@ -14,7 +14,7 @@ steps:
   - send: search
     file: notes.txt
     to: peers 1-3
-  # No node has it, so the search reaches all of them.
+  # No node has this file, so the search reaches every node.
   - send: search
     file: nowhere.txt
     to: peer 4

@@ -1,4 +1,4 @@
-title: A small file arrives in one answer, as classic clients expect
+title: A small file arrives in a single reply, as classic clients expect
 network:
   peers: 2
   files:

@@ -1,7 +1,8 @@
-title: The classic program works in any place of the graph
+title: The nodes exchange messages with a node that runs the classic program
 about: |
-  Here all texts must pass through it. It remembers only the last text, sends each back to its sender, and
-  waits a second before each datagram.
+  Peer 2 runs the classic program, which is the simplest solution of the assignment, and all
+  messages must pass through it. That program remembers only the last message, sends each message
+  back to its sender, and waits one second before each datagram.
 network: { peers: 6, links: [1-2, 1-3, 1-6, 2-4, 2-5, 3-6], classic: peer 2 }
 steps:
   - start: everything
@@ -21,5 +22,5 @@ steps:
     text: here is the classic one
     rule: A8
     within: 10s
-  # Time for the last receipts to reach the logs.
+  # Wait until the last receipts have reached the logs.
   - wait: 1s

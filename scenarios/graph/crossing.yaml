@@ -1,6 +1,7 @@
-title: Texts sent at the same time all arrive, and each is shown once
+title: Messages that are sent at the same time all arrive, and each is shown once
 about: |
-  A program that remembers only the last message takes an older one for new when it returns.
+  A program that remembers only the last message fails here. When a copy of an older message
+  arrives, the program treats it as new.
 network: { peers: 6, links: [1-2, 1-3, 1-6, 2-4, 2-5, 3-6] }
 steps:
   - start: everything

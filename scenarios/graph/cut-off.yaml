@@ -1,7 +1,8 @@
 title: A node logs that it has lost its last neighbor
 about: |
-  Peer 2 is the only neighbor of peers 4 and 5. They send texts first, since nothing else shows that a
-  program without connections has a neighbor. The classic program does not detect the loss.
+  The lab kills peer 2, which is the only neighbor of peers 4 and 5. Both peers send a message
+  first, because with UDP only traffic shows that two nodes are neighbors. The classic program does
+  not detect the loss.
 network: { peers: 6, links: [1-2, 1-3, 1-6, 2-4, 2-5, 3-6] }
 steps:
   - start: everything

@@ -1,6 +1,7 @@
-title: Text typed during a partition arrives after it heals
+title: A message that is typed during a partition arrives after the partition heals
 about: |
-  The partition lasts until both ends have declared each other dead. The classic program repeats nothing.
+  The partition lasts until peers 1 and 2 have declared each other dead. The classic program never
+  sends a message again.
 network: { peers: 6, links: [1-2, 1-3, 1-6, 2-4, 2-5, 3-6] }
 limit: 2m
 steps:
@@ -19,5 +20,5 @@ steps:
     text: from the other part
     rule: A8
     within: 40s
-  # Time for the last receipts to reach the logs.
+  # Wait until the last receipts have reached the logs.
   - wait: 1s

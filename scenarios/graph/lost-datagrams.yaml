@@ -1,4 +1,4 @@
-title: Texts arrive though a third of all datagrams get lost
+title: Messages arrive even when 30% of the datagrams are lost
 network: { peers: 6, links: [1-2, 1-3, 1-6, 2-4, 2-5, 3-6] }
 steps:
   - start: everything
@@ -26,5 +26,5 @@ steps:
     text: the third of three
     rule: A8
     within: 8s
-  # What came last is to be in the logs when these are judged.
+  # Wait until the last receipts have reached the logs.
   - wait: 1s

@@ -1,6 +1,7 @@
-title: Texts reach all other nodes when a non-critical node fails
+title: Messages reach all other nodes when a non-critical node is down
 about: |
-  The triangle gives its other two nodes a second path. A node that returns takes part again.
+  Peers 1, 3 and 6 form a triangle, so peers 1 and 6 stay connected while peer 3 is down. After peer
+  3 restarts, its messages must reach the other nodes again.
 network: { peers: 6, links: [1-2, 1-3, 1-6, 2-4, 2-5, 3-6] }
 steps:
   - start: everything

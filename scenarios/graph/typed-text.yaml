@@ -1,6 +1,7 @@
-title: Text typed at any node reaches all others once, with its time and sender
+title: A typed message reaches all other nodes, which show it once with its time and sender
 about: |
-  The six nodes of the classic graph. Some receive the text over two paths, and must show it once.
+  The scenario runs the six nodes of the assignment's graph. Some nodes receive a message over two
+  paths, and must show it only once.
 network: { peers: 6, links: [1-2, 1-3, 1-6, 2-4, 2-5, 3-6] }
 steps:
   - start: everything
@@ -27,5 +28,5 @@ steps:
     rule: A14
   - expect: receipts-name-sender
     rule: A14
-  # Time for the last receipts to reach the logs.
+  # Wait until the last receipts have reached the logs.
   - wait: 1s

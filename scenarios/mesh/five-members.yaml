@@ -1,4 +1,4 @@
-title: Five peers that know one member each become a full mesh
+title: Five peers form a full mesh, although each joins through only one member
 network: { seeds: 0, peers: 5 }
 steps:
   - start: peer 1

@@ -1,6 +1,7 @@
-title: Two partitions that gained members merge into one mesh
+title: After a partition heals, both sides and their new members merge into one mesh
 about: |
-  Each new member knows one member of its own partition, and has never heard of the other new one.
+  One new member joins each side during the partition. It knows one member of its own side, and has
+  never heard of the other new member.
 network: { seeds: 0, peers: 6 }
 steps:
   - start: peer 1

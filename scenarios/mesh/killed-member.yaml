@@ -1,6 +1,7 @@
-title: All members detect a failed member and reconnect when it returns
+title: All members detect a killed member, and reconnect after it restarts
 about: |
-  No member is told the others' addresses again: each reconnects to members that it knew.
+  The lab gives the restarted member no addresses. The members must reconnect to the addresses that
+  they remember.
 network: { seeds: 0, peers: 4 }
 steps:
   - start: peer 1

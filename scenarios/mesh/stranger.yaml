@@ -1,6 +1,7 @@
-title: A node with a wrong key at a known address is refused
+title: A node with the wrong key at a known address is refused
 about: |
-  Peer 3 ends, and another node starts at its address with another key. It knows a member to join through.
+  The lab kills peer 3 and starts a node with a different key at the same address. The new node
+  tries to join through a member.
 network: { seeds: 0, peers: 4 }
 steps:
   - start: peer 1

@@ -1,4 +1,4 @@
-title: Plain text, silent connections and garbage do not disturb the mesh
+title: Unencrypted, silent and malformed connections do not disturb the mesh
 network: { seeds: 0, peers: 4 }
 steps:
   - start: peer 1

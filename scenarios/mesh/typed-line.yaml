@@ -1,4 +1,4 @@
-title: What is typed at one member reaches all others, once
+title: A line that is typed at one member reaches every other member exactly once
 network: { seeds: 0, peers: 5 }
 steps:
   - start: peer 1
@@ -17,5 +17,5 @@ steps:
     within: 8s
   - expect: receipts-name-sender
     rule: A14
-  # A second copy would come by now.
+  # Wait long enough for a duplicate to arrive.
   - wait: 1s

@@ -3,8 +3,7 @@
 mutants:
   - name: nameless-pong
     defect: Its pong does not say which ping it is for.
-    loses:
-      - It answers a ping
+    loses: [answers-ping]
     replace:
       - in: node.py
         find: "'pong', replyto=msgid"
@@ -12,8 +11,7 @@ mutants:
 
   - name: asker-listed
     defect: Its peer list includes the peer that requests it.
-    loses:
-      - It names the peers that it knows, and leaves out the one that asks
+    loses: [lists-peers]
     replace:
       - in: node.py
         find: " if peer != sender]"
@@ -21,9 +19,7 @@ mutants:
 
   - name: own-folder-forgotten
     defect: It does not search its own folder.
-    loses:
-      - Where it has a file that is searched for, it says so
-      - Where it has not, it asks others and passes their answer back
+    loses: [answers-search, forwards-search]
     replace:
       - in: node.py
         find: self.own if self.path_of(filename) else self.holders.get(filename)
@@ -31,9 +27,7 @@ mutants:
 
   - name: no-passing-on
     defect: It does not forward searches for files that it does not have.
-    loses:
-      - Where it has not, it asks others and passes their answer back
-      - A search that is passed on comes to each node once, and so it ends
+    loses: [forwards-search, search-ends]
     replace:
       - in: node.py
         find: self.peers - {sender}
@@ -41,8 +35,7 @@ mutants:
 
   - name: answers-kept
     defect: It forwards searches, but not the answers.
-    loses:
-      - Where it has not, it asks others and passes their answer back
+    loses: [forwards-search]
     replace:
       - in: node.py
         find: self.send(asker, 'searchresult', replyto=replyto, atpeer=atpeer)
@@ -50,8 +43,7 @@ mutants:
 
   - name: searches-go-round
     defect: It forwards the same search up to three times.
-    loses:
-      - A search that is passed on comes to each node once, and so it ends
+    loses: [search-ends]
     replace:
       - in: node.py
         find: |2
@@ -70,8 +62,7 @@ mutants:
 
   - name: first-bytes-only
     defect: It sends only the first 4096 bytes of a file.
-    loses:
-      - Whoever asks for a file gets it, whole and unchanged
+    loses: [sends-file]
     replace:
       - in: node.py
         find: path.read_bytes()
@@ -79,8 +70,7 @@ mutants:
 
   - name: open-folder
     defect: It also sends files outside the shared folder.
-    loses:
-      - Nobody gets what lies outside the shared folder
+    loses: [only-shared-files]
     replace:
       - in: node.py
         find: return path if path.is_relative_to(self.folder) and path.is_file() else None
@@ -88,8 +78,7 @@ mutants:
 
   - name: ends-without-file
     defect: It exits when a file is requested that it does not have.
-    loses:
-      - It keeps running, whatever file is asked for
+    loses: [keeps-running]
     replace:
       - in: node.py
         find: |2

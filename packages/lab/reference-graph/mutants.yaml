@@ -3,9 +3,7 @@
 mutants:
   - name: no-forwarding
     defect: It shows messages from others, but does not forward them.
-    loses:
-      - What is typed at any node reaches all others
-      - Where a node is away, all that still hang together hear one another
+    loses: [text-reaches-all, survives-missing-node]
     replace:
       - in: node.py
         find: |2
@@ -16,8 +14,7 @@ mutants:
 
   - name: one-message-remembered
     defect: It remembers only the last message, so two messages can circulate forever.
-    loses:
-      - Each text is shown once
+    loses: [shown-once]
     replace:
       - in: node.py
         find: MESSAGES_KEPT = 10_000
@@ -25,8 +22,7 @@ mutants:
 
   - name: socket-for-each-datagram
     defect: It uses a new socket for each datagram, so the port does not identify the sender.
-    loses:
-      - It is shown with the time and with the node that it came from
+    loses: [shows-time-and-sender]
     replace:
       - in: node.py
         find: self.socket.sendto(

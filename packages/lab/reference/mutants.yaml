@@ -1,12 +1,12 @@
-# Mutants are copies of the reference submission with one defect each, which the grader must find.
-# Controls are different but correct, and must lose nothing. Each is made by replacing texts in a copy of
-# this folder; each text to find must occur exactly once. A mutant with `rubric` has a defect that only
-# this edition knows, and is always graded by it.
+# A mutant is a copy of the reference submission with one defect, which the grader must find. It
+# must lose exactly the rubric items whose ids are in `loses`. A control is different but correct,
+# and must lose nothing. Both are made by replacing texts in a copy of this folder, and each text to
+# find must occur exactly once. A mutant with `rubric` has a defect only in that edition, and is
+# always graded by that rubric.
 mutants:
   - name: no-forwarding
     defect: It logs gossip from others, but does not forward it.
-    loses:
-      - Every message reaches everybody, since each peer passes it on to its other neighbors
+    loses: [forwards-to-all]
     replace:
       - in: peer.py
         find: |2
@@ -17,8 +17,7 @@ mutants:
 
   - name: back-to-sender
     defect: It forwards a message to all neighbors, including its sender.
-    loses:
-      - It never sends a message back to where it came from
+    loses: [not-back-to-sender]
     replace:
       - in: peer.py
         find: self.message_list[hash_of(message)] = {sender}
@@ -26,8 +25,7 @@ mutants:
 
   - name: twice-over-a-link
     defect: It sends each message twice to each neighbor.
-    loses:
-      - A message goes over a link once in each direction at most
+    loses: [once-per-link]
     replace:
       - in: peer.py
         find: |2
@@ -38,8 +36,7 @@ mutants:
 
   - name: new-times
     defect: It puts its own time into each message that it forwards, and recognizes messages without it.
-    loses:
-      - A message goes over a link once in each direction at most
+    loses: [once-per-link]
     replace:
       - in: peer.py
         find: |2
@@ -54,8 +51,7 @@ mutants:
 
   - name: duplicates-logged
     defect: It logs every receipt of a message, not only the first.
-    loses:
-      - It writes down each message at its first receipt, and only then
+    loses: [logs-first-receipt]
     replace:
       - in: peer.py
         find: |2
@@ -74,8 +70,7 @@ mutants:
 
   - name: no-local-time
     defect: It logs no time of receipt.
-    loses:
-      - With each message it writes down its local time
+    loses: [logs-time]
     replace:
       - in: peer.py
         find: " at {now}'"
@@ -85,8 +80,7 @@ mutants:
     defect: >-
       Its messages have three fields and whole seconds, so two peers with the same IP send the same
       message, and the second is dropped as a duplicate.
-    loses:
-      - No two messages are the same
+    loses: [messages-distinct]
     replace:
       - in: peer.py
         find: &made |2
@@ -98,8 +92,7 @@ mutants:
 
   - name: eleven-messages
     defect: It sends one message too many.
-    loses:
-      - It gossips at its interval, as often as it is to, and not before it has a neighbor
+    loses: [gossips-on-time]
     replace:
       - in: peer.py
         find: self.gossip_rounds < self.options.gossip_count
@@ -107,8 +100,7 @@ mutants:
 
   - name: dead-after-one-miss
     defect: It reports a neighbor after a single unanswered liveness request.
-    loses:
-      - It calls nobody dead before three misses in a row
+    loses: [three-misses-first]
     replace:
       - in: peer.py
         find: neighbor.misses >= self.options.strikes
@@ -116,18 +108,15 @@ mutants:
 
   - name: stopped-process-unnoticed
     defect: It takes an open connection as proof of life, so it never reports a stopped process.
-    loses:
-      - It notices a neighbor that stands still
+    loses: [reports-frozen-neighbor]
     replace:
       - in: peer.py
         find: "if neighbor.waiting:"
         with: "if neighbor.waiting and not neighbor.connection:"
 
   - name: neighbors-unasked
-    defect: It never asks its neighbors whether they live, and takes an open connection as proof of life.
-    loses:
-      - It asks its neighbors whether they live, and answers when it is asked
-      - It notices a neighbor that stands still
+    defect: It sends no liveness requests, and takes an open connection as proof of life.
+    loses: [probes-and-answers, reports-frozen-neighbor]
     replace:
       - in: peer.py
         find: "if neighbor.waiting:"
@@ -138,8 +127,7 @@ mutants:
 
   - name: refusal-ignored
     defect: It treats a peer that has refused it as a neighbor.
-    loses:
-      - Who refuses a connection is no neighbor
+    loses: [refusal-is-no-neighbor]
     replace:
       - in: peer.py
         find: |2
@@ -152,8 +140,7 @@ mutants:
 
   - name: report-to-one-seed
     defect: It reports a dead neighbor only to the first of its seeds.
-    loses:
-      - It tells all seeds that it is registered with
+    loses: [reports-to-all-seeds]
     replace:
       - in: peer.py
         find: |2
@@ -167,8 +154,7 @@ mutants:
     defect: >-
       It registers with ⌊n/2⌋ seeds, one too few. (The first seed of the file is always one of them, so the
       peers still find each other.)
-    loses:
-      - It registers with a majority of the seeds
+    loses: [registers-with-majority]
     replace:
       - in: peer.py
         find: len(seeds) // 2 + 1
@@ -181,8 +167,7 @@ mutants:
     defect: >-
       It leaves one of its seeds before the list comes. (It never leaves the first seed of the file, so the
       peers still find each other.)
-    loses:
-      - It draws its seeds by chance and keeps the connections to them
+    loses: [chooses-and-keeps-seeds]
     replace:
       - in: peer.py
         find: random.sample(seeds, self.majority)
@@ -208,8 +193,7 @@ mutants:
 
   - name: seed-hangs-up
     defect: The seed closes each connection after it has sent the list. Its peers connect again to report.
-    loses:
-      - It draws its seeds by chance and keeps the connections to them
+    loses: [chooses-and-keeps-seeds]
     replace:
       - in: seed.py
         find: |2
@@ -239,8 +223,7 @@ mutants:
 
   - name: hidden-by-the-dead
     defect: The seed tries to reach all peers on its list, and sends an empty one if it cannot.
-    loses:
-      - The seeds take the dead off their lists, and nobody else
+    loses: [seeds-remove-dead]
     replace:
       - in: seed.py
         find: |2
@@ -262,8 +245,7 @@ mutants:
 
   - name: report-at-each-interval
     defect: It keeps a dead neighbor, and reports it again at each interval.
-    loses:
-      - It reports a death once, not again and again
+    loses: [reports-once]
     replace:
       - in: peer.py
         find: neighbor = self.neighbors.pop(peer)
@@ -271,8 +253,7 @@ mutants:
 
   - name: own-neighbor
     defect: It connects to itself when it finds itself in a list.
-    loses:
-      - It connects to other peers, and never to itself
+    loses: [connects-to-peers]
     replace:
       - in: peer.py
         find: " if peer != self.address]"
@@ -290,8 +271,7 @@ mutants:
 
   - name: reports-ignored
     defect: The seed logs dead-node messages, but keeps the dead peers on its list.
-    loses:
-      - The seeds take the dead off their lists, and nobody else
+    loses: [seeds-remove-dead]
     replace:
       - in: seed.py
         find: |2
@@ -302,8 +282,7 @@ mutants:
     defect: >-
       The seed does not close a connection that a peer has closed, and reads the end of the
       stream in a busy loop.
-    loses:
-      - Nothing ends by itself, or keeps a processor busy when somebody hangs up
+    loses: [keeps-running]
     replace:
       - in: seed.py
         find: |2
@@ -317,8 +296,7 @@ mutants:
     defect: >-
       Of several gossip messages that one author made at the same moment and that arrive in one piece, it
       processes only the first.
-    loses:
-      - Messages that come in one piece are all heard
+    loses: [glued-messages]
     replace:
       - in: node.py
         find: |2-
@@ -331,8 +309,7 @@ mutants:
 
   - name: half-messages
     defect: It drops the beginning of a message whose end arrives later.
-    loses:
-      - A message that comes in two pieces is one message
+    loses: [split-message]
     replace:
       - in: node.py
         find: (connection.unread + data).split(b'\n')
@@ -341,9 +318,7 @@ mutants:
   - name: half-is-enough
     rubric: 2026.yaml
     defect: Half of the seeds, rounded up, count as a majority.
-    loses:
-      - Seeds without a majority list no new peer
-      - Seeds without a majority remove no peer
+    loses: [minority-lists-no-peer, minority-removes-no-peer]
     replace:
       - in: voter.py
         find: (len(self.other_seeds) + 1) // 2 + 1
@@ -352,8 +327,7 @@ mutants:
   - name: seeds-obey
     rubric: 2026.yaml
     defect: The seeds vote as the proposer does, and remove a peer when another seed has removed it.
-    loses:
-      - A lying seed cannot make the others remove a live peer
+    loses: [lying-seed-cannot-remove]
     replace:
       - in: seed.py
         find: self.vote(connection, subject)
@@ -368,8 +342,7 @@ mutants:
   - name: reports-counted
     rubric: 2026.yaml
     defect: A seed that has three reports of a peer votes that it is dead, without a probe.
-    loses:
-      - Several peers together cannot remove a live peer
+    loses: [false-accusation]
     replace:
       - in: voter.py
         find: "        self.requests = {}"
@@ -392,10 +365,7 @@ mutants:
   - name: reports-believed
     rubric: 2026.yaml
     defect: The seed removes a reported peer at once, as the older editions allow.
-    loses:
-      - No single node can remove a peer that lives
-      - Several peers together cannot remove a live peer
-      - Seeds without a majority remove no peer
+    loses: [forged-report, false-accusation, minority-removes-no-peer]
     replace:
       - in: seed.py
         find: self.review(dead_node[1])

@@ -3,6 +3,6 @@ language: Python
 about: "Four bytes of length, then a pickled tuple; one program for both (python3 gossip.py seed 5001, python3 gossip.py peer); peers take a random port and use the ping command."
 defects:
   - what: It passes a message on to all neighbors, also to the one that it came from.
-    loses: [It never sends a message back to where it came from]
+    loses: [not-back-to-sender]
   - what: The seed looks for the dead peer's port as text among numbers, so it never takes anybody off its list.
-    loses: ["The seeds take the dead off their lists, and nobody else"]
+    loses: [seeds-remove-dead]

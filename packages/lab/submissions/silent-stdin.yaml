@@ -3,8 +3,8 @@ language: Python
 about: Texts sent without any end, the peer list as ",a:1,b:2,"; each program reads its port from standard input without a word (echo 6001 | python3 Peer.py).
 defects:
   - what: Two messages that arrive in one recv are taken for one that it does not understand, and both are lost.
-    loses: [Messages that come in one piece are all heard]
+    loses: [glued-messages]
   - what: It always registers with the first seeds of the file.
-    loses: [It draws its seeds by chance and keeps the connections to them]
+    loses: [chooses-and-keeps-seeds]
   - what: The seed goes on reading from a peer that has hung up, and keeps a processor busy.
-    loses: ["Nothing ends by itself, or keeps a processor busy when somebody hangs up"]
+    loses: [keeps-running]

@@ -10,6 +10,7 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import { joinShards, type Shard } from '@hearsay/runtime/cli/shard';
 import type { Corrections } from '../grade/corrections.js';
 import type { Correction } from '../grade/grade.js';
+import type { Rubric } from '../grade/rubric.js';
 import { isInside, removeFolder } from '../program/submission/submission-files.js';
 import type { GradingSetup } from '../report/grading-setup.js';
 import { type OverviewOptions, rowFor, writeOverview } from './class-overview.js';
@@ -118,8 +119,8 @@ export async function mergeClass(
   const all = joinShards(
     shards.map(({ results, folder }) => results.map((one) => ({ ...one, folder }))),
   );
-  const applied = new Map(all.map((one) => [one.student, new Map(one.corrections)]));
-  const setup = { rubric: first.job.rubric, corrections: corrections ?? applied };
+  const { rubric } = first.job;
+  const setup = { rubric, corrections: corrections ?? appliedCorrections(shards, rubric) };
   const rows: ClassRow[] = [];
   for (const { folder, ...one } of all) {
     for (const kind of ['reports', 'submissions']) {
@@ -136,6 +137,20 @@ export async function mergeClass(
   }
   writeOverview(rows, { out, title: first.job.class, setup });
   return success(rows);
+}
+
+/** The corrections of all parts, by the titles of `rubric`. A part may have other titles. */
+function appliedCorrections(shards: readonly ClassShard[], { items }: Rubric): Corrections {
+  const applied = shards.flatMap(({ job, results }) => {
+    const titles = new Map(job.rubric.items.map(({ item }, index) => [item, items[index]?.item]));
+    return results.map(({ student, corrections }) => {
+      const retitled = corrections.map(
+        ([title, one]) => [titles.get(title) ?? title, one] as const,
+      );
+      return [student, new Map(retitled)] as const;
+    });
+  });
+  return new Map(applied);
 }
 
 /** Replaces a folder by a copy of another, which may not exist. */

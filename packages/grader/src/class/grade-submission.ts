@@ -35,7 +35,7 @@ export interface GradingOptions extends OverviewOptions, Omit<ScheduleOptions, '
 /** Increase it to recalculate the points of all graded submissions without running them again. */
 const gradingVersion = 6;
 /** Versions with the same points as today, whose reports were only worded differently. */
-const samePointsVersions = [5];
+const samePointsVersions = [5, gradingVersion];
 
 /**
  * The folder in which submissions run. A folder that is left there shows that the lab ended during
@@ -126,8 +126,10 @@ export async function updateGrade(
   const setup = isDraft ? asDraft(given) : given;
   const weightHash = gradingHashOf(student, setup);
   if (graded.weightHash === weightHash) return saved;
-  const hasSamePoints = samePointsVersions.some(
-    (version) => graded.weightHash === gradingHashOf(student, setup, version),
+  const hasSamePoints = [setup, withFormerTitles(setup)].some((worded) =>
+    samePointsVersions.some(
+      (version) => graded.weightHash === gradingHashOf(student, worded, version),
+    ),
   );
   const fallback = hasSamePoints ? saved : rest;
   try {
@@ -140,6 +142,17 @@ export async function updateGrade(
   } catch {
     return fallback;
   }
+}
+
+/** The setup as it was before its items were reworded. */
+function withFormerTitles({ rubric, corrections }: GradingSetup): GradingSetup {
+  const formerOf = (title: string) =>
+    rubric.items.find(({ item }) => item === title)?.formerly?.[0] ?? title;
+  const items = rubric.items.map((item) => ({ ...item, item: formerOf(item.item) }));
+  const retitled = [...corrections].map(([student, decided]) => {
+    return [student, new Map([...decided].map(([title, one]) => [formerOf(title), one]))] as const;
+  });
+  return { rubric: { ...rubric, items }, corrections: new Map(retitled) };
 }
 
 function gradingHashOf(

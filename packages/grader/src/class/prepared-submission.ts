@@ -4,7 +4,7 @@
  */
 
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, posix } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import type { GradedProgram } from '../grade/start-problem.js';
@@ -14,7 +14,13 @@ import { contentHash, removeFolder } from '../program/submission/submission-file
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { formatProblem } from '../yaml/problem.js';
 import { judgeHash } from './judge-hash.js';
-import { jsonHash, loadSavedGrading, type RunHashes, type SavedGrading } from './saved-grading.js';
+import {
+  jsonHash,
+  loadSavedGrading,
+  type RunHashes,
+  type SavedGrading,
+  withoutTexts,
+} from './saved-grading.js';
 import type { StudentSubmission } from './uploads/find-submissions.js';
 import { unpackSubmission } from './uploads/unpack-submission.js';
 
@@ -24,18 +30,22 @@ import { unpackSubmission } from './uploads/unpack-submission.js';
  */
 const firstJudgeHash = '0dccaea0bd0726b414417799977d1543507641c384b69c72c5465ab4f549c4c8';
 
-/** Titles and descriptions of scenarios, by id, as they were when `runHash` covered them. */
+/** Titles and descriptions of scenarios, by path, as they were when `runHash` covered them. */
 const formerTexts: Readonly<Record<string, { readonly title: string; readonly about?: string }>> =
   JSON.parse(readFileSync(join(projectFolder, 'packages/lab/former-scenario-texts.json'), 'utf8'));
 
-/** A scenario with its former texts, as earlier versions hashed it. */
-function withFormerTexts({ id, scenario }: NamedScenario): NamedScenario {
-  return { id, scenario: { ...scenario, ...formerTexts[id] } };
-}
-
-function withoutTexts({ id, scenario }: NamedScenario): unknown {
-  const { title, about, ...rest } = scenario;
-  return { id, scenario: rest };
+/**
+ * The scenarios with their former texts, as the first version hashed them. The ids depend on the
+ * folder that the rubric names, so there is one list for each folder of the shipped scenarios.
+ */
+function withFormerTexts(scenarios: readonly NamedScenario[]): NamedScenario[][] {
+  const folders = new Set(Object.keys(formerTexts).map(posix.dirname));
+  return [...folders].map((folder) =>
+    scenarios.map(({ id, scenario }) => ({
+      id,
+      scenario: { ...scenario, ...formerTexts[posix.join(folder, id)] },
+    })),
+  );
 }
 
 /** What is needed to run a submission. */
@@ -166,9 +176,10 @@ async function makeRunnable(
     // The adapters of the first version had no `examples`.
     const { examples, ...formerAdapter } = adapter;
     const adapters = Object.keys(examples).length === 0 ? [adapter, formerAdapter] : [adapter];
-    const earlierRunHashes = [scenarios, scenarios.map(withFormerTexts)].flatMap((hashed) =>
+    const hashes = [scenarios, ...withFormerTexts(scenarios)].flatMap((hashed) =>
       adapters.map((described) => hashOf(hashed, described)),
     );
+    const earlierRunHashes = [...new Set(hashes)];
     return success({ submission, adapter, runHash, earlierRunHashes, judgeHash });
   } catch (error) {
     return unreadable(`it cannot be read: ${(error as Error).message}`);

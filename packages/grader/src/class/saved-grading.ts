@@ -20,6 +20,7 @@ import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import { attempt } from '@hearsay/common/result';
 import type { RunEvent } from '../history/run-event.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
+import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import type { ClassRow } from './marks-table.js';
 import type { StartFailure } from './start-check.js';
 
@@ -47,6 +48,12 @@ export interface SavedGrading {
 /** The SHA-256 of a value's JSON, in hexadecimal digits. */
 export function jsonHash(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
+}
+
+/** What determines how a scenario runs: everything but its title and description. */
+export function withoutTexts({ id, scenario }: NamedScenario): unknown {
+  const { title, about, ...rest } = scenario;
+  return { id, scenario: rest };
 }
 
 export interface RunHashes {

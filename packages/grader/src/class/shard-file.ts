@@ -9,8 +9,9 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import type { Shard } from '@hearsay/runtime/cli/shard';
 import { z } from 'zod';
-import { type Rubric, withShippedIds } from '../grade/rubric.js';
-import { replaceFile } from './saved-grading.js';
+import { type Rubric, stableName } from '../grade/rubric.js';
+import { withShippedNames } from '../grade/shipped-names.js';
+import { replaceFile, withoutTexts } from './saved-grading.js';
 
 const fileName = 'shard.json';
 
@@ -85,11 +86,20 @@ function readShardFile(folder: string): Result<FoundShard, string> {
     return failure(`${folder} has no ${fileName}: name folders that were written with --shard`);
   try {
     const file = fileSchema.parse(JSON.parse(text));
-    if (file.job.rubric) file.job.rubric = withShippedIds(file.job.rubric as Rubric);
+    if (file.job.rubric) file.job.rubric = withShippedNames(file.job.rubric as Rubric);
     return success({ ...file, folder });
   } catch {
     return failure(`${join(folder, fileName)} is damaged: copy it again, or repeat this part`);
   }
+}
+
+/** A rubric stays the same when its items and scenarios are reworded. */
+function withoutWording({ title, items, scenarios }: Rubric): unknown {
+  return {
+    title,
+    items: items.map((item) => [stableName(item), item.points, item.shownBy]),
+    scenarios: scenarios.map(withoutTexts),
+  };
 }
 
 /** What distinguishes two jobs: `rng is 1 and 7`; undefined if they are the same. */
@@ -99,6 +109,7 @@ function differenceBetween(a: FoundShard, b: FoundShard): string | undefined {
       command,
       'number of parts': shard.count,
       ...job,
+      rubric: job.rubric && withoutWording(job.rubric as Rubric),
     }),
   );
   const keys = Object.keys({ ...one, ...other });

@@ -122,8 +122,8 @@ interface ReadingContext {
 
 /**
  * The items that a correction decides. The name of an item that was split stands for all its parts.
- * If one part has kept the title, the title can also mean that part alone, and the file or the
- * earlier marks have to show which is meant.
+ * If one part kept the title after the split, the title can also mean that part alone, and the file
+ * or the earlier marks have to show which is meant.
  */
 function readingOf(
   name: string,
@@ -131,16 +131,25 @@ function readingOf(
   items: readonly RubricItem[],
   { siblings, all, marks }: ReadingContext,
 ): { readonly parts: readonly RubricItem[]; readonly doubt?: string } {
-  const current = items.findLast((item) => isNamed(item, name));
-  const others = items.filter((item) => item !== current && wasNamed(item, name));
-  if (current === undefined) return { parts: others };
-  const isDecided = (item: RubricItem) => siblings.some((sibling) => isNamed(item, sibling));
+  const former = items.filter((item) => wasNamed(item, name));
+  const current =
+    items.findLast((item) => isNamed(item, name)) ?? (former.length === 1 ? former[0] : undefined);
+  if (current === undefined) return { parts: former };
+  const isSplitOff = ({ splitFrom }: RubricItem) =>
+    splitFrom !== undefined && splitFrom === current.id && former.includes(current);
+  const others = items.filter(
+    (item) => item !== current && (former.includes(item) || isSplitOff(item)),
+  );
+  const isDecided = (item: RubricItem) =>
+    siblings.some((other) => isNamed(item, other) || (isSplitOff(item) && wasNamed(item, other)));
   if (others.every(isDecided)) return { parts: [current] };
   const whole = [current, ...others];
   if (points > current.points) return { parts: whole };
   // One correction with more points than the part has shows that the file is older than the split.
   const isOlder = all.some(([other, one]) => other === name && one.points > current.points);
-  const wasMarkedWhole = marks?.[`${current.item} (${worthOf(whole)})`] === `${points}`;
+  const wasMarkedWhole = [current.item, ...(current.formerly ?? [])].some(
+    (title) => marks?.[`${title} (${worthOf(whole)})`] === `${points}`,
+  );
   const parts = isOlder || wasMarkedWhole ? whole : [current];
   const rest = others.map((item) => `\`${stableName(item)}\``).join(' and ');
   const doubt =
@@ -159,11 +168,13 @@ function worthOf(items: readonly RubricItem[]): number {
 /** Suggests the item that begins with these words, or else the one with the most similar name. */
 function unknownItemFix(given: string, items: readonly RubricItem[]): string {
   const wanted = normalizeName(given);
-  const names = items.flatMap((item) => [stableName(item), item.item]).map(normalizeName);
+  const namesOf = (item: RubricItem) =>
+    [stableName(item), item.item, ...(item.formerly ?? [])].map(normalizeName);
+  const names = items.flatMap(namesOf);
   const name =
     names.find((one) => one.toLowerCase().startsWith(wanted.toLowerCase())) ??
     closest(wanted, names);
-  const found = items.find((item) => isNamed(item, name) && item.id !== undefined);
+  const found = items.find((item) => namesOf(item).includes(name) && item.id !== undefined);
   const guess = found === undefined ? `\`${name}\`` : `\`${found.id}\` (${found.item})`;
   return `the rubric has no such item: is it ${guess}?`;
 }

@@ -4,11 +4,8 @@
  * descriptions are the reference in docs/guides/grading.md.
  */
 
-import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { failure, success } from '@hearsay/common/result';
-import { projectFolder } from '@hearsay/runtime/project-folder';
 import { z } from 'zod';
 import { loadScenario, type NamedScenario } from '../run/scenario/load-scenarios.js';
 import { pointsMax } from '../run/scenario/scenario.js';
@@ -39,6 +36,9 @@ export const rubricSchema = z.strictObject({
         ...names,
         item: text.describe('the requirement, as a student reads it'),
         points: z.number().positive().max(pointsMax).describe('what it is worth, all or nothing'),
+        'split-from': text
+          .optional()
+          .describe('id of the item that this one was split from; its old title may mean both'),
         'shown-by': references.describe('the expectations that must all be met for it'),
       }),
     )
@@ -61,6 +61,8 @@ export interface RubricItem {
   readonly id?: string | undefined;
   /** Earlier titles and ids. A name that several items share is that of an item that was split. */
   readonly formerly?: readonly string[] | undefined;
+  /** The id of the item that this one was a part of, when that item had an earlier title. */
+  readonly splitFrom?: string | undefined;
   /** The title. */
   readonly item: string;
   readonly points: number;
@@ -102,8 +104,8 @@ export function loadRubric(file: string): Checked<Rubric> {
   for (const list of ['items', 'advice'] as const) {
     for (const [index, item] of value[list].entries()) {
       for (const reference of item['shown-by']) check(list, index, reference);
-      const others = items.toSpliced(list === 'items' ? index : value.items.length + index, 1);
-      const fix = nameConflict(item, others);
+      const place = list === 'items' ? index : value.items.length + index;
+      const fix = nameConflict(items[place] as RubricItem, items.toSpliced(place, 1));
       if (fix !== undefined) problems.push(problemAt([list, index], fix));
     }
   }
@@ -111,16 +113,23 @@ export function loadRubric(file: string): Checked<Rubric> {
   return success({ title: value.title, items, scenarios: [...scenarios.values()] });
 }
 
-function itemsOf({ items, advice }: z.output<typeof rubricSchema>): RubricItem[] {
-  const all = [...items, ...advice.map((item) => ({ ...item, points: 0 }))];
-  return all.map(({ 'shown-by': shownBy, ...item }) => ({ ...item, shownBy }));
+/** The items of a rubric's file, followed by its advice. */
+export function itemsOf({ items, advice }: z.output<typeof rubricSchema>): RubricItem[] {
+  const all: typeof items = [...items, ...advice.map((item) => ({ ...item, points: 0 }))];
+  return all.map(({ 'shown-by': shownBy, 'split-from': splitFrom, ...item }) => ({
+    ...item,
+    shownBy,
+    ...(splitFrom !== undefined && { splitFrom }),
+  }));
 }
 
 /** Says why a correction could not tell an item from the others; undefined if it can. */
 function nameConflict(
-  { id, item, formerly = [] }: Pick<RubricItem, 'id' | 'item' | 'formerly'>,
+  { id, item, formerly = [], splitFrom }: RubricItem,
   others: readonly RubricItem[],
 ): string | undefined {
+  if (splitFrom !== undefined && !others.some((other) => other.id === splitFrom))
+    return `no other item has the id \`${splitFrom}\`: correct \`split-from\``;
   const own = id === undefined ? [] : [id, item];
   const shared = own.find((name) => others.some((other) => isNamed(other, name)));
   if (shared !== undefined) return `another item is also called \`${shared}\`: rename one of them`;
@@ -150,19 +159,6 @@ function isSame(name: string, other: string): boolean {
 /** The items as versions without ids stored and hashed them. */
 export function withoutIds(items: readonly RubricItem[]): RubricItem[] {
   return items.map(({ item, points, shownBy }) => ({ item, points, shownBy }));
-}
-
-/** Adds the ids to a shipped rubric that a version without ids has stored. */
-export function withShippedIds(stored: Rubric): Rubric {
-  const folder = join(projectFolder, 'rubrics');
-  for (const name of readdirSync(folder)) {
-    const document = readYamlFile(join(folder, name), rubricSchema);
-    const items = document.ok ? itemsOf(document.value.value) : [];
-    if (document.ok && isDeepStrictEqual(withoutIds(items), stored.items)) {
-      return { ...stored, items };
-    }
-  }
-  return stored;
 }
 
 /** The expectations that cost points, as `scenario/expectation`. */

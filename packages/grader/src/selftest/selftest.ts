@@ -14,6 +14,7 @@ import { projectFolder } from '@hearsay/runtime/project-folder';
 import { z } from 'zod';
 import { type Grade, gradeOf } from '../grade/grade.js';
 import { countedPart, loadRubric, type Rubric } from '../grade/rubric.js';
+import { findItem } from '../grade/shipped-names.js';
 import type { Verdict } from '../judge/check.js';
 import { loadAdapter } from '../program/adapters/load-adapter.js';
 import { failureLines } from '../report/scenario-lines.js';
@@ -75,10 +76,15 @@ export function itemsWith({ items }: Grade, verdict: Verdict): string[] {
 }
 
 /** Says which of the items that a defect must cost are not in the rubric. */
-export function unknownItemFixes(loses: readonly string[], { items }: Rubric): string[] {
+export function unknownItemFixes(loses: readonly string[], rubric: Rubric): string[] {
   return loses
-    .filter((title) => !items.some(({ item }) => item === title))
-    .map((title) => `the rubric has no item "${title}"`);
+    .filter((name) => findItem(rubric, name) === undefined)
+    .map((name) => `the rubric has no item "${name}"`);
+}
+
+/** The titles that the named items have in this rubric. */
+export function titlesOf(names: readonly string[], rubric: Rubric): string[] {
+  return names.flatMap((name) => findItem(rubric, name)?.item ?? []);
 }
 
 const text = z.string().min(1);
@@ -112,7 +118,7 @@ export interface Variation {
   readonly about: string;
   /** Replaces the rubric of the self-test, if only one edition knows the defect. */
   readonly rubric?: Rubric;
-  /** The items of the rubric that it must lose: all of these and no others. */
+  /** The titles of the items that it must lose: all of these and no others. */
   readonly loses: readonly string[];
   readonly replace: Readonly<z.output<typeof replacements>>;
 }
@@ -127,9 +133,11 @@ export function loadVariations(file: string, usualRubric: Rubric): Checked<Varia
   for (const [index, { defect, rubric: name, ...mutant }] of value.mutants.entries()) {
     const own = name === undefined ? undefined : loadRubric(join(projectFolder, 'rubrics', name));
     if (own?.ok === false) return own;
-    const fixes = unknownItemFixes(mutant.loses, own?.value ?? usualRubric);
+    const rubric = own?.value ?? usualRubric;
+    const fixes = unknownItemFixes(mutant.loses, rubric);
     problems.push(...fixes.map((fix) => problemAt(['mutants', index, 'loses'], fix)));
-    mutants.push({ ...mutant, about: defect, ...(own && { rubric: own.value }) });
+    const loses = titlesOf(mutant.loses, rubric);
+    mutants.push({ ...mutant, loses, about: defect, ...(own && { rubric }) });
   }
   if (problems.length > 0) return failure(problems);
   const about = 'the reference submission, as it is';

@@ -22,7 +22,7 @@ import type { ScenarioReport } from '../run/outcome.js';
 import { runSuites, type ScheduleOptions, type SuiteRun } from '../run/suite-run.js';
 import { type Checked, formatProblem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
-import { itemsWith, unknownItemFixes } from './selftest.js';
+import { itemsWith, titlesOf, unknownItemFixes } from './selftest.js';
 
 const text = z.string().min(1);
 
@@ -80,7 +80,11 @@ export function loadKnownSubmissions(folder: string): Checked<KnownSubmission[]>
     );
     if (unknown.length > 0) return failure(unknown);
     const name = basename(file, '.yaml');
-    found.push({ ...value, name, folder: join(folder, name), rubric: rubric.value });
+    const defects = value.defects.map(({ what, loses }) => ({
+      what,
+      loses: titlesOf(loses, rubric.value),
+    }));
+    found.push({ ...value, defects, name, folder: join(folder, name), rubric: rubric.value });
   }
   return success(found);
 }

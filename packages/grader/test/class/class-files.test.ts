@@ -1,7 +1,8 @@
 /** Adapters, saved gradings, the table and the page of a class. */
 
+import { execFileSync } from 'node:child_process';
 import { readdirSync, symlinkSync, truncateSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -11,12 +12,12 @@ import { type ClassRow, marksTable, rowOf } from '../../src/class/marks-table.js
 import { prepareSubmission } from '../../src/class/prepared-submission.js';
 import { loadReports, saveGrading, saveReports } from '../../src/class/saved-grading.js';
 import { findSubmissions } from '../../src/class/uploads/find-submissions.js';
+import { loadRubric } from '../../src/grade/rubric.js';
 import { parseAdapter } from '../../src/program/adapters/load-adapter.js';
 import { findProgramFolder, ownAdapterFile } from '../../src/program/submission/program-folder.js';
 import { contentHash } from '../../src/program/submission/submission-files.js';
 import { gradeView } from '../../src/report/grade-view.js';
 import { gradePage } from '../../src/report/page.js';
-import { loadScenarios } from '../../src/run/scenario/load-scenarios.js';
 import { structureOf } from '../report/markup.js';
 import { hostileTexts, sampleGrade } from '../report/sample-reports.js';
 import { folderWith } from './temporary-folder.js';
@@ -64,7 +65,7 @@ test('links that lead to themselves do not keep a submission from being read', a
 });
 
 test('a grading stays valid when the texts of its scenarios are reworded', async () => {
-  const loaded = loadScenarios([join(projectFolder, 'scenarios')]);
+  const loaded = loadRubric(join(projectFolder, 'rubrics/2025.yaml'));
   if (!loaded.ok) throw new Error('the scenarios cannot be read');
   const { scenarios } = loaded.value;
   const folder = folderWith({ 'Kim/seed.py': 'x', 'Kim/peer.py': 'x' });
@@ -84,6 +85,30 @@ test('a grading stays valid when the texts of its scenarios are reworded', async
   saveGrading(first.reportFolder, { runHash: 'another run', trouble: null });
   expect((await prepareAgain())?.saved).toBeUndefined();
 });
+
+test.each(['graph', 'files'])(
+  'the first version hashed the former texts of the %s scenarios, and its gradings stay valid',
+  async (name) => {
+    const released = folderWith();
+    const archive = join(projectFolder, 'test/released/files/f7b051c/shipped.tar.gz');
+    execFileSync('tar', ['-xzf', archive, '-C', released]);
+    const folder = folderWith({ 'Kim/seed.py': 'x', 'Kim/peer.py': 'x' });
+    const options = { folder, out: join(folder, 'out'), adapterFile: commonAdapter() };
+    const hashesIn = async (root: string, idOf: (id: string) => string) => {
+      const rubric = loadRubric(join(root, `rubrics/${name}.yaml`));
+      const [submission] = findSubmissions(folder, options.out);
+      if (!rubric.ok || !submission) throw new Error('the class cannot be read');
+      const scenarios = rubric.value.scenarios.map((one) => ({ ...one, id: idOf(one.id) }));
+      const { runnable } = await prepareSubmission(submission, { ...options, scenarios });
+      return runnable.ok ? runnable.value.earlierRunHashes : [];
+    };
+    // The ids have no folder if a rubric's `scenarios` names that folder.
+    for (const idOf of [(id: string) => id, (id: string) => basename(id)]) {
+      const [hashWithTexts] = await hashesIn(released, idOf);
+      expect(await hashesIn(projectFolder, idOf)).toContain(hashWithTexts);
+    }
+  },
+);
 
 /** The path at which a program is found, by an adapter that names two of its files. */
 async function programFolderIn(

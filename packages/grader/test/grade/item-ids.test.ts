@@ -1,17 +1,20 @@
 /** Corrections stay valid when the items of a rubric are reworded or split. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Result } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { classPage } from '../../src/class/class-page.js';
+import { type ClassShard, mergeClass } from '../../src/class/class-shard.js';
 import { updateGrade } from '../../src/class/grade-submission.js';
 import { rowOf } from '../../src/class/marks-table.js';
 import { jsonHash } from '../../src/class/saved-grading.js';
-import { readShards } from '../../src/class/shard-file.js';
+import { type FoundShards, readShards } from '../../src/class/shard-file.js';
 import { loadCorrections } from '../../src/grade/corrections.js';
 import { gradeOf } from '../../src/grade/grade.js';
 import { loadRubric, type Rubric, withoutIds } from '../../src/grade/rubric.js';
+import { loadVariations } from '../../src/selftest/selftest.js';
 import { folderWith } from '../class/temporary-folder.js';
 import { outcome, report, samplePlayed } from '../report/sample-reports.js';
 
@@ -60,6 +63,7 @@ const released: Record<string, Record<string, [id: string, points: number]>> = p
 );
 const rubric = shipped('2025.yaml');
 const split = 'It tells all seeds that it is registered with';
+const union = 'A peer takes the union of the peer lists that its seeds send';
 const splitOff = 'It reports a death once, not again and again';
 
 test.each(Object.entries(released))(
@@ -110,11 +114,18 @@ test.each([0, 2])('%d points for the split title count, and staff is asked for i
 });
 
 test('a mistyped title or id is answered with the id', () => {
-  for (const typed of ['It takes the onion of their lists', 'take-the-union']) {
+  const former = ['It takes the onion of their lists', 'It takes the union'];
+  for (const typed of [...former, 'A peer takes the union', 'take-the-union']) {
     expect(decided(rubric, { [typed]: 1 }).errors).toEqual([
-      'the rubric has no such item: is it `takes-the-union` (It takes the union of their lists)?',
+      `the rubric has no such item: is it \`takes-the-union\` (${union})?`,
     ]);
   }
+});
+
+test("today's title of the item that was split means only its own part, without a warning", () => {
+  const title = 'A peer sends its dead-node message to every seed that it is registered with';
+  expect(decided(rubric, { [title]: 1 })).toEqual({ points: { 'reports-to-all-seeds': 1 } });
+  expect(decided(rubric, { [title]: 3 }).errors).toEqual(['the item is worth 2 points at most']);
 });
 
 test('different corrections by the id and by the title of one item are refused', () => {
@@ -142,36 +153,103 @@ test.each([
   [{ id: 'a', item: 'B' }, 'another item is also called `a`: rename one of them'],
   [{ id: 'b', item: 'A' }, 'another item is also called `A`: rename one of them'],
   [{ item: 'B', formerly: ['a'] }, '`a` still names another item: give that item a new `id`'],
-])('a rubric is refused if a name could mean two items: %o', (second, fix) => {
+  [{ item: 'B', 'split-from': 'c' }, 'no other item has the id `c`: correct `split-from`'],
+])('a rubric is refused if a name could mean two items, or none: %o', (second, fix) => {
   const ours = own({ id: 'a', item: 'A' }, second);
   expect(!ours.ok && ours.error.at(-1)?.fix).toBe(fix);
 });
 
-test('a grade that was saved before items had ids is kept, even without its reports', async () => {
-  const { title, items } = rubric;
-  const before = items.map(({ item, points, shownBy }) => ({ item, points, shownBy }));
-  const weights = { student: 'Ann', title, items: before, corrections: [], weighing: 5 };
-  const row = rowOf(gradeOf('Ann', rubric, []));
-  const graded = { tookMs: 1, weightHash: jsonHash(weights), row };
-  const saved = { runHash: 'same', trouble: null, graded };
-  const reportFolder = folderWith({});
-  const program = { adapter: samplePlayed().adapter, submission: reportFolder };
-  const setup = { rubric, corrections: new Map() };
-  expect(await updateGrade({ student: 'Ann', reportFolder }, program, setup, saved)).toBe(saved);
-});
+/** The rubric as the last release had it: without ids, and with the titles of that time. */
+function releasedRubric(): Rubric {
+  const titles = Object.keys(released['2025.yaml'] ?? {});
+  const items = withoutIds(rubric.items).map((one, index) => ({
+    ...one,
+    item: `${titles[index]}`,
+  }));
+  const scenarios = rubric.scenarios.map((one) => ({
+    ...one,
+    scenario: { ...one.scenario, title: 'Other words' },
+  }));
+  return { ...rubric, items, scenarios };
+}
 
-test('parts of a class from before and after the ids are one job, which has the ids', () => {
-  const folders = [withoutIds(rubric.items), rubric.items].map((items, index) => {
-    const shard = { number: index + 1, count: 2 };
-    const file = { command: 'grade-all', shard, job: { rubric: { items } }, results: [] };
+const seen = { points: 1, because: 'seen' };
+
+test.each([5, 6])(
+  'a grade that version %d saved with the former titles is kept, even without its reports',
+  async (weighing) => {
+    const { title, items } = releasedRubric();
+    const corrections = [['It takes the union of their lists', seen]];
+    const weightHash = jsonHash({ student: 'Ann', title, items, corrections, weighing });
+    const graded = { tookMs: 1, weightHash, row: rowOf(gradeOf('Ann', rubric, [])) };
+    const saved = { runHash: 'same', trouble: null, graded };
+    const ann = { student: 'Ann', reportFolder: folderWith({}) };
+    const program = { adapter: samplePlayed().adapter, submission: ann.reportFolder };
+    const setup = { rubric, corrections: new Map([['Ann', new Map([[union, seen]])]]) };
+    expect(await updateGrade(ann, program, setup, saved)).toBe(saved);
+    const changed = await updateGrade(ann, program, { rubric, corrections: new Map() }, saved);
+    expect(changed.graded).toBeUndefined();
+  },
+);
+
+/** Reads parts of a class. Each has one student, with a correction of the third item. */
+function partsGradedBy(...rubrics: readonly Rubric[]) {
+  const folders = rubrics.map((one, index) => {
+    const [student, corrections] = [`s${index}`, [[one.items[2]?.item, seen]]];
+    const runnable = { ok: false, error: { why: 'it has no adapter' } };
+    const results = [{ student, folderName: student, runnable, corrections }];
+    const shard = { number: index + 1, count: rubrics.length };
+    const file = { command: 'grade-all', shard, job: { class: 'A', rubric: one }, results };
     return folderWith({ 'shard.json': JSON.stringify(file) });
   });
-  const shards = readShards(folders);
-  expect(shards.ok && shards.value[0].job).toEqual({ rubric: { items: rubric.items } });
+  return readShards(folders) as Result<FoundShards<ClassShard>, string>;
+}
+
+test('parts of a class from before and after the rewording merge with all corrections', async () => {
+  for (const rubrics of [
+    [releasedRubric(), rubric],
+    [rubric, releasedRubric()],
+  ]) {
+    const parts = partsGradedBy(...rubrics);
+    if (!parts.ok) throw new Error(parts.error);
+    const rows = await mergeClass(parts.value, folderWith({}));
+    const item = { item: rubrics[0]?.items[2]?.item, earned: 1, isCorrected: true };
+    expect(rows.ok && rows.value.map(({ items }) => items[2])).toMatchObject([item, item]);
+  }
+});
+
+test('parts of a class that were graded with other points do not merge', () => {
+  const items = rubric.items.map((item) => ({ ...item, points: item.points * 2 }));
+  expect(partsGradedBy(rubric, { ...rubric, items })).toMatchObject({
+    error: expect.stringContaining('each has another rubric'),
+  });
+});
+
+test('corrections of a stored part can name an item by its id or by either title', () => {
+  const parts = partsGradedBy(releasedRubric());
+  if (!parts.ok) throw new Error(parts.error);
+  const stored = parts.value[0].job.rubric;
+  for (const name of ['takes-the-union', 'It takes the union of their lists', union])
+    expect(decided(stored, { [name]: 1 })).toEqual({ points: { 'takes-the-union': 1 } });
+  expect(decided(stored, { [split]: 3 })).toEqual(decided(rubric, { [split]: 3 }));
+});
+
+test("today's mutants work with a released rubric, and released mutants with today's", () => {
+  const [former, today] = [releasedRubric(), rubric].map(({ items }) => items[2]?.item);
+  const losesOf = (name: string | undefined, by: Rubric) => {
+    const replace = [{ in: 'peer.py', find: 'a', with: 'b' }];
+    const mutants = [{ name: 'mutant', defect: 'No union.', loses: [name], replace }];
+    const folder = folderWith({ 'mutants.yaml': JSON.stringify({ mutants, controls: [] }) });
+    const loaded = loadVariations(join(folder, 'mutants.yaml'), by);
+    return loaded.ok ? loaded.value.at(-1)?.loses : loaded.error.map(({ fix }) => fix);
+  };
+  expect(losesOf('takes-the-union', releasedRubric())).toEqual([former]);
+  expect(losesOf(former, rubric)).toEqual([today]);
+  expect(losesOf('takes-the-onion', rubric)).toEqual(['the rubric has no item "takes-the-onion"']);
 });
 
 test('the page of a class shows the id beside each item', () => {
   const reports = [report('union', { outcomes: [outcome('takes-the-union')] })];
   const page = classPage('class', 'A', [rowOf(gradeOf('Ann', rubric, reports))], rubric.items);
-  expect(page).toMatch(/It takes the union of their lists <code[^>]*>takes-the-union</);
+  expect(page).toMatch(new RegExp(`${union} <code[^>]*>takes-the-union<`));
 });

@@ -51,7 +51,7 @@ export class Replay {
     const guide = homeGuideFor(played, scenario, adapter, timing);
     const isInProject = existsSync(join(projectFolder, `scenarios/${id}.yaml`));
     if (!guide.ok && !isInProject) return undefined;
-    return html`<details class="home"><summary>See it at home (${id})</summary>
+    return html`<details class="home"><summary>Reproduce this on your computer (${id})</summary>
 ${
   guide.ok
     ? [guideBlock(guide.value, adapter), logsBlock(guide.value, outcomes)]
@@ -77,7 +77,8 @@ ${isInProject && labBlock(id)}
 
 function guideBlock({ changes, steps }: HomeGuide, { config }: Adapter): Markup {
   const listsSeeds = steps.some(({ lines }) => lines.some((line) => line.startsWith('printf ')));
-  return html`<p>Open terminals in the folder of your program (on Windows in WSL), one for each box.
+  return html`<p>Open one terminal for each box below, in the folder of your program. On
+Windows, use WSL.
 ${listsSeeds && html`The first box replaces <code>${config.file}</code>.`}</p>
 ${changes.map(changeBlock)}
 <ol class="boxes">${steps.map(stepBlock)}</ol>`;
@@ -85,13 +86,14 @@ ${changes.map(changeBlock)}
 
 function changeBlock({ in: file, find, with: text, isPerNode }: SourceChange): Markup {
   return html`<p>In <code>${file}</code>, replace</p>${linesBlock(find.split('\n'))}
-<p>by${isPerNode && ' (in the folder of each node, with its own port)'}</p>
+<p>with${isPerNode && ' (in the folder of each node, with its own port)'}</p>
 ${linesBlock(text.split('\n'))}`;
 }
 
 function stepBlock({ where, lines, answers }: HomeStep): Markup {
   const inputs = answers.map(({ after, type }) => {
-    const prompt = after === '' ? 'It asks nothing; type' : `When it asks “${after}”, type`;
+    const prompt =
+      after === '' ? 'The program shows no prompt. Type' : `When the program asks “${after}”, type`;
     return html`<p>${prompt} <code>${type}</code></p>`;
   });
   return html`<li><span>${where}</span><div>${linesBlock(lines)}${inputs}</div></li>`;
@@ -120,15 +122,15 @@ function logsBlock({ logs }: HomeGuide, outcomes: readonly Outcome[]): Markup {
       file === 'stdout' ? `the output of ${names}` : html`<code>${file}</code> (${names})`;
     return [index > 0 && ', ', place];
   });
-  return html`<p>Then look into the logs of your program: ${places}.</p>`;
+  return html`<p>Then read the logs of your program: ${places}.</p>`;
 }
 
 /** What the lab is, and the command with which a student lets it play the scenario. */
 function labBlock(id: string): Markup {
-  return html`<p>The lab is the test program that graded yours. The teaching staff has it, and also
-the adapter file, which tells it how to start your program. The lab repeats all of this scenario if
-you put your program and <code>adapter.yaml</code> into <code>../mine</code> and type this in the
-folder of the lab:</p>
+  return html`<p>You can also let the lab repeat the whole scenario. The lab is the test program
+that graded yours. Ask the teaching staff for the lab and for <code>adapter.yaml</code>, which tells
+the lab how to start your program. Put your program and that file into <code>../mine</code>, and run
+this command in the folder of the lab:</p>
 ${linesBlock([`npx --no-install lab run scenarios/${id}.yaml --submission ../mine`])}
 <p>The logs of your program are then in <code>runs/latest</code>, in a folder for each node.</p>`;
 }

@@ -1,10 +1,10 @@
-/** Shows a scenario on the report's page: its diagram, its outline and its expectations. */
+/** Shows a scenario on the report's page: its expectations, its diagram and its outline. */
 import { basename } from 'node:path';
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import type { PointCosts, PointsVerdict } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
-import type { Rule } from '../judge/check.js';
+import type { Rule, Verdict } from '../judge/check.js';
 import { isOverloaded } from '../run/host-load.js';
 import {
   type Outcome,
@@ -39,9 +39,15 @@ export function scenarioBlock(
   const free = outcomes.filter((one) => one.verdict === 'fail' && costs?.isFree(id, one));
   const isOpen: Content = (isOnly || verdict !== 'pass' || free.length > 0) && html` open`;
   const unchecked = outcomes.filter((outcome) => wasNeverChecked(report, outcome));
+  const shown = unmetFirst(
+    costs === undefined
+      ? outcomes.filter((outcome) => !unchecked.includes(outcome))
+      : free.filter((outcome) => costs.itemsShowing(id, outcome).length === 0),
+  );
+  const blockOf = (outcome: Outcome) => outcomeBlock(outcome, id, { isFree: costs !== undefined });
   const diagram = sequenceDiagramOf(report);
   const outline = outlineOf(report);
-  const busy = `The machine was busy (timers up to ${formatSeconds(strain.lagMs)} late).`;
+  const busy = `The machine was busy: timers fired up to ${formatSeconds(strain.lagMs)} late.`;
   return html`<details class="${verdict}"${isOpen}>
 <summary>${verdictBadge(verdict)}<h3>${title}</h3><span
 class="soft">${formatSeconds(tookMs)}</span></summary>
@@ -49,6 +55,9 @@ class="soft">${formatSeconds(tookMs)}</span></summary>
 ${about !== undefined && html`<p class="soft">${oneLine(about)}</p>`}
 ${notes.map((note) => html`<p class="soft">Note: ${note}</p>`)}
 ${isOverloaded(strain) && html`<p class="soft">${busy}</p>`}
+${costs === undefined && unchecked.length > 0 && html`<p>Not checked: ${namesOf(unchecked)}.</p>`}
+${free.length > 0 && html`<p>Not met, but this costs no points: ${namesOf(free)}.</p>`}
+${shown.filter((outcome) => outcome.verdict !== 'pass').map(blockOf)}
 ${diagram.lanes.length > 0 && [drawDiagram(diagram), diagramLegend(diagram)]}
 ${
   diagram.lanesLeftOut > 0 &&
@@ -59,30 +68,22 @@ ${eventList(outline.events, ({ atMs }) => networkLink({ run: id, t: secondsAfter
   marked: evidenceOf(report),
   repeats: outline.repeats,
 })}
-${
-  costs === undefined
-    ? [
-        unchecked.length > 0 && html`<p>Not checked: ${namesOf(unchecked)}.</p>`,
-        outcomes
-          .filter((outcome) => !unchecked.includes(outcome))
-          .map((outcome) => outcomeBlock(outcome, id)),
-      ]
-    : [
-        html`<p class="soft">Expected here: ${namesOf(outcomes)}.</p>`,
-        free.length > 0 && html`<p>Not met, but this costs no points: ${namesOf(free)}.</p>`,
-        free
-          .filter((outcome) => costs.itemsShowing(id, outcome).length === 0)
-          .map((outcome) => outcomeBlock(outcome, id, { isFree: true })),
-      ]
-}
+${shown.filter((outcome) => outcome.verdict === 'pass').map(blockOf)}
+${costs !== undefined && html`<p class="soft">This scenario checks: ${namesOf(outcomes)}.</p>`}
 ${
   events.length > 0 &&
-  html`<p class="soft"><a href="${networkLink({ run: id })}">See this network through time</a>.
+  html`<p class="soft"><a href="${networkLink({ run: id })}">Replay this scenario</a>.
 All logs of this scenario are in <a
 href="./${encodeURIComponent(basename(folder))}/">${basename(folder)}</a>.</p>`
 }
 </div></details>
 `;
+}
+
+/** The failed expectations, then the open ones, then those that are met. */
+export function unmetFirst<T extends Outcome>(outcomes: readonly T[]): T[] {
+  const order: readonly Verdict[] = ['fail', 'unknown', 'pass'];
+  return order.flatMap((wanted) => outcomes.filter(({ verdict }) => verdict === wanted));
 }
 
 /** Rounded up, so that the event has happened at this moment. */
@@ -174,24 +175,24 @@ function eventList(
  */
 const topics: Readonly<Partial<Record<Rule, string>>> = {
   A1: 'the config file lists the seeds',
-  A2: 'seeds keep the list of peers and do not gossip',
+  A2: 'a seed keeps a Peer List and does not gossip',
   A3: 'peers register with a majority of the seeds',
-  A4: 'peers join the lists of their seeds',
-  A5: 'peers connect to some of the others',
-  A6: 'all peers are connected, and some have many neighbors',
-  A7: 'peers make gossip messages at an interval',
+  A4: "peers take the union of their seeds' lists",
+  A5: 'peers connect to a random subset of the union',
+  A6: 'the peers form a connected graph, with the degrees that the edition requires',
+  A7: 'peers generate gossip messages at a fixed interval',
   A8: 'peers log new messages and forward them',
-  A9: 'a message crosses a connection once',
-  A10: 'peers ask their neighbors whether they live',
+  A9: 'a message crosses each link at most once',
+  A10: 'neighbors exchange liveness requests and replies',
   A11: 'peers report dead neighbors to their seeds',
   A12: 'seeds remove dead peers from their lists',
-  A13: 'what seeds log',
-  A14: 'what peers log',
-  A15: 'false reports of deaths',
+  A13: 'seeds log registrations and dead-node messages',
+  A14: 'peers log peer lists, gossip messages and dead-node messages',
+  A15: 'a malicious peer can send false dead-node messages',
   A16: 'no single node can add or remove a peer',
 };
 
-/** `rule A9 of the assignment: a message crosses a connection once` */
+/** `rule A9 of the assignment: a message crosses each link at most once` */
 export function describeRule(rule: Rule): string {
   const topic = topics[rule];
   const name = `rule ${rule} of the assignment`;

@@ -17,6 +17,7 @@ h1, h2, h3, p, ol, ul, dl, dd { margin: 0; padding: 0; }
 h1 { font-size: 30px; line-height: 1.2; font-weight: 650; letter-spacing: -.015em;
   overflow-wrap: anywhere; }
 h2 { font-size: 20px; font-weight: 650; margin: 52px 0 4px; }
+.sums + h2 { margin-top: 24px; }
 ol, ul { list-style: none; }
 a { color: inherit; text-underline-offset: 3px; text-decoration-color: var(--soft); }
 :focus-visible { outline: 2px solid var(--peer); outline-offset: 3px; border-radius: 4px; }

@@ -1,31 +1,51 @@
 /**
- * Writes a report as one HTML page: the points, then each item with what was expected, what was
- * seen and the evidence, then a diagram of each scenario. The page loads nothing from other servers
- * and its Content-Security-Policy forbids scripts, so that no text of a submission can run even if
- * it became markup.
+ * Writes a report as one HTML page: the points, then what is not met or open with its evidence,
+ * then what is met, then a diagram of each scenario. The page loads nothing from other servers and
+ * its Content-Security-Policy forbids scripts, so that no text of a submission can run even if it
+ * became markup.
  */
 
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import { durationOf, formatPoints } from '../grade/grade.js';
+import { durationOf, formatPoints, type PointsVerdict } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import { countOf, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
 import type { GradeView, ItemView } from './grade-view.js';
-import { outcomeBlock, scenarioBlock, verdictBadge } from './page-scenario.js';
+import { outcomeBlock, scenarioBlock, unmetFirst, verdictBadge } from './page-scenario.js';
 import { style } from './page-style.js';
 
 const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
-const introduction = html`<p class="soft">Each scenario started the programs
-anew. In the diagrams, time runs to the right. All connections led through the lab, so each program
-knew the others by different addresses; names in brackets say which node an address belongs
-to. Each time is a link to that moment in network.html, if that file lies beside this one.</p>`;
+const readingNotes = html`<p class="soft">The lab, which is the test program, started your seeds and
+peers again for each scenario. It relayed all their connections, so the addresses in the logs differ
+from node to node. A name in brackets says which node an address belongs to. In the diagrams, time
+runs from left to right. Click a time to see the network at that moment; this needs the file
+network.html in the same folder as this page.</p>`;
+
+/** The sections of a page, in their order. */
+const sections = {
+  fail: html`<h2>Not met</h2>`,
+  unknown: html`<h2>Open</h2><p class="soft">The lab could not tell whether these are met.</p>`,
+  advice: html`<h2>Advice</h2><p class="soft">These improvements do not affect your points.</p>`,
+  pass: html`<h2>Met</h2>`,
+} as const satisfies Readonly<Record<PointsVerdict, Markup>>;
+
+/** Sorts items or scenarios into the sections, and leaves out the sections that stay empty. */
+function sectionsOf<T>(
+  all: readonly T[],
+  sectionOf: (one: T) => PointsVerdict,
+  blockOf: (one: T) => Markup,
+): Content {
+  return Object.entries(sections).map(([section, heading]) => {
+    const blocks = all.filter((one) => sectionOf(one) === section).map(blockOf);
+    return blocks.length > 0 && [heading, blocks];
+  });
+}
 
 /** The page of a graded submission. */
 export function gradePage(view: GradeView): string {
   const { submission, rubric, earned, lost, open, items, scored, reports, notGraded } = view;
-  const advice = items.filter(({ points }) => points === 0);
   const idOf = (item: ItemView): string => `item-${items.indexOf(item) + 1}`;
   const blockOf = (item: ItemView): Markup => itemBlock(item, idOf(item), view);
   return pageOf(submission, [
@@ -46,11 +66,12 @@ ${open > 0 && html`<span class="unknown"><b>${formatPoints(open)}</b> open: staf
 ${runTimeText(reports)}</p>`,
     notGraded.length > 0 &&
       html`<ol class="log">${notGraded.map((line) => html`<li>${line}</li>`)}</ol>`,
-    html`<h2>Requirements</h2>`,
-    scored.map(blockOf),
-    advice.length > 0 && html`<h2>Advice</h2><p class="soft">No points depend on this.</p>`,
-    advice.map(blockOf),
-    html`<h2>What happened</h2>${introduction}`,
+    sectionsOf(
+      items.toSorted((a, b) => b.lost + b.open - (a.lost + a.open)),
+      toneOf,
+      blockOf,
+    ),
+    html`<h2>What happened</h2>${readingNotes}`,
     reports.map((report) => scenarioBlock(report, view.costs)),
   ]);
 }
@@ -79,8 +100,12 @@ export function runPage(name: string, reports: readonly ScenarioReport[]): strin
     html`<p class="sums"><span class="pass"><b>${count('pass')}</b> met</span>
 <span class="fail"><b>${count('fail')}</b> not met</span>
 <span class="unknown"><b>${count('unknown')}</b> open</span> ${runTimeText(reports)}</p>`,
-    html`<h2>What happened</h2>${introduction}`,
-    reports.map((report) => scenarioBlock(report, undefined, reports.length === 1)),
+    sectionsOf(
+      reports,
+      ({ outcomes }) => verdictOfAll(outcomes),
+      (report) => scenarioBlock(report, undefined, reports.length === 1),
+    ),
+    html`<h2>How to read this page</h2>${readingNotes}`,
   ]);
 }
 
@@ -135,9 +160,13 @@ function runTimeText(reports: readonly ScenarioReport[]): Markup {
   return html`<span class="soft">${time}${text}</span>`;
 }
 
+function toneOf({ points, verdict }: ItemView): PointsVerdict {
+  return points === 0 && verdict !== 'pass' ? 'advice' : verdict;
+}
+
 function itemBlock(item: ItemView, id: string, { replay, costs }: GradeView): Markup {
-  const { title, verdict, label, points, pointsText, staffNote, uncheckedNote, outcomes } = item;
-  const tone = points === 0 && verdict !== 'pass' ? 'advice' : verdict;
+  const { title, label, pointsText, staffNote, uncheckedNote, outcomes } = item;
+  const tone = toneOf(item);
   const unmet = outcomes.filter((outcome) => outcome.verdict !== 'pass');
   const scenarios = [...new Set(unmet.map(({ scenario }) => scenario))];
   return html`<details class="${tone}"${item.explanation !== '' && html` open`}>
@@ -145,7 +174,7 @@ function itemBlock(item: ItemView, id: string, { replay, costs }: GradeView): Ma
 <span class="points">${pointsText}</span></summary>
 <div class="body" id="${id}">
 ${staffNote && html`<p class="outcome">${staffNote}</p>`}
-${outcomes.map((outcome) => {
+${unmetFirst(outcomes).map((outcome) => {
   const { scenario } = outcome;
   const done = replay.doneBefore(outcome, scenario);
   const isFree = costs.isFree(scenario, outcome);

@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { gradeOf } from '../../src/grade/grade.js';
 import type { RunEvent } from '../../src/history/run-event.js';
 import type { Check, Rule } from '../../src/judge/check.js';
 import { checks } from '../../src/judge/check-registry.js';
@@ -72,8 +73,6 @@ test('items with lost or open points are expanded and show their evidence', () =
   const items = [...requirements.matchAll(/<details class="(\w+)"( open)?>/g)];
   expect(items.map(([, verdict, open]) => [verdict, open !== undefined])).toEqual([
     ...[
-      ['pass', false],
-      ['pass', false],
       ['fail', true],
       ['fail', true],
     ],
@@ -82,8 +81,50 @@ test('items with lost or open points are expanded and show their evidence', () =
       ['unknown', true],
       ['advice', true],
     ],
+    ...[
+      ['pass', false],
+      ['pass', false],
+    ],
   ]);
   expect(page).toContain('seed-2/seedlog.txt:42:</i> Dead Node:127.0.0.1:6001');
+});
+
+/** The headings of a page and the verdicts of its expectations, as a reader meets them. */
+function outlineOf(page: string): string[] {
+  const parts = /<p class="(total)"|<h[23]>([^<]*)|<dd class="soft"><b>([^<]*)|class="(scene)"/g;
+  return [...page.matchAll(parts)].map((match) => match.slice(1).join(''));
+}
+
+test('a grade shows the points, the largest loss, what is open, and only then what is met', () => {
+  const outline = outlineOf(gradePage(gradeView(sampleGrade())));
+  expect(outline.slice(0, outline.indexOf('What happened'))).toEqual([
+    'total',
+    ...['Not met', 'The seeds remove a peer that was reported dead', 'not met'],
+    ...['A neighbor is dead after three unanswered requests, not before', 'not met'],
+    ...['Open', 'Each message is logged when it comes first', 'open'],
+    ...['A peer that only pauses is not reported', 'met'],
+    ...['Advice', 'Few peers have many neighbors', 'not met'],
+    ...['Met', 'Each peer makes ten messages, and they reach everybody', 'met', 'met'],
+    ...['A peer that dies is reported to the seeds', 'met'],
+  ]);
+});
+
+test('an item shows its failed expectation before those that are met', () => {
+  const shownBy = ['killed-peer/reports-dead', 'killed-peer/removed'];
+  const rubric = { title: 'A', scenarios: [], items: [{ item: 'Both', points: 1, shownBy }] };
+  const outline = outlineOf(gradePage(gradeView(gradeOf('Ann', rubric, sampleReports()))));
+  expect(outline.slice(1, 6)).toEqual(['Not met', 'Both', 'not met', 'met', 'What happened']);
+});
+
+test('a run shows failed and open scenarios first, and their reasons before their diagrams', () => {
+  const reports = sampleReports().map((one) => ({ ...one, title: one.id }));
+  expect(outlineOf(runPage('three', reports))).toEqual([
+    'total',
+    ...['Not met', 'killed-peer', 'not met', 'not met', 'scene', 'met'],
+    ...['Open', 'stopped-peer', 'open', 'scene', 'met'],
+    ...['Met', 'gossip', 'scene', 'met', 'met'],
+    'How to read this page',
+  ]);
 });
 
 test('a scenario whose points are all earned is met, and its other failure costs nothing', () => {
@@ -104,14 +145,14 @@ test('a scenario on which no points depend is advice, whatever it found', () => 
   expect(page).toContain('<span class="sign advice">advice</span><h3>A peer that is killed');
 });
 
-test('a lost point says what was done, and how to see it at home', () => {
+test('a lost point says what was done, and how to reproduce it', () => {
   const page = gradePage(gradeView(sampleGrade(), samplePlayed()));
   const item = page.split('<details class="fail" open>')[1] ?? '';
   expect(item).toContain('<dt>done</dt><dd>3 seeds and 5 peers were started; peer 1 was killed');
-  expect(item).toContain('<summary>See it at home (killed-peer)</summary>');
+  expect(item).toContain('<summary>Reproduce this on your computer (killed-peer)</summary>');
   expect(item).toContain('<pre>kill -9 $(lsof -t -iTCP:5101 -sTCP:LISTEN)</pre>');
-  const passed = page.split('<details class="pass">')[1] ?? '';
-  expect(passed).not.toContain('at home');
+  const passed = page.split('<h2>Met</h2>')[1];
+  expect(passed).not.toContain('Reproduce this');
 });
 
 test('an item with a part of its points is partly met, and its bar has that part in green', () => {
@@ -147,16 +188,19 @@ test('the legend explains refused connections where the diagram has some, and on
   expect(pageWith(eventsOfRun({}))).not.toContain(legend);
 });
 
-test('how to see it at home names the logs to look into, and explains the lab', () => {
+test('how to reproduce a failure names the logs to look into, and explains the lab', () => {
   const page = gradePage(gradeView(sampleGrade(), samplePlayed()));
-  const [, home = ''] = page.split('<summary>See it at home (killed-peer)</summary>');
+  const [, item = ''] = page.split('<h3>A neighbor is dead after three');
+  const [, home = ''] = item.split(
+    '<summary>Reproduce this on your computer (killed-peer)</summary>',
+  );
   const text = (home.split('</details>')[0] ?? '').replace(/\s+/g, ' ');
   expect(text).toContain(
-    'Then look into the logs of your program: ' +
+    'Then read the logs of your program: ' +
       '<code>seedlog.txt</code> (seed 1, seed 2 and seed 3), <code>peerlog_5102.txt</code> (peer 2).',
   );
   expect(text).toContain('The lab is the test program that graded yours.');
-  expect(text).toContain('The teaching staff has it, and also the adapter file');
+  expect(text).toContain('Ask the teaching staff for the lab and for <code>adapter.yaml</code>');
 });
 
 test('a failure that a second run confirmed is repeated at the intervals of that run', () => {
@@ -177,7 +221,7 @@ test('a line that a program reads without asking is given without a question', (
   const { adapter, ...played } = samplePlayed();
   const peer = { ...adapter.peer, answers: [{ after: '', type: '{port}' }] };
   const page = gradePage(gradeView(sampleGrade(), { ...played, adapter: { ...adapter, peer } }));
-  expect(page).toContain('<p>It asks nothing; type <code>5101</code></p>');
+  expect(page).toContain('<p>The program shows no prompt. Type <code>5101</code></p>');
   expect(page).not.toContain('“”');
 });
 

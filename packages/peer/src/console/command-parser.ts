@@ -22,7 +22,7 @@ export const helpLines: readonly string[] = [
   '/files           shared files, and other peers that share',
   '/log             path of the log file',
   '/forget IP:PORT  forgets the key known for an address, so that a new one is accepted',
-  '/leave           says goodbye to the seeds and ends',
+  '/leave           says goodbye to the seeds and the neighbors, and ends',
   '/quit            ends at once, like Ctrl-C: other peers see a crash',
 ];
 

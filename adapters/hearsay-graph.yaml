@@ -1,5 +1,5 @@
 # Hearsay with gossip by datagram on a given graph. Between Hearsay peers a datagram has a second line, the
-# seal (docs/reference/protocol.md, "Gossip by datagram").
+# seal (docs/reference/protocol-extensions.md, "UDP gossip").
 name: Hearsay by datagram
 copy: false
 transport: udp

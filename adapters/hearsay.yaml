@@ -1,4 +1,4 @@
-# Hearsay with its default settings. docs/reference/protocol.md lists all log events.
+# Hearsay with its default settings. docs/reference/log-events.md lists all log events.
 name: Hearsay
 copy: false
 seed:

@@ -4,6 +4,12 @@
  *
  * Plan files of the simulator can set each limit by its name, so a name never changes. Some names
  * are therefore older than the terms in their comments.
+ *
+ * A *burst* is the amount that a rate limit allows at once. An *unidentified* connection belongs to
+ * no neighbor and no registered peer. When a list is full, the node refuses the newest entry or
+ * evicts the one that has been silent longest; node/eviction-policy.ts has the order for
+ * connections. Limits of connections never count per IP, because a whole class may run on one
+ * machine. A node lowers them, and says so, if its process may open too few files (`ulimit -n`).
  */
 export const LIMITS = {
   // Messages and framing
@@ -15,28 +21,34 @@ export const LIMITS = {
   /** Bytes of a peer list for a classic peer, which reads 10,240 bytes once. */
   classicListBytesMax: 10_240,
   /**
-   * Milliseconds of silence after which an unterminated text counts as a message, if it can be
-   * decoded: `…:50` may be the beginning of `…:5001`. Several times the delay of a LAN segment, and
-   * too short for a classic node to notice.
+   * Milliseconds of silence after which a valid text without a line end counts as a message: `…:50`
+   * may be the beginning of `…:5001`. This is several times the delay of a LAN, and too short for a
+   * classic program to notice.
    */
   stillnessMs: 150,
-  /** Milliseconds after which any unterminated text counts as a message. */
+  /** Milliseconds of silence after which an invalid text without a line end is dropped. */
   unfinishedMs: 5_000,
-  /** Characters of an unknown message that are logged, which is enough to recognize it. */
+  /**
+   * Characters of an unknown message that the log quotes. Of a message that is too long, incomplete
+   * or not text, the log quotes only the first 64 bytes.
+   */
   quotedCharactersMax: 200,
   /**
-   * Records per second that any node can cause, such as `dropped`: a flood cannot fill the disk.
-   * The rest is counted.
+   * Log records per second about drops, refusals, failed connections and evictions together, so
+   * that a flood cannot fill the disk. `dropped-more` counts the rest.
    */
   droppedRecordsPerSecondMax: 20,
   /**
-   * Burst of records per event that A13 requires (registrations, dead-node messages) or that other
-   * peers cause by connecting: ten thousand peers can join at once.
+   * Burst of log records for each event that A13 requires (registrations, dead-node reports and
+   * their outcomes), and for incoming neighbors. Ten thousand peers can join at once.
    */
   wantedRecordsMax: 10_000,
   /** Such records per second after the burst: 25 kB, less than 3 GB per day. */
   wantedRecordsPerSecondMax: 100,
-  /** `registered` records per address and second, after a burst of `linksPerPeerMax`. */
+  /**
+   * `registered` records per address and second, after a burst of `linksPerPeerMax`. The status
+   * record counts all registrations.
+   */
   registeredRecordsPerSecondMax: 1,
 
   // Log file and screen
@@ -55,11 +67,15 @@ export const LIMITS = {
 
   /** Connections of a seed: the registrations of all listed peers, and unidentified clients. */
   seedLinksMax: 104_096,
-  /** Unidentified connections among the connections of a seed. */
+  /** Connections of a seed that do not belong to a listed peer. */
   seedVisitorLinksMax: 4_096,
   /** Connections of a peer: neighbors, seeds, and a class of clients that connect at once. */
   peerLinksMax: 1_024,
-  /** Bytes queued for one connection. Further messages are dropped. */
+  /**
+   * Bytes queued for one slow connection, not counting the message that filled its socket. Further
+   * messages are dropped, and counted as `lost` in the status record. An unidentified connection
+   * has no queue.
+   */
   linkQueueBytesMax: 1_048_576,
   /** Bytes above which forwarded messages are dropped; the rest is for the node's own messages. */
   linkQueueRelayedBytesMax: 786_432,
@@ -73,7 +89,9 @@ export const LIMITS = {
   wordlessSparedMs: 1_000,
   /** Milliseconds of silence after which an unidentified connection is closed. */
   visitorSilenceMs: 300_000,
-  /** Milliseconds for dialing: one lost SYN costs a second. */
+  /**
+   * Milliseconds to open a connection, including the TLS handshake. One lost SYN costs a second.
+   */
   dialMs: 1_500,
   /**
    * Milliseconds for the TLS handshake of an incoming connection. The client gives up after
@@ -81,8 +99,8 @@ export const LIMITS = {
    */
   handshakeMs: 2_000,
   /**
-   * Concurrent TLS handshakes of incoming connections, about 50 kB each: enough for a thousand
-   * peers at once. A handshake takes milliseconds, so a flood cannot evict an honest peer.
+   * Concurrent TLS handshakes of incoming connections, about 50 kB each. Beyond this, the oldest is
+   * closed. A handshake takes milliseconds, so a flood cannot evict an honest peer.
    */
   handshakesMax: 1_024,
   /** Milliseconds for the other side to read the last bytes and close a connection. */
@@ -96,8 +114,8 @@ export const LIMITS = {
   /** Bytes of a larger chunk that are handled in one turn; a classic list fits. */
   sliceBytesMax: 16_384,
   /**
-   * Milliseconds per event loop turn for small chunks, and then for large ones: far less than any
-   * timeout, and enough for all honest neighbors after a pause of the process.
+   * Milliseconds for which a node reads small chunks, and then as long large ones, before it checks
+   * its timers. This is far less than any timeout, and enough for all honest neighbors.
    */
   turnMs: 50,
 
@@ -129,13 +147,16 @@ export const LIMITS = {
    * then every 1.5 s (minus up to 20 percent), and starts again when it loses neighbors.
    */
   listsAtOnceMax: 10,
-  /** Lists per connection and second after the burst; long lists are expensive. */
+  /** Lists per connection and second after the burst. Further requests are dropped. */
   listsPerSecondMax: 4,
-  /** Milliseconds for a peer to answer a probe, as the protocol defines. */
+  /**
+   * Milliseconds for a seed's probe to connect, and as long again for the answer. A listed peer has
+   * `dialMs` to accept the connection.
+   */
   probeMs: 700,
   /**
-   * Milliseconds for a listed peer that has not been reported: one segment may be lost. Less than
-   * the two seconds within which a new report must be decided.
+   * Milliseconds for the answer of a listed peer that has not been reported, so that one packet may
+   * be lost. This is less than the two seconds within which a new report must be decided.
    */
   sweepAnswerMs: 1_500,
   /**
@@ -145,7 +166,7 @@ export const LIMITS = {
   slowAnswerMs: 5_000,
   /** Concurrent probes; further ones are queued. */
   probesMax: 256,
-  /** Concurrent probes in which new peers come before listed ones. */
+  /** Concurrent probes that are reserved for new peers, newest first. */
   newcomerProbesMax: 64,
   /** Milliseconds before retrying a probe that failed because the seed had no resources. */
   probeAgainMs: 1_000,
@@ -175,14 +196,14 @@ export const LIMITS = {
   // Seeds: majority decisions and the data file
 
   /**
-   * Milliseconds before a round without a majority is repeated: more than a probe takes. Doubled
-   * each time up to the next value.
+   * Milliseconds before a round without a majority is repeated, or a removed address is probed
+   * again. The pause is doubled each time up to the next value.
    */
   roundPauseMs: 2_000,
   roundPauseMsMax: 30_000,
   /** Milliseconds for which a removed address is probed again: classic peers register only once. */
   recheckMs: 600_000,
-  /** Peers without a listing about which a seed votes at once: newcomers and removed peers. */
+  /** Unlisted peers about which a seed votes at the same time: newcomers and removed peers. */
   ballotsMax: 25_000,
   /** Votes of one seed about one peer that are kept: those with the highest steps. */
   votesPerSeedMax: 4,
@@ -194,11 +215,14 @@ export const LIMITS = {
   /** Such probes per second after the burst. */
   voterProbesPerSecondMax: 200,
   /**
-   * Steps by which a vote may exceed the highest step that a seed holds, once that is above the
-   * milliseconds since the epoch. At the rate of votes, steps then grow more slowly than those.
+   * Steps by which a vote may exceed the highest certified step. Steps below the current time in
+   * milliseconds are exempt, so that a seed that has lost its data can catch up. A lying seed
+   * therefore cannot make the steps overflow.
    */
   jumpStepsMax: 4,
-  /** Removals that wait until all seeds hold them. Beyond this, the oldest is forgotten. */
+  /**
+   * Removals that a seed keeps until all seeds confirm them. Beyond this, it forgets the oldest.
+   */
   removalsMax: 25_000,
   /** Milliseconds between two comparisons with another seed. They also detect dead connections. */
   digestIntervalMs: 30_000,
@@ -220,7 +244,10 @@ export const LIMITS = {
 
   // Peers: seeds and registration
 
-  /** Milliseconds before a seed is dialed again; doubled each time up to the next value. */
+  /**
+   * Milliseconds before a lost seed is dialed again, varied by 20 percent. The pause is doubled
+   * each time up to the next value, and is reset when another seed answers.
+   */
   seedPauseMs: 1_000,
   seedPauseMsMax: 30_000,
   /** Milliseconds for a seed to answer a registration or a list request. */
@@ -275,17 +302,21 @@ export const LIMITS = {
    * a list of dead addresses.
    */
   connectRequestsMax: 32,
-  /** Connect requests per second after the burst: a live candidate is found soon among hundreds. */
+  /**
+   * Connect requests per second after the burst, enough to find a live candidate among hundreds.
+   * Attempts to restore a connection or to reach a lost neighbor do not count.
+   */
   connectRequestsPerSecondMax: 10,
   /**
-   * Milliseconds before a candidate that refused or failed is tried again; doubled each time up to
-   * the next value, since it may accept at any time.
+   * Milliseconds before a candidate that refused or failed is tried again, varied by 20 percent.
+   * The pause is doubled each time up to the next value, which is short because a place may become
+   * free at any time.
    */
   candidateRestMs: 5_000,
   candidateRestMsMax: 30_000,
   /**
-   * Milliseconds of the maximum backoff for a peer that connects but is lost before it has answered
-   * a probe and stayed connected for an interval: it blocks a neighbor slot.
+   * Milliseconds of the longest backoff for a neighbor that was lost before it had answered a
+   * liveness request and stayed connected for an interval. Such a neighbor only blocks a place.
    */
   unprovenRestMsMax: 300_000,
   /**
@@ -293,13 +324,17 @@ export const LIMITS = {
    */
   brokenLinksMax: 3,
   /**
-   * Milliseconds between two probes of a neighbor whose connection has closed, with fast detection.
-   * Three refusals are then no short failure, and a death is known everywhere within a second.
+   * Milliseconds between two probes of a neighbor whose connection has closed, with `--detect
+   * fast`. Three refusals then rule out a brief failure, and all seeds know of a death within a
+   * second.
    */
   quickLookPauseMs: 100,
   /** Burst of fast probes, which equals the default maximum number of neighbors. */
   quickLooksMax: 64,
-  /** Fast probes per second after the burst, so that short-lived peers cannot flood the log. */
+  /**
+   * Fast probes per second after the burst, so that short-lived peers cannot flood the log. Further
+   * deaths are found by the regular liveness requests.
+   */
   quickLooksPerSecondMax: 4,
   /** Candidates with a backoff that are remembered. */
   candidatesRestingMax: 4_096,
@@ -317,7 +352,9 @@ export const LIMITS = {
   // Peers: gossip
 
   /**
-   * Milliseconds between the first neighbor and the first message, while other neighbors connect.
+   * Milliseconds between the first neighbor and the first message, while other neighbors connect. A
+   * peer sends sooner if it has dialed all its neighbors, and all are Hearsay peers that have
+   * answered. That shortcut is not used with UDP, in a mesh or in the simulator.
    */
   gossipSettleMs: 200,
   /**
@@ -345,18 +382,20 @@ export const LIMITS = {
   /** Such messages per second after the burst: twenty times `--timing quick`. */
   ownMessagesPerSecondMax: 20,
   /**
-   * Burst of new messages from one neighbor in networks where users type: ten minutes of a hundred
-   * users.
+   * Burst of new messages from one neighbor with `--transport udp`, where users type the messages.
    */
   typedMessagesMax: 1_000,
   /** Such messages per second after the burst: hundreds of users. */
   typedMessagesPerSecondMax: 100,
-  /** Pairs of author and neighbor for which a peer keeps a rate limit. */
+  /**
+   * Pairs of author and neighbor for which a peer keeps a rate limit with `--transport udp`. Each
+   * pair has the limit of `ownMessagesMax` and `ownMessagesPerSecondMax`.
+   */
   countedMakersMax: 4_096,
   /** Current and past neighbors for which a peer keeps a rate limit: far more than is normal. */
   countedNeighborsMax: 1_024,
   /**
-   * Invalid or excess messages of a peer before it is banned. Pasting a page by mistake is fine.
+   * Invalid or excess messages before their sender is banned. A user may paste a page by mistake.
    */
   offencesMax: 200,
   /** Such offences that are forgiven per second. */
@@ -364,7 +403,7 @@ export const LIMITS = {
   /** Milliseconds of a ban; doubled each time up to the next value. */
   shutOutMs: 60_000,
   shutOutMsMax: 3_600_000,
-  /** Digests of seen messages: 1,000 per second for the window and the clock skew. */
+  /** Hashes in the message list: 1,000 per second for the window and the clock skew. */
   digestsMax: 1_048_576,
   /** Messages stored with text and connections, about 2 MB. Neighbors can request them. */
   recentMessagesMax: 4_096,
@@ -391,9 +430,12 @@ export const LIMITS = {
   inquiriesMax: 64,
   /** Indirect probes per second after the burst; each needs a connection. */
   inquiriesPerSecondMax: 2,
-  /** Liveness intervals that witnesses can delay a report: as long again as the default strikes. */
+  /** Liveness intervals by which witnesses can delay a report, as many as the default strikes. */
   suspicionIntervals: 3,
-  /** Rows of the message list that are logged at once; as many are kept at any age. */
+  /**
+   * Rows of the message list that are logged at once. A peer keeps this many rows however old they
+   * are. `ml-skipped` counts rows that were evicted before they could be logged.
+   */
   messageRowsMax: 100,
   /** Milliseconds after which new rows are logged. A killed peer's log lacks only these. */
   newRowsMs: 1_000,
@@ -406,7 +448,7 @@ export const LIMITS = {
   repairSettleMs: 5_000,
   /** Milliseconds between two comparisons, with one neighbor after the other. */
   repairIntervalMs: 30_000,
-  /** Messages named in one message: as many IDs as fit. */
+  /** Message IDs in one repair message, as many as fit. */
   namedMessagesMax: 50,
   /** Burst of messages sent to one neighbor for repair: twice all that are stored. */
   handedMessagesMax: 8_192,
@@ -432,8 +474,8 @@ export const LIMITS = {
    */
   rememberedMessagesMax: 262_144,
   /**
-   * Bytes of the file. It is rewritten after a third has been appended, and keeps at most another
-   * third. Each third fits `rememberedMessagesMax`.
+   * Bytes of the `--known-peers` file. A third of this holds `rememberedMessagesMax` messages. The
+   * file is rewritten whenever a third has been appended, and then keeps at most a third.
    */
   memoryFileBytesMax: 69_206_016,
   /** The highest accepted message number: the largest safe integer of a float64. */
@@ -453,11 +495,14 @@ export const LIMITS = {
   ownClaimsMax: 20,
   /** Such records per second after the burst; changes in between are sent together. */
   ownClaimsPerSecondMax: 4,
-  /** Milliseconds for a member that is called dead to refute that, before any event tells of it. */
+  /** Milliseconds for a member to refute a claim of its death, before users see it as dead. */
   refuteMs: 1_000,
   /** Milliseconds for which a member that is dead or has left stays on the list. */
   formerMemberMs: 3_600_000,
-  /** Milliseconds without a new member after which the first member list counts as complete. */
+  /**
+   * Milliseconds without a new member after which the first member list counts as complete. The
+   * first call that needs the list waits for that.
+   */
   memberSettleMs: 300,
   /** Milliseconds after which the first member list counts as complete in any case. */
   memberSettleMsMax: 2_000,
@@ -478,7 +523,7 @@ export const LIMITS = {
   validatedMessagesMax: 1_024,
   /** Rejected messages after which their sender is slowed to one message a second. */
   slowingMessagesMax: 5,
-  /** Rejected messages after which their sender is disconnected. */
+  /** Rejected messages after which their sender is banned. */
   rejectedMessagesMax: 10,
   /** Milliseconds without a rejected message after which a sender is forgiven. */
   rejectionMs: 60_000,
@@ -511,7 +556,10 @@ export const LIMITS = {
   blockRequestsMax: 8,
   /** Milliseconds without a block after which a transfer has failed. */
   blockSilenceMs: 5_000,
-  /** Bytes per second below which another neighbor is tried: 16 MB must arrive in five minutes. */
+  /**
+   * Bytes per second below which a transfer fails, if another neighbor has the content. At this
+   * rate, 16 MiB arrive within five minutes.
+   */
   contentBytesPerSecondMin: 65_536,
   /** Milliseconds before a peer asks all neighbors for content; doubled up to the next value. */
   contentPauseMs: 3_000,
@@ -537,11 +585,11 @@ export const LIMITS = {
   unprovenShortRepliesMax: 100,
   /** Such answers per second after the burst: 60 kB. */
   unprovenShortRepliesPerSecondMax: 50,
-  /** Milliseconds between two longer answers to an unverified address. */
+  /** Milliseconds between two longer answers to one IP that has shown no token. */
   unprovenPauseMs: 1_000,
   /** Longer answers per second to all unverified addresses: a class that starts at once. */
   unprovenRepliesPerSecondMax: 64,
-  /** Longer answers that are queued for this limit, as requests and not as files. */
+  /** Requests that wait because of these limits. Their files are read only when they are sent. */
   waitingRepliesMax: 64,
   /** Clients whose last longer answer is remembered: more than a minute of them. */
   answeredClientsMax: 4_096,
@@ -586,7 +634,7 @@ export const LIMITS = {
   filePeersMax: 24,
   /** File peers per IP, except for loopback, since one machine could invent many. */
   filePeersPerIpMax: 4,
-  /** Neighbors among the file peers that cannot be displaced by others. */
+  /** Places among the file peers that are reserved for neighbors. */
   sharingNeighborsMax: 16,
 
   // Downloads
@@ -601,7 +649,7 @@ export const LIMITS = {
   firstAnswerMs: 1_000,
   /** Milliseconds of the shortest timeout: a busy process may be delayed. */
   answerMsMin: 100,
-  /** Consecutive requests that a provider may miss before it is only probed. */
+  /** Timeouts in a row after which a provider gets no more requests for blocks, only probes. */
   unansweredRequestsMax: 4,
   /** Milliseconds without data after which a download ends; the next one resumes it. */
   transferSilenceMs: 30_000,

@@ -102,6 +102,7 @@ export type RemovalReason =
   /** The peer has missed several of the seed's periodic probes in a row. */
   | 'silent'
   | 'never answered'
+  /** The seed's list was full. */
   | 'evicted'
   | 'a different key answers there';
 
@@ -110,6 +111,7 @@ export type ReportRefusal =
   | 'it answers'
   | 'already removed'
   | 'not on the list'
+  /** The peer is new, and still has time to start listening. */
   | 'not listed yet'
   | 'too many reports at once'
   // The following reasons concern reports that name an IP without a port.

@@ -158,8 +158,7 @@ export class NetworkState {
 
   /**
    * Whether the network is complete and every peer has sent a message. Before that, its neighbors
-   * do not report its death (docs/reference/protocol.md, Overlay), and the seeds may take a minute to notice
-   * it.
+   * do not report its death, and the seeds may take a minute to notice it.
    */
   get isSettled(): boolean {
     const haveAllSent = this.runningPeers().every(({ counters }) => counters.made > 0);

@@ -1,7 +1,7 @@
 /**
  * Every log record, with its meaning, its fields and how it is shown. The types of the records, the
- * log lines and their parser are derived from this table. A test compares the table in protocol.md
- * with the fields and the comments here.
+ * log lines and their parser are derived from this table. A test compares the tables of
+ * docs/reference/log-events.md with the groups, the fields and the comments here.
  *
  * A field is a text, a number or a list of node addresses, and `?` marks an optional one. Fields
  * are in the order of the log line. `from` is the connection or node that caused the record.
@@ -49,7 +49,7 @@ function oneOf<Words extends string>() {
 export const RECORDS = {
   // Seeds and peers
 
-  /** A seed has started, with this version and these settings. */
+  /** The seed has started with these settings. */
   'seed-started': info({
     version: 'text',
     node: 'text',
@@ -63,7 +63,7 @@ export const RECORDS = {
     transport: 'text?',
     fingerprint: 'text?',
   }),
-  /** A peer has started, with this version and these settings. */
+  /** The peer has started with these settings. */
   'peer-started': info({
     version: 'text',
     node: 'text',
@@ -89,24 +89,24 @@ export const RECORDS = {
     alpha: 'number?',
     rng: 'number',
   }),
-  /** The process ends normally. */
+  /** The node is exiting normally. */
   stopped: info({ reason: 'text' }),
-  /** An invalid message was dropped. The record has its beginning and its sender. */
+  /** The node dropped an invalid message that begins with `text`. */
   dropped: warning({ reason: 'text', bytes: 'number', text: 'text', from: 'text' }),
-  /** This many records that other nodes caused (drops, refusals, registrations) were suppressed. */
+  /** The log's rate limit suppressed this many records. */
   'dropped-more': warning({ count: 'number' }),
-  /** This many lines are missing here, because the output was read or written too slowly. */
+  /** This many lines were lost because the disk or screen was too slow. */
   'left-out': warning({ count: 'number' }),
-  /** A limit was reached, and this connection or entry was removed. */
+  /** The node removed a connection or entry to stay within a limit. */
   evicted: warning({ bound: 'text', from: 'text' }),
-  /** An incoming connection was refused because the client did not prove its identity. */
+  /** The TLS handshake of an incoming connection failed. */
   'handshake-failed': info({ reason: oneOf<HandshakeFailure>(), from: 'text' }),
-  /** This process was paused (stopped, asleep or overloaded), so it counts no strikes. */
+  /** The process was paused, and counts no strikes for that time. */
   'woke-late': warning({ lateMs: 'number' }),
 
   // Seeds
 
-  /** A peer has asked this seed to register it, or a seed has answered this peer's registration. */
+  /** The seed received a registration. In a peer's log, a seed answered one. */
   registered: info({
     peer: 'text?',
     seed: 'text?',
@@ -115,10 +115,7 @@ export const RECORDS = {
     listed: 'number?',
     from: 'text',
   }),
-  /**
-   * The seed has refused a registration. With encryption, the record has the key that made the
-   * registration and the key that answers at the address.
-   */
+  /** The seed refused a registration. `answeredBy` is the key found at the address. */
   'register-refused': warning({
     peer: 'text',
     reason: 'text',
@@ -127,9 +124,9 @@ export const RECORDS = {
     answeredBy: 'text?',
     from: 'text',
   }),
-  /** The peer has answered the seed's dial-back, and the seed now includes it in lists. */
+  /** The seed now includes the peer in its lists. */
   listed: info({ peer: 'text' }),
-  /** The seed has removed the peer from its list. */
+  /** The seed removed the peer. `listed` counts the remaining peers. */
   removed: death({
     peer: 'text',
     reason: oneOf<RemovalReason>(),
@@ -137,10 +134,7 @@ export const RECORDS = {
     reporter: 'text?',
     note: 'text?',
   }),
-  /**
-   * A dead report has removed no peer. The usual reasons are `already removed`, `it answers` and
-   * `not on the list`.
-   */
+  /** A dead-node report did not remove the peer. */
   'report-refused': warning({
     peer: 'text',
     reason: oneOf<ReportRefusal>(),
@@ -148,19 +142,19 @@ export const RECORDS = {
     note: 'text?',
     from: 'text',
   }),
-  /** The seed has forwarded an accepted dead report to another seed. */
+  /** The seed forwarded a report to another seed. */
   'report-forwarded': info({ peer: 'text', seed: 'text', message: 'text' }),
-  /** Another seed votes, with this key. `voters` seeds vote now, and `needed` are a majority. */
+  /** Another seed takes part in voting. */
   'voter-present': info({ seed: 'text', key: 'text', voters: 'number', needed: 'number' }),
-  /** Another seed does not vote, for this reason. */
+  /** Another seed does not take part in voting. */
   'voter-absent': warning({ seed: 'text', reason: 'text', voters: 'number', needed: 'number' }),
-  /** A seed or a peer refuses this seed because it knows another key for it. */
+  /** Another node knows this seed by a different key. */
   'own-key-refused': warning({ by: 'text', remedy: 'text' }),
-  /** The seed has signed that its own probe found the peer `alive` or `silent`. */
+  /** The seed voted that the peer is `alive` or `silent`. */
   voted: info({ peer: 'text', found: 'text', step: 'number', round: 'number' }),
-  /** The seed does not vote against the peer, because it finds most peers silent. */
+  /** The seed did not vote, because it cannot reach most peers. */
   abstained: warning({ peer: 'text' }),
-  /** The seed's vote has no majority, so the list stays as it is and the round is repeated. */
+  /** A vote found no majority, and will be repeated. */
   'votes-missing': warning({
     peer: 'text',
     step: 'number',
@@ -168,12 +162,9 @@ export const RECORDS = {
     needed: 'number',
     missing: 'list',
   }),
-  /** These seeds, a majority, have signed a step. Odd steps list the peer, even ones remove it. */
+  /** A majority listed the peer (odd step) or removed it (even step). */
   certified: info({ peer: 'text', step: 'number', round: 'number', seeds: 'list' }),
-  /**
-   * At regular intervals, the seed logs its list, some unlisted peers, and its counters. Of a long
-   * list it logs the beginning and the length.
-   */
+  /** The seed logs its peers and counters at intervals. */
   'seed-status': fileOnly({
     peers: 'list',
     listed: 'number?',
@@ -190,34 +181,28 @@ export const RECORDS = {
 
   // Peers
 
-  /** The peer has received this list from a seed. */
+  /** The peer received this list from a seed. */
   list: info({ peers: 'list', from: 'text' }),
-  /** The union of all lists that the peer has received, with the oldest peers first. */
+  /** The peer merged its lists, oldest peer first. */
   union: info({ peers: 'list' }),
-  /** The peer is registered with ⌊n/2⌋+1 seeds. */
+  /** The peer is registered with a majority of the seeds. */
   'majority-reached': info({ registered: 'number', needed: 'number', seeds: 'list' }),
-  /** Fewer than ⌊n/2⌋+1 seeds answer. The peer joins the network and keeps trying. */
+  /** Too few seeds answer, and the peer keeps trying. */
   'majority-lacking': warning({ registered: 'number', needed: 'number', seeds: 'list' }),
-  /**
-   * The peer's clock differs so much from those of most seeds and neighbors that they refuse its
-   * messages. `aheadMs` is negative if the clock is behind.
-   */
+  /** The peer's clock is so wrong that others refuse its messages. */
   'clock-differs': info({ aheadMs: 'number', others: 'list', remedy: 'text' }),
-  /** No seed can dial the address that the peer advertises, so the peer is not listed. */
+  /** No seed can connect to the peer's address. */
   unreachable: info({ advertised: 'text', seeds: 'list', remedy: 'text' }),
-  /** A seed did not answer, or its connection is closed. The peer retries after `retryMs`. */
+  /** A seed did not answer, or its connection closed. */
   'seed-lost': warning({ seed: 'text', reason: oneOf<SeedLoss>(), retryMs: 'number' }),
-  /** A neighbor is connected. */
+  /** The peer has a new connection to a neighbor. */
   neighbor: info({
     neighbor: 'text',
     kind: oneOf<'hearsay' | 'classic'>(),
     dialedBy: oneOf<'us' | 'it'>(),
     from: 'text',
   }),
-  /**
-   * The peer has refused the node at this address, because it has another key than expected. `mend`
-   * says what to do if the new key is right.
-   */
+  /** The peer refused an unexpected key. `mend` gives the remedy. */
   'key-refused': warning({
     peer: 'text',
     reason: 'text',
@@ -225,31 +210,28 @@ export const RECORDS = {
     known: 'text?',
     fingerprint: 'text',
   }),
-  /** A key that the peer knows is now at another address. */
+  /** A known key now answers at another address. */
   moved: info({ peer: 'text', before: 'text', fingerprint: 'text' }),
-  /** A neighbor has answered a liveness request after this many milliseconds. */
+  /** A neighbor replied after this round-trip time (with `--period`). */
   ping: info({ neighbor: 'text', ms: 'number' }),
-  /** The peer has sent a liveness request or reply (`--log-liveness`). */
+  /** The peer sent a liveness request or reply. */
   'liveness-sent': fileOnly({ message: 'text', to: 'text' }),
-  /** The peer has received a liveness request or reply (`--log-liveness`). */
+  /** The peer received a liveness request or reply. */
   'liveness-received': fileOnly({ message: 'text', from: 'text' }),
-  /** A connect request was refused, by this peer (`by=us`) or by the other node. */
+  /** This peer (`by=us`) or the other peer refused a connect request. */
   'neighbor-refused': warning({
     neighbor: 'text',
     reason: oneOf<ConnectRefusal>(),
     by: 'text',
     note: 'text?',
   }),
-  /** Another peer could not be dialed, or did not answer a connect request. */
+  /** Another peer did not answer a connect request. */
   'connect-failed': info({ neighbor: 'text', reason: 'text' }),
-  /** The peer has removed a neighbor. */
+  /** The peer removed a neighbor. */
   'neighbor-lost': warning({ neighbor: 'text', reason: oneOf<NeighborLoss>(), note: 'text?' }),
-  /** The peer has sent its own message to this many neighbors. The SHA-256 is its ML entry. */
+  /** The peer sent its own message to this many neighbors. */
   'gossip-made': info({ message: 'text', hash: 'text', neighbors: 'number' }),
-  /**
-   * The peer has received a message for the first time. The SHA-256 is its ML entry. The record has
-   * the message's own date and text, and the key that signed it, if there are any.
-   */
+  /** The peer received a message for the first time. */
   'gossip-received': info({
     sentAt: 'text?',
     text: 'text?',
@@ -258,23 +240,23 @@ export const RECORDS = {
     hash: 'text',
     from: 'text',
   }),
-  /** The last neighbor is gone, so the peer sends and receives no messages. */
+  /** The peer lost its last neighbor. */
   'cut-off': info({ last: 'text' }),
-  /** The named peer is banned for a while, because it sent too many or invalid messages. */
+  /** The peer banned a node for invalid or too many messages. */
   'shut-out': info({ peer: 'text', reason: 'text', forMs: 'number' }),
-  /** The peer has refused a message, for example for its time or because of a rate limit. */
+  /** The peer refused a new message. */
   'gossip-refused': warning({
     message: 'text',
     reason: oneOf<GossipRefusal | `${GossipRefusal} (${string})`>(),
     from: 'text',
   }),
-  /** A liveness request was not answered within an interval, or the neighbor's port is closed. */
+  /** A neighbor failed to answer a liveness request. */
   strike: warning({ neighbor: 'text', strikes: 'number' }),
-  /** A neighbor seems dead, and the peer has asked these other neighbors to probe it. */
+  /** The peer asked other neighbors to probe a silent neighbor. */
   suspected: info({ neighbor: 'text', witnesses: 'list' }),
-  /** A witness has found the suspected neighbor `alive` or `silent`. */
+  /** Another neighbor found the suspect `alive` or `silent`. */
   'witness-answered': info({ neighbor: 'text', answer: 'text', from: 'text' }),
-  /** This peer has sent a dead-node message to these seeds, or this seed has received one. */
+  /** The peer sent a dead-node report. In a seed's log, the seed received one. */
   'dead-reported': death({
     peer: 'text',
     message: 'text',
@@ -282,30 +264,15 @@ export const RECORDS = {
     note: 'text?',
     from: 'text?',
   }),
-  /**
-   * One row of the message list, with the connections that the message went to and came from. A row
-   * that is logged as the list grows has its number, and appears only in the file.
-   */
+  /** This is one row of the message list, not another receipt. */
   'ml-entry': info({ hash: 'text', message: 'text', sentTo: 'list', row: 'number?', from: 'text' }),
-  /** Messages came so fast that this many rows of the message list were not logged. */
+  /** This many rows of the message list were not logged. */
   'ml-skipped': fileOnly({ count: 'number' }),
-  /** The message list contains this many digests, and this many of its rows were logged. */
+  /** The message list has this many entries. */
   'ml-size': info({ entries: 'number', shown: 'number', windowMs: 'number' }),
-  /** The peer has told its seeds that it leaves. */
+  /** The peer is leaving the network. */
   left: info({ seeds: 'list' }),
-  /** A client begins to fetch a file that the peer shares. */
-  'file-asked': info({ file: 'text', from: 'text' }),
-  /** The peer has refused a request for a file. */
-  'file-refused': info({ file: 'text', reason: 'text', from: 'text' }),
-  /** The peer has forwarded a search for a file that it lacks to this many peers. */
-  'search-passed': info({ file: 'text', peers: 'number', from: 'text' }),
-  /** The peer has found a provider of a requested file. */
-  'file-found': info({ file: 'text', holder: 'text' }),
-  /** The peer has downloaded a file from these providers, and its SHA-256 is correct. */
-  'file-got': info({ file: 'text', bytes: 'number', hash: 'text', ms: 'number', holders: 'list' }),
-  /** The peer could not download a file. */
-  'file-missed': info({ file: 'text', reason: 'text' }),
-  /** At regular intervals, the peer logs its seeds, its neighbors and its counters. */
+  /** The peer logs its connections and counters at intervals. */
   'peer-status': fileOnly({
     seeds: 'list',
     neighbors: 'list',
@@ -322,11 +289,26 @@ export const RECORDS = {
     lost: 'number',
   }),
 
-  // Peers: members, topics, queries, handlers and the control socket
+  // File sharing
 
-  /** The member list has changed: `join`, `update`, `suspect`, `dead` or `left`. */
+  /** A client began to download a file. */
+  'file-asked': info({ file: 'text', from: 'text' }),
+  /** The peer refused a request for a file. */
+  'file-refused': info({ file: 'text', reason: 'text', from: 'text' }),
+  /** The peer forwarded a search to this many peers. */
+  'search-passed': info({ file: 'text', peers: 'number', from: 'text' }),
+  /** A search found a peer that has the file. */
+  'file-found': info({ file: 'text', holder: 'text' }),
+  /** The peer downloaded and verified a file. */
+  'file-got': info({ file: 'text', bytes: 'number', hash: 'text', ms: 'number', holders: 'list' }),
+  /** The peer could not download a file. */
+  'file-missed': info({ file: 'text', reason: 'text' }),
+
+  // Members, topics, queries and handlers
+
+  /** A member changed: `join`, `update`, `suspect`, `dead` or `left`. */
   member: fileOnly({ peer: 'text', change: 'text', name: 'text?', tags: 'text?', from: 'text' }),
-  /** The peer has published a message on a topic, or a large message. */
+  /** The peer published a topic message or a large message. */
   published: info({
     topic: 'text?',
     text: 'text?',
@@ -334,9 +316,9 @@ export const RECORDS = {
     id: 'text',
     neighbors: 'number',
   }),
-  /** The peer has received a message on one of its topics, or a large message. */
+  /** The peer received a topic message or a large message. */
   delivered: info({ topic: 'text?', text: 'text?', bytes: 'number', id: 'text', author: 'text' }),
-  /** The peer has refused, ignored or rejected a query, a message on a topic or a large message. */
+  /** The peer refused a query, topic message or large message. */
   'message-refused': warning({
     topic: 'text?',
     id: 'text',
@@ -344,20 +326,17 @@ export const RECORDS = {
     author: 'text',
     from: 'text',
   }),
-  /**
-   * After rejected messages, the peer accepts one message a second of this author from this
-   * neighbor.
-   */
+  /** The peer throttles an author whose messages a validator rejected. */
   slowed: warning({ author: 'text', from: 'text' }),
-  /** The content of a large message has arrived, and its SHA-256 is correct. */
+  /** The peer fetched and verified a large message. */
   'content-fetched': fileOnly({ id: 'text', bytes: 'number', ms: 'number', from: 'text' }),
-  /** A neighbor promised the content of a large message, but did not deliver it. */
+  /** A neighbor offered a large message, but did not deliver it. */
   'content-failed': warning({ id: 'text', reason: 'text', from: 'text' }),
-  /** The peer has given up fetching a large message. */
+  /** The peer gave up fetching a large message. */
   'content-missed': warning({ id: 'text', bytes: 'number', reason: 'text', author: 'text' }),
-  /** The peer has received a query that matches its tags. */
+  /** The peer received a query that matches its tags. */
   'query-received': info({ text: 'text', id: 'text', author: 'text' }),
-  /** A query of the peer is over. `silent` lists the members that did not answer. */
+  /** The peer's query ended. The members in `silent` did not answer. */
   'query-ended': info({
     text: 'text',
     id: 'text',
@@ -365,11 +344,11 @@ export const RECORDS = {
     silent: 'list',
     ms: 'number',
   }),
-  /** An answer or a receipt could not be sent to the named peer. */
+  /** The peer could not send an answer or a receipt. */
   'answer-failed': warning({ id: 'text', reason: 'text', peer: 'text' }),
-  /** A handler has printed this line. */
+  /** A handler printed this line. */
   'handler-output': info({ on: 'text', run: 'number', stream: 'text', text: 'text' }),
-  /** A handler has ended with exit code 0. `about` is the member or the ID that it ran for. */
+  /** A handler succeeded. `about` names its member or message. */
   'handler-ended': info({
     on: 'text',
     run: 'number',
@@ -377,7 +356,7 @@ export const RECORDS = {
     about: 'text',
     ms: 'number',
   }),
-  /** A handler has failed, was ended at a limit, or was not started. */
+  /** A handler failed, exceeded a limit, or could not start. */
   'handler-failed': warning({
     on: 'text',
     run: 'number?',
@@ -385,11 +364,11 @@ export const RECORDS = {
     about: 'text',
     reason: 'text',
   }),
-  /** The peer has disconnected a client of its control socket at a limit. */
+  /** The peer disconnected a control client that exceeded a limit. */
   'control-closed': warning({ reason: 'text' }),
-  /** The file of the control socket was removed or replaced, or cannot be made again. */
+  /** The control socket's file was removed or replaced. */
   'control-lost': warning({ path: 'text', reason: 'text' }),
-  /** The peer listens at a control socket again. */
+  /** The control socket works again. */
   'control-reopened': info({ path: 'text' }),
 };
 

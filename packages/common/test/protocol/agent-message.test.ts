@@ -1,4 +1,4 @@
-/** The texts of the extension `agent`, as docs/reference/protocol.md gives them. */
+/** The texts of the extension `agent`, as docs/reference/protocol-extensions.md gives them. */
 import { expect, test } from 'vitest';
 import {
   type AgentWireMessage,

@@ -1,6 +1,6 @@
 /**
  * The protocol of the control socket: one JSON object per line. Its methods and results are those
- * of the agent. docs/guides/members-topics-queries.md describes it.
+ * of the agent. docs/reference/protocol-extensions.md describes it.
  */
 import { isUtf8 } from 'node:buffer';
 import type { Message, Tags } from '@hearsay/common/api';
@@ -14,7 +14,7 @@ export const protocolVersion = 1;
 
 export const CONTROL_LIMITS = {
   clientsMax: 64,
-  /** Bytes of one request: 16 MB of content fit in Base64. */
+  /** Bytes of one request: 16 MiB of content fit in Base64. */
   requestBytesMax: 25_165_824,
   /** Bytes of the unfinished requests of all clients together. */
   unfinishedBytesMax: 67_108_864,

@@ -3,6 +3,9 @@
  * members that miss it. A new peer knows nothing of that time, so it forwards comparisons about it
  * from one neighbor to another, and the answers back. This also works across several new peers in a
  * row.
+ *
+ * A neighbor that keeps sending comparisons also gets those of the other neighbors, and can leave
+ * them unanswered.
  */
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';

@@ -8,6 +8,8 @@
  *
  * A new peer does not request messages from before it joined, unless it wants the history. Its
  * neighbors compare those through it ({@link RepairProxy}).
+ *
+ * The checksums do not resist an attacker, which can construct messages that hide a difference.
  */
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';

@@ -14,6 +14,8 @@
  *
  * With {@link Suspicions}, the last strike only makes the neighbor a suspect. It is dead when
  * most witnesses find it silent, and `suspicionIntervals` later whatever they say.
+ *
+ * Deadlines use the monotonic clock. A process that was paused counts no strikes for that time.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { OneShotRequest } from '@hearsay/common/node/one-shot-request';

@@ -1,12 +1,15 @@
 /**
  * The neighbors of a peer: connecting, accepting, replacing and removing them. These rules keep the
- * number of connections stable and the network connected (docs/reference/protocol.md, Overlay):
+ * number of connections stable and the network connected:
  * - a new peer picks `neighborsMin` neighbors by rank, and accepts up to `neighborsMax`;
- * - a lost neighbor is replaced by the end that dialed it, or by an end that has too few left;
+ * - a lost neighbor is replaced by the end that dialed it, or by an end that has too few left. If
+ *   both ends replaced it, the number of connections would grow with every death;
  * - two peers have one connection: if both dial at the same time, that of the smaller address
  *   stays;
  * - once a liveness interval, for an hour, a peer tries a lost neighbor again, which heals
  *   partitions. If it was replaced meanwhile, the peer closes another connection;
+ * - a connect request in the name of a live neighbor is refused. If that neighbor had dialed this
+ *   peer, the peer dials its address, and keeps the node that answers there;
  * - a neighbor whose connection closes before it answers a liveness request, or several times soon
  *   after it opened, is removed;
  * - unlisted peers connected to this peer, and no seed lists them, so an attacker can create any

@@ -1,9 +1,9 @@
 /**
  * Selects the peers that a seed sends if there are too many to send all. Each listed peer is in one
  * bucket of each of two hash tables, and gets the members of both buckets. This is a uniform sample
- * in the order of the list, which preserves the power law of the overlay (docs/reference/protocol.md,
- * Overlay). It is also mutual: if A gets B, then B gets A. The second table keeps the network
- * connected, because it distributes each bucket of the first.
+ * in the order of the list, which preserves the power law of the overlay. It is also mutual: if A
+ * gets B, then B gets A. The second table keeps the network connected, because it distributes each
+ * bucket of the first.
  *
  * The hash includes a secret, so that an attacker cannot choose addresses that fall into one
  * bucket.

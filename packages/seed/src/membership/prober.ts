@@ -2,6 +2,9 @@
  * Probes peers at their addresses, `probesMax` at a time. The order protects reports from floods of
  * registrations: some places are reserved for the newest unlisted peers; then come reported peers,
  * other listed peers, other unlisted peers, and last those that timed out before.
+ *
+ * An honest newcomer gets its turn during a flood by registering again, which makes it the newest.
+ * But a peer whose probe has timed out once must wait until the flood ends.
  */
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { NodeContext } from '@hearsay/common/node/base-node';

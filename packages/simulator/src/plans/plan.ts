@@ -272,7 +272,7 @@ export const planSchema = z
     limits: z
       .partialRecord(z.enum(limitNames), positive)
       .default({})
-      .describe('changed limits, by their names in protocol.md'),
+      .describe('changed limits, by their names in packages/common/src/limits.ts'),
     network: network.prefault({}).describe('delays and losses of the network'),
     churn: churn.nullable().default(null).describe('peers that stop and start again at random'),
     files: files.nullable().default(null).describe('files that peers share and fetch'),

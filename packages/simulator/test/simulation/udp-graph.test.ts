@@ -104,7 +104,6 @@ test('peers that are separated by a dead one need not reach each other', () => {
 /** Milliseconds for long runs on a busy machine. */
 const wholeRunMs = 120_000;
 
-// What protocol.md promises for packet loss.
 test.each([[{ loss: 0.2 }], [{ loss: 0.2, duplication: 0.2, reordering: 0.3 }]])(
   'with %j every message reaches every node within 10 s',
   (network) => {

@@ -6,10 +6,11 @@
  * - `sh watch`: until Ctrl-C
  * - `sh logs`: in a folder with the logs of a network
  * - `sh nc`: beside a running network
- * - `sh files`: beside a peer that shares files; so is a program in a `js` block
+ * - `sh files`: beside a peer that shares files
  * - `sh lab`: with the files that the document shows as `yaml NAME` (e2e/documents-lab.test.ts)
  * - `sh yours`: the same, with stand-ins for the files and the machine of the reader
- * - `sh daily`: block after block, in one folder (e2e/daily-use.test.ts)
+ * - `sh daily`: block after block, in one folder (e2e/daily-use.test.ts and programs.test.ts)
+ * - `js NAME`: as two processes that use the library (e2e/library.test.ts)
  * - `sh installed`, `ts`: in a project that has installed Hearsay (e2e/package.test.ts)
  * - `text`, `mermaid`: an illustration or a diagram, which must not contain a command
  */

@@ -10,13 +10,14 @@ const all = documents();
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 
 /** The fences that tests run in every document. */
-const runEverywhere = /^(sh (run|watch|logs|nc|files|lab|yours)|js|js gossip)$/;
+const runEverywhere = /^(sh (run|watch|logs|nc|files|lab|yours))$/;
 
 /** The fences that tests run only in one document. */
 const runIn: Readonly<Record<string, readonly string[]>> = {
   'README.md': ['sh installed', 'ts'],
-  'docs/guides/library.md': ['ts'],
-  'docs/guides/members-topics-queries.md': ['sh daily', 'python'],
+  'docs/guides/library.md': ['ts', 'js receiver.mjs', 'js sender.mjs'],
+  'docs/guides/members-topics-queries.md': ['sh daily'],
+  'docs/guides/other-languages.md': ['sh daily', 'python'],
   'docs/guides/learning-platforms.md': Object.values(platformScripts),
 };
 

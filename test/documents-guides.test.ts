@@ -3,15 +3,17 @@ import { isEventName } from '@hearsay/common/log/records';
 import { expect, test } from 'vitest';
 import { codeIn, Markdown } from './markdown.js';
 
-test('every event that log-files.md says how to read is one of RECORDS', () => {
-  const tables = new Markdown('docs/guides/log-files.md').tablesBelow('Events');
-  const events = tables.flatMap(({ rows }) => rows.flatMap(([names = '']) => codeIn(names)));
-  expect(events.length).toBeGreaterThan(10);
+test('every event that a command of log-files.md searches for is one of RECORDS', () => {
+  const { blocks } = new Markdown('docs/guides/log-files.md');
+  const commands = blocks.flatMap(({ info, lines }) => (info === 'sh logs' ? lines : []));
+  const events = commands.flatMap((line) => /['/] \(?([a-z|-]+)/.exec(line)?.[1]?.split('|') ?? []);
+  expect(events.length).toBeGreaterThan(6);
   expect(events.filter((event) => !isEventName(event))).toEqual([]);
 });
 
 test('every line that several-machines.md calls an accepted form has a seed', () => {
-  const [table] = new Markdown('docs/guides/several-machines.md').tablesBelow('Accepted forms');
+  const page = new Markdown('docs/guides/several-machines.md');
+  const [table] = page.tablesBelow('The format of config.txt');
   const lines = codeIn(table?.rows.flat().join('\n') ?? '').filter((text) => /\d/.test(text));
   expect(lines.length).toBeGreaterThan(6);
   expect(lines.filter((line) => !parseConfig(line).ok)).toEqual([]);

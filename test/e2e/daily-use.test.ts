@@ -1,7 +1,6 @@
-/** Types the commands of docs/guides/members-topics-queries.md, and checks what they print and what they do. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+/** Types the commands of docs/guides/members-topics-queries.md, and checks their effects. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CONTROL_LIMITS } from '@hearsay/peer/control/protocol';
 import { expect, onTestFinished, test } from 'vitest';
 import { type Block, Markdown } from '../markdown.js';
 import { DailySession, patiently } from './control-harness.js';
@@ -16,13 +15,13 @@ function blockWith(text: string): Block {
   return block;
 }
 
-/** The lines in any order, without times and loads. */
+/** The lines in any order, without times. */
 function shapeOf(output: string): string[] {
-  const varying = /^\d{4}-\S+ \S+ | +[\d.]+ ?m?s\b| +\S+ up .*load average.*/gm;
+  const varying = /^\d{4}-\S+ \S+ | +[\d.]+ ?m?s\b/gm;
   return output.trim().replace(varying, ' ').replace(/ +/g, ' ').split('\n').sort();
 }
 
-/** A reader of the document, who has started its network. */
+/** A reader of the document, in an empty folder. */
 async function beginReading() {
   const session = new DailySession();
   const read = (name: string) => readFileSync(join(session.folder, name), 'utf8');
@@ -66,53 +65,54 @@ async function beginReading() {
   const repeatUntilShown = (text: string) =>
     expect.poll(() => outputOf(text), patiently).toEqual(shownAfter(text));
 
-  expect((await type('cat > web.sh'))()).toBe('');
-  await repeatUntilShown('hearsay members');
   return { session, read, type, shownAfter, expectShown, repeatUntilShown };
 }
 
+/** A reader who has started the network of web servers. */
+async function beginWithWebServers() {
+  const reader = await beginReading();
+  expect((await reader.type('cat > web.sh'))()).toBe('');
+  await reader.repeatUntilShown('hearsay members');
+  return reader;
+}
+
+test('a message on a topic goes from one peer to the other', async () => {
+  const { session, type, shownAfter } = await beginReading();
+  await type('--name ci');
+  const members = async () => (await session.run('hearsay members --peer ci')).stdout;
+  await expect.poll(members, patiently).toContain('chat');
+  const monitored = await type('monitor --peer chat');
+  const published = await type('build 17');
+  const printed = () => shapeOf(published() + monitored());
+  await expect.poll(printed, patiently).toEqual(shownAfter('build 17'));
+  expect((await type('leave --peer chat'))()).toBe('chat has left\nci has left\n');
+});
+
 test('a configuration is rolled out to all web servers, and to no other peer', async () => {
-  const { session, read, expectShown, repeatUntilShown } = await beginReading();
+  const { session, read, expectShown, repeatUntilShown } = await beginWithWebServers();
   await expectShown('--file app.conf');
   await repeatUntilShown('ask config');
   expect([read('web-1.conf'), read('web-2.conf')]).toEqual(['workers = 8\n', 'workers = 8\n']);
   expect(read(session.localize('logs/peerlog_6001.txt'))).not.toContain(' delivered ');
 });
 
-test('all nodes tell their load, also to the Python program', async () => {
-  const { session, expectShown } = await beginReading();
-  await expectShown('ask load');
-  writeFileSync(join(session.folder, 'ask.py'), blockWith('AF_UNIX').lines.join('\n'));
-  const { stdout, transcript } = await session.run(`python3 ask.py ${session.socketOf(6001)}`);
-  expect(shapeOf(stdout), transcript).toEqual(['web-1 ', 'web-2 ']);
-});
-
 test('a peer that died is restarted once, and those that leave stay down', async () => {
-  const { session, read, type, shownAfter, expectShown, repeatUntilShown } = await beginReading();
+  const { session, read, type, shownAfter, repeatUntilShown } = await beginWithWebServers();
   const pidBefore = read('web-2.pid');
-  const printed = await type('kill -9');
+  const printed = await type('cat > restart.sh');
+  expect((await type('kill -9'))()).toBe('');
   const events = () => shapeOf(printed()).filter((line) => !line.startsWith(' suspect'));
   await expect.poll(events, patiently).toEqual(shownAfter('kill -9'));
   await repeatUntilShown('hearsay members');
   expect(read('web-2.pid')).not.toBe(pidBefore);
-  await expectShown('hearsay leave');
+  const left = await type('leave --peer web-1');
+  expect(left()).toBe('web-1 has left\nweb-2 has left\nops has left\n');
   const log = read(session.localize('logs/peerlog_6001.txt'));
   expect(log.match(/ handler-(ended|failed) on=dead/g)).toEqual([' handler-ended on=dead']);
   expect(readdirSync(session.sockets)).toEqual([]);
 });
 
 test('the tests above have run every script of the document', () => {
-  const scripts = document.blocks.filter(({ info }) => info === 'sh daily' || info === 'python');
+  const scripts = document.blocks.filter(({ info }) => info === 'sh daily');
   expect(scripts.filter((block) => !usedBlocks.has(block))).toEqual([]);
-});
-
-test('the table of limits has those of the control socket', () => {
-  const rows = document.tablesBelow('The control socket').at(-1)?.rows.slice(0, -1) ?? [];
-  const stated = rows.flatMap(([limit = '']) =>
-    [...limit.matchAll(/(\d[\d,]*)( MB)?/g)].map(
-      ([, digits = '', unit]) => Number(digits.replace(',', '')) * (unit ? 2 ** 20 : 1),
-    ),
-  );
-  const { requestsMax, ...disconnecting } = CONTROL_LIMITS;
-  expect(stated).toEqual([...Object.values(disconnecting), requestsMax]);
 });

@@ -7,12 +7,12 @@
  * Commands within a sentence are not run; documents-flags.test.ts checks their options.
  */
 import { spawnSync } from 'node:child_process';
-import { readdirSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import { describe, expect, test } from 'vitest';
 import { commandsOf, isForLogrotate, startsOwnNode } from '../document-blocks.js';
-import { codeIn, documents, root } from '../markdown.js';
+import { codeIn, documents } from '../markdown.js';
 import { DocumentNetwork, Session } from './documents-harness.js';
 
 /** What a long-running command prints when it works, and when Ctrl-C has ended it. */
@@ -26,7 +26,7 @@ const watchedCommands = [
   },
   { command: /^hearsay seed\b/, works: / seed-started /, ...node },
   { command: /^hearsay peer\b.* --transport udp/, works: / peer-started .*transport=udp/, ...node },
-  { command: /^hearsay peer\b.* --share docs/, works: / peer-started .*share=docs/, ...node },
+  { command: /^hearsay peer\b.* --share /, works: / peer-started .*share=/, ...node },
   { command: /^hearsay (mesh|.* --overlay mesh)/, works: / peer-started .*overlay=mesh/, ...node },
   { command: /^hearsay peer\b/, works: / majority-reached /, ...node, seeds: true },
 ];
@@ -63,12 +63,14 @@ function shapeOf(text: string): string {
     .replace(/\d+(\.\d+)?/g, 'N');
 }
 
-/** Does something beside a peer that shares the documents, as they say to start one. */
+/** Does something beside a peer that shares a folder, as file-sharing.md says to start one. */
 async function withSharingPeer(act: (session: Session) => Promise<void>): Promise<void> {
   const session = new Session();
   try {
     await session.begin();
-    const sharingPeer = session.start('exec hearsay peer --share docs --no-seeds --port 6001');
+    const [prepare, share] =
+      shown.find(({ lines }) => `${lines}`.includes('--share my-files'))?.lines ?? [];
+    const sharingPeer = session.start(`${prepare} && exec ${share}`);
     await sharingPeer.untilPrinted(/ peer-started /);
     await act(session);
   } finally {
@@ -178,34 +180,19 @@ describe('the commands', () => {
       // What such commands print stands below, with other numbers.
       const output = fenced[fenced.findIndex(({ place }) => place === block.place) + 1];
       expect(shapeOf(printed)).toBe(shapeOf(session.localize(output?.lines.join('\n') ?? '')));
+      expect(printed, 'the size and the hash').toContain(output?.lines[0]?.replace(/^\S+/, ''));
     });
   });
 
-  const programs = fenced.filter(({ info, place }) => info === 'js' && tried.test(place));
-  test.each(programs)('the program at $place gets a file whole', async ({ lines }) => {
+  const sharesFiles = tried.test('docs/guides/file-sharing.md');
+  test.runIf(sharesFiles)('the client in guides/file-sharing.md gets a file whole', async () => {
     await withSharingPeer(async (session) => {
-      const file = join(session.folder, 'program.mjs');
-      writeFileSync(file, session.localize(lines.join('\n')));
-      const { exit, stdout, transcript } = await session.run(`node --input-type=module < ${file}`);
-      expect(exit, transcript).toBe(0);
-      expect(stdout).toBe(`${statSync(join(root, 'docs/reference/protocol.md')).size} bytes\n`);
+      const { exit, stdout, stderr } = await session.run(
+        'node examples/fetch-file.js numbers.txt 6001',
+      );
+      expect(exit, stderr).toBe(0);
+      expect(stdout).toBe(readFileSync(join(session.folder, 'my-files/numbers.txt'), 'utf8'));
     });
-  });
-
-  const gossiping = fenced.filter(({ info, place }) => info === 'js gossip' && tried.test(place));
-  test.each(gossiping)('the program at $place prints what is shown', async (block) => {
-    const session = new Session();
-    try {
-      await session.begin();
-      const file = join(session.folder, 'program.mjs');
-      writeFileSync(file, session.localize(block.lines.join('\n')));
-      const { exit, stdout, transcript } = await session.run(`node --input-type=module < ${file}`);
-      expect(exit, transcript).toBe(0);
-      const output = fenced[fenced.findIndex(({ place }) => place === block.place) + 1];
-      expect(shapeOf(stdout), transcript).toBe(shapeOf(output?.lines.join('\n') ?? ''));
-    } finally {
-      await session.end();
-    }
   });
 
   test.each(blocksThat('nc'))('%s brings the stated answers', async (_, block) => {

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { scratchFolder } from '../../packages/runtime/test/scratch.js';
-import { root } from '../markdown.js';
+import { Markdown, root } from '../markdown.js';
+import { freePort } from '../ports.js';
 
 const timeout = 60_000;
 const peerCommand = join(root, 'packages/peer/bin/peer.js');
@@ -39,6 +40,19 @@ function project(program: string): string {
   writeFileSync(join(folder, 'program.mjs'), imports + program);
   return folder;
 }
+
+test('the first two programs of library.md exchange a message', async () => {
+  const [folder, port] = [project(''), await freePort()];
+  const [receiver = '', sender = '', output = ''] = new Markdown(
+    'docs/guides/library.md',
+  ).blocks.map(({ lines }) => `${lines.join('\n')}\n`.replaceAll('6001', `${port}`));
+  writeFileSync(join(folder, 'receiver.mjs'), receiver);
+  writeFileSync(join(folder, 'sender.mjs'), sender);
+  const { printed } = start(join(folder, 'receiver.mjs'));
+  await printed(/listening/);
+  expect(await node(['sender.mjs'], folder)).toEqual({ stdout: '', stderr: '' });
+  expect(await printed(/.*received.*\n/s)).toBe(output);
+});
 
 test('example: a write at one web server clears the cache of another', async () => {
   expect((await node(['examples/cache-invalidation.js'])).stdout.trim().split('\n')).toEqual([
@@ -122,8 +136,10 @@ test('each worker of node:cluster has a peer with an address of its own', async 
 });
 
 test('the commands talk to a peer of the library, and fetch what it shares', async () => {
+  const share = scratchFolder();
+  writeFileSync(join(share, 'notes.txt'), 'some notes');
   const folder = project(`
-    const peer = await createPeer({ noSeeds: true, share: 'docs' });
+    const peer = await createPeer({ noSeeds: true, share: ${JSON.stringify(share)} });
     console.log(peer.address);
     for await (const { text } of peer) await peer.publish('echo-' + text);
   `);
@@ -134,6 +150,6 @@ test('the commands talk to a peer of the library, and fetch what it shares', asy
   command.child.stdin.write('hello\n');
   // It would not be the first if the command had sent an automatic message.
   await command.printed(/gossip-received \S+:GOSSIP1:echo-hello /);
-  await node([peerCommand, 'get', 'library.md', '--connect', address], folder);
-  expect(readFileSync(join(folder, 'library.md'))).toEqual(readFileSync(join(root, 'docs/guides/library.md')));
+  await node([peerCommand, 'get', 'notes.txt', '--connect', address], folder);
+  expect(readFileSync(join(folder, 'notes.txt'), 'utf8')).toBe('some notes');
 });

@@ -11,9 +11,15 @@ export type Tags = Readonly<Record<string, string>>;
 
 /** A message as a peer delivers it. An embedded peer does not receive its own. */
 export interface Message {
-  /** Empty in automatic messages, except with `udp`. */
+  /**
+   * The content as text. It is empty in the automatic messages of the `peer` command, except with
+   * `udp`. For binary content, read `data` instead, since decoding it is slow.
+   */
   readonly text: string;
-  /** Address of the peer that published it. Datagrams may not name one. */
+  /**
+   * Address of the peer that published it. It is undefined with `diffusion`, and in datagrams of
+   * other programs.
+   */
   readonly author: string | undefined;
   /** Address of the neighbor that passed it on; for a classic program, that of its connection. */
   readonly receivedFrom: string;
@@ -33,7 +39,10 @@ export interface TopicMessage extends Message {
   readonly topic: string;
 }
 
-/** `ignore` and `reject` neither deliver nor forward; `reject` also counts against the sender. */
+/**
+ * A peer neither delivers nor forwards a message after `ignore` or `reject`. After 5 rejected
+ * messages it slows their author, and after 10 it disconnects the author if that is a neighbor.
+ */
 export type Verdict = 'accept' | 'ignore' | 'reject';
 
 export type Validator = (message: TopicMessage) => Verdict | PromiseLike<Verdict>;
@@ -133,7 +142,10 @@ export interface Query {
   readonly timeoutMs: number;
 }
 
-/** Undefined gives the error `no handler`; an exception gives its message as the error. */
+/**
+ * Returns an answer of up to 16 KiB. If it returns undefined, the asking peer gets the error `no
+ * handler`. If it throws, the asking peer gets the exception's message as the error.
+ */
 export type Responder = (query: Query) => string | undefined | PromiseLike<string | undefined>;
 
 /** About other peers in the whole network. The first listener starts the exchange of members. */
@@ -149,14 +161,32 @@ export interface MemberEvents {
 /** What both `createPeer` and `connectPeer` offer. */
 export interface PeerCalls {
   /**
-   * Sends up to 16 MB to all other peers, or to the subscribers of a topic. For a large message it
-   * resolves when they have it or the time is over. Rejects with a `PublishError`.
+   * Sends up to 16 MiB to all other peers, or to the subscribers of a topic. For a large message it
+   * resolves when the recipients have it or the timeout is over. Rejects with a `PublishError`.
+   *
+   * - The content must not be empty. A short text without a topic must be one line without control
+   *   characters. `JSON.stringify` escapes all of them except U+007F.
+   * - An embedded peer waits for its `publishRate`, and in its first 2 seconds for a neighbor. Up
+   *   to 4,096 calls and 64 MiB can wait.
+   * - With `udp`, equal texts of two authors in the same second can count as one message. Put the
+   *   address and a counter into the text.
+   * - A peer with `diffusion` cannot use topics, large messages or queries, since they name it.
    */
   publish(content: string | Uint8Array, options?: PublishOptions): Promise<PublishResult>;
-  /** Resolves when all members with the tags have answered, or the time is over. */
+  /**
+   * Resolves when all members with the tags have answered, or the timeout is over. A query and its
+   * tags must fit into 1,024 bytes with the header. A peer may ask 100 queries at once, and then 10
+   * per second.
+   */
   ask(text: string, options?: AskOptions): Promise<AskResult>;
-  /** Sets or removes tags of the peer, and resolves to all its tags. */
+  /**
+   * Sets or removes tags of the peer, and resolves to all its tags. The name, tags and topics of a
+   * peer may have 768 bytes together.
+   */
   setTags(changes: TagChanges): Promise<Tags>;
-  /** All members with fresh round-trip times, the peer first; also those dead or left. */
+  /**
+   * All members with fresh round-trip times, this peer first. It includes the members that have
+   * died or left in the last hour.
+   */
   fetchMembers(): Promise<MemberInfo[]>;
 }

@@ -17,26 +17,46 @@ export class HearsayError<Code extends string = string> extends Error {
   }
 }
 
-/** An option, or a file or host that it names, cannot be used. Nothing was started or sent. */
+/**
+ * An option, or a file or host that it names, cannot be used. Nothing was started or sent.
+ *
+ * - `INVALID_OPTION`: a name is unknown, a value is wrong, or two options exclude each other.
+ * - `INVALID_CONFIG`: the list of seeds cannot be read or resolved.
+ * - `INVALID_FILE`: `key`, `cert`, `knownPeers`, `share` or `logDir` cannot be used.
+ * - `UNKNOWN_HOST`: a name in `connect` or `neighbors` has no IP after 10 seconds.
+ */
 export class ConfigError extends HearsayError<
   'INVALID_OPTION' | 'INVALID_CONFIG' | 'INVALID_FILE' | 'UNKNOWN_HOST'
 > {
   override readonly name: string = 'ConfigError';
 }
 
-/** The node cannot listen at its address. No node was started. */
+/**
+ * The node was not started, because its port is taken (`ADDRESS_IN_USE`), or because the port is
+ * forbidden or the IP is not of this machine (`CANNOT_LISTEN`).
+ */
 export class ListenError extends HearsayError<'ADDRESS_IN_USE' | 'CANNOT_LISTEN'> {
   override readonly name: string = 'ListenError';
 }
 
-/** A message or query was not sent, or the peer has closed during the call. */
+/**
+ * A message or query was not sent, or the peer has closed during the call.
+ *
+ * - `TEXT_TOO_LONG`, `INVALID_TEXT`: the content breaks a rule that `publish` or `ask` states.
+ * - `TOO_MANY_MESSAGES`: too many calls wait, or the rate of a topic or of queries is exceeded.
+ *   With `udp`, it also refuses a text that keeps being repeated more than once a second.
+ * - `CLOSED`: the peer was closed before the call had its result.
+ */
 export class PublishError extends HearsayError<
   'TEXT_TOO_LONG' | 'INVALID_TEXT' | 'TOO_MANY_MESSAGES' | 'CLOSED'
 > {
   override readonly name: string = 'PublishError';
 }
 
-/** `connectPeer` has not found exactly one peer, or that peer does not answer. */
+/**
+ * `connectPeer` has found no peer, several peers, or a peer that already has 64 clients. `TIMEOUT`
+ * means that the connected peer has been silent for 5 seconds.
+ */
 export class ConnectError extends HearsayError<
   'NO_PEER' | 'SEVERAL_PEERS' | 'TOO_MANY_CLIENTS' | 'TIMEOUT'
 > {

@@ -1,4 +1,9 @@
-/** `hearsay`: seeds and peers inside your own program. See docs/guides/library.md. */
+/**
+ * `hearsay`: seeds and peers inside your own program. See docs/guides/library.md.
+ *
+ * The package is CommonJS inside. A bundle in esbuild's format `esm` therefore needs a banner that
+ * defines `require` with Node's `createRequire`.
+ */
 import { PeerClient } from './connected-peer.js';
 import { EmbeddedPeer } from './embedded-peer.js';
 import { EmbeddedSeed } from './embedded-seed.js';
@@ -15,17 +20,29 @@ import type {
 export * from './errors.js';
 export type * from './types.js';
 
-/** Starts a peer. Resolves when it has joined the network, or has found no other peer yet. */
+/**
+ * Starts a peer. Resolves within about 3 seconds, when the peer has its first neighbors or has
+ * found none. If its seeds or peers are down, it emits a `warning` and keeps trying. Add listeners
+ * before your next `await`, so that they also get the events of the start.
+ */
 export function createPeer(options: PeerOptions = {}): Promise<Peer> {
   return EmbeddedPeer.start(realEnvironment, options);
 }
 
-/** Connects to a peer that this user runs on this machine, as `hearsay members` does. */
+/**
+ * Connects to the control socket of a peer that this user runs on this machine, as `hearsay
+ * members` does. The `peer` command has such a socket by default, and `createPeer` with `control:
+ * 'on'`. Both sides read the folder of the sockets from `HEARSAY_CONTROL_DIR`, if set.
+ */
 export function connectPeer(options: ConnectOptions = {}): Promise<ConnectedPeer> {
   return PeerClient.connect(options);
 }
 
-/** Starts a seed, which tells peers about each other. Resolves when it listens. */
+/**
+ * Starts a seed, which tells peers about each other. It listens at `port`, or else at the first
+ * address of `seeds` that is free on this machine, and then resolves. With `port: 0`, or without
+ * `seeds` and a config.txt, it is the only seed.
+ */
 export function createSeed(options: SeedOptions = {}): Promise<Seed> {
   return EmbeddedSeed.start(realEnvironment, options);
 }

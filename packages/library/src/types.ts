@@ -10,11 +10,14 @@ import type { PeerFlags, SeedFlags } from './flag-options.js';
 
 export type * from '@hearsay/common/api';
 
-/** What a subscriber accepts on a topic. */
+/**
+ * What a subscriber accepts on a topic. The strictest limits of all subscribers apply to the topic,
+ * and `publish` rejects a message that exceeds them.
+ */
 export interface TopicOptions {
   /** Messages per second and author. Default: 1,000. */
   readonly rate?: number | undefined;
-  /** Bytes of a message, or a text such as `'64kB'`; 1 kB is 1,024 bytes. Default: 16 MB. */
+  /** Bytes of a message, or a text such as `'64kB'`; 1 kB is 1,024 bytes. Default: 16 MiB. */
   readonly size?: number | `${number}${'kB' | 'MB'}` | undefined;
 }
 
@@ -41,7 +44,10 @@ interface NodeSettings {
   seeds: readonly string[];
   /** Port to listen on; 0 = any free port. */
   port: number;
-  /** IP to listen on. Default: 127.0.0.1, or the machine's own IP if the seeds are elsewhere. */
+  /**
+   * IP to listen on. Default: 127.0.0.1. If all nodes that a peer is given are on other machines,
+   * the default is this machine's IP on the route to the first of them.
+   */
   host: string;
   /** Folder for a log file. Default: no file. */
   logDir: string;
@@ -54,7 +60,10 @@ interface NodeSettings {
 interface PeerSettings extends NodeSettings {
   /** Fixed neighbors instead of seeds: local ports or `HOST:port`. */
   neighbors: readonly (string | number)[];
-  /** Peers to join through instead of seeds: local ports or `HOST:port`. */
+  /**
+   * Running peers to join through, as local ports or `HOST:port`. They may use seeds, but this peer
+   * then registers with no seed. The list may name this peer itself.
+   */
   connect: readonly (string | number)[];
   /** Tags in the member list, like `{ role: 'web' }`. Default: none. */
   tags: Tags;
@@ -70,14 +79,27 @@ interface PeerSettings extends NodeSettings {
   period: Duration;
   /** `on`: log each liveness request and reply. Default: `off`. */
   logLiveness: 'on' | 'off';
-  /** Unread messages to keep for `for await`; of more, the oldest is dropped. Default: 1,024. */
+  /**
+   * Unread messages to keep for `for await`. Default: 1,024. Beyond this number or 64 MiB, the
+   * oldest message is dropped.
+   */
   queueSize: number;
-  /** Messages per second after a burst. Default: 50; 1,000 in a mesh; 20 with `udp`. */
+  /**
+   * Messages per second after a burst of 400 (160 with `udp`). The default is what peers accept
+   * from one publisher: 1,000 in a mesh, 20 with `udp`, and otherwise 50. With seeds it can be
+   * raised to 1,000, but a peer refuses more than 50 per second from a neighbor until it has found
+   * that neighbor on its lists. Clients of the control socket share this rate.
+   */
   publishRate: number;
 }
 
 export interface SeedOptions extends WithFlags<SeedFlags, NodeSettings> {}
 
+/**
+ * The flags of `hearsay peer` in camel case, except for `--quiet`, `--stdin` and those of handlers.
+ * With `transport: 'tls'` and no `key`, a node loads the polyfill reflect-metadata to make its
+ * temporary key, which adds methods to the global `Reflect`.
+ */
 export interface PeerOptions extends WithFlags<PeerFlags, PeerSettings> {}
 
 export interface ConnectOptions {
@@ -86,7 +108,10 @@ export interface ConnectOptions {
 }
 
 export interface ConnectedPeerEvents extends api.MemberEvents {
-  /** Also those that were published through this peer. */
+  /**
+   * Includes the messages that were published through this peer. Events begin once the peer has
+   * heard of the first listener; await any call to be sure of that.
+   */
   message: [message: api.Message];
   /** The last event: the connection has ended. */
   close: [reason: string];
@@ -100,12 +125,16 @@ export interface NodeEvents {
 }
 
 export interface PeerEvents extends NodeEvents, api.MemberEvents {
+  /** Another peer has published a message. Each arrives at most once, in no fixed order. */
   message: [message: api.Message];
   /** A neighbor is connected. */
   neighbor: [neighbor: api.Member];
   /** A neighbor is gone. The reason is `dead`, `left`, or another text for people. */
   'neighbor-lost': [neighbor: api.LostMember];
-  /** A neighbor no longer answers. */
+  /**
+   * A neighbor has stopped answering. This is reported within 52 seconds, or within a second for a
+   * killed process with `detect: 'fast'`. To hear of every death in the network, use `member-dead`.
+   */
   'peer-dead': [peer: api.Member];
 }
 
@@ -121,10 +150,17 @@ interface Node extends AsyncDisposable {
   readonly fingerprint: string | undefined;
   /** True from the call of `close` on. */
   readonly closed: boolean;
-  /** Leaves the network and frees ports, files and timers. May be called again. */
+  /**
+   * Leaves the network, completes the log file, and frees ports and timers. `await using` calls it
+   * too. It may be called again.
+   */
   close(): Promise<void>;
 }
 
+/**
+ * A connection to a peer in another process. Its `publish` does not wait for the rate limit, but
+ * rejects with `TOO_MANY_MESSAGES`.
+ */
 export interface ConnectedPeer
   extends api.PeerCalls,
     EventEmitter<ConnectedPeerEvents>,
@@ -138,23 +174,43 @@ export interface ConnectedPeer
   close(): Promise<void>;
 }
 
+/**
+ * A peer in this process. Read its messages with a `message` listener or with `for await`. While
+ * there is a listener and no loop, no messages are queued. Several loops share the messages, so
+ * each message goes to one loop. `break` leaves the peer running, and `close` ends a loop after the
+ * queued messages.
+ */
 export interface Peer
   extends Node,
     api.PeerCalls,
     EventEmitter<PeerEvents>,
     AsyncIterable<api.Message> {
-  /** Bytes of the longest text that travels as one plain message; a longer one is large. */
+  /**
+   * Bytes of the longest text that travels as one plain message: about 970, or 830 with TLS. A
+   * longer text is a large message, which other programs for the assignment do not receive.
+   */
   readonly textBytesMax: number;
   /** Messages that were dropped because `for await` did not read them in time. */
   readonly droppedMessages: number;
   /** Subscribing again replaces the limits. Throws a `ConfigError`. */
   subscribe(topic: string, limits?: TopicOptions): void;
   unsubscribe(topic: string): void;
-  /** Checks each message on a topic before it is delivered or forwarded. Undefined removes it. */
+  /**
+   * Checks each message of another peer on a topic before it is delivered or forwarded. The message
+   * is ignored if the validator throws, or takes more than 5 seconds. Undefined removes the
+   * validator.
+   */
   validate(topic: string, validator: api.Validator | undefined): void;
   /** Sets the function that answers queries. Undefined removes it. */
   respond(responder: api.Responder | undefined): void;
-  /** The live members as this peer knows them now, itself first. Sends nothing. */
+  /**
+   * The alive and suspect members as this peer knows them now, itself first. It sends nothing.
+   *
+   * Peers exchange a member list only after one of them has a name, tag or topic, listens for a
+   * `member-` event, calls `fetchMembers` or `ask`, or publishes a large message. The first such
+   * call waits up to 2 seconds for the list. Until then, this method returns only the addresses of
+   * the neighbors and of the peers on the seeds' lists, which can be 65 seconds old.
+   */
   members(): api.MemberInfo[];
   /** The peers that this one is connected to. */
   neighbors(): api.Neighbor[];

@@ -1,7 +1,7 @@
 /** The public types of `hearsay/testing`. */
 import type { Duration, Member, Peer, PeerOptions, Seed, SeedOptions } from '../types.js';
 
-/** A node, its address, or its port at 127.0.0.1. */
+/** A node, its address, or its port at 127.0.0.1. The node must exist at the time of the fault. */
 export type NodeName = Member | string | number;
 
 export interface Conditions {
@@ -12,7 +12,7 @@ export interface Conditions {
 }
 
 export interface NetworkOptions extends Conditions {
-  /** Random seed: the same number and the same test give the same run. Default: 1. */
+  /** Random seed. The same seed, test and version of Hearsay give the same run. Default: 1. */
   readonly rng?: number | undefined;
   readonly partitions?: readonly PlannedPartition[] | undefined;
   readonly crashes?: readonly PlannedCrash[] | undefined;
@@ -39,12 +39,22 @@ export interface PlannedCrash extends CrashOptions {
   readonly node: NodeName;
 }
 
-/** Time passes only while a promise of the network or of one of its nodes is pending. */
+/**
+ * Time passes only while a promise of the network or of one of its nodes is pending. Listeners take
+ * no virtual time. The network also works beside a test runner's fake timers, which real nodes do
+ * not.
+ *
+ * It does not simulate the program's own timers and sockets, CPU time, the control socket, or the
+ * TLS handshake. Keys and signatures are checked, and files that options name are real.
+ */
 export interface Network extends AsyncDisposable {
   readonly rng: number;
   /** Milliseconds since the network was created. */
   readonly elapsed: number;
-  /** Seeds get the ports 5001, 5002 and so on. */
+  /**
+   * Seeds get the ports 5001, 5002 and so on. They forward reports to each other, and vote
+   * together, only if they are given `seeds`.
+   */
   readonly createSeed: (options?: SeedOptions) => Promise<Seed>;
   /** Peers get the ports 6001, 6002 and so on, and by default all seeds created so far. */
   readonly createPeer: (options?: PeerOptions) => Promise<Peer>;
@@ -52,7 +62,10 @@ export interface Network extends AsyncDisposable {
   now(): number;
   /** Lets time pass. Rejects if a listener throws. */
   run(time: Duration): Promise<void>;
-  /** Lets time pass until the condition holds, or rejects with a `TimeoutError`. Default: 5 min. */
+  /**
+   * Lets time pass until the condition holds, which is checked after each event. Rejects with a
+   * `TimeoutError` after `within`, by default 5 minutes.
+   */
   runUntil(condition: () => unknown, options?: { readonly within?: Duration }): Promise<void>;
   /** The virtual `setTimeout`. Returns a function that cancels it. */
   after(time: Duration, callback: () => void): () => void;

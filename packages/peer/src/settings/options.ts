@@ -58,7 +58,7 @@ export const peerOptions = {
     isNeverGuessed: true,
   }),
   connect: list('--connect LIST', 'none', parseEndpoints, {
-    help: 'peers of the network, to join through them instead of seeds',
+    help: 'running peers to join through; they may use seeds, but this peer then uses none',
   }),
   noSeeds: flag('--no-seeds', { help: 'start without seeds: alone, or through --connect' }),
   name: option('--name TEXT', unset('the address'), parseName, {

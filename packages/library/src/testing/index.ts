@@ -1,4 +1,4 @@
-/** `hearsay/testing`: the same seeds and peers in a simulated network. See docs/guides/library.md. */
+/** `hearsay/testing`: seeds and peers in a simulated network. See docs/guides/library.md. */
 import { TestNetwork } from './test-network.js';
 import type { Network, NetworkOptions } from './types.js';
 

@@ -18,7 +18,8 @@ const sourceOf = (name) => join(root, 'packages', `${name.replace('/', '/src/')}
 
 const bundles = [
   commonJs(nodes.bundle, { seed: 'seed/cli/main', peer: 'peer/cli/main', mesh: 'peer/cli/mesh' }),
-  // One file for both entry points, so that they throw the same classes of errors.
+  // One file for both entry points, so that they throw the same classes of errors. It is CommonJS,
+  // which Jest and CommonJS projects need and `import` reads too.
   commonJs(join(dist, 'library.cjs'), {
     index: 'library/index',
     'testing/index': 'library/testing/index',

@@ -1,5 +1,5 @@
 // `npm run structure`: lets dependency-cruiser check the direction of all imports, and compares the
-// diagrams of CONTRIBUTING.md with them. With --update, it draws the diagrams again.
+// diagram in CONTRIBUTING.md with them. With --update, it draws the diagram again.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -28,7 +28,7 @@ const drawn = text.replace(
 if (process.argv.includes('--update')) {
   writeFileSync(document, drawn);
 } else if (drawn.replaceAll('\r', '') !== text.replaceAll('\r', '')) {
-  problems.push(`the diagrams of ${document} are outdated: run npm run diagrams`);
+  problems.push(`the diagram in ${document} is outdated: run npm run diagrams`);
 }
 for (const problem of problems) process.stderr.write(`${problem}\n`);
 process.exitCode = report.exitCode === 0 && problems.length === 0 ? 0 : 1;

@@ -1,9 +1,10 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { commandsOf } from './document-blocks.js';
 import { codeIn, Markdown, root } from './markdown.js';
 
-const architecture = new Markdown('CONTRIBUTING.md');
+const contributing = new Markdown('CONTRIBUTING.md');
 
 /** Whether a path of CONTRIBUTING.md is there: from the project's folder or from packages/. */
 function exists(path: string): boolean {
@@ -13,7 +14,7 @@ function exists(path: string): boolean {
 
 test('every path that CONTRIBUTING.md names is there', () => {
   const files = new Set(filesBelow(''));
-  const code = codeIn(architecture.prose).filter((text) => /^[\w./*-]+$/.test(text));
+  const code = codeIn(contributing.prose).filter((text) => /^[\w./*-]+$/.test(text));
   const paths = code.filter((text) => text.includes('/'));
   const names = code.filter((text) => /^[\w-]+\.(ts|js|md|txt)$/.test(text));
   expect(paths.length).toBeGreaterThan(15);
@@ -30,50 +31,32 @@ function filesBelow(folder: string): string[] {
   });
 }
 
-/** The names in a column of the tree; none if it says something instead. */
-function namesIn(column: string): string[] {
-  const words = column.split(' ');
-  if (words.every((word) => /^[\w-]*[./][\w./-]*$/.test(word))) return words;
-  const parts = column.split(/[,+] ?| \+ /).map((part) => part.trim());
-  return parts.every((part) => /^[\w-]+$/.test(part)) ? parts : [];
-}
+test('the table of packages in CONTRIBUTING.md has every package', () => {
+  const rows = contributing.tablesBelow('Architecture')[0]?.rows ?? [];
+  const packages = readdirSync(join(root, 'packages'));
+  expect(rows.map(([name]) => name).toSorted()).toEqual(packages.toSorted());
+});
 
-/** Every path that the tree names, without the endings that it leaves out. */
-function treePaths(lines: readonly string[]): string[] {
-  let home = '';
-  return lines.flatMap((line) => {
-    const depth = line.search(/\S/);
-    const columns = line
-      .replaceAll(/\([^)]*\)/g, '')
-      .trim()
-      .split(/ {2,}/)
-      .map((column) => column.trim());
-    const [first = '', ...rest] = columns;
-    if (depth >= 4 && !first.endsWith('/')) {
-      return columns.flatMap(namesIn).map((name) => `${home}${name}`);
-    }
-    if (!first.endsWith('/') || first.includes(' ')) return columns.flatMap(namesIn);
-    const folder = depth === 0 ? first : depth === 2 ? `packages/${first}` : `${home}${first}`;
-    if (depth <= 2) home = folder;
-    return [folder, ...rest.flatMap(namesIn).map((name) => `${folder}${name}`)];
-  });
-}
+test('the table of Node versions in CONTRIBUTING.md agrees with CI and package.json', () => {
+  const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+  const [tested, , tooOld] = contributing.tablesBelow('Supported systems')[0]?.rows ?? [];
+  const majorsIn = (text = '') => new Set(text.match(/(?<![.\d])\d+/g));
+  const [, ofCi = ''] = /^node_versions=\((.+)\)$/m.exec(read('.ci/run')) ?? [];
+  expect(majorsIn(tested?.[0])).toEqual(majorsIn(ofCi));
+  expect(tested?.[0]?.split(' ')[0]).toBe(ofCi.split(' ')[0]);
+  expect(tooOld?.[0]?.replace('before ', '>=')).toBe(JSON.parse(read('package.json')).engines.node);
+});
 
-test('every file and folder in the tree of CONTRIBUTING.md is there', () => {
-  const tree = architecture.blocks.find(({ lines }) => lines[0]?.startsWith('README.md'));
-  const paths = treePaths(tree?.lines ?? []);
-  expect(paths.length).toBeGreaterThan(40);
-  const endings = ['', '.ts', '.js', '.test.ts'];
-  const missing = paths.filter(
-    (path) => !endings.some((end) => existsSync(join(root, path + end))),
-  );
-  expect(missing).toEqual([]);
+test('CI runs all commands of CONTRIBUTING.md, since no test of the documents types them', () => {
+  const scripts = contributing.blocks.filter(({ info }) => info.startsWith('sh'));
+  expect(scripts.length).toBeGreaterThan(0);
+  expect(scripts.flatMap(commandsOf)).toEqual([]);
 });
 
 test('every class and method that CONTRIBUTING.md names is in the sources', () => {
   const sources = filesBelow('packages').filter((path) => /\/src\/.*\.tsx?$/.test(path));
   const texts = sources.map((path) => readFileSync(join(root, path), 'utf8'));
-  const names = codeIn(architecture.prose).filter((text) =>
+  const names = codeIn(contributing.prose).filter((text) =>
     /^[A-Za-z]+(\.(?!ts$)[a-z][A-Za-z]+)?$/.test(text),
   );
   expect(names.length).toBeGreaterThan(25);

@@ -3,7 +3,10 @@
  * value. Tests use smaller values; users never need to change them.
  *
  * Plan files of the simulator can set each limit by its name, so a name never changes. Some names
- * are therefore older than the terms in their comments.
+ * are therefore older than the terms in their comments. Here and in the log, a *link* is a
+ * connection, a *visitor* an unidentified connection, a *maker* an author, a *stranger* an unlisted
+ * peer, an *errand* a message to a classic peer, a *quick look* a fast probe, and a *sweep* a
+ * seed's probe without a report. *Shut out* means banned.
  *
  * A *burst* is the amount that a rate limit allows at once. An *unidentified* connection belongs to
  * no neighbor and no registered peer. When a list is full, the node refuses the newest entry or

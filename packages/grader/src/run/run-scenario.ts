@@ -1,4 +1,10 @@
-/** Runs one scenario against one implementation. When it resolves, no process is left. */
+/**
+ * Runs one scenario against one implementation. When it resolves, no process is left.
+ *
+ * The folder `program` starts the nodes, which reach each other only through a proxy. The steps,
+ * the traffic and the logs become the `history` of the run, from which `judge` derives verdicts.
+ * Afterwards `grade` turns the verdicts into points, and `report` writes the pages and files.
+ */
 
 import { join, relative } from 'node:path';
 import { Random } from '@hearsay/common/random';

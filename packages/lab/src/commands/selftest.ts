@@ -39,7 +39,7 @@ const program = {
     'lab selftest': 'all of them, in some minutes',
     'lab selftest --only no-forwarding': 'one mutant',
     'lab selftest --submissions':
-      'programs like those of students, with drafted adapters, in about an hour',
+      'programs like those of students, with drafted adapters (about 40 minutes)',
   },
   options: {
     reference: shippedOption(

@@ -1,6 +1,8 @@
 /**
  * What a program can ask of a peer: members, topics, queries and messages of any size. The agent
  * checks, paces and orders these calls for the library, the control socket and the handlers.
+ * `Broadcasts` then floods a query or a message, `Contents` transfers the bytes of a large message,
+ * and `Answers` brings the replies back.
  *
  * Callbacks run inside the peer, possibly before the call that takes them returns. They must not
  * throw, so the code of a user has to be deferred.

@@ -2,7 +2,8 @@
  * Detects dead neighbors (A10, A11). Each neighbor gets a liveness request every interval. If it
  * has not answered by the next one, that is a strike; an answer resets the strikes; after
  * `strikesMax` in a row the neighbor is dead. So a death is found within (strikesMax + 1)
- * intervals, whether the process was killed or only stopped.
+ * intervals, whether the process was killed or only stopped. `Peer.removeDead` then reports the
+ * neighbor, and each seed checks that report in `Membership.examineReport`.
  *
  * Only an answer counts as a sign of life. Before the last strike, the neighbor is also probed at
  * its own address: the connection may be broken, or belong to an impostor. If it answers there, it

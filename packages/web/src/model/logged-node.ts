@@ -1,6 +1,7 @@
 /**
  * The present state of one node, as its own log shows it. This is the one model behind the page,
- * the live table, soak and the benchmarks.
+ * the live table, soak and the benchmarks. The grader's checks and the simulator's properties do
+ * not use it, so that a bug here cannot mislead them too.
  *
  * Each state is a span, which one event opens and a later event closes. A node keeps only its open
  * spans, so its memory does not grow with its log. The page also needs the past, and collects all

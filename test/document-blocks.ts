@@ -9,6 +9,7 @@
  * - `sh files`: beside a peer that shares files
  * - `sh lab`: with the files that the document shows as `yaml NAME` (e2e/documents-lab.test.ts)
  * - `sh yours`: the same, with stand-ins for the files and the machine of the reader
+ * - `sh lesson`, `text typed`: the steps of the first lesson (e2e/getting-started.test.ts)
  * - `sh daily`: block after block, in one folder (e2e/daily-use.test.ts and programs.test.ts)
  * - `js NAME`: as two processes that use the library (e2e/library.test.ts)
  * - `sh installed`, `ts`: in a project that has installed Hearsay (e2e/package.test.ts)

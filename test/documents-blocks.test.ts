@@ -14,6 +14,7 @@ const runEverywhere = /^(sh (run|watch|logs|nc|files|lab|yours))$/;
 
 /** The fences that tests run only in one document. */
 const runIn: Readonly<Record<string, readonly string[]>> = {
+  'docs/learn/getting-started.md': ['sh lesson', 'text typed'],
   'README.md': ['sh installed', 'ts'],
   'docs/guides/library.md': ['ts', 'js receiver.mjs', 'js sender.mjs'],
   'docs/guides/members-topics-queries.md': ['sh daily'],
@@ -81,12 +82,15 @@ test.each(runElsewhere)('$file runs the commands like $command', ({ command, fil
   expect(shown.filter((line) => !read(file).includes(line.replace(command, text)))).toEqual([]);
 });
 
-test('every file in examples/ is named by a test, or imported by another example', () => {
+test('every file in examples/ is named by a test or a tested command, or imported by another example', () => {
   const textsIn = (folder: string): string[] =>
     readdirSync(join(root, folder), { withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map(({ name }) => read(`${folder}/${name}`));
-  const tests = [...textsIn('test/e2e'), ...textsIn('test/browser')].join('\n');
+  const commands = all.flatMap(({ blocks }) =>
+    blocks.flatMap(({ info, lines }) => (info === 'sh lab' ? lines : [])),
+  );
+  const tests = [...textsIn('test/e2e'), ...textsIn('test/browser'), ...commands].join('\n');
   const examples = textsIn('examples').join('\n');
   const isUsed = (path: string): boolean =>
     tests.includes(path.replace(/^seeing\/(.+)\.yaml$/, "'$1'")) ||

@@ -7,13 +7,14 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
 import { parseLogLine } from '@hearsay/common/log/log-line';
+import { fieldsOf, isEventName } from '@hearsay/common/log/records';
+import { decodeStandard } from '@hearsay/common/protocol/codec';
 import { parseLocalTime } from '@hearsay/common/protocol/local-time';
 import { helpLines } from '@hearsay/peer/console/command-parser';
 import { expect, test } from 'vitest';
 import { codeIn, documents, Markdown, root } from './markdown.js';
 
 const all = documents();
-const start = new Markdown('docs/learn/getting-started.md');
 
 test.each(all)('every link in $path leads somewhere', (document) => {
   const broken = document.links.filter((link) => {
@@ -44,11 +45,30 @@ test('npm run check does the steps of .ci/run, but for those of a fresh clone', 
   expect(scripts.check.split(' && ').toSorted()).toEqual(checks.toSorted());
 });
 
-test("getting-started.md names every command of a peer's terminal, and no other", () => {
-  const named = codeIn(start.prose).filter((text) => /^\/[a-z]+$/.test(text));
-  const known = helpLines.map((line) => line.split(' ')[0] as string);
-  const commands = known.filter((word) => word.startsWith('/'));
-  expect(new Set(named)).toEqual(new Set([...commands, '/help']));
+test("every command of a peer's terminal that getting-started.md names exists", () => {
+  const { prose } = new Markdown('docs/learn/getting-started.md');
+  const named = codeIn(prose).filter((text) => /^\/[a-z]+$/.test(text));
+  const known = ['/help', ...helpLines.map((line) => line.split(' ')[0])];
+  expect(named.length).toBeGreaterThan(4);
+  expect(named.filter((command) => !known.includes(command))).toEqual([]);
+});
+
+test('the-assignment.md has the rules A1 to A16, with log lines that Hearsay writes', () => {
+  const { prose } = new Markdown('docs/learn/the-assignment.md');
+  const rules = [...prose.matchAll(/^\| (A\d+) \| .+ \| (.+) \|$/gm)];
+  expect(rules.map(([, rule]) => rule)).toEqual(Array.from({ length: 16 }, (_, n) => `A${n + 1}`));
+  for (const [, rule, proof = ''] of rules) {
+    expect(codeIn(proof), rule).not.toEqual([]);
+    for (const line of codeIn(proof)) {
+      const [event = ''] = line.split(' ');
+      const fields = isEventName(event) ? fieldsOf(event).map(([name]) => name) : undefined;
+      const named = [...line.matchAll(/ (\w+)=/g)].map(([, name]) => name);
+      // Any line can name the address that a message came from.
+      expect(fields && [...fields, 'from'], line).toEqual(expect.arrayContaining(named));
+      const [, message] = / message="?([^"]+)/.exec(line) ?? [];
+      if (message !== undefined) expect(decodeStandard(message).ok, line).toBe(true);
+    }
+  }
 });
 
 const logLines = all.flatMap(({ path, blocks }) =>

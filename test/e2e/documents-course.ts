@@ -7,7 +7,15 @@ import { dirname, join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { Markdown, root } from '../markdown.js';
 
-const linked = ['.npmrc', 'node_modules', 'package.json', 'packages', 'scenarios', 'scripts'];
+const linked = [
+  '.npmrc',
+  'examples',
+  'node_modules',
+  'package.json',
+  'packages',
+  'scenarios',
+  'scripts',
+];
 
 const quickScenario = `title: A peer registers
 network: { seeds: 3, peers: 1 }

@@ -34,6 +34,8 @@ const graphPorts = ['5000', '5010', '5020', '5050'];
 const meshPorts = ['8080', '8081', '8082'];
 /** The address that a client registers with `nc`, and at which no program listens. */
 const clientPort = '7000';
+/** The peer that the first lesson kills. */
+const killedPort = '6003';
 
 /** The exit code, or the signal that ended it. */
 type Exit = number | NodeJS.Signals;
@@ -140,7 +142,14 @@ export class Session {
 
   /** Writes the config file, with as many seeds as the project's own. */
   async begin(seeds: readonly string[] = seedPorts): Promise<void> {
-    for (const port of [...seeds, ...peerPorts, ...graphPorts, ...meshPorts, clientPort])
+    for (const port of [
+      ...seeds,
+      ...peerPorts,
+      ...graphPorts,
+      ...meshPorts,
+      clientPort,
+      killedPort,
+    ])
       this.ports.set(port, await freePort());
     const lines = seeds.map((port) => `${ip}:${this.ports.get(port)}\n`);
     writeFileSync(this.config, lines.join(''));

@@ -2,7 +2,7 @@
  * Types the commands that the documents show, and checks what they do. The word after `sh` at a
  * block's fence says how; document-blocks.ts lists these words.
  *
- * `npm test` types those of README.md and getting-started.md, `npm run test:all` also all others. Ports,
+ * `npm test` types those of README.md, `npm run test:all` also all others. Ports,
  * config file and log folder are replaced by the test's own, and networks end after 8 seconds.
  * Commands within a sentence are not run; documents-flags.test.ts checks their options.
  */
@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { parseLogLine } from '@hearsay/common/log/log-line';
 import { describe, expect, test } from 'vitest';
 import { commandsOf, isForLogrotate, startsOwnNode } from '../document-blocks.js';
-import { codeIn, documents } from '../markdown.js';
+import { documents } from '../markdown.js';
 import { DocumentNetwork, Session } from './documents-harness.js';
 
 /** What a long-running command prints when it works, and when Ctrl-C has ended it. */
@@ -195,27 +195,22 @@ describe('the commands', () => {
     });
   });
 
-  test.each(blocksThat('nc'))('%s brings the stated answers', async (_, block) => {
+  test.each(blocksThat('nc'))('%s is refused as a false report', async (_, block) => {
     const network = new DocumentNetwork();
     try {
       await network.begin();
-      const [peer, client] = ['127.0.0.1:6001', '127.0.0.1:7000'].map((a) => network.localize(a));
-      const answers: string[] = [];
-      for (const command of block.commands) {
-        const { exit, stdout, transcript } = await network.run(command);
-        expect(exit, transcript).toBe(0);
-        answers.push(stdout.trim());
-      }
-      const [list = '', reply, ...rest] = answers;
-      expect(list.split(','), 'the first prints the list').toContain(peer);
-      expect(list.split(',').at(-1), '… the asker last').toBe(client);
-      const [stated = ''] = codeIn(block.after).filter((text) =>
-        text.startsWith('Liveness Reply:'),
-      );
-      expect(reply, 'the second prints what is stated').toBe(network.localize(stated));
-      expect(rest, 'the third prints nothing').toEqual(['']);
-      const refused = await network.refusal();
-      expect(refused).toMatchObject({ peer, reporter: client, reason: 'it answers' });
+      const { exit, transcript } = await network.run(block.commands.join('\n'));
+      expect(exit, transcript).toBe(0);
+      const output = fenced[fenced.findIndex(({ place }) => place === block.place) + 1];
+      const stated = parseLogLine(output?.lines[0] ?? '');
+      const [peer, reporter] = ['127.0.0.1:6001', '127.0.0.1:7000'];
+      const refusal = { event: 'report-refused', peer, reporter, reason: 'it answers' };
+      expect(stated).toMatchObject({ value: { record: refusal } });
+      expect(await network.refusal()).toMatchObject({
+        ...refusal,
+        peer: network.localize(peer),
+        reporter: network.localize(reporter),
+      });
     } finally {
       await network.end();
     }

@@ -1,0 +1,88 @@
+/**
+ * Follows docs/learn/getting-started.md with real processes, and compares what they print with the
+ * lines that the lesson shows. Only the ports, the folder and the liveness interval differ.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { type Block, Markdown, root } from '../markdown.js';
+import { Session } from './documents-harness.js';
+
+const { blocks } = new Markdown('docs/learn/getting-started.md');
+const patiently = { timeout: 30_000 };
+
+/** A log line without what differs between runs: its numbers, hash, paths and length of a list. */
+function shapeOf(line: string): string {
+  return line
+    .replace(/ config=\S+/, '')
+    .replace(/\b[0-9a-f]{64}\b/, 'HASH')
+    .replace(/ list peers=\S+/, ' list peers=PEERS')
+    .replace(/\d+/g, 'N');
+}
+
+/** The shapes of the lines that the lesson shows below a block. */
+function shownBelow(block: Block): string[] {
+  const below = blocks[blocks.indexOf(block) + 1];
+  return below?.info === '' ? below.lines.map(shapeOf) : [];
+}
+
+test("the lesson shows the seeds of the project's config.txt", () => {
+  const shown = blocks.find(({ info }) => info === 'text config.txt')?.lines.join('\n');
+  expect(readFileSync(join(root, 'config.txt'), 'utf8')).toContain(`\n${shown}\n`);
+});
+
+test('each step of the lesson prints the lines that the lesson shows', async () => {
+  const [clean, seeds, peers, received, strikes, removed, ...others] = blocks.filter(
+    ({ info }) => info === 'sh lesson',
+  ) as [Block, Block, Block, Block, Block, Block];
+  expect(others, 'this test follows every step').toEqual([]);
+  const session = new Session();
+  const { folder } = session;
+  const search = async ({ lines }: Block): Promise<string[]> => {
+    const { stdout } = await session.run(lines.join('\n'), folder);
+    return stdout.trim().split('\n').map(shapeOf);
+  };
+  try {
+    await session.begin();
+    expect((await session.run(`${clean.lines[0]} && mkfifo keyboard`, folder)).exit).toBe(0);
+
+    for (const command of seeds.lines) {
+      const seed = session.start(`exec ${command}`, folder);
+      await seed.untilPrinted(/ seed-started /);
+      expect(seed.stdout.trim().split('\n').map(shapeOf)).toEqual(shownBelow(seeds));
+    }
+
+    const terminals = [];
+    for (const command of peers.lines) {
+      const keyboard = terminals.length === 0 ? '--stdin <> keyboard' : '';
+      const peer = session.start(`exec ${command} --liveness-interval 1s ${keyboard}`, folder);
+      await peer.untilPrinted(/ majority-reached /);
+      // Like a reader, the test starts the next peer only after the seeds have listed this one.
+      const listings = `grep -l ' listed peer=127.0.0.1:${command.slice(-4)}' logs/seedlog_*.txt`;
+      await expect
+        .poll(
+          async () => (await session.run(`${listings} | wc -l`, folder)).stdout.trim(),
+          patiently,
+        )
+        .toBe('2');
+      terminals.push(peer);
+    }
+    const last = terminals.at(-1) as (typeof terminals)[number];
+    await expect
+      .poll(() => last.stdout.split('\n').map(shapeOf), patiently)
+      .toEqual(expect.arrayContaining(shownBelow(peers)));
+
+    const typed = blocks.find(({ info }) => info === 'text typed')?.lines[0];
+    writeFileSync(join(folder, 'keyboard'), `${typed}\n`);
+    await expect.poll(() => search(received), patiently).toEqual(shownBelow(received));
+
+    // A peer is reported only if it has answered a liveness request of its neighbor before.
+    const replies = `grep -q 'liveness-received.*Reply.*:6003"' logs/peerlog_6001.txt`;
+    await expect.poll(async () => (await session.run(replies, folder)).exit, patiently).toBe(0);
+    expect(await last.interrupt()).toBe(0);
+    await expect.poll(() => search(strikes), patiently).toEqual(shownBelow(strikes));
+    await expect.poll(() => search(removed), patiently).toEqual(shownBelow(removed));
+  } finally {
+    await session.end();
+  }
+});

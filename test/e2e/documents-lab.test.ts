@@ -27,6 +27,8 @@ const shortcuts: readonly [RegExp, string][] = [
     'for n in 1 2; do HEARSAY_RUBRIC=ours.yaml $1$n/2$2 || [ $? = 1 ] || exit 2; done',
   ],
   [/-of-20$/, '-of-2'],
+  // The reader's copy of the default rubric is cut down to one scenario.
+  [/ grade \.\.\/mine /, '$&--rubric rubrics/2025.yaml '],
   [/^npm run bench -- (?=--)/, '$&parts '],
   [/^npm run bench (?!.*--quick).*/, '$& --quick'],
 ];
@@ -40,6 +42,18 @@ interface Recipe {
 }
 
 const recipes: readonly Recipe[] = [
+  {
+    // A student has no adapter yet. The lab waits until the program reports a killed peer.
+    command: / adapt \.\.\/mine /,
+    prepare: (project) => {
+      rmSync(join(project, '../mine/adapter.yaml'));
+      replaceIn(join(project, '../mine/peer.py'), 'default=13', 'default=1');
+    },
+  },
+  {
+    command: / grade \.\.\/mine /,
+    check: (_, stdout) => expect(stdout).toMatch(/ 100 +0 +0 +of 100 points\n(.+\n)*report: /),
+  },
   {
     command: / grade \.\.\/submission /,
     prepare: (project, command) => {

@@ -55,6 +55,50 @@ test('--save writes every fault that chance has drawn, and the same run comes of
   expect(hashes[0]).toBe(hashes[1]);
 });
 
+test.each([
+  [
+    '--loss 5% --delay lognormal:50ms:0.7 --churn 1m',
+    { network: { loss: 0.05, latencyMs: { kind: 'lognormal', median: 50, sigma: 0.7 } } },
+    /^network +3 seeds, 6 peers/m,
+  ],
+  ['--decide majority', { seed: { decide: 'majority' } }, /^network +3 seeds, 6 peers/m],
+  [
+    '--transport udp --loss 20% --duplication 20%',
+    { transport: 'udp', network: { loss: 0.2, duplication: 0.2 } },
+    /^network +a graph of 6 peers/m,
+  ],
+  [
+    '--overlay mesh --transport tls --churn 2m',
+    { overlay: 'mesh', transport: 'tls' },
+    /^network +a mesh of 6 peers/m,
+  ],
+  ['--files 5 --loss 20%', { files: { count: 5 } }, /^files +5 files; \d+ fetched/m],
+  ['--topics 3 --troubles 6', { agent: { topics: 3 } }, /^agent +\d+ texts?, .* answers$/m],
+])('lab sim %s runs that kind of network', async (flags, plan, line) => {
+  const command = `${lab} sim --peers 6 --for 30s ${flags} --save plan.json`;
+  const { exit, stdout, transcript } = await session.run(command, folder);
+  expect(exit, transcript).toBe(0);
+  expect(stdout).toMatch(line);
+  expect(JSON.parse(readFileSync(join(folder, 'plan.json'), 'utf8'))).toMatchObject(plan);
+});
+
+test('a plan file can let a seed lie while others restart with and without their data', async () => {
+  const lines = [
+    'seeds: 4',
+    'peers: 5',
+    'forMs: 50000',
+    'seed: { decide: majority, dataDir: true }',
+    'faults:',
+    '  - { kind: lie, atMs: 5000, forMs: 40000, node: seed 4, how: yes }',
+    '  - { kind: crash, atMs: 20000, forMs: 5000, node: seed 1, keepsState: true, death: silent }',
+    '  - { kind: crash, atMs: 40000, forMs: 5000, node: seed 2, keepsState: false }',
+  ];
+  writeFileSync(join(folder, 'liar.yaml'), lines.join('\n'));
+  const { exit, stdout, transcript } = await session.run(`${lab} sim liar.yaml`, folder);
+  expect(exit, transcript).toBe(0);
+  expect(stdout).toMatch(/^network +4 seeds, 5 peers/);
+});
+
 test('a plan may be as long as those that --save writes', async () => {
   writeFileSync(join(folder, 'long.yaml'), `forMs: 1000\n${`#${' '.repeat(99)}\n`.repeat(30_000)}`);
   const { exit, stderr } = await session.run(`${lab} sim long.yaml --json`, folder);

@@ -1,6 +1,7 @@
 /**
  * The keys of a simulated cluster. They derive from the random seed and belong to places: a process
- * that starts again has the same key.
+ * that starts again has the same key, even without `keepsState`. With a new key the other nodes
+ * would rightly refuse it forever. Encryption itself is not simulated.
  */
 import type { KeyObject } from 'node:crypto';
 import { keyFromSecret, type Signer, signerOf } from '@hearsay/common/signatures';

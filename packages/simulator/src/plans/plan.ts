@@ -2,8 +2,10 @@
  * The plan of a simulated run: its nodes, its network and its faults. A run depends on nothing
  * else, so a file with the plan repeats it.
  *
- * This schema is the grammar, and its descriptions are the reference in docs/guides/simulator.md. Times
- * are milliseconds of virtual time from the start; nodes are called `seed 1`, `peer 3`.
+ * This file is the reference for plan files, which are YAML or JSON. `planSchema` has the keys at
+ * the top level, and `faultSchemas` the kinds of faults. `describe` explains a key, and `default`
+ * gives its value if the plan leaves it out. Times are milliseconds of virtual time from the start.
+ * Nodes are called `seed 1` or `peer 3`.
  */
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import { z } from 'zod';
@@ -13,6 +15,10 @@ const positive = z.number().gt(0);
 const share = z.number().min(0).max(0.9);
 const node = z.string().regex(/^(seed|peer) [1-9]\d*$/, 'name a node like `seed 1` or `peer 3`');
 
+/**
+ * A duration that may be random: `20`, a range `[1, 20]`, `{ kind: exponential, mean: 20 }` or
+ * `{ kind: lognormal, median: 20, sigma: 0.7 }`.
+ */
 const distribution = z.union([
   time,
   z.tuple([time, time]),
@@ -25,55 +31,86 @@ const network = z.strictObject({
   loss: share.default(0).describe('share of lost packets; TCP retransmits them'),
   duplication: share
     .default(0)
-    .describe('share of duplicated packets; streams only lose bandwidth'),
+    .describe('share of duplicated packets; over TCP, a duplicate only uses bandwidth'),
   reordering: share
     .default(0)
     .describe('share of packets that are delayed further, so that others overtake them'),
-  lateMs: distribution.default([1, 100]).describe('this further delay'),
+  lateMs: distribution.default([1, 100]).describe('additional delay of a reordered packet'),
   bytesPerSecond: positive
     .nullable()
     .default(null)
-    .describe('bandwidth of one direction of a connection; null: unlimited'),
+    .describe('bandwidth of a connection in each direction, not of datagrams; null: unlimited'),
 });
 
 const peer = z.strictObject({
-  gossipIntervalMs: positive.default(5_000).describe('like `--gossip-interval` of `peer`'),
-  gossipCount: z.int().min(0).default(10).describe('like `--gossip-count`; 0: unlimited'),
+  gossipIntervalMs: positive.default(5_000).describe('time between two messages of a peer'),
+  gossipCount: z.int().min(0).default(10).describe('messages that each peer sends; 0: unlimited'),
   startsEarly: z
     .boolean()
     .default(false)
+    .describe('whether a peer sends its first message as soon as its neighbors have answered'),
+  livenessIntervalMs: z
+    .number()
+    .min(50)
+    .default(13_000)
+    .describe('time between two liveness requests to a neighbor'),
+  strikesMax: z
+    .int()
+    .min(1)
+    .default(3)
+    .describe('missed replies after which a peer reports a neighbor'),
+  indirectProbes: z
+    .enum(['auto', 'on', 'off'])
+    .optional()
+    .describe('whether other neighbors probe a suspect; by default with `udp` or voting seeds'),
+  neighborsMin: z.int().min(1).default(4).describe('neighbors that a peer looks for'),
+  neighborsMax: z
+    .int()
+    .min(1)
+    .default(64)
+    .describe('maximum neighbors of a peer; always 512 in a mesh'),
+  statusIntervalMs: positive.default(10_000).describe('time between two status lines in the log'),
+  alpha: z
+    .number()
+    .min(0)
+    .max(10)
+    .default(0.5)
+    .describe('preference for older peers as neighbors; 0: none'),
+  diffusionMs: positive
+    .optional()
     .describe(
-      'whether the first message is sent once the neighbors have answered, as `peer` does with seeds',
+      'mean delay that hides the author of a message (`peer --diffusion`); only with `udp`',
     ),
-  livenessIntervalMs: z.number().min(50).default(13_000).describe('like `--liveness-interval`'),
-  strikesMax: z.int().min(1).default(3).describe('like `--strikes`'),
-  indirectProbes: z.enum(['auto', 'on', 'off']).optional().describe('like `--indirect-probes`'),
-  neighborsMin: z.int().min(1).default(4).describe('like `--neighbors-min`'),
-  neighborsMax: z.int().min(1).default(64).describe('like `--neighbors-max`; always 512 in a mesh'),
-  statusIntervalMs: positive.default(10_000).describe('like `--status-interval`'),
-  alpha: z.number().min(0).max(10).default(0.5).describe('like `--alpha`'),
-  diffusionMs: positive.optional().describe('like `--diffusion`; only with `udp`'),
 });
 
 const seed = z.strictObject({
-  decide: z.enum(['alone', 'majority']).default('alone').describe('like `--decide` of `seed`'),
+  decide: z
+    .enum(['alone', 'majority'])
+    .default('alone')
+    .describe('whether each seed changes its list alone, or the seeds vote'),
   dataDir: z
     .boolean()
     .default(false)
     .describe('whether seeds have a `--data-dir`; a restart without `keepsState` loses it'),
-  trustReports: z.boolean().default(false).describe('like `--trust-reports`'),
-  probeIntervalMs: positive.default(60_000).describe('like `--probe-interval`'),
-  statusIntervalMs: positive.default(10_000).describe('like `--status-interval`'),
+  trustReports: z
+    .boolean()
+    .default(false)
+    .describe('whether a seed removes a reported peer without probing it'),
+  probeIntervalMs: positive.default(60_000).describe('time between two probes of a listed peer'),
+  statusIntervalMs: positive.default(10_000).describe('time between two status lines in the log'),
 });
 
 const churn = z.strictObject({
-  sessionMs: distribution.describe('session length of a peer'),
+  sessionMs: distribution.describe('time until a peer stops'),
   awayMs: distribution.default(10_000).describe('time until the peer starts again'),
   death: z
     .enum(['ended', 'reset', 'silent', 'leave'])
     .default('ended')
-    .describe('how the session ends: as in `crash`, or by `/leave`'),
-  keepsState: z.boolean().default(false).describe('whether it continues its message numbers'),
+    .describe('how a peer stops: like `death` of a `crash`, or by the command `/leave`'),
+  keepsState: z
+    .boolean()
+    .default(false)
+    .describe('whether a restarted peer continues its message numbers'),
 });
 
 /** A size or a range of sizes. Each peer holds the content in memory, so there is a maximum. */
@@ -89,7 +126,7 @@ const files = z.strictObject({
     .min(1)
     .max(10)
     .default(1)
-    .describe('different files per name, each at one peer at first'),
+    .describe('number of different files with the same name; each starts on one peer'),
   bytes: sizeUpTo(100_000_000).describe('file size: a number or a range'),
   fetchIntervalMs: distribution
     .default(5_000)
@@ -108,8 +145,8 @@ const agent = z.strictObject({
   largeBytes: sizeUpTo(1_000_000).describe('size of a large message: a number or a range'),
 });
 
-const atMs = time.describe('start');
-const forMs = time.describe('duration');
+const atMs = time.describe('time at which the fault starts');
+const forMs = time.describe('duration of the fault');
 const away = time.nullable().describe('time until the restart; null: never');
 const keepsState = z
   .boolean()
@@ -119,7 +156,19 @@ const keepsState = z
 /** The highest rate of a process's clock, compared with the simulator's. */
 export const clockRateMax = 2;
 
-export const lies = ['yes', 'no', 'replays', 'withholds', 'false-lists'] as const;
+/** How a seed can lie. */
+export const lies = [
+  // It signs every vote that it gets, demands changes of its own, and forges their certificates.
+  'yes',
+  // It holds back its own votes, and signs the opposite of every vote that it gets.
+  'no',
+  // It sends old votes and certificates again, and completes old votes with its own signature.
+  'replays',
+  // It sends no votes, certificates or confirmations.
+  'withholds',
+  // It gives peers lists of addresses at which no peer runs.
+  'false-lists',
+] as const;
 
 export type Lie = (typeof lies)[number];
 
@@ -134,14 +183,19 @@ export const faultSchemas = {
       to: z.array(node).min(1),
       isOneWay: z.boolean().default(false).describe('whether only traffic from `from` is blocked'),
     })
-    .describe('two groups cannot reach each other; connections continue afterwards'),
+    .describe(
+      'the nodes in `from` and `to` cannot reach each other; connections resume afterwards',
+    ),
   disconnect: z
     .strictObject({
       kind: z.literal('disconnect'),
       atMs,
       node,
       other: node,
-      isHeardByBoth: z.boolean().default(true).describe('if false, the connection stays half open'),
+      isHeardByBoth: z
+        .boolean()
+        .default(true)
+        .describe('whether both nodes notice; if false, the connection stays half open'),
     })
     .describe('the connections between two nodes break'),
   stop: z
@@ -154,6 +208,7 @@ export const faultSchemas = {
       forMs: away,
       node,
       keepsState,
+      // After a power failure, a seed's data file may lack any part of what was not synced.
       death: z
         .enum(['ended', 'reset', 'silent'])
         .default('ended')
@@ -185,7 +240,7 @@ export const faultSchemas = {
         .min(0.5)
         .max(clockRateMax)
         .default(1)
-        .describe('rate of both clocks; 1 is correct'),
+        .describe('speed of the wall clock and the monotonic clock; 1 is correct'),
     })
     .describe('the clocks of a process jump or drift'),
   weather: z
@@ -217,7 +272,7 @@ export const faultSchemas = {
       atMs,
       forMs,
       node,
-      how: z.enum(lies).describe('it votes always `yes` or `no`, or does what the word says'),
+      how: z.enum(lies).describe('the kind of lie; see `lies`'),
     })
     .describe('a seed lies to the other seeds or to peers; only with `decide: majority`'),
 } as const;
@@ -245,11 +300,11 @@ export const planSchema = z
     transport: z
       .enum(['tcp', 'tls', 'udp'])
       .default('tcp')
-      .describe('like `--transport` of `peer`; with `udp` the neighbors are fixed at random'),
+      .describe('`tls` adds keys and signatures; `udp` uses a fixed random graph without seeds'),
     overlay: z
       .enum(['ranked', 'mesh'])
       .default('ranked')
-      .describe('like `--overlay`; in a `mesh` each peer joins through a running one'),
+      .describe('`ranked` uses seeds; in a `mesh`, all peers are neighbors and there are no seeds'),
     seeds: z
       .int()
       .min(0)
@@ -279,8 +334,8 @@ export const planSchema = z
     agent: agent
       .nullable()
       .default(null)
-      .describe('users who subscribe, change tags, publish and ask at random'),
-    troublesPerMinute: z.number().min(0).default(0).describe('random faults of every kind'),
+      .describe('simulated users who subscribe, change tags, publish and send queries at random'),
+    troublesPerMinute: z.number().min(0).default(0).describe('number of random faults per minute'),
     faults: z
       .array(
         z.discriminatedUnion(

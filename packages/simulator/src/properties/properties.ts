@@ -5,44 +5,60 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { Member } from '../cluster/cluster-member.js';
 
-/** Names and descriptions, as in docs/guides/simulator.md. */
+/** The reference of all properties. A breach is printed with the description of its property. */
 export const properties = {
-  'delivered-once': 'no process accepts a message twice, nor after a restart with its state',
+  // The following properties hold at all times. The first two also cover topics and queries.
+  'delivered-once': 'no peer accepts a message twice, even after a restart that keeps its state',
   'delivered-if-made':
-    'every delivered message was sent by its author, who has signed it with `tls`',
+    'every delivered message was sent by its author, and with `tls` also signed by its author',
   'once-a-link':
-    'a message crosses a connection at most once in each direction; a datagram is repeated ' +
-    'only without an acknowledgement',
+    'a message crosses a connection at most once in each direction, and a datagram is repeated ' +
+    'only if it was not acknowledged',
+  // A peer counts as unreachable while a fault affects it or the remover, or a packet between the
+  // two is over 100 ms late, and for ten seconds after that.
   'removed-if-unreachable': 'a seed, or a peer of a mesh, removes only peers that were unreachable',
   'majority-signed':
-    'with `majority`, each change of a list has signatures of ⌊n/2⌋+1 seeds for one round, one ' +
-    "of them an honest seed's own finding; so one liar changes no list",
-  'votes-true': 'a seed signs that a peer is alive or silent only if it was',
-  'minority-waits': 'the minority side of a split decides nothing',
-  'steps-rise': 'no step goes down or is accepted twice, so a replay changes nothing',
-  'within-bounds': 'nothing exceeds its limit',
+    'if the seeds vote, a majority signs each change of a list in one round, and at least one ' +
+    'honest signer has checked the peer itself',
+  // This replaces `removed-if-unreachable` if the seeds vote. It has the same exceptions, and one
+  // for ten seconds after a peer has started or ended.
+  'votes-true': 'a seed signs that a peer is alive or silent only if that is true',
+  // A certificate with a signature from before the partition is allowed.
+  'minority-waits': 'the seeds on the minority side of a partition decide nothing',
+  // The check starts anew when a seed loses its data file or its power.
+  'steps-rise':
+    "the step (version number) of a peer's entry never falls and is never accepted twice, so a " +
+    'replay changes nothing',
+  'within-bounds': 'no count that a node reports about itself exceeds its limit',
   'never-throws': 'no node throws an error',
-  'not-itself': 'no peer knows itself as a peer or neighbor',
+  'not-itself': 'no peer has itself as a known peer or as a neighbor',
   'file-as-given': 'a fetched file equals the file of its providers',
-  'search-once': 'each node forwards a search at most once, with a hop less',
+  'search-once': 'each node forwards a file search at most once, and lowers its hop limit',
+  // A long answer has over 1,200 bytes. An address is verified once it has returned a token. Clocks
+  // may run twice as fast, so half a second between two long answers is accepted.
   'no-flood': 'a node sends at most one long answer a second to an unverified address',
   'delivered-if-wanted': 'a peer gets a message only on its topics, and a query only for its tags',
   'answers-true':
     'each answer to a query is what its member replied, and a large message has no more receipts ' +
     'than receivers',
+
+  // The following properties hold after the faults have ended. The network may take 70 liveness
+  // intervals, 5 probe intervals and a minute to recover, which is 21 minutes by default. If the
+  // seeds vote, the simulator waits two more minutes, because a seed may abstain for that long.
   connected:
-    'all running peers are connected; on a static graph all running neighbors are, and in ' +
-    'a mesh each peer has exactly the others as neighbors',
+    'all running peers form one network; on a fixed graph, running neighbors are connected; in a ' +
+    'mesh, each peer has exactly the others as neighbors',
   registered: 'every running peer is registered with a majority of the seeds',
   'lists-true':
-    'every seed lists exactly the running peers that are registered with it; with `majority`, ' +
-    'all running peers',
+    'every seed lists exactly the running peers that are registered with it, or all running ' +
+    'peers if the seeds vote',
+  // This covers the last three minutes before the recovery, since neighbors repair only recent
+  // messages. It is skipped if a clock was wrong, or if the messages half fill a peer's store.
   'nothing-lost':
-    'no peer finally misses a message from its time in the network that another peer has',
+    'in the end, a peer has every message that was sent while it ran and that another peer has',
   'reaches-all': 'a new message reaches every running peer',
-  'file-arrives': 'a wanted file arrives if a running peer has it',
-  'members-agree':
-    'every member list has the running peers as alive with their tags, and no others',
+  'file-arrives': 'a requested file arrives if a running peer has it',
+  'members-agree': 'every member list shows exactly the running peers as alive, with their tags',
   'agent-reaches-all':
     'a new message on a topic, a large message and a query reach every running peer, and each ' +
     'receipt and answer comes back',

@@ -1,74 +1,56 @@
 /**
- * The figures in performance.md are those of the files in docs/benchmarks. After a new measurement
- * `npm run figures` updates the document. A benchmark without a file has no figures there.
+ * The headlines in performance.md and the pictures are made from the rows in docs/benchmarks.
+ * `npm run figures` writes them anew, after a measurement or a change of their wording.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Benchmark } from '@hearsay/bench/benchmark';
 import { benchmarks } from '@hearsay/bench/benchmarks';
-import { benchmarkTable } from '@hearsay/bench/report';
-import { drawResults, type SavedResults } from '@hearsay/bench/results';
+import { drawResults, resultsJson, type SavedResults } from '@hearsay/bench/results';
+import { pluralize } from '@hearsay/common/pluralize';
 import { expect, test } from 'vitest';
-import { Markdown, root } from './markdown.js';
+import { root } from './markdown.js';
+import { withSection } from './measured-sections.js';
 
-const path = 'docs/reference/performance.md';
-const all = Object.entries(benchmarks);
+const path = join(root, 'docs/reference/performance.md');
 
 /** Where the results of a benchmark are kept. */
 function fileOf(name: string, ending: 'json' | 'svg'): string {
   return join(root, `docs/benchmarks/${name}.${ending}`);
 }
 
-function savedOf(name: string): SavedResults {
-  return JSON.parse(readFileSync(fileOf(name, 'json'), 'utf8'));
-}
-
-/** The figure, the table, and what was measured on, as they stand in the document. */
-function measuredLines(name: string, benchmark: Benchmark): string[] {
-  const { rows, rounds, machine, leftOut } = savedOf(name);
-  const columns = benchmarkTable(benchmark, rows);
-  const lines = [
-    columns.map((column) => benchmark.columns[column.name]?.title),
-    columns.map(() => '---'),
-    ...(columns[0]?.cells ?? []).map((_, line) => columns.map(({ cells }) => cells[line])),
-  ];
-  return [
-    `![${benchmark.conclude(rows).answer}](benchmarks/${name}.svg)`,
-    '',
-    ...lines.map((cells) => `| ${cells.join(' | ')} |`),
-    '',
-    `${rounds === 1 ? 'One round' : `Medians of ${rounds} rounds`} on ${machine}. All figures: [${name}.json](benchmarks/${name}.json)`,
-    ...leftOut.map((text) => `\nLeft out: ${text}`),
-    '',
-  ];
-}
-
-test('performance.md has a chapter for each benchmark, with its question, and room for figures', () => {
-  const { prose } = new Markdown(path);
-  const found = [...prose.matchAll(/^## (.*)$|^<!-- measured: (\w+) -->$/gm)];
-  const places = found.flatMap(([, , name], at) =>
-    name === undefined ? [] : [[name, found[at - 1]?.[1]]],
-  );
-  expect(places).toEqual(all.map(([name, { question }]) => [name, question]));
+const all = Object.entries(benchmarks).map(([name, benchmark]) => {
+  const saved: SavedResults = JSON.parse(readFileSync(fileOf(name, 'json'), 'utf8'));
+  return { name, benchmark, saved, machine: saved.machine.split(', ') };
 });
 
-test('the figures in performance.md are those of docs/benchmarks: npm run figures', async () => {
-  const text = readFileSync(join(root, path), 'utf8');
-  const current = text.replaceAll(
-    /(<!-- measured: (\w+) -->\n).*?(?=<!-- end -->)/gs,
-    (_, head: string, name: string) => {
-      if (!existsSync(fileOf(name, 'json'))) return head;
-      return `${head}${measuredLines(name, benchmarks[name] as Benchmark).join('\n')}\n`;
-    },
-  );
-  await expect(current).toMatchFileSnapshot(join(root, path));
+/** Whether all benchmarks share this fact about the machine, which the page then states once. */
+const isShared = (fact: string) => all.every(({ machine }) => machine.includes(fact));
+
+test('performance.md has the headline and the origin of each benchmark: npm run figures', async () => {
+  const shared = all[0]?.machine.filter(isShared).join(', ');
+  let page = readFileSync(path, 'utf8');
+  expect(page).toMatch(/^Machine: /m);
+  page = page.replace(/^Machine: .*/m, `Machine: ${shared}.`);
+  for (const { name, benchmark, saved, machine } of all) {
+    const own = machine.filter((fact) => !isShared(fact));
+    const leftOut = saved.leftOut.map((text) => `without ${text}`);
+    page = withSection(page, {
+      question: benchmark.question,
+      answer: benchmark.conclude(saved.rows).answer,
+      picture: `../benchmarks/${name}.svg`,
+      data: `../benchmarks/${name}.json`,
+      code: `../../packages/bench/src/questions/${name}.ts`,
+      origin: [pluralize(saved.rounds, 'round'), saved.date, ...own, ...leftOut].join(', '),
+    });
+  }
+  await expect(page).toMatchFileSnapshot(path);
 });
 
-test.each(all.filter(([name]) => existsSync(fileOf(name, 'json'))))(
-  'the picture of %s shows the results of a whole run',
-  async (name, benchmark) => {
-    const saved = savedOf(name);
+test.each(all)(
+  'the files of $name hold a whole run, with the current answer and picture',
+  async ({ name, benchmark, saved }) => {
     expect(saved.size).toBe('full');
+    await expect(resultsJson(benchmark, saved)).toMatchFileSnapshot(fileOf(name, 'json'));
     await expect(await drawResults(benchmark, saved)).toMatchFileSnapshot(fileOf(name, 'svg'));
   },
 );

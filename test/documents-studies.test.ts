@@ -5,16 +5,15 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { formatNumber } from '@hearsay/common/number-format';
 import { drawFigure } from '@hearsay/studies/figure';
 import { studies } from '@hearsay/studies/studies';
 import type { Row, Study } from '@hearsay/studies/study';
 import { expect, test } from 'vitest';
 import { bytesToAgree, digests, idsOfTwo } from './digest-cost.js';
-import { Markdown, root } from './markdown.js';
+import { root } from './markdown.js';
+import { withSection } from './measured-sections.js';
 
-const document = new Markdown('docs/reference/studies.md');
-const columnsHeading = 'The columns of the tables';
+const path = join(root, 'docs/reference/studies.md');
 const all = Object.entries(studies);
 
 /** The rows of a study's table; none of its texts has a comma. */
@@ -35,49 +34,57 @@ function rowsOf(name: string): Row[] {
   );
 }
 
-test('studies.md has a chapter for each study, with its question and its command', () => {
-  const headings = document.prose.match(/^## .*$/gm)?.map((line) => line.slice(3));
-  expect(headings).toEqual([...all.map(([, { question }]) => question), columnsHeading]);
-  const commands = document.blocks.filter(({ info }) => info === 'sh lab');
-  const named = commands.flatMap(({ lines }) => /lab study (\w+)$/.exec(lines[0] ?? '')?.[1] ?? []);
-  expect(named).toEqual(all.map(([name]) => name));
+/** Compares a generated table with its file in docs/studies. */
+async function expectTable(name: string, rows: readonly (readonly unknown[])[]): Promise<void> {
+  const cellOf = (value: unknown) => (`${value}`.includes(',') ? `"${value}"` : value);
+  const text = rows.map((row) => `${row.map(cellOf).join(',')}\n`).join('');
+  await expect(text).toMatchFileSnapshot(join(root, `docs/studies/${name}.csv`));
+}
+
+test('studies.md has the answer of each study: npm run figures', async () => {
+  let page = readFileSync(path, 'utf8');
+  for (const [name, study] of all) {
+    page = withSection(page, {
+      question: study.question,
+      answer: study.conclude(rowsOf(name)).answer,
+      picture: `../studies/${name}.svg`,
+      data: `../studies/${name}.csv`,
+      code: `../../packages/studies/src/${name}.ts`,
+      origin: `\`${name}\`, ${study.repetitions} runs`,
+    });
+  }
+  await expect(page).toMatchFileSnapshot(path);
 });
 
-test("studies.md's table of columns is what the studies measure", () => {
-  const rows = document.tablesBelow(columnsHeading)[0]?.rows;
-  const known = all.flatMap(([name, { columns }]) =>
+test('columns.csv explains every column of every study', async () => {
+  const rows = all.flatMap(([name, { columns }]) =>
     Object.entries(columns).map(([column, { title, isShare }]) => {
-      return [`\`${name}\``, `\`${column}\``, isShare ? `${title}; 1 is all` : title];
+      return [name, column, isShare ? `${title} (a share from 0 to 1)` : title];
     }),
   );
-  expect(rows).toEqual(known);
+  const rng = ['all', 'rng', 'random seed of the run; a row is a run or a part of one'];
+  await expectTable('columns', [['study', 'column', 'meaning'], rng, ...rows]);
 });
 
-test('the bytes by which studies.md compares digests are those of real messages', () => {
-  const [table] = document.tablesBelow(studies.repair?.question ?? '');
-  expect(table?.header.slice(2)).toEqual(Object.keys(digests));
+test('the bytes by which digests.csv compares digests are those of real messages', async () => {
   const rows = [300, 4_000].flatMap((messages) =>
     [0, 1, 50].map((missed) => {
       const ids = idsOfTwo(messages, missed);
       const bytes = Object.values(digests).map((digits) => bytesToAgree(digits, ids));
-      return [messages, missed, ...bytes].map((number) => formatNumber(number));
+      return [messages, missed, ...bytes];
     }),
   );
-  expect(table?.rows).toEqual(rows);
+  const costs = Object.keys(digests).map((digest) => `bytes to compare by ${digest}`);
+  await expectTable('digests', [['messages', 'messages that one peer lacks', ...costs], ...rows]);
 });
 
-test.each(all)(
-  'the figure of %s shows its table, and its text what that says',
-  async (name, study) => {
-    const rows = rowsOf(name);
-    const varied = Object.entries((study as Study).sweep);
-    for (const [column, values] of varied) {
-      expect(new Set(rows.map((row) => row[column])), column).toEqual(new Set(values));
-    }
-    const finding = study.conclude(rows);
-    expect(document.prose).toContain(`![${finding.answer}](studies/${name}.svg)`);
-    expect(document.links).toContain(`studies/${name}.csv`);
-    const file = join(root, `docs/studies/${name}.svg`);
-    await expect(await drawFigure(study, rows, finding)).toMatchFileSnapshot(file);
-  },
-);
+test.each(all)('the figure of %s shows its whole table', async (name, study) => {
+  const rows = rowsOf(name);
+  const varied = Object.entries((study as Study).sweep);
+  for (const [column, values] of varied) {
+    expect(new Set(rows.map((row) => row[column])), column).toEqual(new Set(values));
+  }
+  expect(new Set(rows.map(({ rng }) => rng)).size).toBe(study.repetitions);
+  const file = join(root, `docs/studies/${name}.svg`);
+  await expect(await drawFigure(study, rows, study.conclude(rows))).toMatchFileSnapshot(file);
+});

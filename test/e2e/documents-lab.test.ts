@@ -92,7 +92,7 @@ const recipes: readonly Recipe[] = [
   },
   {
     // With tiny sizes, a goal may be missed.
-    command: / --goals /,
+    command: / --goals$/,
     exits: [0, 1],
     check: (_, stdout) => expect(stdout).toMatch(/\bgoal/),
   },
@@ -109,8 +109,10 @@ const recipes: readonly Recipe[] = [
     // It accepts only the results of a full run.
     command: /^npm run figures$/,
     prepare: (project) => replaceIn(join(project, 'docs/benchmarks/parts.json'), 'quick', 'full'),
-    check: (read) =>
-      expect(read('docs/reference/performance.md')).toMatch(/^One round on .*parts\.json/m),
+    check: (read) => {
+      const { date } = JSON.parse(read('docs/benchmarks/parts.json'));
+      expect(read('docs/reference/performance.md')).toContain(`parts.ts): 1 round, ${date}`);
+    },
   },
 ];
 

@@ -34,7 +34,7 @@ test('the same command writes the same table and figure with any number of threa
   }
   const { answer, rows } = JSON.parse(other.stdout);
   expect(rows).toHaveLength(3);
-  expect(one.stdout).toContain(answer);
+  expect(one.stdout).toContain(`${answer}\nA quick run`);
   const another = await session.run(`${command} --rng 9 --out others`, folder);
   expect(another.stdout).not.toContain(answer);
 });

@@ -56,7 +56,7 @@ const bench = command(program, async (values, cli) => {
     all.push(results);
     // With only a part of the trials there is no answer.
     if (values.goals) continue;
-    cli.print([...benchmarkLines(benchmark, results.rows, style), '']);
+    cli.print([...benchmarkLines(benchmark, results, style), '']);
     cli.print([(await writeResults(benchmark, results, values.out)).join(' '), '']);
   }
   const judgements = all.flatMap(({ name, rows }) =>

@@ -4,29 +4,32 @@ import { formatNumber, formatPercent } from '@hearsay/common/number-format';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { type Columns, formatTable } from '@hearsay/runtime/cli/text-table';
 import { groupsOf, numbersOf } from '@hearsay/studies/rows';
-import type { Row } from '@hearsay/studies/study';
+import { conditionsOf, type Row } from '@hearsay/studies/study';
 import { answerLines, type TableColumn } from '@hearsay/studies/write-study';
 import type { Benchmark } from './benchmark.js';
 import type { GoalResult } from './goals.js';
+import type { BenchmarkResults } from './run-benchmark.js';
 
 /** More digits would mean nothing on a machine with other load. */
 const significantDigits = 3;
 /** The smallest share that is written as a number. */
 const shareMin = 0.001;
 
-type ReportedBenchmark = Pick<Benchmark, 'varied' | 'columns' | 'conclude'>;
+type ReportedBenchmark = Pick<Benchmark, 'setting' | 'varied' | 'columns' | 'conclude'>;
 
 /** The median and spread of each figure over all rounds, followed by the answer. */
 export function benchmarkLines(
   benchmark: ReportedBenchmark,
-  rows: readonly Row[],
+  { rows, rounds, size }: Pick<BenchmarkResults, 'rows' | 'rounds' | 'size'>,
   style: TerminalStyle,
 ): string[] {
-  return answerLines(benchmarkTable(benchmark, rows), benchmark.conclude(rows).answer, style);
+  const { answer } = benchmark.conclude(rows);
+  const conditions = conditionsOf({ ...benchmark, repetitions: rounds }, size === 'quick');
+  return answerLines(benchmarkTable(benchmark, rows), answer, conditions, style);
 }
 
 /** The columns of the table, the varied ones first, with one cell for each point. */
-export function benchmarkTable(
+function benchmarkTable(
   { varied, columns, conclude }: ReportedBenchmark,
   rows: readonly Row[],
 ): TableColumn[] {

@@ -10,6 +10,8 @@ import type { BenchmarkResults } from './run-benchmark.js';
 export interface SavedResults extends BenchmarkResults {
   /** The machine, with the versions of the other systems. */
   readonly machine: string;
+  /** The day of the measurement, such as `2026-12-20`. */
+  readonly date: string;
 }
 
 /** Returns the paths of the files. */
@@ -18,14 +20,9 @@ export async function writeResults(
   results: BenchmarkResults,
   folder: string,
 ): Promise<readonly string[]> {
-  const { question, setting, columns } = benchmark;
   const machine = [machineText(), ...versionsIn(results.rows)].join(', ');
-  const saved: SavedResults = { ...results, machine };
-  const { answer } = benchmark.conclude(results.rows);
-  const files = {
-    json: `${JSON.stringify({ ...saved, question, setting, answer, columns }, undefined, 1)}\n`,
-    svg: await drawResults(benchmark, saved),
-  };
+  const saved: SavedResults = { ...results, machine, date: new Date().toISOString().slice(0, 10) };
+  const files = { json: resultsJson(benchmark, saved), svg: await drawResults(benchmark, saved) };
   makeFolder(folder);
   return Object.entries(files).map(([ending, text]) => {
     const path = join(folder, `${results.name}.${ending}`);
@@ -34,14 +31,23 @@ export async function writeResults(
   });
 }
 
+/** The text of the JSON file. The explanations come first, and the many rows last. */
+export function resultsJson(benchmark: Benchmark, saved: SavedResults): string {
+  const { question, setting, columns } = benchmark;
+  const { name, machine, date, size, rounds, leftOut, rows } = saved;
+  const { answer } = benchmark.conclude(rows);
+  const about = { name, question, answer, setting, machine, date, size, rounds, leftOut };
+  return `${JSON.stringify({ ...about, columns, rows }, undefined, 1)}\n`;
+}
+
 /** The figure as SVG. */
 export async function drawResults(
   benchmark: Benchmark,
-  { rows, rounds, size, machine }: SavedResults,
+  { rows, rounds, size, machine, date }: SavedResults,
 ): Promise<string> {
   // Vega is loaded only here, so that the help and the first trial need not wait for it.
   const { drawFigure } = await import('@hearsay/studies/figure');
-  const setting = `${benchmark.setting} ${machine}.`;
+  const setting = `${benchmark.setting} Measured on ${date} with ${machine}.`;
   const measured = { ...benchmark, setting, repetitions: rounds };
   return drawFigure(measured, rows, benchmark.conclude(rows), size === 'quick');
 }

@@ -32,8 +32,9 @@ test('a missing figure is a dash, and an infinite one is endless', () => {
   expect(summaryOf([Number.POSITIVE_INFINITY])).toBe('endless');
 });
 
-test('a benchmark has one line per point over all rounds, followed by its answer', () => {
-  const benchmark: Pick<Benchmark, 'varied' | 'columns' | 'conclude'> = {
+test('a benchmark has one line per point over all rounds, followed by its answer and conditions', () => {
+  const benchmark: Pick<Benchmark, 'setting' | 'varied' | 'columns' | 'conclude'> = {
+    setting: 'On loopback.',
     varied: ['system'],
     columns: {
       system: { title: 'system' },
@@ -48,13 +49,18 @@ test('a benchmark has one line per point over all rounds, followed by its answer
     { round: 2, system: 'ours', pace: 110, lost: 0 },
     { round: 2, system: 'theirs', pace: null, lost: 0.5 },
   ];
-  expect(benchmarkLines(benchmark, rows, style)).toEqual([
+  const linesOf = (rounds: number, size: 'full' | 'quick') =>
+    benchmarkLines(benchmark, { rows, rounds, size }, style);
+  expect(linesOf(2, 'full')).toEqual([
     'system      pace    lost',
     '  ours  100 ±10%   0.0 %',
     'theirs         -  50.0 %',
     '',
     'There are 4 rows.',
+    'On loopback. Medians of 2 runs.',
   ]);
+  expect(linesOf(1, 'full').at(-1)).toBe('On loopback. One run only.');
+  expect(linesOf(1, 'quick').at(-1)).toMatch(/^A quick run/);
 });
 
 test('each goal is met, missed or not measured, with its limit, figure and rounds', () => {

@@ -1,6 +1,7 @@
 /**
  * How gossip suffers when a tenth of all peers dies at once: the best-connected ones, or random
- * ones.
+ * ones. Networks with a power law are known to survive only the second case (Albert, Jeong and
+ * Barabási, Nature 406, 378, 2000).
  */
 
 import type { Random } from '@hearsay/common/random';
@@ -33,12 +34,12 @@ const [hubs, randomPeers] = Object.keys(victims) as [Victims, Victims];
 
 export const attack = defineStudy({
   question: 'Failure of the best-connected peers',
-  setting: '150 peers join one after the other; then 15 lose power at the same time.',
+  setting: '150 simulated peers join one after the other; then 15 lose power at the same time.',
   sweep: { killed: [hubs, randomPeers], links: [1, 2, 3, 4] },
   quick: { links: [1, 4] },
   repetitions: 3,
   columns: {
-    killed: { title: 'failed peers' },
+    killed: { title: 'which peers fail' },
     links: { title: 'links per joining peer' },
     afterS: { title: 'seconds after the failure' },
     within1s: { title: 'deliveries within 1 s', isShare: true },
@@ -81,9 +82,8 @@ export const attack = defineStudy({
     return {
       answer:
         `Right after the best-connected tenth of the peers fails, ${at(hubs, 4)} of deliveries ` +
-        'among the others are made within 1 s with 4 links per joining peer (default), and ' +
-        `${at(hubs, 1)} with 1 link. After a random tenth fails, ${at(randomPeers, 4)} and ` +
-        `${at(randomPeers, 1)}.`,
+        'among the others are made within 1 s with 4 links per joining peer (default). With 1 ' +
+        `link, the share is ${at(hubs, 1)}, or ${at(randomPeers, 1)} if a random tenth fails.`,
       panels: [hubs, randomPeers].map((killed) => ({
         title: killed === hubs ? 'The best-connected tenth fails' : 'A random tenth fails',
         rows: rows.filter((row) => row.killed === killed),

@@ -1,9 +1,18 @@
-/** The degree distribution of the overlay, and whether it follows a power law. */
+/**
+ * The degree distribution of the overlay, and whether it follows a power law. Choosing neighbors by
+ * rank gives the exponent 1 + 1/alpha in theory. Other distributions also look straight on
+ * logarithmic axes, so the law is fitted and tested as by Clauset, Shalizi and Newman (SIAM Review
+ * 51, 661, 2009).
+ *
+ * `ratio` compares the law with an exponential one: it is positive if the power law is more likely.
+ * The limit on neighbors cuts off the end of the law, but bounds the load: a peer sends a copy of
+ * every message to nearly all its neighbors.
+ */
 
 import { pluralize } from '@hearsay/common/pluralize';
 import { Random } from '@hearsay/common/random';
 import { round } from './measures.js';
-import { groupsOf, medianAt, numbersOf, rowsWith } from './rows.js';
+import { groupsOf, medianAt, numbersOf, percentAt, rowsWith } from './rows.js';
 import { compareWithExponential } from './statistics/likelihood-ratio.js';
 import { countsOf, fitPowerLaw, goodnessOfFit, tailShare } from './statistics/power-law.js';
 import { defineStudy, type GuideLine, type Row } from './study.js';
@@ -27,14 +36,14 @@ const choices = {
   'by chance (alpha 0)': { alpha: 0, neighborsMax: neighborsLimit },
 } as const;
 type Choice = keyof typeof choices;
-const [unlimited, usual] = Object.keys(choices) as [Choice, Choice];
+const [, usual] = Object.keys(choices) as [Choice, Choice];
 
 /** The columns that a fit gives for each run. */
 const fitColumns = ['exponent', 'from', 'tail', 'p', 'ratio'];
 
 export const degrees = defineStudy({
   question: 'Power-law degree distribution',
-  setting: '2,000 peers join one after the other; each connects to 4.',
+  setting: '2,000 simulated peers join one after the other; each connects to 4.',
   sweep: { choice: Object.keys(choices) as Choice[] },
   quick: {},
   repetitions: 15,
@@ -43,8 +52,8 @@ export const degrees = defineStudy({
     degree: { title: 'neighbors' },
     peers: { title: 'peers with this many neighbors' },
     exponent: { title: 'exponent of the best-fitting power law' },
-    from: { title: 'smallest number of neighbors that it covers' },
-    tail: { title: 'peers that it covers', isShare: true },
+    from: { title: 'smallest number of neighbors that the law covers' },
+    tail: { title: 'peers that the law covers', isShare: true },
     p: { title: 'p-value of the power law' },
     ratio: { title: 'log-likelihood ratio to an exponential law, in standard deviations' },
   },
@@ -71,10 +80,10 @@ export const degrees = defineStudy({
     const shares = runs.flatMap(sharesOf);
     return {
       answer:
-        `From ${medianOfFits('from', usual, 0)} neighbors up, the distribution is close to a ` +
-        `power law with exponent ${medianOfFits('exponent', usual)} (theory: 3). The law is ` +
-        `plausible (p ≥ 0.1) in ${plausibleIn(usual)}, and without the limit of 64 neighbors in ` +
-        `${plausibleIn(unlimited)}.`,
+        `Among the ${percentAt(fits, 'tail', { choice: usual }, 0)} of peers with at least ` +
+        `${medianOfFits('from', usual, 0)} neighbors, the number of neighbors is close to a ` +
+        `power law with exponent ${medianOfFits('exponent', usual)} (theory: 3). The law passes ` +
+        `a goodness-of-fit test (p ≥ 0.1) in ${plausibleIn(usual)}.`,
       panels: [
         {
           rows: shares,

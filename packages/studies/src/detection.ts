@@ -1,4 +1,8 @@
-/** How fast dead peers are removed, and how often running ones, by packet loss and strikes. */
+/**
+ * How fast dead peers are removed, and how often running ones, by packet loss and strikes. Most
+ * false removals need no report: a seed also probes each peer once a minute, and removes it after
+ * three unanswered probes in a row. So more strikes cannot prevent them.
+ */
 import { detectionOf } from './measures.js';
 import { numberAt } from './rows.js';
 import { defineStudy } from './study.js';
@@ -11,7 +15,7 @@ const forMs = 360_000;
 
 export const detection = defineStudy({
   question: 'Failure detection and false removals',
-  setting: '100 peers, probed every 13 s as in the assignment; 10 of them lose power.',
+  setting: '100 simulated peers, probed every 13 s as in the assignment; 10 of them lose power.',
   sweep: { strikes: [1, 2, 3, 4, 5], loss: [0, 0.1, 0.2, 0.3, 0.4] },
   quick: { strikes: [1, 3], loss: [0, 0.4] },
   repetitions: 3,
@@ -42,10 +46,11 @@ export const detection = defineStudy({
       numberAt(rows, column, { strikes, loss }, decimals);
     return {
       answer:
-        `With 3 strikes (default), a dead peer is removed after ${at('detectionS', 3, 0)} s; ` +
-        `with 1 strike, after ${at('detectionS', 1, 0)} s. If 40 % of packets are lost, 3 seeds ` +
-        `wrongly remove each live peer ${at('falseRemovals', 3, 0.4, 1)} times an hour with 3 ` +
-        `strikes and ${at('falseRemovals', 1, 0.4, 1)} times with 1; it then registers again.`,
+        `A dead peer is removed after a median of ${at('detectionS', 3, 0)} s with 3 strikes ` +
+        `(default), and ${at('detectionS', 1, 0)} s with 1 strike. If 40 % of packets are lost, ` +
+        'the three seeds together wrongly remove each live peer ' +
+        `${at('falseRemovals', 3, 0.4, 1)} times an hour with 3 strikes, and ` +
+        `${at('falseRemovals', 1, 0.4, 1)} times with 1.`,
       panels: [
         { x: 'strikes', y: 'detectionS', series: 'loss' },
         { x: 'strikes', y: 'falseRemovals', series: 'loss' },

@@ -1,10 +1,16 @@
-/** How well an observer that controls some peers can identify the author of a message. */
+/**
+ * How well an observer that controls some peers can identify the author of a message. It uses the
+ * first-seen estimator of Biryukov, Khovratovich and Pustogarov (CCS 2014). Random delays alone
+ * hardly help against it (Fanti and Viswanath, NIPS 2017), so with `--diffusion` an author sends to
+ * one neighbor only, as in Dandelion (SIGMETRICS 2017). The guess is still right if the observer
+ * runs that neighbor.
+ */
 
 import { meanOf } from '@hearsay/common/averages';
 import { Random } from '@hearsay/common/random';
 import type { MessageMetrics } from '@hearsay/simulator/metrics-collector';
 import { lastDeliveryMs, messagesBetween, round } from './measures.js';
-import { numberAt, percentAt } from './rows.js';
+import { numberAt, numbersOf, percentAt } from './rows.js';
 import { defineStudy } from './study.js';
 
 /** The share of peers that the observer controls. */
@@ -33,7 +39,7 @@ export function firstSeen({ receivers, senders }: MessageMetrics, observed: Read
 
 export const diffusion = defineStudy({
   question: 'Sender anonymity',
-  setting: '100 peers gossip by datagram; an observer runs 10 of them and compares their logs.',
+  setting: '100 simulated peers gossip by datagram; an observer runs 10 and compares their logs.',
   sweep: { travelMs: [20, 200], meanMs: [0, 100, 500, 2_000, 5_000] },
   quick: { travelMs: [20], meanMs: [0, 500, 2_000] },
   repetitions: 3,
@@ -73,12 +79,13 @@ export const diffusion = defineStudy({
   conclude: (rows) => {
     const at = (meanMs: number) => percentAt(rows, 'found', { travelMs: 20, meanMs }, 0);
     const reached = (meanMs: number) => numberAt(rows, 'reachedS', { travelMs: 20, meanMs }, 1);
+    const shortest = Math.min(...numbersOf(rows, 'meanMs').filter((meanMs) => meanMs > 0));
     return {
       answer:
         `An observer that runs a tenth of the peers identifies ${at(0)} of senders by the first ` +
-        `copy it receives; with --diffusion 500 it is ${at(500)}, with --diffusion 2000 ` +
-        `${at(2_000)}. The last peer then has a message after ${reached(500)} and ` +
-        `${reached(2_000)} s.`,
+        `copy that it receives. With \`--diffusion ${shortest}ms\` it identifies ` +
+        `${at(shortest)}, and a message needs ${reached(shortest)} s to reach all peers. An ` +
+        'observer that knows the graph can identify more.',
       panels: [
         { x: 'meanMs', y: 'found', series: 'travelMs', rangeY: [0, 1] },
         { x: 'meanMs', y: 'reachedS', series: 'travelMs' },

@@ -10,7 +10,7 @@ const forMs = 25_000;
 
 export const duplicates = defineStudy({
   question: 'Duplicates and latency by number of links',
-  setting: '200 peers, 4 of which send messages; packets take 1 to 20 ms.',
+  setting: '200 simulated peers, 4 of which send messages; packets take 1 to 20 ms.',
   sweep: { links: [2, 3, 4, 5, 6, 8, 10] },
   quick: { links: [2, 4, 8] },
   repetitions: 5,
@@ -47,8 +47,9 @@ export const duplicates = defineStudy({
     return {
       answer:
         `With 4 links per joining peer (default), each peer receives ${at(4, 'duplicates')} ` +
-        `duplicates of a message, and the last peer has it after ${at(4, 'delayMostMs', 0)} ms; ` +
-        `with 8 links, ${at(8, 'duplicates')} duplicates and ${at(8, 'delayMostMs', 0)} ms.`,
+        `duplicates of a message, and the last peer has it after ${at(4, 'delayMostMs', 0)} ms. ` +
+        `With 8 links, there are ${at(8, 'duplicates')} duplicates and it takes ` +
+        `${at(8, 'delayMostMs', 0)} ms.`,
       panels: [
         {
           rows: rowsByDegree,

@@ -10,7 +10,15 @@ import { wrap } from '@hearsay/runtime/cli/wrap';
 import * as vega from 'vega';
 import { compile, type TopLevelSpec } from 'vega-lite';
 import { groupsOf, numbersOf } from './rows.js';
-import type { Column, Conclusion, GuideLine, Panel, Row, Study } from './study.js';
+import {
+  type Column,
+  type Conclusion,
+  conditionsOf,
+  type GuideLine,
+  type Panel,
+  type Row,
+  type Study,
+} from './study.js';
 
 /** Width of a panel including the labels of its vertical axis, in pixels. */
 const panelWidth = 520;
@@ -98,11 +106,8 @@ export async function drawFigure(
   { answer, panels }: Conclusion,
   isQuick = false,
 ): Promise<string> {
-  const runs =
-    repetitions === 1
-      ? 'One run.'
-      : `Points are medians of ${repetitions} runs, bands their range.`;
-  const how = isQuick ? 'A quick run: few and small networks, one run each.' : `${setting} ${runs}`;
+  const bands = isQuick || repetitions === 1 ? '' : ' Bands show their range.';
+  const how = conditionsOf({ setting, repetitions }, isQuick) + bands;
   const subtitle = [answer, how].flatMap((text) =>
     wrap(keepUnitsTogether(text), lineCharacters.subtitle),
   );

@@ -1,4 +1,8 @@
-/** Coverage by packet loss, for 1 to 6 neighbors that each joining peer picks. */
+/**
+ * Coverage by packet loss, for 1 to 6 neighbors that each joining peer picks. Data behind a lost
+ * packet waits for its retransmission, so the message rate of the whole network matters. On a busy
+ * connection, real TCP often retransmits sooner than the simulated 200 ms.
+ */
 import { coverage, messagesBetween } from './measures.js';
 import { percentAt } from './rows.js';
 import { defineStudy } from './study.js';
@@ -20,7 +24,7 @@ const measuredMessages = 80;
 
 export const loss = defineStudy({
   question: 'Delivery under packet loss',
-  setting: `${peerCount} peers. ${lively} messages per second is the default rate of 200 peers.`,
+  setting: `${peerCount} simulated peers together send ${quiet} or ${lively} messages per second.`,
   sweep: {
     perSecond: [quiet, lively],
     links: [1, 2, 3, 4, 5, 6],
@@ -51,13 +55,14 @@ export const loss = defineStudy({
     return [{ atOnce: coverage(messages, 200), within1s: coverage(messages, 1_000) }];
   },
   conclude: (rows) => {
-    const at = (links: number, perSecond: number) =>
-      percentAt(rows, 'within1s', { perSecond, links, loss: 0.3 });
+    const at = (links: number, perSecond: number, column = 'within1s') =>
+      percentAt(rows, column, { perSecond, links, loss: 0.3 });
     return {
       answer:
-        `With 4 links per joining peer (default) and 30 % of packets lost, ${at(4, quiet)} of ` +
-        `deliveries are made within 1 s at ${quiet} messages per second, and ${at(4, lively)} at ` +
-        `${lively}; with 1 link, ${at(1, quiet)} and ${at(1, lively)}.`,
+        `With 30 % of packets lost and ${lively} messages per second, ${at(4, lively)} of ` +
+        'deliveries are made within 1 s with 4 links per joining peer (default), ' +
+        `and ${at(1, lively)} with 1 link. Even with 4 links, only ` +
+        `${at(4, lively, 'atOnce')} are made within 0.2 s.`,
       panels: [quiet, lively].map((perSecond) => ({
         title: `${perSecond} messages per second`,
         rows: rows.filter((row) => row.perSecond === perSecond),

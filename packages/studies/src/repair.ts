@@ -1,4 +1,8 @@
-/** How often neighbors should compare their messages. */
+/**
+ * How often neighbors should compare their messages. Only the last five minutes are compared, so a
+ * long interval leaves some messages missing for good. After a broken link the interval does not
+ * matter, since neighbors on a new connection compare after ten seconds.
+ */
 import { coverage, messagesBetween, round } from './measures.js';
 import { medianAt, percentAt } from './rows.js';
 import { defineStudy, type Row } from './study.js';
@@ -25,7 +29,7 @@ type Network = keyof typeof networks;
 
 export const repair = defineStudy({
   question: 'Anti-entropy interval',
-  setting: '100 peers. In the first diagram, rate limits drop most messages at first.',
+  setting: '100 simulated peers. In the first diagram, rate limits drop most messages at first.',
   sweep: { network: Object.keys(networks) as Network[], periodS: [5, 15, 30, 60, 120] },
   quick: { periodS: [5, 30] },
   repetitions: 3,
@@ -58,9 +62,10 @@ export const repair = defineStudy({
     const periods = [...new Set(rows.map((row) => Number(row.periodS)))];
     return {
       answer:
-        `Comparing every 30 s (default) raises deliveries from ${at(30, 1)} after a second to ` +
-        `${at(30, 60)} after a minute, and costs an idle peer ${cost(30).toFixed(0)} bytes per ` +
-        `second. Every 5 s: ${at(5, 60)}, for ${cost(5).toFixed(0)} bytes per second.`,
+        `With rate limits so low that only ${at(30, 1)} of deliveries are made at first, ` +
+        `comparing every 30 s (default) raises the share to ${at(30, 60)} within a minute. It ` +
+        `costs an idle peer ${cost(30).toFixed(0)} bytes per second. Comparing every 5 s reaches ` +
+        `${at(5, 60)} and costs ${cost(5).toFixed(0)} bytes.`,
       panels: [
         {
           x: 'afterS',

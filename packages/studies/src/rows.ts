@@ -24,6 +24,18 @@ export function numberAt(rows: readonly Row[], column: string, point: Row, decim
   return formatNumber(medianAt(rows, column, point), decimals);
 }
 
+/** Like {@link numberAt}, with three significant digits, since more would only show noise. */
+export function roughlyAt(rows: readonly Row[], column: string, point: Row): string {
+  return formatNumber(Number(medianAt(rows, column, point).toPrecision(3)));
+}
+
+/** The lowest and the highest value of a column as text, such as `200 to 213`. */
+export function rangeOf(rows: readonly Row[], column: string): string {
+  const numbers = numbersOf(rows, column);
+  const ends = [Math.min(...numbers), Math.max(...numbers)].map((end) => formatNumber(end));
+  return [...new Set(ends)].join(' to ');
+}
+
 /** Like {@link numberAt}, for a share that is written in percent. */
 export function percentAt(rows: readonly Row[], column: string, point: Row, decimals = 1): string {
   const share = medianAt(rows, column, point);

@@ -1,4 +1,8 @@
-/** The load of the seeds by the size of the network. */
+/**
+ * The load of the seeds by the size of the network. A seed lists two thirds of the peers here, so
+ * its list reaches `namedPeersMax` at 1,500 peers. Up to there the traffic grows with the square of
+ * the number of peers. Beyond it, each peer gets a sample.
+ */
 
 import { formatNumber } from '@hearsay/common/number-format';
 import type { SecondMetrics } from '@hearsay/simulator/metrics-collector';
@@ -16,7 +20,7 @@ const forMs = 180_000;
 
 export const seeds = defineStudy({
   question: 'Seed traffic by network size',
-  setting: 'Traffic of each of 3 seeds; the peers join within 30 s.',
+  setting: 'Traffic of each of 3 simulated seeds; the peers join within 30 s.',
   sweep: { peers: [10, 30, 100, 300, 1_000, 1_400, 2_000, 3_000] },
   quick: { peers: [10, 30] },
   repetitions: 2,
@@ -49,10 +53,10 @@ export const seeds = defineStudy({
     const at = (column: string, peers: number) => numberAt(rows, column, { peers }, 1);
     return {
       answer:
-        `When nothing changes, a seed sends at most ${at('restKb', hardest)} kB per second, with ` +
-        `${formatNumber(hardest)} peers; with ${formatNumber(most)} peers it sends ` +
-        `${at('restKb', most)} kB and receives ${at('restMessages', most)} messages per second. ` +
-        `Each joining peer costs up to ${formatNumber(joining, 1)} kB.`,
+        `Of the simulated sizes, ${formatNumber(hardest)} peers cause the most traffic: an idle ` +
+        `seed sends ${at('restKb', hardest)} kB per second. With ${formatNumber(most)} peers it ` +
+        `sends ${at('restKb', most)} kB. Each joining peer costs up to ` +
+        `${formatNumber(joining, 1)} kB.`,
       panels: [
         { x: 'peers', y: 'joinKb', isLogX: true, isLogY: true },
         { x: 'peers', y: 'restKb', isLogX: true, isLogY: true },

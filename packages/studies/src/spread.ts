@@ -12,7 +12,7 @@ const forMs = 15_000;
 
 export const spread = defineStudy({
   question: 'Latency by network size',
-  setting: 'Packets take 1 to 20 ms; 3 peers send messages.',
+  setting: '3 simulated peers send messages. Processing takes no time.',
   sweep: { peers: [10, 30, 100, 300, 1_000, 3_000] },
   quick: { peers: [10, 30, 100] },
   repetitions: 3,
@@ -51,8 +51,9 @@ export const spread = defineStudy({
     return {
       answer:
         `From ${formatNumber(least)} to ${formatNumber(most)} peers, the average path grows from ` +
-        `${at(least, 'hops', 1)} to ${at(most, 'hops', 1)} hops, and the time to reach the last ` +
-        `peer from ${at(least, 'delayMostMs')} to ${at(most, 'delayMostMs')} ms.`,
+        `${at(least, 'hops', 1)} to ${at(most, 'hops', 1)} hops. If a hop takes 1 to 20 ms, the ` +
+        `time to reach the last peer grows from ${at(least, 'delayMostMs')} to ` +
+        `${at(most, 'delayMostMs')} ms.`,
       panels: [
         { x: 'peers', y: ['hops', 'hopsMost'], titleY: 'hops', isLogX: true },
         { x: 'peers', y: ['delayMs', 'delayMostMs'], titleY: 'milliseconds', isLogX: true },

@@ -1,4 +1,7 @@
-/** All studies by name, in the order of docs/reference/studies.md. */
+/**
+ * All studies by name, in the order of docs/reference/studies.md. To write a study, copy a file
+ * such as loss.ts, change it, add it here, and run `npm run build`.
+ */
 import { attack } from './attack.js';
 import { degrees } from './degrees.js';
 import { detection } from './detection.js';

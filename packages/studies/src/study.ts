@@ -53,7 +53,10 @@ export interface GuideLine {
 }
 
 export interface Conclusion {
-  /** The answer in one or two sentences with figures. */
+  /**
+   * The answer in a few sentences with figures. It is quoted alone, so it names every cost or
+   * condition without which a figure would mislead.
+   */
   readonly answer: string;
   readonly panels: readonly Panel[];
   /** The table for the terminal; by default the medians of all columns. */
@@ -90,6 +93,15 @@ export interface Study<S extends Sweep = Sweep> {
   measure(run: StudyRun, point: PointOf<S>): readonly Row[];
   /** The answer from the rows, which may also come from a saved CSV. */
   conclude(rows: readonly Row[]): Conclusion;
+}
+
+/** What was run, and how often. It follows the answer in the terminal and in the figure. */
+export function conditionsOf(
+  { setting, repetitions }: Pick<Study, 'setting' | 'repetitions'>,
+  isQuick: boolean,
+): string {
+  if (isQuick) return 'A quick run: few and small networks, one run each.';
+  return `${setting} ${repetitions === 1 ? 'One run only.' : `Medians of ${repetitions} runs.`}`;
 }
 
 /** Checks a study against the types of its varied values, and hides these types from callers. */

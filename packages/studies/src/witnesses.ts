@@ -1,4 +1,9 @@
-/** What indirect probes (A16) gain on bad networks, and how much later they remove dead peers. */
+/**
+ * What indirect probes (A16) gain on bad networks, and how much later they remove dead peers. If
+ * the witnesses reach the suspect, the peer waits up to 39 s longer. Then it reports anyway, so
+ * that a lying witness cannot prevent a report. Under packet loss the witnesses lose packets too,
+ * and the ranges of the runs overlap. A false removal by seeds that vote counts at all three seeds.
+ */
 import { detectionOf } from './measures.js';
 import { numberAt } from './rows.js';
 import { defineStudy } from './study.js';
@@ -37,7 +42,7 @@ function faultsOf(peers: number, cutMs: number) {
 
 export const witnesses = defineStudy({
   question: 'Indirect probes on bad networks',
-  setting: '60 peers, probed every 13 s; 10 of them lose power.',
+  setting: '60 simulated peers, probed every 13 s; 10 of them lose power.',
   sweep: {
     network: Object.keys(networks) as Network[],
     probes: ['off', 'on', withVotes],
@@ -72,11 +77,10 @@ export const witnesses = defineStudy({
     };
     return {
       answer:
-        'If paths break for a minute, indirect probes take the false reports per live peer and ' +
-        `hour ${change('falseReports', 'paths break for 1 min')}, and the false removals ` +
-        `${change('falseRemovals', 'paths break for 1 min')}. With 40 % loss, false removals go ` +
-        `${change('falseRemovals', '40 % loss')}. The time to remove a dead peer goes ` +
-        `${change('detectionS', 'no faults')} s.`,
+        'If paths break for a minute, indirect probes change the false reports per live peer and ' +
+        `hour ${change('falseReports', 'paths break for 1 min')}. If paths break for three ` +
+        `minutes, the figure goes ${change('falseReports', 'paths break for 3 min')}. The time ` +
+        `to remove a dead peer goes ${change('detectionS', 'no faults')} s.`,
       panels: [
         { title: 'By the state of the network', x: 'network', y: 'falseReports', series: 'probes' },
         { x: 'network', y: 'falseRemovals', series: 'probes' },

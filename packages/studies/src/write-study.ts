@@ -10,7 +10,7 @@ import { wrap } from '@hearsay/runtime/cli/wrap';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
 import { stringify } from 'csv-stringify/sync';
 import { groupsOf, numbersOf } from './rows.js';
-import type { Column, Row, Study, Value } from './study.js';
+import { type Column, conditionsOf, type Row, type Study, type Value } from './study.js';
 
 /** Significant digits of a number in the table. */
 const significantDigits = 4;
@@ -39,7 +39,8 @@ export async function writeStudy(
   writeFileSync(picture, figure);
   const files = [table, picture];
   const shown = studyTable(study, conclusion.table ?? mediansOf(study, rows));
-  cli.print([...answerLines(shown, conclusion.answer, cli.style), '', files.join(' ')]);
+  const lines = answerLines(shown, conclusion.answer, conditionsOf(study, isQuick), cli.style);
+  cli.print([...lines, '', files.join(' ')]);
   cli.printJson({ name, question: study.question, answer: conclusion.answer, files, rows });
 }
 
@@ -67,17 +68,19 @@ export function studyListLines(
 
 export type TableColumn = { readonly name: string; readonly cells: readonly string[] };
 
-/** The table of a study or a benchmark, and its answer below. */
+/** The table of a study or a benchmark, and below it the answer and its conditions. */
 export function answerLines(
   table: readonly TableColumn[],
   answer: string,
+  conditions: string,
   { columns: width, colors }: TerminalStyle,
 ): string[] {
   const columns: Columns<number> = {};
   for (const { name, cells } of table) columns[name] = [[name, (row) => cells[row] ?? '', 'right']];
   const rows = [...(table[0]?.cells.keys() ?? [])];
   const paint: CellPainter = (text, _, row) => (row < 0 ? colors.dim(text) : text);
-  return [...formatTable(rows, columns, '', width, paint), '', ...wrap(answer, width)];
+  const below = [answer, conditions].flatMap((text) => wrap(text, width));
+  return [...formatTable(rows, columns, '', width, paint), '', ...below];
 }
 
 function studyTable({ columns }: Study, rows: readonly Row[]): TableColumn[] {

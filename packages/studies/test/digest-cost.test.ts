@@ -1,4 +1,4 @@
-/** The calculated bytes in studies.md for 16 checksums equal those that two real peers send. */
+/** The calculated bytes in digests.csv for 16 checksums equal those that two real peers send. */
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { hashMessage } from '@hearsay/peer/gossip/seen-messages';
 import { Neighbor } from '@hearsay/peer/neighbors/neighbor';

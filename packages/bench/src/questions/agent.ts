@@ -1,4 +1,13 @@
-/** Large messages and queries among real processes. */
+/**
+ * Large messages and queries among real processes. Hearsay and unsigned gossipsub run in small
+ * programs without log files. Hearsay answers a query from a function, and serf only acknowledges
+ * it. With a shell handler, both run `echo ok`. The first message or query is counted apart,
+ * because Hearsay's peers exchange their member lists only then.
+ *
+ * Copies are all bytes that the processes read, divided by the bytes of the messages and by the
+ * number of receivers or connections. Hearsay sends Base64, so it cannot get below 1.33 copies per
+ * receiver.
+ */
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { medianOf, quantileOf } from '@hearsay/common/averages';
 import { medianAt, numberAt, rowsWith } from '@hearsay/studies/rows';
@@ -51,7 +60,7 @@ export const agent: Benchmark<{ task: string; system: string }> = {
     task: { title: 'task' },
     system: { title: 'system' },
     bytes: { title: 'bytes per message' },
-    firstMs: { title: 'ms, the first' },
+    firstMs: { title: 'ms for the first message or query' },
     medianMs: { title: 'ms, median after the first' },
     worstMs: { title: 'ms, worst after the first' },
     incomplete: { title: 'incomplete after 10 s', isShare: true },
@@ -71,16 +80,16 @@ export const agent: Benchmark<{ task: string; system: string }> = {
   conclude: (rows) => {
     const at = (point: Row, system: string, column: string, decimals = 0) =>
       numberAt(rows, column, { ...point, system }, decimals);
-    const delivery = (system: string) =>
-      `${at(message, system, 'medianMs')} ms with ` +
-      `${at(message, system, 'copiesPerReceiver', 1)} copies per receiver`;
+    const copies = (system: string) => at(message, system, 'copiesPerReceiver', 1);
     const large = rowsWith(rows, { bytes: megabyte });
     return {
       answer:
-        `1 MB reaches all processes in ${delivery('hearsay')} (gossipsub: ` +
-        `${delivery('gossipsub')}; serf accepts ${at(message, 'serf', 'bytes')} bytes). All ` +
-        `answer a query in ${at(query, 'hearsay', 'medianMs')} ms (serf: ` +
-        `${at(query, 'serf', 'medianMs')} ms).`,
+        `A message of 1 MB reaches all processes in ${at(message, 'hearsay', 'medianMs')} ms ` +
+        `(gossipsub: ${at(message, 'gossipsub', 'medianMs')} ms), and each process receives ` +
+        `${copies('hearsay')} copies (gossipsub: ${copies('gossipsub')}). All answer a query in ` +
+        `${at(query, 'hearsay', 'medianMs')} ms (serf: ${at(query, 'serf', 'medianMs')} ms), but ` +
+        `the first query takes ${at(query, 'hearsay', 'firstMs')} ms (serf: ` +
+        `${at(query, 'serf', 'firstMs')} ms).`,
       panels: [
         { title: 'Message of 1 MB', rows: large, x: 'system', y: 'medianMs' },
         { title: 'Query', rows: rowsWith(rows, { task: 'query' }), x: 'system', y: 'medianMs' },

@@ -1,8 +1,15 @@
-/** Gossip by datagram with packet loss: deliveries, latency and cost. */
+/**
+ * Gossip by datagram with packet loss: deliveries, latency and cost. The TCP connections, which
+ * carry the acknowledgements, lose nothing here. If they did, more datagrams would be repeated.
+ *
+ * Bytes include all datagrams, lost or not, and the traffic over TCP, without IP, UDP and TCP
+ * headers. A latency is missing if too many messages never reached all nodes.
+ */
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { LIMITS } from '@hearsay/common/limits';
+import { formatNumber } from '@hearsay/common/number-format';
 import { Random } from '@hearsay/common/random';
-import { groupsOf, numberAt, percentAt, rowsWith } from '@hearsay/studies/rows';
+import { groupsOf, medianAt, percentAt, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Size } from '../benchmark.js';
 import { figureAt, type Goal, ratioOf } from '../goals.js';
@@ -55,7 +62,7 @@ export const datagrams: Benchmark<Point> = {
     toAllP99Ms: { title: 'ms to reach all nodes, 99th percentile' },
     datagrams: { title: 'datagrams per delivery' },
     bytes: { title: 'bytes per delivery' },
-    linkBytes: { title: 'of these over TCP' },
+    linkBytes: { title: 'bytes per delivery over TCP' },
   },
   points: (size) =>
     values[size].nodes.flatMap((nodes) =>
@@ -71,10 +78,12 @@ export const datagrams: Benchmark<Point> = {
       percentAt(rows, 'made', pointOf(system, count));
     const shares = sizes.map(
       (count) =>
-        `${made('hearsay', count)} among ${count} nodes ` +
+        `${made('hearsay', count)} of deliveries among ${count} nodes ` +
         `(plain datagrams: ${made('plain datagrams', count)})`,
     );
-    const bytes = (system: SystemName) => numberAt(rows, 'bytes', pointOf(system, nodes));
+    const slowestMs = Math.max(
+      ...sizes.map((count) => medianAt(rows, 'toAllP99Ms', pointOf('hearsay', count))),
+    );
     const panelOf = (count: number, y: string) => ({
       title: `${count} nodes`,
       rows: rowsWith(rows, { nodes: count }),
@@ -84,9 +93,9 @@ export const datagrams: Benchmark<Point> = {
     });
     return {
       answer:
-        `With 20 % of datagrams lost, these deliveries are made: ${shares.join(', ') || '?'}. ` +
-        `Among ${nodes} nodes, a delivery costs ${bytes('hearsay')} bytes (plain datagrams: ` +
-        `${bytes('plain datagrams')}).`,
+        `With 20 % of datagrams lost, Hearsay makes ${shares.join(' and ') || '?'}. ` +
+        'Retransmissions take time: the 99th percentile of the delay is up to ' +
+        `${formatNumber(slowestMs / 1_000, 1)} s.`,
       panels: [...sizes.map((count) => panelOf(count, 'made')), panelOf(nodes, 'bytes')],
     };
   },

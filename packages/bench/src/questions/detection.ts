@@ -75,13 +75,16 @@ export const detection: Benchmark<{ system: keyof typeof systems; manner: Manner
     });
   },
   conclude: (rows) => {
-    const seconds = (system: string, column: string) =>
-      formatNumber(medianAt(rows, column, { system, manner: 'killed' }) / 1_000, 1);
+    const seconds = (system: string, column: string, manner = 'killed') =>
+      `${formatNumber(medianAt(rows, column, { system, manner }) / 1_000, 1)} s`;
     return {
       answer:
-        `All seeds have removed a killed peer after ${seconds(fast, 'seedsMs')} s with ` +
-        `\`--detect fast\`, and after ${seconds(everySecond, 'seedsMs')} s with a liveness ` +
-        `interval of 1 s (${serfFigures(rows, (serf) => `${seconds(serf, 'nodesMs')} s`)}).`,
+        'With `--detect fast`, the seeds remove a killed peer after ' +
+        `${seconds(fast, 'seedsMs')} (${serfFigures(rows, (serf) => seconds(serf, 'nodesMs'))}). ` +
+        'With `--liveness-interval 1s`, they remove a killed peer after ' +
+        `${seconds(everySecond, 'seedsMs')} and a frozen peer after ` +
+        `${seconds(everySecond, 'seedsMs', 'stopped')}. At the default interval of 13 s, ` +
+        'Hearsay is far slower than serf.',
       panels: manners.map((manner) => ({
         title: `Processes that are ${manner}`,
         rows: rows.filter((row) => row.manner === manner),

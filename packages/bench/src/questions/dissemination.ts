@@ -1,6 +1,15 @@
-/** Gossip among the nodes of one process: latency and throughput. */
+/**
+ * Gossip among the nodes of one process: latency and throughput. All nodes share one CPU core, so
+ * deliveries per CPU second say more than deliveries per second. The time of the NATS server is
+ * included.
+ *
+ * Hearsay does all that a peer normally does, but has no seeds, since the graph is given. Compare
+ * it with unsigned gossipsub, which does not authenticate authors either. `bare flood` and `raw
+ * tcp` are the upper limits of this runtime (systems/bare.ts).
+ */
 import { formatNumber } from '@hearsay/common/number-format';
-import { numberAt } from '@hearsay/studies/rows';
+import { numberAt, numbersOf, roughlyAt, rowsWith } from '@hearsay/studies/rows';
+import type { Row } from '@hearsay/studies/study';
 import { type Benchmark, namesIn } from '../benchmark.js';
 import { type Goal, latencyGoals, ratioOf } from '../goals.js';
 import { usualDegree } from '../graph.js';
@@ -59,17 +68,17 @@ export const dissemination: Benchmark<{ system: SystemName; nodes: number }> = {
   },
   conclude: (rows) => {
     const nodes = rows.some((row) => row.nodes === goalNodes) ? goalNodes : Number(rows[0]?.nodes);
-    const inFlight = Math.max(...rows.map((row) => Number(row.inFlight)));
+    const inFlight = highestFairLoad(rowsWith(rows, { nodes }));
     const at = (system: SystemName) =>
-      numberAt(rows, 'deliveriesPerCpuS', { system, nodes, inFlight });
+      roughlyAt(rows, 'deliveriesPerCpuS', { system, nodes, inFlight });
     const soon = (system: SystemName) =>
       numberAt(rows, 'toAllP50Ms', { system, nodes, inFlight: 1 }, 1);
     return {
       answer:
-        `A message reaches ${formatNumber(nodes)} nodes in ${soon('hearsay')} ms (gossipsub: ` +
-        `${soon('gossipsub')} ms). A CPU second makes ${at('hearsay')} deliveries with logging ` +
-        `and ${at('hearsay, no log')} without (bare flood: ` +
-        `${at('bare flood')}, gossipsub: ${at('gossipsub')}).`,
+        `A message reaches ${formatNumber(nodes)} nodes in one process in ${soon('hearsay')} ms ` +
+        `(gossipsub: ${soon('gossipsub')} ms, NATS: ${soon('nats')} ms). With ` +
+        `${formatNumber(inFlight)} messages in flight, Hearsay makes ${at('hearsay')} deliveries ` +
+        `per CPU second (gossipsub: ${at('gossipsub')}, NATS: ${at('nats')}).`,
       table: rows.filter((row) => row.nodes === nodes),
       panels: [
         {
@@ -108,6 +117,13 @@ export const dissemination: Benchmark<{ system: SystemName; nodes: number }> = {
     ...latencyGoals('gossipsub', { nodes: goalNodes, inFlight: 1 }, 1 / 2, 1 / 3),
   ],
 };
+
+/** The most messages in flight that overload neither Hearsay nor gossipsub. */
+function highestFairLoad(rows: readonly Row[]): number {
+  const compared = rows.filter(({ system }) => system === 'hearsay' || system === 'gossipsub');
+  const isFair = (inFlight: number) => rowsWith(compared, { inFlight }).every(({ lost }) => !lost);
+  return Math.max(...numbersOf(compared, 'inFlight').filter(isFair));
+}
 
 function throughputGoal(
   system: SystemName,

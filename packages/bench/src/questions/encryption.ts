@@ -1,6 +1,14 @@
-/** The cost of encrypted connections and signatures, compared with gossip in plain text. */
+/**
+ * The cost of encrypted connections and signatures, compared with gossip in plain text. Hearsay
+ * uses TLS 1.3, and signed gossipsub uses Noise. Signatures are the bottleneck: each node verifies
+ * each message once, which takes about 75 µs.
+ *
+ * Bytes are all that the nodes read from their sockets, without IP and TCP headers. The cost of a
+ * connection covers both ends in a process that has just started. With signatures it includes the
+ * connection back, by which the accepting peer checks the key.
+ */
 
-import { numberAt, percentAt } from '@hearsay/studies/rows';
+import { numberAt, roughlyAt } from '@hearsay/studies/rows';
 import { type Benchmark, namesIn } from '../benchmark.js';
 import { ratioOf, withPlainShare } from '../goals.js';
 import { usualDegree } from '../graph.js';
@@ -40,7 +48,7 @@ export const encryption: Benchmark<{ system: SystemName }> = {
     system: { title: 'system' },
     deliveriesPerS: { title: 'deliveries per second' },
     deliveriesPerCpuS: { title: 'deliveries per CPU second' },
-    ofPlain: { title: 'relative to plain text', isShare: true },
+    ofPlain: { title: 'deliveries per CPU second relative to plain text', isShare: true },
     toAllP50Ms: { title: 'ms to reach all nodes, one message at a time, median' },
     bytes: { title: 'bytes received per delivery' },
     linkCpuMs: { title: 'CPU ms per new connection' },
@@ -58,14 +66,14 @@ export const encryption: Benchmark<{ system: SystemName }> = {
     const table = withPlainShare(rows, 'deliveriesPerCpuS', ({ system }) => ({
       system: String(system).replace(/,.*/, ''),
     }));
-    const share = (system: SystemName) => percentAt(table, 'ofPlain', { system });
+    const at = (system: SystemName) => roughlyAt(rows, 'deliveriesPerCpuS', { system });
     const linkMs = (system: SystemName) => numberAt(rows, 'linkCpuMs', { system }, 1);
     return {
       answer:
-        `Compared with plain text, a CPU second makes ${share('hearsay, encrypted')} of the ` +
-        `deliveries over encrypted connections, and ${share(encryptedAndSigned)} if gossip is ` +
-        `also signed (gossipsub: ${share('gossipsub, signed')}). An encrypted connection takes ` +
-        `${linkMs('hearsay, encrypted')} ms of CPU time to set up (plain text: ` +
+        `Hearsay makes ${at('hearsay')} deliveries per CPU second in plain text, ` +
+        `${at('hearsay, encrypted')} with TLS, and ${at(encryptedAndSigned)} with TLS and ` +
+        `signatures (signed gossipsub: ${at('gossipsub, signed')}). Opening a TLS connection ` +
+        `takes ${linkMs('hearsay, encrypted')} ms of CPU time at both ends together (plain text: ` +
         `${linkMs('hearsay')} ms).`,
       table,
       panels: [{ x: 'system', y: 'deliveriesPerCpuS', isLogY: true }],

@@ -1,10 +1,14 @@
-/** File sharing compared with a plain copy over TCP, which verifies nothing. */
+/**
+ * File sharing compared with a plain copy over TCP, which verifies nothing. The time ends when the
+ * file has its final name. The CPU is the bottleneck. The plain copy runs without loss, because
+ * dropping TCP packets needs administrator rights.
+ */
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { quantileOf } from '@hearsay/common/averages';
 import { Random } from '@hearsay/common/random';
-import { numberAt, percentAt } from '@hearsay/studies/rows';
+import { rangeOf, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Size } from '../benchmark.js';
 import { ratioOf, withPlainShare } from '../goals.js';
@@ -47,15 +51,19 @@ export const files: Benchmark<Point> = {
   measure,
   conclude: (rows) => {
     const table = withPlainShare(rows, 'mbPerS', () => plain);
-    const rate = numberAt(rows, 'mbPerS', singleProvider);
-    const share = (point: Row) => percentAt(table, 'ofPlain', point);
+    // The rounds differ more than the trials do, so medians would suggest that loss helps.
+    const rate = (point: Row) => rangeOf(rowsWith(rows, point), 'mbPerS');
+    const named = rowsWith(rows, { holders: 1 }).map((row) => ({
+      ...row,
+      system: `${row.system}, ${row.lossPercent} % loss`,
+    }));
     return {
       answer:
-        `Hearsay transfers ${rate} MB per second, verified and on disk: ${share(singleProvider)} ` +
-        'of the speed of a plain copy over TCP. With 5 % of datagrams lost each way: ' +
-        `${share(withLoss)}.`,
+        `Over loopback, Hearsay transfers ${rate(singleProvider)} MB per second, and ` +
+        `${rate(withLoss)} MB with 5 % of datagrams lost. A plain copy over TCP reaches ` +
+        `${rate(plain)} MB.`,
       table,
-      panels: [{ x: 'lossPercent', y: 'mbPerS', series: 'system' }],
+      panels: [{ rows: named, x: 'system', y: 'mbPerS' }],
     };
   },
   isNeededForGoals: ({ holders }) => holders === 1,

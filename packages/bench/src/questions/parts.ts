@@ -93,21 +93,20 @@ export const parts: Benchmark<{ part: PartName }> = {
   varied: ['part'],
   columns: {
     part: { title: 'component' },
-    perS: { title: 'per second' },
+    perS: { title: 'operations per second' },
     mbPerS: { title: 'MB per second' },
     entryBytes: { title: 'bytes of memory per entry' },
-    lost: { title: 'dropped', isShare: true },
+    lost: { title: 'log lines dropped', isShare: true },
   },
   points: () => namesIn(measurements).map((part) => ({ part })),
   measure: async ({ part }, size) => [await measurements[part](amounts[size])],
   conclude: (rows) => {
-    const at = (part: PartName) => formatNumber(medianAt(rows, 'perS', { part }) / 1e6, 2);
+    const at = (part: PartName) => formatNumber(medianAt(rows, 'perS', { part }) / 1e6, 1);
     return {
       answer:
-        `In one second, a component alone splits ${at('framing: chunks to lines')} million ` +
-        `messages out of a stream, decodes ${at('codec: decode')} million, looks up ` +
-        `${at('digests: look up')} million digests, or logs ${at('log lines to a file')} million ` +
-        'lines.',
+        `Per second, single components decode ${at('codec: decode')} million messages, look up ` +
+        `${at('digests: look up')} million hashes, or log ${at('log lines to a file')} million ` +
+        'lines. A whole peer is far slower.',
       panels: [{ x: 'part', y: 'perS', isLogY: true }],
     };
   },

@@ -1,7 +1,14 @@
-/** Gossip among real processes as users run them: latency and maximum throughput. */
+/**
+ * Gossip among real processes as users run them: latency and maximum throughput. Messages are typed
+ * to Hearsay's peers, and sent to serf's agents over RPC. A delay counts from the moment at which
+ * the sender has the message. Hearsay's times come from its logs, in whole milliseconds.
+ *
+ * CPU time and memory leave out the seeds. The next rate starts when the processes are idle again,
+ * at most a minute later.
+ */
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { formatNumber } from '@hearsay/common/number-format';
-import { numberAt, numbersOf, rowsWith } from '@hearsay/studies/rows';
+import { medianAt, numberAt, numbersOf, percentAt, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import { type Benchmark, namesIn, type Size } from '../benchmark.js';
 import { figureAt, latencyGoals } from '../goals.js';
@@ -68,12 +75,12 @@ export const processes: Benchmark<{ system: keyof typeof systems; nodes: number 
   columns: {
     system: { title: 'system' },
     nodes: { title: 'processes' },
-    when: { title: 'when' },
+    when: { title: 'whether the processes have just started' },
     rate: { title: 'messages per second, all processes' },
     lost: { title: 'deliveries lost', isShare: true },
     toAllP50Ms: { title: 'ms to reach all processes, median' },
     toAllP99Ms: { title: 'ms to reach all processes, 99th percentile' },
-    cpu: { title: 'of a CPU core per process', isShare: true },
+    cpu: { title: 'share of a CPU core per process', isShare: true },
     mb: { title: 'MB of memory per process' },
   },
   points: (size) =>
@@ -85,14 +92,23 @@ export const processes: Benchmark<{ system: keyof typeof systems; nodes: number 
   conclude: (rows) => {
     const nodes = Math.max(...rows.map((row) => Number(row.nodes)));
     const soon = (system: string) => numberAt(rows, 'toAllP50Ms', { ...alone, system, nodes });
-    const most = (system: string) => formatNumber(highestLossless(rows, { system, nodes }));
+    const most = (system: string) => highestTimelyRate(rowsWith(rows, { system, nodes }));
+    const own = rowsWith(rows, { system: 'hearsay', nodes, when: later });
+    const peak = { rate: Math.max(...numbersOf(own, 'rate')) };
+    const made = own.map((row) => ({
+      ...row,
+      made: row.lost === null ? null : 1 - Number(row.lost),
+    }));
     const shown = rowsWith(rows, { nodes, when: later });
     const panel = { rows: shown, x: 'rate', series: 'system', isLogX: true };
     return {
       answer:
-        `A message reaches ${formatNumber(nodes)} processes in ${soon('hearsay')} ms (` +
-        `${serfFigures(rows, (serf) => `${soon(serf)} ms`)}), and up to ${most('hearsay')} ` +
-        `messages per second arrive without loss (${serfFigures(rows, most)}).`,
+        `At ${slow} messages per second, a message reaches ${formatNumber(nodes)} processes in ` +
+        `${soon('hearsay')} ms (${serfFigures(rows, (serf) => `${soon(serf)} ms`)}). The highest ` +
+        `tested rate with no loss and a median delay under 1 s is ${most('hearsay')} per second ` +
+        `(${serfFigures(rows, most)}). At ${formatNumber(peak.rate)} per second, Hearsay makes ` +
+        `${percentAt(made, 'made', peak)} of deliveries, with a median delay of ` +
+        `${formatNumber(medianAt(own, 'toAllP50Ms', peak) / 1_000, 1)} s.`,
       panels: [
         { ...panel, y: 'toAllP50Ms', isLogY: true },
         { ...panel, y: 'lost' },
@@ -112,13 +128,15 @@ export const processes: Benchmark<{ system: keyof typeof systems; nodes: number 
   ],
 };
 
-/** The highest rate without a loss in any round; 0 if there is none, NaN without rows. */
-function highestLossless(rows: readonly Row[], point: Row): number {
-  const own = rowsWith(rows, point);
-  if (own.length === 0) return Number.NaN;
-  const isLossless = (rate: number) =>
-    numbersOf(rowsWith(own, { rate }), 'lost').every((x) => x === 0);
-  return Math.max(0, ...numbersOf(own, 'rate').filter(isLossless));
+/**
+ * The highest rate at which every round was timely and lost nothing, as text. An overloaded network
+ * may lose nothing and still queue its messages for a minute.
+ */
+function highestTimelyRate(rows: readonly Row[]): string {
+  if (rows.length === 0) return '?';
+  const isTimely = ({ lost, toAllP50Ms }: Row) => lost === 0 && Number(toAllP50Ms) < 1_000;
+  const rates = numbersOf(rows, 'rate').filter((rate) => rowsWith(rows, { rate }).every(isTimely));
+  return rates.length === 0 ? 'none' : formatNumber(Math.max(...rates));
 }
 
 /** Sends messages at one rate after the other, from all nodes in turn. Returns a row per rate. */

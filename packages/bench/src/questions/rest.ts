@@ -1,4 +1,8 @@
-/** What an idle process uses, compared with a program that does nothing. */
+/**
+ * What an idle process uses, compared with a program that does nothing. For serf, the time of the
+ * first message is the time until an agent knows another. A peer starts more slowly on another Node
+ * than the one that built it, and with `NODE_EXTRA_CA_CERTS`.
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
@@ -15,7 +19,7 @@ import { trialFolder } from '../measuring/trial-folder.js';
 import { usageDuring } from '../measuring/usage.js';
 import { withNodes } from '../system.js';
 import { hearsayCommands } from '../systems/hearsay-processes.js';
-import { serfFigures, serfProfiles } from '../systems/serf.js';
+import { serfProfiles } from '../systems/serf.js';
 
 const amounts = {
   // Node needs about twenty seconds until its memory is stable.
@@ -44,9 +48,9 @@ export const rest: Benchmark<{ program: keyof typeof programs }> = {
   columns: {
     program: { title: 'program' },
     mb: { title: 'MB of memory' },
-    cpu: { title: 'of a CPU core', isShare: true },
+    cpu: { title: 'share of a CPU core', isShare: true },
     firstMessageMs: { title: 'ms from start to first message' },
-    versionRatio: { title: '--version against node -e 0' },
+    versionRatio: { title: 'time of --version divided by that of node -e 0' },
   },
   points: () => namesIn(programs).map((program) => ({ program })),
   measure: ({ program }, size) =>
@@ -62,10 +66,10 @@ export const rest: Benchmark<{ program: keyof typeof programs }> = {
     const cpuPercent = formatNumber(100 * medianAt(rows, 'cpu', { program: 'peer' }), 2);
     return {
       answer:
-        `An idle peer uses ${at('peer', 'mb')} MB (the empty program: ${at('empty', 'mb')} MB) ` +
-        `and ${cpuPercent} % of a CPU core. It sends its first message ` +
-        `${at('peer', 'firstMessageMs')} ms after its start ` +
-        `(${serfFigures(rows, (serf) => `${at(serf, 'firstMessageMs')} ms`)}).`,
+        `An idle peer uses ${cpuPercent} % of a CPU core and ${at('peer', 'mb')} MB of memory ` +
+        `(serf: ${at('serf', 'mb')} MB, an empty Node program: ${at('empty', 'mb')} MB). It ` +
+        `sends its first message ${at('peer', 'firstMessageMs')} ms after its start (serf: ` +
+        `${at('serf', 'firstMessageMs')} ms).`,
       panels: [
         { x: 'program', y: 'mb' },
         { x: 'program', y: 'cpu' },

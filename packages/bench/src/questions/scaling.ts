@@ -1,8 +1,12 @@
-/** The cost of a delivery as the network, its degree, its load and its messages grow. */
+/**
+ * The cost of a delivery as the network, its degree, its load and its messages grow. Under full
+ * load a delivery is much cheaper, because several messages share each read and write. This
+ * advantage shrinks as more nodes share the CPU's caches.
+ */
 
 import { meanOf } from '@hearsay/common/averages';
 import { formatNumber } from '@hearsay/common/number-format';
-import { groupsOf, medianAt, rowsWith } from '@hearsay/studies/rows';
+import { medianAt, numberAt, numbersOf, rangeOf, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import type { Benchmark } from '../benchmark.js';
 import { measureGossip } from '../measuring/load-driver.js';
@@ -39,8 +43,8 @@ export const scaling: Benchmark<{ grows: string; to: number }> = {
     'second. One of these parameters grows at a time.',
   varied: ['grows', 'to'],
   columns: {
-    grows: { title: 'parameter' },
-    to: { title: 'value' },
+    grows: { title: 'parameter that grows' },
+    to: { title: 'value of the parameter' },
     cpuUs: { title: 'CPU µs per delivery' },
     copies: { title: 'copies received per delivery' },
     fullCpuUs: { title: `CPU µs per delivery with ${fullInFlight} messages in flight` },
@@ -69,17 +73,31 @@ export const scaling: Benchmark<{ grows: string; to: number }> = {
   conclude: (rows) => {
     const nameOf = (grows: unknown) => names[String(grows)] ?? String(grows);
     const named = rows.map((row) => ({ ...row, grows: nameOf(row.grows) }));
-    const exponents = groupsOf(rows, ['grows']).map((group) => {
-      const [{ grows = '' } = {}] = group;
-      return `${nameOf(grows)} ${formatNumber(exponentIn(group, String(grows)), 2)}`;
-    });
+    const growth = (grows: string, column: string) => {
+      const sizes = numbersOf(rowsWith(rows, { grows }), 'to');
+      const [few, many] = [Math.min(...sizes), Math.max(...sizes)];
+      const cost = (to: number) =>
+        `${numberAt(rows, column, { grows, to })} µs with ${formatNumber(to)}`;
+      return `${cost(few)} ${grows} and ${cost(many)}`;
+    };
     return {
       answer:
-        `The CPU cost of a delivery grows with these exponents: ${exponents.join(', ') || '?'}. ` +
-        `With ${fullInFlight} messages in flight, the exponent of nodes is ` +
-        `${formatNumber(exponentIn(rows, 'nodes', 'fullCpuUs'), 2)}.`,
+        `Under full load, a delivery costs ${growth('nodes', 'fullCpuUs')}. At ` +
+        `${baseline.messagesPerS} messages per second, it costs ${growth('neighbors', 'cpuUs')}. ` +
+        `Trials with identical settings cost ${rangeOf(rows.filter(isBaseline), 'cpuUs')} µs, so ` +
+        'small differences are noise.',
       table: named,
-      panels: [{ rows: named, x: 'to', y: 'cpuUs', series: 'grows', isLogX: true, isLogY: true }],
+      panels: [
+        {
+          title: 'At a steady rate, without full load',
+          rows: named,
+          x: 'to',
+          y: 'cpuUs',
+          series: 'grows',
+          isLogX: true,
+          isLogY: true,
+        },
+      ],
     };
   },
   isNeededForGoals: ({ grows }) => grows === 'nodes',
@@ -93,10 +111,14 @@ export const scaling: Benchmark<{ grows: string; to: number }> = {
   ],
 };
 
-function exponentIn(rows: readonly Row[], grows: string, column = 'cpuUs'): number {
+function isBaseline({ grows, to }: Row): boolean {
+  return baseline[grows as keyof typeof baseline] === to;
+}
+
+function exponentIn(rows: readonly Row[], grows: string): number {
   const measuredSizes = new Set(rowsWith(rows, { grows }).map(({ to }) => Number(to)));
   return exponentOf(
-    [...measuredSizes].map((to) => ({ size: to, cost: medianAt(rows, column, { grows, to }) })),
+    [...measuredSizes].map((to) => ({ size: to, cost: medianAt(rows, 'cpuUs', { grows, to }) })),
   );
 }
 

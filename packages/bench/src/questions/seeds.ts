@@ -51,7 +51,7 @@ export const seeds: Benchmark<{ trial: string; peers: number }> = {
     'a time, each from its own IP. restart: a seed with a data file is killed and started again.',
   varied: ['trial', 'peers'],
   columns: {
-    trial: { title: 'trial' },
+    trial: { title: 'kind of trial, as named in the setting' },
     peers: { title: 'peers' },
     listsPerS: { title: 'lists per second' },
     listBytes: { title: 'bytes per list' },
@@ -60,7 +60,7 @@ export const seeds: Benchmark<{ trial: string; peers: number }> = {
     listedS: { title: 'seconds until all are listed' },
     cpuMs: { title: 'CPU ms per peer' },
     mb: { title: 'MB of memory, total' },
-    idleCpu: { title: 'of a CPU core, idle with 1,000 connections', isShare: true },
+    idleCpu: { title: 'share of a CPU core, idle with 1,000 connections', isShare: true },
   },
   points: (size) => [
     ...amounts[size].lists.map((peers) => ({ trial: 'list', peers })),
@@ -80,11 +80,20 @@ export const seeds: Benchmark<{ trial: string; peers: number }> = {
       numberAt(rows, column, { trial: 'storm' }, decimals);
     return {
       answer:
-        `When ${at('peers')} peers join at once, a seed registers ${at('registrationsPerS')} per ` +
-        `second and lists all of them after ${at('listedS', 1)} s. With ${formatNumber(longest)} ` +
-        `peers listed, each takes ${numberAt(lists, 'peerKb', { peers: longest }, 1)} kB of ` +
-        'memory.',
-      panels: [{ rows: lists, x: 'peers', y: 'listsPerS', isLogX: true, isLogY: true }],
+        `One seed lists ${at('peers')} stand-in peers in ${at('listedS', 1)} s if 200 of them ` +
+        `register at a time. A list of ${formatNumber(longest)} peers takes ` +
+        `${numberAt(lists, 'peerKb', { peers: longest }, 1)} kB of memory per peer, without ` +
+        'their connections.',
+      panels: [
+        {
+          title: 'A seed without sockets',
+          rows: lists,
+          x: 'peers',
+          y: 'listsPerS',
+          isLogX: true,
+          isLogY: true,
+        },
+      ],
     };
   },
   isNeededForGoals: ({ trial }) => trial === 'storm',

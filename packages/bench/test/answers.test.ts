@@ -1,0 +1,54 @@
+/** An answer is quoted alone, so it must not hide what makes a good figure worthless. */
+import { dissemination } from '@hearsay/bench/questions/dissemination';
+import { files } from '@hearsay/bench/questions/files';
+import { processes } from '@hearsay/bench/questions/processes';
+import { expect, test } from 'vitest';
+
+/** The answer for 50 processes, from one row for each rate and round. */
+function processesAnswer(...rates: [rate: number, toAllP50Ms: number, lost: number][]): string {
+  const point = { system: 'hearsay', nodes: 50, when: 'later' };
+  const rows = rates.map(([rate, toAllP50Ms, lost]) => ({ ...point, rate, toAllP50Ms, lost }));
+  return processes.conclude(rows).answer;
+}
+
+test('a rate that loses nothing but queues its messages is named only with its delay', () => {
+  const answer = processesAnswer([10, 9, 0], [200, 49, 0], [4_000, 42_400, 0]);
+  expect(answer).toContain('a median delay under 1 s is 200 per second');
+  expect(answer).toContain(
+    'At 4,000 per second, Hearsay makes 100 % of deliveries, with a median delay of 42.4 s.',
+  );
+});
+
+test('a rate does not count if any round lost a delivery or was slow', () => {
+  expect(processesAnswer([10, 9, 0], [200, 49, 0], [200, 49, 0.001])).toContain('is 10 per second');
+  expect(processesAnswer([10, 9, 0], [200, 49, 0], [200, 1_000, 0])).toContain('is 10 per second');
+  expect(processesAnswer([10, 5_000, 0])).toContain('is none');
+});
+
+test('a tiny loss at the highest rate is not rounded away', () => {
+  expect(processesAnswer([4_000, 50, 0.000_01])).toContain('makes 99.9 % of deliveries');
+});
+
+test('throughput is compared at a load that gossipsub bears, and also with the faster broker', () => {
+  const rows = [
+    { system: 'hearsay', inFlight: 64, deliveriesPerCpuS: 44_912, lost: 0 },
+    { system: 'hearsay', inFlight: 256, deliveriesPerCpuS: 54_655, lost: 0 },
+    { system: 'gossipsub', inFlight: 64, deliveriesPerCpuS: 3_010, lost: 0 },
+    { system: 'gossipsub', inFlight: 256, deliveriesPerCpuS: 2_929, lost: 0.276 },
+    { system: 'nats', inFlight: 64, deliveriesPerCpuS: 298_000, lost: 0 },
+  ].map((row) => ({ ...row, nodes: 50 }));
+  expect(dissemination.conclude(rows).answer).toContain(
+    'With 64 messages in flight, Hearsay makes 44,900 deliveries per CPU second ' +
+      '(gossipsub: 3,010, NATS: 298,000).',
+  );
+});
+
+test('file transfers are given as the range of their rounds, or as one figure', () => {
+  const point = { system: 'hearsay', holders: 1 };
+  const rows = [
+    { ...point, lossPercent: 0, mbPerS: 213, round: 1 },
+    { ...point, lossPercent: 0, mbPerS: 200, round: 2 },
+    { ...point, lossPercent: 5, mbPerS: 228, round: 1 },
+  ];
+  expect(files.conclude(rows).answer).toContain('200 to 213 MB per second, and 228 MB with 5 %');
+});

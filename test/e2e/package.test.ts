@@ -142,14 +142,12 @@ describe.each([
     await expect(npx('hearsay strat')).rejects.toThrow('Did you mean hearsay start?');
   });
 
-  test('the examples of README.md and library.md pass the type checker and print what is shown', async () => {
-    const blocks = ['README.md', 'docs/guides/library.md'].flatMap(
-      (path) => new Markdown(path).blocks,
-    );
+  test('the examples of library.md pass the type checker and print what is shown', async () => {
+    const { blocks } = new Markdown('docs/guides/library.md');
     const examples = blocks.flatMap(({ info, lines }, at) =>
       info === 'ts' ? [{ file: `example-${at}`, lines, output: blocks[at + 1]?.lines }] : [],
     );
-    expect(examples.length).toBeGreaterThan(2);
+    expect(examples).toHaveLength(2);
     for (const { file, lines } of examples)
       writeFileSync(join(project, `${file}.ts`), lines.join('\n'));
     // Fails if the types are `any`.

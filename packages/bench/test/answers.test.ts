@@ -2,6 +2,7 @@
 import { dissemination } from '@hearsay/bench/questions/dissemination';
 import { files } from '@hearsay/bench/questions/files';
 import { processes } from '@hearsay/bench/questions/processes';
+import { scaling } from '@hearsay/bench/questions/scaling';
 import { expect, test } from 'vitest';
 
 /** The answer for 50 processes, from one row for each rate and round. */
@@ -51,4 +52,11 @@ test('file transfers are given as the range of their rounds, or as one figure', 
     { ...point, lossPercent: 5, mbPerS: 228, round: 1 },
   ];
   expect(files.conclude(rows).answer).toContain('200 to 213 MB per second, and 228 MB with 5 %');
+});
+
+test('a quick run of scaling says nothing about the trials that it leaves out', () => {
+  const rows = scaling.points('quick').map((point) => ({ ...point, cpuUs: 300, fullCpuUs: 20 }));
+  expect(scaling.conclude(rows).answer).toBe(
+    'Under full load, a delivery costs 20 µs with 5 nodes and 20 µs with 10.',
+  );
 });

@@ -80,12 +80,14 @@ export const scaling: Benchmark<{ grows: string; to: number }> = {
         `${numberAt(rows, column, { grows, to })} µs with ${formatNumber(to)}`;
       return `${cost(few)} ${grows} and ${cost(many)}`;
     };
+    const underLoad = `Under full load, a delivery costs ${growth('nodes', 'fullCpuUs')}.`;
+    const steady =
+      `At ${baseline.messagesPerS} messages per second, it costs ` +
+      `${growth('neighbors', 'cpuUs')}. Trials with identical settings cost ` +
+      `${rangeOf(rows.filter(isBaseline), 'cpuUs')} µs, so small differences are noise.`;
     return {
-      answer:
-        `Under full load, a delivery costs ${growth('nodes', 'fullCpuUs')}. At ` +
-        `${baseline.messagesPerS} messages per second, it costs ${growth('neighbors', 'cpuUs')}. ` +
-        `Trials with identical settings cost ${rangeOf(rows.filter(isBaseline), 'cpuUs')} µs, so ` +
-        'small differences are noise.',
+      // A quick run varies only the number of nodes.
+      answer: rows.some(isBaseline) ? `${underLoad} ${steady}` : underLoad,
       table: named,
       panels: [
         {

@@ -225,8 +225,10 @@ test('parts of a class that were graded with other points do not merge', () => {
   });
 });
 
-test('corrections of a stored part can name an item by its id or by either title', () => {
-  const parts = partsGradedBy(releasedRubric());
+test.each([true, false])('corrections find the items of a stored part (ids: %s)', (hasIds) => {
+  const before = releasedRubric();
+  const items = before.items.map((one, index) => ({ ...one, id: rubric.items[index]?.id }));
+  const parts = partsGradedBy(hasIds ? { ...before, items } : before, rubric);
   if (!parts.ok) throw new Error(parts.error);
   const stored = parts.value[0].job.rubric;
   for (const name of ['takes-the-union', 'It takes the union of their lists', union])

@@ -51,7 +51,7 @@ export class Replay {
     const guide = homeGuideFor(played, scenario, adapter, timing);
     const isInProject = existsSync(join(projectFolder, `scenarios/${id}.yaml`));
     if (!guide.ok && !isInProject) return undefined;
-    return html`<details class="home"><summary>Reproduce this on your computer (${id})</summary>
+    return html`<details class="fold"><summary>Reproduce this on your computer (${id})</summary>
 ${
   guide.ok
     ? [guideBlock(guide.value, adapter), logsBlock(guide.value, outcomes)]

@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
+import { pluralize } from '@hearsay/common/pluralize';
 import type { PointCosts, PointsVerdict } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { Rule, Verdict } from '../judge/check.js';
@@ -39,11 +40,10 @@ export function scenarioBlock(
   const free = outcomes.filter((one) => one.verdict === 'fail' && costs?.isFree(id, one));
   const isOpen: Content = (isOnly || verdict !== 'pass' || free.length > 0) && html` open`;
   const unchecked = outcomes.filter((outcome) => wasNeverChecked(report, outcome));
-  const shown = unmetFirst(
+  const shown =
     costs === undefined
       ? outcomes.filter((outcome) => !unchecked.includes(outcome))
-      : free.filter((outcome) => costs.itemsShowing(id, outcome).length === 0),
-  );
+      : free.filter((outcome) => costs.itemsShowing(id, outcome).length === 0);
   const blockOf = (outcome: Outcome) => outcomeBlock(outcome, id, { isFree: costs !== undefined });
   const diagram = sequenceDiagramOf(report);
   const outline = outlineOf(report);
@@ -57,7 +57,7 @@ ${notes.map((note) => html`<p class="soft">Note: ${note}</p>`)}
 ${isOverloaded(strain) && html`<p class="soft">${busy}</p>`}
 ${costs === undefined && unchecked.length > 0 && html`<p>Not checked: ${namesOf(unchecked)}.</p>`}
 ${free.length > 0 && html`<p>Not met, but this costs no points: ${namesOf(free)}.</p>`}
-${shown.filter((outcome) => outcome.verdict !== 'pass').map(blockOf)}
+${unmetOf(shown).map(blockOf)}
 ${diagram.lanes.length > 0 && [drawDiagram(diagram), diagramLegend(diagram)]}
 ${
   diagram.lanesLeftOut > 0 &&
@@ -68,7 +68,7 @@ ${eventList(outline.events, ({ atMs }) => networkLink({ run: id, t: secondsAfter
   marked: evidenceOf(report),
   repeats: outline.repeats,
 })}
-${shown.filter((outcome) => outcome.verdict === 'pass').map(blockOf)}
+${metBlock(shown, blockOf)}
 ${costs !== undefined && html`<p class="soft">This scenario checks: ${namesOf(outcomes)}.</p>`}
 ${
   events.length > 0 &&
@@ -80,10 +80,21 @@ href="./${encodeURIComponent(basename(folder))}/">${basename(folder)}</a>.</p>`
 `;
 }
 
-/** The failed expectations, then the open ones, then those that are met. */
-export function unmetFirst<T extends Outcome>(outcomes: readonly T[]): T[] {
-  const order: readonly Verdict[] = ['fail', 'unknown', 'pass'];
+/** The failed expectations, then the open ones. */
+export function unmetOf<T extends Outcome>(outcomes: readonly T[]): T[] {
+  const order: readonly Verdict[] = ['fail', 'unknown'];
   return order.flatMap((wanted) => outcomes.filter(({ verdict }) => verdict === wanted));
+}
+
+/** The expectations that are met. They are folded if others are not met. */
+export function metBlock<T extends Outcome>(
+  outcomes: readonly T[],
+  blockOf: (outcome: T) => Markup,
+): Content {
+  const blocks = outcomes.filter(({ verdict }) => verdict === 'pass').map(blockOf);
+  if (blocks.length === 0 || blocks.length === outcomes.length) return blocks;
+  const title = `${pluralize(blocks.length, 'other expectation')} met`;
+  return html`<details class="fold"><summary>${title}</summary>${blocks}</details>`;
 }
 
 /** Rounded up, so that the event has happened at this moment. */

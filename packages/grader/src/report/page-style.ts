@@ -75,11 +75,12 @@ dd { overflow-wrap: anywhere; }
   background: var(--open); }
 .log .marked time { color: var(--open); }
 .outcome .soft b { color: var(--tone); font-weight: 600; }
-.home { background: none; border-radius: 7px; }
-.home + .home { margin-top: 6px; }
-.home summary { padding: 7px 12px; font-size: 14px; font-weight: 550; }
-.home > :not(summary) { margin: 0 12px 10px; }
-.home p, .home span { font-size: 14px; }
+.fold { background: none; border-radius: 7px; }
+.fold + .fold { margin-top: 6px; }
+.fold summary { padding: 7px 12px; font-size: 14px; font-weight: 550; }
+.fold > :not(summary) { margin: 0 12px 10px; }
+.fold + p { margin-top: 12px; }
+.fold p, .fold span { font-size: 14px; }
 pre, code { font: 12.5px/1.6 ui-monospace, "SF Mono", Menlo, Consolas, "DejaVu Sans Mono",
   monospace; background: var(--code); border-radius: 5px; }
 code { padding: 1px 5px; overflow-wrap: anywhere; }

@@ -8,11 +8,17 @@
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import { durationOf, formatPoints, type PointsVerdict } from '../grade/grade.js';
+import {
+  durationOf,
+  formatPoints,
+  type ItemOutcome,
+  type PointsVerdict,
+  sumOf,
+} from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import { countOf, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
 import type { GradeView, ItemView } from './grade-view.js';
-import { outcomeBlock, scenarioBlock, unmetFirst, verdictBadge } from './page-scenario.js';
+import { metBlock, outcomeBlock, scenarioBlock, unmetOf, verdictBadge } from './page-scenario.js';
 import { style } from './page-style.js';
 
 const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
@@ -85,6 +91,8 @@ function totalOf({ score, possible }: GradeView): Markup {
 export function runPage(name: string, reports: readonly ScenarioReport[]): string {
   const all = reports.flatMap(({ outcomes }) => outcomes);
   const count = (wanted: Verdict): number => countOf(all, wanted);
+  const earned = sumOf(all, ({ verdict, points }) => (verdict === 'pass' ? points : 0));
+  const possible = sumOf(all, ({ points }) => points);
   return pageOf(name, [
     html`<header><div><p class="soft">Scenarios</p><h1>${name}</h1></div>
 <p class="total"><b>${count('pass')}</b> of ${pluralize(all.length, 'expectation')} met</p>
@@ -99,7 +107,9 @@ export function runPage(name: string, reports: readonly ScenarioReport[]): strin
     ),
     html`<p class="sums"><span class="pass"><b>${count('pass')}</b> met</span>
 <span class="fail"><b>${count('fail')}</b> not met</span>
-<span class="unknown"><b>${count('unknown')}</b> open</span> ${runTimeText(reports)}</p>`,
+<span class="unknown"><b>${count('unknown')}</b> open</span>
+<span>${formatPoints(earned)} of ${formatPoints(possible)} points</span>
+${runTimeText(reports)}</p>`,
     sectionsOf(
       reports,
       ({ outcomes }) => verdictOfAll(outcomes),
@@ -167,19 +177,20 @@ function toneOf({ points, verdict }: ItemView): PointsVerdict {
 function itemBlock(item: ItemView, id: string, { replay, costs }: GradeView): Markup {
   const { title, label, pointsText, staffNote, uncheckedNote, outcomes } = item;
   const tone = toneOf(item);
-  const unmet = outcomes.filter((outcome) => outcome.verdict !== 'pass');
+  const unmet = unmetOf(outcomes);
+  const blockOf = (outcome: ItemOutcome): Markup => {
+    const { scenario } = outcome;
+    const done = replay.doneBefore(outcome, scenario);
+    const isFree = costs.isFree(scenario, outcome);
+    return outcomeBlock(outcome, scenario, { isApart: true, done, isFree });
+  };
   const scenarios = [...new Set(unmet.map(({ scenario }) => scenario))];
   return html`<details class="${tone}"${item.explanation !== '' && html` open`}>
 <summary>${verdictBadge(tone, label)}<h3>${title}</h3>
 <span class="points">${pointsText}</span></summary>
 <div class="body" id="${id}">
 ${staffNote && html`<p class="outcome">${staffNote}</p>`}
-${unmetFirst(outcomes).map((outcome) => {
-  const { scenario } = outcome;
-  const done = replay.doneBefore(outcome, scenario);
-  const isFree = costs.isFree(scenario, outcome);
-  return outcomeBlock(outcome, scenario, { isApart: true, done, isFree });
-})}
+${unmet.map(blockOf)}
 ${scenarios.map((scenario) =>
   replay.homeBlock(
     unmet.filter((outcome) => outcome.scenario === scenario),
@@ -187,6 +198,7 @@ ${scenarios.map((scenario) =>
   ),
 )}
 ${uncheckedNote && html`<p class="outcome">${uncheckedNote}</p>`}
+${metBlock(outcomes, blockOf)}
 </div></details>
 `;
 }

@@ -70,7 +70,7 @@ test('every link of the page has a target, and all ids are different', () => {
 test('items with lost or open points are expanded and show their evidence', () => {
   const page = gradePage(gradeView(sampleGrade()));
   const [requirements = ''] = page.split('<h2>What happened</h2>');
-  const items = [...requirements.matchAll(/<details class="(\w+)"( open)?>/g)];
+  const items = [...requirements.matchAll(/<details class="(?!fold)(\w+)"( open)?>/g)];
   expect(items.map(([, verdict, open]) => [verdict, open !== undefined])).toEqual([
     ...[
       ['fail', true],
@@ -91,7 +91,8 @@ test('items with lost or open points are expanded and show their evidence', () =
 
 /** The headings of a page and the verdicts of its expectations, as a reader meets them. */
 function outlineOf(page: string): string[] {
-  const parts = /<p class="(total)"|<h[23]>([^<]*)|<dd class="soft"><b>([^<]*)|class="(scene)"/g;
+  const parts =
+    /<p class="(total)"|<h[23]>([^<]*)|<dd class="soft"><b>([^<]*)|class="(scene|fold)"/g;
   return [...page.matchAll(parts)].map((match) => match.slice(1).join(''));
 }
 
@@ -109,22 +110,31 @@ test('a grade shows the points, the largest loss, what is open, and only then wh
   ]);
 });
 
-test('an item shows its failed expectation before those that are met', () => {
+test('an item shows its failed expectation first, and folds those that are met', () => {
   const shownBy = ['killed-peer/reports-dead', 'killed-peer/removed'];
   const rubric = { title: 'A', scenarios: [], items: [{ item: 'Both', points: 1, shownBy }] };
   const outline = outlineOf(gradePage(gradeView(gradeOf('Ann', rubric, sampleReports()))));
-  expect(outline.slice(1, 6)).toEqual(['Not met', 'Both', 'not met', 'met', 'What happened']);
+  expect(outline.slice(1, 6)).toEqual(['Not met', 'Both', 'not met', 'fold', 'met']);
 });
 
 test('a run shows failed and open scenarios first, and their reasons before their diagrams', () => {
   const reports = sampleReports().map((one) => ({ ...one, title: one.id }));
   expect(outlineOf(runPage('three', reports))).toEqual([
     'total',
-    ...['Not met', 'killed-peer', 'not met', 'not met', 'scene', 'met'],
-    ...['Open', 'stopped-peer', 'open', 'scene', 'met'],
+    ...['Not met', 'killed-peer', 'not met', 'not met', 'scene', 'fold', 'met'],
+    ...['Open', 'stopped-peer', 'open', 'scene', 'fold', 'met'],
     ...['Met', 'gossip', 'scene', 'met', 'met'],
     'How to read this page',
   ]);
+});
+
+test('a run shows the points of the expectations that are met', () => {
+  const outcomes = [
+    outcome('listed', { points: 3 }),
+    outcome('removed', { points: 2, verdict: 'fail' }),
+    outcome('not-reported', { points: 4, verdict: 'unknown' }),
+  ];
+  expect(runPage('one', [report('one', { outcomes })])).toContain('3 of 9 points');
 });
 
 test('a scenario whose points are all earned is met, and its other failure costs nothing', () => {

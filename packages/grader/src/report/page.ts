@@ -8,18 +8,13 @@
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import {
-  durationOf,
-  formatPoints,
-  type ItemOutcome,
-  type PointsVerdict,
-  sumOf,
-} from '../grade/grade.js';
+import { durationOf, formatPoints, type ItemOutcome, type PointsVerdict } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import { countOf, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
 import type { GradeView, ItemView } from './grade-view.js';
 import { metBlock, outcomeBlock, scenarioBlock, unmetOf, verdictBadge } from './page-scenario.js';
 import { style } from './page-style.js';
+import { pointsOfRun } from './scenario-lines.js';
 
 const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
@@ -91,8 +86,6 @@ function totalOf({ score, possible }: GradeView): Markup {
 export function runPage(name: string, reports: readonly ScenarioReport[]): string {
   const all = reports.flatMap(({ outcomes }) => outcomes);
   const count = (wanted: Verdict): number => countOf(all, wanted);
-  const earned = sumOf(all, ({ verdict, points }) => (verdict === 'pass' ? points : 0));
-  const possible = sumOf(all, ({ points }) => points);
   return pageOf(name, [
     html`<header><div><p class="soft">Scenarios</p><h1>${name}</h1></div>
 <p class="total"><b>${count('pass')}</b> of ${pluralize(all.length, 'expectation')} met</p>
@@ -108,7 +101,7 @@ export function runPage(name: string, reports: readonly ScenarioReport[]): strin
     html`<p class="sums"><span class="pass"><b>${count('pass')}</b> met</span>
 <span class="fail"><b>${count('fail')}</b> not met</span>
 <span class="unknown"><b>${count('unknown')}</b> open</span>
-<span>${formatPoints(earned)} of ${formatPoints(possible)} points</span>
+${pointsOfRun(all).map((text) => html`<span>${text}</span>`)}
 ${runTimeText(reports)}</p>`,
     sectionsOf(
       reports,

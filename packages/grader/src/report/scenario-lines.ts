@@ -131,15 +131,9 @@ export function summaryLines(
 ): string[] {
   const outcomes = reports.flatMap((report) => report.outcomes);
   const count = (wanted: Verdict): number => countOf(outcomes, wanted);
-  const earned = sumOf(outcomes, ({ verdict, points }) => (verdict === 'pass' ? points : 0));
-  const possible = sumOf(outcomes, ({ points }) => points);
   const parts = [
     `${count('pass')} of ${pluralize(outcomes.length, 'expectation')} met`,
-    // Without a rubric each expectation is worth one point, so the points would only repeat the
-    // count.
-    ...(outcomes.every((outcome) => outcome.points === 1)
-      ? []
-      : [`${earned} of ${pluralize(possible, 'point')}`]),
+    ...pointsOfRun(outcomes),
     ...(count('fail') === 0 ? [] : [`${count('fail')} failed`]),
     ...(count('unknown') === 0 ? [] : [`${count('unknown')} open`]),
     pluralize(reports.length, 'scenario'),
@@ -147,4 +141,12 @@ export function summaryLines(
   ];
   const lines = wrap(parts.join(' · '), columns);
   return lines.map((line) => colorize(line, verdictOfAll(outcomes), colors));
+}
+
+/** `21 of 24 points`; nothing if each expectation is worth one point, as that repeats the count. */
+export function pointsOfRun(outcomes: readonly Outcome[]): string[] {
+  if (outcomes.every(({ points }) => points === 1)) return [];
+  const earned = sumOf(outcomes, ({ verdict, points }) => (verdict === 'pass' ? points : 0));
+  const possible = sumOf(outcomes, ({ points }) => points);
+  return [`${earned} of ${pluralize(possible, 'point')}`];
 }

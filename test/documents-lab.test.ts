@@ -1,11 +1,11 @@
 /**
- * The reference tables of scenarios.md, grading.md and adapters.md are the schemas, row by row: to
- * change a row, change its description in the schema. Every YAML file that they show can be read.
+ * The tables of scenario-files.md and adapter-files.md are the schemas, row by row: to change a row,
+ * change its description in the schema. Every YAML file that the guides show can be read.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { correctionsSchema } from '@hearsay/grader/grade/corrections';
-import { loadRubric, rubricSchema } from '@hearsay/grader/grade/rubric';
+import { rubricSchema } from '@hearsay/grader/grade/rubric';
 import type { Check } from '@hearsay/grader/judge/check';
 import { checks } from '@hearsay/grader/judge/check-registry';
 import { adapterSchema, placeholders } from '@hearsay/grader/program/adapters/adapter';
@@ -18,15 +18,13 @@ import {
   provocations,
   scenarioSchema,
 } from '@hearsay/grader/run/scenario/scenario';
-import { loadVariations, selftestMarkdown } from '@hearsay/grader/selftest/selftest';
 import { parseYaml } from '@hearsay/grader/yaml/yaml-file';
 import { expect, test } from 'vitest';
 import { codeIn, Markdown, plain, root } from './markdown.js';
 
-const scenarios = new Markdown('docs/guides/scenarios.md');
-const grading = new Markdown('docs/guides/grading.md');
-const classes = new Markdown('docs/guides/grading-a-class.md');
-const adapters = new Markdown('docs/guides/adapters.md');
+const scenarios = new Markdown('docs/reference/scenario-files.md');
+const adapters = new Markdown('docs/reference/adapter-files.md');
+const guide = (name: string): Markdown => new Markdown(`docs/guides/${name}.md`);
 
 /** The rows of one table below a heading. */
 function rowsBelow(document: Markdown, heading: string, index = 0): readonly (readonly string[])[] {
@@ -48,12 +46,16 @@ function described(schema: Schema): Described {
   return schema.toJSONSchema({ io: 'input', unrepresentable: 'any' }) as Described;
 }
 
-/** Every part of a file with its description; a point leads into a part. */
+/**
+ * Every part of a file with its description; a point leads into a part. A part that only groups
+ * others needs no description.
+ */
 function partsOf({ properties = {} }: Described, prefix = ''): [string, string][] {
-  return Object.entries(properties).flatMap(([key, part]) => [
-    [`${prefix}${key}`, part.description ?? ''],
-    ...partsOf(part.items || part, `${prefix}${key}.`),
-  ]);
+  return Object.entries(properties).flatMap(([key, part]) => {
+    const inner = partsOf(part.items || part, `${prefix}${key}.`);
+    if (part.description === undefined && inner.length > 0) return inner;
+    return [[`${prefix}${key}`, part.description ?? ''], ...inner];
+  });
 }
 
 /** A value as a YAML file, with a text written into the place that a path leads to. */
@@ -81,7 +83,7 @@ function asYaml(text: string): string {
 
 /**
  * Compares a table of parts with a schema: the parts, what they say, and that nothing changes where
- * the stated default is written out.
+ * the stated default is written out. It stands in a third column, or in brackets after the meaning.
  */
 function compare(
   rows: readonly (readonly string[])[],
@@ -90,9 +92,13 @@ function compare(
   minimal: unknown,
   prefix: readonly string[] = [],
 ): void {
-  expect(rows.map(([part = '', says = '']) => [plain(part), says])).toEqual(parts);
+  const cells = rows.map(([part = '', says = '', third]) => {
+    const [, meaning = says, stated = third] = /^(.*) \(default: (.*)\)$/.exec(says) ?? [];
+    return [part, meaning, stated];
+  });
+  expect(cells.map(([part = '', says]) => [plain(part), says])).toEqual(parts);
   const usual = read(fileOf(minimal), schema);
-  for (const [part = '', , stated = ''] of rows) {
+  for (const [part = '', , stated = ''] of cells) {
     const texts = codeIn(stated).map(asYaml);
     if (texts.length === 0) continue;
     const path = [...prefix, ...plain(part).split('.')];
@@ -105,12 +111,12 @@ const leastScenario = { title: 'A scenario', steps: [{ start: 'everything' }] };
 const leastAdapter = { name: 'A program', seed: { run: 'seed' }, peer: { run: 'peer' } };
 const leastRubric = { title: 'A rubric', items: [{ item: 'x', points: 1, 'shown-by': ['a/b'] }] };
 
-test("scenarios.md's table of a file is its schema, with the defaults", () => {
+test("scenario-files.md's table of a file is its schema, with the defaults", () => {
   const parts = partsOf(described(scenarioSchema)).filter(([part]) => !part.startsWith('steps.'));
-  compare(rowsBelow(scenarios, 'The file'), parts, scenarioSchema, leastScenario);
+  compare(rowsBelow(scenarios, 'Keys'), parts, scenarioSchema, leastScenario);
 });
 
-test("scenarios.md's tables of steps have all actions and what goes with them, with examples", () => {
+test("scenario-files.md's tables of steps have all actions and what goes with them, with examples", () => {
   const { properties = {} } = described(scenarioSchema).properties?.steps?.items || {};
   const says = (key: string): string => properties[key]?.description ?? '';
   const keyOf = (example = ''): string => plain(example).split(':')[0] as string;
@@ -138,7 +144,7 @@ test("scenarios.md's tables of steps have all actions and what goes with them, w
   }
 });
 
-test("scenarios.md's tables of guests are the manners and provocations", () => {
+test("scenario-files.md's tables of guests are the manners and provocations", () => {
   const written = [0, 1].map((index) =>
     Object.fromEntries(
       rowsBelow(scenarios, 'Guests', index).map(([name = '', says]) => [plain(name), says]),
@@ -147,20 +153,26 @@ test("scenarios.md's tables of guests are the manners and provocations", () => {
   expect(written).toEqual([manners, provocations]);
 });
 
-test("scenarios.md's table of expectations is the vocabulary", () => {
-  const rows = Object.entries(checks).map(([name, check]: [string, Check]) => [
-    `\`${name}\``,
-    check.rules.length === 16 ? 'any' : check.rules.join(' '),
-    check.expected,
-    check.holds === 'once' ? 'by its deadline' : 'to the end',
-    Object.entries(check.takes)
-      .map(([key, meaning]) => `\`${key}\`: ${meaning}`)
-      .join('<br>'),
-  ]);
-  expect(rowsBelow(scenarios, 'Expectations')).toEqual(rows);
+const vocabulary: [string, Check][] = Object.entries(checks);
+
+test.each([
+  ['Expectations with a deadline', 'once'],
+  ['Expectations that hold until the end', 'always'],
+])('the table "%s" of scenario-files.md has all such expectations', (heading, holds) => {
+  const rows = vocabulary
+    .filter(([, check]) => check.holds === holds)
+    .map(([name, { expected }]) => [`\`${name}\``, expected]);
+  expect(rowsBelow(scenarios, heading)).toEqual(rows);
 });
 
-test('scenarios.md says the intervals of a quick network as they are', () => {
+test('scenario-files.md says what `count` means to each expectation that takes it', () => {
+  const rows = vocabulary.flatMap(([name, { takes }]) =>
+    takes.count === undefined ? [] : [[`\`${name}\``, takes.count]],
+  );
+  expect(rowsBelow(scenarios, 'Expectations that take a count')).toEqual(rows);
+});
+
+test('scenario-files.md says the intervals of a quick network as they are', () => {
   const tellable = { run: 'x {gossip-seconds} {gossip-count} {liveness-seconds}' };
   const adapter = adapterSchema.parse({ ...leastAdapter, peer: tellable });
   const { timing } = timingOf(adapter, scenarioSchema.parse(leastScenario));
@@ -170,12 +182,13 @@ test('scenarios.md says the intervals of a quick network as they are', () => {
   expect(text).toContain(`a liveness request every ${livenessMs / 1_000} s`);
 });
 
-test("grading.md's table of a rubric is its schema", () => {
-  const parts = partsOf(described(rubricSchema));
-  compare(rowsBelow(grading, 'Points'), parts, rubricSchema, leastRubric);
+test("scenario-files.md's table of a rubric is its schema", () => {
+  // Advice has the keys of an item.
+  const parts = partsOf(described(rubricSchema)).filter(([part]) => !part.startsWith('advice.'));
+  compare(rowsBelow(scenarios, 'Rubric keys'), parts, rubricSchema, leastRubric);
 });
 
-test("adapters.md's tables of an adapter are its schema, with the defaults", () => {
+test("adapter-files.md's tables of an adapter are its schema, with the defaults", () => {
   const parts = partsOf(described(adapterSchema));
   // Seeds and peers are started alike; messages and log lines have tables of their own.
   const own = parts.filter(([part]) => !/^(peer|dialect|lines)\./.test(part));
@@ -184,7 +197,7 @@ test("adapters.md's tables of an adapter are its schema, with the defaults", () 
     parts
       .filter(([part]) => part.startsWith(home))
       .map(([part, says]) => [part.slice(home.length), says]);
-  const dialect = rowsBelow(adapters, 'Dialect');
+  const dialect = rowsBelow(adapters, 'Message formats');
   compare(dialect, within('dialect.'), adapterSchema, leastAdapter, ['dialect']);
   const lines = within('lines.').filter(([part]) => part.includes('.'));
   expect(rowsBelow(adapters, 'Log lines').map(([part = '', says]) => [plain(part), says])).toEqual(
@@ -192,32 +205,13 @@ test("adapters.md's tables of an adapter are its schema, with the defaults", () 
   );
 });
 
-test("adapters.md's tables of fields are those that adapters may use", () => {
-  const written = [0, 1].map((index) =>
+test("adapter-files.md's tables of fields are those that adapters may use", () => {
+  const written = ['Fields in commands', 'Fields in templates'].map((heading) =>
     Object.fromEntries(
-      rowsBelow(adapters, 'Fields in braces', index).map(([name = '', says]) => [
-        plain(name).slice(1, -1),
-        says,
-      ]),
+      rowsBelow(adapters, heading).map(([name = '', says]) => [plain(name).slice(1, -1), says]),
     ),
   );
   expect(written).toEqual([placeholders, fieldMeanings]);
-});
-
-test("grading.md's table of the self-test is what is promised of the reference and its mutants", () => {
-  const rubric = loadRubric(join(root, 'rubrics/2025.yaml'));
-  if (!rubric.ok) throw new Error(JSON.stringify(rubric.error));
-  const file = join(root, 'packages/lab/reference/mutants.yaml');
-  const variations = loadVariations(file, rubric.value);
-  if (!variations.ok) throw new Error(JSON.stringify(variations.error));
-  const promised = variations.value.map((variation) => {
-    const { items } = variation.rubric ?? rubric.value;
-    const kept = items.filter(({ item }) => !variation.loses.includes(item));
-    const earned = kept.reduce((sum, { points }) => sum + points, 0);
-    return { variation, lost: variation.loses, open: [], earned, isAsPromised: true, reports: [] };
-  });
-  const text = readFileSync(join(root, grading.path), 'utf8');
-  expect(text).toContain(`\n\n${selftestMarkdown(promised).join('\n')}\n\n`);
 });
 
 const schemas: readonly [sign: RegExp, schema: Schema][] = [
@@ -227,7 +221,7 @@ const schemas: readonly [sign: RegExp, schema: Schema][] = [
   [/^/, correctionsSchema],
 ];
 
-test.each([scenarios, grading, classes])(
+test.each(['scenarios', 'grading-a-class'].map(guide))(
   'every YAML file that $path shows can be read',
   ({ blocks }) => {
     const files = new Map<string, string>();
@@ -245,7 +239,7 @@ test.each([scenarios, grading, classes])(
 );
 
 test("adapters.md's example of an adapter is that of the reference submission", () => {
-  const example = adapters.blocks.find(({ lines }) => lines[0] === 'name: reference');
+  const example = guide('adapters').blocks.find(({ lines }) => lines[0] === 'name: reference');
   const file = readFileSync(join(root, 'packages/lab/reference/adapter.yaml'), 'utf8');
   expect(example?.lines.join('\n')).toBe(file.replaceAll(/^#.*\n/gm, '').trim());
 });

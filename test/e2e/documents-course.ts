@@ -5,7 +5,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { Markdown, root } from '../markdown.js';
+import { root } from '../markdown.js';
 
 const linked = [
   '.npmrc',
@@ -42,10 +42,6 @@ export function setUpCourse(folder: string): string {
   write('adapters/ours.yaml', read('packages/lab/reference/adapter.yaml'));
   write('worksheet.csv', worksheet);
   write('quick/registration.yaml', quickScenario);
-  const ours = new Markdown('docs/guides/grading.md').blocks.find(
-    ({ info }) => info === 'yaml ours.yaml',
-  );
-  write('ours.yaml', quickRubric(ours?.lines.join('\n') ?? '', 'quick'));
   for (const path of ['rubrics/2024.yaml', 'rubrics/2025.yaml']) {
     write(path, quickRubric(read(path), '../quick'));
   }

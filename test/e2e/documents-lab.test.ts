@@ -22,10 +22,7 @@ const shortcuts: readonly [RegExp, string][] = [
   // CI runs the first 300 plans of each kind.
   [/( fuzz .*--runs) 20/, '$1 2'],
   // Both parts of two. Exit code 1 says that a submission has no grade.
-  [
-    /^(.*)3\/20(.*)$/,
-    'for n in 1 2; do HEARSAY_RUBRIC=ours.yaml $1$n/2$2 || [ $? = 1 ] || exit 2; done',
-  ],
+  [/^(.*)3\/20(.*)$/, 'for n in 1 2; do $1$n/2$2 || [ $? = 1 ] || exit 2; done'],
   [/-of-20$/, '-of-2'],
   // The reader's copy of the default rubric is cut down to one scenario.
   [/ grade \.\.\/mine /, '$&--rubric rubrics/2025.yaml '],
@@ -85,9 +82,9 @@ const recipes: readonly Recipe[] = [
     command: / merge /,
     exits: [1],
     check: (read) => {
-      expect(read('runs/class-class/marks.csv')).toMatch(/^Garcia Maria,.*\b10\b/m);
+      expect(read('runs/class-class/marks.csv')).toMatch(/^Garcia Maria,.*\b100\b/m);
       const report = read('runs/class-class/reports/Kim-Jun/report.html');
-      expect(report, 'corrections.yaml counts').toContain('the same random seed every second');
+      expect(report, 'corrections.yaml counts').toContain('the loop sends eleven messages');
     },
   },
   {

@@ -71,7 +71,7 @@ export function draftAdapter(start: StartKeys, observation: Observation): Draft 
   const { name, build, seed, peer, ...settings } = start;
   const lines = [
     '# Drafted by `lab adapt` from a run of the program. Compare each line with its example, then',
-    '# delete these comments. docs/guides/adapters.md explains all keys.',
+    '# delete these comments. docs/guides/adapters.md explains how to correct them.',
     ...entries({ name, ...(build !== undefined && { build }) }),
     ...entries({ seed: { ...seed, ...logOf(logs.seed) }, peer: { ...peer, ...logOf(logs.peer) } }),
     ...entries(withoutDefaults(settings)),

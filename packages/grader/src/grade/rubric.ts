@@ -1,7 +1,7 @@
 /**
  * Reads rubrics: the items that one edition of the assignment requires, and their points. Several
  * rubrics can weigh the same scenarios differently. This schema defines `rubrics/*.yaml`, and its
- * descriptions are the reference in docs/guides/grading.md.
+ * descriptions are the reference in docs/reference/scenario-files.md.
  */
 
 import { basename, dirname, join, resolve } from 'node:path';
@@ -21,39 +21,42 @@ const references = z
   .min(1);
 
 const names = {
-  id: text.optional().describe('its name in corrections, which stays when the title changes'),
-  formerly: z.array(text).optional().describe('its earlier titles or ids, for older corrections'),
+  id: text.optional().describe("the item's name in corrections"),
+  formerly: z
+    .array(text)
+    .optional()
+    .describe('earlier titles or ids, which corrections may still use'),
 };
 
 export const rubricSchema = z.strictObject({
-  title: text.describe('the edition, as reports name it'),
-  scenarios: text
-    .default('../scenarios')
-    .describe('the folder of the scenarios, from the folder of this file on'),
+  title: text.describe("the rubric's name in reports"),
+  scenarios: text.default('../scenarios').describe("the scenarios' folder, relative to this file"),
   items: z
     .array(
       z.strictObject({
         ...names,
-        item: text.describe('the requirement, as a student reads it'),
-        points: z.number().positive().max(pointsMax).describe('what it is worth, all or nothing'),
-        'split-from': text
-          .optional()
-          .describe('id of the item that this one was split from; its old title may mean both'),
-        'shown-by': references.describe('the expectations that must all be met for it'),
+        item: text.describe('the title that students read'),
+        points: z
+          .number()
+          .positive()
+          .max(pointsMax)
+          .describe('the points, earned or lost as a whole'),
+        'split-from': text.optional().describe('the id of the item from which this item was split'),
+        'shown-by': references.describe('the expectations that must all be met'),
       }),
     )
     .min(1)
-    .describe('the requirements of the edition'),
+    .describe('the requirements'),
   advice: z
     .array(
       z.strictObject({
         ...names,
-        item: text.describe('what would be better, as a student reads it'),
-        'shown-by': references.describe('the expectations that show it'),
+        item: text.describe('the suggestion that students read'),
+        'shown-by': references.describe('the expectations that test the suggestion'),
       }),
     )
     .default([])
-    .describe('advice: not required, and without points'),
+    .describe('suggestions, written like items without points'),
 });
 
 /** One requirement; without points it is advice. */

@@ -147,20 +147,20 @@ export type WireEvent = {
  * the role that logs the event.
  */
 export const logEvents = {
-  registered: 'seed: a peer has registered',
-  removed: 'seed: a peer was removed from the list',
-  'dead-heard': 'seed: a dead-node message was received',
-  list: 'peer: the list received from a seed',
-  union: 'peer: the union of all lists',
-  neighbor: 'peer: a new neighbor',
-  lost: 'peer: a lost neighbor',
-  made: 'peer: a gossip message of its own',
-  received: 'peer: the first receipt of a gossip message',
-  'ml-entry': 'peer: an entry of the message list',
-  reported: 'peer: a dead-node message that it sends',
-  'cut-off': 'peer: it has lost its last neighbor',
-  stranger: 'peer: a known address uses a different key, and is refused',
-  moved: 'peer: a known key uses a new address',
+  registered: 'seed: a peer registered',
+  removed: 'seed: the seed removed a peer',
+  'dead-heard': 'seed: a dead-node message arrived',
+  list: "peer: a seed's list arrived",
+  union: 'peer: the peer merged the lists',
+  neighbor: 'peer: the peer gained a neighbor',
+  lost: 'peer: the peer lost a neighbor',
+  made: 'peer: the peer generated a message',
+  received: 'peer: the peer received a new message',
+  'ml-entry': 'peer: the peer added a Message List entry',
+  reported: 'peer: the peer sent a dead-node message',
+  'cut-off': 'peer: the peer lost its last neighbor',
+  stranger: 'peer: the peer refused a known address with a different key',
+  moved: 'peer: a known key appeared at a new address',
 } as const;
 
 export type LogEventName = keyof typeof logEvents;

@@ -210,7 +210,7 @@ export function selftestFailures(
     });
 }
 
-/** The table as Markdown, for docs/guides/grading.md. */
+/** The table as Markdown, with what is different in each variation. */
 export function selftestMarkdown(results: readonly VariationResult[]): string[] {
   const rows = results.map(
     ({ variation: { name, about }, lost, earned }) =>

@@ -1,7 +1,7 @@
 /**
  * An adapter describes how to start, feed and read one implementation of the assignment, so that it
  * can be judged unchanged. This schema is the grammar of the YAML file; its descriptions become the
- * reference in docs/guides/adapters.md.
+ * reference in docs/reference/adapter-files.md.
  *
  * Texts with `{fields}` are templates, which the lab fills in or reads back (`template.ts`).
  * Command lines use the {@link placeholders}.
@@ -19,47 +19,40 @@ export const messagesMax = 1_000_000;
 /** Usable in command lines, answers, file names and replacements. */
 export const placeholders = {
   submission: "absolute path of the submission's folder",
-  folder: 'folder that this node runs in',
-  ip: 'IP of the node',
-  port: 'port that the node listens on',
-  neighbors: 'addresses of its neighbors, if the scenario has links: `IP:port,IP:port`',
-  'neighbor-ports': 'only the ports of its neighbors: `5010,5020`',
-  advertised:
-    'address that the node announces to others, for programs that encrypt, sign or hash ' +
-    'addresses, or share files; the lab then changes no message (only on Linux)',
-  shared: 'folder with the files that the node shares',
-  file: 'in `fetching`: name of the file',
-  'config-file': 'path of the file that lists the seeds',
-  'seeds-count': 'number of seeds in the network',
-  'gossip-seconds': 'seconds between two messages of the node',
-  'gossip-count': 'number of messages that the node makes',
-  'liveness-seconds': 'seconds between two liveness requests',
-  strikes: 'unanswered requests after which a neighbor counts as dead',
+  folder: "the node's working folder",
+  ip: "the node's IP address",
+  port: "the node's port",
+  neighbors: "the node's fixed neighbors, as `IP:port,IP:port`",
+  'neighbor-ports': 'the ports of these neighbors, as `5010,5020`',
+  advertised: 'the address to announce, for programs that sign addresses or share files',
+  shared: "the folder of the node's shared files",
+  file: "the file's name, in `fetching`",
+  'config-file': 'path of the config file',
+  'seeds-count': 'number of seeds',
+  'gossip-seconds': 'the gossip interval',
+  'gossip-count': 'number of messages to generate',
+  'liveness-seconds': 'the liveness interval',
+  strikes: 'missed replies after which a neighbor is dead',
 } as const;
 
 const text = z.string().min(1);
 const texts = z.union([text, z.array(text).min(1)]).transform((one) => [one].flat());
 
 const answer = z.strictObject({
-  after: z.string().describe('prompt, or part of it; empty if the program reads without asking'),
-  type: z.string().describe('input line for that prompt, without the line end; may contain fields'),
+  after: z.string().describe('part of the prompt, or empty if there is no prompt'),
+  type: z.string().describe('the line that the lab types'),
 });
 
 const program = z.strictObject({
-  run: text.describe('command line; split into words like in a shell, but run without one'),
+  run: text.describe('the command line, which runs without a shell'),
   joining: text
     .optional()
-    .describe('additional arguments if the node joins through others: `--connect {neighbors}`'),
-  fetching: text
-    .optional()
-    .describe('console command that fetches a file from another node: `get {file}`'),
-  answers: z.array(answer).default([]).describe('answers to prompts, in order'),
+    .describe('extra arguments for joining through other peers: `--connect {neighbors}`'),
+  fetching: text.optional().describe('the line to type to fetch a file: `get {file}`'),
+  answers: z.array(answer).default([]).describe("answers to the program's prompts, in order"),
   log: texts
     .default(['stdout'])
-    .describe(
-      'where it logs: `stdout` for all of its output, or files in its folder; `*` in a ' +
-        'name matches anything',
-    ),
+    .describe('`stdout`, or the names of log files, with `*` as a wildcard'),
 });
 
 const lineTemplates = z.union([z.literal('never'), texts]);
@@ -72,36 +65,26 @@ function eventTemplates(role: NodeRole) {
 }
 
 export const adapterSchema = z.strictObject({
-  name: text.describe('name of the program in reports'),
-  build: text
-    .optional()
-    .describe(
-      'build command, such as a compiler; runs in copies of the submission, once for each set ' +
-        'of values that `replace` writes',
-    ),
-  prepare: text
-    .optional()
-    .describe("command that prepares each node's folder, for example by generating its key"),
+  name: text.describe("the program's name in reports"),
+  build: text.optional().describe('a command that compiles the submission'),
+  prepare: text.optional().describe("a command that runs first in each node's folder"),
   folder: z
     .enum(['own', 'shared'])
     .default('own')
-    .describe(
-      '`own`: each node runs in its own copy of the submission; `shared`: all run in one, ' +
-        'and lines of a shared log only count if they name their writer (`{node}`)',
-    ),
+    .describe('`own` gives each node its own folder, and `shared` runs all nodes in one'),
   copy: z
     .boolean()
     .default(true)
     .describe(
-      'whether nodes run in a copy of the submission; otherwise they run in an empty ' +
-        'folder, and the command finds the program through `{submission}`',
+      "whether a node's folder starts as a copy of the submission. If not, the folder is " +
+        'empty',
     ),
-  seed: program.optional().describe('how to start a seed; leave out for programs without seeds'),
-  peer: program.describe('how to start a peer'),
+  seed: program.optional().describe('how to start a seed, if the program has seeds'),
+  peer: program.describe('how to start a peer, with the same keys as `seed`'),
   transport: z
     .enum(['tcp', 'udp'])
     .default('tcp')
-    .describe('how peers gossip: over TCP, or over UDP with one message per datagram'),
+    .describe('whether peers gossip over `tcp` or `udp`'),
   'one-process-for-all-seeds': z
     .boolean()
     .default(false)
@@ -110,118 +93,93 @@ export const adapterSchema = z.strictObject({
   relayed: z
     .boolean()
     .default(true)
-    .describe(
-      'whether connections pass through the lab, which records all messages; otherwise the ' +
-        'program is judged only by its logs',
-    ),
+    .describe('whether connections pass through the lab. If not, only logs are judged'),
   'own-ips': z
     .boolean()
     .default(false)
-    .describe(
-      'whether each node gets its own IP instead of 127.0.0.1 (only on Linux); for ' +
-        'programs that identify nodes by IP, or `ping` them',
-    ),
+    .describe('whether each node gets its own IP address instead of 127.0.0.1'),
   encrypted: z
     .boolean()
     .default(false)
-    .describe(
-      'whether connections are encrypted: the lab forwards them unread, identifies nodes ' +
-        'by their own IPs (only on Linux), and judges by the logs',
-    ),
+    .describe('whether connections are encrypted. If so, only logs are judged'),
   'port-digits': z
     .union([z.literal(4), z.literal(5)])
     .default(5)
-    .describe('number of digits of all ports; some programs assume four'),
+    .describe('number of digits in each port, 4 or 5'),
   environment: z
     .record(text, z.string())
     .default({})
-    .describe('environment variables; values may contain fields'),
+    .describe('environment variables for the nodes'),
   config: z
     .strictObject({
-      file: text.default('config.txt').describe("file name, relative to the node's folder"),
-      line: text.default('{ip}:{port}').describe("format of a seed's line"),
-      first: z.string().optional().describe('first line, for example the header of a CSV file'),
-      'last-newline': z.boolean().default(true).describe('whether the last line has a line end'),
+      file: text.default('config.txt').describe('name of the config file, which lists the seeds'),
+      line: text.default('{ip}:{port}').describe("format of each seed's line"),
+      first: z.string().optional().describe('a header line for the config file'),
+      'last-newline': z
+        .boolean()
+        .default(true)
+        .describe('whether the config file ends with a newline'),
     })
-    .prefault({})
-    .describe('file that lists the seeds'),
+    .prefault({}),
   replace: z
     .array(
       z.strictObject({
-        in: text.describe('file of the submission'),
-        find: text.describe('exact text to replace'),
+        in: text.describe('a source file that the lab changes in its copy of the submission'),
+        find: text.describe('the exact text to replace'),
         with: z
           .string()
           .describe(
-            'replacement in the copy; may contain fields, but no paths if there is a `build` ' +
-              'command',
+            'the new text, which may contain fields. If there is a `build` command, path fields ' +
+              'such as `{folder}` are not allowed',
           ),
       }),
     )
-    .default([])
-    .describe("changes to the program's source, for example to replace hard-coded addresses"),
+    .default([]),
   timing: z
     .strictObject({
-      gossip: fixedDurationText.default(5_000).describe('time between two messages of a node'),
+      gossip: fixedDurationText.default(5_000).describe("the program's own gossip interval"),
       'gossip-count': z
         .int()
         .min(0)
         .max(messagesMax)
         .default(10)
-        .describe('number of messages a node makes; 0: no limit'),
-      liveness: fixedDurationText.default(13_000).describe('time between two liveness requests'),
+        .describe('number of messages that a peer generates, or 0 for no limit'),
+      liveness: fixedDurationText.default(13_000).describe("the program's own liveness interval"),
       strikes: z
         .int()
         .min(1)
         .max(1_000)
         .default(3)
-        .describe('unanswered requests after which a neighbor counts as dead'),
+        .describe('missed replies after which a neighbor is dead'),
       'reply-timeout': fixedDurationText
         .optional()
-        .describe(
-          'how long it waits for the answer to a liveness request, if this does not change with ' +
-            'the interval',
-        ),
+        .describe("the program's timeout for a liveness reply, if that timeout is fixed"),
     })
-    .prefault({})
-    .describe(
-      "the program's own intervals; the lab chooses those whose fields are used in a " +
-        'command line or replacement',
-    ),
+    .prefault({}),
   'starts-within': fixedDurationText
     .default(10_000)
     .describe('time limit for a node to start listening'),
-  'starts-apart': fixedDurationText.default(250).describe('pause between the starts of two peers'),
+  'starts-apart': fixedDurationText.default(250).describe('pause between starting two peers'),
   limits: z
     .strictObject({
-      memory: z.int().min(16).max(8_192).default(1_024).describe('memory of a node, in MiB'),
-      disk: z.int().min(1).max(4_096).default(256).describe('data written by a node, in MiB'),
+      memory: z.int().min(16).max(8_192).default(1_024).describe('memory per node, in MiB'),
+      disk: z.int().min(1).max(4_096).default(256).describe('disk space per node, in MiB'),
       'open-files': z.int().min(16).max(65_536).default(1_024).describe('open files per process'),
       processes: z.int().min(1).max(512).default(32).describe('processes per node'),
-      'cpu-seconds': z
-        .int()
-        .min(1)
-        .max(7_200)
-        .default(600)
-        .describe('processor time per process, in seconds'),
+      'cpu-seconds': z.int().min(1).max(7_200).default(600).describe('CPU time per process'),
     })
-    .prefault({})
-    .describe('resource limits; a node that exceeds one is killed, and the report says so'),
-  dialect: dialectSchema.describe('format of its messages'),
+    .prefault({}),
+  dialect: dialectSchema,
   examples: z
     .partialRecord(z.enum(messageKinds), text)
     .default({})
     .describe(
-      'a real message of each kind, as the program sends it; the lab repeats it with other ' +
-        'values when it plays a node',
+      'a real example of each message in `dialect`. The lab imitates the examples when it ' +
+        'plays a node',
     ),
   lines: z
     .strictObject({ seed: eventTemplates('seed'), peer: eventTemplates('peer') })
-    .prefault({})
-    .describe(
-      'templates that find events in its log lines; `never`: the program does not log this ' +
-        'event; left out: unknown',
-    ),
+    .prefault({}),
 });
 
 /** Durations are in milliseconds. */

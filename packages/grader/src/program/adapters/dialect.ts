@@ -14,14 +14,12 @@ const templates = (...classic: string[]) =>
 
 export const dialectSchema = z
   .strictObject({
-    register: templates('{ip}:{port}').describe('peer to seed: registration'),
+    register: templates('{ip}:{port}').describe("a peer's registration with a seed"),
     registered: templates().describe(
-      "seed's confirmation, if the list must be requested separately",
+      "the seed's confirmation, if the list is requested separately",
     ),
-    'list-request': templates().describe(
-      'peer to seed: request for the list, if that is a separate message',
-    ),
-    list: text.default('{peers}').describe("seed's list; the field stands for all items"),
+    'list-request': templates().describe("a peer's separate request for the list"),
+    list: text.default('{peers}').describe("the seed's Peer List"),
     'list-item': text.default('{ip}:{port}').describe('one peer in the list'),
     'list-joint': z.string().default(',').describe('separator between peers in the list'),
     'list-ends-with-asker': z
@@ -29,44 +27,44 @@ export const dialectSchema = z
       .default(true)
       .describe('whether the list ends with the peer that requested it'),
     connect: templates('New Connect Request From:{ip}:{port}').describe(
-      'peer to peer: connection request',
+      'a request to become a neighbor',
     ),
-    accepted: templates('New Connect Accepted').describe('the request is accepted'),
-    refused: templates('New Connect Refused:{*}').describe('the request is refused'),
+    accepted: templates('New Connect Accepted').describe('the reply that accepts the request'),
+    refused: templates('New Connect Refused:{*}').describe('the reply that refuses the request'),
     'liveness-request': templates(
       'Liveness Request:{time}:{ip}:{port}',
       'Liveness Request:{time}:{ip}',
-    ).describe('liveness request'),
+    ).describe('a liveness request'),
     'liveness-reply': templates(
       'Liveness Reply:{time}:{asker-ip}:{asker-port}:{ip}:{port}',
       'Liveness Reply:{time}:{asker-ip}:{ip}:{port}',
       'Liveness Reply:{time}:{asker-ip}:{ip}',
-    ).describe('yes'),
+    ).describe('a liveness reply'),
     gossip: templates(
       '{time}:{ip}:{port}:GOSSIP{number}',
       '{time}:{ip}:{port}:GOSSIP{number}:{text}',
       '{time}:{ip}:{port}:{number}',
       '{time}:{ip}:{number}',
-    ).describe('gossip message; `ip` and `port` belong to its author'),
+    ).describe("a gossip message, with its author's address"),
     'dead-node': templates(
       'Dead Node:{dead-ip}:{dead-port}:{time}:{ip}:{port}',
       'Dead Node:{dead-ip}:{dead-port}:{time}:{ip}',
       'Dead Node:{dead-ip}:{time}:{ip}',
-    ).describe('peer to seed: report of a dead peer'),
+    ).describe('a dead-node message'),
     'ends-with': z
       .enum(['newline', 'zero-byte', 'nothing'])
       .default('nothing')
-      .describe('terminator of a message'),
+      .describe('the message terminator: `newline`, `zero-byte` or `nothing`'),
     'without-end': z
       .array(z.enum(['registered', 'list', 'connect', 'accepted', 'refused']))
       .default([])
-      .describe('messages without a terminator'),
+      .describe('the messages that lack this terminator'),
     connections: z
       .enum(['kept', 'one-message', 'one-way'])
       .default('one-message')
       .describe(
-        'whether neighbors keep their connection, or open one per message; `one-way`: the answer ' +
-          'comes on a connection of its own, too',
+        '`kept` if neighbors stay connected, `one-message` if each message has its own ' +
+          'connection, `one-way` if each reply also has its own connection',
       ),
   })
   .prefault({});

@@ -25,9 +25,9 @@ const portPatternSource = String.raw`\d{1,5}`;
 /** Fields of any length; they end where the next literal text begins. */
 const openFields = {
   '*': 'any text, or none',
-  text: 'any text, for example typed by a user',
-  message: 'in log lines: text of a gossip message, with or without quotes',
-  peers: 'in log lines: text that contains addresses, in any format',
+  text: 'the text that a user typed',
+  message: 'a whole gossip message (logs only)',
+  peers: 'a list of addresses in any format',
 } as const;
 
 const timeOfDay = String.raw`\d\d?(?:[:.-]|->)\d\d[:.-]\d\d(?:[.,]\d{1,9})?`;
@@ -41,20 +41,20 @@ const clockForms = [
 
 /** Fields with a fixed format: description and pattern. */
 const closedFields = {
-  ip: ['IP of the sender or subject', hostPattern],
-  port: ['port of the sender or subject', portPatternSource],
-  time: ['seconds since the epoch, with or without a fraction', String.raw`\d{1,19}(?:\.\d{1,9})?`],
-  number: ['number of a message', String.raw`\d{1,16}`],
-  'dead-ip': ['IP of the dead node', hostPattern],
-  'dead-port': ['port of the dead node', portPatternSource],
-  'asker-ip': ['in a liveness reply: IP of the node that asked', hostPattern],
-  'asker-port': ['in a liveness reply: port of the node that asked', portPatternSource],
-  clock: ['date and time, or time of day, in any common format', clockForms.join('|')],
-  peer: ['in log lines: address of the subject, in any format', addressPattern],
-  from: ['in log lines: address of the sender, in any format', addressPattern],
-  'from-ip': ['in log lines: IP of the sender, if the port is separate', hostPattern],
-  'from-port': ['in log lines: port of the sender', portPatternSource],
-  node: ['in log lines: the node that wrote the line, if several share a log', addressPattern],
+  ip: ['an IP address', hostPattern],
+  port: ['a port', portPatternSource],
+  time: ['Unix time in seconds, with optional fraction', String.raw`\d{1,19}(?:\.\d{1,9})?`],
+  number: ["a message's number", String.raw`\d{1,16}`],
+  'dead-ip': ["the dead node's IP address", hostPattern],
+  'dead-port': ["the dead node's port", portPatternSource],
+  'asker-ip': ["the requester's IP address, in a liveness reply", hostPattern],
+  'asker-port': ["the requester's port", portPatternSource],
+  clock: ['a date or time in any common format', clockForms.join('|')],
+  peer: ['the address that a log line is about', addressPattern],
+  from: ["the sender's address (logs only)", addressPattern],
+  'from-ip': ["the sender's IP address (logs only)", hostPattern],
+  'from-port': ["the sender's port (logs only)", portPatternSource],
+  node: ["the writer's address, required in a log that nodes share", addressPattern],
 } as const;
 
 export type FieldName = keyof typeof closedFields | Exclude<keyof typeof openFields, '*'>;

@@ -1,6 +1,6 @@
 /**
  * The grammar of scenarios: a network, what happens to it, and what is expected, as a YAML file.
- * The descriptions below become the reference in docs/guides/scenarios.md.
+ * The descriptions below become the reference in docs/reference/scenario-files.md.
  *
  * Steps run in order. Consecutive expectations are awaited together, and their deadlines count from
  * the step before them. Those that must always hold are checked from their position to the end.
@@ -31,23 +31,23 @@ export const manners = {
   good: 'behaves like a normal peer',
   refusing: 'refuses all connection requests, and makes none',
   mute: 'becomes a neighbor, but answers no liveness requests',
-  registering: 'only registers; the lab does not wait for the seeds to answer',
+  registering: "only registers, without waiting for the seeds' replies",
 } as const;
 
 /** What a guest can send. */
 export const provocations = {
   gossip: 'a valid gossip message',
-  glued: 'two gossip messages in one write, as on a busy network',
-  halved: 'a gossip message in two writes, with a pause between them',
+  glued: 'two gossip messages in one write',
+  halved: 'one gossip message in two writes',
   garbage: 'random bytes',
-  silence: 'nothing, on a connection that stays open',
+  silence: 'nothing, on an open connection',
   flood: 'many gossip messages at full speed',
-  'dead-report': 'a dead-node message about the peer in `about`, which may be alive',
-  'hang-up': 'a registration, after which it closes the connection',
-  ping: 'to a node that shares files: a liveness request',
+  'dead-report': 'a dead-node message about the peer in `about`',
+  'hang-up': 'a registration, followed by a disconnect',
+  ping: 'a file-sharing ping',
   getpeerlist: 'a request for known peers',
-  search: 'a search for the file in `file`',
-  getfile: 'a request for the file in `file`, and for all of its blocks',
+  search: 'a search for `file`',
+  getfile: 'a request to download `file`',
 } as const;
 
 const fileRequestKinds = ['ping', 'getpeerlist', 'search', 'getfile'] as const;
@@ -66,57 +66,38 @@ const twoGroups = z.tuple([nodeSelectionText, nodeSelectionText], {
 });
 
 const actions = {
-  start: nodeSelectionText.describe('start nodes, and wait until they listen'),
-  wait: scenarioDurationText.describe('wait'),
-  'wait-for': z
-    .enum(checkNames)
-    .describe('wait for an expectation without judging it; continue after `within`'),
-  expect: z.enum(checkNames).describe('an expectation; see the table of expectations'),
-  ask: nodeSelectionText.describe(
-    'request the lists of seeds, for expectations that compare lists',
-  ),
-  say: text.describe('type a line at the peers in `at`'),
-  fetch: text.describe('fetch a file by name at the peers in `at`'),
-  kill: nodeSelectionText.describe('kill processes (SIGKILL)'),
-  stop: nodeSelectionText.describe('suspend processes (SIGSTOP); their connections stay open'),
-  continue: nodeSelectionText.describe('resume suspended processes'),
-  restart: nodeSelectionText.describe('restart processes that have exited, at the same addresses'),
-  cut: twoGroups.describe(
-    'cut all links between two groups: connections are reset, new ones refused, and ' +
-      'datagrams lost',
-  ),
-  slow: scenarioDurationText.describe('delay all traffic between the groups in `between`'),
+  start: nodeSelectionText.describe('starts nodes and waits until they listen'),
+  wait: scenarioDurationText.describe('pauses'),
+  'wait-for': z.enum(checkNames).describe('waits for an expectation without judging it'),
+  expect: z.enum(checkNames).describe('judges an expectation'),
+  ask: nodeSelectionText.describe("requests the seeds' current Peer Lists"),
+  say: text.describe('types a line at a peer'),
+  fetch: text.describe('makes a peer download a file'),
+  kill: nodeSelectionText.describe('kills nodes (SIGKILL)'),
+  stop: nodeSelectionText.describe('freezes nodes (SIGSTOP)'),
+  continue: nodeSelectionText.describe('resumes frozen nodes'),
+  restart: nodeSelectionText.describe('restarts nodes that have exited'),
+  cut: twoGroups.describe('partitions the network between two groups'),
+  slow: scenarioDurationText.describe('delays traffic'),
   lossy: z
     .number({ error: 'write a share between 0 and 1, such as 0.05' })
     .gt(0)
     .lt(1)
-    .describe(
-      'lose this share of the traffic between the groups in `between`; TCP retransmits it, ' +
-        'so it arrives late, but datagrams are lost',
-    ),
-  heal: z
-    .literal('everything')
-    .describe('restore links that were cut, slow or lossy: all, or those in `between`'),
-  invite: nodeSelectionText.describe('let guests join; these are peers played by the lab'),
+    .describe('drops this share of datagrams, and delays this share of TCP data'),
+  heal: z.literal('everything').describe('undoes `cut`, `slow` and `lossy`'),
+  invite: nodeSelectionText.describe('lets guests join'),
   send: z
     .enum(Object.keys(provocations) as [keyof typeof provocations])
-    .describe('let the guest in `by` send something'),
+    .describe('makes a guest send something'),
 } as const;
 
 const sharedFile = z.strictObject({
   name: z
     .string()
     .regex(/^(\.\.\/)?\w[\w. -]*$/, 'a name contains letters, digits, dots, spaces and hyphens')
-    .describe(
-      'file name; with `../` in front, the file lies next to the shared folder and must ' +
-        'not be served',
-    ),
-  bytes: z
-    .int()
-    .min(0)
-    .max(sharedBytesMax)
-    .describe('size in bytes; the contents depend only on the name'),
-  at: nodeSelectionText.describe('nodes that have the file'),
+    .describe("the file's name. With `../`, the file is outside the shared folder"),
+  bytes: z.int().min(0).max(sharedBytesMax).describe("the file's size"),
+  at: nodeSelectionText.describe('the peers that have the file'),
 });
 
 /** A link between two peers, such as `1-2`. */
@@ -169,58 +150,41 @@ const modifiers = {
     .string()
     .regex(/^[\w-]+$/, 'a name contains letters, digits and hyphens')
     .optional()
-    .describe('for `expect`: name in rubrics; default: the expectation'),
-  about: nodeSelectionText.optional().describe('nodes that the expectation or message is about'),
+    .describe('the name in rubrics (default: the expectation)'),
+  about: nodeSelectionText.optional().describe('the nodes concerned (default: all)'),
   rule: z
     .string()
     .regex(/^A([1-9]|1[0-6])$/, 'write a rule of the assignment, A1 to A16')
     .optional()
-    .describe('for `expect`: rule of the assignment that it tests'),
-  within: scenarioDurationText
-    .optional()
-    .describe('for `expect` and `wait-for`: deadline; default: 5s'),
+    .describe("the assignment's rule that is tested"),
+  within: scenarioDurationText.optional().describe('the deadline (default: 5s)'),
   points: z
     .number()
     .min(0)
     .max(pointsMax)
     .optional()
-    .describe('for `expect`: points, unless a rubric assigns them; default: 1'),
-  count: z
-    .int()
-    .min(1)
-    .max(100_000)
-    .optional()
-    .describe('how often to send, or how many to expect'),
-  text: text.optional().describe('text to expect'),
-  at: nodeSelectionText
-    .optional()
-    .describe('for `say` and `fetch`: peers to type at; default: peer 1'),
-  knowing: nodeSelectionText
-    .optional()
-    .describe('for `start`: peers to join through, if there are no seeds'),
+    .describe('the points without a rubric (default: 1)'),
+  count: z.int().min(1).max(100_000).optional().describe('how many to send or expect'),
+  text: text.optional().describe('the typed line to expect'),
+  at: nodeSelectionText.optional().describe('the peers to type at (default: peer 1)'),
+  knowing: nodeSelectionText.optional().describe('the peers to join through, without seeds'),
   new: z
     .enum(['address', 'folder'])
     .optional()
-    .describe(
-      'for `restart`: a new `address`, unknown to the others, or a new, empty `folder`, ' +
-        'without old files such as its key; default: neither',
-    ),
-  between: twoGroups
-    .optional()
-    .describe('for `slow`, `lossy` and `heal`: the two groups; default: all nodes'),
+    .describe('restarts with a new `address` or an empty `folder`'),
+  between: twoGroups.optional().describe('the two groups (default: all nodes)'),
   manner: z
     .enum(Object.keys(manners) as [keyof typeof manners])
     .optional()
-    .describe('for `invite`: behavior of the guest; default: `good`'),
-  by: nodeSelectionText.optional().describe('for `send`: the guest; default: the first'),
+    .describe("the guest's behavior (default: `good`)"),
+  by: nodeSelectionText.optional().describe('the sender (default: the first guest)'),
   to: nodeSelectionText
     .optional()
     .describe(
-      'for `send`: receivers of garbage, silence, dead-node messages and registrations ' +
-        '(default: all seeds) and of requests about files (default: all peers); gossip goes ' +
-        "to the guest's neighbors",
+      'the receivers (default: all seeds, or all peers for file sharing). Gossip always ' +
+        'goes to neighbors',
     ),
-  file: text.optional().describe('for `send`: the requested file; any text is allowed'),
+  file: text.optional().describe('the requested file'),
 } as const;
 
 /** The modifiers that each action accepts. */
@@ -271,44 +235,36 @@ const stepSchema = z
   });
 
 export const scenarioSchema = z.strictObject({
-  title: text.describe('what happens, as a sentence'),
-  about: text.optional().describe('purpose of the scenario, for readers'),
+  title: text.describe('one sentence for reports'),
+  about: text.optional().describe('a longer explanation'),
   network: z
     .strictObject({
-      seeds: z.int().min(0).max(9).default(3).describe('number of seeds; 0 if there are `links`'),
+      seeds: z
+        .int()
+        .min(0)
+        .max(9)
+        .default(3)
+        .describe('number of seeds, ignored with `links` or `files`'),
       peers: z.int().min(0).max(64).default(5).describe('number of peers'),
-      links: z
-        .array(link)
-        .default([])
-        .describe(
-          'initial neighbors, such as `1-2`; each peer is started with its neighbors, without ' +
-            'seeds',
-        ),
+      links: z.array(link).default([]).describe('fixed pairs of neighbors, such as `1-2`'),
       classic: nodeSelectionText
         .optional()
-        .describe(
-          'with `links`: peers that run the classic program for graphs, which is not judged',
-        ),
+        .describe('with `links`, the peers that run the reference program and are not judged'),
       messages: z
         .int()
         .min(0)
         .max(messagesMax)
         .default(0)
-        .describe(
-          'number of messages that each peer makes, if the program can be configured; 0: no ' +
-            'limit',
-        ),
+        .describe('messages per peer, or 0 for no limit'),
       files: z
         .array(sharedFile)
         .max(100)
         .default([])
-        .describe('files that peers share from the start; the network then has no seeds'),
+        .describe('files that peers share from the start'),
       'guest-seeds': z
         .boolean()
         .default(false)
-        .describe(
-          'whether the lab plays the seeds; each then lists one guest that no other seed lists',
-        ),
+        .describe('whether the lab plays the seeds, each listing a different guest'),
     })
     .check(({ value: network, issues }) => {
       const problem = graphProblem(network);
@@ -318,18 +274,14 @@ export const scenarioSchema = z.strictObject({
       const isSeedless = network.links.length > 0 || network.files.length > 0;
       return isSeedless ? { ...network, seeds: 0 } : network;
     })
-    .prefault({})
-    .describe('the network'),
+    .prefault({}),
   timing: z
     .enum(['quick', 'assignment'])
     .default('quick')
-    .describe(
-      'intervals: `quick`, if the program can be configured, or those of the assignment (a ' +
-        'message every 5 s, liveness requests every 13 s)',
-    ),
+    .describe('`quick` for short intervals, or `assignment` for the real ones'),
   limit: scenarioDurationText
     .default({ ms: 30_000, liveness: 12, gossip: 12 })
-    .describe('time limit of the scenario'),
+    .describe("the scenario's time limit"),
   steps: z.array(stepSchema).min(1).max(100).describe('actions and expectations, in order'),
 });
 

@@ -17,7 +17,7 @@
  */
 import type { Block } from './markdown.js';
 
-/** The fences of the scripts in learning-platforms.md, which e2e/documents-platforms.test.ts runs. */
+/** The fences in learning-platforms.md whose scripts e2e/documents-platforms.test.ts runs. */
 export const platformScripts = {
   github: 'yaml .github/workflows/grade.yaml',
   classroom50: 'python autograder.py',

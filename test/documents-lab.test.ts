@@ -1,6 +1,6 @@
 /**
- * The tables of scenario-files.md and adapter-files.md are the schemas, row by row: to change a row,
- * change its description in the schema. Every YAML file that the guides show can be read.
+ * The tables of scenario-files.md and adapter-files.md are the schemas, row by row: to change a
+ * row, change its description in the schema. Every YAML file that the guides show can be read.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

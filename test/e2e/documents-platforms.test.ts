@@ -1,6 +1,6 @@
 /**
- * Makes the archive with the command of learning-platforms.md, and grades with it as each platform does: by
- * the document's own script, in the folders and with the variables that the platform provides.
+ * Makes the archive with the command of learning-platforms.md, and grades with it as each platform
+ * does: by the document's own script, in the folders and with the variables that it provides.
  */
 import {
   cpSync,

@@ -69,11 +69,12 @@ function rowsOf(commands: readonly string[]): string {
 
 const commandsPage = `# Commands
 
-This page lists all commands. Add \`--help\` to a command to see its options, their defaults and examples.
+This page lists all commands. Add \`--help\` to a command to see its options and some examples.
 
 - Times are written \`500ms\`, \`5s\` or \`2m\`. A number without a unit means seconds.
-- Every option has an environment variable. For example, \`HEARSAY_LOG_DIR\` sets \`--log-dir\`. If both are given, the
-  option wins. An empty variable counts as not set. Only \`hearsay peer\` reads \`HEARSAY_TAG\` and \`HEARSAY_TOPIC\`.
+- Every option has an environment variable. For example, \`HEARSAY_LOG_DIR\` sets \`--log-dir\`. If
+  both are given, the option wins. An empty variable counts as not set. Only \`hearsay peer\` reads
+  \`HEARSAY_TAG\` and \`HEARSAY_TOPIC\`.
 - With npm, options follow two dashes, as in \`npm start -- --peers 8\`.
 
 ## Running nodes
@@ -86,8 +87,8 @@ ${rowsOf(controlCommands.map((part) => `hearsay ${part}`))}
 
 ## The lab
 
-The lab is the tool that tests, grades and simulates networks. \`npm start\` and \`hearsay start\` both run
-\`hearsay lab start\`.
+The lab is the tool that tests, grades and simulates networks. \`npm start\` and \`hearsay start\`
+both run \`hearsay lab start\`.
 
 ${rowsOf([...labCommands.map((part) => `lab ${part}`), 'bench'])}
 `;

@@ -16,8 +16,8 @@ import { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-super
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { type Cli, interruptedCode } from '@hearsay/runtime/cli/command';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
-import { typedCommand } from '@hearsay/runtime/cli/typed-command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
+import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { isFolder, runsOption } from './grading.js';
 import { labCommand } from './lab-command.js';
 

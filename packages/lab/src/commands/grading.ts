@@ -10,8 +10,8 @@ import {
   ownAdapterFile,
 } from '@hearsay/grader/program/submission/program-folder';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
-import { typedCommand } from '@hearsay/runtime/cli/typed-command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
+import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { loaded } from './lab-command.js';
 

@@ -18,10 +18,10 @@ import { failure, success } from '@hearsay/common/result';
 import { readYamlFile } from '@hearsay/grader/yaml/yaml-file';
 import { interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { variableOf } from '@hearsay/runtime/cli/command-line';
-import { typedCommand } from '@hearsay/runtime/cli/typed-command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { requireWritable } from '@hearsay/runtime/cli/writable';
 import { errorCodeOf } from '@hearsay/runtime/files/system-error';
+import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import type { Distribution } from '@hearsay/simulator/distribution';
 import { withExplicitFaults } from '@hearsay/simulator/plans/fault-schedule';
 import {

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { commandLineOrExit, variableOf } from '@hearsay/runtime/cli/command-line';
-import { typedCommand } from '@hearsay/runtime/cli/typed-command';
 import { commandMachine } from '@hearsay/runtime/machine';
+import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { usesSeeds } from '../settings/options.js';
 import { peerProgram, runPeer } from './run-peer.js';
 

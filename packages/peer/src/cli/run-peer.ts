@@ -1,6 +1,7 @@
 /** Runs a peer as this process, for the commands `peer` and `hearsay mesh`. */
-import { typedCommand } from '@hearsay/runtime/cli/typed-command';
+
 import type { Machine } from '@hearsay/runtime/machine';
+import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { runNode } from '@hearsay/runtime/run-node';
 import { orExit } from '@hearsay/runtime/start-error';
 import { type PeerValues, peerDefaults, peerOptions } from '../settings/options.js';

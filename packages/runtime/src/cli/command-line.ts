@@ -13,9 +13,9 @@ import {
   Option as CommanderOption,
   InvalidArgumentError,
 } from 'commander';
+import { typedCommand } from '../process/typed-command.js';
 import { version } from '../version.js';
 import { isPastedFlag, type KnownFlag, suggestReplacement, suggestValue } from './did-you-mean.js';
-import { typedCommand } from './typed-command.js';
 
 /** The minimum width of terminals. */
 const helpColumns = 80;

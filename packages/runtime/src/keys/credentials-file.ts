@@ -6,9 +6,9 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { accessSync, closeSync, constants, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
-import { typedCommand } from '../cli/typed-command.js';
 import { errorCodeOf } from '../files/system-error.js';
 import { type FileUse, readTextFile } from '../files/text-file.js';
+import { typedCommand } from '../process/typed-command.js';
 import {
   type CertificateProblem,
   type Credentials,

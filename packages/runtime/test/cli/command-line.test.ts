@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import { file, flag, list, option, port, time, unset } from '@hearsay/common/options/builders';
 import { afterEach, describe, expect, expectTypeOf, test, vi } from 'vitest';
 import { type CommandLine, readCommandLine } from '../../src/cli/command-line.js';
-import { typedCommand } from '../../src/cli/typed-command.js';
+import { typedCommand } from '../../src/process/typed-command.js';
 import { version } from '../../src/version.js';
 
 const program = {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { typedCommand } from '../../src/cli/typed-command.js';
+import { typedCommand } from '../src/process/typed-command.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'hearsay-path-'));
 const linked = join(folder, 'bin');

@@ -1,23 +1,23 @@
-// `npm run page-pictures`: makes the screenshots in docs/pictures/, from the plans in
-// examples/seeing/ and from a graded program. Needs Chromium: CHROME_PATH, or /usr/bin/chromium.
+// `npm run page-pictures`: makes the screenshots and the recording in docs/pictures/, from the
+// plans in examples/seeing/ and from a graded program. `npm run page-pictures -- gossip.gif` makes
+// only the named files. Needs Chromium: CHROME_PATH, or /usr/bin/chromium.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, parse } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { decode } from 'fast-png';
+import { encode } from 'modern-gif';
 import { chromium } from 'playwright-core';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'page-pictures-'));
 
 const pictures = [
-  { name: 'five', link: 't=10.6' },
-  { name: 'fifty', link: 't=12&node=127.0.0.1:6040' },
-  { name: 'thousand', link: 't=27', colorScheme: 'dark' },
-  { name: 'split', link: 't=25&tab=seeds' },
-  { name: 'false-accusation', link: 't=9.9&node=127.0.0.1:6004&tab=events' },
-  { name: 'lost-message', link: 't=6.16&line=peerlog_6012.txt:36&tab=messages' },
-  { name: 'verdict', link: 'run=told-seed&verdict=removed', makePage: gradeMutant },
+  { file: 'gossip.gif', link: 't=16.8', viewport: { width: 700, height: 900 }, take: record },
+  { file: 'five.png', link: 't=9', take: playAndShoot },
+  { file: 'lost-message.png', link: 't=6.16&line=peerlog_6012.txt:36&tab=messages' },
+  { file: 'verdict.png', link: 'run=told-seed&verdict=removed', makePage: gradeMutant },
 ];
 
 function lab(...args) {
@@ -44,19 +44,59 @@ function gradeMutant() {
   return join(runs, 'latest/network.html');
 }
 
+async function playAndShoot(page) {
+  await page.keyboard.press('Space');
+  await page.clock.runFor(1_500);
+  return page.screenshot();
+}
+
+/** Plays the page, and takes the map with its narration as a GIF that loops. */
+async function record(page) {
+  // The page draws every 16 ms, and a GIF counts in steps of 10 ms.
+  const [lengthMs, stepMs, delay] = [17_900, 48, 50];
+  const clip = await page.locator('.map').boundingBox();
+  const frames = [];
+  await page.keyboard.press('Space');
+  for (let ms = 0; ms < lengthMs; ms += stepMs) {
+    await page.clock.runFor(stepMs);
+    frames.push({ ...withAlpha(decode(await page.screenshot({ clip }))), delay });
+  }
+  const [{ width, height }] = frames;
+  return Buffer.from(await encode({ width, height, frames, maxColors: 127 }));
+}
+
+function withAlpha({ width, height, channels, data }) {
+  const rgba = new Uint8ClampedArray(4 * width * height).fill(255);
+  for (let index = 0; index < rgba.length; index += 1)
+    if (index % 4 < 3) rgba[index] = data[channels * (index >> 2) + (index % 4)];
+  return { width, height, data: rgba };
+}
+
+async function draw(browser, picture) {
+  const { file, link, makePage = simulate, take = (page) => page.screenshot() } = picture;
+  const page = await browser.newPage({
+    viewport: picture.viewport ?? { width: 1200, height: 820 },
+  });
+  // The page's time passes only when this script says so, so each run gives the same frames.
+  await page.clock.install({ time: 0 });
+  await page.goto(`${pathToFileURL(makePage(parse(file).name))}#${link}`);
+  await page.locator('.panel :is(li, tbody tr)').first().waitFor();
+  await page.clock.pauseAt(600_000);
+  writeFileSync(join(root, 'docs/pictures', file), await take(page));
+  process.stdout.write(`docs/pictures/${file}\n`);
+}
+
+const files = pictures.map(({ file }) => file);
+const wanted = process.argv.length > 2 ? process.argv.slice(2) : files;
 const browser = await chromium.launch({
   executablePath: process.env.CHROME_PATH || '/usr/bin/chromium',
   // As root Chromium only starts without its sandbox.
   chromiumSandbox: process.getuid?.() !== 0,
 });
 try {
-  for (const { name, link, colorScheme = 'light', makePage = simulate } of pictures) {
-    const url = `${pathToFileURL(makePage(name))}#${link}`;
-    const page = await browser.newPage({ viewport: { width: 1200, height: 820 }, colorScheme });
-    await page.goto(url);
-    await page.locator('.panel :is(li, tbody tr)').first().waitFor();
-    await page.screenshot({ path: join(root, `docs/pictures/${name}.png`) });
-    process.stdout.write(`docs/pictures/${name}.png\n`);
+  for (const file of wanted) {
+    if (!files.includes(file)) throw new Error(`${file} is not one of ${files.join(', ')}`);
+    await draw(browser, pictures[files.indexOf(file)]);
   }
 } finally {
   await browser.close();

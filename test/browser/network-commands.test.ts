@@ -8,13 +8,23 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gradeView } from '@hearsay/grader/report/grade-view';
 import { writeGrade } from '@hearsay/grader/report/write-report';
+import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { hostileText, sampleGrade } from '../../packages/grader/test/report/sample-reports.js';
 import { linked, logLine, made, started } from '../../packages/web/test/sample-logs.js';
 import { root } from '../markdown.js';
 import { freePort } from '../ports.js';
 import { hasBrowser } from './browser.js';
-import { lab, labFile, patience, secondsOf, textOf, useBrowser } from './network-page.js';
+import {
+  dotsOf,
+  lab,
+  labelsOf,
+  labFile,
+  patience,
+  secondsOf,
+  textOf,
+  useBrowser,
+} from './network-page.js';
 
 /** Starts a command that serves a page, and returns the address that it prints. */
 async function serve(...args: string[]) {
@@ -34,6 +44,17 @@ async function serve(...args: string[]) {
   return { url: address.exec(output)?.[0] as string, stop };
 }
 
+/** The ports of the peers on the map, clockwise from the top. */
+async function orderOf(page: Page, seeds: readonly number[]): Promise<number[]> {
+  const peers = [...(await labelsOf(page))]
+    .map(([text, at]) => [Number.parseInt(text, 10), at] as const)
+    .filter(([port]) => port > 1_000 && !seeds.includes(port));
+  const mean = (axis: 'x' | 'y') => peers.reduce((sum, [, at]) => sum + at[axis], 0) / peers.length;
+  const angleOf = ({ x, y }: { x: number; y: number }) =>
+    (Math.atan2(x - mean('x'), mean('y') - y) + 6.5) % (2 * Math.PI);
+  return peers.sort(([, a], [, b]) => angleOf(a) - angleOf(b)).map(([port]) => port);
+}
+
 describe.skipIf(!hasBrowser)('the page of real processes', () => {
   const { folder, open } = useBrowser();
 
@@ -51,6 +72,10 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
     const page = await open(url);
     await textOf(page, 'h1').toBe('3 seeds, 5 peers; all connected');
     await textOf(page, '[data-action=live]').toBe('Live');
+    await expect.poll(() => dotsOf(page), patience).not.toEqual([]);
+    await textOf(page, '.narration').toContain('sent a message that reached 4 peers');
+    const liveOrder = await orderOf(page, ports);
+    expect(liveOrder).toHaveLength(5);
     const name = (await page.locator('.panel [data-node]').last().getAttribute('data-node')) ?? '';
     const port = name.split(':')[1];
     const forger = connect(ports[0] as number, '127.0.0.1');
@@ -71,15 +96,17 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
     await page.keyboard.press('L');
     await textOf(page, `.panel tr:has([data-node="${name}"])`).toContain('silent since');
     await textOf(page, '.accusation').toMatch(
-      new RegExp(`^Right report: peer ${port} .*removed it`),
+      new RegExp(`^Correct report: peer ${port} .*removed it`),
     );
     // Its replacement has joined.
     await textOf(page, 'h1').toBe('3 seeds, 5 peers; all connected');
     expect(await stop()).toBe(0);
     await textOf(page, '[role=alert]').toContain('lab watch FOLDER');
     // Afterwards the page opens at the last moment before the shutdown.
-    await textOf(await open((await serve('watch', logs)).url), 'h1').toBe(
-      '3 seeds, 5 peers; all connected',
+    const later = await open((await serve('watch', logs)).url);
+    await textOf(later, 'h1').toBe('3 seeds, 5 peers; all connected');
+    expect((await orderOf(later, ports)).filter((one) => liveOrder.includes(one))).toEqual(
+      liveOrder,
     );
   });
 
@@ -168,7 +195,7 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
       await textOf(page, '.panel').toContain(
         '<script>alert(1)</script><img src=x onerror=alert(2)>',
       );
-      await page.getByText('Clear').click();
+      await page.getByRole('button', { name: 'Clear' }).click();
       await textOf(page, '.accusation').toContain(markup);
       for (const tab of ['nodes', 'messages', 'events']) {
         await page.locator(`[data-tab=${tab}]`).click();

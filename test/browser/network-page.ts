@@ -1,6 +1,6 @@
 /** Opens the page of a network in a browser, as users get it from the commands. */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -62,6 +62,39 @@ export function textOf(page: Page, selector: string) {
   const read = async () =>
     (await page.locator(selector).allInnerTexts()).join(' | ').replace(/\s+/g, ' ').trim();
   return expect.poll(read, patience);
+}
+
+export async function save(page: Page, format: 'PNG' | 'SVG'): Promise<Buffer> {
+  const [download] = await Promise.all([
+    page.waitForEvent('download'),
+    page.getByText(format, { exact: true }).click(),
+  ]);
+  return readFileSync(await download.path());
+}
+
+/** The texts of the pictures, with their places in the map. */
+export async function labelsOf(page: Page): Promise<Map<string, { x: number; y: number }>> {
+  const texts = `${await save(page, 'SVG')}`.matchAll(
+    /<text x="([^"]+)" y="([^"]+)"[^>]*>([^<]*)</g,
+  );
+  return new Map([...texts].map(([, x, y, text = '']) => [text, { x: Number(x), y: Number(y) }]));
+}
+
+/** The centers of the dots that travel over the map, found in the pixels of their canvas. */
+export function dotsOf(page: Page): Promise<{ x: number; y: number }[]> {
+  return page.locator('.dots').evaluate((canvas) => {
+    const { width, height } = canvas;
+    const data = canvas.getContext('2d')?.getImageData(0, 0, width, height).data ?? [];
+    const dots: { x: number; y: number }[] = [];
+    // A tail is too thin to have paint on all these sides of a point.
+    const sides = [-3 * width - 3, -3 * width + 3, 3 * width - 3, 3 * width + 3];
+    for (let index = 0; index < width * height; index += 1) {
+      if (!sides.every((side) => data[4 * (index + side) + 3] === 255)) continue;
+      const [x, y] = [index % width, Math.floor(index / width)];
+      if (dots.every((dot) => Math.hypot(dot.x - x, dot.y - y) > 10)) dots.push({ x, y });
+    }
+    return dots;
+  });
 }
 
 export async function secondsOf(page: Page): Promise<number> {

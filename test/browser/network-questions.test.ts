@@ -1,4 +1,4 @@
-/** Each question that the page answers, and its keys, on the simulated runs of docs/guides/web-view.md. */
+/** Each question that the page answers, its keys and its moving messages, on simulated runs. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -7,7 +7,19 @@ import type { BrowserContextOptions, Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
 import { root } from '../markdown.js';
 import { hasBrowser } from './browser.js';
-import { lab, patience, secondsOf, textOf, useBrowser } from './network-page.js';
+import {
+  dotsOf,
+  lab,
+  labelsOf,
+  patience,
+  save,
+  secondsOf,
+  textOf,
+  useBrowser,
+} from './network-page.js';
+
+const distanceOf = (a: { x: number; y: number }, b: { x: number; y: number }) =>
+  Math.hypot(a.x - b.x, a.y - b.y);
 
 describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
   const { folder, open } = useBrowser();
@@ -24,20 +36,12 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
     return open(`${await files.get(plan)}#${hash}`, options);
   }
 
-  async function save(page: Page, format: 'PNG' | 'SVG'): Promise<Buffer> {
-    const [download] = await Promise.all([
-      page.waitForEvent('download'),
-      page.getByText(format).click(),
-    ]);
-    return readFileSync(await download.path());
-  }
-
-  /** The texts of the pictures, with their places in the map. */
-  async function labelsOf(page: Page): Promise<Map<string, { x: number; y: number }>> {
-    const texts = `${await save(page, 'SVG')}`.matchAll(
-      /<text x="([^"]+)" y="([^"]+)"[^>]*>([^<]*)</g,
-    );
-    return new Map([...texts].map(([, x, y, text = '']) => [text, { x: Number(x), y: Number(y) }]));
+  /** From now on, the page's time passes only through `page.clock`. */
+  async function stopClock(page: Page): Promise<Page> {
+    await page.locator('.panel :is(li, tbody tr)').first().waitFor();
+    await page.clock.install({ time: 0 });
+    await page.clock.pauseAt(600_000);
+    return page;
   }
 
   test('Is my network whole? The headline says so, or names what is wrong', async () => {
@@ -62,41 +66,123 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
       )?.[1];
     const hopsOf = (port = ''): number => (port === '6012' ? 0 : 1 + hopsOf(senderOf(port)));
     const labels = await labelsOf(page);
-    const center = labels.get('6012') ?? { x: 0, y: 0 };
+    const circles = `${await save(page, 'SVG')}`.matchAll(/"M([\d.]+) ([\d.]+)A12\.0 /g);
+    const peers = [...circles].map(([, x, y]) => ({ x: Number(x) + 12, y: Number(y) }));
+    const nearest = (to = { x: 0, y: 0 }) =>
+      peers.reduce((a, b) => (distanceOf(a, to) < distanceOf(b, to) ? a : b));
+    const center = nearest(labels.get('6012'));
     const rings = [...labels]
       .filter(([text]) => /^60(?!08)\d\d$/.test(text))
-      .map(([port, { x, y }]) => ({ port, distance: Math.hypot(x - center.x, y - center.y) }));
+      .map(([port, at]) => ({ port, distance: distanceOf(nearest(at), center) }));
     const gap = Math.min(...rings.map(({ distance }) => distance || Number.POSITIVE_INFINITY));
     expect(rings).toHaveLength(11);
     for (const { port, distance } of rings) expect(distance / gap, port).toBeCloseTo(hopsOf(port));
     expect(labels.has('missed 1 peer')).toBe(true);
-    // With reduced motion it has not played.
-    await textOf(page, '[data-action=play]').toBe('Play');
   });
 
-  test('a selected message takes 4 s to play, although it took milliseconds', async () => {
-    const page = await show('lost-message', 't=6.132&tab=messages');
-    const message = page.locator('.panel li', { hasText: '6012:GOSSIP3' });
-    await message.waitFor();
-    await page.clock.install({ time: 0 });
-    await page.clock.pauseAt(60_000);
-    await message.getByRole('button').dispatchEvent('click');
-    const after = async (ms: number) => {
+  test('a selected message travels hop by hop, although it took milliseconds, and Space repeats that', async () => {
+    const page = await stopClock(await show('lost-message', 't=6.132&tab=messages'));
+    await page
+      .locator('.panel li', { hasText: '6012:GOSSIP3' })
+      .getByRole('button')
+      .dispatchEvent('click');
+    const dotsAfter = async (ms: number) => {
       await page.clock.runFor(ms);
-      return [
-        await page.locator('[data-action=play]').textContent(),
-        await secondsOf(page),
-      ] as const;
+      return (await dotsOf(page)).length;
     };
-    const [middle, late, end] = [await after(2_000), await after(1_800), await after(400)];
-    expect([middle[0], late[0], end[0]]).toEqual(['Pause', 'Pause', 'Play']);
-    expect([6.132 < middle[1], middle[1] < end[1], end[1] < 6.2]).toEqual([true, true, true]);
+    const counts = [await dotsAfter(350), await dotsAfter(450), await dotsAfter(450)];
+    const hops = await page.locator('.spread dt:text("hop") + dd').allTextContents();
+    expect(counts).toEqual(hops.map((ports) => ports.split(',').length));
+    expect(await dotsAfter(450)).toBe(0);
+    await textOf(page, '.narration').toBe(
+      '6.1 s Peer 6012 sent a message that reached 10 peers in 3 hops.',
+    );
+    await page.keyboard.press('Space');
+    expect(await dotsAfter(350)).toBe(counts[0]);
+  });
+
+  test.each(['no-preference', 'reduce'] as const)(
+    'a run that plays has moving messages only without reduced motion, and always a narration: %s',
+    async (reducedMotion) => {
+      const page = await stopClock(await show('gossip', 't=19.2', { reducedMotion }));
+      await page.keyboard.press('Space');
+      await page.clock.runFor(500);
+      const before = await dotsOf(page);
+      await page.clock.runFor(100);
+      const after = await dotsOf(page);
+      await textOf(page, '.narration').toMatch(/^19\.5 s Peer 6003 sent a message that reached 5/);
+      if (reducedMotion === 'reduce') {
+        expect([before, after]).toEqual([[], []]);
+        return textOf(page, '.caption').toContain('reduced motion');
+      }
+      const logs = [1, 2, 4, 5, 6].map((n) =>
+        readFileSync(join(folder, `gossip/peerlog_600${n}.txt`), 'utf8'),
+      );
+      const firstHops = logs.filter((log) => /gossip-received .*:6003:GOSSIP2 .*:6003$/m.test(log));
+      expect(before).toHaveLength(firstHops.length);
+      expect(after).toHaveLength(before.length);
+      expect(after).not.toEqual(before);
+      await textOf(page, '.caption').toBe('Dots show messages, slowed to 0.45 s for each hop.');
+      await page.keyboard.press('Space');
+      await page.clock.runFor(50);
+      expect(await dotsOf(page)).toEqual([]);
+    },
+  );
+
+  test('a busy network says that its dots are a sample', async () => {
+    const page = await stopClock(await show('fifty', 't=12'));
+    await page.keyboard.press('Space');
+    await page.clock.runFor(600);
+    await textOf(page, '.caption').toMatch(/^Dots show 1 of the last \d\d? messages, /);
+  });
+
+  test('the narration follows the slider, and tells a selected event', async () => {
+    const page = await show('five', 't=10.2');
+    await textOf(page, '.narration').toBe('10.1 s Peer 6005 missed its second reply from 6003.');
+    await page.locator('[type=range]').fill('11500');
+    await textOf(page, '.narration').toContain('Seed 5001 and seed 5003 removed peer 6003');
+    await page.locator('.accusation dt:text("strikes") + dd button').first().click();
+    await textOf(page, '.narration').toBe('9.1 s Peer 6005 missed its first reply from 6003.');
+    await page.keyboard.press('L');
+    await textOf(page, '.narration').toMatch(/sent a message that reached 3 peers in \d hops?\.$/);
+  });
+
+  test.each([
+    ['five', 't=10.6'],
+    ['split', 't=5'],
+    ['fifty', 't=12&node=127.0.0.1:6001'],
+  ])('no link between peers touches a label in %s', async (plan, hash) => {
+    const page = await show(plan, hash);
+    const svg = `${await save(page, 'SVG')}`;
+    await page.goto('about:blank');
+    await page.setContent(svg);
+    const { labels, touched } = await page
+      .locator('g')
+      .nth(1)
+      .evaluate((map) => {
+        // The map begins with five sorts of links. The third sort leads to the seeds.
+        const links = [...map.querySelectorAll('path')].slice(0, 5).toSpliced(2, 1);
+        const texts = [...map.querySelectorAll('text')].filter((one) => /^6/.test(one.innerHTML));
+        const isTouched = (text: (typeof texts)[number]) => {
+          const { x, y, width, height } = text.getBBox();
+          for (let dx = 0; dx <= width; dx += 1)
+            for (const dy of [0, height / 2, height])
+              if (links.some((one) => one.isPointInStroke({ x: x + dx, y: y + dy }))) return true;
+          return false;
+        };
+        return {
+          labels: texts.length,
+          touched: texts.filter(isTouched).map((one) => one.innerHTML),
+        };
+      });
+    expect(labels).toBeGreaterThanOrEqual(5);
+    expect(touched).toEqual([]);
   });
 
   test('Was the death report right? One bar has last answer, strikes, report and each seed (A11, A12)', async () => {
     const page = await show('five');
     await textOf(page, '.accusation').toMatch(
-      /^Right report: peer 6003 was silent .* last answer .*7\.\d+ s strikes ([\d.]+ s,? ){3}report [\d.]+ s by peer 600\d.* seed 5001 .* seed 5002 .* seed 5003 /,
+      /^Correct report: peer 6003 was silent .* last answer .*7\.\d+ s strikes ([\d.]+ s,? ){3}report [\d.]+ s by peer 600\d.* seed 5001 .* seed 5002 .* seed 5003 /,
     );
     const glyphs = await page
       .locator('.bar .glyph')
@@ -187,7 +273,7 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
       (all) => all[0] === '6040' && all.length > 2,
     );
     const thousand = await show('thousand', 't=27');
-    await textOf(thousand, 'h1').toBe('3 seeds, 998 peers; peer 6300, peer 6700 silent');
+    await textOf(thousand, 'h1').toBe('3 seeds, 998 peers; peer 6300 and peer 6700 silent');
     expect(await ports(thousand)).toEqual(['6300 silent', '6700 silent']);
   });
 
@@ -195,8 +281,8 @@ describe.skipIf(!hasBrowser)('the page of a simulated run', () => {
     const page = await show('five', 't=5');
     const [early, late] = [await labelsOf(page), await labelsOf(await show('five', 't=15'))];
     expect(late.get('6004')).toEqual(early.get('6004'));
-    const map = page.locator('.map canvas');
-    await map.click({ position: { x: ((await map.boundingBox())?.width ?? 0) / 2, y: 28 } });
+    const map = page.locator('.map [role=img]');
+    await map.click({ position: { x: ((await map.boundingBox())?.width ?? 0) / 2, y: 40 } });
     await textOf(page, '.node h2').toBe('seed 127.0.0.1:5002');
   });
 

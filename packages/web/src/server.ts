@@ -12,6 +12,7 @@ import type { Values } from '@hearsay/common/options/builders';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { codeOf } from '@hearsay/runtime/files/system-error';
 import { z } from 'zod';
+import { flightsMax } from './model/flights.js';
 import { pageDocument } from './page-document.js';
 import type { OpenedFolder } from './read/open-folder.js';
 import type { webOptions } from './web-options.js';
@@ -28,6 +29,9 @@ const querySchema = z.object({
   isAligned: z.stringbool().default(false),
   cursor: z.string().default(''),
   atMs: z.coerce.number().default(0),
+  fromMs: z.coerce.number().default(0),
+  toMs: z.coerce.number().default(0),
+  limit: z.coerce.number().int().min(0).max(flightsMax).default(1),
   line: z.string().default(''),
   show: z.enum(['notable', 'messages', 'all']).default('all'),
   node: z.string().default(''),
@@ -68,6 +72,7 @@ export async function serve(
     const json = (value: unknown) => send(response, 200, 'application/json', JSON.stringify(value));
     if (path === '/lines') return json(recording.queries(query.isAligned).around(query));
     if (path === '/line') return json(recording.queries(query.isAligned).select(query.line));
+    if (path === '/messages') return json(recording.queries(query.isAligned).messages(query));
     if (path !== '/overview') return refuse(404, 'The page is at /.');
     await folder.update();
     const cursor = query.cursor.startsWith(serverId) ? query.cursor.slice(serverId.length) : '';

@@ -240,7 +240,7 @@ test('a peer with a gap in its log, or without a log, is unknown and not missed'
   );
   expect([spread?.missed, spread?.unknown]).toEqual([[], [6002, 6003, 6009].map(address)]);
   expect(headlineAt(network, 1_000)).toContain(
-    'peer 6002, peer 6003 partly unknown; peer 6009 without a log',
+    'peer 6002 and peer 6003 partly unknown; peer 6009 without a log',
   );
 });
 

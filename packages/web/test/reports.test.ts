@@ -112,7 +112,7 @@ test.each([
 test('a report by hand of a killed peer is right, although no neighbor has missed the peer yet', async () => {
   const files = { ...seedLog(5001, reportAt(5001, 'reported')), 'peerlog_6001.txt': started(6001) };
   expect(await storiesIn(files)).toMatchObject([
-    { text: 'Right report: peer 6001 was silent since 0.0 s.' },
+    { text: 'Correct report: peer 6001 was silent since 0.0 s.' },
   ]);
 });
 
@@ -127,7 +127,7 @@ test('a report that reaches a seed late belongs to its reporter, and a replay of
   });
   expect(stories).toMatchObject([
     {
-      text: expect.stringMatching(/^Right report/),
+      text: expect.stringMatching(/^Correct report/),
       origin: undefined,
       decisions: ['refused: it answers'],
     },
@@ -164,7 +164,7 @@ test('a death right after a forged report does not hide that report', async () =
   });
   expect(stories.map(({ text }) => text)).toEqual([
     'False report: peer 6001 was running.',
-    'Right report: peer 6001 had stopped at 5.5 s.',
+    'Correct report: peer 6001 had stopped at 5.5 s.',
   ]);
 });
 

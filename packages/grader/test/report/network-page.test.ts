@@ -197,7 +197,7 @@ test('reports of one death are one accusation, however far apart', async () => {
   const killed = { atMs: 100, kind: 'ended', node: 'peer 3', asked: true, how: 'SIGKILL' } as const;
   const { network } = await shown([killed, reportBy('peer 1', 3_000), reportBy('peer 2', 12_000)]);
   expect(accusationsIn(network).map((one) => judge(network, one).text)).toEqual([
-    'Right report: peer 3 was killed at 0.1 s.',
+    'Correct report: peer 3 was killed at 0.1 s.',
   ]);
 });
 

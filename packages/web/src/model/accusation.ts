@@ -143,7 +143,7 @@ export function judge(network: Network, accusation: Accusation): Judgement {
   }
   if (node !== undefined && node.life !== 'no log') {
     const verb = node.life === 'left' || node.life === 'stopped' ? 'had' : 'was';
-    return result('right', `Right report: ${title} ${verb} ${lifeText(network, node)}.`);
+    return result('right', `Correct report: ${title} ${verb} ${lifeText(network, node)}.`);
   }
   return isRefuted
     ? result('false', `False report: ${title} answered a seed.`)

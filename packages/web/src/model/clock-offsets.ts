@@ -2,6 +2,8 @@
  * Estimates how far the clocks of nodes differ, as NTP does: a message cannot arrive before it was
  * sent, so each one bounds the offset between two clocks from one side. The estimate is the middle
  * between the tightest bounds. Bounds that contradict each other show that a clock has jumped.
+ * The error is about the delay of the quickest message. Seeds see no gossip, so their clocks are
+ * known only at registrations. The reference is the clock that the fewest messages contradict.
  */
 
 import { append } from '@hearsay/common/group-by';

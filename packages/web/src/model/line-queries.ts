@@ -1,8 +1,8 @@
-/** Finds lines: those around a moment, or one with all receipts of its message. */
+/** Finds lines: those around a moment, or the receipts of messages. */
 import { type LineIndex, noMessage } from './line-index.js';
 import type { LineTexts } from './line-texts.js';
 import { type EventKind, eventKinds, isNotable, kindCodes } from './network-event.js';
-import type { Line, LinesQuery, Receipt, SelectedLine } from './source.js';
+import type { Line, LinesQuery, Messages, MessagesQuery, Receipt, SelectedLine } from './source.js';
 
 /** Lines on each side of the moment. */
 const nearLinesMax = 15;
@@ -39,8 +39,26 @@ export class LineQueries {
   select(id: string): SelectedLine | null {
     const selected = this.texts.rowOf(id);
     if (selected === undefined) return null;
+    return { ...this.lineAt(selected), receiptLines: this.receiptsOf(selected) };
+  }
+
+  messages({ fromMs, toMs, limit }: MessagesQuery): Messages {
+    const { kinds, length } = this.index;
+    const timeOf = (row: number) => this.times[row] as number;
+    const rows: number[] = [];
+    for (let row = 0; row < length; row += 1)
+      if (kinds[row] === kindCodes.send && fromMs < timeOf(row) && timeOf(row) <= toMs)
+        rows.push(row);
+    const latest = rows
+      .sort((a, b) => timeOf(a) - timeOf(b))
+      .slice(Math.max(0, rows.length - limit));
+    return { sent: rows.length, latest: latest.map((row) => this.receiptsOf(row)) };
+  }
+
+  /** Finds where the message of a row was sent and received. */
+  private receiptsOf(given: number): Receipt[] {
     const { index } = this;
-    const message = index.messages[selected] as number;
+    const message = index.messages[given] as number;
     const receiptLines: Receipt[] = [];
     const messages = index.messages.subarray(0, message === noMessage ? 0 : index.length);
     let row = messages.indexOf(message);
@@ -57,7 +75,7 @@ export class LineQueries {
         line: this.texts.idOf(row),
       });
     }
-    return { ...this.lineAt(selected), receiptLines };
+    return receiptLines;
   }
 
   private testFor({ show, node, filter }: LinesQuery): (row: number) => boolean {

@@ -1,6 +1,7 @@
 /**
  * What one line says about a network. Log lines and the events of the lab both become these.
- * docs/guides/web-view.md has the kinds that the lab writes; `read/log-line-event.ts` has those of logs.
+ * `read/events-file.ts` explains the kinds that the lab writes, and `read/log-line-event.ts` shows
+ * which log line has which kind.
  */
 
 import type { NodeRole } from '@hearsay/common/address';

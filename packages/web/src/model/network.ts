@@ -31,6 +31,7 @@ export type Snapshot = ReadonlyMap<string, NodeState>;
 /** Nodes that stop within this time are one shutdown, as a user goes from terminal to terminal. */
 const shutdownPauseMs = 5_000;
 export const byName = new Intl.Collator('en', { numeric: true }).compare;
+const inWords = new Intl.ListFormat('en-GB');
 
 export class Network {
   /** If two spans about a node's life overlap, the later one in this list holds. */
@@ -67,6 +68,15 @@ export class Network {
     return this.nodes.some(({ role }) => role === 'seed');
   }
 
+  /** The names of all peers that ever appear, in order. */
+  get peers(): string[] {
+    return this.nodes.filter(({ role }) => role === 'peer').map(({ name }) => name);
+  }
+
+  roleOf(name: string): NodeRole | undefined {
+    return this.roles.get(name);
+  }
+
   /** The shortest text that tells a node from the others: `6003`. */
   labelOf(name: string): string {
     return this.labels.get(name) ?? name;
@@ -80,7 +90,7 @@ export class Network {
 
   /** Names up to three nodes. Of more, it gives only the number. */
   titlesOf(names: readonly string[]): string {
-    if (names.length <= 3) return names.map((name) => this.titleOf(name)).join(', ');
+    if (names.length <= 3) return inWords.format(names.map((name) => this.titleOf(name)));
     const roles = new Set(names.map((name) => this.roles.get(name)));
     return pluralize(names.length, roles.size === 1 ? ([...roles][0] ?? 'node') : 'node');
   }

@@ -46,6 +46,7 @@ export function packedSource({ runs, packedRuns = [] }: PageData): Source {
     overview: async (query) => (await open(query)).overview,
     lines: async (query) => (await open(query)).queries.around(query),
     line: async (query) => (await open(query)).queries.select(query.line),
+    messages: async (query) => (await open(query)).queries.messages(query),
   };
 }
 

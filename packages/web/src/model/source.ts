@@ -7,6 +7,7 @@ export interface Source {
   lines(query: LinesQuery): Promise<Line[]>;
   /** Null if there is no such line. */
   line(query: LineQuery): Promise<SelectedLine | null>;
+  messages(query: MessagesQuery): Promise<Messages>;
 }
 
 /** The networks of a folder: one, or one for each scenario. */
@@ -167,6 +168,19 @@ export interface Receipt {
   readonly from?: string | undefined;
   readonly atMs: number;
   readonly line: string;
+}
+
+/** Asks for the messages that were sent after `fromMs` and until `toMs`. */
+export interface MessagesQuery extends RunQuery {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly limit: number;
+}
+
+export interface Messages {
+  readonly sent: number;
+  /** The receipts of each of the latest messages, up to the limit of the query. */
+  readonly latest: readonly (readonly Receipt[])[];
 }
 
 /** The verdicts of all runs: first those that cost points, last those that are met. */

@@ -29,7 +29,7 @@ export function details(session: Session, network: Network, state: Snapshot): Ch
   const accusation = spread === undefined ? accusationFor(session) : undefined;
   const isAnySelected = verdict !== undefined || view.line !== '' || view.node !== '';
   const isShownAsEvidence = verdict?.evidence.includes(view.line) && selected !== undefined;
-  const absence = `${network.titleOf(view.node)} is not there at this moment`;
+  const absence = `${network.titleOf(view.node)} is not in the network at this moment`;
   return [
     isAnySelected
       ? h('button', { class: 'clear', 'data-node': '' }, 'Clear')
@@ -91,7 +91,8 @@ function spreadSection(network: Network, spread: Spread, isAligned: boolean): Ch
   const sender = author === undefined ? 'an unknown peer' : network.titleOf(author.node);
   const tookMs = Math.round((hops.at(-1) as Hop).shownMs - (hops[0] as Hop).shownMs);
   const took = `${pluralize(depth, 'hop')} and ${tookMs || 'less than 1'} ms`;
-  const caveat = network.overview.clocks.length > 0 && !isAligned && ', by clocks that differ';
+  const caveat =
+    network.overview.clocks.length > 0 && !isAligned && ' (measured with clocks that differ)';
   const hopButton = ({ node, receipt }: Hop) =>
     lineButton(network, receipt as Receipt, network.labelOf(node));
   const rings = Array.from({ length: Math.min(depth, 30) }, (_, index) =>
@@ -123,7 +124,7 @@ function nodeSection(network: Network, state: Snapshot, node: NodeState): Child 
         {role === 'peer' && term('neighbors', nodeList(network, neighbors))}
         {role === 'peer' && network.hasSeeds && term('listed by', nodeList(network, listedAt))}
         {role === 'seed' && term('lists', nodeList(network, listedPeers(node)))}
-        {strikes.size > 0 && term('strikes by', nodeList(network, strikes.keys()))}
+        {strikes.size > 0 && term('not answering', nodeList(network, strikes.keys()))}
         {cutFrom.size > 0 && term('cut off from', nodeList(network, cutFrom))}
         {clock && term('clock', clockText(clock))}
       </dl>
@@ -191,8 +192,8 @@ function accusationBar(network: Network, accusation: Accusation): Child {
       ))}
       {steps.map(({ kind, atMs }) => glyph(kind, percentOf(atMs)))}
     </div>,
-    term('last answer', glyph('answer'), answer ?? 'in no log'),
-    term('strikes', glyph('strike'), strikes.length === 0 ? 'none seen' : listOf(strikes, time)),
+    term('last answer', glyph('answer'), answer ?? 'not logged'),
+    term('strikes', glyph('strike'), strikes.length === 0 ? 'none logged' : listOf(strikes, time)),
     report &&
       term(
         'report',

@@ -5,11 +5,11 @@ import { term } from './parts.js';
 import { speeds } from './player.js';
 
 const keys = [
-  ['Space', 'play or pause; a selected message plays in 4 s'],
+  ['Space', 'play or pause, or replay the selected message'],
   ['← →', 'previous or next event of the list'],
   ['/', 'filter the list'],
   ['L', 'return to live, or to the end'],
-  ['Esc', 'select nothing'],
+  ['Esc', 'clear the selection'],
   ['Tab, Enter', 'select a node, line or verdict in the lists'],
   ['?', 'this help'],
 ] as const;
@@ -32,6 +32,9 @@ export function buildFrame({ title, runs }: Catalog) {
     headline: <h1>Loading…</h1>,
     notices: <div class="notices" />,
     map: h('canvas', { role: 'img', 'aria-label': 'Map of the network' }),
+    dots: h('canvas', { class: 'dots', 'aria-hidden': true }),
+    narration: <p class="narration" />,
+    caption: <p class="caption soft" />,
     details: <section class="details" aria-label="Selection" tabindex={0} />,
     tabs: <nav aria-label="Lists" />,
     filter: h('input', { type: 'search', placeholder: 'Filter (/)', 'aria-label': 'Filter' }),
@@ -42,7 +45,7 @@ export function buildFrame({ title, runs }: Catalog) {
     live: button('live', 'Live'),
     clock: <span class="clock" />,
     slider: h('input', { type: 'range', 'aria-label': 'Time', step: 'any' }),
-    timeline: h('canvas', { role: 'img', 'aria-label': 'Events over the density of gossip' }),
+    timeline: h('canvas', { role: 'img', 'aria-label': 'Timeline of events and gossip' }),
     spoken: <p class="spoken" role="status" />,
     help: h('dialog', { 'aria-label': 'Keys' }),
   };
@@ -70,7 +73,11 @@ export function buildFrame({ title, runs }: Catalog) {
       {frame.notices}
     </header>,
     <main>
-      <div class="map">{frame.map}</div>
+      <div class="map">
+        {frame.narration}
+        <div class="stage">{[frame.map, frame.dots]}</div>
+        {frame.caption}
+      </div>
       <section class="timeline" aria-label="Timeline">
         <div class="controls">
           {frame.play}

@@ -1,11 +1,14 @@
 /** Starts the page, and connects the keyboard, the mouse and the URL to its session. */
 import { type PageData, packedSource } from '../model/packed-run.js';
 import type { Source } from '../model/source.js';
+import type { Spread } from '../model/spread.js';
 import { buildFrame } from './frame.js';
 import type { Point } from './layout.js';
-import { Player, reducedMotion } from './player.js';
-import { darkMode, Screen, savePicture } from './screen.js';
+import { Player } from './player.js';
+import { Screen, savePicture } from './screen.js';
 import { Session } from './session.js';
+import { darkMode } from './shapes.js';
+import { reducedMotion, Traffic } from './traffic.js';
 import { parseLink, type Tab } from './view.js';
 
 /** The page waits this long after each answer, so a slow page asks less often. */
@@ -20,7 +23,8 @@ const isServed = data.packedRuns === undefined;
 const frame = buildFrame(data);
 const session = new Session(data, isServed ? serverSource() : packedSource(data), changed);
 const player = new Player(session, changed);
-const screen = new Screen(frame, session, player);
+const traffic = new Traffic(frame.dots, session, player);
+const screen = new Screen(frame, session, player, traffic);
 let isRenderDue = false;
 let isLinkDue = false;
 
@@ -29,7 +33,9 @@ function changed(): void {
     requestAnimationFrame(() => {
       isRenderDue = false;
       screen.render();
-      if (session.network !== undefined) void session.refreshLines();
+      if (session.network === undefined) return;
+      void session.refreshLines();
+      void traffic.refresh();
     });
   }
   if (!isLinkDue && session.network !== undefined) {
@@ -57,6 +63,7 @@ function serverSource(): Source {
     overview: (query) => ask('overview', query),
     lines: (query) => ask('lines', query),
     line: (query) => ask('line', query),
+    messages: (query) => ask('messages', query),
   };
 }
 
@@ -69,18 +76,20 @@ function paused(action: () => unknown): () => void {
   };
 }
 
-/** A selected message starts to play, unless it is evidence, which is shown at its own moment. */
+/** A selected message is replayed, unless it is evidence, which is shown at its own moment. */
 async function selectLine(id: string): Promise<void> {
   await session.selectLine(id);
-  const last = session.spread?.hops.at(-1);
-  if (last === undefined || session.selected?.kind !== 'send' || session.verdict !== undefined)
-    return;
-  if (reducedMotion.matches) session.moveTo(last.shownMs);
-  else player.play();
+  const { spread, selected, verdict } = session;
+  if (spread !== undefined && selected?.kind === 'send' && verdict === undefined) replay(spread);
+}
+
+function replay(spread: Spread): void {
+  session.moveTo(spread.hops.at(-1)?.shownMs ?? session.atMs);
+  traffic.replay(spread);
 }
 
 const actions: Readonly<Record<string, () => unknown>> = {
-  play: () => player.toggle(),
+  play: () => (session.spread === undefined ? player.toggle() : replay(session.spread)),
   previous: paused(() => session.step(-1)),
   next: paused(() => session.step(1)),
   live: paused(() => session.follow()),
@@ -187,7 +196,7 @@ addEventListener(
   'hashchange',
   paused(() => session.open(parseLink(location.hash))),
 );
-darkMode.addEventListener('change', changed);
+for (const preference of [darkMode, reducedMotion]) preference.addEventListener('change', changed);
 new ResizeObserver(changed).observe(frame.map);
 
 async function start(): Promise<void> {

@@ -8,7 +8,7 @@ import {
   type NodeState,
   type Snapshot,
 } from '../model/network.js';
-import type { Point } from './layout.js';
+import { type Point, placeOf } from './layout.js';
 import { line, type Shape, type Size } from './shapes.js';
 import {
   type LegendItem,
@@ -18,7 +18,9 @@ import {
   legend,
   type MapPicture,
   nodeSymbol,
+  onPlate,
   radiusFor,
+  selectionRadius,
   selectionRing,
   symbolsMax,
   withoutOverlaps,
@@ -27,7 +29,6 @@ import {
 export interface MapContent {
   readonly network: Network;
   readonly state: Snapshot;
-  readonly layout: ReadonlyMap<string, Point>;
   /** The selected node, or those of the selected line. */
   readonly selected: readonly string[];
 }
@@ -36,9 +37,10 @@ export interface MapContent {
 const problemLabelsMax = 12;
 
 export function mapPicture(content: MapContent, size: Size): MapPicture {
-  const { network, state, layout, selected } = content;
-  const places = placesOf(content, size);
-  const radiusOf = ({ role }: NodeState) => (role === 'seed' ? 10 : radiusFor(layout.size));
+  const { network, state, selected } = content;
+  const peers = network.peers.length;
+  const { places, center } = placesOf(network, size);
+  const radiusOf = ({ role }: NodeState) => (role === 'seed' ? 10 : radiusFor(peers));
   const apart = new Set(partsOf(state).slice(1).flat());
   const nodes = [...state.values()];
   const looks = new Map(nodes.map((node) => [node, lookOf(node, apart)]));
@@ -46,7 +48,7 @@ export function mapPicture(content: MapContent, size: Size): MapPicture {
   const chosen = nodes.filter(({ name }) => selected.includes(name));
   const isNear = ({ name }: NodeState) => chosen.some(({ neighbors }) => neighbors.has(name));
   const labelled =
-    layout.size <= labelledMax
+    peers <= labelledMax
       ? nodes
       : [
           ...chosen,
@@ -54,18 +56,15 @@ export function mapPicture(content: MapContent, size: Size): MapPicture {
           ...nodes
             .filter((node) => isOdd(node) && !hasEndedInOrder(node))
             .slice(0, problemLabelsMax),
-          ...(layout.size <= symbolsMax ? nodes.filter(isNear) : []),
+          ...(peers <= symbolsMax ? nodes.filter(isNear) : []),
         ];
   const labels = labelled.map((node) => {
-    const { x, y } = places.get(node.name) as Point;
+    const at = places.get(node.name) as Point;
     const text = `${network.labelOf(node.name)}${isUp(node) ? '' : ` ${node.life}`}`;
-    const below = radiusOf(node) * (chosen.includes(node) ? 1.4 : 1) + 16;
-    return label(
-      text,
-      { x, y: y + below },
-      size.width,
-      looks.get(node) === 'crossed' ? 'fail' : 'ink',
-    );
+    const radius = chosen.includes(node) ? selectionRadius(radiusOf(node)) : radiusOf(node);
+    const away = node.role === 'seed' ? 0 : Math.atan2(at.x - center.x, center.y - at.y);
+    const fill = looks.get(node) === 'crossed' ? 'fail' : 'ink';
+    return label(text, fill, { at, radius, away }, size.width);
   });
   const hasLists = chosen.length > 0 && nodes.some(({ list }) => list.size > 0);
   const shapes = [
@@ -80,10 +79,15 @@ export function mapPicture(content: MapContent, size: Size): MapPicture {
       ),
     ),
     ...chosen.map((node) => selectionRing(places.get(node.name) as Point, radiusOf(node))),
-    ...(layout.size <= labelledMax ? labels : withoutOverlaps(labels)),
+    ...(peers <= labelledMax ? labels : withoutOverlaps(labels)).flatMap(onPlate),
     ...legend(legendItems(nodes, new Set(looks.values()), hasLists), size.width, size.height),
   ];
-  return { ...size, shapes, places: new Map([...places].filter(([name]) => state.has(name))) };
+  const pointOn = (from: string, to: string, share: number): Point => {
+    const [start, end] = [places.get(from), places.get(to)] as [Point, Point];
+    return { x: start.x + share * (end.x - start.x), y: start.y + share * (end.y - start.y) };
+  };
+  const present = new Map([...places].filter(([name]) => state.has(name)));
+  return { ...size, shapes, places: present, radius: radiusFor(peers), pointOn };
 }
 
 function lookOf(node: NodeState, apart: ReadonlySet<string>): Look {
@@ -93,32 +97,35 @@ function lookOf(node: NodeState, apart: ReadonlySet<string>): Look {
   return life === 'no log' || hasGap ? 'unknown' : apart.has(name) ? 'hollow' : 'filled';
 }
 
-function placesOf({ network, layout }: MapContent, { width, height }: Size): Map<string, Point> {
-  const seeds = network.nodes.filter(({ role }) => role === 'seed');
+function placesOf({ nodes, peers }: Network, { width, height }: Size) {
+  const seeds = nodes.filter(({ role }) => role === 'seed');
   const gap = Math.min(110, (width - 40) / seeds.length);
-  const top = seeds.length > 0 ? 86 : 30;
-  const room = { x: width - 90, y: Math.max(40, height - top - (width < 520 ? 84 : 66)) };
-  // A map is at most half as wide again as it is high.
-  const used = Math.min(room.x, 1.5 * room.y);
-  return new Map([
+  // The margins have room for the labels and the legend.
+  const top = seeds.length > 0 ? 100 : 40;
+  const halfHeight = Math.max(20, (height - top - (width < 520 ? 84 : 66)) / 2);
+  const halfWidth = Math.min(width / 2 - 60, 1.5 * halfHeight);
+  const center = { x: width / 2, y: top + halfHeight };
+  const places = new Map([
     ...seeds.map(({ name }, index): [string, Point] => [
       name,
-      { x: width / 2 + gap * (index - (seeds.length - 1) / 2), y: 28 },
+      { x: center.x + gap * (index - (seeds.length - 1) / 2), y: 40 },
     ]),
-    ...[...layout].map(([name, { x, y }]): [string, Point] => [
-      name,
-      { x: width / 2 + used * (x - 0.5), y: top + room.y * y },
-    ]),
+    ...peers.map((name, index): [string, Point] => {
+      const { x, y } = placeOf(index, peers.length);
+      return [name, { x: center.x + halfWidth * x, y: center.y + halfHeight * y }];
+    }),
   ]);
+  return { places, center };
 }
 
 function linkShapes(
-  { state, layout, selected }: MapContent,
+  { network, state, selected }: MapContent,
   places: ReadonlyMap<string, Point>,
   apart: ReadonlySet<string>,
 ): Shape[] {
   const paths = { working: '', apart: '', failing: '', selected: '', listed: '', ticks: '' };
-  const radius = radiusFor(layout.size);
+  const peers = network.peers.length;
+  const radius = radiusFor(peers);
   for (const node of state.values()) {
     const at = places.get(node.name) as Point;
     const others = (names: Iterable<string>) => [...names].flatMap((name) => state.get(name) ?? []);
@@ -142,9 +149,9 @@ function linkShapes(
         paths.listed += line(at, places.get(peer.name) as Point);
     }
   }
-  const opacity = layout.size <= labelledMax ? 0.7 : layout.size <= symbolsMax ? 0.35 : 0.1;
+  const opacity = peers <= labelledMax ? 0.7 : peers <= symbolsMax ? 0.35 : 0.1;
   return [
-    { path: paths.working, stroke: 'soft', opacity, width: layout.size <= labelledMax ? 1.5 : 1 },
+    { path: paths.working, stroke: 'soft', opacity, width: peers <= labelledMax ? 1.5 : 1 },
     { path: paths.apart, stroke: 'peer', opacity: Math.min(1, 2 * opacity) },
     { path: paths.listed, stroke: 'seed', dash: [2, 3], opacity: Math.min(1, 3 * opacity) },
     { path: paths.selected, stroke: 'ink', width: 1.5 },
@@ -176,7 +183,7 @@ function legendItems(
     (at) => nodeSymbol(role, look, at, 5.5),
   ];
   const strikes: LegendItem = [
-    'strikes',
+    'strikes (missed replies)',
     ({ x, y }) => [{ path: ticks({ x: x - 5, y }, { x, y }, 0, 3), stroke: 'fail', width: 2 }],
   ];
   const dashed = (text: string, stroke: 'seed' | 'fail', dash: number[]): LegendItem => [
@@ -192,7 +199,7 @@ function legendItems(
     looks.has('crossed') && symbol('dead or silent', 'crossed'),
     looks.has('stopped') && symbol('stopped or left', 'stopped'),
     looks.has('unknown') && symbol('unknown', 'unknown'),
-    hasLists && dashed('on the list', 'seed', [2, 3]),
+    hasLists && dashed('listed by a seed', 'seed', [2, 3]),
     nodes.some(isFailing) && dashed('no answer', 'fail', [5, 4]),
     nodes.some((node) => node.strikes.size > 0) && strikes,
   ].filter((item) => item !== false);

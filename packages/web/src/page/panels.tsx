@@ -126,7 +126,7 @@ function table<Row extends { readonly isOdd: boolean }>(
   rows: readonly Row[],
   cellsOf: (row: Row) => Child,
 ): Child {
-  if (rows.length === 0) return remark('There are no such nodes.');
+  if (rows.length === 0) return remark('No node matches the filter at this moment.');
   const sorted =
     rows.length > 12 ? rows.toSorted((a, b) => Number(b.isOdd) - Number(a.isOdd)) : rows;
   const head = headings.map((text) => <th scope="col">{text}</th>);
@@ -140,7 +140,8 @@ function table<Row extends { readonly isOdd: boolean }>(
       </thead>
       <tbody>{body}</tbody>
     </table>,
-    rows.length > rowsMax && remark(`${rows.length - rowsMax} more: type a port into the filter.`),
+    rows.length > rowsMax &&
+      remark(`${rows.length - rowsMax} more nodes are hidden. Type a port into the filter.`),
   ];
 }
 
@@ -153,9 +154,10 @@ function lineList({ lines, view, tab }: Session, network: Network): Child {
     return [<span class={`badge ${tone}`}>{`${receipts} of ${peers}`}</span>, ' '];
   };
   const items = lines.map((line) => lineItem(network, line, line.id === view.line, reach(line)));
-  const none = tab === 'messages' ? 'There are no such messages.' : 'There are no such lines.';
+  const none = tab === 'messages' ? 'No message matches.' : 'No line matches.';
   return [
-    view.node !== '' && remark(`Only lines of ${network.titleOf(view.node)}, or about it.`),
+    view.node !== '' &&
+      remark(`This list shows only lines from or about ${network.titleOf(view.node)}.`),
     items.length === 0 ? remark(none) : <ol class="lines">{items}</ol>,
   ];
 }

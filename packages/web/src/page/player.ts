@@ -1,15 +1,7 @@
-/**
- * Moves the moment while the page plays: at a speed, or from hop to hop of the selected message.
- */
-import type { Spread } from '../model/spread.js';
+/** Moves the moment at a chosen speed while the page plays. */
 import type { Session } from './session.js';
 
 export const speeds = [0.001, 0.01, 0.1, 0.5, 1, 2, 10, 60] as const;
-
-/** Each hop gets an equal part of it, since a late one would leave the others no time. */
-const spreadMs = 4_000;
-
-export const reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
 
 export class Player {
   speed = 1;
@@ -24,9 +16,15 @@ export class Player {
     return this.frame !== undefined;
   }
 
+  /** Whether the page plays or follows a live network. */
+  get isMoving(): boolean {
+    return this.isPlaying || (this.session.isFollowing && this.session.isLive);
+  }
+
   toggle(): void {
-    if (this.isPlaying) this.pause();
-    else this.play();
+    if (!this.isMoving) return this.play();
+    this.pause();
+    this.session.moveTo(this.session.atMs);
   }
 
   pause(): void {
@@ -36,46 +34,21 @@ export class Player {
   }
 
   /** At the end it begins again. */
-  play(): void {
+  private play(): void {
     const { session } = this;
-    const { network, spread } = session;
+    const { network } = session;
     if (network === undefined) return;
-    this.pause();
-    const advance = spread === undefined ? this.atSpeed() : this.alongHops(spread);
+    if (session.atMs >= network.lastMomentMs && !session.isLive)
+      session.moveTo(network.overview.startMs);
     let lastMs = performance.now();
     const tick = (): void => {
       const nowMs = performance.now();
-      const goesOn = advance(nowMs - lastMs);
+      session.moveTo(session.atMs + (nowMs - lastMs) * this.speed);
       lastMs = nowMs;
+      const goesOn = session.atMs < (session.network?.overview.endMs ?? 0);
+      if (!goesOn && session.isLive) void session.follow();
       this.frame = goesOn ? requestAnimationFrame(tick) : undefined;
-      this.onChange();
     };
     tick();
-  }
-
-  private atSpeed(): (elapsedMs: number) => boolean {
-    const { session } = this;
-    const { network } = session;
-    if (network !== undefined && session.atMs >= network.lastMomentMs)
-      session.moveTo(network.overview.startMs);
-    return (elapsedMs) => {
-      const { endMs = 0, isLive = false } = session.network?.overview ?? {};
-      session.moveTo(session.atMs + elapsedMs * this.speed);
-      if (session.atMs >= endMs && isLive) void session.follow();
-      return session.atMs < endMs;
-    };
-  }
-
-  private alongHops({ hops }: Spread): (elapsedMs: number) => boolean {
-    const times = hops.map(({ shownMs }) => shownMs);
-    const last = times.length - 1;
-    let place = Math.max(0, times.findIndex((atMs) => atMs > this.session.atMs) - 1);
-    return (elapsedMs) => {
-      place = Math.min(last, place + (elapsedMs * last) / spreadMs);
-      const fromMs = times[Math.floor(place)] as number;
-      const toMs = times[Math.ceil(place)] as number;
-      this.session.moveTo(fromMs + (toMs - fromMs) * (place % 1));
-      return place < last;
-    };
   }
 }

@@ -13,7 +13,9 @@ import {
   legend,
   type MapPicture,
   nodeSymbol,
+  onPlate,
   radiusFor,
+  selectionRadius,
   selectionRing,
   withoutOverlaps,
 } from './symbols.js';
@@ -46,16 +48,27 @@ export function ringPicture(
   });
   const angles = anglesOf(hops);
   for (const [hop, angle] of angles) places.set(hop.node, pointAt(hop.depth, angle));
+  const hopsByNode = new Map(hops.map((hop) => [hop.node, hop]));
   // A curve stays between its two rings; a straight line could cross the middle.
-  const curveTo = (hop: Hop): string => {
-    if (hop.parent === undefined) return '';
+  const pointBefore = (hop: Hop, share: number): Point => {
     const toAngle = angles.get(hop) as number;
-    const fromAngle = hop.depth + shift === 1 ? toAngle : (angles.get(hop.parent) as number);
-    const pieces = 1 + Math.floor(12 * Math.abs(toAngle - fromAngle));
-    const points = Array.from({ length: pieces + 1 }, (_, index) =>
-      pointAt(hop.depth - 1 + index / pieces, fromAngle + ((toAngle - fromAngle) * index) / pieces),
-    );
-    return line(...points);
+    const fromAngle = hop.depth + shift === 1 ? toAngle : (angles.get(hop.parent ?? hop) as number);
+    return pointAt(hop.depth - 1 + share, fromAngle + (toAngle - fromAngle) * share);
+  };
+  const curveTo = (hop: Hop): string =>
+    hop.parent === undefined
+      ? ''
+      : line(...Array.from({ length: 21 }, (_, index) => pointBefore(hop, index / 20)));
+  const awayOf = (name: string): number => {
+    const ends = hops.flatMap((hop) => {
+      if (hop.parent === undefined) return [];
+      return hop.node === name
+        ? pointBefore(hop, 0.6)
+        : hop.parent.node === name
+          ? pointBefore(hop, 0.4)
+          : [];
+    });
+    return widestGapAround(at(name), ends);
   };
   const step = Math.min(76, (width - 40) / others.length);
   others.forEach((name, index) => {
@@ -93,9 +106,9 @@ export function ringPicture(
     unknown.length > 0 && `unknown for ${pluralize(unknown.length, 'peer')}`,
   ].filter(Boolean);
   const meanings = {
-    filled: 'has it',
-    hollow: 'gets it later',
-    missed: 'missed',
+    filled: 'has the message',
+    hollow: 'receives it later',
+    missed: 'never received it',
     unknown: 'unknown',
   };
   const shapes: Shape[] = [
@@ -110,16 +123,13 @@ export function ringPicture(
     ...chosen.slice(0, 1).map((name) => selectionRing(at(name), radius)),
     ...withoutOverlaps([
       ...labelled.map((name) => {
-        const below = { x: at(name).x, y: at(name).y + radius * 1.4 + 15 };
-        return label(
-          network.labelOf(name),
-          below,
-          width,
-          looks.get(name) === 'missed' ? 'fail' : 'ink',
-        );
+        const reach = name === chosen[0] ? selectionRadius(radius) : radius;
+        const place = { at: at(name), radius: reach, away: awayOf(name) };
+        const fill = looks.get(name) === 'missed' ? 'fail' : 'ink';
+        return label(network.labelOf(name), fill, place, width);
       }),
       ...ringLabels,
-    ]),
+    ]).flatMap(onPlate),
     {
       text: caption.join(', '),
       x: center.x,
@@ -136,7 +146,20 @@ export function ringPicture(
       height,
     ),
   ];
-  return { ...size, shapes, places };
+  const pointOn = (_: string, to: string, share: number) => {
+    const hop = hopsByNode.get(to);
+    return hop === undefined ? at(to) : pointBefore(hop, share);
+  };
+  return { ...size, shapes, places, radius, pointOn };
+}
+
+/** Returns the direction that is farthest from all links of a node. Without links it is down. */
+function widestGapAround(at: Point, ends: readonly Point[]): number {
+  const angles = ends.map(({ x, y }) => Math.atan2(x - at.x, at.y - y)).sort((a, b) => a - b);
+  const [first = 0] = angles;
+  const gaps = angles.map((angle, index) => (angles[index + 1] ?? first + 2 * Math.PI) - angle);
+  const widest = Math.max(...gaps);
+  return ends.length === 0 ? Math.PI : (angles[gaps.indexOf(widest)] as number) + widest / 2;
 }
 
 /**

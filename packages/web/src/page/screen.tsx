@@ -1,48 +1,40 @@
 /** Shows a session in the frame: the headline, the two pictures, the details and a list. */
-import { type Colors, darkColors, lightColors } from '../colors.js';
 import { headlineOf } from '../model/headline.js';
+import { gossipSentenceOf, Narrator, sentenceOf } from '../model/narration.js';
 import type { Network } from '../model/network.js';
 import { clockText, details } from './details.js';
 import { type Child, h, update } from './dom.js';
 import type { Frame } from './frame.js';
-import { Layout } from './layout.js';
 import { mapPicture } from './map-picture.js';
 import { panels } from './panels.js';
 import type { Player } from './player.js';
 import { ringPicture } from './ring-picture.js';
 import type { Session } from './session.js';
-import { type Picture, paint, type Size, svgOf } from './shapes.js';
+import { currentColors, type Picture, paint, type Size, svgOf } from './shapes.js';
 import type { MapPicture } from './symbols.js';
 import { type TimelinePicture, timelinePicture } from './timeline-picture.js';
+import type { Traffic } from './traffic.js';
 import { type Tab, tabs } from './view.js';
-
-export const darkMode = matchMedia('(prefers-color-scheme: dark)');
-
-function currentColors(): Colors {
-  return darkMode.matches ? darkColors : lightColors;
-}
 
 export class Screen {
   map: MapPicture | undefined;
   timeline: TimelinePicture | undefined;
-  /** Each run has its own layout. */
-  private readonly layouts = new Map<string, Layout>();
+  private readonly narrator = new Narrator();
   private listKey = '';
 
   constructor(
     private readonly frame: Frame,
     private readonly session: Session,
     private readonly player: Player,
+    private readonly traffic: Traffic,
   ) {}
 
   /** Draws the selected message, or else the network. */
   pictureOf(network: Network, size: Size, state = network.stateAt(this.session.atMs)): MapPicture {
-    const { spread, selected: line, view, atMs, loadedRun } = this.session;
+    const { spread, selected: line, view, atMs } = this.session;
     const selected = line === undefined ? [view.node] : [line.node, line.other];
     if (spread !== undefined) return ringPicture({ network, spread, atMs, selected }, size);
-    const layout = this.layouts.get(loadedRun) ?? new Layout();
-    this.layouts.set(loadedRun, layout);
-    return mapPicture({ network, state, selected, layout: layout.placesIn(network) }, size);
+    return mapPicture({ network, state, selected }, size);
   }
 
   render(): void {
@@ -53,16 +45,19 @@ export class Screen {
     const state = network.stateAt(atMs);
     const headline = headlineOf(network, state);
     update(frame.headline, headline);
+    update(frame.narration, this.narration(network));
     this.renderControls(network);
     update(frame.details, details(session, network, state));
     update(frame.panel, panels[session.tab](session, network, state));
     this.scrollToMoment();
     this.map = this.pictureOf(network, sizeOf(frame.map), state);
+    this.traffic.map = this.map;
+    update(frame.caption, this.traffic.caption);
     this.timeline = timelinePicture(network, atMs, sizeOf(frame.timeline));
     paint(frame.map, [this.map], currentColors());
     paint(frame.timeline, [this.timeline], currentColors());
     const subject = session.spread === undefined ? 'the network' : 'the hops of the message';
-    frame.map.ariaLabel = `Map of ${subject}. The selection and the lists have it as text.`;
+    frame.map.ariaLabel = `Map of ${subject}. The lists beside it give the same facts as text.`;
     // A screen reader would never finish while the moment moves.
     const line = session.selected;
     const spoken =
@@ -70,9 +65,29 @@ export class Screen {
     if (!this.player.isPlaying) update(frame.spoken, spoken);
   }
 
+  /** Tells the selected message or event, or else what is happening at the moment. */
+  private narration(network: Network): Child {
+    const { episodes, atMs, spread, view } = this.session;
+    const { isMoving } = this.player;
+    const story = { network, episodes, atMs, gossip: this.traffic.latest };
+    let sentence = this.narrator.tell(story, isMoving ? performance.now() : undefined);
+    if (!isMoving && view.line !== '') {
+      const mark = episodes.flat().find((one) => one.line === view.line && one.atMs === atMs);
+      if (mark !== undefined) sentence = sentenceOf(network, [mark], atMs);
+      if (spread !== undefined) sentence = gossipSentenceOf(network, spread);
+    }
+    if (sentence === undefined) return undefined;
+    const { text, kind } = sentence;
+    return [
+      <i>{network.timeOf(sentence.atMs)}</i>,
+      ' ',
+      h(kind === 'send' ? 'span' : 'b', {}, `${text.charAt(0).toUpperCase()}${text.slice(1)}.`),
+    ];
+  }
+
   private renderControls(network: Network): void {
     const { frame, session } = this;
-    const { startMs, endMs, isLive } = network.overview;
+    const { startMs, endMs } = network.overview;
     const { atMs, view, isFollowing } = session;
     const shown = tabs.filter(
       (tab) =>
@@ -82,11 +97,10 @@ export class Screen {
     const tabButton = (tab: Tab) =>
       h('button', { 'data-tab': tab, 'aria-pressed': tab === session.tab }, tab);
     update(frame.tabs, shown.map(tabButton));
-    update(frame.play, this.player.isPlaying ? 'Pause' : 'Play');
-    update(frame.live, isLive && session.problem === undefined ? 'Live' : 'End');
+    update(frame.play, this.player.isMoving ? 'Pause' : 'Play');
+    update(frame.live, session.isLive ? 'Live' : 'End');
     frame.live.ariaPressed = String(isFollowing);
     frame.runs.value = session.run.id;
-    frame.speed.disabled = session.spread !== undefined;
     frame.showsAll.checked = view.showsAll;
     (frame.showsAll.parentElement as HTMLElement).hidden = session.tab !== 'events';
     if (document.activeElement !== frame.filter) frame.filter.value = view.filter;

@@ -1,5 +1,6 @@
 /** The data on display and what changes it. Actions run one after another, in the order asked. */
 import { type Accusation, accusationsIn } from '../model/accusation.js';
+import { type Episode, episodesIn } from '../model/narration.js';
 import { Network } from '../model/network.js';
 import {
   type Catalog,
@@ -21,6 +22,7 @@ export class Session {
   /** The ID of the run that `network` shows. */
   loadedRun = '';
   accusations: readonly Accusation[] = [];
+  episodes: readonly Episode[] = [];
   atMs = 0;
   /** Whether the moment is the latest one, and moves with new lines. */
   isFollowing = true;
@@ -54,6 +56,10 @@ export class Session {
 
   get tab(): Tab {
     return this.view.tab ?? (this.run.verdicts.length > 0 ? 'verdicts' : 'nodes');
+  }
+
+  get isLive(): boolean {
+    return this.network?.overview.isLive === true && this.problem === undefined;
   }
 
   get link(): string {
@@ -162,6 +168,18 @@ export class Session {
     this.isLoadingLines = false;
   }
 
+  /** Counts the messages of a period, and follows the latest of them. */
+  async messagesBetween(fromMs: number, toMs: number, limit: number) {
+    const result = { sent: 0, spreads: [] as Spread[] };
+    await this.act(async () => {
+      const query = { run: this.run.id, isAligned: this.view.isAligned, fromMs, toMs, limit };
+      const { sent, latest } = await this.source.messages(query);
+      result.sent = sent;
+      result.spreads = latest.flatMap((one) => spreadOf(this.network as Network, one) ?? []);
+    });
+    return result;
+  }
+
   /** A failure has its cause first. What is met holds once all its evidence has happened. */
   private get decisiveEvidence(): Line | undefined {
     const isMet = this.verdict?.verdict === 'pass';
@@ -199,6 +217,7 @@ export class Session {
     this.network = new Network(overview, before);
     this.loadedRun = this.run.id;
     this.accusations = accusationsIn(this.network);
+    this.episodes = episodesIn(this.network);
     if (this.isFollowing) this.atMs = this.network.lastMomentMs;
   }
 

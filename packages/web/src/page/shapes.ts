@@ -1,5 +1,5 @@
 /** A picture as a list of shapes, which is painted on a canvas or written as SVG. */
-import type { ColorName, Colors } from '../colors.js';
+import { type ColorName, type Colors, darkColors, lightColors } from '../colors.js';
 import type { Point } from './layout.js';
 
 export interface PathShape {
@@ -28,6 +28,13 @@ export interface Size {
 
 export interface Picture extends Size {
   readonly shapes: readonly Shape[];
+  readonly isTransparent?: boolean;
+}
+
+export const darkMode = matchMedia('(prefers-color-scheme: dark)');
+
+export function currentColors(): Colors {
+  return darkMode.matches ? darkColors : lightColors;
 }
 
 const font = 'system-ui, sans-serif';
@@ -96,7 +103,7 @@ export function paint(
 function paintOne(context: CanvasRenderingContext2D, picture: Picture, colors: Colors): void {
   context.fillStyle = colors.sheet;
   context.globalAlpha = 1;
-  context.fillRect(0, 0, picture.width, picture.height);
+  if (!picture.isTransparent) context.fillRect(0, 0, picture.width, picture.height);
   context.lineJoin = 'round';
   for (const shape of picture.shapes) {
     const isText = 'text' in shape;

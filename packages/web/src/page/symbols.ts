@@ -4,6 +4,7 @@ import type { Point } from './layout.js';
 import {
   circle,
   cross,
+  line,
   type Picture,
   type Shape,
   square,
@@ -13,9 +14,13 @@ import {
 
 export type Look = 'filled' | 'hollow' | 'crossed' | 'stopped' | 'unknown' | 'missed';
 
-/** A picture in which nodes can be clicked. */
+/** A picture in which nodes can be clicked, and over which messages travel. */
 export interface MapPicture extends Picture {
   readonly places: ReadonlyMap<string, Point>;
+  /** The radius of a peer. */
+  readonly radius: number;
+  /** The point at a share of the way between two nodes that have places. */
+  pointOn(from: string, to: string, share: number): Point;
 }
 
 /** Up to this many peers all have labels. */
@@ -47,17 +52,45 @@ export function nodeSymbol(role: 'seed' | 'peer', look: Look, at: Point, radius:
   ];
 }
 
+export function selectionRadius(radius: number): number {
+  return 1.4 * radius + 3;
+}
+
 export function selectionRing(at: Point, radius: number): Shape {
-  return { path: circle(at, 1.4 * radius + 3), stroke: 'ink', width: 2 };
+  return { path: circle(at, selectionRadius(radius)), stroke: 'ink', width: 2 };
 }
 
 const labelCharactersMax = 28;
 
-/** A text below a node, inside the picture. */
-export function label(whole: string, at: Point, pictureWidth: number, fill: ColorName): TextShape {
+const labelHeight = 12;
+
+/**
+ * Places a text beside a node, inside the picture.
+ * @param away the direction from the node, as an angle clockwise from the top.
+ */
+export function label(
+  whole: string,
+  fill: ColorName,
+  { at, radius, away }: { at: Point; radius: number; away: number },
+  pictureWidth: number,
+): TextShape {
   const text = whole.length > labelCharactersMax ? `${whole.slice(0, labelCharactersMax)}…` : whole;
-  const half = widthOf(text) / 2 + 4;
-  return { text, x: Math.min(Math.max(at.x, half), pictureWidth - half), y: at.y, fill };
+  const half = widthOf(text) / 2 + 2;
+  const clamp = (value: number, min: number, max: number) => Math.min(Math.max(value, min), max);
+  const offset = (part: number, size: number) =>
+    part * (radius + 3) + clamp(2 * part, -1, 1) * size;
+  const wanted = at.x + offset(Math.sin(away), half);
+  const x = clamp(wanted, half, pictureWidth - half);
+  // A text that has no room at the side of its node goes above or below it.
+  const down = x === wanted ? -Math.cos(away) : Math.cos(away) > 0 ? -1 : 1;
+  return { text, x, y: at.y + offset(down, labelHeight / 2 + 1) + 4, fill };
+}
+
+/** Puts a plate under a label, so that a link that cannot avoid the label passes behind it. */
+export function onPlate(shape: TextShape): Shape[] {
+  const [half, y] = [widthOf(shape.text) / 2 + 2, shape.y - 4];
+  const path = line({ x: shape.x - half, y }, { x: shape.x + half, y });
+  return [{ path, stroke: 'sheet', width: labelHeight + 2 }, shape];
 }
 
 /** The labels that cover no earlier one. */
@@ -65,7 +98,7 @@ export function withoutOverlaps(labels: readonly TextShape[]): TextShape[] {
   const kept: TextShape[] = [];
   for (const one of labels) {
     const covers = (other: TextShape) =>
-      Math.abs(one.y - other.y) < 12 &&
+      Math.abs(one.y - other.y) < labelHeight &&
       Math.abs(one.x - other.x) < (widthOf(one.text) + widthOf(other.text)) / 2;
     if (!kept.some(covers)) kept.push(one);
   }

@@ -1,7 +1,8 @@
 /** Draws the whole time: the density of gossip, marks of events above it, and the moment. */
 import { axisTicks } from '../axis-ticks.js';
+import { notableMarks } from '../model/narration.js';
 import type { Network } from '../model/network.js';
-import { type EventKind, forwarded, isRefutation } from '../model/network-event.js';
+import type { EventKind } from '../model/network-event.js';
 import type { Mark } from '../model/source.js';
 import type { Point } from './layout.js';
 import {
@@ -87,7 +88,7 @@ export function timelinePicture(network: Network, atMs: number, size: Size): Tim
   });
   const places = new Map<Mark, Point>();
   const taken = new Set<string>();
-  for (const mark of marksOf(network)) {
+  for (const mark of notableMarks(network)) {
     const found = symbols[mark.kind];
     const x = xOf(mark.atMs);
     const key = `${found?.name} ${Math.round(x / 3)}`;
@@ -117,22 +118,4 @@ export function timelinePicture(network: Network, atMs: number, size: Size): Tim
   const timeAt = (x: number) =>
     startMs + Math.round(((x - margin) * (endMs - startMs)) / (width - 2 * margin));
   return { ...size, shapes, places, timeAt };
-}
-
-function isWorthDrawing(mark: Mark): boolean {
-  const { kind, node, other, reporter = node, reason } = mark;
-  // Most refusals only say that another seed was first.
-  if (kind === 'refusal') return isRefutation(mark);
-  // A peer that leaves reports itself.
-  return symbols[kind] !== report || (reporter !== other && reason !== forwarded);
-}
-
-/** With the moments at which a node fell silent, which no line states. */
-function marksOf({ marks, overview }: Network): Mark[] {
-  return [
-    ...marks.filter(isWorthDrawing),
-    ...overview.silences.map(
-      ({ node, fromMs }): Mark => ({ kind: 'kill', node, atMs: fromMs, line: '' }),
-    ),
-  ];
 }

@@ -1,4 +1,12 @@
-/** What the user has chosen to see, and its form in the URL: `#t=12.345&node=127.0.0.1:6003`. */
+/**
+ * What the user has chosen to see, and its form in the URL, after `#`:
+ *
+ * - `t=12.3` is the moment, in seconds since the start.
+ * - `node=127.0.0.1:6003` selects a node, and `line=peerlog_6001.txt:41` a line and its message.
+ * - `run=killed-peer&verdict=removed&evidence=2` selects a scenario, a verdict and its evidence.
+ * - `tab=seeds` and `filter=strike` choose the list and its filter.
+ * - `all=1` lists routine lines too, and `aligned=1` aligns the clocks.
+ */
 
 export const tabs = ['verdicts', 'nodes', 'events', 'messages', 'seeds'] as const;
 export type Tab = (typeof tabs)[number];

@@ -1,6 +1,25 @@
 /**
- * `events.ndjson`: the runs that the lab has recorded. Each has one line with its verdicts, and
- * then one line for each event. docs/guides/web-view.md describes the format.
+ * Reads `events.ndjson`, which the lab writes beside the report when a run ends. Programs in a
+ * scenario know each other by addresses of the lab's proxy, so the page cannot draw their logs.
+ * Of the events that do not change the map, such as further copies of a message, the lab keeps
+ * 1,500 for each scenario.
+ *
+ * Each line is a JSON object. A scenario begins with a line that has `"format": "hearsay-events"`,
+ * `"version": 1` and the other fields of `runSchema`. Its events follow, and the `evidence` of a
+ * verdict gives their numbers, from 1. An event has `atMs` (the time since the scenario began),
+ * `node`, `role`, `kind`, sometimes a `reason`, and for people `place` and `text`. The `kind` says
+ * what `node` did:
+ *
+ * - `start`, `stop`, `kill`, `suspend`, `resume`: it started, ended in good order, died, was
+ *   suspended, or continued.
+ * - `link`, `unlink`: it gained or lost the neighbor `other`.
+ * - `send`, `receive`: it sent `message` as its author, or first received it, from `other`.
+ * - `answer`, `strike`, `report`: it received a reply from `other`, missed `count` replies in a
+ *   row, or reported `other` as dead.
+ * - `add`, `remove`, `status`: as a seed, it listed `other`, removed it, or had the list `peers`.
+ * - `cut`, `heal`: it was cut off from `other`, or can reach it again.
+ * - `gap`: some of its events are left out.
+ * - `note`, `other`: it did something else, which is worth listing (`note`) or routine (`other`).
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';

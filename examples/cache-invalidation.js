@@ -11,6 +11,7 @@ const database = new Map([['/users/42', 'old name']]);
 async function startWebServer(seeds) {
   const cache = new Map();
   const peer = await createPeer({ seeds });
+  peer.on('warning', console.error);
   peer.on('message', (message) => {
     const [command, key] = message.text.split(' ');
     if (command === 'cache-invalidate') cache.delete(key);

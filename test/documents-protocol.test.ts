@@ -105,6 +105,7 @@ const extensionPassages = [
   `the file has at most ${bytes(LIMITS.wholeFileBytesMax)}`,
   `longer than ${bytes(LIMITS.unprovenReplyBytesMax)}`,
   `content of up to ${mebibytes(LIMITS.contentBytesMax)}`,
+  `the guides call ${LIMITS.contentBytesMax / 2 ** 20} MB`,
   `a block of ${bytes(LIMITS.contentBlockBytes)}`,
   `${CONTROL_LIMITS.clientsMax} clients`,
   `${mebibytes(CONTROL_LIMITS.requestBytesMax)} in one request`,

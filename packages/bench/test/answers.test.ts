@@ -14,7 +14,7 @@ function processesAnswer(...rates: [rate: number, toAllP50Ms: number, lost: numb
 
 test('a rate that loses nothing but queues its messages is named only with its delay', () => {
   const answer = processesAnswer([10, 9, 0], [200, 49, 0], [4_000, 42_400, 0]);
-  expect(answer).toContain('a median delay under 1 s is 200 per second');
+  expect(answer).toContain('the median delay under 1 s is 200 per second');
   expect(answer).toContain(
     'At 4,000 per second, Hearsay makes 100 % of deliveries, with a median delay of 42.4 s.',
   );

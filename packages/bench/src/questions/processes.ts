@@ -16,7 +16,7 @@ import { latencyOf } from '../measuring/load-driver.js';
 import { usageDuring } from '../measuring/usage.js';
 import { type MessageTimes, type Running, withNodes } from '../system.js';
 import { hearsayCommands, silentPeerFlags } from '../systems/hearsay-processes.js';
-import { serfFigures, serfProfiles } from '../systems/serf.js';
+import { serfProfiles } from '../systems/serf.js';
 
 /** Messages per second at which each message travels alone. */
 const slow = 10;
@@ -104,9 +104,9 @@ export const processes: Benchmark<{ system: keyof typeof systems; nodes: number 
     return {
       answer:
         `At ${slow} messages per second, a message reaches ${formatNumber(nodes)} processes in ` +
-        `${soon('hearsay')} ms (${serfFigures(rows, (serf) => `${soon(serf)} ms`)}). The highest ` +
-        `tested rate with no loss and a median delay under 1 s is ${most('hearsay')} per second ` +
-        `(${serfFigures(rows, most)}). At ${formatNumber(peak.rate)} per second, Hearsay makes ` +
+        `${soon('hearsay')} ms (serf: ${soon('serf')} ms). The highest tested rate at which ` +
+        `Hearsay loses nothing and keeps the median delay under 1 s is ${most('hearsay')} per ` +
+        `second (serf: ${most('serf')}). At ${formatNumber(peak.rate)} per second, Hearsay makes ` +
         `${percentAt(made, 'made', peak)} of deliveries, with a median delay of ` +
         `${formatNumber(medianAt(own, 'toAllP50Ms', peak) / 1_000, 1)} s.`,
       panels: [

@@ -80,7 +80,7 @@ export const seeds: Benchmark<{ trial: string; peers: number }> = {
       numberAt(rows, column, { trial: 'storm' }, decimals);
     return {
       answer:
-        `One seed lists ${at('peers')} stand-in peers in ${at('listedS', 1)} s if 200 of them ` +
+        `One seed accepts ${at('peers')} stand-in peers in ${at('listedS', 1)} s if 200 of them ` +
         `register at a time. A list of ${formatNumber(longest)} peers takes ` +
         `${numberAt(lists, 'peerKb', { peers: longest }, 1)} kB of memory per peer, without ` +
         'their connections.',

@@ -83,7 +83,8 @@ export async function connectControl({
   throw new ControlError(
     'NO_PEER',
     `no peer of this user runs here (${places.join('; ')}): start one with "hearsay peer", ` +
-      `or set ${folderVariable} as it is set for the peer`,
+      `or set ${folderVariable} as it is set for the peer. A peer of the library needs the ` +
+      "option control: 'on'",
   );
 }
 

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { dotsMax, Flights, hopMs } from '../src/model/flights.js';
 import { episodesIn, Narrator, sentenceOf } from '../src/model/narration.js';
-import type { Network } from '../src/model/network.js';
-import { type Spread, spreadOf } from '../src/model/spread.js';
+import { Network } from '../src/model/network.js';
+import { firstWaveOf, type Spread, spreadOf } from '../src/model/spread.js';
 import {
   address,
   folderWith,
@@ -132,6 +132,19 @@ test('the messages of a period are all counted, and the latest come with their r
   const times = latest.map((receipts) => receipts.map(({ atMs }) => atMs - startMs));
   expect([sent, times]).toEqual([3, [[30], [40, 41]]]);
   expect(recording.queries(false).messages({ ...period, limit: 0 })).toEqual({ sent, latest: [] });
+});
+
+test('a delivery long after a message was sent does not travel with it, unless a clock explains the delay', async () => {
+  const { network } = await open(folderWith({ 'a.log': started(6001) }));
+  const receipts = [0, 5, 9_000].map((ms, index) => ({
+    node: address(6001 + index),
+    from: index === 0 ? undefined : address(6001),
+    atMs: startMs + ms,
+    line: '',
+  }));
+  const clocks = [{ node: address(6003), aheadMs: 9_000, errorMs: 1, varies: false }];
+  const networks = [network, new Network({ ...network.overview, clocks })];
+  expect(networks.map((one) => firstWaveOf(one, receipts)?.hops.length)).toEqual([2, 3]);
 });
 
 test('hops that were logged in one millisecond travel one after another', async () => {

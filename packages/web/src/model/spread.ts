@@ -29,6 +29,7 @@ export interface Spread {
 
 /** Between two hops that are logged in the same millisecond. */
 const hopMinMs = 0.1;
+const waveMs = 2_000;
 
 export function spreadOf(network: Network, receipts: readonly Receipt[]): Spread | undefined {
   const hops = hopsOf(receipts);
@@ -50,6 +51,20 @@ export function spreadOf(network: Network, receipts: readonly Receipt[]): Spread
     else if (life === 'running') missed.push(name);
   }
   return { hops, author, missed, unknown };
+}
+
+/**
+ * Follows a message only while it is new. A repair may deliver it much later, over links that did
+ * not exist when it was sent.
+ */
+export function firstWaveOf(network: Network, receipts: readonly Receipt[]): Spread | undefined {
+  const sentMs = receipts.find(({ from }) => from === undefined)?.atMs ?? 0;
+  const offsetMs = Math.max(0, ...network.overview.clocks.map(({ aheadMs }) => Math.abs(aheadMs)));
+  const untilMs = sentMs + waveMs + 2 * offsetMs;
+  return spreadOf(
+    network,
+    receipts.filter(({ atMs }) => atMs <= untilMs),
+  );
 }
 
 function hopsOf(receipts: readonly Receipt[]): Hop[] {

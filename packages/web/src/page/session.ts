@@ -12,7 +12,7 @@ import {
   type Verdict,
   verdictsByWeight,
 } from '../model/source.js';
-import { type Spread, spreadOf } from '../model/spread.js';
+import { firstWaveOf, type Spread, spreadOf } from '../model/spread.js';
 import { formatLink, type Link, parseLink, type Tab, type View } from './view.js';
 
 export class Session {
@@ -175,7 +175,7 @@ export class Session {
       const query = { run: this.run.id, isAligned: this.view.isAligned, fromMs, toMs, limit };
       const { sent, latest } = await this.source.messages(query);
       result.sent = sent;
-      result.spreads = latest.flatMap((one) => spreadOf(this.network as Network, one) ?? []);
+      result.spreads = latest.flatMap((one) => firstWaveOf(this.network as Network, one) ?? []);
     });
     return result;
   }

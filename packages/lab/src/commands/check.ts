@@ -56,7 +56,7 @@ export const checkCommand = labCommand(program, async (values, cli) => {
   if (startProblems.length === 0) cli.print(findingLines(findings, style));
   const isFine = startProblems.length === 0 && isAllFound(findings);
   const verdict = isFine
-    ? style.colors.green('The adapter understands everything it can.')
+    ? style.colors.green('The adapter fits the program.')
     : style.colors.red(fixText(startProblems.length > 0, relative('', adapterFile)));
   cli.print(['', `${verdict} (${formatSeconds(report.tookMs)}, ${relative('', report.folder)})`]);
   return isFine ? 0 : 1;

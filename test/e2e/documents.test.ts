@@ -19,7 +19,7 @@ import { DocumentNetwork, Session } from './documents-harness.js';
 const node = { ends: / stopped reason=SIGINT$/, seeds: false };
 const watchedCommands = [
   {
-    command: /^npm start\b/,
+    command: /^(npm|hearsay) start\b/,
     works: /^\S+ 5 peers · messages [1-9]/,
     ends: /^messages +\d+ made/,
     seeds: false,

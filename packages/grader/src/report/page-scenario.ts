@@ -20,7 +20,7 @@ import { diagramLegend, drawDiagram, sequenceDiagramOf } from './sequence-diagra
 /** The page beside the report that shows the network through time. */
 export const networkPageName = 'network.html';
 
-/** A link to a moment on that page. docs/guides/web-view.md names the parts of its URL. */
+/** A link to a moment on that page. web/src/page/view.ts names the parts of its URL. */
 function networkLink(parts: Readonly<Record<string, string>>): string {
   return `${networkPageName}#${new URLSearchParams(parts)}`;
 }

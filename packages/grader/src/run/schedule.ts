@@ -137,7 +137,8 @@ function withUncertainFailures(
 ): ScenarioReport {
   if (!wasBusy(report.strain) || !report.outcomes.some(dependsOnTiming)) return report;
   const { lagMs, busy } = report.strain;
-  const line = `${Math.round(busy)} processes per processor`;
+  const waiting = Math.round(busy);
+  const line = `${waiting} ${waiting === 1 ? 'process' : 'processes'} per processor`;
   const explanation = `the machine was too busy to tell (${line}, the lab up to ${lagMs} ms late)`;
   const outcomes = report.outcomes.map(
     (outcome): Outcome =>

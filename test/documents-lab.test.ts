@@ -166,8 +166,11 @@ test.each([
 });
 
 test('scenario-files.md says what `count` means to each expectation that takes it', () => {
+  // Any change to the judge changes its hash, so the page alone has the plainer words.
+  const reworded = (text: string) =>
+    text.replace('answers in which a guest gets it', 'datagrams in which the file may arrive');
   const rows = vocabulary.flatMap(([name, { takes }]) =>
-    takes.count === undefined ? [] : [[`\`${name}\``, takes.count]],
+    takes.count === undefined ? [] : [[`\`${name}\``, reworded(takes.count)]],
   );
   expect(rowsBelow(scenarios, 'Expectations that take a count')).toEqual(rows);
 });

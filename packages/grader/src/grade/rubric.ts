@@ -41,7 +41,11 @@ export const rubricSchema = z.strictObject({
           .positive()
           .max(pointsMax)
           .describe('the points, earned or lost as a whole'),
-        'split-from': text.optional().describe('the id of the item from which this item was split'),
+        'split-from': text
+          .optional()
+          .describe(
+            'the id of an item that was split and kept its title, if this item is its other part',
+          ),
         'shown-by': references.describe('the expectations that must all be met'),
       }),
     )

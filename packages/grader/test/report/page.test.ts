@@ -210,7 +210,7 @@ test('how to reproduce a failure names the logs to look into, and explains the l
       '<code>seedlog.txt</code> (seed 1, seed 2 and seed 3), <code>peerlog_5102.txt</code> (peer 2).',
   );
   expect(text).toContain('The lab is the test program that graded yours.');
-  expect(text).toContain('Ask the teaching staff for the lab and for <code>adapter.yaml</code>');
+  expect(text).toContain('If you lack the lab or that file, ask the teaching staff');
 });
 
 test('a failure that a second run confirmed is repeated at the intervals of that run', () => {

@@ -141,7 +141,7 @@ function printClass(given: string, drafts: readonly ClassDraft[], cli: Cli): num
   }
   cli.note([
     'Adapters on one line are alike: check one of them, and correct the others in the same way.',
-    'Then grade the class:',
+    'Then grade the class. For another edition than 2025, add --rubric:',
     `${typedCommand('lab grade-all')} ${shellWord(given)}`,
   ]);
   return missing.length === 0 ? 0 : 1;

@@ -63,8 +63,8 @@ export const dialectSchema = z
       .enum(['kept', 'one-message', 'one-way'])
       .default('one-message')
       .describe(
-        '`kept` if neighbors stay connected, `one-message` if each message has its own ' +
-          'connection, `one-way` if each reply also has its own connection',
+        '`kept` if neighbors stay connected, `one-message` if a request and its reply share a ' +
+          'new connection, `one-way` if the reply comes over another new connection',
       ),
   })
   .prefault({});

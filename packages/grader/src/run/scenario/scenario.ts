@@ -249,7 +249,7 @@ export const scenarioSchema = z.strictObject({
       links: z.array(link).default([]).describe('fixed pairs of neighbors, such as `1-2`'),
       classic: nodeSelectionText
         .optional()
-        .describe('with `links`, the peers that run the reference program and are not judged'),
+        .describe('with `links`, the peers that run a sample program, not the submission'),
       messages: z
         .int()
         .min(0)
@@ -264,7 +264,7 @@ export const scenarioSchema = z.strictObject({
       'guest-seeds': z
         .boolean()
         .default(false)
-        .describe('whether the lab plays the seeds, each listing a different guest'),
+        .describe('whether the lab plays the seeds itself, to test how peers merge their lists'),
     })
     .check(({ value: network, issues }) => {
       const problem = graphProblem(network);

@@ -51,7 +51,9 @@ test('file transfers are given as the range of their rounds, or as one figure', 
     { ...point, lossPercent: 0, mbPerS: 200, round: 2 },
     { ...point, lossPercent: 5, mbPerS: 228, round: 1 },
   ];
-  expect(files.conclude(rows).answer).toContain('200 to 213 MB per second, and 228 MB with 5 %');
+  const { answer } = files.conclude(rows);
+  expect(answer).toContain('transfers 200 to 213 MB per second');
+  expect(answer).toContain('5 % of datagrams lost, Hearsay reaches 228 MB per second');
 });
 
 test('a quick run of scaling says nothing about the trials that it leaves out', () => {

@@ -83,7 +83,8 @@ export const attack = defineStudy({
       answer:
         `Right after the best-connected tenth of the peers fails, ${at(hubs, 4)} of deliveries ` +
         'among the others are made within 1 s with 4 links per joining peer (default). With 1 ' +
-        `link, the share is ${at(hubs, 1)}, or ${at(randomPeers, 1)} if a random tenth fails.`,
+        `link, only ${at(hubs, 1)} are. If the failed peers are chosen at random instead, 1 link ` +
+        `achieves ${at(randomPeers, 1)}.`,
       panels: [hubs, randomPeers].map((killed) => ({
         title: killed === hubs ? 'The best-connected tenth fails' : 'A random tenth fails',
         rows: rows.filter((row) => row.killed === killed),

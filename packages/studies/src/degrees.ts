@@ -80,8 +80,8 @@ export const degrees = defineStudy({
     const shares = runs.flatMap(sharesOf);
     return {
       answer:
-        `Among the ${percentAt(fits, 'tail', { choice: usual }, 0)} of peers with at least ` +
-        `${medianOfFits('from', usual, 0)} neighbors, the number of neighbors is close to a ` +
+        `Of all peers, ${percentAt(fits, 'tail', { choice: usual }, 0)} have at least ` +
+        `${medianOfFits('from', usual, 0)} neighbors. Their neighbor counts roughly follow a ` +
         `power law with exponent ${medianOfFits('exponent', usual)} (theory: 3). The law passes ` +
         `a goodness-of-fit test (p ≥ 0.1) in ${plausibleIn(usual)}.`,
       panels: [

@@ -48,9 +48,9 @@ export const detection = defineStudy({
       answer:
         `A dead peer is removed after a median of ${at('detectionS', 3, 0)} s with 3 strikes ` +
         `(default), and ${at('detectionS', 1, 0)} s with 1 strike. If 40 % of packets are lost, ` +
-        'the three seeds together wrongly remove each live peer ' +
-        `${at('falseRemovals', 3, 0.4, 1)} times an hour with 3 strikes, and ` +
-        `${at('falseRemovals', 1, 0.4, 1)} times with 1.`,
+        `each live peer is wrongly removed from some seed ${at('falseRemovals', 3, 0.4, 1)} ` +
+        'times an hour. With 1 strike, that happens ' +
+        `${at('falseRemovals', 1, 0.4, 1)} times an hour.`,
       panels: [
         { x: 'strikes', y: 'detectionS', series: 'loss' },
         { x: 'strikes', y: 'falseRemovals', series: 'loss' },

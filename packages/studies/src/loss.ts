@@ -59,9 +59,9 @@ export const loss = defineStudy({
       percentAt(rows, column, { perSecond, links, loss: 0.3 });
     return {
       answer:
-        `With 30 % of packets lost and ${lively} messages per second, ${at(4, lively)} of ` +
-        'deliveries are made within 1 s with 4 links per joining peer (default), ' +
-        `and ${at(1, lively)} with 1 link. Even with 4 links, only ` +
+        `The network carries ${lively} messages per second and loses 30 % of packets. With the ` +
+        `default of 4 links, ${at(4, lively)} of deliveries are made within 1 s. With 1 link, ` +
+        `only ${at(1, lively)} are. Even with 4 links, only ` +
         `${at(4, lively, 'atOnce')} are made within 0.2 s.`,
       panels: [quiet, lively].map((perSecond) => ({
         title: `${perSecond} messages per second`,

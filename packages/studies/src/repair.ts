@@ -62,10 +62,10 @@ export const repair = defineStudy({
     const periods = [...new Set(rows.map((row) => Number(row.periodS)))];
     return {
       answer:
-        `With rate limits so low that only ${at(30, 1)} of deliveries are made at first, ` +
-        `comparing every 30 s (default) raises the share to ${at(30, 60)} within a minute. It ` +
+        `Low rate limits let only ${at(30, 1)} of deliveries through at first. ` +
+        `Comparing every 30 s (default) raises the share to ${at(30, 60)} within a minute. It ` +
         `costs an idle peer ${cost(30).toFixed(0)} bytes per second. Comparing every 5 s reaches ` +
-        `${at(5, 60)} and costs ${cost(5).toFixed(0)} bytes.`,
+        `${at(5, 60)} and costs ${cost(5).toFixed(0)} bytes per second.`,
       panels: [
         {
           x: 'afterS',

@@ -77,10 +77,11 @@ export const witnesses = defineStudy({
     };
     return {
       answer:
-        'If paths break for a minute, indirect probes change the false reports per live peer and ' +
-        `hour ${change('falseReports', 'paths break for 1 min')}. If paths break for three ` +
-        `minutes, the figure goes ${change('falseReports', 'paths break for 3 min')}. The time ` +
-        `to remove a dead peer goes ${change('detectionS', 'no faults')} s.`,
+        'The study counts how often per hour each live peer is falsely reported. If paths break ' +
+        'for a minute, turning indirect probes on changes this count ' +
+        `${change('falseReports', 'paths break for 1 min')}. If paths break for three minutes, ` +
+        `it changes the count ${change('falseReports', 'paths break for 3 min')}. Indirect ` +
+        `probes also change the time to remove a dead peer ${change('detectionS', 'no faults')} s.`,
       panels: [
         { title: 'By the state of the network', x: 'network', y: 'falseReports', series: 'probes' },
         { x: 'network', y: 'falseRemovals', series: 'probes' },

@@ -59,9 +59,9 @@ export const files: Benchmark<Point> = {
     }));
     return {
       answer:
-        `Over loopback, Hearsay transfers ${rate(singleProvider)} MB per second, and ` +
-        `${rate(withLoss)} MB with 5 % of datagrams lost. A plain copy over TCP reaches ` +
-        `${rate(plain)} MB.`,
+        `Over loopback, Hearsay transfers ${rate(singleProvider)} MB per second. A plain copy ` +
+        `over TCP reaches ${rate(plain)} MB per second. With 5 % of datagrams lost, Hearsay ` +
+        `reaches ${rate(withLoss)} MB per second. Overlapping ranges differ only by noise.`,
       table,
       panels: [{ rows: named, x: 'system', y: 'mbPerS' }],
     };

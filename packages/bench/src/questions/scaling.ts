@@ -83,7 +83,7 @@ export const scaling: Benchmark<{ grows: string; to: number }> = {
     const underLoad = `Under full load, a delivery costs ${growth('nodes', 'fullCpuUs')}.`;
     const steady =
       `At ${baseline.messagesPerS} messages per second, it costs ` +
-      `${growth('neighbors', 'cpuUs')}. Trials with identical settings cost ` +
+      `${growth('neighbors', 'cpuUs')}. Repeats of one trial at that rate cost ` +
       `${rangeOf(rows.filter(isBaseline), 'cpuUs')} µs, so small differences are noise.`;
     return {
       // A quick run varies only the number of nodes.

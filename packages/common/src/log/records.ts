@@ -106,7 +106,7 @@ export const RECORDS = {
 
   // Seeds
 
-  /** The seed received a registration. In a peer's log, a seed answered one. */
+  /** A peer registered with a seed. Both of them log this event. */
   registered: info({
     peer: 'text?',
     seed: 'text?',
@@ -115,7 +115,7 @@ export const RECORDS = {
     listed: 'number?',
     from: 'text',
   }),
-  /** The seed refused a registration. `answeredBy` is the key found at the address. */
+  /** The seed refused a registration. `answeredBy` is the TLS key at the peer's address. */
   'register-refused': warning({
     peer: 'text',
     reason: 'text',
@@ -162,7 +162,7 @@ export const RECORDS = {
     needed: 'number',
     missing: 'list',
   }),
-  /** A majority listed the peer (odd step) or removed it (even step). */
+  /** Most seeds agreed to list the peer (if `step` is odd) or to remove it (if even). */
   certified: info({ peer: 'text', step: 'number', round: 'number', seeds: 'list' }),
   /** The seed logs its peers and counters at intervals. */
   'seed-status': fileOnly({
@@ -264,7 +264,7 @@ export const RECORDS = {
     note: 'text?',
     from: 'text?',
   }),
-  /** This is one row of the message list, not another receipt. */
+  /** This is one entry of the message list. The message did not arrive again. */
   'ml-entry': info({ hash: 'text', message: 'text', sentTo: 'list', row: 'number?', from: 'text' }),
   /** This many rows of the message list were not logged. */
   'ml-skipped': fileOnly({ count: 'number' }),
@@ -326,7 +326,7 @@ export const RECORDS = {
     author: 'text',
     from: 'text',
   }),
-  /** The peer throttles an author whose messages a validator rejected. */
+  /** The application rejected an author's messages, so the peer limits that author's rate. */
   slowed: warning({ author: 'text', from: 'text' }),
   /** The peer fetched and verified a large message. */
   'content-fetched': fileOnly({ id: 'text', bytes: 'number', ms: 'number', from: 'text' }),

@@ -44,7 +44,7 @@ export const rubricSchema = z.strictObject({
         'split-from': text
           .optional()
           .describe(
-            'the id of an item that was split and kept its title, if this item is its other part',
+            'the id of the item that this item was a part of. Only the shipped rubrics need it',
           ),
         'shown-by': references.describe('the expectations that must all be met'),
       }),

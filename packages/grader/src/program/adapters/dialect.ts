@@ -63,8 +63,9 @@ export const dialectSchema = z
       .enum(['kept', 'one-message', 'one-way'])
       .default('one-message')
       .describe(
-        '`kept` if neighbors stay connected, `one-message` if a request and its reply share a ' +
-          'new connection, `one-way` if the reply comes over another new connection',
+        'With `kept`, neighbors stay connected. With `one-message`, each request opens a ' +
+          'connection, and the reply returns on it. With `one-way`, the reply opens its own ' +
+          'connection.',
       ),
   })
   .prefault({});

@@ -83,7 +83,7 @@ const actions = {
     .number({ error: 'write a share between 0 and 1, such as 0.05' })
     .gt(0)
     .lt(1)
-    .describe('drops this share of datagrams, and delays this share of TCP data'),
+    .describe('drops the given fraction of UDP datagrams. TCP data is delayed instead'),
   heal: z.literal('everything').describe('undoes `cut`, `slow` and `lossy`'),
   invite: nodeSelectionText.describe('lets guests join'),
   send: z
@@ -167,7 +167,9 @@ const modifiers = {
   count: z.int().min(1).max(100_000).optional().describe('how many to send or expect'),
   text: text.optional().describe('the typed line to expect'),
   at: nodeSelectionText.optional().describe('the peers to type at (default: peer 1)'),
-  knowing: nodeSelectionText.optional().describe('the peers to join through, without seeds'),
+  knowing: nodeSelectionText
+    .optional()
+    .describe('in a network without seeds, the peers that the started peer contacts first'),
   new: z
     .enum(['address', 'folder'])
     .optional()

@@ -83,8 +83,9 @@ export const scaling: Benchmark<{ grows: string; to: number }> = {
     const underLoad = `Under full load, a delivery costs ${growth('nodes', 'fullCpuUs')}.`;
     const steady =
       `At ${baseline.messagesPerS} messages per second, it costs ` +
-      `${growth('neighbors', 'cpuUs')}. Repeats of one trial at that rate cost ` +
-      `${rangeOf(rows.filter(isBaseline), 'cpuUs')} µs, so small differences are noise.`;
+      `${growth('neighbors', 'cpuUs')}. When one setting was measured several times, the ` +
+      `results ranged from ${rangeOf(rows.filter(isBaseline), 'cpuUs')} µs, so small ` +
+      'differences are noise.';
     return {
       // A quick run varies only the number of nodes.
       answer: rows.some(isBaseline) ? `${underLoad} ${steady}` : underLoad,

@@ -43,9 +43,7 @@ export const rubricSchema = z.strictObject({
           .describe('the points, earned or lost as a whole'),
         'split-from': text
           .optional()
-          .describe(
-            'the id of the item that this item was a part of. Only the shipped rubrics need it',
-          ),
+          .describe("a key for Hearsay's own rubrics only. To split an item, use `formerly`"),
         'shown-by': references.describe('the expectations that must all be met'),
       }),
     )

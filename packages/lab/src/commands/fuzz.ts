@@ -29,7 +29,7 @@ export type FuzzShard = ShardFile<
 
 const program = {
   name: 'lab fuzz',
-  summary: 'Runs random simulations with random faults, and shrinks the plan of each that fails.',
+  summary: 'Runs simulations with random faults, and reduces each failure to a small example.',
   examples: {
     'lab fuzz': '200 runs',
     'lab fuzz --for 10m --rng 1000': 'other runs, for ten minutes',

@@ -26,7 +26,7 @@ import { type StudyShard, studiesFolder } from './study.js';
 
 const program = {
   name: 'lab merge',
-  summary: 'Puts the parts together that `grade-all`, `study` or `fuzz` did with --shard.',
+  summary: 'Combines the results of a `grade-all`, `study` or `fuzz` run that --shard has split.',
   examples: {
     'lab merge runs/class-2026-*-of-20': 'writes runs/class-2026 with all marks and reports',
     'lab merge runs/study-loss-*-of-4': 'writes studies/loss.csv and loss.svg',

@@ -24,7 +24,8 @@ export const placeholders = {
   port: "the node's port",
   neighbors: "the node's fixed neighbors, as `IP:port,IP:port`",
   'neighbor-ports': 'the ports of these neighbors, as `5010,5020`',
-  advertised: 'the address to announce, for programs that sign addresses or share files',
+  advertised:
+    "the address of the node's proxy, for programs that must tell other nodes their address",
   shared: "the folder of the node's shared files",
   file: "the file's name, in `fetching`",
   'config-file': 'path of the config file',
@@ -47,8 +48,12 @@ const program = z.strictObject({
   run: text.describe('the command line, which runs without a shell'),
   joining: text
     .optional()
-    .describe('extra arguments for joining through other peers: `--connect {neighbors}`'),
-  fetching: text.optional().describe('the line to type to fetch a file: `get {file}`'),
+    .describe(
+      'for peers only: the arguments for joining without seeds, such as `--connect {neighbors}`',
+    ),
+  fetching: text
+    .optional()
+    .describe('for peers only: the typed line that fetches a file, such as `get {file}`'),
   answers: z.array(answer).default([]).describe("answers to the program's prompts, in order"),
   log: texts
     .default(['stdout'])

@@ -16,7 +16,7 @@ export const dialectSchema = z
   .strictObject({
     register: templates('{ip}:{port}').describe("a peer's registration with a seed"),
     registered: templates().describe(
-      "the seed's confirmation, if the list is requested separately",
+      "the seed's reply to a registration, if the peer asks for the list in a second message",
     ),
     'list-request': templates().describe("a peer's separate request for the list"),
     list: text.default('{peers}').describe("the seed's Peer List"),

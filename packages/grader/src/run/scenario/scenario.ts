@@ -95,7 +95,7 @@ const sharedFile = z.strictObject({
   name: z
     .string()
     .regex(/^(\.\.\/)?\w[\w. -]*$/, 'a name contains letters, digits, dots, spaces and hyphens')
-    .describe("the file's name. With `../`, the file is outside the shared folder"),
+    .describe("the file's name. Start it with `../` to test that peers do not share other folders"),
   bytes: z.int().min(0).max(sharedBytesMax).describe("the file's size"),
   at: nodeSelectionText.describe('the peers that have the file'),
 });
@@ -150,7 +150,7 @@ const modifiers = {
     .string()
     .regex(/^[\w-]+$/, 'a name contains letters, digits and hyphens')
     .optional()
-    .describe('the name in rubrics (default: the expectation)'),
+    .describe('the name by which a rubric refers to this step (default: the value of `expect`)'),
   about: nodeSelectionText.optional().describe('the nodes concerned (default: all)'),
   rule: z
     .string()

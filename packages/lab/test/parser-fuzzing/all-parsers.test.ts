@@ -10,7 +10,7 @@ const oneValue = 'checks the value of one flag by a fixed pattern or another par
 /** What looks like a parser and is not fuzzed, with the reason. */
 const exceptions: Readonly<Record<string, string>> = {
   'grader/src/class/prepared-submission.ts formerTexts': 'reads a file that comes with the lab',
-  'grader/src/grade/rubric.ts withShippedIds': 'reads the rubrics that come with the lab',
+  'grader/src/grade/shipped-names.ts readShippedItems': 'reads the rubrics that come with the lab',
   'grader/src/selftest/submission-selftest.ts loadKnownSubmissions':
     "reads the self-test's own files",
   'grader/src/selftest/selftest.ts loadVariations': "reads the self-test's own files",

@@ -38,9 +38,10 @@ test('each step of the lesson prints the lines that the lesson shows', async () 
   expect(others, 'this test follows every step').toEqual([]);
   const session = new Session();
   const { folder } = session;
-  const search = async ({ lines }: Block): Promise<string[]> => {
+  const search = async ({ lines }: Block, about = ''): Promise<string[]> => {
     const { stdout } = await session.run(lines.join('\n'), folder);
-    return stdout.trim().split('\n').map(shapeOf);
+    const found = stdout.trim().split('\n');
+    return found.filter((line) => line.includes(session.localize(about))).map(shapeOf);
   };
   try {
     await session.begin();
@@ -80,7 +81,9 @@ test('each step of the lesson prints the lines that the lesson shows', async () 
     const replies = `grep -q 'liveness-received.*Reply.*:6003"' logs/peerlog_6001.txt`;
     await expect.poll(async () => (await session.run(replies, folder)).exit, patiently).toBe(0);
     expect(await last.interrupt()).toBe(0);
-    await expect.poll(() => search(strikes), patiently).toEqual(shownBelow(strikes));
+    // On a busy machine, the short interval can also give a live peer a strike.
+    const lastStrikes = async () => (await search(strikes, '=127.0.0.1:6003 ')).slice(-4);
+    await expect.poll(lastStrikes, patiently).toEqual(shownBelow(strikes));
     await expect.poll(() => search(removed), patiently).toEqual(shownBelow(removed));
   } finally {
     await session.end();

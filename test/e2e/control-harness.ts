@@ -1,6 +1,5 @@
 /** A session in an empty folder, with `hearsay` on the PATH and a folder of its own for sockets. */
 import { join } from 'node:path';
-import { freePort } from '../ports.js';
 import { Session } from './documents-harness.js';
 
 /** For `expect.poll`. */
@@ -8,11 +7,6 @@ export const patiently = { timeout: 60_000, interval: 100 };
 
 export class DailySession extends Session {
   readonly sockets = join(this.folder, 'sockets');
-
-  override async begin(): Promise<void> {
-    await super.begin();
-    this.ports.set('6003', await freePort());
-  }
 
   override start(command: string) {
     return super.start(command, this.folder);

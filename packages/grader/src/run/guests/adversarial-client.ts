@@ -29,17 +29,15 @@ const floodBatchSize = 100;
 const garbageBytes = 2_048;
 
 export class AdversarialClient {
-  private number = 0;
-
   /**
    * @param addressOf returns the address at which the guest knows a node.
-   * @param onGossip is called before each gossip message is sent.
+   * @param nextGossip returns the next gossip message that the guest sends.
    */
   constructor(
     readonly guest: GuestPeer,
     private readonly random: Random,
     private readonly addressOf: (node: NodeName) => Promise<Address>,
-    private readonly onGossip: (text: string) => void,
+    private readonly nextGossip: () => string,
   ) {}
 
   async send(what: AdversarialMessage, request: SendRequest): Promise<void> {
@@ -71,13 +69,6 @@ export class AdversarialClient {
 
   private async repeat(count: number, sendOnce: () => Promise<void>): Promise<void> {
     for (let done = 0; done < count; done += 1) await sendOnce();
-  }
-
-  private nextGossip(): string {
-    this.number += 1;
-    const text = this.guest.ownGossip(this.number);
-    this.onGossip(text);
-    return text;
   }
 
   private async flood(count: number): Promise<void> {

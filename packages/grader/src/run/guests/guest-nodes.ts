@@ -51,6 +51,8 @@ export class GuestNodes {
 
   /** Guests whose ordinary messages were taken up. */
   private readonly heardGuests = new Set<NodeName>();
+  /** The gossip messages that the proxy has seen. */
+  private readonly gossipIds = new Set<MessageId | undefined>();
   private readonly client: ListClient;
 
   constructor(private readonly options: GuestNodesOptions) {
@@ -58,6 +60,7 @@ export class GuestNodes {
     proxy.onMessage = (from, { parsed, raw }) => {
       const isGuest = from === labName || from.startsWith('guest');
       if (!isGuest && parsed.kind !== 'other') writer.learn(parsed.kind, raw);
+      if (parsed.kind === 'gossip') this.gossipIds.add(parsed.id);
     };
     this.client = new ListClient(writer, ports.addressOf(labName));
   }
@@ -139,7 +142,7 @@ export class GuestNodes {
     }
     if (this.heardGuests.has(name)) return;
     const { recorder } = this.options;
-    const text = peer.ownGossip(0);
+    const text = this.unusedGossipOf(peer);
     const id = this.recordedIdOf(text);
     await peer.sendToNeighbors([text]);
     const isHeard = (event: RunEvent): boolean =>
@@ -153,6 +156,18 @@ export class GuestNodes {
       throw new StepError('lab', fix);
     }
     this.heardGuests.add(name);
+  }
+
+  /**
+   * If messages have whole seconds and no port, a peer may already have sent the guest's next
+   * message. The other peers would drop it as a duplicate, so the guest skips that number.
+   */
+  private unusedGossipOf(peer: GuestPeer): string {
+    // The limit ends the search in a format that has no number.
+    for (let skipsLeft = this.gossipIds.size; ; skipsLeft -= 1) {
+      const text = peer.nextGossip();
+      if (skipsLeft === 0 || !this.gossipIds.has(this.recordedIdOf(text))) return text;
+    }
   }
 
   /** The proxy records a guest's own address, though the guest may announce another. */
@@ -206,9 +221,11 @@ export class GuestNodes {
     if (existing !== undefined) return existing;
     const peer = new GuestPeer(writer, await proxy.advertisedAddressOf(name), behavior);
     const addressOf = (other: NodeName) => proxy.endpointFor(name, other);
-    const adversary = new AdversarialClient(peer, random, addressOf, (text) =>
-      recorder.add({ kind: 'offered', node: name, id: this.recordedIdOf(text) ?? text, text }),
-    );
+    const adversary = new AdversarialClient(peer, random, addressOf, () => {
+      const text = this.unusedGossipOf(peer);
+      recorder.add({ kind: 'offered', node: name, id: this.recordedIdOf(text) ?? text, text });
+      return text;
+    });
     this.peers.set(name, adversary);
     await this.listen(name, peer);
     return adversary;

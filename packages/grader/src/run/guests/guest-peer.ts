@@ -38,6 +38,7 @@ export class GuestPeer extends GuestClient {
   /** The peers that it has asked, by the connection. An answer may come on another one. */
   private readonly requested = new Map<Socket, Address>();
   private readonly seenMessages = new Set<MessageId>();
+  private gossipCount = 0;
 
   constructor(
     writer: MessageWriter,
@@ -72,9 +73,10 @@ export class GuestPeer extends GuestClient {
     return [...this.registrations.values()].filter((socket) => this.answered.has(socket)).length;
   }
 
-  /** Writes a gossip message of its own, which it will not forward if it comes back. */
-  ownGossip(number: number): string {
-    const text = this.textFor('gossip', { number });
+  /** Writes its next gossip message, which it will not forward if it comes back. */
+  nextGossip(): string {
+    const text = this.textFor('gossip', { number: this.gossipCount });
+    this.gossipCount += 1;
     this.seenMessages.add(gossipIdOf(this.codec, text) ?? text);
     return text;
   }

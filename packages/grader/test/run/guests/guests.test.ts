@@ -3,6 +3,7 @@
  */
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
+import { createInterface } from 'node:readline';
 import { afterEach, expect, test, vi } from 'vitest';
 import { freePort } from '../../../../../test/ports.js';
 import { dialectSchema } from '../../../src/program/adapters/dialect.js';
@@ -168,4 +169,44 @@ async function invite(...answers: readonly string[]): Promise<void> {
 test('a guest is registered if any seed answers, since an empty list may be no answer', async () => {
   await invite('127.0.0.1:6001', '\n');
   await expect(invite('\n', '\n')).rejects.toThrow(/^no seed answered the lab's guest: 127/);
+});
+
+test('a guest skips the numbers of messages that a peer with its IP has sent in the same second', async () => {
+  vi.useFakeTimers({ toFake: ['Date'], now: 1_700_000_000_000 });
+  cleanups.push(() => vi.useRealTimers());
+  const writer = createWriter({ 'ends-with': 'newline', connect: [], accepted: [] });
+  const ports = new Map([
+    ['guest 1', await freePort()],
+    ['peer 1', await freePort()],
+  ]);
+  const addressOf = (name: string) => ({ ip: '127.0.0.1', port: ports.get(name) });
+  const events: object[] = [];
+  const received: string[] = [];
+  const peer = createServer((socket) => {
+    cleanups.push(() => socket.destroy());
+    createInterface(socket).on('line', (line) => {
+      received.push(line);
+      events.push({ kind: 'logged', id: writer.codec.gossipId(line) });
+    });
+  }).listen(ports.get('peer 1'), '127.0.0.1');
+  await once(peer, 'listening');
+  cleanups.push(() => peer.close());
+  const proxy = {
+    endpointFor: async (_: string, to: string) => addressOf(to),
+    advertisedAddressOf: addressOf,
+    withOwnAddresses: (text: string) => text,
+    setListening() {},
+    onMessage(_from: string, _message: object) {},
+  };
+  const recorder = { events, add() {} };
+  const guests = new GuestNodes({ writer, ports: { addressOf }, proxy, recorder } as never);
+  cleanups.push(() => guests.close());
+  const withNumber = (number: number) => `1700000000:127.0.0.1:${number}`;
+  for (const text of [0, 1, 3].map(withNumber)) {
+    const parsed = { kind: 'gossip', id: writer.codec.gossipId(text) };
+    proxy.onMessage('peer 1', { parsed, raw: `${text}\n` });
+  }
+  await guests.invite(['guest 1'], 'good', [], ['peer 1']);
+  await guests.send(['guest 1'], { what: 'glued', count: 1, to: [], about: [], file: undefined });
+  await expect.poll(() => received).toEqual([2, 4, 5].map(withNumber));
 });

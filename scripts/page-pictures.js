@@ -1,16 +1,25 @@
 // `npm run page-pictures`: makes the screenshots and the recording in docs/pictures/, from the
 // plans in examples/seeing/ and from a graded program. `npm run page-pictures -- gossip.gif` makes
-// only the named files. Needs Chromium: CHROME_PATH, or /usr/bin/chromium.
+// only the named files, `--out DIR` writes them into another folder, and `--seconds N` sets the
+// length of the recording. Needs Chromium: CHROME_PATH, or /usr/bin/chromium.
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, parse } from 'node:path';
+import { join, parse, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { parseArgs } from 'node:util';
 import { decode } from 'fast-png';
 import { encode } from 'modern-gif';
 import { chromium } from 'playwright-core';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
+const { values, positionals } = parseArgs({
+  options: {
+    out: { type: 'string', default: join(root, 'docs/pictures') },
+    seconds: { type: 'string', default: '17.9' },
+  },
+  allowPositionals: true,
+});
 const folder = mkdtempSync(join(tmpdir(), 'page-pictures-'));
 
 const pictures = [
@@ -53,7 +62,7 @@ async function playAndShoot(page) {
 /** Plays the page, and takes the map with its narration as a GIF that loops. */
 async function record(page) {
   // The page draws every 16 ms, and a GIF counts in steps of 10 ms.
-  const [lengthMs, stepMs, delay] = [17_900, 48, 50];
+  const [lengthMs, stepMs, delay] = [1_000 * Number(values.seconds), 48, 50];
   const clip = await page.locator('.map').boundingBox();
   const frames = [];
   await page.keyboard.press('Space');
@@ -82,12 +91,13 @@ async function draw(browser, picture) {
   await page.goto(`${pathToFileURL(makePage(parse(file).name))}#${link}`);
   await page.locator('.panel :is(li, tbody tr)').first().waitFor();
   await page.clock.pauseAt(600_000);
-  writeFileSync(join(root, 'docs/pictures', file), await take(page));
-  process.stdout.write(`docs/pictures/${file}\n`);
+  const path = join(values.out, file);
+  writeFileSync(path, await take(page));
+  process.stdout.write(`${relative('.', path)}\n`);
 }
 
 const files = pictures.map(({ file }) => file);
-const wanted = process.argv.length > 2 ? process.argv.slice(2) : files;
+const wanted = positionals.length > 0 ? positionals : files;
 const browser = await chromium.launch({
   executablePath: process.env.CHROME_PATH || '/usr/bin/chromium',
   // As root Chromium only starts without its sandbox.

@@ -1,20 +1,23 @@
 /** The page from real processes: a live network, a graded program, and a hostile folder. */
 
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import { gradeView } from '@hearsay/grader/report/grade-view';
 import { writeGrade } from '@hearsay/grader/report/write-report';
+import { decode, decodeFrames } from 'modern-gif';
 import type { Page } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { hostileText, sampleGrade } from '../../packages/grader/test/report/sample-reports.js';
 import { linked, logLine, made, started } from '../../packages/web/test/sample-logs.js';
 import { root } from '../markdown.js';
 import { freePort } from '../ports.js';
-import { hasBrowser } from './browser.js';
+import { browserPath, hasBrowser } from './browser.js';
 import {
   dotsOf,
   lab,
@@ -108,6 +111,18 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
     expect((await orderOf(later, ports)).filter((one) => liveOrder.includes(one))).toEqual(
       liveOrder,
     );
+  });
+
+  test('npm run page-pictures records a map that moves, as wide as the one in the manual', async () => {
+    const script = join(root, 'scripts/page-pictures.js');
+    const args = [script, 'gossip.gif', '--seconds', '1', '--out', folder];
+    const env = { ...process.env, CHROME_PATH: browserPath };
+    await promisify(execFile)(process.execPath, args, { env });
+    const frames = decodeFrames(readFileSync(join(folder, 'gossip.gif')));
+    const stored = decode(readFileSync(join(root, 'docs/pictures/gossip.gif')));
+    expect(frames.map(({ width }) => width)).toEqual(Array(21).fill(stored.width));
+    const different = new Set(frames.map(({ data }) => hash('sha1', Buffer.from(data))));
+    expect(different.size).toBeGreaterThan(10);
   });
 
   test('Why were points lost? The report, and the verdict in the page, lead to the moment and the log line', async () => {

@@ -131,6 +131,6 @@ function labBlock(id: string): Markup {
 that graded yours. It needs the file <code>adapter.yaml</code>, which says how to start your
 program. If you lack the lab or that file, ask the teaching staff. Put your program and the file
 into <code>../mine</code>, and run this command in Hearsay's folder:</p>
-${linesBlock([`npx hearsay lab run scenarios/${id}.yaml --submission ../mine`])}
+${linesBlock([`npx --no-install hearsay lab run scenarios/${id}.yaml --submission ../mine`])}
 <p>The logs of your program are then in <code>runs/latest</code>, in a folder for each node.</p>`;
 }

@@ -140,9 +140,10 @@ function printClass(given: string, drafts: readonly ClassDraft[], cli: Cli): num
     cli.print([`  ${student}: ${problem?.replaceAll('\n', '\n    ')}`]);
   }
   cli.note([
-    'Adapters on one line are alike: check one of them, and correct the others in the same way.',
-    'Then grade the class. For another edition than 2025, add --rubric:',
-    `${typedCommand('lab grade-all')} ${shellWord(given)}`,
+    'Each line lists adapters that are similar. Check one adapter from each line.',
+    'If that adapter needs a change, make the same change in the other adapters of that line.',
+    'Then grade the class with the rubric for your edition of the assignment, for example:',
+    `${typedCommand('lab grade-all')} ${shellWord(given)} --rubric rubrics/2025.yaml`,
   ]);
   return missing.length === 0 ? 0 : 1;
 }

@@ -36,7 +36,7 @@ const program = {
     'Grades a correct submission and its mutants, each with one defect, and checks that each ' +
     'loses exactly the points of its defect.',
   examples: {
-    'lab selftest': 'all of them, in some minutes',
+    'lab selftest': 'all of them (about 25 minutes)',
     'lab selftest --only no-forwarding': 'one mutant',
     'lab selftest --submissions':
       'programs like those of students, with drafted adapters (about 40 minutes)',

@@ -21,7 +21,7 @@ const classStyle = new Markup(`
 .fall li { flex: 1 1 0; text-align: center; font-size: 13px; color: var(--soft); }
 .fall i { display: block; background: var(--peer); border-radius: 4px 4px 0 0; margin: 2px 0 4px;
   min-height: 1px; }
-.costs li { display: grid; grid-template-columns: minmax(0, 1fr) 200px 90px; gap: 4px 16px;
+.costs li { display: grid; grid-template-columns: minmax(0, 1fr) 200px 120px; gap: 4px 16px;
   padding: 8px 0; border-top: 1px solid var(--line); align-items: center; }
 .costs code { display: block; width: fit-content; font-size: 13px; }
 .costs li > :last-child, table .number { text-align: right; font-variant-numeric: tabular-nums; }
@@ -111,14 +111,13 @@ function lostPointsList(
   const sorted = items.toSorted((a, b) => b.lost - a.lost || b.open - a.open);
   return html`<ol class="costs">${sorted.map(({ item, points, earned, lost, open }) => {
     const average = formatPoints(lost / rows.length);
-    const sign = average === '0' ? '' : '−';
     const id = ids.get(item);
     const name = [
       item,
       id && html` <code class="soft" title="its name in corrections">${id}</code>`,
     ];
     return html`<li><span>${name}</span><span class="strip">${barOf({ earned, lost, open })}</span
-><span class="soft" title="on average">${sign}${average} of ${formatPoints(points)}</span></li>`;
+><span class="soft" title="on average">${average} of ${formatPoints(points)} lost</span></li>`;
   })}</ol>`;
 }
 

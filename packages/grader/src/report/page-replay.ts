@@ -127,7 +127,7 @@ function logsBlock({ logs }: HomeGuide, outcomes: readonly Outcome[]): Markup {
 
 /** What the lab is, and the command with which a student lets it play the scenario. */
 function labBlock(id: string): Markup {
-  return html`<p>You can also let the lab repeat the whole scenario. The lab is the test program
+  return html`<p>The lab can repeat the whole scenario for you. The lab is the test program
 that graded yours. It needs the file <code>adapter.yaml</code>, which says how to start your
 program. If you lack the lab or that file, ask the teaching staff. Put your program and the file
 into <code>../mine</code>, and run this command in Hearsay's folder:</p>

@@ -245,3 +245,12 @@ test('measured durations correct the estimates for the others', () => {
     ...['10 s', '50 s', '3 min', '1 h 57 min'],
   ]);
 });
+
+test('the page of the class says that the number beside an item is what students lost', () => {
+  const withLost = (lost: number): ClassRow => {
+    const [item] = row('Kim').items;
+    const items = [{ ...item, item: 'Forwards', points: 4, earned: 4 - lost, lost, open: 0 }];
+    return { ...row('Kim'), items } as ClassRow;
+  };
+  expect(classPage('class', 'rubric', [withLost(3), withLost(0)])).toContain('>1.5 of 4 lost<');
+});

@@ -87,7 +87,7 @@ export const adaptCommand = labCommand(program, async ({ out, runs }, cli) => {
     const kinds = `${pluralize(notUnderstood.length, 'kind')} of messages or log lines`;
     cli.note([
       `${kinds} not understood; the end of the draft lists them.`,
-      'Correct the draft, then check it:',
+      'You can grade with this draft. To see first how well it fits the program, run:',
       `${typedCommand('lab check')} ${checked} --adapter ${shellWord(out ?? 'FILE')}`,
     ]);
     return 0;

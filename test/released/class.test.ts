@@ -55,7 +55,8 @@ describe.each(releases)('the class that %s graded', (release) => {
     const folder = copyOf(release, 'course');
     const corrections = read(folder, 'corrections.yaml').replace('2.5', '6');
     writeFileSync(join(folder, 'corrections.yaml'), corrections);
-    await run(gradeAll, folder, someWithoutGrade);
+    const { stdout } = await run(gradeAll.replace(' --json', ''), folder, someWithoutGrade);
+    expect(stdout.match(/^ +\d+ of 10 .*/gm)).toEqual(['    8 of 10  Kim Jun']);
     expect(readLines(folder, out, 'marks.csv')).toEqual(marks.with(2, 'Kim Jun,6,2,0,8,0,2,'));
     const results = readJson(folder, report, 'results.json');
     expect(results).toMatchObject({

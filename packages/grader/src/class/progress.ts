@@ -21,7 +21,7 @@ const clearLine = '\r\u001b[K';
 /** Prints permanent lines, and a status line below them. */
 export class ClassProgress {
   private status = '';
-  private gradedCount = 0;
+  private readonly gradedStudents = new Set<string>();
   private pendingCount = 0;
 
   constructor(
@@ -53,12 +53,20 @@ export class ClassProgress {
 
   /** A submission has its grade, or the row says why it has none. */
   onGraded(row: ClassRow): void {
-    this.gradedCount += 1;
+    this.gradedStudents.add(row.student);
     this.print([rowLine(row, this.style)]);
   }
 
+  /** Prints the corrected marks of the submissions that did not have to run again. */
+  onFinished(rows: readonly ClassRow[]): void {
+    const corrected = rows
+      .filter(({ student }) => !this.gradedStudents.has(student))
+      .filter(({ items }) => items.some(({ isCorrected }) => isCorrected));
+    this.print(corrected.map((row) => rowLine(row, this.style)));
+  }
+
   private showTurn(text: string): void {
-    this.showStatus(`${this.gradedCount + 1} of ${this.pendingCount} · ${text}`);
+    this.showStatus(`${this.gradedStudents.size + 1} of ${this.pendingCount} · ${text}`);
   }
 
   /** Prints permanent lines. */

@@ -58,7 +58,7 @@ export class ClassProgress {
   }
 
   /** Prints the corrected marks of the submissions that did not have to run again. */
-  onFinished(rows: readonly ClassRow[]): void {
+  printCorrected(rows: readonly ClassRow[]): void {
     const corrected = rows
       .filter(({ student }) => !this.gradedStudents.has(student))
       .filter(({ items }) => items.some(({ isCorrected }) => isCorrected));

@@ -163,7 +163,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     });
     progress.showStatus('');
     if (signal.aborted && rows.length === 0) return interruptedCode;
-    progress.onFinished(rows);
+    progress.printCorrected(rows);
     progress.print([
       ...(signal.aborted ? ['interrupted: the same command continues'] : []),
       ...closingLines(rows, out),

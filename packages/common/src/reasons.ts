@@ -7,8 +7,23 @@
  * other text and are read all the same, so a reader must always handle a reason that is not listed.
  */
 
-/** Why an encrypted connection could not be established. */
+/** Why two nodes do not belong to one network, with the likely cause and its remedy. */
+export const admissionRemedies = {
+  'other-secret': 'the other node has another secret or --ca: give both nodes the same one',
+  'no-secret': 'the other node has no secret: if it belongs to this network, give it the secret',
+  'needs-secret': 'the other node is in a closed network: give this node its secret or --ca',
+  'other-network': 'the other node has another --network, or none: give both nodes the same name',
+} as const;
+
+export type AdmissionFailure = keyof typeof admissionRemedies;
+
+export function isAdmissionFailure(reason: string): reason is AdmissionFailure {
+  return Object.hasOwn(admissionRemedies, reason);
+}
+
+/** Why a connection was refused before its first message. */
 export type HandshakeFailure =
+  | AdmissionFailure
   /** The other side does not use TLS. */
   | 'no-tls'
   /** The other side does not support TLS 1.3. */

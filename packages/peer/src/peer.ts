@@ -111,7 +111,7 @@ export class Peer extends BaseNode {
     super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
     const udp = settings.transport === 'udp' ? options.udp : undefined;
     if (settings.transport === 'udp' && !udp) throw new Error("transport 'udp' needs `udp`");
-    const { timers, connections, log } = this;
+    const { timers, connections, lookups, log } = this;
     const selfId = formatAddress(self);
     const banList = new BanList(runtime, limits);
     const knownKeys: KnownKeys = new KnownKeys({
@@ -129,6 +129,7 @@ export class Peer extends BaseNode {
       runtime,
       timers,
       connections,
+      lookups,
       log,
       random,
       limits,

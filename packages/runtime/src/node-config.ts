@@ -14,8 +14,6 @@ import type { Endpoint } from '@hearsay/common/options/parsers';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { type FileUse, readTextFile } from './files/text-file.js';
 import { type ResolveOptions, resolveHost } from './host-names.js';
-import type { Credentials } from './keys/credentials.js';
-import { readCredentials } from './keys/credentials-file.js';
 import type { Machine } from './machine.js';
 import { StartError, valueOrThrow } from './start-error.js';
 
@@ -63,31 +61,6 @@ export async function resolveEndpoints(
   };
   const found = await Promise.all(named.map(resolve));
   return [...new Map(found.map((address) => [formatAddress(address), address])).values()];
-}
-
-interface CredentialFlags {
-  readonly transport: string;
-  readonly key: string | undefined;
-  readonly cert: string | undefined;
-}
-
-/** Reads the key and certificate, or creates temporary ones. Undefined in plain text. */
-export async function credentialsFor(
-  { transport, key, cert }: CredentialFlags,
-  machine: Machine,
-): Promise<Credentials | undefined> {
-  if (key === undefined && cert === undefined) {
-    return transport === 'tls' ? machine.makeCredentials() : undefined;
-  }
-  const [given, other] = key === undefined ? ['--cert', '--key'] : ['--key', '--cert'];
-  if (transport !== 'tls') {
-    const line = `${given} needs --transport tls: add it, or leave ${given} out`;
-    throw new StartError('INVALID_OPTION', line);
-  }
-  if (key === undefined || cert === undefined) {
-    throw new StartError('INVALID_OPTION', `${given} needs ${other}: give both files, or neither`);
-  }
-  return valueOrThrow(readCredentials(key, cert, machine.warn), 'INVALID_FILE');
 }
 
 export interface ConfigFile {

@@ -19,7 +19,7 @@ import {
 vi.setConfig({ testTimeout: 90_000 });
 
 export type RuntimeEvent =
-  | { kind: 'start' | 'wake' | 'batchEnded' }
+  | { kind: 'start' | 'wake' | 'batchEnded' | 'trustReduced' }
   | { kind: 'opened'; connection: ConnectionId; info: ConnectionInfo }
   | { kind: 'bytesReceived'; connection: ConnectionId; chunk: Uint8Array }
   | { kind: 'ended' | 'closed' | 'drained'; connection: ConnectionId }
@@ -45,6 +45,8 @@ export class ObservedNode implements Node {
     this.isInCall = false;
   }
 
+  lookedUp = () => {};
+  trustReduced = () => this.record({ kind: 'trustReduced' });
   start = () => this.record({ kind: 'start' });
   opened = (connection: ConnectionId, info: ConnectionInfo) =>
     this.record({ kind: 'opened', connection, info });

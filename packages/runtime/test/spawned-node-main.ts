@@ -71,6 +71,8 @@ await runNode(
     limits: LIMITS,
     makeNode: (runtime): Node => ({
       start: () => start(runtime),
+      lookedUp: () => {},
+      trustReduced: () => {},
       opened: (connection) => {
         if (behaviour === 'farewell') {
           runtime.send(connection, Buffer.alloc(20_000_000, 'a'));

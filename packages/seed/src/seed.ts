@@ -103,8 +103,8 @@ export class Seed extends BaseNode {
     super(options.runtime, limits, limits.seedLinksMax, limits.probeMs, limits.seedVisitorLinksMax);
     const { runtime, random, self, seeds, majority } = options;
     this.settings = { ...seedDefaults, ...options.settings };
-    const { timers, connections, log } = this;
-    const node = { runtime, timers, connections, log, random, limits, self };
+    const { timers, connections, lookups, log } = this;
+    const node = { runtime, timers, connections, lookups, log, random, limits, self };
     this.store = options.store && new StoreWriter(node, options.store);
     const otherSeeds = seeds.filter((seed) => !sameAddress(seed, self));
     const context = { ...node, otherSeeds, store: this.store, settings: this.settings };

@@ -25,6 +25,7 @@ export const seedOptions = {
     help: 'IP to listen on',
   }),
   config: shared.config,
+  network: shared.network,
   transport: choice('--transport HOW', 'tcp', ['tcp', 'tls'], {
     help: 'tcp, or tls: encrypted; all nodes must use the same',
   }),
@@ -45,8 +46,9 @@ export const seedOptions = {
   ...shared.logFileOptions,
   quiet: shared.quiet,
   statusIntervalMs: shared.statusIntervalMs,
+  http: shared.http,
 };
 
-export type SeedSettings = Values<typeof seedOptions>;
+export type SeedSettings = Values<typeof seedOptions> & shared.SecretValue;
 
 export const seedDefaults = defaultsOf(seedOptions);

@@ -102,6 +102,7 @@ export class AnsweringRuntime implements Runtime {
   sendDatagram(): void {}
   record(): void {}
   print(): void {}
+  lookUp(): void {}
   stopListening(): void {}
   exit(): void {}
 

@@ -7,6 +7,7 @@
  * are in the order of the log line. `from` is the connection or node that caused the record.
  */
 import type {
+  AdmissionFailure,
   ConnectRefusal,
   GossipRefusal,
   HandshakeFailure,
@@ -62,6 +63,8 @@ export const RECORDS = {
     dataFile: 'text?',
     transport: 'text?',
     fingerprint: 'text?',
+    closedBy: 'text?',
+    network: 'text?',
   }),
   /** The peer has started with these settings. */
   'peer-started': info({
@@ -72,6 +75,9 @@ export const RECORDS = {
     seeds: 'list?',
     transport: 'text?',
     fingerprint: 'text?',
+    closedBy: 'text?',
+    network: 'text?',
+    profile: 'text?',
     overlay: 'text?',
     given: 'list?',
     connect: 'list?',
@@ -101,6 +107,27 @@ export const RECORDS = {
   evicted: warning({ bound: 'text', from: 'text' }),
   /** The TLS handshake of an incoming connection failed. */
   'handshake-failed': info({ reason: oneOf<HandshakeFailure>(), from: 'text' }),
+  /** Another node has a different secret, certificate authority or network name. */
+  'not-admitted': warning({
+    reason: oneOf<AdmissionFailure>(),
+    remedy: 'text',
+    dialedBy: oneOf<'us' | 'it'>(),
+    from: 'text',
+  }),
+  /** The node has read a changed file, and now trusts this many secrets or authorities. */
+  'trust-changed': info({ file: 'text', trusted: 'number' }),
+  /** The node closed the connections of nodes that have only a removed secret or authority. */
+  'trust-ended': warning({ connections: 'number' }),
+  /** A host name has new addresses. */
+  'name-resolved': info({ name: 'text', addresses: 'list' }),
+  /** A host name does not resolve, and the node keeps trying. */
+  'name-unresolved': warning({ name: 'text', reason: 'text', remedy: 'text' }),
+  /** The machine no longer has the IP on which the node listens. */
+  'address-lost': warning({ ip: 'text', remedy: 'text' }),
+  /** The machine has that IP again. */
+  'address-restored': info({ ip: 'text' }),
+  /** The node serves metrics and health checks at this URL. */
+  'http-listening': info({ url: 'text' }),
   /** The process was paused, and counts no strikes for that time. */
   'woke-late': warning({ lateMs: 'number' }),
 

@@ -6,8 +6,10 @@ import { type Address, formatAddress } from '../address.js';
 import type { Limits } from '../limits.js';
 import type { LogRecord } from '../log/records.js';
 import type { Random } from '../random.js';
-import type { DialFailure, HandshakeFailure } from '../reasons.js';
+import { type DialFailure, type HandshakeFailure, isAdmissionFailure } from '../reasons.js';
+import type { Result } from '../result.js';
 import { type Connection, type ConnectionHandler, Connections } from './connections.js';
+import { Lookups } from './lookups.js';
 import { RateLimitedLog } from './rate-limited-log.js';
 import type { ConnectionId, ConnectionInfo, Node, Runtime } from './runtime.js';
 import { Timers } from './timers.js';
@@ -17,6 +19,7 @@ export interface NodeContext {
   readonly runtime: Runtime;
   readonly timers: Timers;
   readonly connections: Connections;
+  readonly lookups: Lookups;
   readonly log: RateLimitedLog;
   readonly random: Random;
   readonly limits: Limits;
@@ -28,6 +31,7 @@ export abstract class BaseNode implements Node {
   protected readonly timers: Timers;
   protected readonly log: RateLimitedLog;
   protected readonly connections: Connections;
+  protected readonly lookups: Lookups;
   private nextWakeMs: number | undefined;
   private lastStatus = '';
 
@@ -46,6 +50,7 @@ export abstract class BaseNode implements Node {
   ) {
     this.timers = new Timers(runtime);
     this.log = new RateLimitedLog(runtime, limits, this.timers);
+    this.lookups = new Lookups(runtime);
     const initialHandler: ConnectionHandler = {
       messageReceived: (connection, text) => this.onMessage(connection, text),
       // A client that half-closes has sent everything, and its answer is already queued.
@@ -113,7 +118,8 @@ export abstract class BaseNode implements Node {
   }
 
   handshakeFailed(from: Address, reason: HandshakeFailure): void {
-    this.log.write({ event: 'handshake-failed', reason, from: formatAddress(from) });
+    if (isAdmissionFailure(reason)) this.log.recordAdmissionFailure(reason, from, 'in');
+    else this.log.write({ event: 'handshake-failed', reason, from: formatAddress(from) });
     this.scheduleWake();
   }
 
@@ -124,6 +130,16 @@ export abstract class BaseNode implements Node {
 
   datagramReceived(from: Address, bytes: Uint8Array): void {
     this.onDatagram(from, bytes);
+    this.scheduleWake();
+  }
+
+  lookedUp(host: string, ips: Result<readonly string[], string>): void {
+    this.lookups.finish(host, ips);
+    this.scheduleWake();
+  }
+
+  trustReduced(): void {
+    this.connections.proveKeysAgain();
     this.scheduleWake();
   }
 

@@ -8,12 +8,17 @@
  * are bounded.
  */
 
-import { type Address, formatAddress, type NodeId } from '../address.js';
+import { type Address, addressOf, formatAddress, type NodeId } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { Limits } from '../limits.js';
 import { decode, encode } from '../protocol/codec.js';
 import { encodeFrame, FrameDecoder, type FrameEvent, isTls } from '../protocol/framing.js';
-import type { CloseReason, DialFailure, KeyRefusal } from '../reasons.js';
+import {
+  type CloseReason,
+  type DialFailure,
+  isAdmissionFailure,
+  type KeyRefusal,
+} from '../reasons.js';
 import { type EvictionClass, EvictionPolicy } from './eviction-policy.js';
 import type { RateLimitedLog } from './rate-limited-log.js';
 import type { ConnectionId, ConnectionInfo, Runtime } from './runtime.js';
@@ -259,7 +264,24 @@ export class Connections {
 
   dialFailed(id: ConnectionId, reason: DialFailure): void {
     const connection = this.all.get(id);
-    if (connection !== undefined) this.removeAndNotify(connection, reason);
+    if (connection === undefined) return;
+    if (isAdmissionFailure(reason))
+      this.log.recordAdmissionFailure(reason, connection.remote, 'out');
+    this.removeAndNotify(connection, reason);
+  }
+
+  /** Opens and closes a connection to each connected node, so that both keys are admitted anew. */
+  proveKeysAgain(): void {
+    const ids = [...this.all.values()].flatMap(
+      ({ direction, from, handler }) => handler.nodeId ?? (direction === 'out' ? from : []),
+    );
+    const handler: ConnectionHandler = {
+      opened: (connection) => this.close(connection),
+      messageReceived: () => {},
+      closed: () => {},
+    };
+    const chosen = [...new Set(ids)].slice(0, this.limits.probesMax);
+    for (const id of chosen) this.dial(addressOf(id), handler);
   }
 
   drained(id: ConnectionId): void {

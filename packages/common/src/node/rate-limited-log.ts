@@ -4,8 +4,10 @@
  * have a much higher limit, and one per event: a flood of registrations must not hide a dead node.
  */
 
+import { type Address, formatAddress } from '../address.js';
 import type { Limits } from '../limits.js';
 import type { EventName, LogRecord } from '../log/records.js';
+import { type AdmissionFailure, admissionRemedies } from '../reasons.js';
 import { RateLimiter, type TokenBucket } from '../token-bucket.js';
 import type { Runtime } from './runtime.js';
 import type { Timer, Timers } from './timers.js';
@@ -16,6 +18,7 @@ export class RateLimitedLog {
   private writtenThisSecond = 0;
   private suppressed = 0;
   private readonly requiredRates: RateLimiter<EventName>;
+  private readonly admissionRates: RateLimiter;
   private readonly secondTimer: Timer;
 
   constructor(
@@ -25,6 +28,7 @@ export class RateLimitedLog {
   ) {
     const { wantedRecordsMax, wantedRecordsPerSecondMax } = limits;
     this.requiredRates = new RateLimiter(wantedRecordsMax, wantedRecordsPerSecondMax, Infinity);
+    this.admissionRates = new RateLimiter(1, 1 / 60, limits.countedNeighborsMax);
     this.secondTimer = timers.create(() => {
       this.writtenThisSecond = 0;
       this.flushSuppressed();
@@ -36,6 +40,15 @@ export class RateLimitedLog {
     this.dropped += 1;
     const quoted = text.slice(0, this.limits.quotedCharactersMax);
     this.write({ event: 'dropped', reason, bytes, text: quoted, from });
+  }
+
+  /** A refused node keeps trying, so each reason is logged once a minute for each IP. */
+  recordAdmissionFailure(reason: AdmissionFailure, other: Address, way: 'in' | 'out'): void {
+    const subject = `${reason} ${way} ${other.ip}`;
+    if (!this.admissionRates.take(subject, this.runtime.monotonicMs())) return;
+    const [remedy, from] = [admissionRemedies[reason], formatAddress(other)];
+    const dialedBy = way === 'out' ? 'us' : 'it';
+    this.write({ event: 'not-admitted', reason, remedy, dialedBy, from });
   }
 
   /** Logs a record that any node can cause, within the common limit. */

@@ -17,6 +17,7 @@ import type { Address } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { LogRecord } from '../log/records.js';
 import type { DialFailure, HandshakeFailure } from '../reasons.js';
+import type { Result } from '../result.js';
 
 /** Identifies a connection of one node; never reused within a run. */
 export type ConnectionId = number;
@@ -46,6 +47,8 @@ export interface Runtime {
    * buffer afterwards.
    */
   sendDatagram(to: Address, bytes: Uint8Array): void;
+  /** Starts to resolve a host name; one `lookedUp` follows. Nothing is cached. */
+  lookUp(host: string): void;
   /** Requests one `wake`, replacing the previous request; undefined cancels it. */
   wakeAt(monotonicMs: number | undefined): void;
   /** Requests one `batchEnded`; several calls may share it. */
@@ -76,6 +79,13 @@ export interface Node {
   drained(connection: ConnectionId): void;
   /** The sender's address can be forged. */
   datagramReceived(from: Address, bytes: Uint8Array): void;
+  /** All IPs of a host name, in no fixed order, or the system's error code such as `ENOTFOUND`. */
+  lookedUp(host: string, ips: Result<readonly string[], string>): void;
+  /**
+   * A secret or a certificate authority was removed. The runtime soon closes the connections that
+   * it had admitted, unless the same key is admitted again over a new connection.
+   */
+  trustReduced(): void;
   /** The time requested with `wakeAt` has come. */
   wake(): void;
   /**

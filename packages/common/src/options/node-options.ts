@@ -1,6 +1,9 @@
 /** The rows that the option tables of seed and peer have in common. */
 import type { RecordOf } from '../log/records.js';
-import { choice, file, flag, time, unset } from './builders.js';
+import { isKey } from '../protocol/agent-message.js';
+import { failure, success } from '../result.js';
+import { choice, file, flag, option, time, unset, type Values } from './builders.js';
+import { parseEndpoints } from './parsers.js';
 
 /** The largest random seed. */
 export const randomSeedMax = 2 ** 31 - 1;
@@ -15,7 +18,55 @@ export const keyOptions = {
     help: 'private key of this node (create it with: peer keygen)',
   }),
   cert: file('--cert FILE', unset('a temporary one'), { help: 'certificate of that key' }),
+  secretFile: file('--secret-file FILE', unset('HEARSAY_SECRET, or none'), {
+    heading: 'Closed network:',
+    help: 'admit only nodes that have a secret of this file (create one with: hearsay secret)',
+    isNeverGuessed: true,
+  }),
+  ca: file('--ca FILE', unset('none'), {
+    help: 'admit only nodes whose --cert was issued by a certificate authority in this file',
+    isNeverGuessed: true,
+  }),
 };
+
+/** The secret has no flag, because other users of the machine can read a command line. */
+export interface SecretValue {
+  /** From `HEARSAY_SECRET` or the library's option. It has the format of a `--secret-file`. */
+  readonly secret?: string | undefined;
+}
+
+type ClosingValues = SecretValue & Values<typeof keyOptions>;
+
+/** What closes the network to strangers. Undefined in an open network. */
+export function closedBy({ secret, secretFile, ca }: ClosingValues): 'secret' | 'ca' | undefined {
+  if (secret !== undefined || secretFile !== undefined) return 'secret';
+  return ca === undefined ? undefined : 'ca';
+}
+
+function parseNetworkName(text: string) {
+  return isKey(text)
+    ? success(text)
+    : failure('Use up to 64 letters, digits and . _ / -, like shop-staging.');
+}
+
+export const network = option('--network NAME', unset('none'), parseNetworkName, {
+  help: 'name of the network; nodes with another name or without one are refused',
+  isNeverGuessed: true,
+});
+
+function parseHttpEndpoint(text: string) {
+  const parsed = parseEndpoints(text);
+  const [endpoint, ...others] = parsed.ok ? parsed.value : [];
+  return endpoint !== undefined && others.length === 0
+    ? success(endpoint)
+    : failure('Use a port, or a host and a port, like 9100 or 0.0.0.0:9100.');
+}
+
+export const http = option('--http [HOST:]PORT', unset('off'), parseHttpEndpoint, {
+  heading: 'Logging:',
+  help: 'serve /metrics, /healthz and /readyz; on 127.0.0.1 unless a host is given',
+  isNeverGuessed: true,
+});
 
 export const logFileOptions = {
   logDir: file('--log-dir DIR', 'logs', {

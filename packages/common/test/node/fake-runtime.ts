@@ -59,6 +59,7 @@ export class FakeRuntime implements Runtime {
   requestBatchEnd(): void {}
   sendDatagram(): void {}
   print(): void {}
+  lookUp(): void {}
   stopListening(): void {}
   exit(): void {}
 

@@ -2,36 +2,24 @@
  * Turns the options of a peer into a node that is ready to run: for the command and the library.
  */
 import { isAbsolute, relative, resolve, sep } from 'node:path';
-import { type Address, formatAddress, isLoopbackIp, sameAddress } from '@hearsay/common/address';
+import { formatAddress } from '@hearsay/common/address';
 import type { Profile } from '@hearsay/common/protocol/agent-message';
 import { signerOf } from '@hearsay/common/signatures';
 import { folderTarget } from '@hearsay/runtime/files/download-target';
 import { openPeerStoreFile } from '@hearsay/runtime/files/peer-store-file';
 import { openSharedFolder } from '@hearsay/runtime/files/shared-folder';
 import { type Machine, processFacts } from '@hearsay/runtime/machine';
-import {
-  credentialsFor,
-  readSeeds,
-  resolveEndpoints,
-  type SeedSource,
-} from '@hearsay/runtime/node-config';
+import type { SeedSource } from '@hearsay/runtime/node-config';
+import { credentialsFor } from '@hearsay/runtime/node-credentials';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
 import { version } from '@hearsay/runtime/version';
 import { Handlers } from '../handlers/handlers.js';
 import type { Peer } from '../peer.js';
-import { conflictIn, type PeerValues, usesSeeds } from '../settings/options.js';
+import { conflictIn, type PeerValues } from '../settings/options.js';
 import { mergeTags, mergeTopics, profileProblem } from '../settings/profile.js';
 import { startPeer } from '../start-peer.js';
-
-/** The nodes that the options name. */
-interface Contacts {
-  /** Undefined in a network without seeds. */
-  readonly seeds: readonly Address[] | undefined;
-  readonly seedCount: number | undefined;
-  readonly neighbors: readonly Address[];
-  readonly connect: readonly Address[];
-}
+import { locatePeer } from './contacts.js';
 
 /**
  * Throws a {@link StartError}.
@@ -46,11 +34,7 @@ export async function setUpPeer(
   if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
   const profile = profileOf(values, machine);
   const { transport, share, knownPeers } = values;
-  const named = await findContacts(values, machine);
-  const listen = { ip: await chooseIp(values, named, machine), port: values.port };
-  const isOther = (one: Address) => !isSame(listen, one) && !isSame(values.advertise, one);
-  const contacts = skipsSelf ? { ...named, connect: named.connect.filter(isOther) } : named;
-  refuseOwnAddress(values, contacts, listen);
+  const { listen, contacts } = await locatePeer(values, machine, skipsSelf);
   const credentials = await credentialsFor(values, machine);
   const limits = machine.limitsFor('peer');
   const folder = share === undefined ? undefined : openFolder(share, values, machine);
@@ -119,57 +103,6 @@ function profileOf({ name, tags, topics, on }: PeerValues, { warn }: Machine): P
   return profile;
 }
 
-async function findContacts(values: PeerValues & SeedSource, machine: Machine): Promise<Contacts> {
-  const ownIp = values.advertise?.ip ?? values.host;
-  const neighbors = await resolveEndpoints('--neighbors', values.neighbors, ownIp, machine);
-  const connect = await resolveEndpoints('--connect', values.connect, ownIp, machine);
-  const config = usesSeeds(values) ? await readSeeds(values, machine) : undefined;
-  return { seeds: config?.seeds, seedCount: config?.seedCount, neighbors, connect };
-}
-
-/** The IP to listen on. Warns if other nodes cannot connect to it. */
-async function chooseIp(
-  { host, advertise }: PeerValues,
-  { seeds, neighbors, connect }: Contacts,
-  { warn, ipToward }: Machine,
-): Promise<string> {
-  if (advertise !== undefined && !isReachable(host, advertise.ip)) {
-    warn(
-      `${formatAddress(advertise)} cannot be reached if the peer listens on ${host}: ` +
-        'one is IPv4 and the other IPv6; --host :: accepts both',
-    );
-  }
-  const known = [...(seeds ?? []), ...neighbors, ...connect];
-  const remote = known.some(({ ip }) => isLoopbackIp(ip)) ? undefined : known[0];
-  if (remote === undefined || !isLoopbackIp(host)) return host;
-  const chosen = await ipToward?.(remote);
-  if (chosen === undefined && advertise === undefined) {
-    warn(
-      `${seeds ? 'the seeds' : 'the others'} are on other machines, which cannot reach ` +
-        `${host}: set --host to the IP of this machine`,
-    );
-  }
-  return chosen ?? host;
-}
-
-/** Throws if the peer would connect to itself. */
-function refuseOwnAddress({ config, advertise }: PeerValues, contacts: Contacts, listen: Address) {
-  const others = [
-    { addresses: contacts.seeds ?? [], what: `a seed in ${config}` },
-    { addresses: contacts.neighbors, what: 'one of the --neighbors' },
-    { addresses: contacts.connect, what: 'a --connect peer' },
-  ];
-  for (const { addresses, what } of others) {
-    const own = [listen, advertise].find((one) => addresses.some((other) => isSame(one, other)));
-    if (own === undefined) continue;
-    throw new StartError(
-      'INVALID_OPTION',
-      `${formatAddress(own)} is the address of ${what}: ` +
-        `give this peer another with ${own === listen ? '--port' : '--advertise'}`,
-    );
-  }
-}
-
 function openFolder(dir: string, { logDir, key, knownPeers }: PeerValues, { warn }: Machine) {
   const store = valueOrThrow(openSharedFolder(dir, warn), 'INVALID_FILE');
   for (const own of [logDir, key, knownPeers]) {
@@ -183,13 +116,4 @@ function openFolder(dir: string, { logDir, key, knownPeers }: PeerValues, { warn
 function isInside(dir: string, path: string): boolean {
   const relativePath = relative(resolve(dir), resolve(path));
   return !isAbsolute(relativePath) && !relativePath.split(sep).some((part) => part.startsWith('.'));
-}
-
-function isSame(own: Address | undefined, other: Address): boolean {
-  return own !== undefined && sameAddress(own, other);
-}
-
-/** Whether connections to one IP arrive at the other: same family, or `::`, which takes both. */
-function isReachable(host: string, advertised: string): boolean {
-  return host === '::' || host.includes(':') === advertised.includes(':');
 }

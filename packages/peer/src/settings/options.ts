@@ -36,12 +36,17 @@ export const peerOptions = {
     heading: 'Network:',
     help: 'port to listen on',
   }),
+  preset: choice('--profile NAME', 'course', ['course', 'lan'], {
+    help: 'set of defaults: course for the assignment, or lan for services (see below)',
+    isNeverGuessed: true,
+  }),
   host: option('--host IP', '127.0.0.1', ip, { help: 'IP to listen on and to connect from' }),
   advertise: option('--advertise IP:PORT', unset('the listening address'), address, {
     help: 'address that other nodes connect to',
     isNeverGuessed: true,
   }),
   config: shared.config,
+  network: shared.network,
   transport: choice('--transport HOW', 'tcp', ['tcp', 'tls', 'udp'], {
     help: 'tcp; tls: encrypted, with signed messages; udp: datagrams, without seeds',
   }),
@@ -155,10 +160,11 @@ export const peerOptions = {
     help: 'random seed',
   }),
   statusIntervalMs: shared.statusIntervalMs,
+  http: shared.http,
 };
 
 /** The value of each option, as the user gave it or by default. */
-export type PeerValues = Values<typeof peerOptions>;
+export type PeerValues = Values<typeof peerOptions> & shared.SecretValue;
 
 export const peerDefaults = defaultsOf(peerOptions);
 

@@ -16,6 +16,7 @@ import { type Result, success } from '@hearsay/common/result';
 import type { Credentials } from '../keys/credentials.js';
 import type { DatagramSocket } from './datagram-socket.js';
 import { type DatagramPort, type ListenError, type Listening, listen } from './listen.js';
+import { lookUpAll } from './look-up.js';
 import { socketIp, sourceIp } from './socket-address.js';
 import { FairReader, TcpConnection } from './tcp-connection.js';
 import { plainTransport, type ReadySocket, TlsTransport, type Transport } from './transport.js';
@@ -145,6 +146,12 @@ export class SocketRuntime implements Runtime {
   sendDatagram(to: Address, bytes: Uint8Array): void {
     if (this.datagrams === undefined) throw new Error('this node was opened without datagrams');
     this.datagrams.send(to, bytes);
+  }
+
+  lookUp(host: string): void {
+    void lookUpAll(host).then((ips) => {
+      if (!this.isHalted) this.node.lookedUp(host, ips);
+    });
   }
 
   wakeAt(monotonicMs: number | undefined): void {

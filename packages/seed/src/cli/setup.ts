@@ -11,7 +11,8 @@ import { describeProblem, JournalFile, readJournal } from '@hearsay/runtime/file
 import { describeError } from '@hearsay/runtime/files/system-error';
 import { type Credentials, credentialsOf } from '@hearsay/runtime/keys/credentials';
 import { type Machine, processFacts } from '@hearsay/runtime/machine';
-import { credentialsFor, readSeeds, type SeedSource } from '@hearsay/runtime/node-config';
+import { readSeeds, type SeedSource } from '@hearsay/runtime/node-config';
+import { credentialsFor } from '@hearsay/runtime/node-credentials';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
 import { type Seed, startSeed } from '../seed.js';

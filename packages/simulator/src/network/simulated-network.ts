@@ -8,6 +8,7 @@
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
 import type { Random } from '@hearsay/common/random';
+import { failure, type Result, success } from '@hearsay/common/result';
 import { type Cut, Cuts } from './cuts.js';
 import { DeliveryQueue } from './delivery-queue.js';
 import { LinkModel, type NetworkOptions } from './link-model.js';
@@ -43,6 +44,10 @@ export class SimulatedNetwork {
   readonly linkModel: LinkModel;
   readonly cuts = new Cuts();
   readonly deliveryQueue = new DeliveryQueue(this.clock);
+  /** The records of the name server. They may be changed while the network runs. */
+  readonly hostNames = new Map<string, readonly string[]>();
+  /** Answers a lookup. The default reads `hostNames`. */
+  ipsOf = (host: string): readonly string[] | undefined => this.hostNames.get(host);
   streamTap: StreamTap | undefined;
   delayTap: DelayTap | undefined;
   private datagramTap: DatagramTap | undefined;
@@ -70,6 +75,11 @@ export class SimulatedNetwork {
   /** Passes all sent datagrams to a listener. */
   tapDatagrams(tap: DatagramTap): void {
     this.datagramTap = tap;
+  }
+
+  resolve(host: string): Result<readonly string[], string> {
+    const ips = this.ipsOf(host) ?? [];
+    return ips.length > 0 ? success(ips) : failure('ENOTFOUND');
   }
 
   /** Whether a process listens at this address. */

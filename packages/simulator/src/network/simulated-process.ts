@@ -177,6 +177,10 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
     this.network.sendDatagram(this.address, to, bytes);
   }
 
+  lookUp(host: string): void {
+    this.run(() => this.node.lookedUp(host, this.network.resolve(host)));
+  }
+
   wakeAt(monotonicMs: number | undefined): void {
     this.requestedWakeMs = monotonicMs;
     this.scheduleWake();

@@ -36,6 +36,10 @@ export class ConformanceNode implements Node {
     private readonly handlers: CallHandlers = {},
   ) {}
 
+  lookedUp(): void {}
+
+  trustReduced(): void {}
+
   /** The names of all calls about one connection. */
   callNamesOf(connection: ConnectionId): string[] {
     return this.calls

@@ -63,7 +63,7 @@ export const peerOptions = {
     isNeverGuessed: true,
   }),
   connect: list('--connect LIST', 'none', parseEndpoints, {
-    help: 'running peers to join through; they may use seeds, but this peer then uses none',
+    help: 'peers to join through instead of seeds; a host name stands for all its addresses',
   }),
   noSeeds: flag('--no-seeds', { help: 'start without seeds: alone, or through --connect' }),
   name: option('--name TEXT', unset('the address'), parseName, {
@@ -135,7 +135,7 @@ export const peerOptions = {
     help: 'unanswered requests in a row before a neighbor counts as dead',
   }),
   detect: choice('--detect HOW', 'interval', ['interval', 'fast'], {
-    help: 'interval; fast: probe a neighbor at once when its connection closes',
+    help: 'interval: only regular requests; fast: also probe a neighbor whose connection closes',
   }),
   indirectProbes: choice('--indirect-probes WHEN', 'auto', ['auto', 'on', 'off'], {
     help:

@@ -64,6 +64,8 @@ export interface MemberInfo extends NamedMember {
   readonly rttMs?: number | undefined;
   /** Of Hearsay. Undefined for a peer that has not described itself. */
   readonly version?: string | undefined;
+  /** Only in the `member-update` event of a member that has restarted at another address. */
+  readonly previousAddress?: string;
 }
 
 /** `null` removes a tag. */
@@ -76,6 +78,11 @@ export interface Neighbor extends Member {
 
 export interface LostMember extends Member {
   readonly reason: string;
+}
+
+export interface ForgetResult extends Member {
+  /** False if the peer knew no key at that address. */
+  readonly wasKnown: boolean;
 }
 
 export interface PublishResult {
@@ -136,6 +143,8 @@ export interface Query {
   readonly text: string;
   /** Address of the peer that asks. */
   readonly author: string;
+  /** Fingerprint of the key that signed it, with TLS. */
+  readonly signer?: string | undefined;
   /** The tags that it asks for. */
   readonly tags: Tags;
   /** How long it waits for answers. */
@@ -151,7 +160,7 @@ export type Responder = (query: Query) => string | undefined | PromiseLike<strin
 /** About other peers in the whole network. The first listener starts the exchange of members. */
 export interface MemberEvents {
   'member-join': [member: MemberInfo];
-  /** Other tags or another name, or a suspect that is alive. */
+  /** Other tags, a suspect that is alive, or a member that has restarted under its name. */
   'member-update': [member: MemberInfo];
   'member-suspect': [member: MemberInfo];
   'member-dead': [member: MemberInfo];

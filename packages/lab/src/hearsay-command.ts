@@ -11,6 +11,7 @@ const controlCommands = {
   monitor: 'prints messages and member changes as they come',
   tag: "changes a running peer's tags",
   leave: 'makes a running peer leave the network',
+  forget: 'lets a member with a new TLS key return',
 };
 
 const program = {

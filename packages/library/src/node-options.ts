@@ -2,6 +2,7 @@
 
 import { isObject } from '@hearsay/common/json';
 import type { Options } from '@hearsay/common/options/builders';
+import type { SecretValue } from '@hearsay/common/options/node-options';
 import { integer } from '@hearsay/common/options/parsers';
 import type { TopicLimits } from '@hearsay/common/protocol/agent-message';
 import { publishRates } from '@hearsay/peer/agent/agent';
@@ -11,6 +12,7 @@ import {
   peerOptions,
   usesSeeds,
 } from '@hearsay/peer/settings/options';
+import { withPreset } from '@hearsay/peer/settings/presets';
 import { tagsProblem, topicProblem } from '@hearsay/peer/settings/profile';
 import { bytesOf } from '@hearsay/peer/sizes';
 import type { SeedSource } from '@hearsay/runtime/node-config';
@@ -18,7 +20,7 @@ import { type SeedSettings, seedOptions } from '@hearsay/seed/settings';
 import type { Environment } from './environment.js';
 import { ConfigError } from './errors.js';
 import { offeredRows } from './flag-options.js';
-import { checkNames, invalidOption, readOptions, readValue } from './option-reader.js';
+import { checkNames, givenKeys, invalidOption, readOptions, readValue } from './option-reader.js';
 import type { PeerOptions, SeedOptions, TopicOptions } from './types.js';
 
 export interface EmbeddedPeerValues extends PeerValues, SeedSource {
@@ -30,7 +32,7 @@ export const seedOptionNames = optionNames(seedOptions);
 export const peerOptionNames = [...optionNames(peerOptions), 'queueSize', 'publishRate'];
 
 function optionNames(options: Options): string[] {
-  return ['seeds', ...offeredRows(options).map(({ name }) => name), 'logger', 'signal'];
+  return ['seeds', 'secret', ...offeredRows(options).map(({ name }) => name), 'logger', 'signal'];
 }
 
 export function readSeedOptions(
@@ -38,7 +40,7 @@ export function readSeedOptions(
   environment: Environment,
 ): SeedSettings & SeedSource {
   checkCommonOptions(options, seedOptionNames);
-  const values = readOptions(seedOptions, options);
+  const values = { ...readOptions(seedOptions, options), ...readSecret(options) };
   // A seed on any free port is in no config.txt.
   const source = seedSource(options, values.port === 0 ? [] : environment.defaultSeeds('seed'));
   const isAlone = source.seeds?.length === 0;
@@ -50,8 +52,12 @@ export function readPeerOptions(
   environment: Environment,
 ): EmbeddedPeerValues {
   checkCommonOptions(options, peerOptionNames);
+  const hasSeeds = (options.seeds?.length ?? 0) > 0;
   const { tags, topics, control = 'off', logLiveness = 'off', ...asFlags } = options;
-  const values = readOptions(peerOptions, { ...asFlags, control, logLiveness });
+  const read = readOptions(peerOptions, { ...asFlags, control, logLiveness });
+  const isGiven = (key: string) =>
+    givenKeys(peerOptions, options).includes(key) || (key === 'config' && hasSeeds);
+  const values = { ...withPreset(read, isGiven), ...readSecret(options) };
   const source = seedSource(options, environment.defaultSeeds('peer'));
   if (usesSeeds(values) && source.seeds?.length === 0) {
     throw new ConfigError(
@@ -60,7 +66,7 @@ export function readPeerOptions(
         "or use `overlay: 'mesh'`, which needs none",
     );
   }
-  if (!usesSeeds(values) && (options.seeds?.length ?? 0) > 0) {
+  if (!usesSeeds(values) && hasSeeds) {
     throw new ConfigError(
       'INVALID_OPTION',
       "a peer with `overlay: 'mesh'`, `transport: 'udp'`, `neighbors`, `connect` or `noSeeds` " +
@@ -83,6 +89,20 @@ export function readPeerOptions(
     gossipCount: completeSettings(values).gossipCount,
     queueSize: readValue('queueSize', options.queueSize ?? 1_024, queueSizes),
   };
+}
+
+/** The error must not quote the value. An explicit `undefined` is often a missing variable. */
+function readSecret(options: object): SecretValue {
+  if (!('secret' in options)) return {};
+  const lines: unknown[] = [options.secret].flat();
+  if (lines.every((line) => typeof line === 'string')) return { secret: lines.join('\n') };
+  const { secretFile, ca } = options as PeerOptions;
+  if (options.secret === undefined && (secretFile ?? ca) !== undefined) return {};
+  throw new ConfigError(
+    'INVALID_OPTION',
+    `secret: a value of type ${typeof options.secret} is not valid. Use the text that ` +
+      '`hearsay secret` prints, or leave the option out for a network that anyone can join.',
+  );
 }
 
 function readTags(tags: PeerOptions['tags'] = {}): PeerValues['tags'] {

@@ -42,6 +42,12 @@ export function readOptions<O extends Options>(options: O, given: object): Value
   return { ...defaultsOf(options), ...Object.fromEntries(values) };
 }
 
+/** The keys of the rows to which the program has given a value. */
+export function givenKeys(options: Options, given: object): string[] {
+  const isGiven = (name: string) => (given as Record<string, unknown>)[name] !== undefined;
+  return offeredRows(options).flatMap(({ key, name }) => (isGiven(name) ? key : []));
+}
+
 function readOption(name: string, row: Option, value: unknown): unknown {
   if (value === undefined) return row.fallback;
   if (row.kind === 'switch') {

@@ -10,6 +10,7 @@ import type { Connection } from '@hearsay/common/node/connections';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Timer } from '@hearsay/common/node/timers';
+import { closedBy } from '@hearsay/common/options/node-options';
 import { decode, encodeLivenessReply } from '@hearsay/common/protocol/codec';
 import { isFileMessage } from '@hearsay/common/protocol/file-message';
 import type { Message } from '@hearsay/common/protocol/message';
@@ -32,11 +33,13 @@ import { MessageHashCache } from './gossip/seen-messages.js';
 import { Liveness } from './liveness/liveness.js';
 import { livenessLog } from './liveness/liveness-log.js';
 import { SelfCheck } from './liveness/self-check.js';
+import { LocalHealth } from './local-health.js';
 import type { Discovery, DiscoveryFactory } from './neighbors/discovery.js';
 import type { ConnectionSource, Neighbor, ProtocolExtension } from './neighbors/neighbor.js';
 import { Neighbors } from './neighbors/neighbors.js';
 import { AddressVerifier } from './neighbors/probe.js';
 import { completeSettings, type PeerSettings } from './settings/options.js';
+import { lanLimits } from './settings/presets.js';
 import { BanList } from './trust/ban-list.js';
 import { KnownKeys } from './trust/known-keys.js';
 import { type ReceivedDatagram, UdpGossip } from './udp/udp-gossip.js';
@@ -106,8 +109,12 @@ export class Peer extends BaseNode {
   private reports = 0;
 
   constructor(options: PeerOptions) {
-    const { runtime, random, self, limits = LIMITS, peerStore, signer, readSigned } = options;
+    const { runtime, random, self, peerStore, signer, readSigned } = options;
     const settings = completeSettings(options.settings ?? {});
+    const isLan = settings.preset === 'lan';
+    const limits = isLan
+      ? { ...LIMITS, ...options.limits, ...lanLimits }
+      : (options.limits ?? LIMITS);
     super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
     const udp = settings.transport === 'udp' ? options.udp : undefined;
     if (settings.transport === 'udp' && !udp) throw new Error("transport 'udp' needs `udp`");
@@ -118,6 +125,7 @@ export class Peer extends BaseNode {
       log,
       limits,
       ownFingerprint: signer?.fingerprint,
+      isClosed: closedBy(settings) !== undefined,
       peerStore,
       neighborWithKey: (fingerprint) => this.neighbors.neighborWithKey(fingerprint),
       moved: (from, to) => this.peerMoved(from, to),
@@ -136,11 +144,13 @@ export class Peer extends BaseNode {
       settings,
       self,
       selfId,
+      health: isLan ? new LocalHealth(runtime, settings.livenessIntervalMs) : undefined,
       banList,
       knownKeys,
       peerStore,
     };
     this.context = context;
+    connections.networkName = settings.network;
     connections.identityMismatch = (one) => knownKeys.acceptDialed(one.from, one.fingerprint);
     if (settings.logsLiveness) connections.observer = livenessLog(context);
     const verifier = new AddressVerifier(context, (id) => this.discovery.addressVerified?.(id));
@@ -209,6 +219,10 @@ export class Peer extends BaseNode {
     this.writeStatus();
   }
 
+  protected override onWake(lateMs: number): void {
+    this.context.health?.recordWake(lateMs);
+  }
+
   protected resetAfterPause(): void {
     this.liveness.resetAfterPause();
     this.selfCheck.resetAfterPause();
@@ -218,6 +232,7 @@ export class Peer extends BaseNode {
 
   protected onStop(reason: string): void {
     this.onStopping?.();
+    if (this.context.settings.preset === 'lan') this.leave();
     this.discovery.stop?.();
     this.files?.stop();
     this.agentExtension.stop();

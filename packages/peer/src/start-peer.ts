@@ -1,7 +1,7 @@
 /** Applies the rules of the `peer` command to the values of its options, and starts a peer. */
 import { formatAddress } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
-import type { StartFacts } from '@hearsay/common/options/node-options';
+import { closedBy, type StartFacts } from '@hearsay/common/options/node-options';
 import { Random } from '@hearsay/common/random';
 import { Peer, type PeerOptions } from './peer.js';
 import {
@@ -31,13 +31,17 @@ export function startPeer(values: PeerValues, start: PeerStart): Peer {
     ...start.settings,
   });
   const { config, transport, overlay, alpha, detect, indirectProbes, diffusionMs } = settings;
-  const { gossipIntervalMs, gossipCount } = settings;
+  const { gossipIntervalMs, gossipCount, preset, network } = settings;
+  const closure = closedBy(settings);
   runtime.record({
     event: 'peer-started',
     ...(seeds && { config, seeds: seeds.map(formatAddress) }),
     ...(neighbors.length > 0 && { given: neighbors.map(formatAddress) }),
     ...(connect.length > 0 && { connect: connect.map(formatAddress) }),
     ...(transport !== 'tcp' && { transport }),
+    ...(closure !== undefined && { closedBy: closure }),
+    ...(network !== undefined && { network }),
+    ...(preset !== 'course' && { profile: preset }),
     ...(overlay === 'mesh' ? { overlay } : { alpha }),
     ...(diffusionMs !== undefined && { diffusionMs }),
     ...(!settings.forwardsOnly && { gossipIntervalMs, gossipCount }),

@@ -29,7 +29,7 @@ export interface NodeContext {
 
 export abstract class BaseNode implements Node {
   protected readonly timers: Timers;
-  protected readonly log: RateLimitedLog;
+  readonly log: RateLimitedLog;
   protected readonly connections: Connections;
   protected readonly lookups: Lookups;
   private nextWakeMs: number | undefined;
@@ -81,6 +81,8 @@ export abstract class BaseNode implements Node {
   protected abstract onMessage(connection: Connection, text: string): void;
   /** The process was paused. Deadlines that passed meanwhile must not count against other nodes. */
   protected abstract resetAfterPause(nowMs: number): void;
+  /** Called before the timers fire, with the time by which they are late. */
+  protected onWake(_lateMs: number): void {}
   protected onDatagram(_from: Address, _bytes: Uint8Array): void {}
   /** All input that had arrived when `requestBatchEnd` was called has been handled. */
   protected onBatchEnd(): void {}
@@ -157,6 +159,7 @@ export abstract class BaseNode implements Node {
     const nowMs = this.runtime.monotonicMs();
     const lateMs = nowMs - (this.nextWakeMs ?? nowMs);
     this.nextWakeMs = undefined;
+    this.onWake(lateMs);
     if (lateMs > this.lateWakeMs) {
       this.runtime.record({ event: 'woke-late', lateMs: Math.round(lateMs) });
       this.resetAfterPause(nowMs);

@@ -15,6 +15,8 @@ import type { Timer, Timers } from './timers.js';
 export class RateLimitedLog {
   /** Dropped messages so far, logged or not. */
   dropped = 0;
+  /** The records of each event that were suppressed so far. The metrics count them too. */
+  readonly unlogged = new Map<EventName, number>();
   private writtenThisSecond = 0;
   private suppressed = 0;
   private readonly requiredRates: RateLimiter<EventName>;
@@ -45,7 +47,8 @@ export class RateLimitedLog {
   /** A refused node keeps trying, so each reason is logged once a minute for each IP. */
   recordAdmissionFailure(reason: AdmissionFailure, other: Address, way: 'in' | 'out'): void {
     const subject = `${reason} ${way} ${other.ip}`;
-    if (!this.admissionRates.take(subject, this.runtime.monotonicMs())) return;
+    if (!this.admissionRates.take(subject, this.runtime.monotonicMs()))
+      return this.countUnlogged('not-admitted');
     const [remedy, from] = [admissionRemedies[reason], formatAddress(other)];
     const dialedBy = way === 'out' ? 'us' : 'it';
     this.write({ event: 'not-admitted', reason, remedy, dialedBy, from });
@@ -85,7 +88,14 @@ export class RateLimitedLog {
 
   private writeOrCount(hasRoom: boolean, record: LogRecord): void {
     if (hasRoom) this.runtime.record(record);
-    else this.suppressed += 1;
+    else {
+      this.suppressed += 1;
+      this.countUnlogged(record.event);
+    }
     if (!this.secondTimer.isSet) this.secondTimer.after(1_000);
+  }
+
+  private countUnlogged(event: EventName): void {
+    this.unlogged.set(event, (this.unlogged.get(event) ?? 0) + 1);
   }
 }

@@ -43,6 +43,12 @@ export function closedBy({ secret, secretFile, ca }: ClosingValues): 'secret' | 
   return ca === undefined ? undefined : 'ca';
 }
 
+/** A closed network always uses TLS. */
+export function withTlsIfClosed<V extends ClosingValues & { transport: string }>(values: V): V {
+  const isPlain = values.transport === 'tcp';
+  return isPlain && closedBy(values) !== undefined ? { ...values, transport: 'tls' } : values;
+}
+
 function parseNetworkName(text: string) {
   return isKey(text)
     ? success(text)

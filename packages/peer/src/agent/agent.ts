@@ -8,6 +8,7 @@
  * throw, so the code of a user has to be deferred.
  */
 
+import { formatAddress, parseAddress } from '@hearsay/common/address';
 import type * as api from '@hearsay/common/api';
 import { isObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
@@ -330,6 +331,17 @@ export class Agent {
     const { neighbors, udpGossip } = this.parts;
     const ids = [...(udpGossip ?? neighbors).ids()];
     return ids.map((address) => ({ address, fingerprint: neighbors.get(address)?.fingerprint }));
+  }
+
+  /** Forgets the key at an address, so that the peer accepts the next key that it finds there. */
+  forget(text: string): Result<api.ForgetResult, types.AgentError> {
+    const parsed = parseAddress(String(text));
+    if (!parsed.ok) return checks.invalidOption(`cannot forget that address: ${parsed.error}`);
+    if (this.extension.isStopped) return failure(ended);
+    const address = formatAddress(parsed.value);
+    const wasKnown = this.parts.context.knownKeys.forget(address);
+    if (wasKnown) this.run(() => this.parts.neighbors.retryNow(address));
+    return success({ address, wasKnown });
   }
 
   /** Requests new peer lists if they lack this neighbor, whose rate limit is low until then. */

@@ -83,8 +83,10 @@ export class Queries {
   answer(envelope: Envelope, { text, tags, ms: timeoutMs }: QueryBody): void {
     const { runtime, log } = this.context.peer;
     if (!hasTags(this.members.list.profile.tags ?? {}, tags)) return;
-    const query = { id: messageIdOf(envelope.id), text, author: envelope.author, tags, timeoutMs };
-    log.writeRequired({ event: 'query-received', text, id: query.id, author: query.author });
+    const { author, signer } = envelope;
+    const id = messageIdOf(envelope.id);
+    const query = { id, text, author, ...(signer !== undefined && { signer }), tags, timeoutMs };
+    log.writeRequired({ event: 'query-received', text, id, author });
     this.context.emit({ event: 'query', query });
     let endMs = runtime.monotonicMs() + timeoutMs;
     const reply = (answer: Reply) => {

@@ -1,7 +1,14 @@
 /** A connection to the control socket of a running peer: for the commands and the library. */
 
 import { connect, type Socket } from 'node:net';
-import type { AskResult, MemberInfo, PublishResult, TagChanges, Tags } from '@hearsay/common/api';
+import type {
+  AskResult,
+  ForgetResult,
+  MemberInfo,
+  PublishResult,
+  TagChanges,
+  Tags,
+} from '@hearsay/common/api';
 import { parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
@@ -125,6 +132,10 @@ export class ControlClient {
   /** @returns all tags of the peer. */
   setTags(changes: TagChanges): Promise<Tags> {
     return this.request('setTags', { tags: changes as Tags });
+  }
+
+  forget(address: string): Promise<ForgetResult> {
+    return this.request('forget', { address });
   }
 
   /** Resolves when the peer reports its events. They come until the connection ends. */

@@ -1,4 +1,4 @@
-/** The commands of `hearsay` that talk to a running peer. The two smallest are here. */
+/** The commands of `hearsay` that talk to a running peer. The smallest are here. */
 
 import { repeatable } from '@hearsay/common/options/builders';
 import { printable } from '@hearsay/runtime/cli/printable';
@@ -59,10 +59,32 @@ const leave = controlCommand(
   },
 );
 
+const forget = controlCommand(
+  {
+    name: 'hearsay forget',
+    summary:
+      'Makes a running TLS peer forget the key at an address, so that it accepts a new key ' +
+      'there. Run it for each peer that has logged key-refused.',
+    acts: true,
+    incomplete: 'the peer knew no key at that address',
+    examples: { 'hearsay forget 10.0.0.12:7000': 'let that member return with a new key' },
+    args: { usage: 'IP:PORT', help: 'address of the member' },
+    options: {},
+  },
+  async ({ json }, { cli, connect, tell }) => {
+    const result = await (await connect()).forget(cli.args[0] as string);
+    if (json) cli.printJson(result);
+    else if (result.wasKnown) cli.print([`the key at ${result.address} is forgotten`]);
+    if (result.wasKnown) return exitCodes.done;
+    tell(`no key is known at ${result.address}: use the address in the peer's key-refused line`);
+    return exitCodes.incomplete;
+  },
+);
+
 // These variables are meant for a peer, and must not redirect the commands in its container.
 delete process.env.HEARSAY_TAG;
 delete process.env.HEARSAY_TOPIC;
 
-const commands = { members, publish, ask, monitor, tag, leave };
+const commands = { members, publish, ask, monitor, tag, leave, forget };
 const [name, ...words] = process.argv.slice(2);
 process.exitCode = await commands[name as keyof typeof commands].run(words);

@@ -1,20 +1,21 @@
 /** The `peer` command. */
 
 import { existsSync } from 'node:fs';
-import { commandLineOrExit, variableOf } from '@hearsay/runtime/cli/command-line';
-import { commandMachine } from '@hearsay/runtime/machine';
+import { commandMachine, ipToward } from '@hearsay/runtime/machine';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { usesSeeds } from '../settings/options.js';
-import { peerProgram, runPeer } from './run-peer.js';
+import { peerValuesOrExit } from './peer-values.js';
+import { runPeer } from './run-peer.js';
 
-const values = commandLineOrExit(peerProgram);
-const machine = commandMachine('peer');
+const { values, isGiven } = peerValuesOrExit(process.argv.slice(2));
+const choosesIp = values.preset === 'lan' && !isGiven('host');
+const machine = { ...commandMachine('peer'), ...(choosesIp && { ipToward }) };
 
 // `peer --period 5 --port 8080` is how people start the first member of a mesh, which has no seeds.
 const startsAlone =
   values.periodMs !== undefined &&
   usesSeeds(values) &&
-  !namesConfig() &&
+  !isGiven('config') &&
   !existsSync(values.config);
 if (startsAlone) {
   machine.warn(
@@ -23,9 +24,3 @@ if (startsAlone) {
   );
 }
 runPeer({ ...values, noSeeds: values.noSeeds || startsAlone }, machine);
-
-function namesConfig(): boolean {
-  const { flag } = peerProgram.options.config;
-  const isTyped = process.argv.some((word) => word.split('=')[0] === flag);
-  return isTyped || (process.env[variableOf(flag)] ?? '') !== '';
-}

@@ -4,6 +4,7 @@ import { isLoopbackIp } from '@hearsay/common/address';
 import { port, time } from '@hearsay/common/options/builders';
 import { commandLineOrExit } from '@hearsay/runtime/cli/command-line';
 import { commandMachine, ipToward } from '@hearsay/runtime/machine';
+import { peerValuesOrExit } from './peer-values.js';
 import { peerProgram, runPeer } from './run-peer.js';
 
 const { connect, key, cert } = peerProgram.options;
@@ -28,7 +29,7 @@ const given = commandLineOrExit({
   },
 });
 // The other options of a peer keep their defaults, or come from the environment.
-const values = { ...commandLineOrExit(peerProgram, []), ...given };
+const values = { ...peerValuesOrExit([]).values, ...given };
 // A member that joins another machine listens on the IP by which it reaches that machine.
 const machine = { ...commandMachine('peer'), ipToward };
 if (values.connect.length === 0 && isLoopbackIp(values.host)) {

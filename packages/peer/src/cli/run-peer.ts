@@ -5,6 +5,7 @@ import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { runNode } from '@hearsay/runtime/run-node';
 import { orExit } from '@hearsay/runtime/start-error';
 import { type PeerValues, peerDefaults, peerOptions } from '../settings/options.js';
+import { lanHelp } from '../settings/presets.js';
 import { serveControl } from './serve-control.js';
 import { setUpPeer } from './setup.js';
 
@@ -23,6 +24,8 @@ export const peerProgram = {
       'join through another peer, and show the pings',
     'peer --share files --no-seeds --port 6001': 'share a folder, for peer search and peer get',
     'peer --tag role=web --on query:load=uptime': 'a tagged member that answers the query "load"',
+    'peer --profile lan --secret-file secret --connect web:7000 --port 7000':
+      'a member of a closed cluster',
     'peer keygen': 'create a key for --transport tls',
   },
   commands: {
@@ -31,6 +34,7 @@ export const peerProgram = {
     get: 'fetches a file that peers share',
   },
   options: peerOptions,
+  notes: [lanHelp()],
 };
 
 export function runPeer(values: PeerValues, machine: Machine): void {

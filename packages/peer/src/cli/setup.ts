@@ -2,7 +2,8 @@
  * Turns the options of a peer into a node that is ready to run: for the command and the library.
  */
 import { isAbsolute, relative, resolve, sep } from 'node:path';
-import { formatAddress } from '@hearsay/common/address';
+import { formatAddress, isLoopbackIp } from '@hearsay/common/address';
+import { closedBy, withTlsIfClosed } from '@hearsay/common/options/node-options';
 import type { Profile } from '@hearsay/common/protocol/agent-message';
 import { signerOf } from '@hearsay/common/signatures';
 import { folderTarget } from '@hearsay/runtime/files/download-target';
@@ -26,16 +27,23 @@ import { locatePeer } from './contacts.js';
  * @param skipsSelf whether `connect` may name this peer too, so that all peers can have one list.
  */
 export async function setUpPeer(
-  values: PeerValues & SeedSource,
+  given: PeerValues & SeedSource,
   machine: Machine,
   { skipsSelf = false } = {},
 ): Promise<NodeSetup<Peer>> {
+  const values = withTlsIfClosed(given);
   const conflict = conflictIn(values);
   if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
   const profile = profileOf(values, machine);
   const { transport, share, knownPeers } = values;
   const { listen, contacts } = await locatePeer(values, machine, skipsSelf);
   const credentials = await credentialsFor(values, machine);
+  if (values.on.length > 0 && !isLoopbackIp(listen.ip) && closedBy(values) === undefined) {
+    machine.warn(
+      `anyone who can reach ${listen.ip} can run the handlers of this peer: ` +
+        'close the network with --secret-file',
+    );
+  }
   const limits = machine.limitsFor('peer');
   const folder = share === undefined ? undefined : openFolder(share, values, machine);
   // This file is opened last, so that no error leaves it open.

@@ -1,6 +1,6 @@
 /** Carries out the commands typed in the terminal. */
 
-import { formatAddress, parseAddress } from '@hearsay/common/address';
+import { parseAddress } from '@hearsay/common/address';
 import { quote } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Agent } from '../agent/agent.js';
@@ -121,7 +121,7 @@ export class PeerConsole {
   private forgetKey(text: string): string {
     const address = parseAddress(text);
     if (!address.ok) return `/forget IP:PORT: ${address.error}`;
-    const isForgotten = this.parts.context.knownKeys.forget(formatAddress(address.value));
-    return isForgotten ? `forgotten: ${text}` : `no known key for ${text}`;
+    const result = this.parts.agent.forget(text);
+    return result.ok && result.value.wasKnown ? `forgotten: ${text}` : `no known key for ${text}`;
   }
 }

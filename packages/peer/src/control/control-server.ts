@@ -99,6 +99,8 @@ export class ControlServer {
         return agent.ask(params.text as string, { ...params, onAnswer: update }, done);
       case 'setTags':
         return done(agent.setTags(params.tags as Tags));
+      case 'forget':
+        return done(agent.forget(params.address as string));
       case 'monitor':
         done(success({ topics: agent.topics }));
         return this.addMonitor(session);

@@ -51,6 +51,7 @@ const parameters = {
   setTags: { tags: 'object' },
   monitor: {},
   leave: {},
+  forget: { address: 'string' },
 } as const;
 
 /** A request must have exactly one of these parameters. */
@@ -58,6 +59,7 @@ const required: Partial<Record<Method, readonly string[]>> = {
   publish: ['text', 'base64'],
   ask: ['text'],
   setTags: ['tags'],
+  forget: ['address'],
 };
 
 export type Method = keyof typeof parameters;

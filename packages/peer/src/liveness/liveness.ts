@@ -116,7 +116,7 @@ export class Liveness {
     const { neighbor } = watch;
     const request = probeAddress(this.context, neighbor.address, (outcome) => {
       const reason = outcome.kind === 'failed' ? outcome.reason : undefined;
-      if (reason !== 'refused' && reason !== 'closed') return;
+      if (reason !== 'refused' && reason !== 'closed' && reason !== 'hung-up') return;
       const strikes = reason === 'refused' ? refusals + 1 : refusals;
       if (strikes > refusals) runtime.record({ event: 'strike', neighbor: neighbor.id, strikes });
       if (strikes >= settings.strikesMax) {
@@ -183,7 +183,7 @@ export class Liveness {
   }
 
   private tick(watch: Watch, nowMs: number): void {
-    const { runtime, settings, limits } = this.context;
+    const { runtime, settings, limits, health } = this.context;
     const { neighbor } = watch;
     if (watch.isAnswerPending) {
       if (watch.answeredAtAddress)
@@ -198,7 +198,8 @@ export class Liveness {
       const mayWait = watch.strikes < settings.strikesMax + limits.suspicionIntervals;
       if (!mayWait || !this.suspicions?.ask(neighbor)) return this.events.dead(neighbor);
     }
-    watch.intervalTimer.set(nowMs + settings.livenessIntervalMs);
+    const intervalMs = settings.livenessIntervalMs;
+    watch.intervalTimer.set(nowMs + (health?.stretch(intervalMs) ?? intervalMs));
     watch.isAnswerPending = true;
     watch.answeredAtAddress = false;
     watch.isConfirmedByOthers = false;

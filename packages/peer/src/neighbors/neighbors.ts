@@ -180,6 +180,12 @@ export class Neighbors {
     if (id !== undefined) this.startAttempt(id);
   }
 
+  /** The reason why a peer has failed is gone, so it need not wait for the end of its backoff. */
+  retryNow(id: NodeId): void {
+    this.candidates.clearBackoff(id);
+    this.connectMore();
+  }
+
   redial(neighbor: Neighbor): void {
     if (neighbor.kind === 'hearsay' && !this.attempts.has(neighbor.id))
       this.startAttempt(neighbor.id);

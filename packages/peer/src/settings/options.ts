@@ -108,6 +108,10 @@ export const peerOptions = {
     help: 'write each liveness request and reply to the log file',
     isNeverGuessed: true,
   }),
+  logEvents: choice('--log-events WHICH', 'all', ['all', 'operator'], {
+    help: 'all; operator: only changes of members, results of handlers, and problems',
+    isNeverGuessed: true,
+  }),
   quiet: shared.quiet,
   stdin: flag('--stdin', {
     heading: 'Gossip:',
@@ -226,6 +230,10 @@ export function neighborsMaxOf({ neighborsMax, overlay }: PeerValues): number {
 /** Says which options exclude or need each other, and what to do. Undefined if none do. */
 export function conflictIn(values: PeerValues): string | undefined {
   const { neighborsMin, sharePort, on } = values;
+  if (shared.closedBy(values) !== undefined && (isUdp(values) || values.share !== undefined)) {
+    const flag = isUdp(values) ? '--transport udp' : '--share';
+    return `${flag} is not encrypted, so a closed network cannot use it: leave it out`;
+  }
   const neighborsMax = neighborsMaxOf(values);
   if (!isMesh(values) && neighborsMin > neighborsMax) {
     const cause = `--neighbors-min ${neighborsMin} is more than --neighbors-max ${neighborsMax}`;
@@ -239,6 +247,8 @@ export function conflictIn(values: PeerValues): string | undefined {
     return '--diffusion needs --transport udp: over tcp each message names its author';
   if (values.knownPeers !== undefined && values.transport !== 'tls')
     return '--known-peers needs --transport tls: without it, peers have no keys';
+  if (values.network !== undefined && isUdp(values))
+    return '--network and --transport udp exclude each other, since a datagram names no network';
   if (sharePort !== undefined && values.share === undefined)
     return '--share-port needs --share DIR: add it, or leave --share-port out';
   if (isUdp(values) && sharePort !== undefined && sharePort !== values.port)

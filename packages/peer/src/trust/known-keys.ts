@@ -6,6 +6,9 @@
  *
  * Each key has one address, and each address one key. If there are too many, the newest are
  * evicted, so that a flood of new names does not remove older ones.
+ *
+ * In a closed network the secret or the certificate authority has admitted every key, so none of
+ * these rules apply. Keys may then change with each restart, and several peers may share one.
  */
 import type { NodeId } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
@@ -20,6 +23,7 @@ export interface KnownKeysOptions {
   readonly limits: Limits;
   /** Undefined without TLS. Then every node is accepted. */
   readonly ownFingerprint: Fingerprint | undefined;
+  readonly isClosed?: boolean;
   readonly peerStore: PeerStore | undefined;
   /** Finds the connected neighbor with a key. Any other node with that key has a copy of it. */
   readonly neighborWithKey: (fingerprint: Fingerprint) => NodeId | undefined;
@@ -60,34 +64,43 @@ export class KnownKeys {
   }
 
   isVerified(id: NodeId): boolean {
-    return this.options.ownFingerprint === undefined || this.keys.has(id);
+    const { ownFingerprint, isClosed } = this.options;
+    return ownFingerprint === undefined || isClosed === true || this.keys.has(id);
   }
 
   /** Remembers the address that the owner of a key has announced. */
   recordClaim(id: NodeId, fingerprint: Fingerprint | undefined): void {
-    if (fingerprint !== undefined) this.claimedAddresses.setNewest(fingerprint, id);
+    if (fingerprint === undefined) return;
+    this.claimedAddresses.setNewest(fingerprint, id);
+    if (this.options.isClosed && this.keys.get(id) !== fingerprint) this.save(id, fingerprint);
   }
 
   /** Records the key that answers at a dialed address, or returns why that key is refused. */
   acceptDialed(id: NodeId, fingerprint: Fingerprint | undefined): KeyRefusal | undefined {
     const refusal = this.refusalReason(id, fingerprint);
-    if (refusal !== undefined || fingerprint === undefined) return refusal;
+    if (refusal !== undefined || fingerprint === undefined || this.options.isClosed) return refusal;
     const previousId = this.addresses.get(fingerprint);
     // If the key's owner did not announce this address, the port merely forwards to that peer.
     const hasMoved = previousId !== undefined && this.claimedAddresses.get(fingerprint) === id;
     if (previousId === id || (previousId !== undefined && !hasMoved)) return undefined;
-    const { peerStore, moved, limits } = this.options;
     if (hasMoved) this.forget(previousId);
-    if (this.keys.size >= limits.rememberedPeersMax) this.evictNewest();
+    this.save(id, fingerprint);
+    if (hasMoved) this.options.moved(previousId, id);
+    return undefined;
+  }
+
+  private save(id: NodeId, fingerprint: Fingerprint): void {
+    const { peerStore, limits } = this.options;
+    const replaced = this.keys.get(id);
+    if (replaced !== undefined) this.addresses.delete(replaced);
+    else if (this.keys.size >= limits.rememberedPeersMax) this.evictNewest();
     this.set(id, fingerprint);
     peerStore?.savePeer({ id, fingerprint });
-    if (hasMoved) moved(previousId, id);
-    return undefined;
   }
 
   /** Undefined if the key may belong to the node at that address. */
   refusalReason(id: NodeId, fingerprint: Fingerprint | undefined): KeyRefusal | undefined {
-    if (fingerprint === undefined) return undefined;
+    if (fingerprint === undefined || this.options.isClosed) return undefined;
     const conflict = this.conflictOf(id, fingerprint);
     if (conflict !== undefined && this.loggedRefusals.get(id) !== fingerprint) {
       this.loggedRefusals.setNewest(id, fingerprint);
@@ -104,7 +117,11 @@ export class KnownKeys {
     const known = this.keys.get(id);
     if (known !== undefined && known !== fingerprint) {
       const reason = 'another key is known there: use its --key, or another port';
-      return { reason, mend: `if its key was replaced, type /forget ${id}`, known };
+      return {
+        reason,
+        mend: `if its key was replaced, type /forget ${id} or run: hearsay forget ${id}`,
+        known,
+      };
     }
     const neighborId = this.options.neighborWithKey(fingerprint);
     if (neighborId === undefined || neighborId === id) return undefined;
@@ -117,7 +134,7 @@ export class KnownKeys {
    * one may, until another key signs too.
    */
   maySignFor(id: NodeId | undefined, fingerprint: Fingerprint | undefined): boolean {
-    if (fingerprint === undefined || id === undefined) return true;
+    if (fingerprint === undefined || id === undefined || this.options.isClosed) return true;
     const found = this.keys.get(id);
     if (found !== undefined) return found === fingerprint;
     // A neighbor that cannot be dialed is known only by its connection.

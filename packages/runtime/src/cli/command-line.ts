@@ -16,6 +16,7 @@ import {
 import { typedCommand } from '../process/typed-command.js';
 import { version } from '../version.js';
 import { isPastedFlag, type KnownFlag, suggestReplacement, suggestValue } from './did-you-mean.js';
+import { wrap } from './wrap.js';
 
 /** The minimum width of terminals. */
 const helpColumns = 80;
@@ -33,6 +34,8 @@ export interface Program<O extends Options = Options> {
   /** Subcommands, such as `keygen`, each with its summary. */
   readonly commands?: Readonly<Record<string, string>>;
   readonly options: O;
+  /** Paragraphs of the help, between the options and the examples. */
+  readonly notes?: readonly string[];
 }
 
 /** The parsed values, or text to print before exiting. */
@@ -40,6 +43,8 @@ export type CommandLine<O extends Options> =
   | {
       readonly kind: 'run';
       readonly values: Values<O>;
+      /** The names of the options that a flag or a variable has set. */
+      readonly setByUser: readonly string[];
       readonly args: readonly string[];
       /** Warnings. */
       readonly stderr: string;
@@ -98,7 +103,8 @@ export function readCommandLine<O extends Options>(
       .flatMap(({ option, texts }) => replacementWarning(option, [...texts.keys()]) ?? [])
       .map((line) => `${program.name}: ${escapeControlCharacters(line)}\n`)
       .join('');
-    return { kind: 'run', values: Object.fromEntries(values), args: given, stderr };
+    const setByUser = rows.flatMap(({ name, added }) => (isSetByUser(command, added) ? name : []));
+    return { kind: 'run', values: Object.fromEntries(values), setByUser, args: given, stderr };
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     return { kind: 'exit', code: error.exitCode === 0 ? 0 : 2, ...output };
@@ -110,9 +116,14 @@ export function commandLineOrExit<O extends Options>(
   program: Program<O>,
   args: readonly string[] = process.argv.slice(2),
 ): Values<O> {
+  return readOrExit(program, args).values;
+}
+
+/** The same, for a program that must know which options the user has set. */
+export function readOrExit<O extends Options>(program: Program<O>, args: readonly string[]) {
   const read = readCommandLine(program, args);
   if (read.stderr !== '') process.stderr.write(read.stderr);
-  if (read.kind === 'run') return read.values;
+  if (read.kind === 'run') return read;
   process.stdout.write(read.stdout);
   process.exit(read.code);
 }
@@ -143,6 +154,7 @@ function createCommand(program: Program): Command {
       .helpOption('-h, --help', 'print this help')
       // Commander would show the parsed default, not `fallbackText`.
       .configureHelp({ optionDescription: (option) => option.description, minWidthToWrap: 16 })
+      .addHelpText('after', () => (program.notes ?? []).map(paragraphOf).join('\n'))
       .addHelpText('after', `\nExamples:\n${exampleLines(program).join('\n')}`)
       .addHelpText('after', variablesHelp(program))
       .showHelpAfterError(`(examples and all options: ${typedCommand(program.name)} --help)`)
@@ -150,6 +162,10 @@ function createCommand(program: Program): Command {
       .allowUnknownOption()
       .allowExcessArguments()
   );
+}
+
+function paragraphOf(text: string): string {
+  return `\n${wrap(text, helpColumns).join('\n')}`;
 }
 
 function variablesHelp({ options }: Program): string {
@@ -254,6 +270,10 @@ function toCommander(option: Option, texts: Map<string, unknown>): CommanderOpti
       const suggestion = suggested === undefined ? '' : `\nDid you mean ${flag} ${suggested}?`;
       throw new InvalidArgumentError(parsed.error + suggestion);
     });
+}
+
+function isSetByUser(command: Command, added: CommanderOption): boolean {
+  return ['cli', 'env'].includes(command.getOptionValueSource(added.attributeName()) ?? '');
 }
 
 function valueIn(command: Command, { kind, flag, parse }: Option, added: CommanderOption): unknown {

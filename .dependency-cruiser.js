@@ -8,10 +8,10 @@ export const layers = {
   '': 'common runtime seed peer simulator library web cluster studies grader lab bench *',
   'common/src': '* protocol log options node',
   'runtime/src': 'version process files keys cli log sockets control *',
-  'seed/src': '* store membership voting seed cli',
+  'seed/src': '* store membership voting seed seed-monitor cli',
   'peer/src':
     '* trust settings context neighbors discovery gossip liveness udp files ' +
-    'agent control handlers console peer start-peer cli',
+    'agent control handlers console peer monitoring start-peer cli',
   'simulator/src':
     '* network plans simulator cluster faults properties workloads testing ' +
     'simulation-run metrics-collector run-outcome threads fuzz',

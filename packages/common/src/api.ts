@@ -167,6 +167,52 @@ export interface MemberEvents {
   'member-left': [member: MemberInfo];
 }
 
+/** The figures of a node. A counter begins at 0 when the node starts. */
+export interface NodeStats {
+  /** Whether `/readyz` would succeed. */
+  readonly ready: boolean;
+  /** Open connections to and from other nodes. */
+  readonly connections: number;
+  /** Counts the connections that failed for a different `secret`, `ca` or `network`. */
+  readonly connectionsRefused: number;
+  /** Counts the malformed or unexpected messages that the node dropped. */
+  readonly messagesInvalid: number;
+  /** Counts the messages that the node dropped because a receiver read too slowly. */
+  readonly messagesUnsent: number;
+  /** Counts the times that the process was blocked or suspended. */
+  readonly pauses: number;
+}
+
+export interface PeerStats extends NodeStats {
+  /** Includes this peer, and the members that have died or left in the last hour. */
+  readonly members: Readonly<Record<MemberInfo['status'], number>>;
+  readonly neighbors: number;
+  readonly seedsRegistered: number;
+  /** A majority of the seeds. It is 0 without seeds, and until they have answered or failed. */
+  readonly seedsNeeded: number;
+  readonly messagesPublished: number;
+  /** Does not count duplicates, or messages on topics that this peer does not subscribe to. */
+  readonly messagesReceived: number;
+  /** Counts the messages that were refused for their age, signature, rate or content. */
+  readonly messagesRefused: number;
+  /** Counts the large messages that the peer gave up fetching. */
+  readonly messagesMissed: number;
+  /** Counts the liveness requests that a neighbor did not answer. */
+  readonly strikes: number;
+  /** Counts the failed calls of the responder and the validators. */
+  readonly handlerFailures: number;
+}
+
+export interface SeedStats extends NodeStats {
+  readonly peersListed: number;
+  /** Peers that have registered, but that the seed does not list yet. */
+  readonly peersUnlisted: number;
+  /** Counts the peers that the seed removed from its list. */
+  readonly peersRemoved: number;
+  /** Counts the votes that found no majority, with `decide: 'majority'`. */
+  readonly votesFailed: number;
+}
+
 /** What both `createPeer` and `connectPeer` offer. */
 export interface PeerCalls {
   /**

@@ -1,16 +1,18 @@
 /** The options and errors of `publish` and `ask`, the same for embedded and connected peers. */
 
 import { LIMITS } from '@hearsay/common/limits';
-import { duration } from '@hearsay/common/options/parsers';
+import { duration, integer } from '@hearsay/common/options/parsers';
 import type { Result } from '@hearsay/common/result';
 import type * as agent from '@hearsay/peer/agent/types';
 import type { ControlError } from '@hearsay/peer/cli/control-client';
 import type { Environment } from './environment.js';
 import { ConfigError, ConnectError, PublishError } from './errors.js';
 import { checkNames, invalidOption, readValue } from './option-reader.js';
-import type { AskOptions, Duration, PublishOptions } from './types.js';
+import type { AskOptions, Duration, PublishOptions, ReadyOptions } from './types.js';
 
 const timeouts = duration({ min: 1, max: LIMITS.queryMsMax, example: 3_000 });
+const readyTimeouts = duration({ min: 1, max: 24 * 3_600_000, example: 30_000 });
+const memberCounts = integer({ min: 1, max: LIMITS.memberPeersMax, example: 3 });
 
 export function errorOf(error: agent.AgentError | ControlError): Error {
   const { code, message, unconfirmed = false } = error;
@@ -50,6 +52,16 @@ export function readAskOptions(given: AskOptions, on: Environment): agent.QueryO
   checkNames(given, ['tags', 'timeout', 'onAnswer']);
   const { tags, timeout, onAnswer } = given;
   return { tags, timeoutMs: msOf(timeout), onAnswer: deferred('onAnswer', onAnswer, on) };
+}
+
+export function readReadyOptions(given: ReadyOptions) {
+  checkNames(given, ['members', 'timeout', 'signal']);
+  const { members = 1, timeout, signal } = given;
+  if (signal !== undefined && typeof signal?.aborted !== 'boolean')
+    throw invalidOption('signal', signal, 'Use the signal of an AbortController.');
+  const timeoutMs =
+    timeout === undefined ? Infinity : readValue('timeout', timeout, readyTimeouts, 'ms');
+  return { members: readValue('members', members, memberCounts), timeoutMs, signal };
 }
 
 function msOf(timeout: Duration | undefined): number | undefined {

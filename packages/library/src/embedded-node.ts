@@ -8,9 +8,12 @@ import { type Address, formatAddress, type NodeRole } from '@hearsay/common/addr
 import { formatLogLine } from '@hearsay/common/log/log-line';
 import { isForScreen, type LogRecord } from '@hearsay/common/log/records';
 import { severityOf, withNote } from '@hearsay/common/log/severity';
+import type { Monitor } from '@hearsay/common/node/monitor';
 import type { Node } from '@hearsay/common/node/runtime';
+import type { Endpoint } from '@hearsay/common/options/parsers';
 import { colorsFor } from '@hearsay/runtime/cli/colors';
 import { unwritableReason } from '@hearsay/runtime/files/make-folder';
+import type { HttpServer } from '@hearsay/runtime/http/serve-http';
 import type { NodeLog } from '@hearsay/runtime/log/node-log';
 import type { Machine } from '@hearsay/runtime/machine';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
@@ -22,6 +25,11 @@ import { ListenedEmitter } from './listened-emitter.js';
 import type { NodeEvents, PeerOptions } from './types.js';
 
 type Options = Pick<PeerOptions, 'logDir' | 'logFormat' | 'logger' | 'signal' | 'knownPeers'>;
+
+/** The checked options that every node has. */
+interface Values {
+  readonly http: Endpoint | undefined;
+}
 
 /** The lock of a file names only a process, so it cannot tell the nodes of one process apart. */
 const filesInUse = new Set<string>();
@@ -38,6 +46,7 @@ export abstract class EmbeddedNode<
   #setup: NodeSetup<N> | undefined;
   #running: RunningNode<N> | undefined;
   #log: NodeLog | undefined;
+  #httpServer: HttpServer | undefined;
   readonly #files: string[] = [];
   /** The events of the start wait here until the caller has the node and can listen. */
   #heldEvents: (() => void)[] | undefined = [];
@@ -52,6 +61,7 @@ export abstract class EmbeddedNode<
     this.#role = role;
   }
 
+  protected abstract get monitor(): Monitor<N>;
   /** This runs inside the node. @returns the text of a `warning` event, if one is due. */
   protected abstract handleRecord(record: LogRecord): string | undefined;
   /** This is the last step of the start. */
@@ -74,7 +84,10 @@ export abstract class EmbeddedNode<
   }
 
   /** If the start fails, nothing is left open. */
-  protected async start(setUp: (machine: Machine) => Promise<NodeSetup<N>>): Promise<this> {
+  protected async start(
+    { http }: Values,
+    setUp: (machine: Machine) => Promise<NodeSetup<N>>,
+  ): Promise<this> {
     const { environment } = this;
     const { signal, logDir, knownPeers } = this.#options;
     try {
@@ -83,12 +96,16 @@ export abstract class EmbeddedNode<
       const Log = logDir === undefined ? undefined : await environment.waitForDisk(loadNodeLog());
       this.#setup = await setUp(environment.machine((line) => this.warn(line), signal));
       this.fingerprint = this.#setup.credentials?.fingerprint;
+      if (http !== undefined && environment.bindHttp !== undefined)
+        this.#httpServer = await environment.bindHttp(http, this.#role, this.monitor);
       signal?.throwIfAborted();
       this.#running = await environment.start(this.#setup, {
         listening: (ownAddress, port) => this.#listening(ownAddress, port, Log),
         record: (record) => this.record(record),
         crashed: this.#onAbort,
       });
+      this.monitor.watch(this.#running.node, http !== undefined);
+      if (this.#httpServer) this.record({ event: 'http-listening', url: this.#httpServer.url });
       signal?.throwIfAborted();
       signal?.addEventListener('abort', this.#onAbort);
       await this.onStarted?.(this.#running);
@@ -136,6 +153,7 @@ export abstract class EmbeddedNode<
     if (running !== undefined) await this.onClosing?.(running);
     if (running?.hasExited === false) running.node.stopping(this.onClosing ? 'left' : 'closed');
     await running?.release();
+    this.#httpServer?.close();
     this.#setup?.close?.();
     if (this.#log !== undefined) await this.environment.waitForDisk(this.#log.close());
     for (const file of this.#files) filesInUse.delete(file);
@@ -179,6 +197,7 @@ export abstract class EmbeddedNode<
   }
 
   protected record(record: LogRecord): void {
+    this.monitor.record(record);
     this.#log?.record(record);
     this.#tellLogger(record);
     const warning = this.handleRecord(record);

@@ -10,22 +10,29 @@ import { failure, success } from '@hearsay/common/result';
 import { isLive } from '@hearsay/peer/agent/member-list';
 import type { AgentEvent, Done, Reply } from '@hearsay/peer/agent/types';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
+import { joinMs, PeerMonitor } from '@hearsay/peer/monitoring/peer-monitor';
 import type { Peer } from '@hearsay/peer/peer';
-import { errorOf, orThrow, readAskOptions, readPublishOptions } from './call-options.js';
-
+import {
+  errorOf,
+  orThrow,
+  readAskOptions,
+  readPublishOptions,
+  readReadyOptions,
+} from './call-options.js';
 import { EmbeddedNode } from './embedded-node.js';
 import type { Environment, RunningNode } from './environment.js';
+import { AbortError, TimeoutError } from './errors.js';
 import { MessageQueue } from './message-queue.js';
 import { type EmbeddedPeerValues, readPeerOptions, readTopicLimits } from './node-options.js';
 import { invalidOption } from './option-reader.js';
 import type * as api from './types.js';
 
-/** The longest wait for silent seeds and peers. The peer goes on trying them afterwards. */
-const joinMs = 3_000;
 /** The longest wait for the seeds to dial back. A classic seed never does. */
 const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;
+/** `ready` may wait for hours, so it looks less often than the waits of the start. */
+const readyPollMs = 20;
 
 const checkOthers = 'check that they run, with the same --transport; this peer keeps trying';
 const verdicts: readonly unknown[] = ['accept', 'ignore', 'reject'];
@@ -33,6 +40,7 @@ const verdicts: readonly unknown[] = ['accept', 'ignore', 'reject'];
 export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements api.Peer {
   readonly #values: EmbeddedPeerValues;
   readonly #queue: MessageQueue;
+  readonly #monitor = new PeerMonitor();
   readonly #pendingCalls = new Set<Done<never>>();
   readonly #isIdle = () => this.#pendingCalls.size === 0;
   readonly #validators = new Map<string, api.Validator>();
@@ -42,7 +50,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   static async start(environment: Environment, options: api.PeerOptions): Promise<api.Peer> {
     const peer = new EmbeddedPeer(environment, options);
     const givenIp = options.host === undefined ? {} : { ipToward: undefined };
-    return peer.start((machine) =>
+    return peer.start(peer.#values, (machine) =>
       setUpPeer(peer.#values, { ...machine, ...givenIp }, { skipsSelf: true }),
     );
   }
@@ -91,6 +99,35 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
 
   neighbors(): api.Neighbor[] {
     return this.closed ? [] : this.node.agent.neighbors();
+  }
+
+  stats(): api.PeerStats {
+    return this.#monitor.stats();
+  }
+
+  async ready(given: api.ReadyOptions = {}): Promise<void> {
+    const { environment } = this;
+    const { members, timeoutMs, signal } = readReadyOptions(given);
+    if (members > 1 && !this.closed) this.node.agent.watchMembers();
+    const untilMs = environment.monotonicMs() + timeoutMs;
+    for (;;) {
+      if (signal?.aborted)
+        throw new AbortError('ABORT_ERR', 'ready() was aborted', { cause: signal.reason });
+      if (this.closed) throw errorOf(closedError('ready()'));
+      const problem = this.#monitor.whyNotReady(members);
+      if (problem === undefined) break;
+      const leftMs = untilMs - environment.monotonicMs();
+      if (leftMs <= 0)
+        throw new TimeoutError('TIMEOUT', `not ready after ${timeoutMs} ms: ${problem}`);
+      const pauseMs = Math.min(leftMs, readyPollMs);
+      await (environment.sleep?.(pauseMs) ?? environment.waitUntil(() => false, pauseMs));
+    }
+    // The events that have made the peer ready come first.
+    await new Promise<void>((done) => environment.defer(done));
+  }
+
+  protected get monitor(): PeerMonitor {
+    return this.#monitor;
   }
 
   get textBytesMax(): number {
@@ -146,6 +183,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       if (typeof text === 'string') return { text };
       throw new Error(`the answer is ${shown(text)}, not a string: convert it with JSON.stringify`);
     } catch (error) {
+      this.#monitor.add('handler-failed');
       if (this.mayWarn('responder')) this.warn(`the responder has failed: ${shown(error)}`);
       return { text: '', error: shown(error) };
     }
@@ -171,6 +209,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       if (verdicts.includes(value)) verdict = value;
       else throw new Error(`it returned ${shown(value)}, not 'accept', 'ignore' or 'reject'`);
     } catch (error) {
+      this.#monitor.add('handler-failed');
       const line = `the validator of ${message.topic} has failed, so the message is ignored`;
       if (this.mayWarn(`validator ${message.topic}`)) this.warn(`${line}: ${shown(error)}`);
     }

@@ -4,7 +4,7 @@ import type { LogRecord } from '@hearsay/common/log/records';
 import type { Node } from '@hearsay/common/node/runtime';
 import type { serveControl } from '@hearsay/peer/cli/serve-control';
 import type { Machine } from '@hearsay/runtime/machine';
-import type { NodeSetup } from '@hearsay/runtime/node-setup';
+import type { bindHttp, NodeSetup } from '@hearsay/runtime/node-setup';
 
 export interface Environment {
   machine(warn: Machine['warn'], signal: AbortSignal | undefined): Machine;
@@ -12,10 +12,14 @@ export interface Environment {
   defaultSeeds(role: NodeRole): readonly string[] | undefined;
   /** Listens and starts the node. Rejects with a `StartError`. */
   start<N extends Node>(setup: NodeSetup<N>, listener: NodeListener): Promise<RunningNode<N>>;
+  /** Simulated nodes serve no HTTP. */
+  readonly bindHttp?: typeof bindHttp;
   monotonicMs(): number;
   wallMs(): number;
   /** Resolves when the condition holds (true) or the time is over (false). */
   waitUntil(condition: () => boolean, withinMs: number): Promise<boolean>;
+  /** Given if it is cheaper than a `waitUntil` whose condition never holds. */
+  sleep?(ms: number): Promise<void>;
   /** Runs a virtual clock until the condition holds. Giving the same function again is free. */
   passTimeUntil?(condition: () => boolean): void;
   /** A virtual clock stands still until the work is done. */

@@ -63,12 +63,12 @@ export class ConnectError extends HearsayError<
   override readonly name: string = 'ConnectError';
 }
 
-/** The signal was aborted during the start. `cause` is its reason. */
+/** The signal was aborted during the start or during `ready`. `cause` is its reason. */
 export class AbortError extends HearsayError<'ABORT_ERR'> {
   override readonly name: string = 'AbortError';
 }
 
-/** The condition of `runUntil` in `hearsay/testing` did not come true in time. */
+/** The peer was not `ready` in time, or the condition of a test's `runUntil` did not come true. */
 export class TimeoutError extends HearsayError<'TIMEOUT'> {
   override readonly name: string = 'TimeoutError';
 }

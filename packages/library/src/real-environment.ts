@@ -5,20 +5,22 @@ import type { Node } from '@hearsay/common/node/runtime';
 import { config } from '@hearsay/common/options/node-options';
 import { serveControl } from '@hearsay/peer/cli/serve-control';
 import { ipToward, realMachine } from '@hearsay/runtime/machine';
-import { bindPorts, type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
+import { bindHttp, bindPorts, type NodeSetup, releasePorts } from '@hearsay/runtime/node-setup';
 import { SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
 import type { Environment, NodeListener, RunningNode } from './environment.js';
 
-/** Conditions are polled only while a node joins, leaves or holds back messages. */
+/** Conditions are polled only while a node joins or leaves. */
 const pollMs = 2;
 
 export const realEnvironment: Environment = {
   machine: (warn, signal) => ({ ...realMachine(warn, { signal }), ipToward }),
   defaultSeeds: () => (existsSync(config.fallback) ? undefined : []),
   start,
+  bindHttp,
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),
   waitUntil,
+  sleep: elapsed,
   waitForDisk: (work) => work,
   defer: (callback) => void setImmediate(callback),
 };

@@ -49,6 +49,11 @@ interface NodeSettings {
    * the default is this machine's IP on the route to the first of them.
    */
   host: string;
+  /**
+   * Serves `/metrics`, `/healthz` and `/readyz` at this port or `HOST:port`. The host is 127.0.0.1
+   * unless it is given. Default: off. The nodes of `hearsay/testing` serve nothing.
+   */
+  http: number | string;
   /** Folder for a log file. Default: no file. */
   logDir: string;
   /** Receives each log record. Default: none. */
@@ -101,6 +106,18 @@ export interface SeedOptions extends WithFlags<SeedFlags, NodeSettings> {}
  * temporary key, which adds methods to the global `Reflect`.
  */
 export interface PeerOptions extends WithFlags<PeerFlags, PeerSettings> {}
+
+export interface ReadyOptions {
+  /**
+   * The live members to wait for, including this peer. Other programs for the assignment do not
+   * count. Default: 1.
+   */
+  readonly members?: number | undefined;
+  /** The longest wait. Default: no limit. */
+  readonly timeout?: Duration | undefined;
+  /** Ends the wait, but does not close the peer. */
+  readonly signal?: AbortSignal | undefined;
+}
 
 export interface ConnectOptions {
   /** Port, address or name of the peer. Default: the only one that runs. */
@@ -214,9 +231,19 @@ export interface Peer
   members(): api.MemberInfo[];
   /** The peers that this one is connected to. */
   neighbors(): api.Neighbor[];
+  /**
+   * Resolves when the peer has joined and knows enough members. A peer has joined if it has a
+   * neighbor, or if it is the first member, because its `connect` or its seeds name no other peer.
+   * Rejects with a `TimeoutError` that gives the reason, with an `AbortError`, or with `CLOSED`.
+   */
+  ready(options?: ReadyOptions): Promise<void>;
+  /** The figures that `/metrics` serves. It sends nothing. */
+  stats(): api.PeerStats;
 }
 
 export interface Seed extends Node, EventEmitter<SeedEvents> {
   /** The listed peers. */
   members(): api.Member[];
+  /** The figures that `/metrics` serves. */
+  stats(): api.SeedStats;
 }

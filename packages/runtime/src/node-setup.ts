@@ -5,7 +5,9 @@
 
 import { type Address, formatIp, isWildcardIp, type NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
+import type { Monitor } from '@hearsay/common/node/monitor';
 import type { Node, Runtime } from '@hearsay/common/node/runtime';
+import type { Endpoint } from '@hearsay/common/options/parsers';
 import type { Credentials } from './keys/credentials.js';
 import {
   type DatagramPort,
@@ -52,6 +54,14 @@ export async function bindPorts(setup: NodeSetup): Promise<Listening & { ownAddr
     releasePorts(listening.value);
     throw error;
   }
+}
+
+/**
+ * Binds the port of `--http`. Throws a {@link StartError}. Call it before `bindPorts`, since the
+ * node's own port must get its listener without a wait.
+ */
+export async function bindHttp(endpoint: Endpoint, role: NodeRole, monitor: Monitor) {
+  return (await import('./http/serve-http.js')).serveHttp(endpoint, role, monitor);
 }
 
 export function releasePorts({ server, datagrams }: Listening): void {

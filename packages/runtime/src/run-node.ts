@@ -11,14 +11,16 @@ import { createInterface } from 'node:readline';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import type { EventName } from '@hearsay/common/log/records';
+import type { EventName, LogRecord } from '@hearsay/common/log/records';
+import type { Monitor } from '@hearsay/common/node/monitor';
 import type { Node } from '@hearsay/common/node/runtime';
+import type { Endpoint } from '@hearsay/common/options/parsers';
 import type { Result } from '@hearsay/common/result';
 import { colorsFor } from './cli/colors.js';
 import { discardInput, isInteractive, makeNonBlocking, Prompt, Screen } from './cli/terminal.js';
 import type { ControlSocket } from './control/listen-for-control.js';
 import { type LogFormat, NodeLog } from './log/node-log.js';
-import { bindPorts, type NodeSetup } from './node-setup.js';
+import { bindHttp, bindPorts, type NodeSetup } from './node-setup.js';
 import { endBySignal, hasTerminal, isStartedByNpm, onParentExit } from './process/other-process.js';
 import { SocketRuntime } from './sockets/socket-runtime.js';
 import { orExit } from './start-error.js';
@@ -32,6 +34,9 @@ export interface RunOptions<N extends Node = Node> {
   readonly advice?: Partial<Record<EventName, string>>;
   /** Read commands from standard input even if it is not a terminal. */
   readonly stdin?: boolean;
+  /** Where the figures of the monitor are served. */
+  readonly http?: Endpoint | undefined;
+  readonly monitor?: Monitor<N>;
   /** Opens the control socket of the running node. An error is only a warning. */
   openControl?(node: N, runtime: SocketRuntime): Promise<Result<ControlSocket, string>>;
 }
@@ -79,15 +84,22 @@ class NodeRun {
   }
 
   async start(): Promise<void> {
-    const listening = await orExit(this.setup.role, bindPorts(this.setup));
+    const { role } = this.setup;
+    const { http, monitor } = this.options;
+    const server = http && monitor && (await orExit(role, bindHttp(http, role, monitor)));
+    const listening = await orExit(role, bindPorts(this.setup));
     const { limits, credentials } = this.setup;
     const { listenAddress, ownAddress } = listening;
     // Binding the port ensures that no other run of this node writes the file.
     const log = this.openLog(ownAddress, listenAddress.port);
+    const record = (one: LogRecord) => {
+      log.record(one);
+      if (server !== undefined) monitor?.record(one);
+    };
     const running = new SocketRuntime(listening, {
       credentials,
       limits,
-      log,
+      log: { record },
       makeNode: (runtime) => {
         this.runtime = runtime;
         this.node = this.setup.makeNode(runtime, ownAddress, log.path);
@@ -97,6 +109,10 @@ class NodeRun {
       onExit: () => void this.end(),
     });
     if (this.isEnding) return;
+    if (server !== undefined) {
+      monitor?.watch(this.node as Node, true);
+      record({ event: 'http-listening', url: server.url });
+    }
     process.on('SIGINT', () => this.onInterrupt());
     process.on('SIGTERM', () => this.stop('SIGTERM'));
     process.on('SIGHUP', () => this.onHangUp());

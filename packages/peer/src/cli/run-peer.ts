@@ -4,6 +4,7 @@ import type { Machine } from '@hearsay/runtime/machine';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { runNode } from '@hearsay/runtime/run-node';
 import { orExit } from '@hearsay/runtime/start-error';
+import { PeerMonitor } from '../monitoring/peer-monitor.js';
 import { type PeerValues, peerDefaults, peerOptions } from '../settings/options.js';
 import { lanHelp } from '../settings/presets.js';
 import { serveControl } from './serve-control.js';
@@ -42,6 +43,7 @@ export function runPeer(values: PeerValues, machine: Machine): void {
   void orExit('peer', setUpPeer(values, machine)).then((setup) =>
     runNode(setup, {
       ...values,
+      monitor: new PeerMonitor(),
       ...(values.control === 'on' && {
         openControl: ({ agent }, runtime) =>
           serveControl(runtime.listenAddress, {

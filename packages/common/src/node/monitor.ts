@@ -1,0 +1,82 @@
+/**
+ * What an operator wants to know about a running node: its figures, its health and its readiness.
+ * The monitor counts the node's log records and reads its state, so the protocol keeps no metrics.
+ *
+ * Anyone who reaches the HTTP port can read the figures and the reasons. So they name no member.
+ */
+import type { NodeStats } from '../api.js';
+import type { EventName, LogRecord, RecordOf } from '../log/records.js';
+import type { RateLimitedLog } from './rate-limited-log.js';
+import type { Node } from './runtime.js';
+
+export abstract class Monitor<N extends Node = Node, Stats extends NodeStats = NodeStats> {
+  private readonly counts = new Map<EventName, number>();
+  private readonly lastRecords = new Map<EventName, LogRecord>();
+  private watched: N | undefined;
+  private hasLostAddress = false;
+
+  abstract stats(): Stats;
+  protected abstract get log(): RateLimitedLog;
+  /** Why a healthy node that is not leaving is not ready, if it is not. */
+  protected abstract whyNotJoined(members: number): string | undefined;
+
+  /** Must get each record of the node, from its first one on. */
+  record(record: LogRecord): void {
+    const { event } = record;
+    this.add(event);
+    this.lastRecords.set(event, record);
+    if (event === 'address-lost') this.hasLostAddress = true;
+    else if (event === 'address-restored') this.hasLostAddress = false;
+  }
+
+  /** Counts an event that has no record. */
+  add(event: EventName): void {
+    this.counts.set(event, (this.counts.get(event) ?? 0) + 1);
+  }
+
+  /** @param _isScraped whether the figures are served over HTTP. */
+  watch(node: N, _isScraped: boolean): void {
+    this.watched = node;
+  }
+
+  get isWatching(): boolean {
+    return this.watched !== undefined;
+  }
+
+  /** Gives a reason only if a restart would help. The failures of other nodes never count. */
+  whyUnhealthy(): string | undefined {
+    if (this.hasLostAddress) return 'the machine no longer has the IP on which this node listens';
+    return undefined;
+  }
+
+  /** @param members the live members that the node must know. A peer counts itself. */
+  whyNotReady(members = 0): string | undefined {
+    if (!this.isWatching) return 'this node is starting';
+    if (this.count('left') + this.count('stopped') > 0) return 'this node is leaving';
+    return this.whyUnhealthy() ?? this.whyNotJoined(members);
+  }
+
+  protected get node(): N {
+    return this.watched as N;
+  }
+
+  /** Includes the records that the log's rate limits have suppressed. */
+  protected count(event: EventName): number {
+    return (this.counts.get(event) ?? 0) + (this.log.unlogged.get(event) ?? 0);
+  }
+
+  protected last<E extends EventName>(event: E): RecordOf<E> | undefined {
+    return this.lastRecords.get(event) as RecordOf<E> | undefined;
+  }
+
+  protected nodeStats(status: RecordOf<'peer-status' | 'seed-status'>): NodeStats {
+    return {
+      ready: this.whyNotReady() === undefined,
+      connections: status.links,
+      connectionsRefused: this.count('not-admitted'),
+      messagesInvalid: status.dropped,
+      messagesUnsent: status.lost,
+      pauses: this.count('woke-late'),
+    };
+  }
+}

@@ -1,0 +1,85 @@
+/** The figures and the readiness of a peer. */
+import type { NodeId } from '@hearsay/common/address';
+import type { PeerStats } from '@hearsay/common/api';
+import { Monitor } from '@hearsay/common/node/monitor';
+import { isLive } from '../agent/member-list.js';
+import type { Peer } from '../peer.js';
+
+/** The longest wait for silent seeds and peers. The peer goes on trying them afterwards. */
+export const joinMs = 3_000;
+
+export class PeerMonitor extends Monitor<Peer, PeerStats> {
+  private joinEndMs = 0;
+
+  override watch(peer: Peer, isScraped: boolean): void {
+    super.watch(peer, isScraped);
+    this.joinEndMs = peer.context.runtime.monotonicMs() + joinMs;
+    // The member list starts now, because an HTTP request must change nothing in the network.
+    if (isScraped) peer.agent.watchMembers();
+  }
+
+  stats(): PeerStats {
+    const status = this.node.status();
+    const members = { alive: 0, suspect: 0, dead: 0, left: 0 };
+    for (const member of this.node.agent.members()) members[member.status] += 1;
+    return {
+      ...this.nodeStats(status),
+      members,
+      neighbors: status.neighbors.length,
+      seedsRegistered: status.seeds.length,
+      seedsNeeded: this.seedsNeeded,
+      messagesPublished: status.made + this.count('published'),
+      messagesReceived: status.received + this.count('delivered'),
+      messagesRefused: status.refused + this.count('message-refused'),
+      messagesMissed: this.count('content-missed'),
+      strikes: this.count('strike'),
+      handlerFailures: this.count('handler-failed'),
+    };
+  }
+
+  protected get log() {
+    return this.node.log;
+  }
+
+  protected whyNotJoined(members: number): string | undefined {
+    if (this.isJoining()) return 'this peer is still looking for other peers';
+    const problem = this.node.agent.neighbors().length > 0 ? undefined : this.whyNotFirst();
+    if (problem !== undefined || members <= 1) return problem;
+    // Until a member's own record arrives, its topics are unknown, and it may be long dead.
+    const live = this.node.agent
+      .members()
+      .filter(({ status, version }) => isLive(status) && version !== undefined).length;
+    return live < members ? `this peer knows ${live} of ${members} live members` : undefined;
+  }
+
+  /** Only the first attempts count: a peer retries dead members for as long as it runs. */
+  private isJoining(): boolean {
+    const { agent, context } = this.node;
+    if (agent.hasJoined) this.joinEndMs = 0;
+    return context.runtime.monotonicMs() < this.joinEndMs;
+  }
+
+  /** A peer without neighbors is the first member if its seeds and contacts name no other peer. */
+  private whyNotFirst(): string | undefined {
+    const { agent, discovery } = this.node;
+    if (discovery.isJoining === true) return 'this peer is still looking for other peers';
+    const registered = discovery.registeredSeeds.length;
+    const needed = this.seedsNeeded;
+    if (registered < needed)
+      return `this peer has no neighbor, and ${registered} of ${needed} needed seeds answer`;
+    const left = agent.members().filter(({ status }) => status === 'left');
+    const expected = this.contacts.filter((id) => !left.some(({ address }) => address === id));
+    if (expected.length === 0) return undefined;
+    return 'this peer has no neighbor, although it knows the address of another peer';
+  }
+
+  private get contacts(): readonly NodeId[] {
+    const { discovery } = this.node;
+    const { given = [], connect = [] } = this.last('peer-started') ?? {};
+    return discovery.usesSeeds === true ? discovery.knownPeers : [...given, ...connect];
+  }
+
+  private get seedsNeeded(): number {
+    return (this.last('majority-reached') ?? this.last('majority-lacking'))?.needed ?? 0;
+  }
+}

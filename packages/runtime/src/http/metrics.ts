@@ -1,0 +1,61 @@
+/**
+ * The figures of a node in the text format of Prometheus. A test compares the table of
+ * docs/reference/metrics.md with the one here.
+ */
+import type { NodeRole } from '@hearsay/common/address';
+import type { PeerStats, SeedStats } from '@hearsay/common/api';
+import { version } from '../version.js';
+
+type Stats = PeerStats & SeedStats;
+type Metric = readonly [type: 'gauge' | 'counter', help: string];
+
+/** The name of a metric follows from its key: `pauses` is `hearsay_pauses_total`. */
+export const metrics: Record<keyof Stats, Metric> = {
+  ready: ['gauge', '1 if the node is ready, and otherwise 0.'],
+  connections: ['gauge', 'Open connections to and from other nodes.'],
+  connectionsRefused: [
+    'counter',
+    'Connections that failed for a different secret, authority or network name.',
+  ],
+  messagesInvalid: ['counter', 'Malformed or unexpected messages that the node dropped.'],
+  messagesUnsent: ['counter', 'Messages that the node dropped because a receiver read too slowly.'],
+  pauses: ['counter', 'Times that the process was blocked or suspended.'],
+  members: ['gauge', 'Members by status, including this peer.'],
+  neighbors: ['gauge', 'Peers that this peer is connected to.'],
+  seedsRegistered: ['gauge', 'Seeds with which the peer is registered.'],
+  seedsNeeded: ['gauge', 'Seeds that make a majority; 0 in a network without seeds.'],
+  messagesPublished: ['counter', 'Messages that this peer published.'],
+  messagesReceived: ['counter', 'Messages for this peer that it received, without duplicates.'],
+  messagesRefused: ['counter', 'Messages refused for their age, signature, rate or content.'],
+  messagesMissed: ['counter', 'Large messages that the peer gave up fetching.'],
+  strikes: ['counter', 'Liveness requests that a neighbor did not answer.'],
+  handlerFailures: ['counter', 'Handlers that failed. Runs skipped in a burst may count as one.'],
+  peersListed: ['gauge', 'Peers that the seed lists.'],
+  peersUnlisted: ['gauge', 'Peers that have registered, but that the seed does not list yet.'],
+  peersRemoved: ['counter', 'Peers that the seed removed from its list.'],
+  votesFailed: ['counter', 'Votes of the seeds that found no majority.'],
+};
+
+export function metricsText(role: NodeRole, stats: Partial<Stats>): string {
+  const labels = `{role="${role}",version="${version}",node_version="${process.version}"}`;
+  const build: Metric = ['gauge', 'Always 1. The labels give the role and the versions.'];
+  const families = Object.entries(stats).map(([key, value]) => {
+    const metric = metrics[key as keyof Stats];
+    const words = key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+    const name = metric[0] === 'counter' ? `${words}_total` : words;
+    return familyText(name, metric, samplesOf(value));
+  });
+  return [familyText('build_info', build, [`${labels} 1`]), ...families].join('');
+}
+
+function samplesOf(value: Stats[keyof Stats]): string[] {
+  if (typeof value !== 'object') return [` ${Number(value)}`];
+  return Object.entries(value).map(([status, count]) => `{status="${status}"} ${count}`);
+}
+
+/** @param samples each with its labels and its value. */
+function familyText(shortName: string, [type, help]: Metric, samples: readonly string[]): string {
+  const name = `hearsay_${shortName}`;
+  const lines = samples.map((sample) => `${name}${sample}\n`);
+  return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${lines.join('')}`;
+}

@@ -24,8 +24,6 @@ const bundles = [
     index: 'library/index',
     'testing/index': 'library/testing/index',
   }),
-  // Loaded by the others when they make a key.
-  { entryPoints: [sourceOf('runtime/keys/x509')], outfile: join(dist, 'x509.cjs') },
   modules(join(dist, 'tools'), {
     hearsay: 'lab/hearsay-command',
     lab: 'lab/main',
@@ -65,9 +63,7 @@ const replacements = {
 
 const workspaceSources = {
   name: 'workspace-sources',
-  setup({ onResolve, onLoad, initialOptions }) {
-    const x509 = initialOptions.outdir === undefined ? './x509.cjs' : '../x509.cjs';
-    onResolve({ filter: /^\.\/x509\.js$/ }, () => ({ path: x509, external: true }));
+  setup({ onResolve, onLoad }) {
     // zod's messages in sixty other languages would be half of its code, and slow every start.
     onLoad({ filter: /zod.v4.locales.index\.js$/ }, () => ({ contents: 'export {};' }));
     // string-width prepares its tables of emoji when it loads, which is a third of a command's

@@ -28,6 +28,7 @@ const program = {
     seed: 'keeps the list of peers',
     peer: 'joins a network, sends and forwards messages',
     mesh: 'runs a member of an encrypted full mesh',
+    secret: 'prints a new secret for a closed network',
     ...controlCommands,
     lab: 'tests, grades and simulates networks',
   },
@@ -41,6 +42,9 @@ const args = typed[0] === 'help' ? [...typed.slice(1), '--help'] : typed;
 if (Object.hasOwn(controlCommands, args[0] ?? '')) {
   process.argv.splice(2, typed.length, ...args);
   await import(pathToFileURL(join(projectFolder, 'dist/tools/peer-control.js')).href);
+} else if (args[0] === 'secret') {
+  const { secretCommand } = await import('./secret-command.js');
+  process.exitCode = await secretCommand.run(args.slice(1));
 } else if (Object.hasOwn(program.commands, args[0] ?? '')) {
   const [command, ...rest] = args[0] === 'start' ? ['lab', ...args] : args;
   const role = command === 'mesh' ? 'peer' : `${command}`;

@@ -5,6 +5,7 @@
 import { connect, type Server, type Socket } from 'node:net';
 import type { Address } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
+import type { LogRecord } from '@hearsay/common/log/records';
 import type { ConnectionId, ConnectionInfo, Node, Runtime } from '@hearsay/common/node/runtime';
 import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
 import { expect, onTestFinished, vi } from 'vitest';
@@ -86,16 +87,17 @@ export async function openNode(
     listen?: Address;
     datagramPort?: DatagramPort | undefined;
   } & Partial<Limits> = {},
-): Promise<{ runtime: SocketRuntime; node: ObservedNode }> {
+): Promise<{ runtime: SocketRuntime; node: ObservedNode; records: LogRecord[] }> {
   const { listen = { ip: '127.0.0.1', port: 0 }, credentials, datagramPort, ...limits } = more;
   let node: ObservedNode | undefined;
+  const records: LogRecord[] = [];
   const options = {
     credentials,
     makeNode: (runtime: Runtime) => {
       node = new ObservedNode(runtime, onEvent);
       return node;
     },
-    log: { record: () => {} },
+    log: { record: (record: LogRecord) => void records.push(record) },
     print: () => {},
     onExit: () => {},
     limits,
@@ -103,7 +105,7 @@ export async function openNode(
   const opened = await openSocketRuntime(listen, options, datagramPort);
   if (!opened.ok) throw new Error(JSON.stringify(opened.error));
   onTestFinished(() => opened.value.destroy());
-  return { runtime: opened.value, node: node as ObservedNode };
+  return { runtime: opened.value, node: node as ObservedNode, records };
 }
 
 /** A client socket that collects what it receives. */

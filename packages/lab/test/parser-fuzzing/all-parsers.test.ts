@@ -25,7 +25,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'simulator/src/plans/plan.ts parsePlan': 'applies that schema to an object of the program',
   'grader/src/run/proxy/proxy-connection.ts decodeUtf8': "is one call of Node's `Buffer`",
   'grader/src/program/submission/build.ts splitIgnoringLineEnds': 'splits at a fixed text',
-  'runtime/src/keys/credentials.ts makeCredentials': 'reads the certificate that it has made',
+  'runtime/src/keys/x509.ts issueCertificate': 'reads the certificate that it has made',
   'runtime/src/version.ts version': 'reads package.json',
   'seed/src/cli/setup.ts keepKey':
     'gives two values of `seed data` to OpenSSL, as `key files` does',

@@ -9,53 +9,101 @@ import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { errorCodeOf } from '../files/system-error.js';
 import { type FileUse, readTextFile } from '../files/text-file.js';
 import { typedCommand } from '../process/typed-command.js';
-import {
-  type CertificateProblem,
-  type Credentials,
-  credentialsOf,
-  verifyCertificate,
-} from './credentials.js';
+import { type Credentials, credentialsOf, verifyCertificate } from './credentials.js';
 
-const createHint = `create a pair with ${typedCommand('peer keygen')}`;
-const keyUse: FileUse = { flag: '--key', content: 'private key', createHint };
-const certificateUse: FileUse = { flag: '--cert', content: 'certificate', createHint };
+const keygenHint = `create a pair with ${typedCommand('peer keygen')}`;
 
-/**
- * Reads PEM files. The error is one line. Never throws.
- *
- * @param warn receives a line if other users can read the key but it is still accepted.
- */
+interface KeyRules {
+  /** Receives a line if other users can read the key but it is still accepted. */
+  readonly warn: (line: string) => void;
+  readonly createHint?: string;
+  /** Whether other keys than Ed25519 keys are accepted. */
+  readonly isAnyType?: boolean;
+}
+
+type Certificates = readonly [X509Certificate, ...X509Certificate[]];
+
+/** Reads a key and its self-signed certificate. The error is one line. Never throws. */
 export function readCredentials(
   keyFile: string,
   certificateFile: string,
-  warn: (line: string) => void = () => {},
+  warn: KeyRules['warn'] = () => {},
 ): Result<Credentials, string> {
-  const keyText = readTextFile(keyFile, keyUse);
-  if (!keyText.ok) return keyText;
-  if (keyText.value.includes('-----BEGIN CERTIFICATE')) {
-    return failure(`${keyFile}: this is a certificate, not a key: exchange --key and --cert`);
+  const pair = readKeyPair(keyFile, certificateFile, { warn });
+  if (!pair.ok) return pair;
+  const [certificate] = pair.value.certificates;
+  const identity = verifyCertificate(certificate, Date.now());
+  if (identity.ok) return success(credentialsOf(pair.value.privateKey, certificate));
+  const problem =
+    identity.error === 'certificate-expired'
+      ? describeValidity(certificate)
+      : 'this certificate is not signed by its own key';
+  return failure(`${certificateFile}: ${problem}: ${keygenHint}`);
+}
+
+/** Reads a key, and a file of certificates of which the first belongs to the key. */
+export function readKeyPair(
+  keyFile: string,
+  certificateFile: string,
+  rules: KeyRules,
+): Result<{ privateKey: KeyObject; certificates: Certificates }, string> {
+  const { createHint = keygenHint } = rules;
+  const key = readKey(keyFile, rules);
+  if (!key.ok) return key;
+  const use: FileUse = { flag: '--cert', content: 'certificate', createHint };
+  const certificates = readCertificates(certificateFile, use);
+  if (!certificates.ok) return certificates;
+  if (certificates.value[0].checkPrivateKey(key.value)) {
+    return success({ privateKey: key.value, certificates: certificates.value });
+  }
+  return failure(
+    `${certificateFile}: this certificate does not match the key in ${keyFile}: ${createHint}`,
+  );
+}
+
+export function readKey(keyFile: string, rules: KeyRules): Result<KeyObject, string> {
+  const { warn, createHint = keygenHint, isAnyType = false } = rules;
+  const text = readTextFile(keyFile, { flag: '--key', content: 'private key', createHint });
+  if (!text.ok) return text;
+  const refuse = (problem: string) => failure(`${keyFile}: ${problem}`);
+  if (text.value.includes('-----BEGIN CERTIFICATE')) {
+    return refuse('this is a certificate, not a key: exchange --key and --cert');
   }
   const worldReadable = isWorldReadable(keyFile);
   if (!worldReadable.ok) return worldReadable;
   if (worldReadable.value) {
     warn(`${keyFile}: all users of this machine or container can read this private key`);
   }
-  const key = parseKey(keyText.value);
-  if (!key.ok) return failure(`${keyFile}: ${key.error}`);
-  const text = readTextFile(certificateFile, certificateUse);
+  if (/^-----BEGIN ENCRYPTED |^Proc-Type: .*ENCRYPTED/m.test(text.value)) {
+    return refuse('this key has a password, which is not supported: save it without one');
+  }
+  const key = attempt(() => createPrivateKey(text.value));
+  if (key === undefined) return refuse(`this is not a PEM private key: ${createHint}`);
+  if (isAnyType || key.asymmetricKeyType === 'ed25519') return success(key);
+  return refuse(`this is not an Ed25519 key (but ${key.asymmetricKeyType}): ${createHint}`);
+}
+
+export function readCertificates(path: string, use: FileUse): Result<Certificates, string> {
+  const text = readTextFile(path, use);
   if (!text.ok) return text;
-  const certificate = attempt(() => new X509Certificate(text.value));
-  if (certificate === undefined) {
-    return failure(`${certificateFile}: this is not a PEM certificate: ${createHint}`);
-  }
-  if (!certificate.checkPrivateKey(key.value)) {
-    return failure(
-      `${certificateFile}: this certificate does not match the key in ${keyFile}: ${createHint}`,
-    );
-  }
-  const identity = verifyCertificate(certificate, Date.now());
-  if (identity.ok) return success(credentialsOf(key.value, certificate));
-  return failure(`${certificateFile}: ${describe(identity.error, certificate)}: ${createHint}`);
+  const blocks = text.value.split(/(?=-----BEGIN )/).filter((one) => /^.*CERTIFICATE--/.test(one));
+  const [first, ...others] = attempt(() => blocks.map((one) => new X509Certificate(one))) ?? [];
+  if (first !== undefined) return success([first, ...others]);
+  return failure(`${path}: this is not a PEM certificate: ${use.createHint}`);
+}
+
+export function describeValidity({ validFrom, validTo }: X509Certificate): string {
+  return `this certificate is only valid from ${validFrom} to ${validTo}`;
+}
+
+/** Whether all users can read a file, although this user could prevent that. */
+export function isExposed(path: string): boolean {
+  const { mode = 0, uid } = attempt(() => statSync(path)) ?? {};
+  return (mode & 0o004) !== 0 && uid === process.getuid?.() && !isOnReadOnlyMount(path);
+}
+
+function isOnReadOnlyMount(path: string): boolean {
+  return errorCodeOf(() => accessSync(path, constants.W_OK)) === 'EROFS';
 }
 
 /**
@@ -64,31 +112,15 @@ export function readCredentials(
  * only be protected from changes. Windows has no such modes.
  */
 function isWorldReadable(path: string): Result<boolean, string> {
-  const { mode, uid } = statSync(path);
+  // A file that is being renewed may be gone again.
+  const { mode = 0, uid } = attempt(() => statSync(path)) ?? {};
   if (process.platform === 'win32' || (mode & 0o077) === 0) return success(false);
   const isOwn = uid === process.getuid?.();
-  const isOnReadOnlyMount = errorCodeOf(() => accessSync(path, constants.W_OK)) === 'EROFS';
-  if ((isOwn || (mode & 0o022) !== 0) && !isOnReadOnlyMount) {
+  if ((isOwn || (mode & 0o022) !== 0) && !isOnReadOnlyMount(path)) {
     const fix = isOwn ? `chmod 600 ${path}` : `copy it with install -m 600 ${path} my.key`;
     return failure(`${path}: other users may read or change this private key: ${fix}`);
   }
   return success((mode & 0o004) !== 0);
-}
-
-function parseKey(text: string): Result<KeyObject, string> {
-  if (/^-----BEGIN ENCRYPTED |^Proc-Type: .*ENCRYPTED/m.test(text)) {
-    return failure('this key has a password, which is not supported: save it without one');
-  }
-  const key = attempt(() => createPrivateKey(text));
-  if (key === undefined) return failure(`this is not a PEM private key: ${createHint}`);
-  if (key.asymmetricKeyType === 'ed25519') return success(key);
-  return failure(`this is not an Ed25519 key (but ${key.asymmetricKeyType}): ${createHint}`);
-}
-
-function describe(problem: CertificateProblem, { validFrom, validTo }: X509Certificate): string {
-  return problem === 'certificate-expired'
-    ? `this certificate is only valid from ${validFrom} to ${validTo}`
-    : 'this certificate is not signed by its own key';
 }
 
 export interface NewFile {

@@ -1,13 +1,16 @@
 /**
- * The identity of a node with encrypted connections: an Ed25519 key and a self-signed certificate.
- * There is no certificate authority; the node decides which keys it trusts.
+ * The identity of a node with encrypted connections. In an open network, it is an Ed25519 key with
+ * a self-signed certificate, and the node decides which keys it trusts.
  */
 
-import { KeyObject, webcrypto, X509Certificate } from 'node:crypto';
+import { type KeyObject, randomBytes, type X509Certificate } from 'node:crypto';
 import { type Fingerprint, fingerprintOf } from '@hearsay/common/fingerprint';
 import { LIMITS } from '@hearsay/common/limits';
 import type { HandshakeFailure } from '@hearsay/common/reasons';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
+import { keyFromSecret } from '@hearsay/common/signatures';
+import type { Admission } from './admission.js';
+import { issueCertificate } from './x509.js';
 
 export interface Credentials {
   readonly privateKey: KeyObject;
@@ -15,6 +18,10 @@ export interface Credentials {
   /** PEM. */
   readonly certificate: string;
   readonly fingerprint: Fingerprint;
+  /** Signs messages in place of `privateKey`, if that is not an Ed25519 key. */
+  readonly signingKey?: KeyObject;
+  /** Only set in a closed network. */
+  readonly admission?: Admission;
 }
 
 const dayMs = 86_400_000;
@@ -22,35 +29,30 @@ const dayMs = 86_400_000;
 /** Longer than any network of this kind exists. */
 export const certificateDays = 3_650;
 
+export function newKey(): KeyObject {
+  return keyFromSecret(randomBytes(32).toString('hex'));
+}
+
+/** Creates a key and its certificate. */
+export async function makeCredentials(days?: number): Promise<Credentials> {
+  return selfSigned(newKey(), days);
+}
+
 /**
- * Creates a key and a certificate. It is valid from yesterday, since other clocks may be behind.
+ * @param days the certificate is then valid from yesterday, since other clocks may be behind.
+ * Without them it is valid at any time.
  */
-export async function makeCredentials(days = certificateDays): Promise<Credentials> {
-  // Loaded on demand, because it takes longer than the rest of the node's start.
-  const { X509CertificateGenerator } = await import('./x509.js');
-  const algorithm = { name: 'Ed25519' };
-  const keys = (await webcrypto.subtle.generateKey(algorithm, true, [
-    'sign',
-    'verify',
-  ])) as webcrypto.CryptoKeyPair;
-  const nowMs = Date.now();
-  const selfSigned = await X509CertificateGenerator.createSelfSigned({
-    name: 'CN=hearsay',
-    keys,
-    signingAlgorithm: algorithm,
-    notBefore: new Date(nowMs - dayMs),
-    notAfter: new Date(nowMs + days * dayMs),
-  });
-  return credentialsOf(
-    KeyObject.from(keys.privateKey),
-    new X509Certificate(selfSigned.toString('pem')),
-  );
+export function selfSigned(privateKey: KeyObject, days?: number): Credentials {
+  const inDays = (count: number) => new Date(Date.now() + count * dayMs);
+  const validity = days === undefined ? undefined : ([inDays(-1), inDays(days)] as const);
+  const self = { name: 'hearsay', privateKey };
+  return credentialsOf(privateKey, issueCertificate(self, self, { validity }));
 }
 
 /** Combines a key with its certificate. */
 export function credentialsOf(privateKey: KeyObject, certificate: X509Certificate): Credentials {
   const { publicKey } = certificate;
-  const fingerprint = fingerprintOf(publicKey.export({ type: 'spki', format: 'der' }));
+  const fingerprint = fingerprintOfKey(publicKey);
   return { privateKey, publicKey, certificate: certificate.toString(), fingerprint };
 }
 
@@ -70,9 +72,16 @@ export function verifyCertificate(
   const key = attempt(() => certificate.publicKey);
   if (key?.asymmetricKeyType !== 'ed25519') return failure('certificate-unfit');
   if (!certificate.verify(key)) return failure('certificate-forged');
-  const fromMs = Date.parse(certificate.validFrom) - LIMITS.clockSkewMs;
-  const toMs = Date.parse(certificate.validTo) + LIMITS.clockSkewMs;
-  // Also false for invalid dates (NaN).
-  if (!(fromMs <= wallMs && wallMs <= toMs)) return failure('certificate-expired');
-  return success(fingerprintOf(key.export({ type: 'spki', format: 'der' })));
+  if (!isValidAt(certificate, wallMs)) return failure('certificate-expired');
+  return success(fingerprintOfKey(key));
+}
+
+/** Allows for `LIMITS.clockSkewMs`. False for invalid dates. */
+export function isValidAt({ validFrom, validTo }: X509Certificate, wallMs: number): boolean {
+  const fromMs = Date.parse(validFrom) - LIMITS.clockSkewMs;
+  return fromMs <= wallMs && wallMs <= Date.parse(validTo) + LIMITS.clockSkewMs;
+}
+
+export function fingerprintOfKey(publicKey: KeyObject): Fingerprint {
+  return fingerprintOf(publicKey.export({ type: 'spki', format: 'der' }));
 }

@@ -19,7 +19,13 @@ import { type DatagramPort, type ListenError, type Listening, listen } from './l
 import { lookUpAll } from './look-up.js';
 import { socketIp, sourceIp } from './socket-address.js';
 import { FairReader, TcpConnection } from './tcp-connection.js';
-import { plainTransport, type ReadySocket, TlsTransport, type Transport } from './transport.js';
+import { TlsTransport } from './tls-transport.js';
+import {
+  type ConnectCallback,
+  plainTransport,
+  type ReadySocket,
+  type Transport,
+} from './transport.js';
 import { WakeTimer } from './wake-timer.js';
 
 type SocketLimits = Pick<
@@ -89,8 +95,14 @@ export class SocketRuntime implements Runtime {
     this.limits = { ...LIMITS, ...options.limits };
     this.lingering = new BoundedMap(this.limits.lingeringLinksMax, (_, oldest) => oldest.destroy());
     const { credentials } = options;
+    const events = {
+      record: (record: LogRecord) => this.record(record),
+      trustReduced: () => this.node.trustReduced(),
+    };
     this.transport =
-      credentials === undefined ? plainTransport : new TlsTransport(credentials, this.limits);
+      credentials === undefined
+        ? plainTransport
+        : new TlsTransport(credentials, this.limits, events);
     this.node = options.makeNode(this, this.listenAddress);
     this.server.on('connection', (socket) => this.accept(socket));
     this.datagrams?.onDatagram((from, bytes) => {
@@ -115,10 +127,11 @@ export class SocketRuntime implements Runtime {
       allowHalfOpen: true,
       ...(localAddress === undefined ? {} : { localAddress }),
     };
-    const socket = this.transport.dial(options, (result) => {
+    const onResult: ConnectCallback = (result) => {
       if (result.ok) connection.open(connectionInfo('out', to, result.value));
       else connection.fail(result.error);
-    });
+    };
+    const socket = this.transport.dial(options, onResult, (next) => connection.redial(next));
     const connection = this.addConnection(socket);
     connection.startDialTimeout(this.limits.dialMs);
     // Must run before the transport's own handler.

@@ -20,6 +20,8 @@ export class TcpConnection implements ReadSource {
   /** Sent in this turn but not written yet. */
   private unsentChunks: Uint8Array[] = [];
   private unsentBytes = 0;
+  /** Written while dialing, and kept for `redial`. */
+  private earlyWrites: Uint8Array[] = [];
   /**
    * Whether `send` has returned false. Exactly one `drained` follows, unless the connection closes.
    */
@@ -37,11 +39,25 @@ export class TcpConnection implements ReadSource {
    */
   constructor(
     readonly id: ConnectionId,
-    private readonly socket: Socket,
+    private socket: Socket,
     private node: Node | undefined,
     private readonly reader: FairReader,
-    onClosed: () => void,
+    private readonly onClosed: () => void,
   ) {
+    this.listenTo(socket);
+  }
+
+  /** Continues a dial on another socket. The first socket has delivered nothing. */
+  redial(socket: Socket): void {
+    const { writableEnded } = this.socket;
+    this.socket = socket;
+    this.listenTo(socket);
+    for (const bytes of this.earlyWrites) socket.write(bytes);
+    if (writableEnded) socket.end();
+  }
+
+  private listenTo(socket: Socket): void {
+    const { id, reader } = this;
     socket.setNoDelay(true);
     socket.on('data', (chunk) => {
       if (!reader.take(this, chunk)) socket.pause();
@@ -58,9 +74,10 @@ export class TcpConnection implements ReadSource {
       socket.destroy();
     });
     socket.on('close', () => {
+      if (socket !== this.socket) return;
       clearTimeout(this.timeout);
       this.afterPendingBytes(() => {
-        onClosed();
+        this.onClosed();
         if (this.isOpen) this.node?.closed(id);
         else this.node?.dialFailed(id, this.failure);
       });
@@ -86,6 +103,7 @@ export class TcpConnection implements ReadSource {
     if (this.node === undefined || this.socket.destroyed) return;
     clearTimeout(this.timeout);
     this.isOpen = true;
+    this.earlyWrites = [];
     this.node.opened(this.id, info);
   }
 
@@ -124,6 +142,7 @@ export class TcpConnection implements ReadSource {
       this.unsentChunks.length === 1 ? first : Buffer.concat(this.unsentChunks, this.unsentBytes);
     this.unsentChunks = [];
     this.unsentBytes = 0;
+    if (!this.isOpen) this.earlyWrites.push(whole);
     this.socket.write(whole);
   }
 

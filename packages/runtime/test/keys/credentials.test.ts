@@ -1,9 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import { LIMITS } from '@hearsay/common/limits';
 import { expect, test } from 'vitest';
-import { makeCredentials, verifyCertificate } from '../../src/keys/credentials.js';
+import { certificateDays, makeCredentials, verifyCertificate } from '../../src/keys/credentials.js';
 
-const { certificate: pem, fingerprint } = await makeCredentials();
+const { certificate: pem, fingerprint } = await makeCredentials(certificateDays);
 const certificate = new X509Certificate(pem);
 const [firstMs, lastMs] = [certificate.validFrom, certificate.validTo].map(Date.parse) as [
   number,

@@ -88,8 +88,8 @@ describe('an incoming connection is refused if the client sends', () => {
       'no-tls',
     ],
     [
-      'nothing, and goes',
-      async (to: Address) => (await connectClient(to)).socket.resetAndDestroy(),
+      'the beginning of a handshake, and goes',
+      async (to: Address) => (await connectClient(to)).socket.end('\x16\x03\x01'),
       'hung-up',
     ],
     ['nothing', connectClient, 'handshake-timed-out'],

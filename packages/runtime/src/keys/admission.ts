@@ -1,0 +1,76 @@
+/**
+ * Whom a node of a closed network admits. Each secret stands for a certificate authority whose key
+ * is derived from it, so every node that has the secret can issue its own certificate. With `--ca`
+ * the authorities and the certificate come from files. In both cases, TLS verification decides.
+ */
+import { hkdfSync, type KeyObject } from 'node:crypto';
+import type { Result } from '@hearsay/common/result';
+import { keyFromSecret } from '@hearsay/common/signatures';
+import { issueCertificate } from './x509.js';
+
+/** One way into a closed network: a secret, or all authorities of a `--ca` file. */
+export interface Trust {
+  /** Names it in a handshake. It is sent in the clear, and does not reveal the secret. */
+  readonly label: string;
+  /** The PEM certificates of the authorities. */
+  readonly authorities: readonly string[];
+  /** The key and the PEM certificates that the node with this key shows. */
+  identityOf(privateKey: KeyObject): { readonly privateKey: KeyObject; readonly chain: string };
+}
+
+export interface Admission {
+  /** What the node trusts at its start. Never empty. */
+  readonly trusts: readonly Trust[];
+  /** Reports each change of the files, until the returned function is called. */
+  readonly watch?: (onChange: (trusts: readonly Trust[], file: string) => void) => () => void;
+}
+
+/** Nodes of all versions must derive the same values, so the texts in here never change. */
+export function trustOfSecret(secret: string): Trust {
+  const derive = (purpose: string, bytes: number) =>
+    Buffer.from(hkdfSync('sha256', secret, 'hearsay', purpose, bytes)).toString('hex');
+  const label = derive('label', 8);
+  const authority = { name: label, privateKey: keyFromSecret(derive('authority', 32)) };
+  return {
+    label,
+    authorities: [issueCertificate(authority, authority, { isAuthority: true }).toString()],
+    identityOf: (privateKey) => {
+      const chain = issueCertificate({ name: 'hearsay', privateKey }, authority).toString();
+      return { privateKey, chain };
+    },
+  };
+}
+
+/** Polling also notices what file events miss: a swapped symbolic link, or a bind mount. */
+const pollMs = 1_000;
+
+export interface TrustFiles {
+  /** The file that log records name. */
+  readonly file: string;
+  /** The contents of all files. It is cheap, and differs whenever `read` may differ. */
+  readonly snapshot: () => string;
+  readonly read: () => Result<readonly Trust[], string>;
+}
+
+/** Files that are missing or invalid change nothing, and cause one warning. */
+export function watchTrustFiles(
+  { file, snapshot, read }: TrustFiles,
+  warn: (line: string) => void,
+): NonNullable<Admission['watch']> {
+  let applied = snapshot();
+  let previous = applied;
+  return (onChange) => {
+    const timer = setInterval(() => {
+      const current = snapshot();
+      // Files that are being written must first stay the same for one interval.
+      const isSettled = current === previous;
+      previous = current;
+      if (!isSettled || current === applied) return;
+      applied = current;
+      const trusts = read();
+      if (trusts.ok) onChange(trusts.value, file);
+      else warn(`${trusts.error}; until then, this node uses what it has read before`);
+    }, pollMs / 2).unref();
+    return () => clearInterval(timer);
+  };
+}

@@ -21,6 +21,7 @@ import { readCommandLine } from '@hearsay/runtime/cli/command-line';
 import { shardOption } from '@hearsay/runtime/cli/shard';
 import { decodeText } from '@hearsay/runtime/files/text-file';
 import { readCredentials } from '@hearsay/runtime/keys/credentials-file';
+import { parseSecrets } from '@hearsay/runtime/keys/secrets';
 import { findLogOwner } from '@hearsay/runtime/log/log-rotation';
 import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
 import { eventOfCutLine, eventOfLogLine, eventOfStoryLine } from '@hearsay/web/read/log-line-event';
@@ -99,6 +100,13 @@ export const nodeInputParsers: readonly Parser[] = [
     samples: [
       `Bag Attributes\n  friendlyName: a sample\n${keyPem}${certificatePemOf(certificateDer)}`,
       textOf(certificateDer),
+    ],
+  },
+  {
+    name: 'secrets',
+    accepts: (text) => parseSecrets(text).ok,
+    samples: [
+      '# samples\n9F2C41D7B86E05A3C1F4E8027D5B96AE, "q3J/8vXk2LmZ+0pRt7YbN4cWd9HsAe1/Gf=="\n',
     ],
   },
   {

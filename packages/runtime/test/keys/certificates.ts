@@ -1,7 +1,11 @@
 /** Valid and invalid certificates. */
 import 'reflect-metadata';
 import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
-import { X509CertificateGenerator } from '@peculiar/x509';
+import {
+  BasicConstraintsExtension,
+  ExtendedKeyUsageExtension,
+  X509CertificateGenerator,
+} from '@peculiar/x509';
 
 /** PEM, as `node:tls` expects. */
 export interface TestCertificate {
@@ -43,6 +47,45 @@ export async function createTestCertificate(
     ...(notBefore && notAfter ? { notBefore, notAfter } : {}),
   });
   return { key: toPem(KeyObject.from(keys.privateKey)), cert: certificate.toString('pem') };
+}
+
+export interface IssuedCertificate extends TestCertificate {
+  readonly name: string;
+  readonly keys: webcrypto.CryptoKeyPair;
+  readonly kind: keyof typeof algorithms;
+}
+
+interface Terms {
+  readonly isAuthority?: boolean;
+  readonly days?: readonly [number, number];
+  readonly usages?: readonly string[];
+}
+
+/** As a user's own authority issues it. Without an issuer, it is a root certificate. */
+export async function createIssued(
+  kind: keyof typeof algorithms,
+  name: string,
+  issuer: IssuedCertificate | undefined,
+  { isAuthority = false, days: [first, last] = [-1, 1], usages }: Terms = {},
+): Promise<IssuedCertificate> {
+  const generated = await webcrypto.subtle.generateKey(algorithms[kind], true, ['sign', 'verify']);
+  const subject = { name, kind, keys: generated as webcrypto.CryptoKeyPair };
+  const signer = issuer ?? subject;
+  const certificate = await X509CertificateGenerator.create({
+    subject: `CN=${name}`,
+    issuer: `CN=${signer.name}`,
+    publicKey: subject.keys.publicKey,
+    signingKey: signer.keys.privateKey,
+    signingAlgorithm: algorithms[signer.kind],
+    notBefore: new Date(Date.now() + first * dayMs),
+    notAfter: new Date(Date.now() + last * dayMs),
+    extensions: [
+      new BasicConstraintsExtension(isAuthority),
+      ...(usages ? [new ExtendedKeyUsageExtension([...usages])] : []),
+    ],
+  });
+  const key = toPem(KeyObject.from(subject.keys.privateKey));
+  return { ...subject, key, cert: certificate.toString('pem') };
 }
 
 /** Valid except for one bit of its signature. */

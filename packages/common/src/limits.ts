@@ -498,6 +498,12 @@ export const LIMITS = {
   ownClaimsMax: 20,
   /** Such records per second after the burst; changes in between are sent together. */
   ownClaimsPerSecondMax: 4,
+  /** Milliseconds between two checks whether the clock was set, while members are exchanged. */
+  clockCheckMs: 2_000,
+  /** A clock that changes by this many milliseconds was set. Smaller errors do no harm. */
+  clockStepMs: 30_000,
+  /** Milliseconds between two warnings that other members cannot connect to this peer. */
+  unreachableWarningMs: 600_000,
   /** Milliseconds for a member to refute a claim of its death, before users see it as dead. */
   refuteMs: 1_000,
   /** Milliseconds for which a member that is dead or has left stays on the list. */

@@ -218,7 +218,7 @@ export const RECORDS = {
   'majority-lacking': warning({ registered: 'number', needed: 'number', seeds: 'list' }),
   /** The peer's clock is so wrong that others refuse its messages. */
   'clock-differs': info({ aheadMs: 'number', others: 'list', remedy: 'text' }),
-  /** No seed can connect to the peer's address. */
+  /** Seeds or other members cannot connect to the peer's address. */
   unreachable: info({ advertised: 'text', seeds: 'list', remedy: 'text' }),
   /** A seed did not answer, or its connection closed. */
   'seed-lost': warning({ seed: 'text', reason: oneOf<SeedLoss>(), retryMs: 'number' }),
@@ -333,8 +333,18 @@ export const RECORDS = {
 
   // Members, topics, queries and handlers
 
-  /** A member changed: `join`, `update`, `suspect`, `dead` or `left`. */
-  member: fileOnly({ peer: 'text', change: 'text', name: 'text?', tags: 'text?', from: 'text' }),
+  /**
+   * A member changed: `join`, `update`, `suspect`, `dead` or `left`. `before` is its former
+   * address.
+   */
+  member: fileOnly({
+    peer: 'text',
+    change: 'text',
+    name: 'text?',
+    tags: 'text?',
+    before: 'text?',
+    from: 'text',
+  }),
   /** The peer published a topic message or a large message. */
   published: info({
     topic: 'text?',

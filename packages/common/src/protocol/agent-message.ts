@@ -22,6 +22,8 @@ export interface Profile {
   readonly name?: string | undefined;
   readonly tags?: Tags | undefined;
   readonly topics?: Readonly<Record<string, TopicLimits>> | undefined;
+  /** The start time of its process, in the records of other members. Older versions omit it. */
+  readonly run?: number | undefined;
 }
 
 /** Of two claims about one incarnation, the later in this list wins. */
@@ -69,10 +71,17 @@ export interface AnswerPart {
   readonly body: { readonly text: string; readonly error?: string; readonly more?: boolean };
 }
 
+export const probeTitle = 'Member Probe:';
+export const probeAnswers = { here: 'Member Here', absent: 'Member Absent' } as const;
+
 export type AgentWireMessage =
   | MemberClaim
   /** `Members:sum` */
   | { readonly kind: 'members'; readonly sum: string }
+  /** `Member Probe:run` asks for one run at an address, and gets one of the `probeAnswers`. */
+  | { readonly kind: 'probe'; readonly run: number }
+  /** `Member Unreached:ip:port:incarnation`: a probe of that record got no answer. */
+  | { readonly kind: 'unreached'; readonly address: NodeId; readonly incarnation: number }
   | Broadcast
   | AnswerPart
   /** `Content Wanted:id` · `Content Held:id` · `Content Gone:id`; the ID is that of a broadcast. */
@@ -89,9 +98,12 @@ const broadcastTitlePattern = /^(Topic|Large|Query):/;
 const broadcastPattern = wholeText(
   String.raw`(Topic|Large|Query):(\d{1,12}\.\d{1,9}):${address}:(\d{1,15}):${json}`,
 );
-const titlePattern = /^(?:Members?|Topic|Large|Query|Answer|Content \w+|Block):/;
+const titlePattern =
+  /^(?:Members?|Member (?:Probe|Unreached)|Topic|Large|Query|Answer|Content \w+|Block):/;
 const answerPattern = wholeText(`Answer:${id}:${address}:${json}`);
 const sumPattern = wholeText('Members:([0-9a-f]{8})');
+const probePattern = wholeText(String.raw`${probeTitle}(-?\d{1,15})`);
+const unreachedPattern = wholeText(String.raw`Member Unreached:${address}:(\d{1,15})`);
 const contentPattern = wholeText(`Content (Wanted|Held|Gone):${id}`);
 const blockPattern = new RegExp(String.raw`^Block:${id}:(\d{1,6})(:|$)`);
 const sha256Pattern = /^[0-9a-f]{64}$/;
@@ -129,8 +141,9 @@ const isTopics = isMapOf(
   (one) => isObject(one) && isAbsentOr(one.rate, isRate) && isAbsentOr(one.size, isSize),
 );
 
-const isProfile = ({ version, name, tags, topics }: Fields) =>
+const isProfile = ({ version, name, tags, topics, run }: Fields) =>
   isPrintable(version) &&
+  isAbsentOr(run, Number.isSafeInteger) &&
   isAbsentOr(name, isPrintable) &&
   isAbsentOr(tags, isTags) &&
   isAbsentOr(topics, isTopics);
@@ -166,7 +179,16 @@ export function decodeAgentMessage(text: string): AgentWireMessage | undefined {
   if (sum !== undefined) return { kind: 'members', sum };
   const [, what, contentId = ''] = contentPattern.exec(text) ?? [];
   if (what !== undefined) return { kind: 'content', what: what as 'Held', id: contentId };
-  return decodeBroadcast(text) ?? decodeMember(text) ?? decodeAnswer(text);
+  return decodeBroadcast(text) ?? decodeMember(text) ?? decodeAnswer(text) ?? decodeProbe(text);
+}
+
+function decodeProbe(text: string): AgentWireMessage | undefined {
+  const [, run] = probePattern.exec(text) ?? [];
+  if (run !== undefined) return { kind: 'probe', run: Number(run) };
+  const [, addressText = '', number] = unreachedPattern.exec(text) ?? [];
+  const member = parseNodeId(addressText);
+  if (member === undefined) return undefined;
+  return { kind: 'unreached', address: member, incarnation: Number(number) };
 }
 
 function decodeMember(text: string): MemberClaim | undefined {
@@ -202,6 +224,10 @@ export function encodeAgentMessage(message: AgentWireMessage): string {
       return `Member:${message.status}:${message.record}`;
     case 'members':
       return `Members:${message.sum}`;
+    case 'probe':
+      return `${probeTitle}${message.run}`;
+    case 'unreached':
+      return `Member Unreached:${message.address}:${message.incarnation}`;
     case 'broadcast': {
       const { timestamp, author, number, body } = message;
       const { type, ...fields } = body;

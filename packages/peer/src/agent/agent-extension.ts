@@ -9,6 +9,8 @@ import {
   agentExtension,
   decodeAgentMessage,
   hasAgentTitle,
+  probeAnswers,
+  probeTitle,
 } from '@hearsay/common/protocol/agent-message';
 import type { WithheldFilter } from '../gossip/repair.js';
 import type { ConnectionSource, Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
@@ -39,11 +41,11 @@ export class AgentExtension implements ProtocolExtension {
     this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
   }
 
-  /** A peer that has a name, a tag or a topic announces it from the start. */
+  /** A peer that has a name, a tag, a topic or the profile `lan` announces itself at once. */
   start(): void {
     const { name, tags = {}, topics = {} } = this.members.list.profile;
     const isDescribed = name !== undefined || Object.keys({ ...tags, ...topics }).length > 0;
-    if (isDescribed) this.members.list.activate();
+    if (isDescribed || this.context.peer.settings.preset === 'lan') this.members.list.activate();
   }
 
   /** Ends all calls that wait. */
@@ -86,7 +88,8 @@ export class AgentExtension implements ProtocolExtension {
 
   /** @returns false if the text is not for the agent. */
   receive(text: string, source: ConnectionSource): boolean {
-    if (!this.members.list.isActive) return false;
+    // A peer that exchanges no members still answers that it is not the probed one.
+    if (!this.members.list.isActive && !text.startsWith(probeTitle)) return false;
     const { limits, log } = this.context.peer;
     const isLong =
       this.topics.contents.hasFetched &&
@@ -104,6 +107,12 @@ export class AgentExtension implements ProtocolExtension {
     if (neighbor !== undefined && this.broadcasts.receiveCopy(text, neighbor)) return undefined;
     const message = decodeAgentMessage(text);
     if (message === undefined) return 'malformed agent message';
+    if (message.kind === 'probe') {
+      const isHere = message.run === this.members.list.own.run;
+      this.context.peer.connections.send(connection, probeAnswers[isHere ? 'here' : 'absent']);
+      this.members.unreached.probeReceived();
+      return undefined;
+    }
     if (message.kind === 'answer') {
       if (!this.mayAnswerFor(message.from, connection, neighbor)) return "in another peer's name";
       this.answers.receive(message);
@@ -123,6 +132,8 @@ export class AgentExtension implements ProtocolExtension {
     const { members, topics, queries } = this;
     if (message.kind === 'member') return members.list.receive(neighbor, message);
     if (message.kind === 'members') members.list.receiveSum(neighbor, message.sum);
+    else if (message.kind === 'unreached')
+      members.unreached.receive(neighbor, message.address, message.incarnation);
     else if (message.kind === 'content')
       topics.contents.receive(neighbor, message.what, message.id);
     else if (message.kind === 'block') {

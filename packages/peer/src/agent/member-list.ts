@@ -4,6 +4,9 @@
  * member refutes that with a higher number. Changes are flooded; neighbors compare a checksum when
  * they connect, and now and then.
  *
+ * A member is one run of one process. A new run under the same name has restarted, at the same
+ * address or at another, and the end of its former run is then not reported as a death.
+ *
  * The list sends nothing until it is activated: by a user of this peer, or by a neighbor's offer.
  */
 import { hash } from 'node:crypto';
@@ -17,9 +20,10 @@ import {
   memberStatuses,
   type Profile,
 } from '@hearsay/common/protocol/agent-message';
-import { RateLimiter, TokenBucket } from '@hearsay/common/token-bucket';
+import { RateLimiter } from '@hearsay/common/token-bucket';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { AgentContext } from './agent-context.js';
+import { OwnRecord } from './own-record.js';
 import type { MemberEventName } from './types.js';
 
 export interface MemberEntry {
@@ -27,6 +31,10 @@ export interface MemberEntry {
   /** Users see this status. A member that is called dead stays a suspect while it may refute. */
   status: MemberStatus;
   rttMs: number | undefined;
+  /** Another member has joined under its name, and it has not shown since then that it lives. */
+  mayHaveMoved?: boolean;
+  /** A later run has its name, so users no longer see it. */
+  isReplaced?: boolean;
   /** This timer declares a suspect dead, or forgets a former member. */
   readonly timer: Timer;
 }
@@ -44,16 +52,19 @@ export function memberOf(entry: MemberEntry): MemberInfo {
   return { ...nameOf(entry), tags: { ...tags }, status: entry.status, rttMs: entry.rttMs, version };
 }
 
+export interface MemberListEvents {
+  activated(): void;
+  /** Two live members have one name, so one of them may be a former run. */
+  nameShared(entry: MemberEntry): void;
+}
+
 export class MemberList {
   /** This peer comes first. */
   readonly entries = new Map<NodeId, MemberEntry>();
   isActive = false;
   /** This number grows whenever an entry changes. */
   revision = 0;
-  private readonly own: MemberEntry;
-  /** The highest incarnation of this peer that others may know. */
-  private knownIncarnation = 0;
-  private readonly announceRate: TokenBucket;
+  readonly own: OwnRecord;
   private readonly compareTimer: Timer;
   private readonly changeRates: RateLimiter;
   private readonly listRates: RateLimiter;
@@ -61,14 +72,24 @@ export class MemberList {
   constructor(
     private readonly context: AgentContext,
     profile: Profile,
-    private readonly onActivated: () => void,
+    private readonly events: MemberListEvents,
   ) {
     const { timers, limits, selfId: address } = context.peer;
-    const claim = { kind: 'member', status: 'alive', incarnation: 0, record: '' } as const;
-    const timer = timers.create(() => this.announce());
-    this.own = { claim: { ...claim, address, profile }, status: 'alive', rttMs: 0, timer };
-    this.entries.set(address, this.own);
-    this.announceRate = new TokenBucket(limits.ownClaimsMax, limits.ownClaimsPerSecondMax);
+    // While the clock was behind, this peer has refused the records of all others.
+    const own = new OwnRecord(context, profile, () => {
+      for (const neighbor of context.partners) this.sendSum(neighbor);
+    });
+    this.own = own;
+    this.entries.set(address, {
+      get claim() {
+        return own.claim;
+      },
+      get status() {
+        return own.claim.status;
+      },
+      rttMs: 0,
+      timer: timers.create(() => {}),
+    });
     const { memberClaimsMax: burst, memberClaimsPerSecondMax, countedNeighborsMax } = limits;
     this.changeRates = new RateLimiter(burst, memberClaimsPerSecondMax, countedNeighborsMax);
     this.listRates = new RateLimiter(2, 1, countedNeighborsMax);
@@ -82,7 +103,7 @@ export class MemberList {
   setProfile(profile: Profile): void {
     this.own.claim = { ...this.own.claim, profile };
     this.revision += 1;
-    if (this.isActive) this.announce();
+    if (this.isActive) this.own.announce();
     else this.activate();
   }
 
@@ -90,22 +111,20 @@ export class MemberList {
     if (this.isActive) return;
     this.isActive = true;
     const { random, limits } = this.context.peer;
-    this.announce();
+    this.own.announce();
     this.compareTimer.after(random.jitter(limits.repairIntervalMs));
-    this.onActivated();
+    this.events.activated();
   }
 
   leave(): void {
-    if (!this.isActive) return;
-    this.own.timer.clear();
-    this.own.status = 'left';
-    this.context.sendToPartners(encodeAgentMessage({ ...this.own.claim, status: 'left' }));
+    if (this.isActive) this.own.leave();
   }
 
   /** This peer has found a member suspect or dead. */
   accuse(address: NodeId, status: 'suspect' | 'dead'): void {
     const entry = this.entries.get(address);
-    if (entry !== undefined && entry !== this.own) this.merge({ ...entry.claim, status });
+    const isOther = entry !== undefined && address !== this.context.peer.selfId;
+    if (isOther) this.merge({ ...entry.claim, status });
   }
 
   /** The process was paused, so refutations may still be unread. */
@@ -125,13 +144,11 @@ export class MemberList {
 
   /** @returns why the claim was refused, if it was. */
   receive(neighbor: Neighbor, claim: MemberClaim): string | undefined {
-    const { runtime, limits, selfId } = this.context.peer;
+    const { runtime, selfId } = this.context.peer;
     if (!this.isNews(claim)) return undefined;
-    // A member could never refute a claim whose incarnation is far ahead of its clock.
-    if (claim.incarnation > runtime.wallMs() + limits.clockSkewMs) return 'member from the future';
+    if (this.own.isFromFuture(claim.incarnation)) return 'member from the future';
     if (claim.address === selfId) {
-      this.knownIncarnation = Math.max(this.knownIncarnation, claim.incarnation);
-      this.announce();
+      this.own.announce(claim.incarnation);
       return undefined;
     }
     const nowMs = runtime.monotonicMs();
@@ -167,26 +184,13 @@ export class MemberList {
 
   // Changes
 
-  /** Floods a new record of this peer. Its incarnation is the time, so it beats earlier runs. */
-  private announce(): void {
-    const { runtime, selfId } = this.context.peer;
-    const { own } = this;
-    if (own.status === 'left') return;
-    const nowMs = runtime.monotonicMs();
-    if (!this.announceRate.take(nowMs)) return own.timer.set(this.announceRate.readyAtMs(nowMs));
-    own.timer.clear();
-    const incarnation = Math.max(this.knownIncarnation + 1, Math.floor(runtime.wallMs()));
-    const record = this.context.signed(`${selfId}:${incarnation}:${JSON.stringify(this.profile)}`);
-    this.knownIncarnation = incarnation;
-    own.claim = { ...own.claim, incarnation, record };
-    this.context.sendToPartners(encodeAgentMessage(own.claim));
-  }
-
   /** An unknown member that is dead is no news: peers would bring it back to each other forever. */
   private isNews({ address, incarnation, status }: MemberClaim): boolean {
     const known = this.entries.get(address)?.claim;
     if (known === undefined) return isLive(status);
-    if (incarnation !== known.incarnation) return incarnation > known.incarnation;
+    // A record is from the future if it was accepted before this peer's clock was set back.
+    if (incarnation !== known.incarnation)
+      return incarnation > known.incarnation || this.own.isFromFuture(known.incarnation);
     return memberStatuses.indexOf(status) > memberStatuses.indexOf(known.status);
   }
 
@@ -194,7 +198,12 @@ export class MemberList {
     if (!this.isNews(claim)) return;
     this.context.sendToPartners(encodeAgentMessage(claim), (neighbor) => neighbor === from);
     const entry = this.entries.get(claim.address) ?? this.add(claim);
-    const isSame = JSON.stringify(entry.claim.profile) === JSON.stringify(claim.profile);
+    const [before, after] = [entry.claim.profile, claim.profile];
+    const isSame = JSON.stringify(before) === JSON.stringify(after);
+    // Another process has taken over the address.
+    if (before.run !== after.run && before.name !== after.name)
+      this.setStatus(entry, 'dead', true, from?.id);
+    if (claim.incarnation > entry.claim.incarnation) entry.mayHaveMoved = false;
     entry.claim = claim;
     // After a partition each side calls the other dead, which must not run a `dead` handler.
     const mayRefute = claim.status === 'dead' && isLive(entry.status);
@@ -204,13 +213,20 @@ export class MemberList {
   private add(claim: MemberClaim): MemberEntry {
     const timer = this.context.peer.timers.create(() => {
       if (!isLive(entry.status)) this.entries.delete(claim.address);
-      else if (entry.claim.status === 'dead') this.setStatus(entry, 'dead', true);
-      else this.accuse(claim.address, 'dead');
+      else if (entry.claim.status !== 'dead') this.accuse(claim.address, 'dead');
+      else if (this.isStillAnswering(claim.address)) this.setTimer(entry);
+      else this.setStatus(entry, 'dead', true);
     });
     // The entry begins as a former member, so that its first status is a join.
     const entry: MemberEntry = { claim, status: 'left', rttMs: undefined, timer };
     this.entries.set(claim.address, entry);
     return entry;
+  }
+
+  /** With `--profile lan`, a peer believes its own connection more than the claims of others. */
+  private isStillAnswering(address: NodeId): boolean {
+    const neighbor = this.context.parts.neighbors.get(address);
+    return this.context.peer.health !== undefined && neighbor?.isAnswering === true;
   }
 
   private makeRoom(): boolean {
@@ -221,12 +237,56 @@ export class MemberList {
   }
 
   private setStatus(entry: MemberEntry, status: MemberStatus, isSame: boolean, from = 'self') {
+    const mayEnd = status !== 'alive' && isLive(entry.status) && entry.mayHaveMoved === true;
+    const successor = mayEnd && this.namesakesOf(entry).find((one) => one.status === 'alive');
+    if (successor) return this.replace(entry, successor);
     const change = changeOf(entry.status, status, isSame);
     entry.status = status;
-    if (!isLive(status)) entry.rttMs = undefined;
+    if (isLive(status)) entry.isReplaced = false;
+    else entry.rttMs = undefined;
     this.revision += 1;
     this.setTimer(entry);
-    if (change === undefined) return;
+    if (change !== undefined) this.report(change, entry, from);
+    if (change === 'join') this.lookForFormerRun(entry);
+  }
+
+  private namesakesOf(entry: MemberEntry): MemberEntry[] {
+    const { name } = entry.claim.profile;
+    if (name === undefined) return [];
+    const isNamesake = (one: MemberEntry) => one.claim.profile.name === name && !one.isReplaced;
+    return [...this.entries.values()].filter((one) => one !== entry && isNamesake(one));
+  }
+
+  /** If several other members have the name of a new one, the name identifies none of them. */
+  private lookForFormerRun(joined: MemberEntry): void {
+    const [other, ...more] = this.namesakesOf(joined);
+    if (other === undefined || more.length > 0) return;
+    if (!isLive(other.status)) other.isReplaced = true;
+    else if (other.status === 'suspect' && joined.status === 'alive') this.replace(other, joined);
+    else if (joined.status === 'suspect' && other.status === 'alive') this.replace(joined, other);
+    else {
+      // Clocks may be wrong, so only a probe can tell which of the two is the former run.
+      for (const entry of [other, joined]) {
+        if (entry.claim.address === this.context.peer.selfId) continue;
+        entry.mayHaveMoved = true;
+        this.events.nameShared(entry);
+      }
+    }
+  }
+
+  private replace(former: MemberEntry, successor: MemberEntry): void {
+    const { address } = former.claim;
+    former.status = 'dead';
+    former.isReplaced = true;
+    successor.mayHaveMoved = false;
+    this.revision += 1;
+    this.setTimer(former);
+    // The claim must end too, or this peer would tell newcomers that the former run lives.
+    this.accuse(address, 'dead');
+    this.report('update', successor, 'self', address);
+  }
+
+  private report(change: MemberEventName, entry: MemberEntry, from: string, before?: NodeId): void {
     const { address: peer, profile } = entry.claim;
     const tags = Object.entries(profile.tags ?? {}).map((pair) => pair.join('='));
     this.context.peer.log.writeRequired({
@@ -235,17 +295,19 @@ export class MemberList {
       change,
       ...(profile.name !== undefined && { name: profile.name }),
       ...(tags.length > 0 && { tags: tags.join(',') }),
+      ...(before !== undefined && { before }),
       from,
     });
-    this.context.emit({ event: change, member: memberOf(entry) });
+    const member = { ...memberOf(entry), ...(before !== undefined && { previousAddress: before }) };
+    this.context.emit({ event: change, member });
   }
 
   private setTimer({ status, claim, timer }: MemberEntry): void {
-    const { limits, settings } = this.context.peer;
+    const { limits, settings, health } = this.context.peer;
     if (status === 'alive') return timer.clear();
     const suspicionMs = settings.strikesMax * settings.livenessIntervalMs;
     const suspectMs = claim.status === 'dead' ? limits.refuteMs : suspicionMs;
-    timer.after(isLive(status) ? suspectMs : limits.formerMemberMs);
+    timer.after(isLive(status) ? (health?.stretch(suspectMs) ?? suspectMs) : limits.formerMemberMs);
   }
 }
 

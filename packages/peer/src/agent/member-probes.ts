@@ -1,11 +1,17 @@
 /**
  * Probes members at their addresses. One probe in each liveness interval finds members that died
  * together with all their neighbors, or that a partition has cut off. When a user asks for
- * round-trip times, all members are probed.
+ * round-trip times, all members are probed. A probe names the member's run, so that another process
+ * at the same address cannot answer for it.
  */
 import { addressOf } from '@hearsay/common/address';
-import { isTimeout, type OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
+import {
+  isTimeout,
+  OneShotRequest,
+  type OneShotRequestOutcome,
+} from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
+import { encodeAgentMessage, probeAnswers } from '@hearsay/common/protocol/agent-message';
 import type { PeerContext } from '../context.js';
 import { probeAddress } from '../neighbors/probe.js';
 import { isLive, type MemberEntry, type MemberList } from './member-list.js';
@@ -22,6 +28,7 @@ export class MemberProbes {
   constructor(
     private readonly context: PeerContext,
     private readonly members: MemberList,
+    private readonly onSilent: (entry: MemberEntry) => void,
   ) {
     this.intervalTimer = context.timers.create(() => this.probeNext());
     this.measureTimer = context.timers.create(() => this.endMeasuring());
@@ -76,6 +83,11 @@ export class MemberProbes {
     return this.context.random.shuffle(others.filter(({ status }) => isLive(status)));
   }
 
+  /** Probes a member outside of its turn. */
+  probeNow(entry: MemberEntry): void {
+    this.probe(entry, this.context.settings.livenessIntervalMs, 2);
+  }
+
   /** @param attempts may be 2, as one timeout can be a lost packet and a suspicion is costly. */
   private probe(
     entry: MemberEntry,
@@ -85,14 +97,27 @@ export class MemberProbes {
   ): void {
     const { claim } = entry;
     const onOutcome = (outcome: OneShotRequestOutcome): void => {
-      if (outcome.kind === 'answered') entry.rttMs = Math.round(10 * outcome.ms) / 10;
       if (isTimeout(outcome) && attempts > 1)
         return this.probe(entry, answerTimeoutMs, attempts - 1, done);
       // A member that has sent a new record meanwhile is alive.
-      const isSilent = outcome.kind === 'failed' && outcome.reason !== 'no-resources';
-      if (isSilent && entry.claim === claim) this.members.accuse(claim.address, 'suspect');
+      const isCurrent = entry.claim === claim;
+      if (outcome.kind === 'answered' && outcome.text !== probeAnswers.absent) {
+        entry.rttMs = Math.round(10 * outcome.ms) / 10;
+        entry.mayHaveMoved = false;
+      } else if (outcome.kind === 'answered') {
+        if (isCurrent) this.members.accuse(claim.address, 'dead');
+      } else if (outcome.kind === 'failed' && outcome.reason !== 'no-resources') {
+        if (isCurrent) this.onSilent(entry);
+      }
       done?.();
     };
-    probeAddress(this.context, addressOf(claim.address), onOutcome, { answerTimeoutMs });
+    const [to, { run }] = [addressOf(claim.address), claim.profile];
+    // A member of an older version understands only a liveness request.
+    if (run === undefined)
+      return void probeAddress(this.context, to, onOutcome, { answerTimeoutMs });
+    const text = encodeAgentMessage({ kind: 'probe', run });
+    const isAnswer = (line: string) => line === probeAnswers.here || line === probeAnswers.absent;
+    const request = { to, text, isLineFramed: true, answerTimeoutMs, isAnswer };
+    new OneShotRequest(this.context, request, onOutcome);
   }
 }

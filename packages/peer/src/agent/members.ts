@@ -14,9 +14,11 @@ import {
 import type { AgentContext } from './agent-context.js';
 import { isLive, type MemberEntry, MemberList, memberOf, nameOf } from './member-list.js';
 import { MemberProbes } from './member-probes.js';
+import { UnreachedMembers } from './unreached-members.js';
 
 export class Members {
   readonly list: MemberList;
+  readonly unreached: UnreachedMembers;
   private readonly probes: MemberProbes;
   private readonly settleTimer: Timer;
   private settleEndMs = 0;
@@ -31,18 +33,24 @@ export class Members {
   ) {
     const { runtime, limits, timers } = context.peer;
     this.gone = new BoundedMap(limits.removedPeersMax);
-    this.list = new MemberList(context, profile, () => {
-      for (const neighbor of context.parts.neighbors.list()) {
-        if (neighbor.connection !== undefined) neighbor.offer([agentExtension]);
-      }
-      this.probes.start();
-      this.settleEndMs = runtime.monotonicMs() + limits.memberSettleMsMax;
-      this.postponeSettling();
+    this.list = new MemberList(context, profile, {
+      activated: () => {
+        for (const neighbor of context.parts.neighbors.list()) {
+          if (neighbor.connection !== undefined) neighbor.offer([agentExtension]);
+        }
+        this.probes.start();
+        this.settleEndMs = runtime.monotonicMs() + limits.memberSettleMsMax;
+        this.postponeSettling();
+      },
+      nameShared: (entry) => this.probes.probeNow(entry),
     });
+    this.unreached = new UnreachedMembers(context, this.list);
     context.listeners.add(({ event }) => {
       if (event === 'join') this.postponeSettling();
     });
-    this.probes = new MemberProbes(context.peer, this.list);
+    this.probes = new MemberProbes(context.peer, this.list, (one) =>
+      this.unreached.probeFailed(one),
+    );
     this.settleTimer = timers.create((nowMs) => {
       if (nowMs >= this.settleEndMs || this.isComplete()) this.settle();
       else this.postponeSettling();
@@ -53,7 +61,7 @@ export class Members {
     const nowMs = this.context.peer.runtime.monotonicMs();
     const others = this.knownAddresses().filter((address) => !this.list.entries.has(address));
     return [
-      ...[...this.list.entries.values()].map(memberOf),
+      ...[...this.list.entries.values()].filter(({ isReplaced }) => !isReplaced).map(memberOf),
       ...others.map((address) => {
         const gone = this.gone.get(address);
         const isGone = gone !== undefined && nowMs < gone.untilMs;
@@ -68,7 +76,7 @@ export class Members {
     const hasStatus = (entry: MemberEntry) =>
       status === 'live' ? isLive(entry.status) : entry.status === 'dead';
     return [...this.list.entries.values()]
-      .filter((entry) => hasStatus(entry) && isWanted(entry.claim.profile))
+      .filter((entry) => hasStatus(entry) && !entry.isReplaced && isWanted(entry.claim.profile))
       .map(nameOf);
   }
 

@@ -33,7 +33,7 @@ export type MemberEventName = 'join' | 'update' | 'suspect' | 'dead' | 'left';
 export type AgentEvent =
   /** This includes the messages that this peer has published through `publish`. */
   | { readonly event: 'message'; readonly message: api.Message }
-  /** The member is always another peer. */
+  /** The member is another peer, except in the update that retracts this peer's former run. */
   | { readonly event: MemberEventName; readonly member: api.MemberInfo }
   /** Only queries that ask for the tags of this peer are reported. */
   | { readonly event: 'query'; readonly query: api.Query };

@@ -25,8 +25,7 @@ export const peerProgram = {
       'join through another peer, and show the pings',
     'peer --share files --no-seeds --port 6001': 'share a folder, for peer search and peer get',
     'peer --tag role=web --on query:load=uptime': 'a tagged member that answers the query "load"',
-    'peer --profile lan --secret-file secret --connect web:7000 --port 7000':
-      'a member of a closed cluster',
+    'peer --profile lan --connect web:7000 --port 7000': 'a member of a cluster of services',
     'peer keygen': 'create a key for --transport tls',
   },
   commands: {

@@ -72,7 +72,7 @@ export async function setUpPeer(
         self,
         ...contacts,
         udp: { secret, name, utcOffsetMsAt: machine.utcOffsetMsAt },
-        signer: credentials && signerOf(credentials.privateKey),
+        signer: credentials && signerOf(credentials.signingKey ?? credentials.privateKey),
         peerStore,
         files: folder && { ...folder, port: sharePort, namedPeers, secret },
         limits,

@@ -155,6 +155,13 @@ export class Neighbor {
     return this.connection !== undefined || !this.isOlderThanInterval(this.lastSeenMs);
   }
 
+  /** Whether it is connected, and has answered one of its last two liveness requests. */
+  get isAnswering(): boolean {
+    const { livenessIntervalMs } = this.context.settings;
+    const isRecent = !this.isOlderThanInterval(this.lastSeenMs + livenessIntervalMs);
+    return this.connection !== undefined && isRecent;
+  }
+
   private isOlderThanInterval(atMs: number): boolean {
     const { runtime, settings } = this.context;
     return runtime.monotonicMs() - atMs >= settings.livenessIntervalMs;

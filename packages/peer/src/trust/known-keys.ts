@@ -119,7 +119,7 @@ export class KnownKeys {
       const reason = 'another key is known there: use its --key, or another port';
       return {
         reason,
-        mend: `if its key was replaced, type /forget ${id} or run: hearsay forget ${id}`,
+        mend: `if its key was replaced, type /forget ${id} or run hearsay forget ${id}`,
         known,
       };
     }

@@ -191,7 +191,7 @@ describe('status', () => {
     const startMs = cluster.simulator.nowMs;
     cluster.finish((done) => cluster.agent(1).refreshMembers(done));
     expect(cluster.simulator.nowMs - startMs).toBeLessThanOrEqual(LIMITS.roundTripMs + 1);
-    expect(lines.filter((line) => line.startsWith('Liveness'))).toHaveLength(8);
+    expect(lines.filter((line) => line.startsWith('Member Probe:'))).toHaveLength(8);
   });
 });
 

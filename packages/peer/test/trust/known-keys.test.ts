@@ -56,7 +56,7 @@ test('another key there is refused; both fingerprints and the remedy are logged 
       event: 'key-refused',
       peer: a,
       reason: anotherKeyReason,
-      mend: `if its key was replaced, type /forget ${a}`,
+      mend: `if its key was replaced, type /forget ${a} or run hearsay forget ${a}`,
       known: 'key a',
       fingerprint: 'key b',
     },

@@ -3,6 +3,7 @@ import { commandLineOrExit } from '@hearsay/runtime/cli/command-line';
 import { commandMachine } from '@hearsay/runtime/machine';
 import { runNode } from '@hearsay/runtime/run-node';
 import { orExit } from '@hearsay/runtime/start-error';
+import { SeedMonitor } from '../seed-monitor.js';
 import { seedOptions } from '../settings.js';
 import { setUpSeed } from './setup.js';
 
@@ -22,5 +23,5 @@ const values = commandLineOrExit({
 
 // This file is bundled as CommonJS, which has no `await` at the top level.
 void orExit('seed', setUpSeed(values, commandMachine('seed'))).then((setup) =>
-  runNode(setup, values),
+  runNode(setup, { ...values, monitor: new SeedMonitor() }),
 );

@@ -44,6 +44,8 @@ export class SimulatedNetwork {
   readonly linkModel: LinkModel;
   readonly cuts = new Cuts();
   readonly deliveryQueue = new DeliveryQueue(this.clock);
+  /** A firewall drops dials to these addresses, but the nodes there can dial others. */
+  readonly firewalled = new Set<NodeId>();
   /** The records of the name server. They may be changed while the network runs. */
   readonly hostNames = new Map<string, readonly string[]>();
   /** Answers a lookup. The default reads `hostNames`. */
@@ -182,6 +184,7 @@ export class SimulatedNetwork {
     const from = dialer.owner.id;
     // A lost SYN or answer leaves no connection on either side.
     if (this.poweredOff.has(to) || this.cuts.blocks(from, to) || this.cuts.blocks(to, from)) return;
+    if (this.firewalled.has(to)) return;
     const listener = this.listeners.get(to);
     if (listener !== undefined) {
       dialer.pair(this.createSocket(listener, 'in', dialer.remote, dialer.local));

@@ -1,77 +1,92 @@
 /**
- * Resolves host names of config.txt and flags. Unknown names are retried, since Docker Compose
- * starts all containers at once.
+ * Resolves the host names of config.txt and flags while a node starts. A node waits for a name only
+ * if it cannot start without it. It then retries, since Docker Compose starts all containers at once.
  */
-import type { LookupAddress, LookupAllOptions } from 'node:dns';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { isLoopbackIp, parseIp } from '@hearsay/common/address';
+import { usableIps } from '@hearsay/common/node/host-name';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { type FoundIps, lookUpAll } from './sockets/look-up.js';
 
 export interface ResolveOptions {
-  /** 0: IPv4, or IPv6 if there is none. */
-  readonly family: 0 | 4 | 6;
-  /** Receives one line before the first retry. */
-  readonly onRetry: (line: string) => void;
   /** Ends the retries. */
   readonly signal?: AbortSignal | undefined;
   readonly retryForMs?: number;
   readonly retryPauseMs?: number;
-  readonly lookup?: (host: string, options: LookupAllOptions) => Promise<LookupAddress[]>;
+  readonly lookup?: (host: string) => Promise<FoundIps>;
 }
 
-export interface ResolvedHost {
-  readonly ip: string;
-  readonly warning?: string;
+/** The longest delay that a name server causes at the start. */
+const firstLookupMs = 1_500;
+
+/** Looks a name up once. An IP stands for itself. Never throws. */
+export async function ipsOf(host: string, { lookup }: ResolveOptions): Promise<FoundIps> {
+  const literalIp = parseIp(host);
+  if (literalIp !== undefined) return success([literalIp]);
+  return lookup?.(host) ?? lookUpAll(host, AbortSignal.timeout(firstLookupMs));
 }
 
 /**
- * Returns the IP of a host. If there are several, it takes the first in text order, so that all
- * nodes use the same one. The error starts with the name. Never throws.
+ * Repeats an attempt while it lacks something, for 10 seconds at most. Returns the last result.
+ * @param lackOf says what is missing; undefined if the result will do.
+ * @param warn receives one line before the first retry.
+ */
+export async function retryLookups<T>(
+  attempt: () => Promise<T>,
+  lackOf: (result: T) => string | undefined,
+  warn: (line: string) => void,
+  { signal, retryForMs = 10_000, retryPauseMs = 500 }: ResolveOptions,
+): Promise<T> {
+  const untilMs = performance.now() + retryForMs;
+  for (let isFirst = true; ; isFirst = false) {
+    const result = await attempt();
+    const lack = lackOf(result);
+    if (lack === undefined || performance.now() >= untilMs || signal?.aborted) return result;
+    if (isFirst) warn(`${lack}: trying again for ${retryForMs / 1_000} s`);
+    await elapsed(retryPauseMs);
+  }
+}
+
+/**
+ * Returns the IP of a host that must be known at the start. If there are several, it takes the first
+ * in text order, so that all nodes use the same one. Never throws.
+ * @param ownIp decides between IPv4 and IPv6.
  */
 export async function resolveHost(
   host: string,
-  {
-    family,
-    onRetry,
-    signal,
-    retryForMs = 10_000,
-    retryPauseMs = 500,
-    lookup = systemLookup,
-  }: ResolveOptions,
-): Promise<Result<ResolvedHost, string>> {
+  ownIp: string,
+  warn: (line: string) => void,
+  options: ResolveOptions,
+): Promise<Result<string, string>> {
   const literalIp = parseIp(host);
-  if (literalIp !== undefined) return success({ ip: literalIp });
-  const untilMs = performance.now() + retryForMs;
-  for (let isFirst = true; ; isFirst = false) {
-    try {
-      const all = await lookup(host, { all: true, family, verbatim: false });
-      const same = all.filter((one) => one.family === all[0]?.family);
-      const [ip = '', ...others] = same.map(({ address }) => parseIp(address) ?? address).sort();
-      return success({ ip, ...warningOf(host, ip, others) });
-    } catch (error) {
-      const kind = family === 0 ? 'IP' : `IPv${family} address`;
-      const unknown = `no ${kind} of ${host} is known (${(error as NodeJS.ErrnoException).code})`;
-      if (performance.now() >= untilMs || signal?.aborted) return failure(unknown);
-      if (isFirst) onRetry(`${unknown}: trying again for ${retryForMs / 1_000} s`);
-      await elapsed(retryPauseMs);
-    }
-  }
+  if (literalIp !== undefined) return success(literalIp);
+  const attempt = async (): Promise<FoundIps> => {
+    const found = await ipsOf(host, options);
+    const ips = found.ok ? usableIps(found.value, ownIp) : [];
+    if (ips.length > 0) return success(ips);
+    const kind = `IPv${ownIp.includes(':') ? 6 : 4} address`;
+    return failure(`no ${kind} of ${host} is known (${found.ok ? 'ENOTFOUND' : found.error})`);
+  };
+  const found = await retryLookups(
+    attempt,
+    (one) => (one.ok ? undefined : one.error),
+    warn,
+    options,
+  );
+  if (!found.ok) return found;
+  const warning = severalIpsWarning(host, found.value) ?? loopbackWarning(host, found.value);
+  if (warning !== undefined) warn(warning);
+  return success(found.value[0] as string);
 }
 
-/** Loaded on demand, since most nodes are given only IPs. */
-async function systemLookup(host: string, options: LookupAllOptions): Promise<LookupAddress[]> {
-  return (await import('node:dns/promises')).lookup(host, options);
+/** For a name that should stand for one node. */
+export function severalIpsWarning(host: string, ips: readonly string[]): string | undefined {
+  if (ips.length < 2) return undefined;
+  return `${host} has several IPs (${ips.join(', ')}): ${ips[0]} is used; write the IP you mean`;
 }
 
-function warningOf(host: string, ip: string, others: readonly string[]): { warning?: string } {
-  if (others.length > 0) {
-    const all = [ip, ...others].join(', ');
-    return { warning: `${host} has several IPs (${all}): ${ip} is used; write the IP you mean` };
-  }
-  // Debian maps the machine's own name to such an IP in /etc/hosts.
-  if (isLoopbackIp(ip) && !/(?:^|\.)localhost$|^127\./.test(host)) {
-    const warning = `${host} is ${ip} here, which other machines cannot reach: write its IP`;
-    return { warning };
-  }
-  return {};
+/** Debian maps the machine's own name to a loopback IP in /etc/hosts. */
+export function loopbackWarning(host: string, [ip = '']: readonly string[]): string | undefined {
+  if (!isLoopbackIp(ip) || /(?:^|\.)localhost$|^127\./.test(host)) return undefined;
+  return `${host} is ${ip} here, which other machines cannot reach: write its IP`;
 }

@@ -3,7 +3,8 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import type { Address, NodeRole } from '@hearsay/common/address';
+import { networkInterfaces } from 'node:os';
+import { type Address, isLoopbackIp, type NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { Shell } from '@hearsay/common/node/shell';
 import { randomSeedMax } from '@hearsay/common/options/node-options';
@@ -20,7 +21,7 @@ export const processFacts = { version, node: process.version, process: process.p
 export interface Machine {
   /** Tells the user of a problem that does not stop the node. */
   readonly warn: (line: string) => void;
-  readonly resolveOptions: Partial<ResolveOptions>;
+  readonly resolveOptions: ResolveOptions;
   readonly limitsFor: (role: NodeRole) => Limits;
   readonly makeCredentials: () => Promise<Credentials>;
   readonly randomSeed: () => number;
@@ -32,6 +33,8 @@ export interface Machine {
   readonly shell?: Shell;
   /** The own IP from which another machine is reached. Given if a peer may choose its IP. */
   readonly ipToward?: ((other: Address) => Promise<string | undefined>) | undefined;
+  /** The IPs that other machines may reach. A simulated machine may use any IP. */
+  readonly ownIps?: () => string[];
 }
 
 export function realMachine(
@@ -43,6 +46,7 @@ export function realMachine(
     resolveOptions,
     limitsFor: (role) => limitsOrWarn(role, warn),
     makeCredentials,
+    ownIps,
     randomSeed: () => randomInt(randomSeedMax),
     secret: () => randomBytes(16).toString('hex'),
     utcOffsetMsAt: (wallMs) => -60_000 * new Date(wallMs).getTimezoneOffset(),
@@ -53,6 +57,18 @@ export function realMachine(
 export function commandMachine(program: string, resolveOptions?: Machine['resolveOptions']) {
   const warn = (line: string) => process.stderr.write(`${program}: ${line}\n`);
   return { ...realMachine(warn, resolveOptions), shell: systemShell };
+}
+
+/** All IPs except loopback and link-local ones. */
+function ownIps(): string[] {
+  try {
+    const all = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
+    const ips = all.map(({ address }) => socketIp(address));
+    return ips.filter((ip) => !isLoopbackIp(ip) && !/^fe80:|^169\.254\./.test(ip));
+  } catch {
+    // Some sandboxes forbid the call. The routing table still answers there.
+    return [];
+  }
 }
 
 /** Asks the routing table: connecting a UDP socket sends nothing. Undefined without a route. */

@@ -3,17 +3,24 @@
  * used is a {@link StartError}.
  */
 
-import { type Address, formatAddress, isWildcardIp } from '@hearsay/common/address';
+import { type Address, formatAddress, isWildcardIp, parseIp } from '@hearsay/common/address';
 import {
   type ConfigProblem,
   type ConfigSeed,
   duplicateFix,
   parseConfig,
 } from '@hearsay/common/config-text';
+import { addressesOf, type Contact, usableIps } from '@hearsay/common/node/host-name';
 import type { Endpoint } from '@hearsay/common/options/parsers';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { type FileUse, readTextFile } from './files/text-file.js';
-import { type ResolveOptions, resolveHost } from './host-names.js';
+import {
+  ipsOf,
+  loopbackWarning,
+  type ResolveOptions,
+  resolveHost,
+  severalIpsWarning,
+} from './host-names.js';
 import type { Machine } from './machine.js';
 import { StartError, valueOrThrow } from './start-error.js';
 
@@ -24,22 +31,42 @@ export interface SeedSource {
   readonly seeds?: readonly string[] | undefined;
 }
 
+/** The caller shows the warnings. */
 export async function readSeeds(
   { config, seeds }: SeedSource,
-  { warn, resolveOptions }: Machine,
+  { resolveOptions }: Machine,
 ): Promise<ConfigFile> {
-  if (seeds?.length === 0) return { seeds: [], seedCount: 0, warnings: [] };
+  if (seeds?.length === 0) return { seeds: [], contacts: [], warnings: [] };
   const read =
     seeds === undefined
-      ? await readConfigFile(config, warn, resolveOptions)
-      : await resolveConfig(seeds.join('\n'), (line) => `seeds[${line - 1}]`, warn, resolveOptions);
-  const file = valueOrThrow(read, 'INVALID_CONFIG');
-  for (const line of file.warnings) warn(line);
-  return file;
+      ? await readConfigFile(config, resolveOptions)
+      : await resolveConfig(seeds.join('\n'), (line) => `seeds[${line - 1}]`, resolveOptions);
+  return valueOrThrow(read, 'INVALID_CONFIG');
 }
 
 /**
- * Resolves endpoints and removes duplicates.
+ * Looks up each name once, because the node resolves it again while it runs.
+ * @param ownIp the IP for ports without a host.
+ */
+export async function resolveContacts(
+  named: readonly Endpoint[],
+  ownIp: string,
+  { resolveOptions }: Machine,
+): Promise<readonly Contact[]> {
+  const resolve = async ({ host = ownIp, port }: Endpoint): Promise<Contact> => {
+    const found = await ipsOf(host, resolveOptions);
+    const ips = found.ok ? found.value : [];
+    const isIp = parseIp(host) !== undefined || /^[\d.]+$/.test(host);
+    return isIp && ips[0] !== undefined ? { ip: dialable(ips[0]), port } : { host, port, ips };
+  };
+  const found = await Promise.all(named.map(resolve));
+  return [...new Map(found.map((contact) => [JSON.stringify(contact), contact])).values()];
+}
+
+const dialable = (ip: string) => (isWildcardIp(ip) ? '127.0.0.1' : ip);
+
+/**
+ * Resolves endpoints that must be known at the start, and removes duplicates.
  *
  * @param flag the flag to name in errors.
  * @param ownIp the IP for ports without a host.
@@ -51,22 +78,20 @@ export async function resolveEndpoints(
   machine: Machine,
 ): Promise<readonly Address[]> {
   const warn = (line: string): void => machine.warn(`${flag}: ${line}`);
-  const family = ownIp.includes(':') && !isWildcardIp(ownIp) ? 6 : 4;
   const resolve = async ({ host = ownIp, port }: Endpoint): Promise<Address> => {
-    const found = await resolveHost(host, { family, onRetry: warn, ...machine.resolveOptions });
+    const found = await resolveHost(host, dialable(ownIp), warn, machine.resolveOptions);
     if (!found.ok) throw new StartError('UNKNOWN_HOST', `${flag}: ${found.error}; give its IP`);
-    const { ip, warning } = found.value;
-    if (warning !== undefined) warn(warning);
-    return { ip: isWildcardIp(ip) ? '127.0.0.1' : ip, port };
+    return { ip: dialable(found.value), port };
   };
   const found = await Promise.all(named.map(resolve));
   return [...new Map(found.map((address) => [formatAddress(address), address])).values()];
 }
 
 export interface ConfigFile {
+  /** The address of each seed that has one now. */
   readonly seeds: readonly Address[];
-  /** Includes seeds whose host name is unknown. */
-  readonly seedCount: number;
+  /** One for each seed, also if its host name does not resolve yet. */
+  readonly contacts: readonly Contact[];
   readonly warnings: readonly string[];
 }
 
@@ -76,20 +101,14 @@ const configUse: FileUse = {
   createHint: 'create one with the IP:port of each seed on a line',
 };
 
-/**
- * Reads a config file and resolves its host names. A node can start without some seeds, such as
- * stopped containers, if it knows more than half of them. The error is one line. Never throws.
- *
- * @param warn receives a line before a name is retried.
- */
+/** Reads a config file and looks up its host names once. The error is one line. Never throws. */
 export async function readConfigFile(
   path: string,
-  warn: (line: string) => void,
-  resolveOptions: Partial<ResolveOptions> = {},
+  resolveOptions: ResolveOptions = {},
 ): Promise<Result<ConfigFile, string>> {
   const text = readTextFile(path, configUse);
   if (!text.ok) return text;
-  return resolveConfig(text.value, (line) => `${path}:${line}`, warn, resolveOptions);
+  return resolveConfig(text.value, (line) => `${path}:${line}`, resolveOptions);
 }
 
 /** Names a line of the config in messages. */
@@ -98,46 +117,37 @@ type PlaceOf = (line: number) => string;
 async function resolveConfig(
   text: string,
   placeOf: PlaceOf,
-  warn: (line: string) => void,
-  resolveOptions: Partial<ResolveOptions>,
+  resolveOptions: ResolveOptions,
 ): Promise<Result<ConfigFile, string>> {
   const config = parseConfig(text);
   if (!config.ok)
     return failure(firstWithCount(config.error.map((problem) => describe(placeOf, problem))));
   const warnings = config.value.warnings.map((warning) => describe(placeOf, warning));
-  const seeds = new Map<string, ConfigSeed & Address>();
-  const unknown: string[] = [];
+  const firstLines = new Map<string, ConfigSeed>();
+  const contacts: Contact[] = [];
   const resolved = config.value.seeds.map(async (seed) => {
-    const onRetry = (line: string): void => warn(`${placeOf(seed.line)}: ${line}`);
-    return { seed, found: await resolveHost(seed.host, { family: 0, onRetry, ...resolveOptions }) };
+    return { seed, found: await ipsOf(seed.host, resolveOptions) };
   });
   for (const { seed, found } of await Promise.all(resolved)) {
     const { host, port, line } = seed;
-    if (!found.ok) {
-      unknown.push(`${placeOf(line)}: ${found.error}`);
-      continue;
-    }
-    const { ip, warning } = found.value;
-    if (warning !== undefined) warnings.push(`${placeOf(line)}: ${warning}`);
-    const id = formatAddress({ ip, port });
-    const first = seeds.get(id);
-    if (first === undefined) seeds.set(id, { ...seed, ip });
-    else {
+    const ips = found.ok ? usableIps(found.value) : [];
+    const contact = parseIp(host) === undefined ? { host, port, ips } : { ip: host, port };
+    const warning = found.ok
+      ? (severalIpsWarning(host, ips) ?? loopbackWarning(host, ips))
+      : `no IP of ${host} is known (${found.error}): continuing without this seed until it has one`;
+    if (warning !== undefined && 'host' in contact) warnings.push(`${placeOf(line)}: ${warning}`);
+    const [id = `${host}:${port}`] = addressesOf(contact).map(formatAddress);
+    const first = firstLines.get(id);
+    if (first === undefined) {
+      firstLines.set(id, seed);
+      contacts.push(contact);
+    } else {
       const problem = { line, text: `${host}:${port}`, fix: duplicateFix(first) };
       warnings.push(describe(placeOf, { code: 'duplicate', ...problem }));
     }
   }
-  if (unknown.length >= config.value.seeds.length / 2) {
-    return failure(
-      firstWithCount(unknown.map((line) => `${line}: start that host, or write its IP`)),
-    );
-  }
-  warnings.push(...unknown.map((line) => `${line}: continuing without this seed`));
-  return success({
-    seeds: [...seeds.values()].map(({ ip, port }) => ({ ip, port })),
-    seedCount: seeds.size + unknown.length,
-    warnings,
-  });
+  const seeds = contacts.flatMap((contact) => addressesOf(contact).slice(0, 1));
+  return success({ seeds, contacts, warnings });
 }
 
 function firstWithCount([first = '', ...more]: readonly string[]): string {

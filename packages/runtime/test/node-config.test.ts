@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIMITS } from '@hearsay/common/limits';
+import { failure, success } from '@hearsay/common/result';
 import { describe, expect, test } from 'vitest';
 import { readConfigFile } from '../src/node-config.js';
 import { scratchFolder } from './scratch.js';
 
-/** Fails if a name has to be retried. */
-const read = (path: string) => readConfigFile(path, (line) => expect.fail(line));
+const read = (path: string) => readConfigFile(path);
 
 async function errorOf(path: string): Promise<string> {
   const config = await read(path);
@@ -31,7 +31,10 @@ describe('a config file', () => {
           { ip: '127.0.0.1', port: 5001 },
           { ip: '127.0.0.1', port: 5002 },
         ],
-        seedCount: 2,
+        contacts: [
+          { ip: '127.0.0.1', port: 5001 },
+          { ip: '127.0.0.1', port: 5002 },
+        ],
         warnings: [
           `${path}:2: "127.0.0.1:5001" is a duplicate: ` +
             'it is already in line 1 and is used only once; remove one of them',
@@ -83,7 +86,7 @@ describe('a config file', () => {
     const seeds = [{ ip: '127.0.0.1', port: 5001 }];
     expect(await read(writeConfigText(whole))).toEqual({
       ok: true,
-      value: { seeds, seedCount: 1, warnings: [] },
+      value: { seeds, contacts: seeds, warnings: [] },
     });
   });
 
@@ -106,20 +109,20 @@ describe('host names in a config file', () => {
     alias: ['10.0.0.1'],
   };
   const resolving = {
-    retryForMs: 0,
-    lookup: async (host: string) => {
-      const found = known[host];
-      if (found === undefined) throw Object.assign(new Error(), { code: 'ENOTFOUND' });
-      return found.map((address) => ({ address, family: 4 }));
-    },
+    lookup: async (host: string) => (known[host] ? success(known[host]) : failure('ENOTFOUND')),
   };
-  const resolved = (path: string) => readConfigFile(path, (line) => expect.fail(line), resolving);
+  const resolved = (path: string) => readConfigFile(path, resolving);
 
   test('are resolved to IPs', async () => {
     const config = await resolved(writeConfigText('seed1:5001\nseed2:5001\n127.0.0.1:5001\n'));
     const ips = ['10.0.0.1', '10.0.0.2', '127.0.0.1'];
     const seeds = ips.map((ip) => ({ ip, port: 5001 }));
-    expect(config).toEqual({ ok: true, value: { seeds, seedCount: 3, warnings: [] } });
+    const contacts = [
+      { host: 'seed1', port: 5001, ips: ['10.0.0.1'] },
+      { host: 'seed2', port: 5001, ips: ['10.0.0.2'] },
+      seeds[2],
+    ];
+    expect(config).toEqual({ ok: true, value: { seeds, contacts, warnings: [] } });
   });
 
   test('of the same host and port are one seed, with a warning', async () => {
@@ -130,25 +133,23 @@ describe('host names in a config file', () => {
     ];
     expect(await resolved(path)).toEqual({
       ok: true,
-      value: { seeds: [{ ip: '10.0.0.1', port: 5001 }], seedCount: 1, warnings },
+      value: {
+        seeds: [{ ip: '10.0.0.1', port: 5001 }],
+        contacts: [{ host: 'seed1', port: 5001, ips: ['10.0.0.1'] }],
+        warnings,
+      },
     });
   });
 
-  test('that are unknown are skipped if more than half of the seeds are known', async () => {
-    const path = writeConfigText('seed1:5001\nseed3:5001\nseed2:5001\n');
+  test('that do not resolve yet count as seeds, with a warning', async () => {
+    const path = writeConfigText('seed1:5001\nseed3:5001\n');
     const unknown = `${path}:2: no IP of seed3 is known (ENOTFOUND)`;
     expect(await resolved(path)).toMatchObject({
       value: {
-        seeds: { length: 2 },
-        seedCount: 3,
-        warnings: [`${unknown}: continuing without this seed`],
+        seeds: { length: 1 },
+        contacts: [{ host: 'seed1' }, { host: 'seed3', port: 5001, ips: [] }],
+        warnings: [`${unknown}: continuing without this seed until it has one`],
       },
-    });
-    expect(await resolved(writeConfigText('seed1:5001\nseed3:5001\n'))).toMatchObject({
-      ok: false,
-      error: expect.stringMatching(
-        /:2: no IP of seed3 is known \(ENOTFOUND\): start that host, or write its IP$/,
-      ),
     });
   });
 });

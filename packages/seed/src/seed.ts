@@ -19,9 +19,11 @@ import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Connection } from '@hearsay/common/node/connections';
+import { addressesOf, type Contact } from '@hearsay/common/node/host-name';
 import type { Runtime } from '@hearsay/common/node/runtime';
+import { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { StartFacts } from '@hearsay/common/options/node-options';
+import { closedBy, type StartFacts } from '@hearsay/common/options/node-options';
 import { decode, encode, encodeLivenessReply } from '@hearsay/common/protocol/codec';
 import {
   type DeadNodeMessage,
@@ -32,7 +34,7 @@ import { isNumberedRegistration, toNumberedList } from '@hearsay/common/protocol
 import { isGreeting } from '@hearsay/common/protocol/voting-message';
 import type { Random } from '@hearsay/common/random';
 import { TokenBucket } from '@hearsay/common/token-bucket';
-import { Membership } from './membership/membership.js';
+import { Membership, type SeedContext } from './membership/membership.js';
 import { classicListText } from './membership/peer-list.js';
 import type { RegisteredPeer } from './membership/registered-peer.js';
 import { type SeedSettings, seedDefaults } from './settings.js';
@@ -48,7 +50,7 @@ export interface SeedOptions {
   /** The address that other nodes use. */
   readonly self: Address;
   /** The seeds of config.txt. May include this one. */
-  readonly seeds: readonly Address[];
+  readonly seeds: readonly Contact[];
   /** Those that differ from the defaults. */
   readonly settings: Partial<SeedSettings>;
   /** Peers known before a restart. They are listed again after they have answered. */
@@ -67,14 +69,18 @@ export interface SeedOptions {
  * @param started what the first record says about the process and its files.
  */
 export function startSeed(options: SeedOptions, started: StartFacts<'seed-started'>): Seed {
-  const { config, trustReports, probeIntervalMs } = { ...seedDefaults, ...options.settings };
+  const settings = { ...seedDefaults, ...options.settings };
+  const { config, trustReports, probeIntervalMs, network } = settings;
+  const closing = closedBy(settings);
   options.runtime.record({
     event: 'seed-started',
     config,
-    seeds: options.seeds.map(formatAddress),
+    seeds: options.seeds.flatMap(addressesOf).map(formatAddress),
     trustReports: String(trustReports),
     probeIntervalMs,
     ...(options.majority && { decide: 'majority' }),
+    ...(closing && { closedBy: closing }),
+    ...(network !== undefined && { network }),
     ...started,
   });
   return new Seed(options);
@@ -90,6 +96,7 @@ interface Registration {
 export class Seed extends BaseNode {
   readonly voting: Voting | undefined;
   private readonly settings: SeedSettings;
+  private readonly context: SeedContext;
   private readonly membership: Membership;
   private readonly store: StoreWriter | undefined;
   private readonly statusTimer: Timer;
@@ -106,8 +113,13 @@ export class Seed extends BaseNode {
     const { timers, connections, lookups, log } = this;
     const node = { runtime, timers, connections, lookups, log, random, limits, self };
     this.store = options.store && new StoreWriter(node, options.store);
-    const otherSeeds = seeds.filter((seed) => !sameAddress(seed, self));
-    const context = { ...node, otherSeeds, store: this.store, settings: this.settings };
+    const others = seeds.filter((seed) => !addressesOf(seed).some((one) => sameAddress(one, self)));
+    // This seed is part of the list, so that no other line can take its address.
+    const otherSeeds = SeedAddress.allOf(node, [self, ...others]).slice(1);
+    const { store, settings } = this;
+    const isClosed = closedBy(settings) !== undefined;
+    const context = { ...node, otherSeeds, isClosed, store, settings };
+    this.context = context;
     const secret = options.secret ?? String(random.fraction());
     const voter = majority && new MajorityMembership(context, secret, majority);
     this.membership = voter ?? new Membership(context, secret);
@@ -188,7 +200,9 @@ export class Seed extends BaseNode {
     text: string,
     existing?: Registration,
   ): void {
-    const { from, fingerprint } = connection;
+    const { self, otherSeeds, isClosed } = this.context;
+    const { from } = connection;
+    const fingerprint = isClosed ? undefined : connection.fingerprint;
     if (existing?.listRate.take(this.runtime.monotonicMs()) === false)
       return this.log.recordDropped('too many requests', text, from);
     const address = addressOfSender(connection, message.peer);
@@ -204,8 +218,7 @@ export class Seed extends BaseNode {
     };
     if (existing !== undefined && existing.peer.id !== id)
       return refuse(`this connection belongs to ${existing.peer.id}`);
-    const { self, seeds } = this.options;
-    if ([self, ...seeds].some((seed) => sameAddress(seed, address)))
+    if (sameAddress(self, address) || otherSeeds.some((seed) => seed.isAt(address)))
       return refuse('the address of a seed');
     if (this.store?.isFailing && this.store.data.get('peer', id) === undefined)
       return refuseUnsaved(existing?.peer);

@@ -1,72 +1,101 @@
 /** Finds the nodes that the options of a peer name, and the address on which the peer listens. */
 import { type Address, formatAddress, isLoopbackIp, sameAddress } from '@hearsay/common/address';
+import { addressesOf, type Contact, usableIps } from '@hearsay/common/node/host-name';
+import { loopbackWarning, retryLookups } from '@hearsay/runtime/host-names';
 import type { Machine } from '@hearsay/runtime/machine';
-import { readSeeds, resolveEndpoints, type SeedSource } from '@hearsay/runtime/node-config';
+import {
+  readSeeds,
+  resolveContacts,
+  resolveEndpoints,
+  type SeedSource,
+} from '@hearsay/runtime/node-config';
 import { StartError } from '@hearsay/runtime/start-error';
 import { type PeerValues, usesSeeds } from '../settings/options.js';
+import { chooseIp } from './listening-ip.js';
 
 /** The nodes that the options name. */
 interface Contacts {
   /** Undefined in a network without seeds. */
-  readonly seeds: readonly Address[] | undefined;
-  readonly seedCount: number | undefined;
+  readonly seeds: readonly Contact[] | undefined;
   readonly neighbors: readonly Address[];
-  readonly connect: readonly Address[];
+  readonly connect: readonly Contact[];
 }
 
 /** Throws a {@link StartError}. */
 export async function locatePeer(
   values: PeerValues & SeedSource,
   machine: Machine,
-  skipsSelf: boolean,
 ): Promise<{ listen: Address; contacts: Contacts }> {
-  const named = await findContacts(values, machine);
-  const listen = { ip: await chooseIp(values, named, machine), port: values.port };
-  const isOther = (one: Address) => !isSame(listen, one) && !isSame(values.advertise, one);
-  const contacts = skipsSelf ? { ...named, connect: named.connect.filter(isOther) } : named;
+  const { host, advertise, port } = values;
+  const ownIp = advertise?.ip ?? host;
+  const neighbors = await resolveEndpoints('--neighbors', values.neighbors, ownIp, machine);
+  const attempt = async () => {
+    const connect = await resolveContacts(values.connect, ownIp, machine);
+    const config = usesSeeds(values) ? await readSeeds(values, machine) : undefined;
+    const all = [...(config?.contacts ?? []), ...neighbors, ...connect];
+    return { connect, config, choice: await chooseIp(values, all, machine) };
+  };
+  const { connect, config, choice } = await retryLookups(
+    attempt,
+    (result) => result.choice.awaited,
+    machine.warn,
+    machine.resolveOptions,
+  );
+  if (choice.ip === undefined) throw new StartError('INVALID_OPTION', choice.doubt);
+  const listen = { ip: choice.ip, port };
+  const others = connect.flatMap((one) => withoutSelf(one, listen, advertise));
+  const contacts = { seeds: config?.contacts, neighbors, connect: others };
+  const warnings = [
+    ...(config?.warnings ?? []),
+    choice.doubt,
+    ...reachWarnings(values, listen, contacts),
+  ];
+  for (const line of warnings) if (line !== undefined) machine.warn(line);
   refuseOwnAddress(values, contacts, listen);
   return { listen, contacts };
 }
 
-async function findContacts(values: PeerValues & SeedSource, machine: Machine): Promise<Contacts> {
-  const ownIp = values.advertise?.ip ?? values.host;
-  const neighbors = await resolveEndpoints('--neighbors', values.neighbors, ownIp, machine);
-  const connect = await resolveEndpoints('--connect', values.connect, ownIp, machine);
-  const config = usesSeeds(values) ? await readSeeds(values, machine) : undefined;
-  return { seeds: config?.seeds, seedCount: config?.seedCount, neighbors, connect };
+/** All peers can have the same `--connect`. A name keeps only the IPs that this peer can dial. */
+function withoutSelf(contact: Contact, listen: Address, advertise: Address | undefined): Contact[] {
+  if ('ip' in contact)
+    return isSame(listen, contact) || isSame(advertise, contact) ? [] : [contact];
+  return [{ ...contact, ips: usableIps(contact.ips, (advertise ?? listen).ip) }];
 }
 
-/** The IP to listen on. Warns if other nodes cannot connect to it. */
-async function chooseIp(
-  { host, advertise }: PeerValues,
+/** Says why other nodes may be unable to connect to this peer. */
+function reachWarnings(
+  { advertise }: PeerValues,
+  { ip: host }: Address,
   { seeds, neighbors, connect }: Contacts,
-  { warn, ipToward }: Machine,
-): Promise<string> {
+): (string | undefined)[] {
+  const warnings = connect.map((one) => {
+    const warning =
+      'ip' in one || !isLoopbackIp(host) ? undefined : loopbackWarning(one.host, one.ips);
+    return warning && `--connect: ${warning}`;
+  });
   if (advertise !== undefined && !isReachable(host, advertise.ip)) {
-    warn(
+    warnings.push(
       `${formatAddress(advertise)} cannot be reached if the peer listens on ${host}: ` +
         'one is IPv4 and the other IPv6; --host :: accepts both',
     );
   }
-  const known = [...(seeds ?? []), ...neighbors, ...connect];
-  const remote = known.some(({ ip }) => isLoopbackIp(ip)) ? undefined : known[0];
-  if (remote === undefined || !isLoopbackIp(host)) return host;
-  const chosen = await ipToward?.(remote);
-  if (chosen === undefined && advertise === undefined) {
-    warn(
-      `${seeds ? 'the seeds' : 'the others'} are on other machines, which cannot reach ` +
-        `${host}: set --host to the IP of this machine`,
+  const all = [...(seeds ?? []), ...neighbors, ...connect];
+  const known = all.flatMap(addressesOf);
+  const areRemote = all.length > 0 && !known.some(({ ip }) => isLoopbackIp(ip));
+  if (areRemote && isLoopbackIp(host) && advertise === undefined) {
+    warnings.push(
+      `${seeds ? 'the seeds' : 'the others'} ${known.length > 0 ? 'are' : 'may be'} on other ` +
+        `machines, which cannot reach ${host}: set --host to the IP of this machine`,
     );
   }
-  return chosen ?? host;
+  return warnings;
 }
 
 /** Throws if the peer would connect to itself. */
 function refuseOwnAddress({ config, advertise }: PeerValues, contacts: Contacts, listen: Address) {
   const others = [
-    { addresses: contacts.seeds ?? [], what: `a seed in ${config}` },
+    { addresses: contacts.seeds?.flatMap(addressesOf) ?? [], what: `a seed in ${config}` },
     { addresses: contacts.neighbors, what: 'one of the --neighbors' },
-    { addresses: contacts.connect, what: 'a --connect peer' },
   ];
   for (const { addresses, what } of others) {
     const own = [listen, advertise].find((one) => addresses.some((other) => isSame(one, other)));

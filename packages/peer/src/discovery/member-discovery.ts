@@ -10,19 +10,22 @@ import {
   type NodeId,
   parseNodeIds,
 } from '@hearsay/common/address';
+import type { Contact } from '@hearsay/common/node/host-name';
 import { OneShotRequest, type OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { PeerContext } from '../context.js';
 import type { Discovery, DiscoveryEvents } from '../neighbors/discovery.js';
+import { IslandBridges } from './island-bridges.js';
+import { JoinAddresses } from './join-addresses.js';
 
 export class MemberDiscovery implements Discovery {
   readonly canRefresh = true;
   readonly registeredSeeds: readonly NodeId[] = [];
   readonly fixedIds: readonly NodeId[];
-  private readonly members: readonly NodeId[];
-  /** Peers that the user named. */
-  private readonly permanentIds: ReadonlySet<NodeId>;
+  private readonly members: JoinAddresses;
+  private readonly bridges: IslandBridges;
+  private readonly bridgeTimer: Timer;
   private readonly known: Set<NodeId>;
   private readonly retryTimer: Timer;
   private readonly earlyRetryTimer: Timer;
@@ -37,25 +40,38 @@ export class MemberDiscovery implements Discovery {
     private readonly context: PeerContext,
     private readonly events: DiscoveryEvents,
     fixedNeighbors: readonly Address[],
-    members: readonly Address[],
+    members: readonly Contact[],
   ) {
     const { timers } = context;
-    this.members = members.map(formatAddress);
+    this.members = new JoinAddresses(context, members, {
+      neighborIds: () => events.neighborIds(),
+      resolved: (added) => this.resolved(added),
+      removed: (id) => {
+        this.reportDead(id);
+        this.bridges.forget(id);
+      },
+    });
+    this.bridges = new IslandBridges(context, events);
+    this.bridgeTimer = timers.create(() => this.bridges.build(this.members.idsByName));
     // A member must first be asked for its neighbors. Otherwise all new peers would connect to it
     // alone.
     this.known = new Set(fixedNeighbors.map(formatAddress));
     this.fixedIds = [...this.known];
-    this.permanentIds = new Set([...this.known, ...this.members]);
     this.retryTimer = timers.create(() => this.retry());
     this.earlyRetryTimer = timers.create(() => this.requestPeers());
   }
 
   start(): void {
+    this.members.start();
     this.retry();
   }
 
   get knownPeers(): readonly NodeId[] {
     return [...this.known];
+  }
+
+  get contacts() {
+    return { ids: [...this.fixedIds, ...this.members.ids], isAnswered: this.members.isAnswered };
   }
 
   get isJoining(): boolean {
@@ -67,14 +83,17 @@ export class MemberDiscovery implements Discovery {
   }
 
   describe(): string[] {
-    if (this.permanentIds.size === 0) return ['no seeds: others join through this peer'];
-    const how = this.members.length > 0 ? 'joined through' : 'fixed neighbors';
-    return [`no seeds: ${how} ${[...this.permanentIds].join(' ')}`];
+    const members = this.members.describe();
+    const named = new Set([...this.fixedIds, ...members]);
+    if (named.size === 0) return ['no seeds: others join through this peer'];
+    const how = members.length > 0 ? 'joined through' : 'fixed neighbors';
+    return [`no seeds: ${how} ${[...named].join(' ')}`];
   }
 
   setNeedsPeers(needsPeers: boolean): void {
     if (needsPeers === this.needsPeers) return;
     this.needsPeers = needsPeers;
+    this.members.setNeedsPeers(needsPeers);
     this.schedule();
   }
 
@@ -87,21 +106,35 @@ export class MemberDiscovery implements Discovery {
 
   /** There are no seeds to notify; the peer is only removed from the list. */
   reportDead(deadPeer: NodeId): void {
-    if (!this.permanentIds.has(deadPeer)) this.known.delete(deadPeer);
+    if (!this.isNamedByUser(deadPeer)) this.known.delete(deadPeer);
   }
 
   leave(): void {
     this.retryTimer.clear();
     this.earlyRetryTimer.clear();
+    this.bridgeTimer.clear();
+    this.members.stop();
     this.request?.cancel();
   }
 
+  private isNamedByUser(id: NodeId): boolean {
+    return this.fixedIds.includes(id) || this.members.ids.includes(id);
+  }
+
+  private resolved(added: readonly NodeId[]): void {
+    if (added.length > 0 && this.needsPeers) this.requestPeers();
+    // The last bridge needs an interval or two to become a neighbor.
+    if (!this.bridgeTimer.isSet)
+      this.bridgeTimer.after(2 * this.context.settings.livenessIntervalMs);
+  }
+
   private requestPeers(): void {
-    if (this.members.length === 0 || this.request !== undefined) return;
+    const members = this.members.ids;
+    if (members.length === 0 || this.request !== undefined) return;
     const { random, self, runtime, limits } = this.context;
     this.askedAtMs = runtime.monotonicMs();
-    const isFirst = this.members.every((id) => !this.known.has(id));
-    const [chosen] = random.shuffle(isFirst ? this.members : [...this.members, ...this.known]);
+    const isFirst = members.every((id) => !this.known.has(id));
+    const [chosen] = random.shuffle(isFirst ? members : [...members, ...this.known]);
     const id = chosen as NodeId;
     const request = {
       to: addressOf(id),
@@ -128,6 +161,7 @@ export class MemberDiscovery implements Discovery {
       return;
     }
     this.wasUnanswered = false;
+    if (this.known.size === 0) this.bridges.markJoined(from);
     const peers = list.filter((id) => id !== selfId);
     const newIds = [from, ...peers].filter((id) => id !== selfId && !this.known.has(id));
     if (newIds.length === 0) return;
@@ -144,7 +178,7 @@ export class MemberDiscovery implements Discovery {
   /** Forgets the peers that were named first, because these are the most likely to be gone. */
   private forgetOldest(count: number): void {
     const neighbors = new Set(this.events.neighborIds());
-    const others = [...this.known].filter((id) => !this.permanentIds.has(id) && !neighbors.has(id));
+    const others = [...this.known].filter((id) => !this.isNamedByUser(id) && !neighbors.has(id));
     for (const id of others.slice(0, Math.max(0, count))) this.known.delete(id);
   }
 

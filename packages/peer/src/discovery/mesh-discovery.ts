@@ -4,10 +4,12 @@
  * after a partition.
  *
  * Former neighbors are tried again as long as they are known. Peers that were only named by others
- * are removed after a while, because anyone can name peers that do not exist.
+ * are removed after a while, because anyone can name peers that do not exist. A peer is also removed
+ * when it is no longer a neighbor, and its address has left the name in `--connect`.
  */
-import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
+import type { NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
+import type { Contact } from '@hearsay/common/node/host-name';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { Message } from '@hearsay/common/protocol/message';
@@ -15,6 +17,7 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import type { Discovery, DiscoveryEvents } from '../neighbors/discovery.js';
 import type { Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
+import { JoinAddresses } from './join-addresses.js';
 
 const extensionName = 'members';
 
@@ -34,6 +37,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   readonly canRefresh = true;
   readonly extension: ProtocolExtension = this;
   readonly registeredSeeds: readonly NodeId[] = [];
+  readonly contacts: JoinAddresses;
   /** Oldest first. */
   private readonly known = new Map<NodeId, KnownMember>();
   private readonly listRates = new Map<Neighbor, PeerListRates>();
@@ -45,15 +49,24 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   constructor(
     private readonly context: PeerContext,
     private readonly events: DiscoveryEvents,
-    private readonly members: readonly Address[],
+    members: readonly Contact[],
   ) {
+    this.contacts = new JoinAddresses(context, members, {
+      neighborIds: () => events.neighborIds(),
+      resolved: (added) => {
+        for (const id of this.contacts.ids) this.addMember(id, true);
+        if (added.length > 0) events.namedByNeighbor(added);
+      },
+      removed: (id) => this.forgetAddress(id),
+    });
     this.backoff = new Backoff(context.limits.refreshFirstMs, Number.POSITIVE_INFINITY);
     this.retryTimer = context.timers.create((nowMs) => this.refresh(nowMs));
     const found = context.knownKeys.ids;
-    for (const id of [...members.map(formatAddress), ...found]) this.addMember(id, true);
+    for (const id of [...this.contacts.ids, ...found]) this.addMember(id, true);
   }
 
   start(): void {
+    this.contacts.start();
     this.refresh(this.context.runtime.monotonicMs());
   }
 
@@ -67,9 +80,15 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
   }
 
   describe(): string[] {
-    const members = this.members.map(formatAddress).join(' ');
+    const members = this.contacts.describe().join(' ');
     const how = members === '' ? 'others join through this peer' : `joined through ${members}`;
     return [`no seeds: a full mesh; ${how}`];
+  }
+
+  /** A missing member may have moved. */
+  setNeedsPeers(isMissing: boolean): void {
+    const [neighbor] = this.events.neighborIds();
+    this.contacts.setNeedsPeers(isMissing || neighbor === undefined);
   }
 
   refreshSoon(peerId?: NodeId): void {
@@ -78,6 +97,7 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
 
   leave(): void {
     this.retryTimer.clear();
+    this.contacts.stop();
   }
 
   addressVerified(id: NodeId): void {

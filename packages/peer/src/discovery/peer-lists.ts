@@ -23,9 +23,9 @@ export class ReceivedPeerList {
 
   constructor(
     private readonly context: PeerContext,
-    private readonly seed: NodeId,
+    private readonly seed: { readonly id: NodeId },
   ) {
-    this.log = new PeerListLog(context, (peers) => ({ event: 'list', peers, from: seed }));
+    this.log = new PeerListLog(context, (peers) => ({ event: 'list', peers, from: seed.id }));
   }
 
   /** Reads a whole list. False if the text is not a list. */
@@ -82,7 +82,7 @@ export class ReceivedPeerList {
     const rest = text.slice(beginning.length);
     if (/[^,]/.test(rest)) {
       const bytes = Buffer.byteLength(rest);
-      this.context.log.recordDropped('peer list too long', rest, this.seed, bytes);
+      this.context.log.recordDropped('peer list too long', rest, this.seed.id, bytes);
     }
     return ids;
   }

@@ -6,9 +6,10 @@
  *
  * Lists are accepted only as answers to a request.
  */
-import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
+import type { NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
+import type { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import { majorityExtension, noSeedExtension } from '@hearsay/common/protocol/message';
@@ -22,7 +23,6 @@ import type { SeedDiscovery } from './seed-discovery.js';
 export type RegistrationState = 'unused' | 'connecting' | 'registering' | 'registered' | 'retrying';
 
 export class Registration implements ConnectionHandler {
-  readonly seed: NodeId;
   state: RegistrationState = 'unused';
   kind: 'hearsay' | 'classic' | 'unknown' = 'unknown';
   /** The seed's last list. */
@@ -42,15 +42,21 @@ export class Registration implements ConnectionHandler {
 
   constructor(
     private readonly context: PeerContext,
-    readonly address: Address,
+    private readonly location: SeedAddress,
     private readonly discovery: SeedDiscovery,
   ) {
-    this.seed = formatAddress(address);
     this.backoff = new Backoff(context.limits.seedPauseMs, context.limits.seedPauseMsMax);
     this.answerTimer = context.timers.create(() => this.handleLoss('unanswered'));
     this.retryTimer = context.timers.create(() => this.dial());
     this.sendTimer = context.timers.create(() => this.sendPending());
-    this.peerList = new ReceivedPeerList(context, this.seed);
+    this.peerList = new ReceivedPeerList(context, location);
+    location.onMoved = () => {
+      if (this.connection !== undefined) this.handleLoss('closed');
+    };
+  }
+
+  get seed(): NodeId {
+    return this.location.id;
   }
 
   /** Whether the peer is registered here, or is registering and has not failed before. */
@@ -179,14 +185,18 @@ export class Registration implements ConnectionHandler {
 
   private dial(): void {
     this.state = 'connecting';
-    this.connection = this.context.connections.dial(this.address, this);
+    this.location.locate((address) => {
+      if (address === undefined) this.handleLoss(undefined);
+      else this.connection = this.context.connections.dial(address, this);
+    });
   }
 
-  private handleLoss(reason: SeedLoss): void {
+  private handleLoss(reason: SeedLoss | undefined): void {
     const { runtime, random, limits, connections } = this.context;
     const nowMs = runtime.monotonicMs();
-    if (this.state === 'registering' && reason === 'closed') {
-      checkHangUp(this.context, this.address, () => {
+    const { address } = this.location;
+    if (this.state === 'registering' && reason === 'closed' && address !== undefined) {
+      checkHangUp(this.context, address, () => {
         this.hangUps += 1;
       });
     }
@@ -201,6 +211,7 @@ export class Registration implements ConnectionHandler {
     const retryMs = Math.round(random.jitter(this.backoff.next()));
     this.state = 'retrying';
     this.hasFailed = true;
+    this.location.failed();
     this.retryTimer.set(nowMs + retryMs);
     this.discovery.registrationLost(this, reason, retryMs);
   }

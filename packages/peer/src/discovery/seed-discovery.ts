@@ -3,8 +3,10 @@
  * one fails, it is replaced by another, and retried with growing pauses. The merged lists of the
  * seeds are the known peers (A4).
  */
-import { type Address, addressOf, type NodeId } from '@hearsay/common/address';
+import { addressOf, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
+import type { Contact } from '@hearsay/common/node/host-name';
+import { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import { deadReport } from '@hearsay/common/protocol/message';
@@ -38,16 +40,14 @@ export class SeedDiscovery implements Discovery {
   /** Dead peers found while no seed was reachable. */
   private unreportedDead: NodeId[] = [];
 
-  /** @param seedCount seeds in the config; more than `seeds` if some addresses are unknown. */
   constructor(
     private readonly context: PeerContext,
     private readonly events: DiscoveryEvents,
-    seeds: readonly Address[],
-    seedCount = seeds.length,
+    seeds: readonly Contact[],
   ) {
-    this.needed = Math.floor(seedCount / 2) + 1;
+    this.needed = Math.floor(seeds.length / 2) + 1;
     this.registrations = context.random
-      .shuffle(seeds)
+      .shuffle(SeedAddress.allOf(context, seeds))
       .map((seed) => new Registration(context, seed, this));
     this.backoff = new Backoff(context.limits.refreshFirstMs, context.limits.refreshFewMs);
     this.refreshTimer = context.timers.create((nowMs) => this.refreshAll(nowMs));
@@ -148,11 +148,11 @@ export class SeedDiscovery implements Discovery {
     this.events.majorityOffered();
   }
 
-  /** A seed did not answer, or its connection has closed. */
-  registrationLost({ seed }: Registration, reason: SeedLoss, retryMs: number): void {
+  /** @param reason undefined if the seed's name has no address, which is logged elsewhere. */
+  registrationLost({ seed }: Registration, reason: SeedLoss | undefined, retryMs: number): void {
     // The seeds close the connection of a leaving peer.
     if (this.hasLeft) return;
-    this.context.runtime.record({ event: 'seed-lost', seed, reason, retryMs });
+    if (reason) this.context.runtime.record({ event: 'seed-lost', seed, reason, retryMs });
     const activeCount = this.registrations.filter(({ countsAsActive }) => countsAsActive).length;
     if (activeCount < this.needed) this.inState('unused')[0]?.start();
     this.checkMajority();

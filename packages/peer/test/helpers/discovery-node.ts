@@ -63,6 +63,11 @@ export class DiscoveryNode extends BaseNode {
       }),
       peerStore: undefined,
     };
+    const unresolved = Array.from({ length: seedCount - seeds.length }, (_, n) => ({
+      host: `seed${n}`,
+      port: 5001,
+      ips: [],
+    }));
     this.discovery = new SeedDiscovery(
       context,
       {
@@ -75,8 +80,7 @@ export class DiscoveryNode extends BaseNode {
         namedByNeighbor: () => {},
         majorityOffered: () => {},
       },
-      seeds.map(toAddress),
-      seedCount,
+      [...seeds.map(toAddress), ...unresolved],
     );
   }
 

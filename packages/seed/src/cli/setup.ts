@@ -3,21 +3,23 @@
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { join, resolve } from 'node:path';
-import { type Address, formatAddress, isWildcardIp, sameAddress } from '@hearsay/common/address';
+import { isWildcardIp } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
+import { closedBy } from '@hearsay/common/options/node-options';
 import { Random } from '@hearsay/common/random';
 import { keyFromSecret, signerOf } from '@hearsay/common/signatures';
 import { describeProblem, JournalFile, readJournal } from '@hearsay/runtime/files/journal-file';
 import { describeError } from '@hearsay/runtime/files/system-error';
 import { type Credentials, credentialsOf } from '@hearsay/runtime/keys/credentials';
 import { type Machine, processFacts } from '@hearsay/runtime/machine';
-import { readSeeds, type SeedSource } from '@hearsay/runtime/node-config';
+import type { SeedSource } from '@hearsay/runtime/node-config';
 import { credentialsFor } from '@hearsay/runtime/node-credentials';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
 import { type Seed, startSeed } from '../seed.js';
 import type { SeedSettings } from '../settings.js';
 import { parseSeedData, type SeedData, seedDataHeader } from '../store/seed-data.js';
+import { configEntriesFor, locateSeed } from './own-address.js';
 
 /** Throws a {@link StartError}. */
 export async function setUpSeed(
@@ -25,17 +27,10 @@ export async function setUpSeed(
   machine: Machine,
 ): Promise<NodeSetup<Seed>> {
   refuseConflicts(values);
-  const { seeds, seedCount } = await readSeeds(values, machine);
-  const listen = addressesToTry(seeds, values);
-  if (seeds.length > 0 && !listen.some((own) => configEntriesFor(seeds, own).length > 0)) {
-    const where = listen.map(formatAddress).join(', ');
-    const problem = `${where} is not in ${values.config}: add it there`;
-    if (values.decide === 'majority')
-      throw new StartError('INVALID_CONFIG', `${problem}, since only those seeds vote`);
-    machine.warn(`${problem}, or no peer will connect to it`);
-  }
+  const { listen, seeds } = await locateSeed(values, machine);
+  const isClosed = closedBy(values) !== undefined;
   let credentials = await credentialsFor(values, machine);
-  if (credentials !== undefined && values.key === undefined && values.dataDir === undefined) {
+  if (credentials && !isClosed && values.key === undefined && values.dataDir === undefined) {
     machine.warn(
       'using a new key; after a restart, peers that know this key will refuse the next one. ' +
         'Create a permanent key with `peer keygen`, and give it with --key and --cert',
@@ -53,7 +48,9 @@ export async function setUpSeed(
       if (values.dataDir === undefined) return;
       const path = resolve(join(values.dataDir, `seed_${port}.txt`));
       store = openDataFile(path, machine, (data) => {
-        if (values.key === undefined) credentials = keepKey(data, credentials, machine);
+        // In a closed network the TLS key may change, and the saved key only signs votes.
+        if (isClosed) keepKey(data, undefined, machine);
+        else if (values.key === undefined) credentials = keepKey(data, credentials, machine);
       });
     },
     close: () => store?.file.close(),
@@ -71,17 +68,18 @@ export async function setUpSeed(
     makeNode: (runtime, self) => {
       const random = new Random(machine.randomSeed());
       const secret = machine.secret();
-      const key = () => credentials?.privateKey ?? keyIn(store?.data) ?? newKey(machine);
+      const tlsKey = isClosed ? undefined : credentials?.privateKey;
+      const key = () => tlsKey ?? keyIn(store?.data) ?? newKey(machine);
       const majority =
         values.decide === 'majority'
-          ? { signer: signerOf(key()), seedCount: Math.max(1, seedCount) }
+          ? { signer: signerOf(key()), seedCount: Math.max(1, seeds.length) }
           : undefined;
       return startSeed(
         { runtime, random, self, seeds, settings: values, limits, secret, store, majority },
         {
           ...processFacts,
           ...(store && { dataFile: store.path }),
-          ...(credentials && { transport: values.transport, fingerprint: credentials.fingerprint }),
+          ...(credentials && { transport: 'tls', fingerprint: credentials.fingerprint }),
         },
       );
     },
@@ -169,33 +167,4 @@ function keyIn(data: SeedData | undefined): KeyObject | undefined {
 
 function newKey(machine: Machine): KeyObject {
   return keyFromSecret(machine.secret() + machine.secret());
-}
-
-/** Config entries with this address; for a wildcard address, those with its port. */
-function configEntriesFor(seeds: readonly Address[], own: Address): readonly Address[] {
-  return seeds.filter((seed) =>
-    isWildcardIp(own.ip) ? seed.port === own.port : sameAddress(seed, own),
-  );
-}
-
-/** Addresses to try: from the options, or else all config entries. */
-function addressesToTry(
-  configured: readonly Address[],
-  { host, port: portFlag, config }: SeedSettings,
-): readonly Address[] {
-  if (portFlag !== undefined) {
-    const entries = configured.filter(({ port: known }) => known === portFlag);
-    // Seeds on different machines often have the same port. This one uses the address it can bind.
-    if (host === undefined && entries.length > 0) return entries;
-    return [{ ip: host ?? '127.0.0.1', port: portFlag }];
-  }
-  if (host === undefined) return configured;
-  const ports = configured.filter((seed) => seed.ip === host || isWildcardIp(host));
-  if (ports.length === 0) {
-    throw new StartError(
-      'INVALID_OPTION',
-      `${config} has no entry with ${host}: add one, or give --port`,
-    );
-  }
-  return ports.map(({ port: at }) => ({ ip: host, port: at }));
 }

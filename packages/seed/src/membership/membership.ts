@@ -5,13 +5,15 @@
  * rare, so that a report usually comes first (A11). Messages in a peer's name do not delay them,
  * since such messages may be forged.
  *
- * With TLS, a peer is identified by the key that answers at its address. A registration with
- * another key is rejected, and the address is probed at once, because the peer may have a new key.
+ * In an open network with TLS, a peer is identified by the key that answers at its address. A
+ * registration with another key is rejected, and the address is probed at once, because the peer
+ * may have a new key.
  */
 
 import { type Address, formatAddress, formatEndpoint, formatIp } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { NodeContext } from '@hearsay/common/node/base-node';
+import type { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
 import type { PeerKind } from '@hearsay/common/protocol/voting-message';
 import type { RemovalReason, ReportRefusal } from '@hearsay/common/reasons';
@@ -25,7 +27,9 @@ import { ReportForwarder } from './report-forwarder.js';
 /** What the parts of one seed share. */
 export interface SeedContext extends NodeContext {
   /** The seeds of config.txt, without this one. */
-  readonly otherSeeds: readonly Address[];
+  readonly otherSeeds: readonly SeedAddress[];
+  /** Whether only members can connect. Then keys identify nothing, and a new key is accepted. */
+  readonly isClosed: boolean;
   readonly store: StoreWriter | undefined;
   readonly settings: SeedSettings;
 }
@@ -47,7 +51,8 @@ export class Membership {
     this.forwarders = context.otherSeeds.map((seed) => new ReportForwarder(context, seed));
     this.prober = new Prober<RegisteredPeer>(
       context,
-      (peer, outcome, fingerprint) => this.handleProbeOutcome(peer, outcome, fingerprint),
+      (peer, outcome, fingerprint) =>
+        this.handleProbeOutcome(peer, outcome, context.isClosed ? undefined : fingerprint),
       (peer) =>
         peer.accusations.length > 0 || this.bulkProbes.accusationAgainst(peer) !== undefined,
     );

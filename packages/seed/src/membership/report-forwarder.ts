@@ -7,9 +7,10 @@
  * further plain reports, spaced apart. The tag tells a Hearsay seed that answered too late not
  * to forward them. The connection stays open, because classic seeds loop on a closed one.
  */
-import { type Address, formatAddress, formatEndpoint } from '@hearsay/common/address';
+import { type Address, formatEndpoint } from '@hearsay/common/address';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
+import type { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
 import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
@@ -22,7 +23,7 @@ export class ReportForwarder implements ConnectionHandler {
 
   constructor(
     private readonly context: NodeContext,
-    private readonly address: Address,
+    private readonly seed: SeedAddress,
   ) {
     this.sendTimer = context.timers.create(() => this.sendNext());
   }
@@ -31,9 +32,7 @@ export class ReportForwarder implements ConnectionHandler {
   forward(report: DeadNodeMessage): void {
     if (this.pending.length >= this.context.limits.forwardsMax) return;
     this.pending.push(report);
-    if (this.connection === undefined)
-      this.connection = this.context.connections.dial(this.address, this);
-    else if (this.kind !== 'unknown' && !this.sendTimer.isSet) this.sendNext();
+    this.seed.locate((address) => this.deliver(address));
   }
 
   opened(): void {
@@ -50,9 +49,30 @@ export class ReportForwarder implements ConnectionHandler {
   }
 
   closed(): void {
+    this.seed.failed();
+    this.pending = [];
+    this.reset();
+  }
+
+  private deliver(address: Address | undefined): void {
+    const { connections } = this.context;
+    // The connection to a seed that has moved may still look open.
+    if (this.connection !== undefined && address && !this.seed.isAt(this.connection.remote)) {
+      connections.close(this.connection);
+      this.reset();
+    }
+    if (this.connection !== undefined) {
+      if (this.kind !== 'unknown' && !this.sendTimer.isSet) this.sendNext();
+    } else if (address === undefined) {
+      this.pending = [];
+    } else {
+      this.connection = connections.dial(address, this);
+    }
+  }
+
+  private reset(): void {
     this.connection = undefined;
     this.kind = 'unknown';
-    this.pending = [];
     this.sendTimer.clear();
   }
 
@@ -71,7 +91,7 @@ export class ReportForwarder implements ConnectionHandler {
     const message = encode(report);
     this.context.connections.send(this.connection, message);
     const peer = formatEndpoint(report.ip, report.port);
-    const seed = formatAddress(this.address);
+    const seed = this.seed.id;
     this.context.log.writeRequired({ event: 'report-forwarded', peer, seed, message });
   }
 }

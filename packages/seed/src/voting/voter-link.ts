@@ -3,11 +3,12 @@
  * whose votes count. The connection stays open even if the seed does not vote, because classic
  * seeds loop on a closed one.
  */
-import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
+import { formatAddress, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { RecordOf } from '@hearsay/common/log/records';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
+import type { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { Timer } from '@hearsay/common/node/timers';
 import {
   certificateText,
@@ -41,7 +42,6 @@ export function keyRefusal(by: string, ifLost: string): RecordOf<'own-key-refuse
 }
 
 export class VoterLink implements ConnectionHandler {
-  readonly id: NodeId;
   /** Limits the probes that the other seed's votes and requests cause. */
   readonly probeRate: TokenBucket;
   key: Fingerprint | undefined;
@@ -59,11 +59,10 @@ export class VoterLink implements ConnectionHandler {
 
   constructor(
     private readonly context: SeedContext,
-    private readonly address: Address,
+    private readonly seed: SeedAddress,
     private readonly voting: Voting,
   ) {
     const { timers, limits } = context;
-    this.id = formatAddress(address);
     this.key = context.store?.data.get('voter', this.id);
     this.probeRate = new TokenBucket(limits.voterProbesMax, limits.voterProbesPerSecondMax);
     this.dialPauses = new Backoff(limits.seedPauseMs, limits.seedPauseMsMax);
@@ -74,21 +73,31 @@ export class VoterLink implements ConnectionHandler {
       else this.sendDigest();
     });
     this.backlogTimer = timers.create(() => this.sendBacklog());
+    seed.onMoved = () => {
+      if (this.connection !== undefined) this.disconnect('its name has another address');
+    };
   }
 
-  get isEncrypted(): boolean {
-    return this.connection?.fingerprint !== undefined;
+  get id(): NodeId {
+    return this.seed.id;
+  }
+
+  /** Whether TLS has proven the seed's key, and the seed must keep that key. */
+  get isKeyPinned(): boolean {
+    return this.connection?.fingerprint !== undefined && !this.context.isClosed;
   }
 
   /** Whether the key of a TLS connection differs from the one that this seed is known by. */
   isOtherKey(fingerprint: Fingerprint | undefined): boolean {
+    if (this.context.isClosed) return false;
     return fingerprint !== undefined && fingerprint !== (this.key ?? fingerprint);
   }
 
   /** Connects or compares at once, since the seed may just have started. */
   refresh(): void {
-    if (this.connection === undefined) this.dial();
-    else if (this.isVoting) this.sendDigest();
+    if (this.connection === undefined) return this.dial();
+    this.seed.check();
+    if (this.isVoting) this.sendDigest();
   }
 
   /**
@@ -127,22 +136,29 @@ export class VoterLink implements ConnectionHandler {
   }
 
   private dial(): void {
-    const { connections } = this.context;
+    const { connections, store } = this.context;
     this.dialTimer.clear();
     if (this.connection !== undefined) connections.close(this.connection);
-    this.connection = connections.dial(this.address, this);
+    this.connection = undefined;
+    this.seed.locate((address) => {
+      if (this.connection !== undefined) return;
+      if (address === undefined) return this.disconnect('its name has no address of its own');
+      this.key ??= store?.data.get('voter', this.id);
+      this.connection = connections.dial(address, this);
+    });
   }
 
   /**
    * Without TLS a seed that has no data file has a new key after each start, so any key is
-   * accepted. With TLS the first key is kept: otherwise an attacker on the path could vote.
+   * accepted. With TLS the first key is kept: otherwise an attacker on the path could vote. In a
+   * closed network such an attacker cannot connect.
    */
   private handleKey({ fingerprint }: Connection, announced: Fingerprint): void {
     if (this.isVoting) return;
     if (this.isOtherKey(fingerprint)) return this.markAbsent(absences.otherKey);
     this.greetingTimer.clear();
     this.dialTimer.clear();
-    const key = fingerprint ?? announced;
+    const key = (this.isKeyPinned && fingerprint) || announced;
     if (key !== this.key) this.voting.certificates.clearConfirmations(this.id);
     this.key = key;
     this.isVoting = true;
@@ -205,6 +221,7 @@ export class VoterLink implements ConnectionHandler {
     this.isDigestPending = false;
     this.backlog = undefined;
     this.digestTimer.clear();
+    this.seed.failed();
     this.markAbsent(reason);
     this.dialTimer.after(random.jitter(this.dialPauses.next()));
   }

@@ -93,7 +93,7 @@ export class Voters {
     if (absence !== undefined)
       return log.writeRequired({ event: 'voter-absent', seed, reason: absence, ...count });
     // A key that came over plain TCP must not be trusted later, when the network uses TLS.
-    if (link.isEncrypted) store?.save('voter', seed, key);
+    if (link.isKeyPinned) store?.save('voter', seed, key);
     log.writeRequired({ event: 'voter-present', seed, key, ...count });
     this.voting.repeatOpenRounds();
   }

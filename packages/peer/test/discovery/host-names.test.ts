@@ -1,0 +1,212 @@
+/** Host names in `--connect` and config.txt, whose records appear late and change. */
+import { LIMITS } from '@hearsay/common/limits';
+import { failure } from '@hearsay/common/result';
+import { recordsOf, TestCluster, toAddress } from '@hearsay/simulator/testing/test-cluster';
+import { describe, expect, test } from 'vitest';
+
+const ipAt = (n: number) => `10.0.0.${n}`;
+const idAt = (n: number) => `${ipAt(n)}:7000`;
+const web = { host: 'web', port: 7000, ips: [] };
+
+/** Hosts are numbered by the end of their IP, and all peers have the same port. */
+function hostsOf(overlay: 'mesh' | 'ranked', rng = 1) {
+  let host = 0;
+  const cluster = new TestCluster({ rng, ipOf: () => ipAt(host) });
+  const { simulator } = cluster;
+  const peerAt = (n: number) => cluster.peers.get(idAt(n)) ?? expect.fail(`no peer at ${n}`);
+  const neighborsOf = (n: number) => [...peerAt(n).node.neighbors.ids()].sort();
+  return {
+    cluster,
+    simulator,
+    peerAt,
+    neighborsOf,
+    start: (
+      n: number,
+      parts: Parameters<TestCluster['startWithoutSeeds']>[1] = { connect: [web] },
+    ) => {
+      host = n;
+      const settings = { overlay, livenessIntervalMs: 1_000, neighborsMin: 2 };
+      return cluster.startWithoutSeeds(7000, { ...parts, settings });
+    },
+    point: (...hosts: number[]) => simulator.hostNames.set('web', hosts.map(ipAt)),
+    reachedFrom: (n: number) => {
+      const reached = new Set([idAt(n)]);
+      for (const id of reached)
+        for (const next of cluster.peers.get(id)?.node.neighbors.ids() ?? []) reached.add(next);
+      return reached.size;
+    },
+  };
+}
+
+describe.each(['mesh', 'ranked'] as const)(
+  'a name in --connect, with the overlay %s,',
+  (overlay) => {
+    test('stands for all of its addresses, and the peer skips its own', () => {
+      const { cluster, start, point, neighborsOf } = hostsOf(overlay);
+      point(11, 13, 12);
+      start(12, {});
+      const peer = start(13);
+      cluster.runUntil(() => neighborsOf(13).join() === idAt(12), 10_000);
+      expect(recordsOf(peer, 'neighbor-refused')).toEqual([]);
+    });
+
+    test('causes one warning while it does not resolve, and is used soon after it does', () => {
+      const { cluster, simulator, start, point, neighborsOf } = hostsOf(overlay);
+      let lookups = 0;
+      simulator.ipsOf = (host) => {
+        lookups += 1;
+        return simulator.hostNames.get(host);
+      };
+      const peer = start(11);
+      start(12, {});
+      simulator.run({ forMs: 600_000 });
+      expect(recordsOf(peer, 'name-unresolved')).toMatchObject([
+        { name: 'web', reason: 'ENOTFOUND' },
+      ]);
+      expect(lookups).toBeLessThan(250);
+      point(12);
+      cluster.runUntil(() => neighborsOf(11).length === 1, 4_000);
+    });
+
+    test('is logged when its addresses change, but not when their order does', () => {
+      const { simulator, start, point } = hostsOf(overlay);
+      const peer = start(11);
+      for (const hosts of [[11, 12], [12, 11], [12]]) {
+        point(...hosts);
+        simulator.run({ forMs: 5_000 });
+      }
+      const logged = recordsOf(peer, 'name-resolved').map(({ addresses }) => addresses);
+      expect(logged).toEqual([[idAt(11), idAt(12)], [idAt(12)]]);
+    });
+
+    test('leads to a member that has moved, whose old address is no longer dialed', () => {
+      const { cluster, simulator, start, point, neighborsOf } = hostsOf(overlay);
+      point(11);
+      const first = start(11, {});
+      start(12);
+      cluster.runUntil(() => neighborsOf(12).length === 1);
+      // Kubernetes removes the record before it stops the pod.
+      point(31);
+      simulator.run({ forMs: 5_000 });
+      first.type('/leave');
+      start(31, {});
+      simulator.run({ forMs: 15_000 });
+      expect(neighborsOf(12)).toEqual([idAt(31)]);
+      const old = simulator.listen(toAddress(idAt(11)));
+      simulator.run({ forMs: 2 * LIMITS.candidateRestMsMax });
+      expect(old.accepted).toEqual([]);
+    });
+
+    test.each([1, 2, 3])(
+      'merges islands that each have enough neighbors (random seed %d)',
+      (rng) => {
+        const { cluster, simulator, start, point, reachedFrom } = hostsOf(overlay, rng);
+        const islands = [
+          [11, 12, 13, 14],
+          [21, 22, 23, 24],
+        ] as const;
+        for (const hosts of islands) {
+          point(...hosts);
+          const known = simulator.hostNames.get('web') ?? [];
+          const name = `island${hosts[0]}`;
+          simulator.hostNames.set(name, known);
+          point();
+          for (const n of hosts) start(n, { connect: [web, { ...web, host: name }] });
+        }
+        simulator.run({ forMs: 60_000 });
+        expect([reachedFrom(11), reachedFrom(21)]).toEqual([4, 4]);
+        // No peer runs at the first address after each island.
+        point(...islands.flat(), 15, 25);
+        cluster.runUntil(() => reachedFrom(11) === 8, 15_000);
+        simulator.run({ forMs: 60_000 });
+        const changes = () =>
+          [...cluster.peers.values()].flatMap((one) => recordsOf(one, 'neighbor'));
+        const settled = changes().length;
+        simulator.run({ forMs: 300_000 });
+        expect([changes().length, reachedFrom(11)]).toEqual([settled, 8]);
+      },
+    );
+
+    test('keeps its addresses while the name server does not answer', () => {
+      const { cluster, simulator, start, point, neighborsOf } = hostsOf(overlay);
+      point(11);
+      const peer = start(12);
+      simulator.run({ forMs: 1_000 });
+      simulator.resolve = () => failure('ETIMEOUT');
+      simulator.run({ forMs: 10_000 });
+      expect(peer.node.discovery.contacts).toMatchObject({ ids: [idAt(11)], isAnswered: false });
+      start(11, {});
+      cluster.runUntil(() => neighborsOf(12).length === 1);
+    });
+
+    test('says so if it has only addresses of the other family', () => {
+      const { simulator, start } = hostsOf(overlay);
+      simulator.hostNames.set('web', ['fd00::1']);
+      const peer = start(12);
+      simulator.run({ forMs: 10_000 });
+      expect(recordsOf(peer, 'name-unresolved')).toMatchObject([
+        { reason: 'this node cannot connect to [fd00::1]' },
+      ]);
+    });
+  },
+);
+
+describe('a name in config.txt', () => {
+  function withSeeds(...hosts: string[]) {
+    const { cluster, simulator, start } = hostsOf('ranked');
+    const peer = start(50, { seeds: hosts.map((host) => ({ host, port: 7000, ips: [] })) });
+    return {
+      simulator,
+      peer,
+      startSeed: (n: number) => cluster.startSeed(toAddress(idAt(n))),
+      point: (name: string, ...at: number[]) => simulator.hostNames.set(name, at.map(ipAt)),
+      registersWith: (...at: number[]) =>
+        cluster.runUntil(
+          () => peer.node.discovery.registeredSeeds.toSorted().join() === at.map(idAt).join(),
+        ),
+    };
+  }
+
+  test('may resolve late, and is resolved again when its seed fails', () => {
+    const { simulator, peer, startSeed, point, registersWith } = withSeeds('hub');
+    simulator.run({ forMs: 100_000 });
+    expect(recordsOf(peer, 'name-unresolved')).toHaveLength(1);
+    expect(recordsOf(peer, 'seed-lost')).toEqual([]);
+    const first = startSeed(11);
+    point('hub', 11);
+    registersWith(11);
+    first.kill('silent');
+    startSeed(31);
+    point('hub', 31);
+    registersWith(31);
+  });
+
+  test('with several addresses is one seed, which is looked for at each of them', () => {
+    const { startSeed, point, registersWith } = withSeeds('hub');
+    startSeed(12);
+    point('hub', 11, 12, 13);
+    registersWith(12);
+  });
+
+  test('A3: does not count a seed twice that two names lead to', () => {
+    const { simulator, peer, startSeed, point } = withSeeds('a', 'b', 'c');
+    startSeed(11);
+    point('a', 11);
+    point('b', 11);
+    simulator.run({ forMs: 100_000 });
+    expect(peer.node.discovery.registeredSeeds).toEqual([idAt(11)]);
+    expect(recordsOf(peer, 'majority-reached')).toEqual([]);
+  });
+
+  test('is followed if it takes over the address of another name', () => {
+    const { startSeed, point, registersWith } = withSeeds('a', 'b');
+    const [first] = [11, 12, 13].map(startSeed);
+    point('a', 11);
+    point('b', 12);
+    registersWith(11, 12);
+    first?.kill('ended');
+    point('a', 12);
+    point('b', 13);
+    registersWith(12, 13);
+  });
+});

@@ -279,6 +279,10 @@ export const LIMITS = {
   refreshFewMs: 1_500,
   /** Liveness intervals between refreshes with enough neighbors. */
   refreshIntervals: 5,
+  /** Liveness intervals between lookups of a name in `--connect`: 3 s with `--profile lan`. */
+  lookupIntervals: 3,
+  /** Milliseconds between these lookups at most, while the peer needs other peers. */
+  lookupNeededMs: 5_000,
   /** Dead-peer reports that are kept while no seed can be reached. */
   reportsPendingMax: 64,
   /** Seeds in a config file. */

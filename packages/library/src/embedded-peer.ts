@@ -51,7 +51,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     const peer = new EmbeddedPeer(environment, options);
     const givenIp = options.host === undefined ? {} : { ipToward: undefined };
     return peer.start(peer.#values, (machine) =>
-      setUpPeer(peer.#values, { ...machine, ...givenIp }, { skipsSelf: true }),
+      setUpPeer(peer.#values, { ...machine, ...givenIp }),
     );
   }
 

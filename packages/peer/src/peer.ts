@@ -7,6 +7,7 @@ import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { RecordOf } from '@hearsay/common/log/records';
 import { BaseNode } from '@hearsay/common/node/base-node';
 import type { Connection } from '@hearsay/common/node/connections';
+import type { Contact } from '@hearsay/common/node/host-name';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import type { Timer } from '@hearsay/common/node/timers';
@@ -54,11 +55,9 @@ export interface PeerOptions extends AgentOptions {
   readonly logFile?: string | undefined;
   readonly settings?: Partial<PeerSettings>;
   /** Seeds to register with. Without seeds, peers are found through `neighbors` and `connect`. */
-  readonly seeds?: readonly Address[] | undefined;
-  /** Number of seeds in the config, if the addresses of some are not known. */
-  readonly seedCount?: number | undefined;
+  readonly seeds?: readonly Contact[] | undefined;
   /** Peers to join through. */
-  readonly connect?: readonly Address[];
+  readonly connect?: readonly Contact[];
   /** Fixed neighbors. */
   readonly neighbors?: readonly Address[];
   /** Replaces the discovery that follows from the options above. */
@@ -439,10 +438,10 @@ export class Peer extends BaseNode {
 }
 
 function discoveryFor(options: PeerOptions): DiscoveryFactory {
-  const { seeds, seedCount, neighbors = [], connect = [] } = options;
+  const { seeds, neighbors = [], connect = [] } = options;
   return (context, events) => {
     if (context.settings.overlay === 'mesh') return new MeshDiscovery(context, events, connect);
     if (seeds === undefined) return new MemberDiscovery(context, events, neighbors, connect);
-    return new SeedDiscovery(context, events, seeds, seedCount);
+    return new SeedDiscovery(context, events, seeds);
   };
 }

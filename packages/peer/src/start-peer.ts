@@ -1,6 +1,7 @@
 /** Applies the rules of the `peer` command to the values of its options, and starts a peer. */
 import { formatAddress } from '@hearsay/common/address';
 import { LIMITS } from '@hearsay/common/limits';
+import { addressesOf } from '@hearsay/common/node/host-name';
 import { closedBy, type StartFacts } from '@hearsay/common/options/node-options';
 import { Random } from '@hearsay/common/random';
 import { Peer, type PeerOptions } from './peer.js';
@@ -24,7 +25,8 @@ export interface PeerStart extends Omit<PeerOptions, 'random'> {
  * `start.settings` replaces settings that would follow from the values.
  */
 export function startPeer(values: PeerValues, start: PeerStart): Peer {
-  const { runtime, rng, seeds, neighbors = [], connect = [] } = start;
+  const { runtime, rng, seeds, neighbors = [] } = start;
+  const connect = start.connect?.flatMap(addressesOf) ?? [];
   const settings = completeSettings({
     ...values,
     ...commandRules(values, start),
@@ -35,7 +37,7 @@ export function startPeer(values: PeerValues, start: PeerStart): Peer {
   const closure = closedBy(settings);
   runtime.record({
     event: 'peer-started',
-    ...(seeds && { config, seeds: seeds.map(formatAddress) }),
+    ...(seeds && { config, seeds: seeds.flatMap(addressesOf).map(formatAddress) }),
     ...(neighbors.length > 0 && { given: neighbors.map(formatAddress) }),
     ...(connect.length > 0 && { connect: connect.map(formatAddress) }),
     ...(transport !== 'tcp' && { transport }),

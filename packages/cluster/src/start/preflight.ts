@@ -5,7 +5,6 @@
 import { lstatSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Address, formatAddress } from '@hearsay/common/address';
-import type { Cli } from '@hearsay/runtime/cli/command';
 import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import { unwritableReason } from '@hearsay/runtime/files/make-folder';
 import { errorCodeOf } from '@hearsay/runtime/files/system-error';
@@ -33,7 +32,6 @@ export async function preflight(
   given: string | undefined,
   logDir: string,
   hasSeeds: boolean,
-  cli: Cli,
 ): Promise<PreflightResult> {
   const problem = unwritableReason(logDir);
   if (problem !== undefined) throw new UsageError(problem);
@@ -44,7 +42,7 @@ export async function preflight(
   const code = isDefault && errorCodeOf(() => writeFileSync(config, defaultSeedsText));
   if (code)
     throw new UsageError(`cannot write ${config} (${code}): choose another folder with --log-dir`);
-  const file = orThrow(await readConfigFile(config, (line) => cli.tell(line)));
+  const file = orThrow(await readConfigFile(config));
   const notes = [...file.warnings];
   const localSeeds: Address[] = [];
   for (const seed of file.seeds) {

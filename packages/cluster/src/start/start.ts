@@ -87,7 +87,7 @@ export async function start(options: StartOptions, cli: Cli): Promise<number> {
     throw new UsageError('a mesh needs at least one peer: use --peers 1 or more');
   if (isMesh && options.decide === 'majority')
     throw new UsageError('a mesh has no seeds that could vote: leave out --decide');
-  const checked = await preflight(options.config, options.logDir, !isMesh, cli);
+  const checked = await preflight(options.config, options.logDir, !isMesh);
   for (const note of [...checked.notes, ...defaultSeedLines(checked, options)]) cli.tell(note);
   const page =
     options.web || options.webPort !== undefined ? await servePage(options, cli) : undefined;

@@ -38,13 +38,14 @@ export class SimulatedEnvironment extends Scheduler implements Environment {
   ) {
     super(simulator);
     this.random = new Random(rng);
+    simulator.ipsOf = (host) => [ipOf(host)];
   }
 
   machine(warn: Machine['warn']): Machine {
     const randomSeed = () => this.random.below(randomSeedMax);
     return {
       warn,
-      resolveOptions: { lookup: async (host) => [{ address: ipOf(host), family: 4 }] },
+      resolveOptions: { lookup: async (host) => ({ ok: true, value: [ipOf(host)] }) },
       limitsFor: () => LIMITS,
       makeCredentials: async () => {
         const privateKey = deterministicKey(randomSeed(), 'node');

@@ -3,6 +3,7 @@
  */
 import { isAbsolute, relative, resolve, sep } from 'node:path';
 import { formatAddress, isLoopbackIp } from '@hearsay/common/address';
+import { addressesOf } from '@hearsay/common/node/host-name';
 import { closedBy, withTlsIfClosed } from '@hearsay/common/options/node-options';
 import type { Profile } from '@hearsay/common/protocol/agent-message';
 import { signerOf } from '@hearsay/common/signatures';
@@ -22,21 +23,17 @@ import { mergeTags, mergeTopics, profileProblem } from '../settings/profile.js';
 import { startPeer } from '../start-peer.js';
 import { locatePeer } from './contacts.js';
 
-/**
- * Throws a {@link StartError}.
- * @param skipsSelf whether `connect` may name this peer too, so that all peers can have one list.
- */
+/** Throws a {@link StartError}. */
 export async function setUpPeer(
   given: PeerValues & SeedSource,
   machine: Machine,
-  { skipsSelf = false } = {},
 ): Promise<NodeSetup<Peer>> {
   const values = withTlsIfClosed(given);
   const conflict = conflictIn(values);
   if (conflict !== undefined) throw new StartError('INVALID_OPTION', conflict);
   const profile = profileOf(values, machine);
   const { transport, share, knownPeers } = values;
-  const { listen, contacts } = await locatePeer(values, machine, skipsSelf);
+  const { listen, contacts } = await locatePeer(values, machine);
   const credentials = await credentialsFor(values, machine);
   if (values.on.length > 0 && !isLoopbackIp(listen.ip) && closedBy(values) === undefined) {
     machine.warn(
@@ -65,7 +62,7 @@ export async function setUpPeer(
       const sharePort = values.sharePort ?? self.port;
       // With diffusion the name must not show the address.
       const name = values.diffusionMs ? machine.secret().slice(0, 8) : formatAddress(self);
-      const namedPeers = [...contacts.neighbors, ...contacts.connect];
+      const namedPeers = [...contacts.neighbors, ...contacts.connect.flatMap(addressesOf)];
       const peer = startPeer(values, {
         runtime,
         rng,

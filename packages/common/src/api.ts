@@ -27,7 +27,7 @@ export interface Message {
   readonly sentAt: number;
   /** The same at every peer; `hash` in the logs. */
   readonly id: string;
-  /** Fingerprint of the key that signed it, with `transport: 'tls'`. */
+  /** Fingerprint of the key that signed it, with TLS. */
   readonly signer: string | undefined;
   /** Only if it was published on a topic. */
   readonly topic?: string;
@@ -72,7 +72,7 @@ export interface MemberInfo extends NamedMember {
 export type TagChanges = Readonly<Record<string, string | null>>;
 
 export interface Neighbor extends Member {
-  /** Fingerprint of its key, with `transport: 'tls'`. */
+  /** Fingerprint of its key, with TLS. */
   readonly fingerprint: string | undefined;
 }
 
@@ -244,4 +244,9 @@ export interface PeerCalls {
    * died or left in the last hour.
    */
   fetchMembers(): Promise<MemberInfo[]>;
+  /**
+   * Forgets the TLS key at an `IP:port`, so that a member can return there with a new key. Call it
+   * at each peer that has refused the member. A network with a `secret` or `ca` never needs it.
+   */
+  forget(address: string): Promise<ForgetResult>;
 }

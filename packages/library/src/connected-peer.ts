@@ -67,6 +67,10 @@ export class PeerClient
     return settled(this.#client.members());
   }
 
+  async forget(address: string): Promise<api.ForgetResult> {
+    return settled(this.#client.forget(address));
+  }
+
   async leave(): Promise<void> {
     await settled(this.#client.leave());
     await this.#ended;

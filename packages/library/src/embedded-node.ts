@@ -4,8 +4,9 @@
  */
 import type { EventEmitter } from 'node:events';
 import { resolve } from 'node:path';
-import { type Address, formatAddress, type NodeRole } from '@hearsay/common/address';
+import { type Address, formatAddress, isLoopbackIp, type NodeRole } from '@hearsay/common/address';
 import { formatLogLine } from '@hearsay/common/log/log-line';
+import { OperatorEvents } from '@hearsay/common/log/operator-events';
 import { isForScreen, type LogRecord } from '@hearsay/common/log/records';
 import { severityOf, withNote } from '@hearsay/common/log/severity';
 import type { Monitor } from '@hearsay/common/node/monitor';
@@ -23,12 +24,14 @@ import { AbortError, ConfigError, ListenError } from './errors.js';
 import { optionTables, withOptionNames } from './flag-options.js';
 import { ListenedEmitter } from './listened-emitter.js';
 import type { NodeEvents, PeerOptions } from './types.js';
+import { warningOf } from './warnings.js';
 
 type Options = Pick<PeerOptions, 'logDir' | 'logFormat' | 'logger' | 'signal' | 'knownPeers'>;
 
-/** The checked options that every node has. */
+/** The checked options that seeds and peers are started with in the same way. */
 interface Values {
   readonly http: Endpoint | undefined;
+  readonly logEvents?: 'all' | 'operator';
 }
 
 /** The lock of a file names only a process, so it cannot tell the nodes of one process apart. */
@@ -46,6 +49,9 @@ export abstract class EmbeddedNode<
   #setup: NodeSetup<N> | undefined;
   #running: RunningNode<N> | undefined;
   #log: NodeLog | undefined;
+  #filter: OperatorEvents | undefined;
+  /** Why the last attempt to reach another node has failed, if a warning has said so. */
+  #cause: string | undefined;
   #httpServer: HttpServer | undefined;
   readonly #files: string[] = [];
   /** The events of the start wait here until the caller has the node and can listen. */
@@ -62,8 +68,8 @@ export abstract class EmbeddedNode<
   }
 
   protected abstract get monitor(): Monitor<N>;
-  /** This runs inside the node. @returns the text of a `warning` event, if one is due. */
-  protected abstract handleRecord(record: LogRecord): string | undefined;
+  /** This runs inside the node. */
+  protected abstract handleRecord(record: LogRecord): void;
   /** This is the last step of the start. */
   protected onStarted?(running: RunningNode<N>): Promise<void>;
   /** This is the first step of closing, also after a crash. */
@@ -79,17 +85,28 @@ export abstract class EmbeddedNode<
     return (this.#running as RunningNode<N>).node;
   }
 
+  protected get listensOnLoopback(): boolean {
+    return this.#setup?.listen.every(({ ip }) => isLoopbackIp(ip)) === true;
+  }
+
+  /** The end of a warning about other nodes that do not answer. */
+  protected get connectionHint(): string {
+    const cause = this.#cause ?? 'check that they run, with the same --transport';
+    return `${cause}; this peer keeps trying`;
+  }
+
   get closed(): boolean {
     return this.#closing !== undefined;
   }
 
   /** If the start fails, nothing is left open. */
   protected async start(
-    { http }: Values,
+    { http, logEvents }: Values,
     setUp: (machine: Machine) => Promise<NodeSetup<N>>,
   ): Promise<this> {
     const { environment } = this;
     const { signal, logDir, knownPeers } = this.#options;
+    if (logEvents === 'operator') this.#filter = new OperatorEvents();
     try {
       signal?.throwIfAborted();
       if (knownPeers !== undefined) this.#claimFile(knownPeers, '--known-peers');
@@ -104,7 +121,7 @@ export abstract class EmbeddedNode<
         record: (record) => this.record(record),
         crashed: this.#onAbort,
       });
-      this.monitor.watch(this.#running.node, http !== undefined);
+      this.monitor.watch(this.#running.node);
       if (this.#httpServer) this.record({ event: 'http-listening', url: this.#httpServer.url });
       signal?.throwIfAborted();
       signal?.addEventListener('abort', this.#onAbort);
@@ -198,10 +215,18 @@ export abstract class EmbeddedNode<
 
   protected record(record: LogRecord): void {
     this.monitor.record(record);
-    this.#log?.record(record);
-    this.#tellLogger(record);
-    const warning = this.handleRecord(record);
-    if (warning !== undefined) this.warn(warning);
+    const filter = this.#filter;
+    const logged = filter ? filter.select(record, this.environment.monotonicMs()) : record;
+    if (logged !== undefined) {
+      this.#log?.record(logged);
+      this.#tellLogger(logged);
+    }
+    this.handleRecord(record);
+    if (record.event === 'neighbor' || record.event === 'majority-reached') this.#cause = undefined;
+    const warning = warningOf(record, () => this.connectionHint);
+    if (warning === undefined) return;
+    if (warning.isCause) this.#cause = warning.text;
+    if (warning.subject === undefined || this.mayWarn(warning.subject)) this.warn(warning.text);
   }
 
   #tellLogger(record: LogRecord): void {
@@ -212,7 +237,8 @@ export abstract class EmbeddedNode<
     const line = formatLogLine({ ...entry, record: withNote(record) }).replace(/^\S+ /, '');
     const isWarning = severityOf(record) !== 'normal';
     // The message list is printed for the user of a terminal, but would flood a program's log.
-    const level = isForScreen(record) && !record.event.startsWith('ml-') ? 'info' : 'debug';
+    const isShown = isForScreen(record) && !record.event.startsWith('ml-');
+    const level = isShown || this.#filter !== undefined ? 'info' : 'debug';
     this.environment.defer(() => logger[isWarning ? 'warn' : level]?.(line, { record }));
   }
 

@@ -6,6 +6,7 @@ import { inspect } from 'node:util';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
+import { closedBy } from '@hearsay/common/options/node-options';
 import { failure, success } from '@hearsay/common/result';
 import { isLive } from '@hearsay/peer/agent/member-list';
 import type { AgentEvent, Done, Reply } from '@hearsay/peer/agent/types';
@@ -34,7 +35,6 @@ const acknowledgeMs = 2_000;
 /** `ready` may wait for hours, so it looks less often than the waits of the start. */
 const readyPollMs = 20;
 
-const checkOthers = 'check that they run, with the same --transport; this peer keeps trying';
 const verdicts: readonly unknown[] = ['accept', 'ignore', 'reject'];
 
 export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements api.Peer {
@@ -83,6 +83,10 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
 
   async setTags(changes: api.TagChanges): Promise<api.Tags> {
     return orThrow(this.#openAgent.setTags(changes));
+  }
+
+  async forget(address: string): Promise<api.ForgetResult> {
+    return orThrow(this.#openAgent.forget(address));
   }
 
   subscribe(topic: string, limits: api.TopicOptions = {}): void {
@@ -167,6 +171,11 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     checkFunction('responder', responder);
     this.#removeResponder?.();
     if (responder === undefined) return;
+    const isOpen = closedBy(this.#values) === undefined && !this.listensOnLoopback;
+    if (isOpen && this.mayWarn('open responder')) {
+      const risk = `anyone who can reach ${this.address} can query the responder of this peer`;
+      this.warn(`${risk}: close the network with a \`secret\``);
+    }
     this.#removeResponder = this.node.agent.respond((query, reply) => {
       this.notify(async () => {
         const answer = await this.#answerOf(responder, query);
@@ -253,7 +262,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     this.emit('message', message);
   }
 
-  protected handleRecord(record: LogRecord): string | undefined {
+  protected handleRecord(record: LogRecord): void {
     if (record.event === 'neighbor') {
       this.notify(() => {
         if (!this.closed) this.node.agent.lookUp(record.neighbor);
@@ -265,8 +274,6 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       this.notify(() => this.emit('neighbor-lost', { address, reason }));
       if (reason === 'dead') this.notify(() => this.emit('peer-dead', { address }));
     }
-    const isFrequent = record.event === 'gossip-refused' || record.event === 'content-missed';
-    return isFrequent && !this.mayWarn(record.event) ? undefined : warningOf(record);
   }
 
   // Joining and leaving
@@ -284,9 +291,10 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     }
     await this.environment.waitUntil(() => this.closed || agent.hasJoined, joinMs);
     await this.environment.waitUntil(() => this.closed || agent.isListed, dialBackMs);
-    if (connect.length + neighbors.length > 0 && agent.neighbors().length === 0) {
+    const isAlone = agent.neighbors().length === 0 && this.#monitor.whyNotReady() !== undefined;
+    if (isAlone && connect.length + neighbors.length > 0) {
       const flag = connect.length > 0 ? '--connect' : '--neighbors';
-      this.warn(`no peer of ${flag} has accepted this one yet: ${checkOthers}`);
+      this.warn(`no peer of ${flag} has accepted this one yet: ${this.connectionHint}`);
     }
   }
 
@@ -309,37 +317,6 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     this.#queue.end();
     // A peer that a test has crashed calls nothing back.
     for (const done of this.#pendingCalls) done(failure({ ...closedError(), unconfirmed: true }));
-  }
-}
-
-function warningOf(record: LogRecord): string | undefined {
-  switch (record.event) {
-    case 'gossip-refused': {
-      const { from, reason } = record;
-      const fix =
-        reason === 'too many new messages' ? ': publish less, or lower `publishRate`' : '';
-      return `messages from ${from} are refused and may be lost (${reason})${fix}`;
-    }
-    case 'content-missed': {
-      const { bytes, author, reason } = record;
-      return `a message of ${bytes} bytes from ${author} is lost (${reason}): publish it again`;
-    }
-    case 'majority-lacking': {
-      const { registered, needed } = record;
-      return `too few seeds answer (${registered}, needed: ${needed}): ${checkOthers}`;
-    }
-    case 'unreachable':
-      return `no seed can reach ${record.advertised}: ${record.remedy}`;
-    case 'clock-differs':
-      return `this clock differs by ${record.aheadMs} ms: ${record.remedy}`;
-    case 'control-lost':
-      return `the control socket ${record.path} is lost: ${record.reason}`;
-    case 'key-refused': {
-      const fix = 'give each node that restarts its own --key and --cert';
-      return `${record.peer} was refused (${record.reason}): ${fix}`;
-    }
-    default:
-      return undefined;
   }
 }
 

@@ -29,13 +29,11 @@ export class EmbeddedSeed extends EmbeddedNode<SeedNode, SeedEvents> implements 
     return this.#monitor;
   }
 
-  protected handleRecord(record: LogRecord): string | undefined {
+  protected handleRecord(record: LogRecord): void {
     if (record.event === 'listed') {
       this.notify(() => this.emit('peer-listed', { address: record.peer }));
     } else if (record.event === 'removed') {
       this.notify(() => this.emit('peer-removed', { address: record.peer, reason: record.reason }));
     }
-    if (record.event !== 'own-key-refused' || !this.mayWarn(record.event)) return undefined;
-    return `${record.by} refuses the key of this seed: ${record.remedy}`;
   }
 }

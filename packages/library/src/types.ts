@@ -50,6 +50,13 @@ interface NodeSettings {
    */
   host: string;
   /**
+   * Turns TLS on, and admits only nodes that share a secret with this one. `hearsay secret` prints
+   * a new one. Give a list while you replace a secret, or use `secretFile`, which is read again
+   * when it changes. The value `undefined` is an error, so that a missing environment variable
+   * cannot open the network. Default: anyone can join.
+   */
+  secret: string | readonly string[];
+  /**
    * Serves `/metrics`, `/healthz` and `/readyz` at this port or `HOST:port`. The host is 127.0.0.1
    * unless it is given. Default: off. The nodes of `hearsay/testing` serve nothing.
    */
@@ -63,11 +70,19 @@ interface NodeSettings {
 }
 
 interface PeerSettings extends NodeSettings {
+  /**
+   * A set of defaults, which any other option overrides. Default: `course`, for the assignment.
+   *
+   * `lan` is for services. The peers form a mesh unless `seeds` or `config` is given, and listen on
+   * the IP that leads to the other members. A killed member is known within 1 second, and a frozen
+   * one within 8 seconds. `logger` and `logDir` get only what an operator needs.
+   */
+  profile: 'course' | 'lan';
   /** Fixed neighbors instead of seeds: local ports or `HOST:port`. */
   neighbors: readonly (string | number)[];
   /**
-   * Running peers to join through, as local ports or `HOST:port`. They may use seeds, but this peer
-   * then registers with no seed. The list may name this peer itself.
+   * Running peers to join through, as local ports or `HOST:port`. A host name stands for all of its
+   * IPs, and the list may name this peer itself. This peer then registers with no seed.
    */
   connect: readonly (string | number)[];
   /** Tags in the member list, like `{ role: 'web' }`. Default: none. */
@@ -102,8 +117,7 @@ export interface SeedOptions extends WithFlags<SeedFlags, NodeSettings> {}
 
 /**
  * The flags of `hearsay peer` in camel case, except for `--quiet`, `--stdin` and those of handlers.
- * With `transport: 'tls'` and no `key`, a node loads the polyfill reflect-metadata to make its
- * temporary key, which adds methods to the global `Reflect`.
+ * The comments give the defaults of the profile `course`.
  */
 export interface PeerOptions extends WithFlags<PeerFlags, PeerSettings> {}
 
@@ -149,8 +163,8 @@ export interface PeerEvents extends NodeEvents, api.MemberEvents {
   /** A neighbor is gone. The reason is `dead`, `left`, or another text for people. */
   'neighbor-lost': [neighbor: api.LostMember];
   /**
-   * A neighbor has stopped answering. This is reported within 52 seconds, or within a second for a
-   * killed process with `detect: 'fast'`. To hear of every death in the network, use `member-dead`.
+   * A neighbor has stopped answering. By default this is reported within 52 seconds, and `profile:
+   * 'lan'` is faster. To hear of every death in the network, use `member-dead`.
    */
   'peer-dead': [peer: api.Member];
 }
@@ -163,7 +177,7 @@ export interface SeedEvents extends NodeEvents {
 interface Node extends AsyncDisposable {
   /** `IP:port` at which other nodes reach this one. */
   readonly address: string;
-  /** Fingerprint of its key, with `transport: 'tls'`. */
+  /** Fingerprint of its key, with TLS. */
   readonly fingerprint: string | undefined;
   /** True from the call of `close` on. */
   readonly closed: boolean;

@@ -70,7 +70,9 @@ test('every option is a flag with a shipped type, or has its own type and a row 
   const own = [...peerOptionNames, ...seedOptionNames].filter(
     (name) => !shippedDeclaration().includes(`\n    ${name}: `),
   );
-  expect(new Set(own)).toEqual(new Set(['seeds', 'logger', 'signal', 'queueSize', 'publishRate']));
+  expect(new Set(own)).toEqual(
+    new Set(['seeds', 'secret', 'logger', 'signal', 'queueSize', 'publishRate']),
+  );
   expect(own.filter((name) => !types.includes(`\n  ${name}: `))).toEqual([]);
   expect(own.filter((name) => !prose.includes(`| \`${name}\``))).toEqual([]);
 });

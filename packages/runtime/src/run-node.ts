@@ -11,6 +11,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { OperatorEvents } from '@hearsay/common/log/operator-events';
 import type { EventName, LogRecord } from '@hearsay/common/log/records';
 import type { Monitor } from '@hearsay/common/node/monitor';
 import type { Node } from '@hearsay/common/node/runtime';
@@ -26,7 +27,9 @@ import { SocketRuntime } from './sockets/socket-runtime.js';
 import { orExit } from './start-error.js';
 
 export interface RunOptions<N extends Node = Node> {
+  /** An empty text means that there is no log file. */
   readonly logDir: string;
+  readonly logEvents?: 'all' | 'operator';
   readonly logFormat: LogFormat;
   /** Print only answers to the user's commands. */
   readonly quiet: boolean;
@@ -92,8 +95,10 @@ class NodeRun {
     const { listenAddress, ownAddress } = listening;
     // Binding the port ensures that no other run of this node writes the file.
     const log = this.openLog(ownAddress, listenAddress.port);
+    const filter = this.options.logEvents === 'operator' ? new OperatorEvents() : undefined;
     const record = (one: LogRecord) => {
-      log.record(one);
+      const logged = filter === undefined ? one : filter.select(one, performance.now());
+      if (logged !== undefined) log.record(logged);
       if (server !== undefined) monitor?.record(one);
     };
     const running = new SocketRuntime(listening, {
@@ -102,17 +107,15 @@ class NodeRun {
       log: { record },
       makeNode: (runtime) => {
         this.runtime = runtime;
-        this.node = this.setup.makeNode(runtime, ownAddress, log.path);
+        this.node = this.setup.makeNode(runtime, ownAddress, log.path || undefined);
         return this.node;
       },
       print: (lines) => this.print(lines),
       onExit: () => void this.end(),
     });
     if (this.isEnding) return;
-    if (server !== undefined) {
-      monitor?.watch(this.node as Node, true);
-      record({ event: 'http-listening', url: server.url });
-    }
+    monitor?.watch(this.node as Node);
+    if (server !== undefined) record({ event: 'http-listening', url: server.url });
     process.on('SIGINT', () => this.onInterrupt());
     process.on('SIGTERM', () => this.stop('SIGTERM'));
     process.on('SIGHUP', () => this.onHangUp());
@@ -150,6 +153,7 @@ class NodeRun {
       dir: this.options.logDir,
       format: this.options.logFormat,
       screen: this.options.quiet ? undefined : this.screen,
+      showsAll: this.options.logEvents === 'operator',
       colors: colorsFor(process.stdout, process.env),
       advice: this.hasUser && process.stdout.isTTY ? this.options.advice : undefined,
       warn: (line) => warn(this.setup, line),

@@ -34,8 +34,7 @@ export abstract class Monitor<N extends Node = Node, Stats extends NodeStats = N
     this.counts.set(event, (this.counts.get(event) ?? 0) + 1);
   }
 
-  /** @param _isScraped whether the figures are served over HTTP. */
-  watch(node: N, _isScraped: boolean): void {
+  watch(node: N): void {
     this.watched = node;
   }
 

@@ -11,11 +11,13 @@ export const joinMs = 3_000;
 export class PeerMonitor extends Monitor<Peer, PeerStats> {
   private joinEndMs = 0;
 
-  override watch(peer: Peer, isScraped: boolean): void {
-    super.watch(peer, isScraped);
-    this.joinEndMs = peer.context.runtime.monotonicMs() + joinMs;
-    // The member list starts now, because an HTTP request must change nothing in the network.
-    if (isScraped) peer.agent.watchMembers();
+  override watch(peer: Peer): void {
+    super.watch(peer);
+    const { runtime, settings } = peer.context;
+    this.joinEndMs = runtime.monotonicMs() + joinMs;
+    // The metrics and the operator's log need the member list. It starts now, because an HTTP
+    // request must change nothing in the network.
+    if (settings.http !== undefined || settings.logEvents === 'operator') peer.agent.watchMembers();
   }
 
   stats(): PeerStats {

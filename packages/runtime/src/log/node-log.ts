@@ -28,11 +28,13 @@ export interface NodeLogOptions {
   readonly address: string;
   /** Part of the file name. */
   readonly port: number;
-  /** Created if it does not exist. */
+  /** Created if it does not exist. An empty text means that there is no log file. */
   readonly dir: string;
   readonly format: LogFormat;
   /** Undefined for `--quiet`. */
   readonly screen: Screen | undefined;
+  /** Whether the screen also gets the records that are usually only in the file. */
+  readonly showsAll?: boolean;
   readonly colors: Colors;
   /** What a person can do after an event, shown on the screen below its line. */
   readonly advice?: Partial<Record<EventName, string>> | undefined;
@@ -43,6 +45,7 @@ export interface NodeLogOptions {
 }
 
 export class NodeLog {
+  /** Empty if there is no log file. */
   readonly path: string;
   /** The default format would convert the lines to JSON. */
   private readonly logger = winston.createLogger({ format: winston.format((info) => info)() });
@@ -52,16 +55,16 @@ export class NodeLog {
   private readonly formatLine: (entry: LogEntry) => string;
   /** Empty after `close`. */
   private transports: LineTransport[] = [];
-  private readonly file: LogFile;
+  private readonly file: LogFile | undefined;
   /** The version and settings of the run, repeated at the start of each new file. */
   private firstRecord: LogRecord | undefined;
 
   /** Create this after binding the port: its first record rotates the previous log. */
   constructor(private readonly options: NodeLogOptions) {
     const { role, port, dir, format, screen } = options;
-    this.path = join(dir, `${role}log_${port}.txt`);
+    this.path = dir === '' ? '' : join(dir, `${role}log_${port}.txt`);
     this.formatLine = format === 'json' ? formatJsonLine : formatLogLine;
-    this.file = this.openFile();
+    this.file = dir === '' ? undefined : this.openFile();
     if (screen !== undefined) this.openScreen(screen);
   }
 
@@ -79,7 +82,7 @@ export class NodeLog {
 
   /** Continues in a new file if the file was moved, as logrotate requires. */
   reopen(): void {
-    this.file.check();
+    this.file?.check();
   }
 
   /**
@@ -108,12 +111,13 @@ export class NodeLog {
   }
 
   private openScreen(screen: Screen): void {
-    const { format, colors, advice } = this.options;
+    const { format, colors, advice, showsAll = false } = this.options;
     const view = new ScreenView(colors, screen.out.isTTY === true, advice);
     const render = ({ record, text }: LogLine) =>
       format === 'json' ? text : view.render(record, text);
     this.addOutput('the output is read too slowly or not at all', {
-      render: (lines) => lines.filter(({ record }) => isForScreen(record)).flatMap(render),
+      render: (lines) =>
+        lines.filter(({ record }) => showsAll || isForScreen(record)).flatMap(render),
       write: (lines) => screen.print(lines),
       waitingBytes: () => screen.waitingBytes,
       end: () => screen.flushed(),

@@ -1,0 +1,85 @@
+/** The log records that a program must hear of, as the texts of its `warning` events. */
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { isRoutineReason } from '@hearsay/common/log/operator-events';
+import type { LogRecord } from '@hearsay/common/log/records';
+
+export interface Warning {
+  /** The problem and its fix. */
+  readonly text: string;
+  /** Given if the record can repeat quickly. Each subject warns only once a minute. */
+  readonly subject?: string;
+  /** Whether this problem explains why the node cannot join. */
+  readonly isCause?: boolean;
+}
+
+/** @param hint what to say about seeds that do not answer. */
+export function warningOf(record: LogRecord, hint: () => string): Warning | undefined {
+  switch (record.event) {
+    case 'not-admitted': {
+      const { from, reason, remedy, dialedBy } = record;
+      const way = dialedBy === 'us' ? 'to' : 'from';
+      const text = `a connection ${way} ${from} has failed, because ${remedy}`;
+      return { text, subject: `${reason} ${way}`, isCause: dialedBy === 'us' };
+    }
+    case 'neighbor-refused':
+      return record.by === 'us' ? undefined : refusalWarning(record.by, record.reason);
+    case 'key-refused': {
+      const { peer, reason, known, mend } = record;
+      const forget = `if it has a new key, call forget('${peer}'). A \`secret\` avoids this`;
+      const problem = known === undefined ? `(${reason}): ${mend}` : `for its key: ${forget}`;
+      return { text: `${peer} was refused ${problem}`, isCause: true };
+    }
+    case 'own-key-refused': {
+      const text = `${record.by} refuses the key of this seed: ${record.remedy}`;
+      return { text, subject: record.event };
+    }
+    case 'trust-ended': {
+      const problem = `this node has closed ${record.connections} connections`;
+      const cause = 'their nodes have only a removed secret or authority';
+      return { text: `${problem}, because ${cause}: if they are members, give them a current one` };
+    }
+    case 'name-unresolved': {
+      const { name, reason, remedy } = record;
+      const text = `${name} does not resolve (${reason}): ${remedy}`;
+      return { text, subject: `name ${name}`, isCause: true };
+    }
+    case 'address-lost':
+      return { text: `this machine no longer has the IP ${record.ip}: ${record.remedy}` };
+    case 'majority-lacking': {
+      const { registered, needed } = record;
+      return { text: `too few seeds answer (${registered}, needed: ${needed}): ${hint()}` };
+    }
+    case 'unreachable': {
+      const others = record.seeds.length > 0 ? 'no seed can' : 'other members cannot';
+      return { text: `${others} reach ${record.advertised}: ${record.remedy}` };
+    }
+    case 'clock-differs':
+      return { text: `this clock differs by ${record.aheadMs} ms: ${record.remedy}` };
+    case 'gossip-refused': {
+      const { from, reason } = record;
+      const fix =
+        reason === 'too many new messages' ? ': publish less, or lower `publishRate`' : '';
+      const text = `messages from ${from} are refused and may be lost (${reason})${fix}`;
+      return { text, subject: record.event };
+    }
+    case 'content-missed': {
+      const { bytes, author, reason } = record;
+      const text = `a message of ${bytes} bytes from ${author} is lost (${reason})`;
+      return { text: `${text}: publish it again`, subject: record.event };
+    }
+    case 'control-lost':
+      return { text: `the control socket ${record.path} is lost: ${record.reason}` };
+    default:
+      return undefined;
+  }
+}
+
+/** The reason comes from another node, and may be any text. */
+function refusalWarning(by: string, reason: string): Warning | undefined {
+  if (isRoutineReason(reason)) return undefined;
+  const text = reason.startsWith('another key')
+    ? `${by} knows another key at this peer's address: start this peer with its earlier --key ` +
+      "and --cert, or call forget() with this peer's address at that peer. A `secret` avoids this"
+    : `${by} has refused this peer: ${escapeControlCharacters(reason)}`;
+  return { text, subject: 'neighbor-refused', isCause: true };
+}

@@ -1,0 +1,101 @@
+/** What a service hears from its peer: the operator's log, and warnings with the true cause. */
+import { randomBytes } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { scratchFolder } from '../../runtime/test/scratch.js';
+import { connectPeer, type LogDetails, type Peer } from '../src/index.js';
+import { createNetwork } from '../src/testing/index.js';
+import { portOf, real } from './nodes.js';
+
+const newSecret = () => randomBytes(32).toString('hex');
+
+function warningsOf(peer: Peer): string[] {
+  const warnings: string[] = [];
+  peer.on('warning', (text) => warnings.push(text));
+  return warnings;
+}
+
+test('with the profile lan, the logger and the file get member changes, and nothing while idle', async () => {
+  const [network, logDir] = [createNetwork(), scratchFolder()];
+  const events: string[] = [];
+  const note = (_: string, { record }: LogDetails) =>
+    events.push(`${record?.change ?? record?.event}`);
+  const logger = { info: note, warn: note, debug: () => events.push('debug') };
+  const first = await network.createPeer({ profile: 'lan', logger, logDir });
+  const options = { profile: 'lan', connect: [first.address] } as const;
+  const [second, third] = [await network.createPeer(options), await network.createPeer(options)];
+  await second.publish('private');
+  await network.run('5m');
+  expect(events).toEqual(['peer-started', 'join', 'join']);
+  await second.close();
+  network.crash(third);
+  await network.run('5m');
+  await first.close();
+  expect(events.slice(3)).toEqual(['left', 'suspect', 'dead', 'stopped']);
+  const file = readFileSync(join(logDir, readdirSync(logDir)[0] as string), 'utf8');
+  expect(file.trim().split('\n')).toHaveLength(events.length);
+});
+
+test('a peer with another secret is told so, is not ready, and is counted by the other side', async () => {
+  const member = await real.createPeer({ profile: 'lan', secret: [newSecret(), newSecret()] });
+  const ofMember = warningsOf(member);
+  const options = { profile: 'lan', secret: newSecret(), connect: [member.address] } as const;
+  const stranger = await real.createPeer(options);
+  const warnings = warningsOf(stranger);
+  await real.runUntil(() => warnings.length === 2 && member.stats().connectionsRefused > 0);
+  for (const text of [...warnings, ...ofMember]) expect(text).toContain('has another secret');
+  expect(ofMember).toHaveLength(1);
+  expect(stranger.stats().ready).toBe(false);
+});
+
+test('every refused connection is counted, although only one a minute is logged', async () => {
+  const network = createNetwork();
+  const member = await network.createPeer({ profile: 'lan', network: 'shop' });
+  const warnings = warningsOf(member);
+  await network.createPeer({ profile: 'lan', network: 'blog', connect: [member.address] });
+  await network.run('50s');
+  expect(warnings).toEqual([expect.stringContaining('another `network`')]);
+  expect(member.stats().connectionsRefused).toBeGreaterThan(2);
+});
+
+test('a peer that returns with a new key is told so, and joins after forget', async () => {
+  const network = createNetwork();
+  const options = { profile: 'lan', transport: 'tls' } as const;
+  const first = await network.createPeer(options);
+  const ofFirst = warningsOf(first);
+  const restart = () => network.createPeer({ ...options, port: 7000, connect: [first.address] });
+  const before = await restart();
+  await network.run('2s');
+  await before.close();
+  const after = await restart();
+  const warnings = warningsOf(after);
+  await network.run('2s');
+  expect(ofFirst).toEqual([expect.stringContaining("call forget('127.0.0.1:7000')")]);
+  expect(warnings).toHaveLength(2);
+  for (const text of warnings) expect(text).toContain("knows another key at this peer's address");
+  expect(await first.forget(after.address)).toEqual({ address: after.address, wasKnown: true });
+  await after.ready({ members: 2, timeout: '10s' });
+  await expect(first.forget('web')).rejects.toMatchObject({ code: 'INVALID_OPTION' });
+});
+
+test('forget also works through the control socket', async () => {
+  vi.stubEnv('HEARSAY_CONTROL_DIR', scratchFolder());
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const peer = await real.createPeer({ profile: 'lan', transport: 'tls', control: 'on' });
+  await using client = await connectPeer({ peer: portOf(peer) });
+  expect(await client.forget('127.0.0.1:9')).toEqual({ address: '127.0.0.1:9', wasKnown: false });
+});
+
+test.each([
+  [{ host: '10.0.0.7' }, 1],
+  [{ host: '10.0.0.7', secret: newSecret() }, 0],
+  [{}, 0],
+])('a responder warns only if strangers can reach it (case %#)', async (options, count) => {
+  const network = createNetwork();
+  const peer = await network.createPeer({ overlay: 'mesh', ...options });
+  const warnings = warningsOf(peer);
+  peer.respond(() => 'answer');
+  await network.run('1s');
+  expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/^anyone who can .*`secret`$/)));
+});

@@ -117,3 +117,13 @@ test('A12: an answer with another key does not count as one of the reported peer
   harness.run(1_000);
   expect(harness.removals).toEqual([`${one} reported`]);
 });
+
+test('in a closed network, a peer that returns with a new key is accepted at once', () => {
+  const harness = new SeedHarness({ settings: { secretFile: 'secret' } });
+  harness.join(one, 'tagged', itsKey).kill();
+  new ScriptedPeer(harness.simulator, one, livenessAnswer, newKey);
+  expect(harness.register(one, 'tagged', newKey).received).toContain(one);
+  harness.report(one);
+  harness.run(120_000);
+  expect([harness.list, harness.removals, refusalsOf(harness)]).toEqual([[one], [], []]);
+});

@@ -1,5 +1,6 @@
 /** The `seed` command. */
 import { commandLineOrExit } from '@hearsay/runtime/cli/command-line';
+import { secretFromEnvironment } from '@hearsay/runtime/cli/secret-variable';
 import { commandMachine } from '@hearsay/runtime/machine';
 import { runNode } from '@hearsay/runtime/run-node';
 import { orExit } from '@hearsay/runtime/start-error';
@@ -7,7 +8,7 @@ import { SeedMonitor } from '../seed-monitor.js';
 import { seedOptions } from '../settings.js';
 import { setUpSeed } from './setup.js';
 
-const values = commandLineOrExit({
+const flags = commandLineOrExit({
   name: 'seed',
   summary: 'Keeps the list of peers of a Hearsay network.',
   examples: {
@@ -20,6 +21,7 @@ const values = commandLineOrExit({
   },
   options: seedOptions,
 });
+const values = { ...flags, ...secretFromEnvironment() };
 
 // This file is bundled as CommonJS, which has no `await` at the top level.
 void orExit('seed', setUpSeed(values, commandMachine('seed'))).then((setup) =>

@@ -48,7 +48,7 @@ function ownNameProblem(
   const lines = seeds.filter((seed) => seed.port === (port ?? seed.port));
   const known = lines.flatMap(addressesOf);
   const isOwn = ({ ip }: Address) =>
-    givenIp === undefined ? isLoopbackIp(ip) || (ownIps?.().includes(ip) ?? true) : ip === givenIp;
+    givenIp === undefined ? isLoopbackIp(ip) || (ownIps?.()?.includes(ip) ?? true) : ip === givenIp;
   // Behind a NAT or a published port, the seed's line has an IP that is not of this machine.
   const isBehindNat = host !== undefined && givenIp === undefined;
   if (known.some(isOwn) || (isBehindNat && lines.length === 1 && known.length > 0))

@@ -34,7 +34,7 @@ export interface Machine {
   /** The own IP from which another machine is reached. Given if a peer may choose its IP. */
   readonly ipToward?: ((other: Address) => Promise<string | undefined>) | undefined;
   /** The IPs that other machines may reach. A simulated machine may use any IP. */
-  readonly ownIps?: () => string[];
+  readonly ownIps?: () => string[] | undefined;
 }
 
 export function realMachine(
@@ -59,15 +59,15 @@ export function commandMachine(program: string, resolveOptions?: Machine['resolv
   return { ...realMachine(warn, resolveOptions), shell: systemShell };
 }
 
-/** All IPs except loopback and link-local ones. */
-function ownIps(): string[] {
+/** All IPs except loopback and link-local ones. Undefined if the system does not say. */
+function ownIps(): string[] | undefined {
   try {
     const all = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses);
     const ips = all.map(({ address }) => socketIp(address));
     return ips.filter((ip) => !isLoopbackIp(ip) && !/^fe80:|^169\.254\./.test(ip));
   } catch {
-    // Some sandboxes forbid the call. The routing table still answers there.
-    return [];
+    // Some sandboxes forbid the call, and it needs a free file descriptor.
+    return undefined;
   }
 }
 

@@ -196,9 +196,23 @@ export class MeshDiscovery implements Discovery, ProtocolExtension {
     this.retryTimer.set(nowMs + random.jitter(this.backoff.next(longestMs)));
     const [one] = random.shuffle([...this.listRates.keys()]);
     if (one !== undefined) this.requestPeers(one);
-    for (const [id, { isPermanent, namedAtMs }] of this.known) {
-      if (!isPermanent && nowMs - namedAtMs > limits.namedPeerMs) this.forgetAddress(id);
-    }
+    this.forgetOld(nowMs);
     this.events.knownPeersChanged();
+  }
+
+  /** The members of a service are replaced all the time, so there former neighbors expire too. */
+  private forgetOld(nowMs: number): void {
+    const { settings, limits } = this.context;
+    const isLan = settings.preset === 'lan';
+    if (isLan) {
+      for (const id of [...this.contacts.ids, ...this.events.neighborIds()]) {
+        if (this.known.has(id)) this.addMember(id, false);
+      }
+    }
+    const permanentMs = isLan ? limits.lostNeighborMs : Number.POSITIVE_INFINITY;
+    for (const [id, { isPermanent, namedAtMs }] of this.known) {
+      if (nowMs - namedAtMs > (isPermanent ? permanentMs : limits.namedPeerMs))
+        this.forgetAddress(id);
+    }
   }
 }

@@ -151,6 +151,28 @@ describe.each(['mesh', 'ranked'] as const)(
   },
 );
 
+test('with --profile lan, a former member that no name ever had is dialed for an hour', () => {
+  const cluster = new TestCluster({ peer: { preset: 'lan', livenessIntervalMs: 10_000 } });
+  const { simulator } = cluster;
+  cluster.startInMesh(7000, [7002]);
+  const pod = cluster.startInMesh(7001, [7000]);
+  simulator.run({ forMs: 60_000 });
+  pod.kill('ended');
+  const dialedAtMs = [7001, 7002].map((port) => {
+    const timesMs: number[] = [];
+    simulator.listen(cluster.addressOf(port), {
+      onData: (client) => {
+        timesMs.push(simulator.nowMs);
+        client.reset();
+      },
+    });
+    return timesMs;
+  });
+  simulator.run({ forMs: 2 * LIMITS.lostNeighborMs });
+  const lastHours = dialedAtMs.map((all) => Math.round((all.at(-1) ?? 0) / LIMITS.lostNeighborMs));
+  expect(lastHours, 'an IP in --connect does not expire').toEqual([1, 2]);
+});
+
 describe('a name in config.txt', () => {
   function withSeeds(...hosts: string[]) {
     const { cluster, simulator, start } = hostsOf('ranked');

@@ -1,0 +1,128 @@
+/** The IP on which a peer listens: how it is chosen, and what happens when it is lost. */
+import { parseEndpoints } from '@hearsay/common/options/parsers';
+import { failure, success } from '@hearsay/common/result';
+import { locatePeer } from '@hearsay/peer/cli/contacts';
+import { watchAddress } from '@hearsay/peer/discovery/address-watch';
+import { type PeerValues, peerDefaults } from '@hearsay/peer/settings/options';
+import { realMachine } from '@hearsay/runtime/machine';
+import { recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
+import { describe, expect, test } from 'vitest';
+
+interface Place {
+  readonly ips: readonly string[];
+  /** The IP of the interface that has the default route. */
+  readonly gateway?: string;
+  readonly names?: Record<string, string[]>;
+}
+
+/** Each IP of the machine leads to the addresses that differ from it only in the last part. */
+async function locate(connect: string, place: Place, given: Partial<PeerValues> = {}) {
+  const { ips, gateway, names = {} } = place;
+  const warnings: string[] = [];
+  const lookup = async (host: string) =>
+    names[host] ? success(names[host]) : failure('ENOTFOUND');
+  const subnetOf = (ip: string) => ip.replace(/\w+$/, '');
+  const machine = {
+    ...realMachine((line) => warnings.push(line), { lookup, retryForMs: 0 }),
+    ownIps: () => [...ips],
+    ipToward: async ({ ip }: { ip: string }) =>
+      ips.find((own) => subnetOf(own) === subnetOf(ip)) ?? gateway,
+  };
+  const endpoints = parseEndpoints(connect);
+  const values: PeerValues = {
+    ...peerDefaults,
+    preset: 'lan',
+    noSeeds: true,
+    port: 7000,
+    connect: endpoints.ok ? endpoints.value : [],
+    ...given,
+  };
+  const { listen, contacts } = await locatePeer(values, machine);
+  return { ip: listen.ip, warnings, connect: contacts.connect };
+}
+
+const one = { ips: ['10.0.0.5'] };
+const two = { ips: ['10.0.0.5', '10.1.0.5'], gateway: '10.0.0.5' };
+
+describe('with --profile lan and no --host, a peer', () => {
+  test.each<[string, string, Place, string]>([
+    [
+      'the IP that leads to the members',
+      'web:7000',
+      { ...two, names: { web: ['10.1.0.9'] } },
+      '10.1.0.5',
+    ],
+    ['its only IP while the name does not resolve', 'web:7000', one, '10.0.0.5'],
+    ['its only IP without --connect', '', one, '10.0.0.5'],
+    [
+      'loopback if the members are there',
+      '7001,localhost:7002',
+      { ...one, names: { localhost: ['::1', '127.0.0.1'] } },
+      '127.0.0.1',
+    ],
+    [
+      'the IP that the name has for this machine',
+      'web:7000',
+      { ips: ['10.0.0.5', '10.0.0.6'], names: { web: ['10.0.0.1', '10.0.0.6'] } },
+      '10.0.0.6',
+    ],
+    [
+      "a real IP although Debian's own name is loopback",
+      'me:7000,you:7000',
+      { ...one, names: { me: ['127.0.1.1'] } },
+      '10.0.0.5',
+    ],
+    [
+      'IPv6 if the members have nothing else',
+      'web:7000',
+      { ips: ['10.0.0.5', 'fd00::5'], names: { web: ['fd00::9'] } },
+      'fd00::5',
+    ],
+  ])('listens on %s', async (_, connect, place, ip) => {
+    expect(await locate(connect, place)).toMatchObject({ ip, warnings: [] });
+  });
+
+  test('says so if only the default route decides between several IPs', async () => {
+    expect(await locate('web:7000', two)).toMatchObject({
+      ip: '10.0.0.5',
+      warnings: [
+        'this machine has several IPs (10.0.0.5, 10.1.0.5): listening on 10.0.0.5, that of the ' +
+          'default route; choose another with --host',
+      ],
+    });
+  });
+
+  test('does not start if nothing decides between several IPs', async () => {
+    await expect(locate('web:7000', { ips: two.ips })).rejects.toThrow(
+      'this machine has several IPs (10.0.0.5, 10.1.0.5) and no default route: choose one with --host',
+    );
+  });
+
+  test('warns if the machine has no network', async () => {
+    const { ip, warnings } = await locate('', { ips: [] });
+    expect([ip, warnings]).toEqual(['127.0.0.1', [expect.stringContaining('has no network')]]);
+  });
+});
+
+test('without the profile and without --connect, a peer stays on loopback', async () => {
+  expect(await locate('', one, { preset: 'course' })).toMatchObject({ ip: '127.0.0.1' });
+});
+
+test('a peer skips its own address in --connect', async () => {
+  const { connect } = await locate('10.0.0.5:7000,10.0.0.6:7000', one, { host: '10.0.0.5' });
+  expect(connect).toEqual([{ ip: '10.0.0.6', port: 7000 }]);
+});
+
+test('a peer logs once that its IP is gone, what the machine has instead, and that it is back', () => {
+  const cluster = new TestCluster();
+  const peer = cluster.startInMesh(7000);
+  let ips: string[] | undefined = ['10.0.0.5'];
+  watchAddress(peer.node.context, '10.0.0.5', () => ips);
+  for (ips of [undefined, ['10.0.0.5'], [], ['10.0.0.6'], ['10.0.0.5']])
+    cluster.simulator.run({ forMs: 10_000 });
+  expect(recordsOf(peer, 'address-lost').map(({ remedy }) => remedy)).toEqual([
+    "check the machine's network; the peer rejoins when this IP returns",
+    'the peer rejoins when this IP returns; to use 10.0.0.6 instead, restart the peer',
+  ]);
+  expect(recordsOf(peer, 'address-restored')).toMatchObject([{ ip: '10.0.0.5' }]);
+});

@@ -1,0 +1,153 @@
+/**
+ * Machines for one test. Each is a network namespace on a common switch, with its own resolv.conf
+ * and /etc/hosts. Debian's dnsmasq is their name server. Nothing leads out of these namespaces, and
+ * they end with the test.
+ */
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { LogRecord } from '@hearsay/common/log/records';
+import { onTestFinished } from 'vitest';
+import { scratchFolder } from '../../packages/runtime/test/scratch.js';
+import { root } from '../markdown.js';
+
+export const hearsay = [process.execPath, join(root, 'packages/lab/bin/hearsay.js')];
+export const ipAt = (host: number) => `10.9.0.${host}`;
+
+/** The search domain of the machines, like that of a Kubernetes pod. */
+const domain = 'shop.svc.cluster.local';
+const toolEnv = { ...process.env, PATH: `${process.env.PATH}:/usr/sbin:/sbin` };
+
+/** Why this machine cannot run such a test; undefined if it can. */
+export function whyNoHosts(): string | undefined {
+  const fails = (...[program = '', ...words]: string[]) =>
+    spawnSync(program, words, { env: toolEnv }).status !== 0;
+  if (fails('dnsmasq', '--version')) return 'dnsmasq is not installed';
+  if (fails('unshare', '-nm', 'ip', 'link', 'add', 'switch', 'type', 'bridge'))
+    return 'network namespaces need Linux, root and the program ip';
+  return undefined;
+}
+
+/** A program that is killed when the test ends. */
+export class Program {
+  stdout = '';
+  stderr = '';
+  readonly child: ChildProcess;
+  /** Resolves with the exit code. */
+  readonly ended: Promise<number | null>;
+
+  constructor([program = '', ...words]: readonly string[], env: NodeJS.ProcessEnv = {}) {
+    this.child = spawn(program, words, { env: { ...toolEnv, ...env } });
+    for (const stream of ['stdout', 'stderr'] as const) {
+      this.child[stream]?.on('data', (text) => {
+        this[stream] += text;
+      });
+    }
+    this.ended = once(this.child, 'close').then(([code]) => code);
+    onTestFinished(async () => void (await this.end('SIGKILL')));
+  }
+
+  /** The records of a node that runs with `--log-format json`. */
+  records(event: LogRecord['event']): Record<string, unknown>[] {
+    const lines = this.stdout.split('\n').slice(0, -1);
+    return lines.map((line) => JSON.parse(line)).filter((record) => record.event === event);
+  }
+
+  end(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
+    this.child.kill(signal);
+    return this.ended;
+  }
+
+  /** Resolves when the program has printed something, and rejects if it ends before. */
+  async printed(stream: 'stdout' | 'stderr'): Promise<void> {
+    const fail = () => Promise.reject(new Error(`it has ended: ${this.stderr}`));
+    await Promise.race([
+      once(this.child[stream] as NodeJS.ReadableStream, 'data'),
+      this.ended.then(fail),
+    ]);
+  }
+}
+
+/** One machine. Its interface is `eth0`, and the switch calls the other end `hostN`. */
+export class Host {
+  private constructor(
+    readonly pid: string,
+    readonly folder: string,
+  ) {}
+
+  static async create(folder: string): Promise<Host> {
+    mkdirSync(folder, { mode: 0o700 });
+    // The namespaces last as long as `cat`, which also ends if the test's process is killed.
+    const holder = new Program(['unshare', '-nm', 'sh', '-c', 'echo ready; exec cat']);
+    await holder.printed('stdout');
+    const host = new Host(String(holder.child.pid), folder);
+    host.sh('ip link set lo up');
+    return host;
+  }
+
+  /** Runs shell commands on this machine, and throws if one fails. */
+  sh(script: string): string {
+    const [program = '', ...words] = this.inside(['sh', '-ec', script]);
+    return execFileSync(program, words, { env: toolEnv, encoding: 'utf8' });
+  }
+
+  start(words: readonly string[], env: NodeJS.ProcessEnv = {}): Program {
+    return new Program(this.inside(words), { HEARSAY_CONTROL_DIR: this.folder, ...env });
+  }
+
+  private inside(words: readonly string[]): string[] {
+    return ['nsenter', '-t', this.pid, '-n', '-m', `--wd=${this.folder}`, ...words];
+  }
+}
+
+export class Lan {
+  private readonly names = new Map<string, readonly number[]>();
+
+  /** @param hub has the bridge `switch`, and the name server at host number 1. */
+  private constructor(
+    readonly folder: string,
+    readonly hub: Host,
+    readonly nameServer: Program,
+  ) {}
+
+  static async create(): Promise<Lan> {
+    const folder = scratchFolder();
+    const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
+    write('resolv.conf', `nameserver ${ipAt(1)}\nsearch ${domain}\noptions ndots:5\n`);
+    write('hosts', '127.0.0.1 localhost\n');
+    write('records', '');
+    const hub = await Host.create(join(folder, 'hub'));
+    hub.sh(`ip link add switch type bridge; ip addr add ${ipAt(1)}/24 dev switch`);
+    hub.sh('ip link set switch up');
+    const nameServer = hub.start([
+      ...['dnsmasq', '--no-daemon', '--conf-file=/dev/null', '--no-resolv', '--no-hosts'],
+      ...['--local=/#/', `--addn-hosts=${join(folder, 'records')}`],
+    ]);
+    await nameServer.printed('stderr');
+    return new Lan(folder, hub, nameServer);
+  }
+
+  /** Adds the machine with the IP `ipAt(number)`. It has no default route. */
+  async addHost(number: number): Promise<Host> {
+    const host = await Host.create(join(this.folder, `host${number}`));
+    this.hub.sh(`
+      ip link add host${number} type veth peer name eth0 netns ${host.pid}
+      ip link set host${number} master switch up`);
+    host.sh(`
+      ip addr add ${ipAt(number)}/24 dev eth0; ip link set eth0 up
+      mount --bind '${this.folder}/resolv.conf' /etc/resolv.conf
+      mount --bind '${this.folder}/hosts' /etc/hosts`);
+    return host;
+  }
+
+  /** Replaces the records of a name. dnsmasq changes their order from one answer to the next. */
+  point(name: string, ...hosts: number[]): void {
+    this.names.set(name, hosts);
+    const lines = [...this.names].flatMap(([one, all]) =>
+      all.map((host) => `${ipAt(host)} ${one}.${domain}\n`),
+    );
+    writeFileSync(join(this.folder, 'records'), lines.join(''));
+    this.nameServer.child.kill('SIGHUP');
+  }
+}

@@ -35,6 +35,8 @@ export interface Machine {
   readonly ipToward?: ((other: Address) => Promise<string | undefined>) | undefined;
   /** The IPs that other machines may reach. A simulated machine may use any IP. */
   readonly ownIps?: () => string[] | undefined;
+  /** Also true for some IPs that no interface has, such as 127.0.0.2 or a floating IP. */
+  readonly canBind?: (ip: string) => Promise<boolean>;
 }
 
 export function realMachine(
@@ -47,6 +49,7 @@ export function realMachine(
     limitsFor: (role) => limitsOrWarn(role, warn),
     makeCredentials,
     ownIps,
+    canBind,
     randomSeed: () => randomInt(randomSeedMax),
     secret: () => randomBytes(16).toString('hex'),
     utcOffsetMsAt: (wallMs) => -60_000 * new Date(wallMs).getTimezoneOffset(),
@@ -68,6 +71,18 @@ function ownIps(): string[] | undefined {
   } catch {
     // Some sandboxes forbid the call, and it needs a free file descriptor.
     return undefined;
+  }
+}
+
+async function canBind(ip: string): Promise<boolean> {
+  const socket = createSocket(ip.includes(':') ? 'udp6' : 'udp4');
+  try {
+    await once(socket.bind({ address: ip, exclusive: true }), 'listening');
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.close();
   }
 }
 

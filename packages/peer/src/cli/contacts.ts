@@ -48,7 +48,7 @@ export async function locatePeer(
   const warnings = [
     ...(config?.warnings ?? []),
     choice.doubt,
-    ...reachWarnings(values, listen, contacts),
+    ...reachWarnings(values, listen, { ...contacts, connect }),
   ];
   for (const line of warnings) if (line !== undefined) machine.warn(line);
   refuseOwnAddress(values, contacts, listen);
@@ -57,9 +57,10 @@ export async function locatePeer(
 
 /** All peers can have the same `--connect`. A name keeps only the IPs that this peer can dial. */
 function withoutSelf(contact: Contact, listen: Address, advertise: Address | undefined): Contact[] {
-  if ('ip' in contact)
-    return isSame(listen, contact) || isSame(advertise, contact) ? [] : [contact];
-  return [{ ...contact, ips: usableIps(contact.ips, (advertise ?? listen).ip) }];
+  const { port } = contact;
+  const isOther = (ip: string) => ![listen, advertise].some((own) => isSame(own, { ip, port }));
+  if ('ip' in contact) return isOther(contact.ip) ? [contact] : [];
+  return [{ ...contact, ips: usableIps(contact.ips, (advertise ?? listen).ip).filter(isOther) }];
 }
 
 /** Says why other nodes may be unable to connect to this peer. */

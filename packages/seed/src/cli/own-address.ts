@@ -1,61 +1,57 @@
 /** Finds the line of config.txt that belongs to this seed, and the addresses to listen on. */
-import {
-  type Address,
-  formatAddress,
-  isLoopbackIp,
-  isWildcardIp,
-  sameAddress,
-} from '@hearsay/common/address';
+import { type Address, formatAddress, isWildcardIp, sameAddress } from '@hearsay/common/address';
 import { addressesOf, type Contact } from '@hearsay/common/node/host-name';
 import { retryLookups } from '@hearsay/runtime/host-names';
 import type { Machine } from '@hearsay/runtime/machine';
-import { type ConfigFile, readSeeds, type SeedSource } from '@hearsay/runtime/node-config';
+import { readSeeds, type SeedSource } from '@hearsay/runtime/node-config';
 import { StartError } from '@hearsay/runtime/start-error';
 import type { SeedSettings } from '../settings.js';
 
 /** Waits for a name only if it may be this seed's own. Throws a {@link StartError}. */
 export async function locateSeed(values: SeedSettings & SeedSource, machine: Machine) {
-  const lackOf = ({ contacts }: ConfigFile) => ownNameProblem(contacts, values, machine);
-  const read = () => readSeeds(values, machine);
-  const file = await retryLookups(read, lackOf, machine.warn, machine.resolveOptions);
-  const lack = lackOf(file);
-  if (lack !== undefined) {
+  const attempt = async () => {
+    const file = await readSeeds(values, machine);
+    return { file, lack: await ownNameProblem(file.contacts, values, machine) };
+  };
+  const { warn, resolveOptions } = machine;
+  const { file, lack } = await retryLookups(attempt, (one) => one.lack, warn, resolveOptions);
+  const seeds = file.contacts;
+  const mayAppear = seeds.some(isUnresolved);
+  if (lack !== undefined && mayAppear) {
     const remedy = "check the names, or write this seed's IP there";
     throw new StartError('INVALID_CONFIG', `${lack}: ${remedy}`);
   }
-  for (const line of file.warnings) machine.warn(line);
-  const seeds = file.contacts;
+  for (const line of file.warnings) warn(line);
   const listen = addressesToTry(seeds.flatMap(addressesOf), values);
   if (seeds.length > 0 && !listen.some((own) => configEntriesFor(seeds, own).length > 0)) {
     const where = listen.map(formatAddress).join(', ');
     const problem = `${where} is not in ${values.config}: add it there`;
     if (values.decide === 'majority')
       throw new StartError('INVALID_CONFIG', `${problem}, since only those seeds vote`);
-    const mayAppear = seeds.some((seed) => addressesOf(seed).length === 0);
-    if (!mayAppear) machine.warn(`${problem}, or no peer will connect to it`);
+    if (!mayAppear) warn(`${problem}, or no peer will connect to it`);
   }
   return { listen, seeds };
 }
 
+const isUnresolved = (seed: Contact) => addressesOf(seed).length === 0;
+
 /** Undefined if the seed knows its address, or if no lookup can change that. */
-function ownNameProblem(
+async function ownNameProblem(
   seeds: readonly Contact[],
   { host, port, decide, config }: SeedSettings,
-  { ownIps }: Machine,
-): string | undefined {
+  { canBind }: Machine,
+): Promise<string | undefined> {
   const givenIp = host === undefined || isWildcardIp(host) ? undefined : host;
   if (givenIp !== undefined && port !== undefined && decide === 'alone') return undefined;
   const lines = seeds.filter((seed) => seed.port === (port ?? seed.port));
-  const known = lines.flatMap(addressesOf);
-  const isOwn = ({ ip }: Address) =>
-    givenIp === undefined ? isLoopbackIp(ip) || (ownIps?.()?.includes(ip) ?? true) : ip === givenIp;
+  const names = lines.flatMap((line) => ('host' in line ? line.host : []));
   // Behind a NAT or a published port, the seed's line has an IP that is not of this machine.
   const isBehindNat = host !== undefined && givenIp === undefined;
-  if (known.some(isOwn) || (isBehindNat && lines.length === 1 && known.length > 0))
-    return undefined;
-  // A name that has another address may still have the old record of this seed.
-  const names = lines.flatMap((line) => ('host' in line ? line.host : []));
-  if (names.length === 0) return undefined;
+  if (names.length === 0 || (isBehindNat && !lines.some(isUnresolved))) return undefined;
+  for (const { ip } of lines.flatMap(addressesOf)) {
+    if (givenIp === undefined ? ((await canBind?.(ip)) ?? true) : ip === givenIp) return undefined;
+  }
+  // A name that resolves may still have the record of this seed's last run.
   return `no name in ${config} (${names.join(', ')}) has ${givenIp ?? 'an IP of this machine'}`;
 }
 

@@ -23,7 +23,7 @@ export class HearsayError<Code extends string = string> extends Error {
  * - `INVALID_OPTION`: a name is unknown, a value is wrong, or two options exclude each other.
  * - `INVALID_CONFIG`: the list of seeds cannot be read or resolved.
  * - `INVALID_FILE`: `key`, `cert`, `knownPeers`, `share` or `logDir` cannot be used.
- * - `UNKNOWN_HOST`: a name in `connect` or `neighbors` has no IP after 10 seconds.
+ * - `UNKNOWN_HOST`: a name in `neighbors` has no IP after 10 seconds.
  */
 export class ConfigError extends HearsayError<
   'INVALID_OPTION' | 'INVALID_CONFIG' | 'INVALID_FILE' | 'UNKNOWN_HOST'

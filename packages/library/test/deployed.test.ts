@@ -8,6 +8,8 @@ import { connectPeer, type LogDetails, type Peer } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { portOf, real } from './nodes.js';
 
+/** Without a host, the first peer of this profile listens on the machine's network. */
+const local = { profile: 'lan', host: '127.0.0.1' } as const;
 const newSecret = () => randomBytes(32).toString('hex');
 
 function warningsOf(peer: Peer): string[] {
@@ -38,7 +40,7 @@ test('with the profile lan, the logger and the file get member changes, and noth
 });
 
 test('a peer with another secret is told so, is not ready, and is counted by the other side', async () => {
-  const member = await real.createPeer({ profile: 'lan', secret: [newSecret(), newSecret()] });
+  const member = await real.createPeer({ ...local, secret: [newSecret(), newSecret()] });
   const ofMember = warningsOf(member);
   const options = { profile: 'lan', secret: newSecret(), connect: [member.address] } as const;
   const stranger = await real.createPeer(options);
@@ -82,7 +84,7 @@ test('a peer that returns with a new key is told so, and joins after forget', as
 test('forget also works through the control socket', async () => {
   vi.stubEnv('HEARSAY_CONTROL_DIR', scratchFolder());
   onTestFinished(() => void vi.unstubAllEnvs());
-  const peer = await real.createPeer({ profile: 'lan', transport: 'tls', control: 'on' });
+  const peer = await real.createPeer({ ...local, transport: 'tls', control: 'on' });
   await using client = await connectPeer({ peer: portOf(peer) });
   expect(await client.forget('127.0.0.1:9')).toEqual({ address: '127.0.0.1:9', wasKnown: false });
 });

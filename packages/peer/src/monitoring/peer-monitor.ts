@@ -1,5 +1,4 @@
 /** The figures and the readiness of a peer. */
-import type { NodeId } from '@hearsay/common/address';
 import type { PeerStats } from '@hearsay/common/api';
 import { Monitor } from '@hearsay/common/node/monitor';
 import { isLive } from '../agent/member-list.js';
@@ -69,16 +68,11 @@ export class PeerMonitor extends Monitor<Peer, PeerStats> {
     const needed = this.seedsNeeded;
     if (registered < needed)
       return `this peer has no neighbor, and ${registered} of ${needed} needed seeds answer`;
+    const { ids = discovery.knownPeers, isAnswered = true } = discovery.contacts ?? {};
+    if (!isAnswered) return 'this peer has no neighbor, and the name server has not answered';
     const left = agent.members().filter(({ status }) => status === 'left');
-    const expected = this.contacts.filter((id) => !left.some(({ address }) => address === id));
-    if (expected.length === 0) return undefined;
+    if (ids.every((id) => left.some(({ address }) => address === id))) return undefined;
     return 'this peer has no neighbor, although it knows the address of another peer';
-  }
-
-  private get contacts(): readonly NodeId[] {
-    const { discovery } = this.node;
-    const { given = [], connect = [] } = this.last('peer-started') ?? {};
-    return discovery.usesSeeds === true ? discovery.knownPeers : [...given, ...connect];
   }
 
   private get seedsNeeded(): number {

@@ -1,0 +1,34 @@
+/** When a peer that joins through a host name is ready, as behind a headless service. */
+import { failure } from '@hearsay/common/result';
+import { PeerMonitor } from '@hearsay/peer/monitoring/peer-monitor';
+import { TestCluster } from '@hearsay/simulator/testing/test-cluster';
+import { expect, test } from 'vitest';
+
+/** Starts a peer at 10.0.0.11, and says after 30 seconds why it is not ready. */
+function whyNotReady(prepare: (simulator: TestCluster['simulator']) => void) {
+  const cluster = new TestCluster({ ipOf: () => '10.0.0.11' });
+  prepare(cluster.simulator);
+  const connect = [{ host: 'web', port: 7000, ips: [] }];
+  const peer = cluster.startWithoutSeeds(7000, { connect, settings: { overlay: 'mesh' } });
+  const monitor = new PeerMonitor();
+  monitor.watch(peer.node);
+  cluster.simulator.run({ forMs: 30_000 });
+  return monitor.whyNotReady();
+}
+
+test('the first pod is ready if the name does not exist yet, or has only its own IP', () => {
+  expect(whyNotReady(() => {})).toBeUndefined();
+  expect(whyNotReady(({ hostNames }) => hostNames.set('web', ['10.0.0.11']))).toBeUndefined();
+});
+
+test('a peer is not ready while the name has another IP that it cannot reach', () => {
+  const why = whyNotReady(({ hostNames }) => hostNames.set('web', ['10.0.0.11', '10.0.0.12']));
+  expect(why).toContain('it knows the address of another peer');
+});
+
+test('a peer is not ready while the name server fails', () => {
+  const why = whyNotReady((simulator) => {
+    simulator.resolve = () => failure('EAI_AGAIN');
+  });
+  expect(why).toContain('the name server has not answered');
+});

@@ -67,6 +67,7 @@ export class Simulator extends SimulatedNetwork {
    *
    * @param recorder receives the records; without it the process keeps them.
    * @param fingerprint of the key that other nodes see; without it connections are not encrypted.
+   * @param secrets labels of which another node must have one; without them the network is open.
    */
   spawn<N extends Node>(
     address: Address,
@@ -74,10 +75,18 @@ export class Simulator extends SimulatedNetwork {
     role: LogEntry['role'] = 'peer',
     recorder?: Recorder,
     fingerprint?: Fingerprint,
+    secrets?: readonly string[],
   ): SimulatedProcess<N> {
     if (this.isTaken(address)) throw new Error(`${formatAddress(address)} is taken`);
-    const { wallStartMs } = this;
-    return new SimulatedProcess(this, { address, role, wallStartMs, recorder, fingerprint }, make);
+    const options = {
+      address,
+      role,
+      wallStartMs: this.wallStartMs,
+      recorder,
+      fingerprint,
+      secrets,
+    };
+    return new SimulatedProcess(this, options, make);
   }
 
   /** Connects as a raw client, from an ephemeral port. */

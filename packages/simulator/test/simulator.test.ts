@@ -1,6 +1,7 @@
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator, type SimulatorOptions } from '@hearsay/simulator/simulator';
 import { describe, expect, test } from 'vitest';
+import { describeAdmission } from './conformance/admission-suite.js';
 import { ConformanceNode } from './conformance/conformance-node.js';
 import { describeDatagrams } from './conformance/datagram-suite.js';
 import { describeRuntime } from './conformance/runtime-suite.js';
@@ -8,6 +9,7 @@ import { simulatorHarness } from './conformance/simulator-harness.js';
 import { at, connectionOf, spawn } from './network/connected-nodes.js';
 
 describeRuntime('the world', () => simulatorHarness({ latencyMs: 1 }));
+describeAdmission('the world', () => simulatorHarness({ latencyMs: 1 }));
 describeDatagrams('the world', () => simulatorHarness({ latencyMs: 1 }));
 describeRuntime('the world with uneven latencies and small pieces', () =>
   simulatorHarness({ rng: 3, latencyMs: [0, 8], chunkBytes: 1_000 }),

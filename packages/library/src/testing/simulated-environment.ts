@@ -85,6 +85,8 @@ export class SimulatedEnvironment extends Scheduler implements Environment {
       role,
       record,
       credentials?.fingerprint,
+      // All `ca` files have the same label, so the authorities tell networks apart.
+      credentials?.admission?.trusts.flatMap(({ authorities }) => authorities),
     );
     this.nodes.set(formatAddress(address), { role, process, listener });
     this.onNodeAdded();

@@ -45,7 +45,8 @@ export interface PlannedCrash extends CrashOptions {
  * not.
  *
  * It does not simulate the program's own timers and sockets, CPU time, the control socket, or the
- * TLS handshake. Keys and signatures are checked, and files that options name are real.
+ * TLS handshake. Keys, signatures and secrets are checked. Files that options name are real, but
+ * `secretFile` and `ca` are read only at the start.
  */
 export interface Network extends AsyncDisposable {
   readonly rng: number;

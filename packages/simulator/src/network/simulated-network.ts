@@ -18,6 +18,7 @@ import {
   type SocketOwner,
   type StreamTap,
 } from './simulated-socket.js';
+import { shakeHands } from './simulated-trust.js';
 import { VirtualClock } from './virtual-clock.js';
 import { WriteCoalescer } from './write-coalescer.js';
 
@@ -186,13 +187,23 @@ export class SimulatedNetwork {
     if (this.poweredOff.has(to) || this.cuts.blocks(from, to) || this.cuts.blocks(to, from)) return;
     if (this.firewalled.has(to)) return;
     const listener = this.listeners.get(to);
-    if (listener !== undefined) {
-      dialer.pair(this.createSocket(listener, 'in', dialer.remote, dialer.local));
-    }
-    this.clock.at(this.handshakeMs(dialer), () => {
-      if (listener === undefined) dialer.fail('refused');
-      else dialer.establish();
+    if (listener === undefined)
+      return this.clock.at(this.handshakeMs(dialer), () => dialer.fail('refused'));
+    if (listener.trust === undefined && dialer.owner.trust === undefined)
+      return this.accept(dialer, listener);
+    // The process decides about admission, not its kernel, so a suspended one lets the dial time out.
+    listener.inbox.receive(() => {
+      if (!dialer.isOpening) return;
+      const refusal = shakeHands(dialer.owner, listener);
+      if (refusal === undefined) return this.accept(dialer, listener);
+      listener.handshakeFailed?.(dialer.local, refusal.listener);
+      this.clock.at(this.handshakeMs(dialer), () => dialer.fail(refusal.dialer));
     });
+  }
+
+  private accept(dialer: SimulatedSocket, listener: SocketOwner): void {
+    dialer.pair(this.createSocket(listener, 'in', dialer.remote, dialer.local));
+    this.clock.at(this.handshakeMs(dialer), () => dialer.establish());
   }
 
   /** Whether this arrival is late enough to be reported. */

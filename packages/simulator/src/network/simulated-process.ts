@@ -7,13 +7,15 @@
  */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
+import { LIMITS } from '@hearsay/common/limits';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import type { ConnectionId, Node, Runtime } from '@hearsay/common/node/runtime';
-import type { DialFailure } from '@hearsay/common/reasons';
+import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
 import { ProcessClock } from './process-clock.js';
 import { ProcessInbox } from './process-inbox.js';
 import type { Addressable, SimulatedNetwork } from './simulated-network.js';
 import type { SimulatedSocket, SocketOwner } from './simulated-socket.js';
+import { SimulatedTrust } from './simulated-trust.js';
 
 export interface SimulatedProcessOptions {
   readonly address: Address;
@@ -25,7 +27,12 @@ export interface SimulatedProcessOptions {
   readonly recorder?: Recorder | undefined;
   /** The fingerprint that other nodes see; without it connections are not encrypted. */
   readonly fingerprint?: Fingerprint | undefined;
+  /** The labels of its secrets, if its network is closed. */
+  readonly secrets?: readonly string[] | undefined;
 }
+
+/** Milliseconds for a key to be admitted again after a secret was removed, as on sockets. */
+const proofMs = 2 * LIMITS.dialMs;
 
 export type Recorder = (entry: LogEntry) => void;
 
@@ -49,6 +56,7 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   readonly queueIndex: number;
   readonly address: Address;
   readonly fingerprint: Fingerprint | undefined;
+  readonly trust: SimulatedTrust | undefined;
   readonly inbox: ProcessInbox;
   readonly clock: ProcessClock;
   readonly sockets = new Map<ConnectionId, SimulatedSocket>();
@@ -73,6 +81,7 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   ) {
     this.address = options.address;
     this.fingerprint = options.fingerprint;
+    this.trust = options.secrets && new SimulatedTrust(options.secrets);
     this.id = formatAddress(options.address);
     this.queueIndex = network.deliveryQueue.register();
     this.clock = new ProcessClock(network.clock, options.wallStartMs);
@@ -126,6 +135,25 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   /** Resumes it like SIGCONT: it gets all that has waited, and then its late wake. */
   resume(): void {
     this.inbox.resume();
+  }
+
+  /** Changes the secret file. Keys that only a removed secret admits lose their connections. */
+  changeSecrets(labels: readonly string[]): void {
+    const { trust, network } = this;
+    if (trust === undefined) throw new Error(`${this.id} was started without a secret`);
+    const closeUnproven = () => {
+      if (trust.labels !== labels) return;
+      const sockets = trust.unproven(this.sockets.values());
+      for (const socket of sockets) socket.disconnect(true);
+      if (sockets.length > 0) this.record({ event: 'trust-ended', connections: sockets.length });
+    };
+    this.run(() => {
+      trust.labels = labels;
+      this.record({ event: 'trust-changed', file: 'simulated', trusted: labels.length });
+      if (trust.unproven(this.sockets.values()).length === 0) return;
+      this.node.trustReduced();
+      network.clock.after(proofMs, () => this.inbox.receive(closeUnproven));
+    });
   }
 
   /** Replaces the interceptor; undefined removes it. */
@@ -234,6 +262,10 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
 
   dialFailed(socket: SimulatedSocket, reason: DialFailure): void {
     this.node.dialFailed(socket.id, reason);
+  }
+
+  handshakeFailed(from: Address, reason: HandshakeFailure): void {
+    this.node.handshakeFailed(from, reason);
   }
 
   drained(socket: SimulatedSocket): void {

@@ -10,11 +10,12 @@ import type { Address, NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import { LIMITS } from '@hearsay/common/limits';
 import type { ConnectionId } from '@hearsay/common/node/runtime';
-import type { DialFailure } from '@hearsay/common/reasons';
+import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
 import type { Segment, Signal } from './delivery-queue.js';
 import type { SendDirection } from './link-model.js';
 import type { ProcessInbox } from './process-inbox.js';
 import type { SimulatedNetwork } from './simulated-network.js';
+import type { SimulatedTrust } from './simulated-trust.js';
 import type { CoalescingSocket } from './write-coalescer.js';
 
 /** A simulated process, or the owner of raw clients. */
@@ -24,6 +25,8 @@ export interface SocketOwner {
   readonly address: Address;
   /** The fingerprint that the other side sees; without it the connection is not encrypted. */
   readonly fingerprint: Fingerprint | undefined;
+  /** Given in a closed network. */
+  readonly trust?: SimulatedTrust | undefined;
   /** Identifies the process in the delivery queue. */
   readonly queueIndex: number;
   /** All events reach the process through this. */
@@ -35,6 +38,7 @@ export interface SocketOwner {
   ended(socket: SimulatedSocket): void;
   closed(socket: SimulatedSocket): void;
   dialFailed(socket: SimulatedSocket, reason: DialFailure): void;
+  handshakeFailed?(from: Address, reason: HandshakeFailure): void;
   drained(socket: SimulatedSocket): void;
   datagramReceived(from: Address, bytes: Uint8Array): void;
 }

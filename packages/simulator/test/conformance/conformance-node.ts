@@ -5,16 +5,22 @@
 import type { Address } from '@hearsay/common/address';
 import type { ConnectionId, ConnectionInfo, Node, Runtime } from '@hearsay/common/node/runtime';
 import type { DialFailure, HandshakeFailure } from '@hearsay/common/reasons';
+import type { Result } from '@hearsay/common/result';
 
 /** One call to the node. */
 export type NodeCall =
-  | { readonly call: 'start' | 'wake' | 'batchEnded'; readonly atMs: number }
+  | { readonly call: 'start' | 'wake' | 'batchEnded' | 'trustReduced'; readonly atMs: number }
   | { readonly call: 'opened'; readonly connection: ConnectionId; readonly info: ConnectionInfo }
   | { readonly call: 'bytesReceived'; readonly connection: ConnectionId; readonly text: string }
   | { readonly call: 'ended' | 'closed' | 'drained'; readonly connection: ConnectionId }
   | { readonly call: 'datagramReceived'; readonly from: Address; readonly text: string }
   | { readonly call: 'dialFailed'; readonly connection: ConnectionId; readonly reason: DialFailure }
   | { readonly call: 'handshakeFailed'; readonly reason: HandshakeFailure }
+  | {
+      readonly call: 'lookedUp';
+      readonly host: string;
+      readonly ips: Result<readonly string[], string>;
+    }
   | { readonly call: 'lineEntered' | 'stopping'; readonly text: string };
 
 /** What the node does in a call. */
@@ -35,10 +41,6 @@ export class ConformanceNode implements Node {
     private readonly runtime: Runtime,
     private readonly handlers: CallHandlers = {},
   ) {}
-
-  lookedUp(): void {}
-
-  trustReduced(): void {}
 
   /** The names of all calls about one connection. */
   callNamesOf(connection: ConnectionId): string[] {
@@ -86,6 +88,10 @@ export class ConformanceNode implements Node {
     const bytes = Buffer.from(text);
     this.track('sendDatagram', () => this.runtime.sendDatagram(to, bytes));
     bytes.fill(0); // The caller may reuse the buffer.
+  }
+
+  lookUp(host: string): void {
+    this.track('lookUp', () => this.runtime.lookUp(host));
   }
 
   wakeAt(monotonicMs: number | undefined): void {
@@ -147,6 +153,14 @@ export class ConformanceNode implements Node {
 
   datagramReceived(from: Address, bytes: Uint8Array): void {
     this.recordCall({ call: 'datagramReceived', from, text: Buffer.from(bytes).toString() });
+  }
+
+  lookedUp(host: string, ips: Result<readonly string[], string>): void {
+    this.recordCall({ call: 'lookedUp', host, ips });
+  }
+
+  trustReduced(): void {
+    this.recordCall({ call: 'trustReduced', atMs: this.nowMs });
   }
 
   wake(): void {

@@ -27,7 +27,9 @@ export interface RuntimeHarness {
   /** A local address at which no process listens. */
   unusedAddress(): Promise<Address>;
   /** Starts a node. Resolves with its address when `start` has been called. */
-  spawn(make: (runtime: Runtime) => Node): Promise<Address>;
+  spawn(make: (runtime: Runtime) => Node, secrets?: readonly string[]): Promise<Address>;
+  /** Replaces the secrets of a node that was started with some. */
+  changeSecrets(address: Address, secrets: readonly string[]): void;
   /** Dials with a plain socket. */
   connect(to: Address): HarnessSocket;
   /** Waits until the condition holds; throws after a timeout. */

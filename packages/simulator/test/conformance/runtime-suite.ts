@@ -67,6 +67,18 @@ export function describeRuntime(name: string, makeHarness: () => RuntimeHarness)
       await harness.until(() => node.nowMs >= untilMs);
     }
 
+    test('each lookup is answered later, with the IPs or with an error', async () => {
+      const [node] = await spawn();
+      // A name with an empty label is never sent to a name server.
+      for (const host of ['localhost', '1..2']) node.lookUp(host);
+      expect(node.count('lookedUp')).toBe(0);
+      await harness.until(() => node.count('lookedUp') === 2);
+      const found = { ok: true, value: expect.arrayContaining(['127.0.0.1']) };
+      expect(node.calls).toContainEqual({ call: 'lookedUp', host: 'localhost', ips: found });
+      const failed = { ok: false, error: 'ENOTFOUND' };
+      expect(node.calls).toContainEqual({ call: 'lookedUp', host: '1..2', ips: failed });
+    });
+
     describe('dialing', () => {
       test('a dial opens at both ends, and each end knows the other', async () => {
         const [dialer] = await spawn();

@@ -4,10 +4,12 @@
 import { type Address, formatAddress } from '@hearsay/common/address';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator, type SimulatorOptions } from '@hearsay/simulator/simulator';
+import { testSigner } from '@hearsay/simulator/testing/test-cluster';
 import type { RuntimeHarness } from './runtime-harness.js';
 
 export function simulatorHarness(options: SimulatorOptions): RuntimeHarness {
   const simulator = new Simulator(options);
+  simulator.hostNames.set('localhost', ['127.0.0.1']);
   const instances = new Map<string, SimulatedProcess>();
   let port = 6_000;
 
@@ -24,12 +26,16 @@ export function simulatorHarness(options: SimulatorOptions): RuntimeHarness {
   return {
     until,
     unusedAddress: async () => nextAddress(),
-    spawn: async (make) => {
+    spawn: async (make, secrets) => {
       const address = nextAddress();
-      instances.set(formatAddress(address), simulator.spawn(address, make));
+      const key = secrets && testSigner(`${port}`).fingerprint;
+      const instance = simulator.spawn(address, make, 'peer', undefined, key, secrets);
+      instances.set(formatAddress(address), instance);
       simulator.run({ forMs: 0 });
       return address;
     },
+    changeSecrets: (address, secrets) =>
+      instances.get(formatAddress(address))?.changeSecrets(secrets),
     connect: (to) => simulator.connect(to),
     pauseProcess: (address, durationMs) => {
       const instance = instances.get(formatAddress(address));

@@ -3,7 +3,8 @@ import { connect, type Socket } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { connect as encrypt } from 'node:tls';
 import type { Address } from '@hearsay/common/address';
-import type { Credentials } from '@hearsay/runtime/keys/credentials';
+import { type Trust, trustOfSecret } from '@hearsay/runtime/keys/admission';
+import { type Credentials, makeCredentials } from '@hearsay/runtime/keys/credentials';
 import { openSocketRuntime, type SocketRuntime } from '@hearsay/runtime/sockets/socket-runtime';
 import { freePort } from '../../../../test/ports.js';
 import { ReceivedBytes } from '../../src/network/raw-client.js';
@@ -82,12 +83,19 @@ function encrypted(socket: Socket, { privateKey, certificate }: Credentials): So
 export function socketHarness(credentials?: Credentials): RuntimeHarness {
   const runtimes: SocketRuntime[] = [];
   const sockets: PlainSocket[] = [];
+  const watchers = new Map<number, (trusts: readonly Trust[], file: string) => void>();
   return {
     fingerprint: credentials?.fingerprint,
     unusedAddress: async () => ({ ip: loopback.ip, port: await freePort() }),
-    spawn: async (makeNode) => {
+    spawn: async (makeNode, secrets) => {
+      let onChange = (_trusts: readonly Trust[], _file: string) => {};
+      const watch = (callback: typeof onChange) => {
+        onChange = callback;
+        return () => {};
+      };
+      const admission = secrets && { trusts: secrets.map(trustOfSecret), watch };
       const options = {
-        credentials,
+        credentials: admission ? { ...(await makeCredentials()), admission } : credentials,
         makeNode,
         log: { record: () => {} },
         print: () => {},
@@ -98,8 +106,10 @@ export function socketHarness(credentials?: Credentials): RuntimeHarness {
       const opened = await openSocketRuntime(loopback, options, 'same');
       if (!opened.ok) throw new Error('no port of this machine is free');
       runtimes.push(opened.value);
+      watchers.set(opened.value.listenAddress.port, onChange);
       return opened.value.listenAddress;
     },
+    changeSecrets: ({ port }, secrets) => watchers.get(port)?.(secrets.map(trustOfSecret), 'file'),
     connect: (to) => {
       const socket = new PlainSocket(to, credentials);
       sockets.push(socket);

@@ -32,6 +32,7 @@ const programs = await Promise.all(
     ...[
       ...controlCommands.map((part) => ['hearsay', part]),
       ['hearsay', 'mesh'],
+      ['hearsay', 'secret'],
       ['hearsay'],
       ['seed'],
       ['peer', 'keygen'],
@@ -79,7 +80,7 @@ This page lists all commands. Add \`--help\` to a command to see its options and
 
 ## Running nodes
 
-${rowsOf(['seed', 'peer', 'hearsay mesh', 'peer keygen', 'peer search', 'peer get'])}
+${rowsOf(['seed', 'peer', 'hearsay mesh', 'hearsay secret', 'peer keygen', 'peer search', 'peer get'])}
 
 ## Talking to a running peer
 

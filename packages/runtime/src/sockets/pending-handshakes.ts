@@ -3,6 +3,11 @@
  * first those without any data: they are cheap for an attacker, and nothing has been decrypted for
  * them.
  *
+ * A handshake costs milliseconds of processor time. An overloaded node that served its clients in
+ * their order would spend all its time on clients that have given up and dialed again, and would
+ * never recover. So a node first empties its accept queue, drops the clients that have closed, and
+ * then serves the newest client, which will wait the longest.
+ *
  * Node reports the result on another socket object, so handshakes are found by their addresses.
  */
 import type { Socket } from 'node:net';
@@ -24,7 +29,8 @@ interface PendingHandshake {
   readonly socket: Socket;
   readonly onResult: ConnectCallback;
   readonly timeout: NodeJS.Timeout;
-  hasReceived: boolean;
+  /** `waiting` has sent data, which OpenSSL has not seen yet. */
+  stage: 'silent' | 'waiting' | 'started';
   greeting?: Greeting;
 }
 
@@ -35,44 +41,84 @@ interface PendingHandshake {
 const protocolVersionAlert = Buffer.from('15030300020246', 'hex');
 const accessDeniedAlert = Buffer.from('15030300020231', 'hex');
 
+/** The first byte that a TLS client sends. */
+const handshakeRecord = 22;
+
+/** Node accepts one connection in each poll. After this many, a handshake gets its turn. */
+const acceptsPerStartMax = 32;
+
+/** Bytes that are read from a waiting client: the largest TLS record. */
+const waitingBytesMax = 16_384;
+
 export class PendingHandshakes {
   /** The oldest first. */
   private readonly byEndpoints = new Map<string, PendingHandshake>();
+  /** Starts each waiting handshake; the newest last. */
+  private readonly starters = new Map<PendingHandshake, () => void>();
+  private isTurnScheduled = false;
+  private hasAccepted = false;
+  private acceptsSinceStart = 0;
 
   constructor(
     private readonly limits: Pick<Limits, 'handshakeMs' | 'handshakesMax'>,
     private readonly isClosedNetwork: boolean,
   ) {}
 
-  /** @param onFirstData called when the client has sent data. */
-  add(socket: Socket, onResult: ConnectCallback, onFirstData: () => void): void {
+  /** @param start hands the socket to OpenSSL. */
+  add(socket: Socket, onResult: ConnectCallback, start: () => void): void {
     const key = endpointsKey(socket);
     // The same addresses again: the earlier connection has ended, but Node has not reported it yet.
     this.fail(key, 'hung-up');
-    const giveUp = () => this.fail(key, 'handshake-timed-out');
-    const timeout = setTimeout(giveUp, this.limits.handshakeMs);
-    const handshake = { socket, onResult, timeout, hasReceived: false };
+    const fail = (reason: HandshakeFailure) => {
+      if (this.byEndpoints.get(key) === handshake) this.fail(key, reason);
+    };
+    const timeout = setTimeout(fail, this.limits.handshakeMs, 'handshake-timed-out');
+    const handshake: PendingHandshake = { socket, onResult, timeout, stage: 'silent' };
     this.byEndpoints.set(key, handshake);
+    this.hasAccepted = true;
     // A client that stops sending during its handshake has given up.
     socket.allowHalfOpen = false;
-    // `close` follows.
-    socket.on('error', () => {});
-    socket.once('readable', () => {
-      if (this.byEndpoints.get(key) !== handshake) return;
-      handshake.hasReceived = socket.readableLength > 0;
-      if (handshake.hasReceived) onFirstData();
-      else this.fail(key, 'hung-up');
-    });
-    socket.once('close', () => {
-      if (this.byEndpoints.get(key) === handshake) this.fail(key, 'hung-up');
+    for (const event of ['end', 'error', 'close']) socket.on(event, () => fail('hung-up'));
+    socket.once('data', (first: Buffer) => {
+      handshake.stage = 'waiting';
+      if (first[0] !== handshakeRecord) return fail('no-tls');
+      const putBack = readAhead(socket, first);
+      // The end of a connection is read one poll after its data.
+      afterNextPoll(() => {
+        if (this.byEndpoints.get(key) !== handshake) return;
+        this.starters.set(handshake, () => {
+          putBack();
+          start();
+        });
+        this.takeTurn();
+      });
     });
     if (this.byEndpoints.size > this.limits.handshakesMax) this.makeRoom(handshake);
+  }
+
+  /** Starts at most one handshake for each poll. */
+  private takeTurn(): void {
+    const [handshake, start] = [...this.starters].at(-1) ?? [];
+    if (this.isTurnScheduled || handshake === undefined) return;
+    this.isTurnScheduled = true;
+    setImmediate(() => {
+      this.isTurnScheduled = false;
+      this.takeTurn();
+    });
+    const { hasAccepted } = this;
+    this.hasAccepted = false;
+    this.acceptsSinceStart += 1;
+    if (hasAccepted && this.acceptsSinceStart < acceptsPerStartMax) return;
+    this.acceptsSinceStart = 0;
+    this.starters.delete(handshake);
+    handshake.stage = 'started';
+    start?.();
   }
 
   private makeRoom(newest: PendingHandshake): void {
     const [oldest] = this.byEndpoints.keys();
     for (const [key, one] of this.byEndpoints) {
-      if (!one.hasReceived && one !== newest) return this.fail(key, 'handshake-timed-out');
+      if (one.stage === 'silent' && one !== newest) return this.fail(key, 'handshake-timed-out');
     }
     this.fail(oldest as string, 'handshake-timed-out');
   }
@@ -106,23 +152,43 @@ export class PendingHandshakes {
   private fail(key: string, reason: HandshakeFailure): void {
     const handshake = this.take(key);
     if (handshake === undefined) return;
-    const { socket, hasReceived, greeting } = handshake;
+    const { socket, stage, greeting } = handshake;
     const alert = this.isClosedNetwork ? accessDeniedAlert : protocolVersionAlert;
     if (reason === 'no-tls') socket.write(alert, () => socket.destroy());
     else socket.destroy();
     // Load balancers open and close the port to check it.
-    if (reason === 'hung-up' && !hasReceived) return;
-    const isStranger = this.isClosedNetwork && hasReceived && greeting === undefined;
-    const cause = isStranger ? 'no-secret' : (greeting?.refusal ?? reason);
+    if (reason === 'hung-up' && stage === 'silent') return;
+    const isStranger = reason === 'no-tls' || (stage === 'started' && greeting === undefined);
+    const cause = this.isClosedNetwork && isStranger ? 'no-secret' : (greeting?.refusal ?? reason);
     if (cause !== 'again') handshake.onResult(failure(cause));
   }
 
   private take(key: string): PendingHandshake | undefined {
     const handshake = this.byEndpoints.get(key);
+    if (handshake === undefined) return undefined;
     this.byEndpoints.delete(key);
-    clearTimeout(handshake?.timeout);
+    this.starters.delete(handshake);
+    clearTimeout(handshake.timeout);
     return handshake;
   }
+}
+
+/** Keeps reading, so that the socket notices its end. The returned function undoes the reading. */
+function readAhead(socket: Socket, first: Buffer): () => void {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  const keep = (chunk: Buffer) => {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > waitingBytesMax) socket.pause();
+  };
+  keep(first);
+  socket.on('data', keep);
+  return () => socket.off('data', keep).pause().unshift(Buffer.concat(chunks));
+}
+
+function afterNextPoll(callback: () => void): void {
+  setImmediate(() => setImmediate(callback));
 }
 
 function endpointsKey(socket: Socket): string {

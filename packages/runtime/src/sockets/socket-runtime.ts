@@ -82,6 +82,7 @@ export class SocketRuntime implements Runtime {
   private isFlushDue = false;
   private isBatchEndRequested = false;
   private isHalted = false;
+  private readonly halting = new AbortController();
 
   /** @param listening from {@link listen}. */
   constructor(
@@ -162,7 +163,7 @@ export class SocketRuntime implements Runtime {
   }
 
   lookUp(host: string): void {
-    void lookUpAll(host).then((ips) => {
+    void lookUpAll(host, this.halting.signal).then((ips) => {
       if (!this.isHalted) this.node.lookedUp(host, ips);
     });
   }
@@ -199,6 +200,7 @@ export class SocketRuntime implements Runtime {
    */
   halt(): void {
     this.isHalted = true;
+    this.halting.abort();
     this.wakeTimer.set(undefined);
     this.stopListening();
     for (const connection of this.connections.values()) connection.detach();

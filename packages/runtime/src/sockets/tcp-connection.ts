@@ -108,10 +108,13 @@ export class TcpConnection implements ReadSource {
   }
 
   startDialTimeout(dialMs: number): void {
-    this.timeout = setTimeout(() => {
+    const giveUp = () => {
+      if (this.isOpen || this.socket.destroyed) return;
       const isReached = this.socket.remoteAddress !== undefined;
       this.fail(isReached ? 'handshake-timed-out' : 'timed-out');
-    }, dialMs);
+    };
+    // If this process was paused, the answer may be waiting in the socket.
+    this.timeout = setTimeout(() => this.reader.afterTurn(giveUp), dialMs);
   }
 
   /** Fails a dial; the node receives `dialFailed`. */

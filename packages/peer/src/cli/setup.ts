@@ -16,6 +16,7 @@ import { credentialsFor } from '@hearsay/runtime/node-credentials';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
 import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
 import { version } from '@hearsay/runtime/version';
+import { watchAddress } from '../discovery/address-watch.js';
 import { Handlers } from '../handlers/handlers.js';
 import type { Peer } from '../peer.js';
 import { conflictIn, type PeerValues } from '../settings/options.js';
@@ -82,6 +83,7 @@ export async function setUpPeer(
         },
       });
       peer.agent.limitRate(values);
+      if (machine.ownIps) watchAddress(peer.context, listen.ip, machine.ownIps);
       if (values.on.length > 0 && machine.shell !== undefined) {
         const running = new Handlers(peer.context, peer.agent, machine.shell);
         peer.onStopping = () => running.stop();

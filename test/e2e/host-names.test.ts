@@ -1,0 +1,84 @@
+/** Nodes on separate machines that find each other through a real name server. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { type Host, hearsay, ipAt, Lan, type Program, whyNoHosts } from './hosts.js';
+
+const patiently = { timeout: 60_000, interval: 100 };
+const secret = {
+  HEARSAY_SECRET: '8f3a61c07be94d25a1c6f08d73b52e9914ad6c03e7f85b2190cd4a7e63b1f5d8',
+};
+const json = ['--log-format', 'json'];
+const line = ['peer', '--profile', 'lan', '--connect', 'web:7000', '--port', '7000'];
+
+const startMember = (host: Host) => host.start([...hearsay, ...line, ...json], secret);
+
+async function expectMembers(host: Host, ...numbers: number[]): Promise<void> {
+  const alive = async () => {
+    const members = host.start([...hearsay, 'members', '--status', 'alive']);
+    await members.ended;
+    return [...new Set(members.stdout.match(/10\.9\.0\.\d+/g))].sort();
+  };
+  await expect.poll(alive, patiently).toEqual(numbers.map(ipAt));
+}
+
+async function logged(node: Program, event: Parameters<Program['records']>[0]) {
+  await expect.poll(() => node.records(event), patiently).not.toEqual([]);
+  return node.records(event);
+}
+
+test('members with the same command line follow records that appear late and change', async (context) => {
+  const missing = whyNoHosts();
+  context.skip(missing !== undefined, missing);
+  const lan = await Lan.create();
+  const [a, b, c] = [await lan.addHost(11), await lan.addHost(12), await lan.addHost(13)];
+  const [first, second] = [startMember(a), startMember(b)];
+  for (const member of [first, second])
+    expect(await logged(member, 'name-unresolved')).toMatchObject([{ reason: 'ENOTFOUND' }]);
+  lan.point('web', 12, 10, 11);
+  await expectMembers(a, 11, 12);
+
+  // The newcomer knows no name, so only a new lookup by the first member can find it.
+  await second.end();
+  const third = c.start([...hearsay, 'peer', '--profile', 'lan', '--port', '7000'], secret);
+  lan.point('web', 13, 11);
+  await expectMembers(c, 11, 13);
+
+  a.sh(`ip addr del ${ipAt(11)}/24 dev eth0`);
+  expect(await logged(first, 'address-lost')).toMatchObject([{ ip: ipAt(11) }]);
+  a.sh(`ip addr add ${ipAt(11)}/24 dev eth0`);
+  await logged(first, 'address-restored');
+  await expectMembers(c, 11, 13);
+  expect([first.stderr, third.stderr]).toEqual(['', '']);
+
+  // The system's resolver would now keep the process from exiting for five minutes.
+  a.sh(`echo 'options timeout:30 attempts:5' >> /etc/resolv.conf`);
+  lan.nameServer.child.kill('SIGSTOP');
+  const late = startMember(b);
+  expect(await logged(late, 'name-unresolved')).toMatchObject([{ reason: 'ETIMEOUT' }]);
+  void Promise.all([first.end(), late.end()]);
+  await expect.poll(() => [first.child.exitCode, late.child.exitCode], patiently).toEqual([0, 0]);
+});
+
+test('a closed seed waits for its own name, and its peer follows it to a new IP', async (context) => {
+  const missing = whyNoHosts();
+  context.skip(missing !== undefined, missing);
+  const lan = await Lan.create();
+  const [a, b, c] = [await lan.addHost(11), await lan.addHost(12), await lan.addHost(13)];
+  const config = ['--config', join(lan.folder, 'config.txt'), ...json];
+  writeFileSync(join(lan.folder, 'config.txt'), 'seed:5001\n');
+  const seedLine = [...hearsay, 'seed', '--data-dir', join(lan.folder, 'data'), ...config];
+  const peer = c.start([...hearsay, 'peer', '--host', ipAt(13), ...config], secret);
+  await logged(peer, 'name-unresolved');
+  for (const [index, host] of [a, b].entries()) {
+    const seed = host.start(seedLine, secret);
+    await expect.poll(() => seed.stderr, patiently).toContain('trying again for 10 s');
+    lan.point('seed', 11 + index);
+    expect(await logged(seed, 'seed-started')).toMatchObject([
+      { transport: 'tls', closedBy: 'secret' },
+    ]);
+    await logged(seed, 'registered');
+    expect(seed.stderr).not.toContain('new key');
+    await seed.end();
+  }
+});

@@ -35,6 +35,7 @@ import { Liveness } from './liveness/liveness.js';
 import { livenessLog } from './liveness/liveness-log.js';
 import { SelfCheck } from './liveness/self-check.js';
 import { LocalHealth } from './local-health.js';
+import { recordRefusedBy } from './neighbors/candidate-pool.js';
 import type { Discovery, DiscoveryFactory } from './neighbors/discovery.js';
 import type { ConnectionSource, Neighbor, ProtocolExtension } from './neighbors/neighbor.js';
 import { Neighbors } from './neighbors/neighbors.js';
@@ -149,7 +150,9 @@ export class Peer extends BaseNode {
       peerStore,
     };
     this.context = context;
-    connections.networkName = settings.network;
+    this.networkGate.name = settings.network;
+    this.networkGate.allowsUnnamedSeeds =
+      settings.network !== undefined && options.seeds !== undefined;
     connections.identityMismatch = (one) => knownKeys.acceptDialed(one.from, one.fingerprint);
     if (settings.logsLiveness) connections.observer = livenessLog(context);
     const verifier = new AddressVerifier(context, (id) => this.discovery.addressVerified?.(id));
@@ -301,8 +304,7 @@ export class Peer extends BaseNode {
       this.neighbors.handleRequest(connection, message);
     } else if (message.kind === 'connect-refused') {
       // The other end knows this address by another key, and says so before it closes.
-      const by = connection.from;
-      this.log.write({ event: 'neighbor-refused', neighbor: by, reason: message.reason, by });
+      recordRefusedBy(this.context, connection.from, message.reason);
     } else if (message.kind === 'register') {
       this.neighborLists.answer(connection, formatAddress(message.peer));
     } else {

@@ -111,7 +111,8 @@ export class Seed extends BaseNode {
     const { runtime, random, self, seeds, majority } = options;
     this.settings = { ...seedDefaults, ...options.settings };
     const { timers, connections, lookups, log } = this;
-    connections.networkName = this.settings.network;
+    this.networkGate.name = this.settings.network;
+    this.networkGate.allowsUnnamedSeeds = this.settings.network === undefined;
     const node = { runtime, timers, connections, lookups, log, random, limits, self };
     this.store = options.store && new StoreWriter(node, options.store);
     const others = seeds.filter((seed) => !addressesOf(seed).some((one) => sameAddress(one, self)));

@@ -250,6 +250,7 @@ export const RECORDS = {
     neighbor: 'text',
     reason: oneOf<ConnectRefusal>(),
     by: 'text',
+    remedy: 'text?',
     note: 'text?',
   }),
   /** Another peer did not answer a connect request. */

@@ -10,6 +10,7 @@ import { type DialFailure, type HandshakeFailure, isAdmissionFailure } from '../
 import type { Result } from '../result.js';
 import { type Connection, type ConnectionHandler, Connections } from './connections.js';
 import { Lookups } from './lookups.js';
+import { NetworkGate } from './network-gate.js';
 import { RateLimitedLog } from './rate-limited-log.js';
 import type { ConnectionId, ConnectionInfo, Node, Runtime } from './runtime.js';
 import { Timers } from './timers.js';
@@ -32,6 +33,7 @@ export abstract class BaseNode implements Node {
   readonly log: RateLimitedLog;
   protected readonly connections: Connections;
   protected readonly lookups: Lookups;
+  protected readonly networkGate: NetworkGate;
   private nextWakeMs: number | undefined;
   private lastStatus = '';
 
@@ -67,6 +69,7 @@ export abstract class BaseNode implements Node {
       initialHandler,
       unidentifiedMax,
     );
+    this.networkGate = new NetworkGate(runtime, this.connections, log);
   }
 
   /** Logs a status record unless it is the same as the last one. */
@@ -95,12 +98,12 @@ export abstract class BaseNode implements Node {
   }
 
   opened(id: ConnectionId, info: ConnectionInfo): void {
-    this.connections.opened(id, info);
+    this.networkGate.opened(id, info);
     this.scheduleWake();
   }
 
   bytesReceived(id: ConnectionId, chunk: Uint8Array): void {
-    this.connections.bytesReceived(id, chunk);
+    this.networkGate.bytesReceived(id, chunk);
     this.scheduleWake();
   }
 

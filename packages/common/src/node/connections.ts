@@ -20,7 +20,6 @@ import {
   type KeyRefusal,
 } from '../reasons.js';
 import { type EvictionClass, EvictionPolicy } from './eviction-policy.js';
-import { greetingOf, isGreeting, matchGreeting } from './network-greeting.js';
 import type { RateLimitedLog } from './rate-limited-log.js';
 import type { ConnectionId, ConnectionInfo, Runtime } from './runtime.js';
 import { SendQueue } from './send-queue.js';
@@ -58,8 +57,6 @@ export class Connection {
   /** @internal */ readonly sendQueue = new SendQueue();
   /** @internal */ hasReceived = false;
   /** @internal */ isFull = false;
-  /** @internal The bytes of the network's greeting that have yet to arrive. */
-  awaitedGreeting: Buffer | undefined;
   /** @internal */ messageEndTimer: Timer | undefined;
 
   /** @internal Made by {@link Connections}. */
@@ -95,8 +92,6 @@ export class Connections {
   /** Messages dropped because a send queue was full. */
   lostMessages = 0;
   observer: TrafficObserver | undefined;
-  /** If this is set, only nodes with the same name get a connection. */
-  networkName: string | undefined;
   /** A node that remembers keys sets this. It says why a dialed node is not the expected one. */
   identityMismatch: ((connection: Connection) => KeyRefusal | undefined) | undefined;
 
@@ -120,6 +115,10 @@ export class Connections {
   /** The number of connections, including those that are being dialed. */
   get count(): number {
     return this.all.size;
+  }
+
+  get(id: ConnectionId): Connection | undefined {
+    return this.all.get(id);
   }
 
   /** Dials a node. The handler receives `opened` or `closed` later. */
@@ -210,9 +209,13 @@ export class Connections {
     if (dialed !== undefined) {
       dialed.lastActiveMs = nowMs;
       dialed.fingerprint = info.fingerprint;
-      if (this.networkName === undefined) return this.handOver(dialed);
-      dialed.awaitedGreeting = greetingOf(this.networkName);
-      this.runtime.send(id, dialed.awaitedGreeting);
+      const reason = this.identityMismatch?.(dialed);
+      if (reason !== undefined) {
+        this.send(dialed, encode({ kind: 'connect-refused', reason }));
+        return this.closeAndNotify(dialed, 'another key');
+      }
+      this.evictionPolicy.assign(dialed, 'retained');
+      dialed.handler.opened?.(dialed);
       return;
     }
     if (info.direction === 'out') return; // The node has closed it while dialing.
@@ -222,48 +225,14 @@ export class Connections {
     if (isFull) this.evict(this.evictionPolicy.victimForIncoming(nowMs));
     const connection = this.add(id, info, this.initialHandler);
     connection.fingerprint = info.fingerprint;
-    if (this.networkName !== undefined) connection.awaitedGreeting = greetingOf(this.networkName);
     this.evictionPolicy.assign(connection, 'neverSent');
     this.scheduleSilenceCheck(connection);
-  }
-
-  /** Gives a dialed connection to its handler, if the expected node has answered. */
-  private handOver(dialed: Connection): void {
-    const reason = this.identityMismatch?.(dialed);
-    if (reason !== undefined) {
-      this.send(dialed, encode({ kind: 'connect-refused', reason }));
-      return this.closeAndNotify(dialed, 'another key');
-    }
-    this.evictionPolicy.assign(dialed, 'retained');
-    dialed.handler.opened?.(dialed);
-  }
-
-  private readGreeting(connection: Connection, awaited: Buffer, chunk: Uint8Array): void {
-    const match = matchGreeting(awaited, chunk);
-    if (match === undefined) return this.refuseNetwork(connection);
-    connection.awaitedGreeting = match.expected.length > 0 ? match.expected : undefined;
-    if (connection.awaitedGreeting !== undefined) return;
-    connection.lastActiveMs = this.runtime.monotonicMs();
-    if (connection.direction === 'out') this.handOver(connection);
-    else this.runtime.send(connection.id, greetingOf(this.networkName));
-    if (match.rest.length > 0) this.bytesReceived(connection.id, match.rest);
-  }
-
-  /** The own greeting tells a node that has dialed why it is refused. */
-  private refuseNetwork(connection: Connection): void {
-    const { id, direction, remote } = connection;
-    if (direction === 'in') this.runtime.send(id, greetingOf(this.networkName));
-    this.log.recordAdmissionFailure('other-network', remote, direction);
-    this.closeAndNotify(connection, 'other-network');
   }
 
   bytesReceived(id: ConnectionId, chunk: Uint8Array): void {
     const connection = this.all.get(id);
     if (connection === undefined) return;
     if (!connection.hasReceived && isTls(chunk)) return this.refuseTls(connection, chunk);
-    const { awaitedGreeting } = connection;
-    if (awaitedGreeting !== undefined) return this.readGreeting(connection, awaitedGreeting, chunk);
-    if (!connection.hasReceived && isGreeting(chunk)) return this.refuseNetwork(connection);
     connection.hasReceived = true;
     const nowMs = this.runtime.monotonicMs();
     connection.lastActiveMs = nowMs;
@@ -405,7 +374,8 @@ export class Connections {
     }
   }
 
-  private closeAndNotify(connection: Connection, reason: CloseReason): void {
+  /** Closes a connection without sending its queue, and tells its handler why. */
+  closeAndNotify(connection: Connection, reason: CloseReason): void {
     this.runtime.close(connection.id);
     this.removeAndNotify(connection, reason);
   }

@@ -56,7 +56,7 @@ function parseNetworkName(text: string) {
 }
 
 export const network = option('--network NAME', unset('none'), parseNetworkName, {
-  help: 'name of the network; nodes with another name or without one are refused',
+  help: 'name of the network; peers with another name or without one are refused',
   isNeverGuessed: true,
 });
 

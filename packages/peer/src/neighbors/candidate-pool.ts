@@ -92,8 +92,8 @@ export class CandidatePool {
   }
 
   recordRefusal(id: NodeId, reason: ConnectRefusal): void {
-    const { log, limits } = this.context;
-    log.write({ event: 'neighbor-refused', neighbor: id, reason, by: id });
+    const { limits } = this.context;
+    recordRefusedBy(this.context, id, reason);
     if (reason === 'duplicate') return this.pause(id);
     // A full peer may accept soon, once it has asked its seeds whether this peer is listed.
     this.backOff(id, reason === 'full' ? limits.refreshFewMs : limits.candidateRestMs);
@@ -178,6 +178,14 @@ export class CandidatePool {
     const untilMs = Math.max(beforeMs, sinceMs + random.jitter(pauseMs));
     this.rests.setNewest(id, { sinceMs, untilMs, failures, hangUps });
   }
+}
+
+/** Logs that another peer has refused this one. Only the other peer's user can forget a key. */
+export function recordRefusedBy({ log, selfId }: PeerContext, by: string, reason: ConnectRefusal) {
+  const remedy = reason.startsWith('another key is known') && {
+    remedy: `if this peer has a new key on purpose, run hearsay forget ${selfId} at that peer`,
+  };
+  log.write({ event: 'neighbor-refused', neighbor: by, reason, by, ...remedy });
 }
 
 /** Lost neighbors with the time of their loss. They are tried in turn, which heals partitions. */

@@ -56,6 +56,7 @@ describe('a known address with another key', () => {
       event: 'neighbor-refused',
       neighbor: idAt(8080),
       reason: 'another key is known there: use its --key, or another port',
+      remedy: expect.stringContaining(`hearsay forget ${idAt(8083)}`),
       by: idAt(8080),
     });
   });

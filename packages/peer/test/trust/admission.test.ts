@@ -34,6 +34,21 @@ describe('--network', () => {
     expect(cluster.listAt(3)).toEqual(['m1 alive', 'm2 alive', 'm3 alive']);
   });
 
+  test('keeps peers apart that share seeds without a name, which list them all', () => {
+    const cluster = new TestCluster().startSeeds();
+    const peers = ['a', 'a', 'b', 'b', undefined].map((network) => cluster.startPeer({ network }));
+    cluster.simulator.run({ forMs: 30_000 });
+    const neighbors = peers.map(({ address }) => cluster.neighborsOf(address.port));
+    expect(neighbors).toEqual([[idAt(6002)], [idAt(6001)], [idAt(6004)], [idAt(6003)], []]);
+    const client = cluster.simulator.connect(cluster.addressOf(6001));
+    cluster.simulator.run({ forMs: 100 });
+    const stamp = cluster.simulator.wallMs / 1_000;
+    client.send(`Liveness Request:${stamp}:127.0.0.1:9\n${stamp}:127.0.0.1:9:GOSSIP1:foreign\n`);
+    cluster.simulator.run({ forMs: 100 });
+    const received = recordsOf(cluster.peerAt(6001), 'gossip-received');
+    expect(received.filter(({ message }) => !message.includes(idAt(6002)))).toEqual([]);
+  });
+
   test('keeps a peer from registering with the seeds of another network', () => {
     const cluster = new TestCluster({ seed: { network: 'a' } }).startSeeds();
     const [member, stranger] = ['a', 'b'].map((network) => cluster.startPeer({ network }));
@@ -61,7 +76,10 @@ describe('a new key at a known address', () => {
   test('is refused in an open network, which tells the peer why, until the key is forgotten', () => {
     const cluster = restartedWithNewKey({ transport: 'tls' });
     expect(cluster.toldAt(1)).toEqual(['left m2']);
-    expect(recordsOf(cluster.peerAt(2), 'neighbor-refused')[0]?.reason).toMatch(/^another key/);
+    expect(recordsOf(cluster.peerAt(2), 'neighbor-refused')[0]).toMatchObject({
+      reason: expect.stringMatching(/^another key/),
+      remedy: expect.stringContaining(`hearsay forget ${idAt(2)}`),
+    });
     const forgotten = { address: idAt(2), wasKnown: true };
     expect(cluster.agent(1).forget(idAt(2))).toEqual({ ok: true, value: forgotten });
     expect(cluster.wait(100).toldAt(1)).toEqual(['left m2', 'join m2']);

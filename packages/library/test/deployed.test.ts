@@ -48,7 +48,7 @@ test('a peer with another secret is told so, is not ready, and is counted by the
   await real.runUntil(() => warnings.length === 2 && member.stats().connectionsRefused > 0);
   for (const text of [...warnings, ...ofMember]) expect(text).toContain('has another secret');
   expect(ofMember).toHaveLength(1);
-  expect(stranger.stats().ready).toBe(false);
+  await expect(stranger.ready({ timeout: 1 })).rejects.toThrow('(other-secret)');
 });
 
 test('every refused connection is counted, although only one a minute is logged', async () => {

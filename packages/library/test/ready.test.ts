@@ -37,7 +37,7 @@ test('the first member is ready alone, also if its list names itself or it has a
 });
 
 test.each<[string, PeerOptions, string]>([
-  ['contact', { ...mesh, connect: [7000] }, 'although it knows the address of another peer'],
+  ['contact', { ...mesh, connect: [7000] }, 'a peer that it expects (refused)'],
   ['seed', { seeds: ['127.0.0.1:5001'] }, '0 of 1 needed seeds answer'],
 ])('a peer whose only %s is down is not ready, and says why', async (_, options, reason) => {
   const peer = await createNetwork().createPeer(options);
@@ -63,6 +63,17 @@ test('the last peer stays ready when the others leave', async () => {
   await network.run('1m');
   expect(sender.stats()).toMatchObject({ ready: true, members: { alive: 1, left: 1 } });
   expect(receiver.stats().ready).toBe(false);
+});
+
+test('the last peer is ready again soon after the only other process was killed', async () => {
+  const network = createNetwork();
+  const first = await network.createPeer({ profile: 'lan' });
+  const second = await network.createPeer({ profile: 'lan', connect: [first.address] });
+  await network.run('1m');
+  network.crash(first);
+  await network.runUntil(() => second.stats().members.dead === 1);
+  await second.ready({ timeout: '10s' });
+  expect(second.stats()).toMatchObject({ ready: true, neighbors: 0 });
 });
 
 test('a peer stays ready while it retries a dead member', async () => {

@@ -1,5 +1,10 @@
 /** The figures and the readiness of a peer. */
+
+import type { NodeId } from '@hearsay/common/address';
 import type { PeerStats } from '@hearsay/common/api';
+import { BoundedMap } from '@hearsay/common/bounded-map';
+import { LIMITS } from '@hearsay/common/limits';
+import type { LogRecord } from '@hearsay/common/log/records';
 import { Monitor } from '@hearsay/common/node/monitor';
 import { isLive } from '../agent/member-list.js';
 import type { Peer } from '../peer.js';
@@ -9,6 +14,14 @@ export const joinMs = 3_000;
 
 export class PeerMonitor extends Monitor<Peer, PeerStats> {
   private joinEndMs = 0;
+  /** Why the last attempt to connect to an address has failed. */
+  private readonly failures = new BoundedMap<NodeId, string>(LIMITS.namedPeersMax);
+
+  override record(record: LogRecord): void {
+    super.record(record);
+    if (record.event === 'connect-failed') this.failures.setNewest(record.neighbor, record.reason);
+    else if (record.event === 'neighbor') this.failures.delete(record.neighbor);
+  }
 
   override watch(peer: Peer): void {
     super.watch(peer);
@@ -70,9 +83,17 @@ export class PeerMonitor extends Monitor<Peer, PeerStats> {
       return `this peer has no neighbor, and ${registered} of ${needed} needed seeds answer`;
     const { ids = discovery.knownPeers, isAnswered = true } = discovery.contacts ?? {};
     if (!isAnswered) return 'this peer has no neighbor, and the name server has not answered';
-    const left = agent.members().filter(({ status }) => status === 'left');
-    if (ids.every((id) => left.some(({ address }) => address === id))) return undefined;
-    return 'this peer has no neighbor, although it knows the address of another peer';
+    // A dead member may be alive behind a partition, unless its machine refuses connections.
+    const ended = agent
+      .members()
+      .filter(
+        ({ address, status }) => status === 'left' || this.failures.get(address) === 'refused',
+      )
+      .filter(({ status }) => !isLive(status));
+    const expected = ids.find((id) => !ended.some(({ address }) => address === id));
+    if (expected === undefined) return undefined;
+    const failure = this.failures.get(expected) ?? 'no answer';
+    return `this peer has no neighbor, and cannot connect to a peer that it expects (${failure})`;
   }
 
   private get seedsNeeded(): number {

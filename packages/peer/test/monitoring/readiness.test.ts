@@ -23,7 +23,7 @@ test('the first pod is ready if the name does not exist yet, or has only its own
 
 test('a peer is not ready while the name has another IP that it cannot reach', () => {
   const why = whyNotReady(({ hostNames }) => hostNames.set('web', ['10.0.0.11', '10.0.0.12']));
-  expect(why).toContain('it knows the address of another peer');
+  expect(why).toContain('cannot connect to a peer that it expects');
 });
 
 test('a peer is not ready while the name server fails', () => {

@@ -508,6 +508,8 @@ export const LIMITS = {
   clockStepMs: 30_000,
   /** Milliseconds between two warnings that other members cannot connect to this peer. */
   unreachableWarningMs: 600_000,
+  /** Strikes after which a peer tells the other members that its neighbor is a suspect. */
+  suspectStrikes: 1,
   /** Milliseconds for a member to refute a claim of its death, before users see it as dead. */
   refuteMs: 1_000,
   /** Milliseconds for which a member that is dead or has left stays on the list. */

@@ -191,7 +191,7 @@ export class Liveness {
       if (!watch.isConfirmedByOthers) {
         watch.strikes += 1;
         runtime.record({ event: 'strike', neighbor: neighbor.id, strikes: watch.strikes });
-        this.events.struck(neighbor);
+        if (watch.strikes >= limits.suspectStrikes) this.events.struck(neighbor);
       }
     }
     if (watch.strikes >= settings.strikesMax) {

@@ -25,8 +25,13 @@ const lanValues = {
   logEvents: 'operator',
 } satisfies Partial<PeerValues>;
 
-/** Six refused probes and the time to refute a death take less than a second together. */
-export const lanLimits = { quickLookPauseMs: 20, refuteMs: 500 } satisfies Partial<Limits>;
+export const lanLimits = {
+  // Six refused probes and the time to refute a death take less than a second together.
+  quickLookPauseMs: 20,
+  refuteMs: 500,
+  // A single late answer is common under load, and each suspicion adds two floods to that load.
+  suspectStrikes: 3,
+} satisfies Partial<Limits>;
 
 /** The rows of the table that give way if the user has set one of the other options. */
 const replacedBy: Partial<Record<OptionName, readonly OptionName[]>> = {

@@ -43,6 +43,13 @@ describe.each([{}, { overlay: 'ranked', neighborsMin: 2 }] as const)('with %o', 
   });
 });
 
+test('suspectStrikes: a member that is blocked for two seconds does not become a suspect', () => {
+  const cluster = new LanCluster().form(3);
+  cluster.peerAt(3).suspend();
+  expect(cluster.wait(2_500).toldAt(1)).toEqual([]);
+  expect(cluster.wait(1_600).toldAt(1)).toEqual(['suspect m3']);
+});
+
 test('a peer whose own timers are late waits longer for others, but still finds a death', () => {
   const cluster = new LanCluster().form(2);
   cluster.peerAt(2).suspend();

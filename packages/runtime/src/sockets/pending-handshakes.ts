@@ -72,7 +72,9 @@ export class PendingHandshakes {
     const fail = (reason: HandshakeFailure) => {
       if (this.byEndpoints.get(key) === handshake) this.fail(key, reason);
     };
-    const timeout = setTimeout(fail, this.limits.handshakeMs, 'handshake-timed-out');
+    // If this process was paused, the client's last message may be waiting in the socket.
+    const giveUp = () => afterNextPoll(() => fail('handshake-timed-out'));
+    const timeout = setTimeout(giveUp, this.limits.handshakeMs);
     const handshake: PendingHandshake = { socket, onResult, timeout, stage: 'silent' };
     this.byEndpoints.set(key, handshake);
     this.hasAccepted = true;
@@ -98,8 +100,8 @@ export class PendingHandshakes {
 
   /** Starts at most one handshake for each poll. */
   private takeTurn(): void {
-    const [handshake, start] = [...this.starters].at(-1) ?? [];
-    if (this.isTurnScheduled || handshake === undefined) return;
+    const newest = this.isTurnScheduled ? undefined : [...this.starters].at(-1);
+    if (newest === undefined) return;
     this.isTurnScheduled = true;
     setImmediate(() => {
       this.isTurnScheduled = false;
@@ -110,9 +112,10 @@ export class PendingHandshakes {
     this.acceptsSinceStart += 1;
     if (hasAccepted && this.acceptsSinceStart < acceptsPerStartMax) return;
     this.acceptsSinceStart = 0;
+    const [handshake, start] = newest;
     this.starters.delete(handshake);
     handshake.stage = 'started';
-    start?.();
+    start();
   }
 
   private makeRoom(newest: PendingHandshake): void {

@@ -24,6 +24,8 @@ const bundles = [
     index: 'library/index',
     'testing/index': 'library/testing/index',
   }),
+  // Loaded by the others when they make a certificate.
+  { entryPoints: [sourceOf('runtime/keys/x509')], outfile: join(dist, 'x509.cjs') },
   modules(join(dist, 'tools'), {
     hearsay: 'lab/hearsay-command',
     lab: 'lab/main',
@@ -63,7 +65,17 @@ const replacements = {
 
 const workspaceSources = {
   name: 'workspace-sources',
-  setup({ onResolve, onLoad }) {
+  setup({ onResolve, onLoad, initialOptions }) {
+    // The writer of certificates is loaded from a file of its own, at the first call.
+    const loadX509 =
+      initialOptions.outdir === undefined
+        ? "require('./x509.cjs')"
+        : "requireFrom(import.meta.url)('../x509.cjs')";
+    onResolve({ filter: /^\.\/x509\.cjs$/ }, ({ path }) => ({ path, external: true }));
+    onResolve({ filter: /\/x509\.js$/ }, () => ({ path: 'x509', namespace: 'x509' }));
+    onLoad({ filter: /./, namespace: 'x509' }, () => ({
+      contents: `export const issueCertificate = (...all) => ${loadX509}.issueCertificate(...all);`,
+    }));
     // zod's messages in sixty other languages would be half of its code, and slow every start.
     onLoad({ filter: /zod.v4.locales.index\.js$/ }, () => ({ contents: 'export {};' }));
     // string-width prepares its tables of emoji when it loads, which is a third of a command's

@@ -1,8 +1,10 @@
 /**
- * Writes X.509 certificates (RFC 5280) for Ed25519 keys. Node can read and verify certificates, but
- * cannot write them. A node needs only one form, so this file fills in a fixed DER structure.
+ * Writes X.509 certificates (RFC 5280) for Ed25519 keys, which Node can only read and verify. The
+ * bundles load this file at its first use, so that nodes without TLS start faster.
  */
 import { createPublicKey, hash, type KeyObject, sign, X509Certificate } from 'node:crypto';
+import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
+import * as x509 from '@peculiar/asn1-x509';
 
 /** The subject or the issuer of a certificate. */
 export interface NamedKey {
@@ -20,62 +22,45 @@ interface Terms {
 /** The first and the last time that a certificate can express. */
 const always = [new Date('1950-01-01T00:00:00Z'), new Date('9999-12-31T23:59:59Z')] as const;
 
-const tags = {
-  integer: 0x02,
-  bitString: 0x03,
-  utf8String: 0x0c,
-  utcTime: 0x17,
-  generalizedTime: 0x18,
-  sequence: 0x30,
-  set: 0x31,
-} as const;
+const ed25519 = new x509.AlgorithmIdentifier({ algorithm: '1.3.101.112' });
+const commonName = '2.5.4.3';
 
-const version3 = Buffer.from('a003020102', 'hex');
-const ed25519 = Buffer.from('300506032b6570', 'hex');
-const commonName = Buffer.from('0603550403', 'hex');
-/** One critical extension: basicConstraints with CA:TRUE. */
-const authorityExtensions = Buffer.from('a3133011300f0603551d130101ff040530030101ff', 'hex');
+const mayIssue = new x509.Extension({
+  extnID: x509.id_ce_basicConstraints,
+  critical: true,
+  extnValue: new OctetString(AsnConvert.serialize(new x509.BasicConstraints({ cA: true }))),
+});
 
 /** The same arguments always give the same certificate. */
 export function issueCertificate(
   subject: NamedKey,
   issuer: NamedKey,
-  { validity = always, isAuthority = false }: Terms = {},
+  { validity: [notBefore, notAfter] = always, isAuthority = false }: Terms = {},
 ): X509Certificate {
   const publicKey = createPublicKey(subject.privateKey).export({ type: 'spki', format: 'der' });
-  // The leading 1 keeps the serial number positive.
-  const serial = [Buffer.of(1), hash('sha256', publicKey, 'buffer').subarray(0, 15)];
-  const signed = element(tags.sequence, [
-    version3,
-    element(tags.integer, serial),
-    ed25519,
-    nameOf(issuer),
-    element(tags.sequence, validity.map(timeOf)),
-    nameOf(subject),
-    publicKey,
-    ...(isAuthority ? [authorityExtensions] : []),
-  ]);
-  const signature = element(tags.bitString, [Buffer.of(0), sign(null, signed, issuer.privateKey)]);
-  return new X509Certificate(element(tags.sequence, [signed, ed25519, signature]));
+  const tbsCertificate = new x509.TBSCertificate({
+    version: x509.Version.v3,
+    // The leading 1 keeps the number positive.
+    serialNumber: Uint8Array.of(1, ...hash('sha256', publicKey, 'buffer').subarray(0, 15)).buffer,
+    signature: ed25519,
+    issuer: nameOf(issuer),
+    validity: new x509.Validity({ notBefore, notAfter }),
+    subject: nameOf(subject),
+    subjectPublicKeyInfo: AsnConvert.parse(publicKey, x509.SubjectPublicKeyInfo),
+    ...(isAuthority && { extensions: new x509.Extensions([mayIssue]) }),
+  });
+  const signature = sign(null, derOf(tbsCertificate), issuer.privateKey);
+  const signatureValue = Uint8Array.from(signature).buffer;
+  const signed = { tbsCertificate, signatureAlgorithm: ed25519, signatureValue };
+  return new X509Certificate(derOf(new x509.Certificate(signed)));
 }
 
-function nameOf({ name }: NamedKey): Buffer {
-  const text = element(tags.utf8String, [Buffer.from(name)]);
-  return element(tags.sequence, [element(tags.set, [element(tags.sequence, [commonName, text])])]);
+function nameOf({ name }: NamedKey): x509.Name {
+  const value = new x509.AttributeValue({ utf8String: name });
+  const attribute = new x509.AttributeTypeAndValue({ type: commonName, value });
+  return new x509.Name([new x509.RelativeDistinguishedName([attribute])]);
 }
 
-/** Years before 2050 have two digits. */
-function timeOf(date: Date): Buffer {
-  const text = date.toISOString().replaceAll(/[-:T]|\.\d+/g, '');
-  return date.getUTCFullYear() < 2050
-    ? element(tags.utcTime, [Buffer.from(text.slice(2))])
-    : element(tags.generalizedTime, [Buffer.from(text)]);
-}
-
-/** A tag, the length in its shortest form, and the content, which has less than 64 kB. */
-function element(tag: number, parts: readonly Buffer[]): Buffer {
-  const content = Buffer.concat(parts);
-  const { length } = content;
-  const longLength = length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
-  return Buffer.concat([Buffer.of(tag, ...(length < 0x80 ? [length] : longLength)), content]);
+function derOf(structure: object): Buffer {
+  return Buffer.from(AsnConvert.serialize(structure));
 }

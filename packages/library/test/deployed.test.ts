@@ -45,9 +45,10 @@ test('a peer with another secret is told so, is not ready, and is counted by the
   const options = { profile: 'lan', secret: newSecret(), connect: [member.address] } as const;
   const stranger = await real.createPeer(options);
   const warnings = warningsOf(stranger);
-  await real.runUntil(() => warnings.length === 2 && member.stats().connectionsRefused > 0);
+  await real.runUntil(() => warnings.length === 2 && ofMember.length > 0);
   for (const text of [...warnings, ...ofMember]) expect(text).toContain('has another secret');
   expect(ofMember).toHaveLength(1);
+  expect(member.stats().connectionsRefused).toBeGreaterThan(0);
   await expect(stranger.ready({ timeout: 1 })).rejects.toThrow('(other-secret)');
 });
 

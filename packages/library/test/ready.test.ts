@@ -48,9 +48,11 @@ test.each<[string, PeerOptions, string]>([
 test('a peer that is cut off is not ready until the partition heals', async () => {
   const network = createNetwork();
   const { sender } = await pair(network, mesh);
+  await sender.ready({ members: 2 });
   network.partition([sender]);
-  await network.runUntil(() => !sender.stats().ready);
-  expect(sender.stats()).toMatchObject({ neighbors: 0, strikes: 3 });
+  await network.run('2m');
+  const members = { alive: 1, dead: 1 };
+  expect(sender.stats()).toMatchObject({ ready: false, neighbors: 0, strikes: 3, members });
   network.heal();
   await sender.ready({ timeout: '2m', members: 2 });
 });

@@ -74,6 +74,19 @@ test('after a partition, no side believes the deaths that the other side has fou
   expect(cluster.listAt(1)).toEqual([1, 2, 3, 4].map((port) => `m${port} alive`));
 });
 
+test('a peer does not believe in the death of a neighbor that answers it, but refutes late', () => {
+  const cluster = new LanCluster({ latencyMs: 300 }).form(3);
+  const liar = cluster.script(9, 2);
+  cluster.wait(1_000);
+  const lines = cluster.tapLines();
+  cluster.agent(3).setTags({ role: 'db' });
+  cluster.wait(1_000);
+  const claim = lines.find((line) => line.startsWith('Member:alive:'));
+  liar.sendLine(`${claim}`.replace('alive', 'dead'));
+  cluster.wait(3_000);
+  expect(cluster.toldAt(2)).toEqual(['update m3', 'suspect m3', 'update m3']);
+});
+
 describe('the table of defaults', () => {
   const lan = (given: Partial<PeerValues>) =>
     withPreset({ ...peerDefaults, preset: 'lan', ...given }, (name) => name in given);

@@ -1,6 +1,6 @@
 /**
  * Resolves the host names of config.txt and flags while a node starts. A node waits for a name only
- * if it cannot start without it. It then retries, since Docker Compose starts all containers at once.
+ * if it cannot start without it. It then retries, since Compose starts all containers at once.
  */
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { isLoopbackIp, parseIp } from '@hearsay/common/address';
@@ -48,8 +48,8 @@ export async function retryLookups<T>(
 }
 
 /**
- * Returns the IP of a host that must be known at the start. If there are several, it takes the first
- * in text order, so that all nodes use the same one. Never throws.
+ * Returns the IP of a host that must be known at the start. If there are several, it takes the
+ * first in text order, so that all nodes use the same one. Never throws.
  * @param ownIp decides between IPv4 and IPv6.
  */
 export async function resolveHost(

@@ -8,6 +8,7 @@ import { type Address, isLoopbackIp, type NodeRole } from '@hearsay/common/addre
 import type { Limits } from '@hearsay/common/limits';
 import type { Shell } from '@hearsay/common/node/shell';
 import { randomSeedMax } from '@hearsay/common/options/node-options';
+import { codeOf } from './files/system-error.js';
 import type { ResolveOptions } from './host-names.js';
 import { type Credentials, makeCredentials } from './keys/credentials.js';
 import { limitsOrWarn } from './sockets/connection-limits.js';
@@ -79,8 +80,9 @@ async function canBind(ip: string): Promise<boolean> {
   try {
     await once(socket.bind({ address: ip, exclusive: true }), 'listening');
     return true;
-  } catch {
-    return false;
+  } catch (error) {
+    // Other errors, such as a lack of file descriptors, say nothing about the IP.
+    return !['EADDRNOTAVAIL', 'EAFNOSUPPORT'].includes(codeOf(error));
   } finally {
     socket.close();
   }

@@ -189,7 +189,8 @@ export class Seed extends BaseNode {
 
   private recordKeyRefusal(by: string): void {
     if (!this.keyRefusalRate.take(this.runtime.monotonicMs())) return;
-    const ifLost = `type /forget ${formatAddress(this.options.self)} at each peer that knows it`;
+    const id = formatAddress(this.options.self);
+    const ifLost = `type /forget ${id} or run hearsay forget ${id} at each peer that knows it`;
     this.runtime.record(keyRefusal(by, ifLost));
   }
 

@@ -6,7 +6,7 @@ import { locateSeed } from '@hearsay/seed/cli/own-address';
 import { type SeedSettings, seedDefaults } from '@hearsay/seed/settings';
 import { expect, test } from 'vitest';
 
-/** The machine has 10.0.0.1. Each lookup of `a` returns the next of its answers, and `b` has none. */
+/** The machine has 10.0.0.1. Each lookup of `a` returns the next answer, and `b` has none. */
 async function locate(answers: (string | undefined)[], given: Partial<SeedSettings> = {}) {
   const warnings: string[] = [];
   const retryForMs = answers.length > 1 ? 60_000 : 0;

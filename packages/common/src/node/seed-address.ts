@@ -1,6 +1,6 @@
 /**
- * Where the seed of one line of config.txt is. A line with a host name is resolved again before each
- * new connection. Two lines never have the same address, because that seed would count twice.
+ * Where the seed of one line of config.txt is. A line with a host name is resolved again before
+ * each new connection. Two lines never have the same address, because that seed would count twice.
  */
 import { type Address, formatAddress, sameAddress } from '../address.js';
 import type { NodeContext } from './base-node.js';

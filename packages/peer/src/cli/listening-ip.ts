@@ -12,7 +12,7 @@ type Choice = ({ ip: string; doubt?: string } | { ip: undefined; doubt: string }
 
 /** Addresses for documentation, which only the default route leads to. Nothing is sent to them. */
 const farAway = ['203.0.113.1', '2001:db8::1'].map((ip) => ({ ip, port: 9 }));
-/** Debian's /etc/hosts gives the machine's own name this IP, which says nothing about the others. */
+/** Debian's /etc/hosts has this IP for the machine's own name. It says nothing about others. */
 const debianOwnIp = '127.0.1.1';
 
 export async function chooseIp(
@@ -49,7 +49,7 @@ async function chooseBlindly(host: string, own: string[], machine: Machine): Pro
   const ip = (await firstRoute(farAway, machine)) ?? (own.length === 1 ? own[0] : undefined);
   if (ip !== undefined) return oneOf(own, ip, 'that of the default route');
   if (own.length === 0) {
-    const doubt = `this machine has no network, so only its own programs can reach ${host}`;
+    const doubt = `this machine has no network: listening on ${host}; restart when it has one`;
     return { ip: host, doubt };
   }
   const cause = `this machine has several IPs (${own.join(', ')}) and no default route`;

@@ -1,23 +1,29 @@
 /**
  * Warns when the machine loses the IP on which the peer listens, as after a new DHCP lease. The
- * listening socket stays open, so the peer rejoins by itself if the IP returns.
+ * listening socket stays open, so the peer rejoins by itself if the IP returns. An unplugged cable
+ * does not count, because the machine keeps its IP then, and a restart would not help.
  */
+import { isLoopbackIp, isWildcardIp } from '@hearsay/common/address';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 
-/** @param ownIps returns the current IPs of the machine, if the system tells them. */
-export function watchAddress(
-  context: NodeContext,
-  ip: string,
-  ownIps: () => string[] | undefined,
-): void {
-  // A loopback or wildcard IP cannot be lost.
-  if (!ownIps()?.includes(ip)) return;
+interface Interfaces {
+  readonly canBind?: (ip: string) => Promise<boolean>;
+  readonly ownIps?: () => string[] | undefined;
+}
+
+export function watchAddress(context: NodeContext, ip: string, machine: Interfaces): void {
   const { runtime, timers, limits } = context;
+  const { canBind, ownIps } = machine;
+  if (canBind === undefined || isLoopbackIp(ip) || isWildcardIp(ip)) return;
+  let hasIp = true;
   let lastRemedy: string | undefined;
   const timer = timers.create(() => {
     timer.after(limits.refreshFewMs);
-    const ips = ownIps();
-    if (ips === undefined) return;
+    // The result is logged at the next check, since the peer may have ended before it arrives.
+    void canBind(ip).then((result) => {
+      hasIp = result;
+    });
+    const ips = hasIp ? [ip] : (ownIps?.() ?? []);
     const remedy = ips.includes(ip) ? undefined : remedyFor(ip, ips);
     if (remedy === lastRemedy) return;
     lastRemedy = remedy;

@@ -4,8 +4,8 @@
  * after a partition.
  *
  * Former neighbors are tried again as long as they are known. Peers that were only named by others
- * are removed after a while, because anyone can name peers that do not exist. A peer is also removed
- * when it is no longer a neighbor, and its address has left the name in `--connect`.
+ * are removed after a while, because anyone can name peers that do not exist. A peer is also
+ * removed when it is no longer a neighbor, and its address has left the name in `--connect`.
  */
 import type { NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';

@@ -14,8 +14,8 @@ export interface Discovery {
   /** The neighbors that the user has named. */
   readonly fixedIds?: readonly NodeId[];
   /**
-   * The other addresses that `--connect` and `--neighbors` stand for now. More may follow unless the
-   * name server has answered for every name.
+   * The other addresses that `--connect` and `--neighbors` stand for now. More may follow unless
+   * the name server has answered for every name.
    */
   readonly contacts?: { readonly ids: readonly NodeId[]; readonly isAnswered: boolean };
   /** The list of each seed, if the seeds decide by majority: then a single one is not trusted. */

@@ -113,13 +113,18 @@ test('a peer skips its own address in --connect', async () => {
   expect(connect).toEqual([{ ip: '10.0.0.6', port: 7000 }]);
 });
 
-test('a peer logs once that its IP is gone, what the machine has instead, and that it is back', () => {
+test('a peer logs once that its IP is gone, what the machine has instead, and that it is back', async () => {
   const cluster = new TestCluster();
   const peer = cluster.startInMesh(7000);
-  let ips: string[] | undefined = ['10.0.0.5'];
-  watchAddress(peer.node.context, '10.0.0.5', () => ips);
-  for (ips of [undefined, ['10.0.0.5'], [], ['10.0.0.6'], ['10.0.0.5']])
-    cluster.simulator.run({ forMs: 10_000 });
+  let ips = ['10.0.0.5'];
+  const canBind = async (ip: string) => ips.includes(ip);
+  watchAddress(peer.node.context, '10.0.0.5', { canBind, ownIps: () => ips });
+  for (ips of [['10.0.0.5'], [], ['10.0.0.6'], ['10.0.0.5']]) {
+    for (let second = 0; second < 10; second += 1) {
+      cluster.simulator.run({ forMs: 1_000 });
+      await Promise.resolve();
+    }
+  }
   expect(recordsOf(peer, 'address-lost').map(({ remedy }) => remedy)).toEqual([
     "check the machine's network; the peer rejoins when this IP returns",
     'the peer rejoins when this IP returns; to use 10.0.0.6 instead, restart the peer',

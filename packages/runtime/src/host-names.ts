@@ -13,33 +13,37 @@ export interface ResolveOptions {
   readonly signal?: AbortSignal | undefined;
   readonly retryForMs?: number;
   readonly retryPauseMs?: number;
+  /** Whether a lookup may take as long as the name server needs. */
+  readonly isPatient?: boolean;
   readonly lookup?: (host: string) => Promise<FoundIps>;
 }
 
-/** The longest delay that a name server causes at the start. */
+/** The longest delay that a name server causes if the node can start without the name. */
 const firstLookupMs = 1_500;
 
 /** Looks a name up once. An IP stands for itself. Never throws. */
-export async function ipsOf(host: string, { lookup }: ResolveOptions): Promise<FoundIps> {
+export async function ipsOf(host: string, options: ResolveOptions): Promise<FoundIps> {
+  const { lookup, isPatient, signal } = options;
   const literalIp = parseIp(host);
   if (literalIp !== undefined) return success([literalIp]);
-  return lookup?.(host) ?? lookUpAll(host, AbortSignal.timeout(firstLookupMs));
+  return lookup?.(host) ?? lookUpAll(host, isPatient ? signal : AbortSignal.timeout(firstLookupMs));
 }
 
 /**
- * Repeats an attempt while it lacks something, for 10 seconds at most. Returns the last result.
+ * Repeats an attempt while it lacks something, for about 10 seconds. Returns the last result.
  * @param lackOf says what is missing; undefined if the result will do.
  * @param warn receives one line before the first retry.
  */
 export async function retryLookups<T>(
-  attempt: () => Promise<T>,
+  attempt: (resolveOptions: ResolveOptions) => Promise<T>,
   lackOf: (result: T) => string | undefined,
   warn: (line: string) => void,
-  { signal, retryForMs = 10_000, retryPauseMs = 500 }: ResolveOptions,
+  options: ResolveOptions,
 ): Promise<T> {
+  const { signal, retryForMs = 10_000, retryPauseMs = 500 } = options;
   const untilMs = performance.now() + retryForMs;
   for (let isFirst = true; ; isFirst = false) {
-    const result = await attempt();
+    const result = await attempt({ ...options, isPatient: !isFirst });
     const lack = lackOf(result);
     if (lack === undefined || performance.now() >= untilMs || signal?.aborted) return result;
     if (isFirst) warn(`${lack}: trying again for ${retryForMs / 1_000} s`);
@@ -60,8 +64,8 @@ export async function resolveHost(
 ): Promise<Result<string, string>> {
   const literalIp = parseIp(host);
   if (literalIp !== undefined) return success(literalIp);
-  const attempt = async (): Promise<FoundIps> => {
-    const found = await ipsOf(host, options);
+  const attempt = async (resolveOptions: ResolveOptions): Promise<FoundIps> => {
+    const found = await ipsOf(host, resolveOptions);
     const ips = found.ok ? usableIps(found.value, ownIp) : [];
     if (ips.length > 0) return success(ips);
     const kind = `IPv${ownIp.includes(':') ? 6 : 4} address`;

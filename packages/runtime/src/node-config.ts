@@ -34,7 +34,7 @@ export interface SeedSource {
 /** The caller shows the warnings. */
 export async function readSeeds(
   { config, seeds }: SeedSource,
-  { resolveOptions }: Machine,
+  resolveOptions: ResolveOptions,
 ): Promise<ConfigFile> {
   if (seeds?.length === 0) return { seeds: [], contacts: [], warnings: [] };
   const read =
@@ -51,7 +51,7 @@ export async function readSeeds(
 export async function resolveContacts(
   named: readonly Endpoint[],
   ownIp: string,
-  { resolveOptions }: Machine,
+  resolveOptions: ResolveOptions,
 ): Promise<readonly Contact[]> {
   const resolve = async ({ host = ownIp, port }: Endpoint): Promise<Contact> => {
     const found = await ipsOf(host, resolveOptions);

@@ -75,7 +75,7 @@ export function startSeed(options: SeedOptions, started: StartFacts<'seed-starte
   options.runtime.record({
     event: 'seed-started',
     config,
-    seeds: options.seeds.flatMap(addressesOf).map(formatAddress),
+    seeds: options.seeds.flatMap((seed) => addressesOf(seed).slice(0, 1)).map(formatAddress),
     trustReports: String(trustReports),
     probeIntervalMs,
     ...(options.majority && { decide: 'majority' }),

@@ -1,7 +1,7 @@
 /** Finds the nodes that the options of a peer name, and the address on which the peer listens. */
 import { type Address, formatAddress, isLoopbackIp, sameAddress } from '@hearsay/common/address';
 import { addressesOf, type Contact, usableIps } from '@hearsay/common/node/host-name';
-import { loopbackWarning, retryLookups } from '@hearsay/runtime/host-names';
+import { loopbackWarning, type ResolveOptions, retryLookups } from '@hearsay/runtime/host-names';
 import type { Machine } from '@hearsay/runtime/machine';
 import {
   readSeeds,
@@ -29,9 +29,9 @@ export async function locatePeer(
   const { host, advertise, port } = values;
   const ownIp = advertise?.ip ?? host;
   const neighbors = await resolveEndpoints('--neighbors', values.neighbors, ownIp, machine);
-  const attempt = async () => {
-    const connect = await resolveContacts(values.connect, ownIp, machine);
-    const config = usesSeeds(values) ? await readSeeds(values, machine) : undefined;
+  const attempt = async (options: ResolveOptions) => {
+    const connect = await resolveContacts(values.connect, ownIp, options);
+    const config = usesSeeds(values) ? await readSeeds(values, options) : undefined;
     const all = [...(config?.contacts ?? []), ...neighbors, ...connect];
     return { connect, config, choice: await chooseIp(values, all, machine) };
   };
@@ -44,7 +44,11 @@ export async function locatePeer(
   if (choice.ip === undefined) throw new StartError('INVALID_OPTION', choice.doubt);
   const listen = { ip: choice.ip, port };
   const others = connect.flatMap((one) => withoutSelf(one, listen, advertise));
-  const contacts = { seeds: config?.contacts, neighbors, connect: others };
+  // A line of the config is one seed, so the first record shows one address for it.
+  const seeds = config?.contacts.map((one) =>
+    'ip' in one ? one : { ...one, ips: one.ips.slice(0, 1) },
+  );
+  const contacts = { seeds, neighbors, connect: others };
   const warnings = [
     ...(config?.warnings ?? []),
     choice.doubt,

@@ -21,7 +21,8 @@ const notInDns = /^[\d.]+$|(?:^|\.)localhost$|^[^.]+\.local$/i;
 export async function lookUpAll(host: string, signal?: AbortSignal): Promise<FoundIps> {
   // Loaded on demand, since most nodes are given only IPs.
   const { lookup, Resolver } = await import('node:dns/promises');
-  const resolver = new Resolver({ timeout: 1_000, tries: 2 });
+  // The timeout doubles with each try, so a name server gets about seven seconds.
+  const resolver = new Resolver({ timeout: 1_000, tries: 3 });
   const cancel = () => resolver.cancel();
   signal?.addEventListener('abort', cancel);
   try {

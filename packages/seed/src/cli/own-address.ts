@@ -1,7 +1,7 @@
 /** Finds the line of config.txt that belongs to this seed, and the addresses to listen on. */
 import { type Address, formatAddress, isWildcardIp, sameAddress } from '@hearsay/common/address';
 import { addressesOf, type Contact } from '@hearsay/common/node/host-name';
-import { retryLookups } from '@hearsay/runtime/host-names';
+import { type ResolveOptions, retryLookups } from '@hearsay/runtime/host-names';
 import type { Machine } from '@hearsay/runtime/machine';
 import { readSeeds, type SeedSource } from '@hearsay/runtime/node-config';
 import { StartError } from '@hearsay/runtime/start-error';
@@ -9,8 +9,8 @@ import type { SeedSettings } from '../settings.js';
 
 /** Waits for a name only if it may be this seed's own. Throws a {@link StartError}. */
 export async function locateSeed(values: SeedSettings & SeedSource, machine: Machine) {
-  const attempt = async () => {
-    const file = await readSeeds(values, machine);
+  const attempt = async (options: ResolveOptions) => {
+    const file = await readSeeds(values, options);
     return { file, lack: await ownNameProblem(file.contacts, values, machine) };
   };
   const { warn, resolveOptions } = machine;

@@ -169,7 +169,9 @@ export class Session {
     return text
       .replace(/\b192\.0\.2\.\d+|\$\(hostname -i\)/g, ip)
       .replace(/(?<!\d)[5-8]0\d\d(?!\d)/g, (port) => String(this.ports.get(port) ?? port))
-      .replace(/\b(alice\.|copy\.|(my|more)-files)/g, (name) => join(this.folder, name));
+      .replace(/\b(alice\.|copy\.|hearsay\.secret|(my|more)-files)/g, (name) =>
+        join(this.folder, name),
+      );
   }
 
   /** Types a command, in the project's folder if no other is given, and lets it run. */

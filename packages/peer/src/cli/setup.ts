@@ -83,7 +83,7 @@ export async function setUpPeer(
         },
       });
       peer.agent.limitRate(values);
-      if (machine.ownIps) watchAddress(peer.context, listen.ip, machine.ownIps);
+      watchAddress(peer.context, listen.ip, machine);
       if (values.on.length > 0 && machine.shell !== undefined) {
         const running = new Handlers(peer.context, peer.agent, machine.shell);
         peer.onStopping = () => running.stop();

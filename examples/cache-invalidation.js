@@ -1,21 +1,28 @@
 // Three web servers cache users. A write at one of them clears the entry at the others.
 // Run it with: node cache-invalidation.js
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { createPeer, createSeed } from 'hearsay';
+import { createPeer } from 'hearsay';
 
 const database = new Map([['/users/42', 'old name']]);
+// In production, create the secret with `hearsay secret`, and give it to every server.
+const secret = randomBytes(32).toString('hex');
 
-/** In production, each process calls this once. */
-async function startWebServer(seeds) {
+/** In production, each process calls this once, with `{ connect: ['web:7000'], port: 7000 }`. */
+async function startWebServer(name, place) {
   const cache = new Map();
-  const peer = await createPeer({ seeds });
+  const peer = await createPeer({ profile: 'lan', secret, ...place, name, topics: ['cache'] });
   peer.on('warning', console.error);
   peer.on('message', (message) => {
-    const [command, key] = message.text.split(' ');
-    if (command === 'cache-invalidate') cache.delete(key);
+    if (message.topic === 'cache') cache.delete(message.text);
   });
+  // This server may have missed invalidations while the other one was cut off.
+  peer.on('member-join', () => cache.clear());
+  peer.on('member-dead', (member) => console.log(`${member.name} is dead`));
+  process.once('SIGTERM', () => peer.close());
+  await peer.ready();
 
   async function handle(request) {
     const key = request.url;
@@ -23,7 +30,7 @@ async function startWebServer(seeds) {
       database.set(key, await text(request));
       // A peer does not receive its own messages.
       cache.delete(key);
-      await peer.publish(`cache-invalidate ${key}`);
+      await peer.publish(key, { topic: 'cache' });
       return 'saved';
     }
     if (cache.has(key)) return `${cache.get(key)} (from the cache)`;
@@ -42,9 +49,12 @@ async function startWebServer(seeds) {
   return { url: `http://127.0.0.1:${server.address().port}`, peer };
 }
 
-const seed = await createSeed({ port: 0 });
 const servers = [];
-for (let count = 0; count < 3; count += 1) servers.push(await startWebServer([seed.address]));
+for (const name of ['web-1', 'web-2', 'web-3']) {
+  const connect = servers.map(({ peer }) => peer.address);
+  servers.push(await startWebServer(name, { connect, host: '127.0.0.1' }));
+}
+await Promise.all(servers.map(({ peer }) => peer.ready({ members: 3 })));
 
 async function ask(number, method, body) {
   const response = await fetch(`${servers[number - 1].url}/users/42`, { method, body });
@@ -59,4 +69,3 @@ await invalidated;
 await ask(3, 'GET');
 
 await Promise.all(servers.map(({ peer }) => peer.close()));
-await seed.close();

@@ -1,15 +1,21 @@
 /** Programs that import the built library, as processes: the examples, and manners of a guest. */
 import { execFile, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
+import { real } from '../../packages/library/test/nodes.js';
 import { scratchFolder } from '../../packages/runtime/test/scratch.js';
 import { Markdown, root } from '../markdown.js';
+import { skipOrFail } from '../missing-tools.js';
 import { freePort } from '../ports.js';
+import { Lan, whyNoHosts } from './hosts.js';
 
 const timeout = 60_000;
+/** Without a host, the first peer of this profile listens on the machine's network. */
+const local = { profile: 'lan', host: '127.0.0.1' } as const;
 const peerCommand = join(root, 'packages/peer/bin/peer.js');
 
 /** Rejects unless the program exits by itself, with 0. */
@@ -52,6 +58,63 @@ test('the first two programs of library.md exchange a message', async () => {
   await printed(/listening/);
   expect(await node(['sender.mjs'], folder)).toEqual({ stdout: '', stderr: '' });
   expect(await printed(/.*received.*\n/s)).toBe(output);
+});
+
+test('the service of library.md joins by name, invalidates both ways, and leaves on SIGTERM', async () => {
+  const secret = randomBytes(32).toString('hex');
+  const other = await real.createPeer({ ...local, secret, topics: ['cache'] });
+  const { blocks } = new Markdown('docs/guides/library.md');
+  const service = (blocks.find(({ info }) => info === 'js service.mjs')?.lines ?? [])
+    .join('\n')
+    .replace('web:7000', other.address.replace('127.0.0.1', 'localhost'))
+    .replace('7000,', `${await freePort()},`);
+  const folder = project(`
+    process.env.HEARSAY_SECRET = '${secret}';
+    const { cache, invalidate } = await import('./service.mjs');
+    cache.delete = (key) => console.log('deleted ' + key);
+    await invalidate('user:1');
+  `);
+  writeFileSync(join(folder, 'service.mjs'), service);
+  const [received, left] = [once(other, 'message'), once(other, 'member-left')];
+  const { child, printed } = start(join(folder, 'program.mjs'));
+  expect(await received).toMatchObject([{ topic: 'cache', text: 'user:1' }]);
+  await other.publish('user:2', { topic: 'cache' });
+  await printed(/^deleted user:1\ndeleted user:2\n$/);
+  child.kill('SIGTERM');
+  expect(await once(child, 'exit')).toEqual([0, null]);
+  await left;
+});
+
+test('the same program on three hosts finds the others by name, and becomes ready', async (context) => {
+  skipOrFail(context, whyNoHosts());
+  const folder = project(`
+    const secret = '${randomBytes(32).toString('hex')}';
+    const peer = await createPeer({ profile: 'lan', secret, connect: ['web:7000'], port: 7000 });
+    await peer.ready({ members: 3 });
+    console.log(peer.members().map(({ address }) => address).sort().join());
+  `);
+  const lan = await Lan.create();
+  lan.point('web', 11, 12, 13);
+  const hosts = await Promise.all([11, 12, 13].map((number) => lan.addHost(number)));
+  const programs = hosts.map((host) => host.start([process.execPath, join(folder, 'program.mjs')]));
+  await expect
+    .poll(() => programs.map(({ stdout, stderr }) => stdout + stderr), { timeout })
+    .toEqual(Array(3).fill('10.9.0.11:7000,10.9.0.12:7000,10.9.0.13:7000\n'));
+});
+
+test('a peer with --profile lan prints changes of members, and writes no file', async () => {
+  const [other, folder] = [await real.createPeer(local), scratchFolder()];
+  const words = [peerCommand, '--profile', 'lan', '--connect', other.address, '--control', 'off'];
+  const run = node(words, folder);
+  onTestFinished(() => void run.child.kill('SIGKILL'));
+  await other.ready({ members: 2 });
+  await other.publish('private');
+  // The answer comes after the message has been handled.
+  await other.ask('anything');
+  run.child.kill('SIGTERM');
+  const { stdout, stderr } = await run;
+  expect(stdout.match(/(?<=\] )\S+/g)).toEqual(['peer-started', 'member', 'stopped']);
+  expect([stderr, readdirSync(folder)]).toEqual(['', []]);
 });
 
 test('example: a write at one web server clears the cache of another', async () => {

@@ -16,7 +16,7 @@ const runEverywhere = /^(sh (run|watch|logs|nc|files|lab|yours))$/;
 const runIn: Readonly<Record<string, readonly string[]>> = {
   'docs/learn/getting-started.md': ['sh lesson', 'text typed'],
   'README.md': ['sh installed'],
-  'docs/guides/library.md': ['ts', 'js receiver.mjs', 'js sender.mjs'],
+  'docs/guides/library.md': ['ts', 'js receiver.mjs', 'js sender.mjs', 'js service.mjs'],
   'docs/guides/members-topics-queries.md': ['sh daily'],
   'docs/guides/other-languages.md': ['sh daily', 'python'],
   'docs/guides/learning-platforms.md': Object.values(platformScripts),

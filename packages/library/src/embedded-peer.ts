@@ -8,7 +8,7 @@ import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { failure, success } from '@hearsay/common/result';
-import { isLive } from '@hearsay/peer/agent/member-list';
+import { isLive } from '@hearsay/peer/agent/member-entry';
 import type { AgentEvent, Done, Reply } from '@hearsay/peer/agent/types';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
 import { joinMs, PeerMonitor } from '@hearsay/peer/monitoring/peer-monitor';

@@ -9,7 +9,8 @@ import { type AnswerPart, encodeAgentMessage } from '@hearsay/common/protocol/ag
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { AgentContext } from './agent-context.js';
 import type { Envelope } from './broadcasts.js';
-import { type MemberList, nameOf } from './member-list.js';
+import { nameOf } from './member-entry.js';
+import type { MemberList } from './member-list.js';
 import type { Reply } from './types.js';
 
 /** A dial that times out is repeated, since it may only have lost a packet. */

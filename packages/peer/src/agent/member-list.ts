@@ -11,7 +11,6 @@
  */
 import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
-import type { MemberInfo, NamedMember } from '@hearsay/common/api';
 import type { Timer } from '@hearsay/common/node/timers';
 import {
   encodeAgentMessage,
@@ -23,34 +22,9 @@ import {
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { AgentContext } from './agent-context.js';
+import { changeOf, isLive, type MemberEntry, memberOf, namesakesOf } from './member-entry.js';
 import { OwnRecord } from './own-record.js';
 import type { MemberEventName } from './types.js';
-
-export interface MemberEntry {
-  claim: MemberClaim;
-  /** Users see this status. A member that is called dead stays a suspect while it may refute. */
-  status: MemberStatus;
-  rttMs: number | undefined;
-  /** Another member has joined under its name, and it has not shown since then that it lives. */
-  mayHaveMoved?: boolean;
-  /** A later run has its name, so users no longer see it. */
-  isReplaced?: boolean;
-  /** This timer declares a suspect dead, or forgets a former member. */
-  readonly timer: Timer;
-}
-
-export function isLive(status: MemberStatus): boolean {
-  return status === 'alive' || status === 'suspect';
-}
-
-export function nameOf({ claim: { address, profile } }: MemberEntry): NamedMember {
-  return { address, name: profile.name ?? address };
-}
-
-export function memberOf(entry: MemberEntry): MemberInfo {
-  const { tags, version } = entry.claim.profile;
-  return { ...nameOf(entry), tags: { ...tags }, status: entry.status, rttMs: entry.rttMs, version };
-}
 
 export interface MemberListEvents {
   activated(): void;
@@ -238,7 +212,8 @@ export class MemberList {
 
   private setStatus(entry: MemberEntry, status: MemberStatus, isSame: boolean, from = 'self') {
     const mayEnd = status !== 'alive' && isLive(entry.status) && entry.mayHaveMoved === true;
-    const successor = mayEnd && this.namesakesOf(entry).find((one) => one.status === 'alive');
+    const successor =
+      mayEnd && namesakesOf(entry, this.entries.values()).find((one) => one.status === 'alive');
     if (successor) return this.replace(entry, successor);
     const change = changeOf(entry.status, status, isSame);
     entry.status = status;
@@ -250,16 +225,9 @@ export class MemberList {
     if (change === 'join') this.lookForFormerRun(entry);
   }
 
-  private namesakesOf(entry: MemberEntry): MemberEntry[] {
-    const { name } = entry.claim.profile;
-    if (name === undefined) return [];
-    const isNamesake = (one: MemberEntry) => one.claim.profile.name === name && !one.isReplaced;
-    return [...this.entries.values()].filter((one) => one !== entry && isNamesake(one));
-  }
-
   /** If several other members have the name of a new one, the name identifies none of them. */
   private lookForFormerRun(joined: MemberEntry): void {
-    const [other, ...more] = this.namesakesOf(joined);
+    const [other, ...more] = namesakesOf(joined, this.entries.values());
     if (other === undefined || more.length > 0) return;
     if (!isLive(other.status)) other.isReplaced = true;
     else if (other.status === 'suspect' && joined.status === 'alive') this.replace(other, joined);
@@ -309,14 +277,4 @@ export class MemberList {
     const suspectMs = claim.status === 'dead' ? limits.refuteMs : suspicionMs;
     timer.after(isLive(status) ? (health?.stretch(suspectMs) ?? suspectMs) : limits.formerMemberMs);
   }
-}
-
-function changeOf(
-  before: MemberStatus,
-  after: MemberStatus,
-  isSameProfile: boolean,
-): MemberEventName | undefined {
-  if (!isLive(before)) return isLive(after) ? 'join' : undefined;
-  if (after !== before) return after === 'alive' ? 'update' : after;
-  return isSameProfile ? undefined : 'update';
 }

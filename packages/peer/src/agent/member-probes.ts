@@ -14,7 +14,8 @@ import type { Timer } from '@hearsay/common/node/timers';
 import { encodeAgentMessage, probeAnswers } from '@hearsay/common/protocol/agent-message';
 import type { PeerContext } from '../context.js';
 import { probeAddress } from '../neighbors/probe.js';
-import { isLive, type MemberEntry, type MemberList } from './member-list.js';
+import { isLive, type MemberEntry } from './member-entry.js';
+import type { MemberList } from './member-list.js';
 
 export class MemberProbes {
   private readonly intervalTimer: Timer;

@@ -12,7 +12,8 @@ import {
   type Profile,
 } from '@hearsay/common/protocol/agent-message';
 import type { AgentContext } from './agent-context.js';
-import { isLive, type MemberEntry, MemberList, memberOf, nameOf } from './member-list.js';
+import { isLive, type MemberEntry, memberOf, nameOf } from './member-entry.js';
+import { MemberList } from './member-list.js';
 import { MemberProbes } from './member-probes.js';
 import { UnreachedMembers } from './unreached-members.js';
 

@@ -45,7 +45,7 @@ export class OwnRecord {
     if (!this.announceRate.take(nowMs))
       return this.announceTimer.set(this.announceRate.readyAtMs(nowMs));
     this.announceTimer.clear();
-    // The clock was set back. Other members refuse what it showed before, so that need not be beaten.
+    // The clock was set back. Other members refuse its earlier time, so that need not be beaten.
     if (this.isFromFuture(this.knownIncarnation)) this.knownIncarnation = 0;
     const incarnation = Math.max(this.knownIncarnation + 1, Math.floor(runtime.wallMs()));
     const json = JSON.stringify({ ...this.claim.profile, run: this.run });

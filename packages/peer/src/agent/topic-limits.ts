@@ -9,7 +9,8 @@ import { RateLimiter } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 import { exactBytesText } from '../sizes.js';
 import { refusal } from './checks.js';
-import { isLive, type MemberList } from './member-list.js';
+import { isLive } from './member-entry.js';
+import type { MemberList } from './member-list.js';
 
 interface Limit {
   readonly value: number;

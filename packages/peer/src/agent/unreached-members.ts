@@ -8,7 +8,8 @@ import { encodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { AgentContext } from './agent-context.js';
-import type { MemberEntry, MemberList } from './member-list.js';
+import type { MemberEntry } from './member-entry.js';
+import type { MemberList } from './member-list.js';
 
 /** A single failed probe may have been bad luck. */
 const failuresBeforeWarning = 2;

@@ -83,8 +83,8 @@ export async function connectControl({
   throw new ControlError(
     'NO_PEER',
     `no peer of this user runs here (${places.join('; ')}): start one with "hearsay peer", ` +
-      `or set ${folderVariable} as it is set for the peer. A peer of the library needs the ` +
-      "option control: 'on'",
+      `or set ${folderVariable} as it is set for the peer and run this command as the peer's ` +
+      "user. A peer of the library needs the option control: 'on'",
   );
 }
 

@@ -6,7 +6,7 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { Monitor } from '@hearsay/common/node/monitor';
-import { isLive } from '../agent/member-list.js';
+import { isLive } from '../agent/member-entry.js';
 import type { Peer } from '../peer.js';
 
 /** The longest wait for silent seeds and peers. The peer goes on trying them afterwards. */

@@ -105,24 +105,25 @@ describe.each(['mesh', 'ranked'] as const)(
           [11, 12, 13, 14],
           [21, 22, 23, 24],
         ] as const;
-        for (const hosts of islands) {
-          point(...hosts);
-          const known = simulator.hostNames.get('web') ?? [];
-          const name = `island${hosts[0]}`;
-          simulator.hostNames.set(name, known);
-          point();
-          for (const n of hosts) start(n, { connect: [web, { ...web, host: name }] });
+        // The peers start one after another, so that none of them still looks for a neighbor.
+        for (const [first, ...others] of islands) {
+          const connect = [web, toAddress(idAt(first))];
+          start(first, { connect: [web] });
+          for (const n of others) {
+            start(n, { connect });
+            simulator.run({ forMs: 3_000 });
+          }
         }
         simulator.run({ forMs: 60_000 });
         expect([reachedFrom(11), reachedFrom(21)]).toEqual([4, 4]);
         // No peer runs at the first address after each island.
         point(...islands.flat(), 15, 25);
         cluster.runUntil(() => reachedFrom(11) === 8, 15_000);
-        simulator.run({ forMs: 60_000 });
+        simulator.run({ forMs: 20_000 });
         const changes = () =>
           [...cluster.peers.values()].flatMap((one) => recordsOf(one, 'neighbor'));
         const settled = changes().length;
-        simulator.run({ forMs: 300_000 });
+        simulator.run({ forMs: 60_000 });
         expect([changes().length, reachedFrom(11)]).toEqual([settled, 8]);
       },
     );

@@ -51,6 +51,8 @@ const recoveryIntervals = 70;
 const recoveryProbes = 5;
 /** Additional milliseconds, since peers retry a seed after up to 30 s. */
 const recoveryMs = 60_000;
+/** Milliseconds for the whole recovery of a `lan` cluster. */
+const lanRecoveryMs = 60_000;
 /** Milliseconds for the final messages to reach every peer. */
 const finalMessageMs = 30_000;
 /**
@@ -114,7 +116,7 @@ export class SimulationRun {
       this.recorded(member, entry),
     );
     this.safetyChecker = new SafetyChecker(this.cluster);
-    const { oracle, streams, report } = this.safetyChecker;
+    const { oracle, streams, lan, report } = this.safetyChecker;
     this.oracle = oracle;
     this.files = plan.files && new FileWorkload(this.cluster, plan.files, report);
     this.agent = plan.agent && new AgentWorkload(this.cluster, plan.agent, this.safetyChecker);
@@ -125,6 +127,7 @@ export class SimulationRun {
     );
     this.simulator.tapStreams((socket, bytes) => {
       streams.sent(socket, bytes);
+      lan?.sent(socket, bytes);
       observer.sent?.(socket, bytes, this);
     });
     this.schedule();
@@ -164,7 +167,8 @@ export class SimulationRun {
     const { peers, seeds } = this.cluster;
     const { rng, joinMs, forMs, files, agent } = this.plan;
     for (const seed of seeds) this.cluster.start(seed);
-    peers.forEach((peer, n) => {
+    const ordered = this.cluster.lan ? new Random(rng).shuffle(peers) : peers;
+    ordered.forEach((peer, n) => {
       this.simulator.at(Math.round((joinMs * n) / peers.length), () => this.cluster.start(peer));
     });
     this.faultInjector.schedule(this.faults.filter(({ atMs }) => atMs < forMs));
@@ -205,12 +209,14 @@ export class SimulationRun {
     this.phase = 'recovery';
     this.faultInjector.heal();
     this.announce('the faults have ended');
-    const withinMs =
+    const { lan } = this.safetyChecker;
+    const usualMs =
       recoveryIntervals * plan.peer.livenessIntervalMs +
       recoveryProbes * plan.seed.probeIntervalMs +
       (cluster.decidesByMajority ? abstainMs : 0) +
       recoveryMs;
-    yield { withinMs, unmet: () => [...unmetProperties(cluster)] };
+    const withinMs = lan ? lanRecoveryMs : usualMs;
+    yield { withinMs, unmet: () => [...(lan?.wrongLists() ?? []), ...unmetProperties(cluster)] };
 
     // The network is whole again, and neighbors repair what others have missed.
     this.phase = 'repair';
@@ -238,6 +244,8 @@ export class SimulationRun {
     this.sendFinalMessages(components);
     const unmet = () => components.flatMap((one) => this.withoutFinalMessages(one));
     yield { withinMs: finalMessageMs, unmet };
+    // A late event about an earlier process may have made a list wrong again.
+    if (lan) yield { withinMs, unmet: () => lan.wrongLists() };
   }
 
   /** Checks the next demand again and again. The run ends after the last, or with a breach. */

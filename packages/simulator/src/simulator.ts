@@ -1,5 +1,5 @@
 /**
- * A network in one process on a virtual clock: nodes on an in-memory {@link Runtime}, and raw
+ * A network in one process on a virtual clock: nodes on an in-memory `Runtime`, and raw
  * clients and servers beside them. Equal options and equal code give equal runs, down to the last
  * record.
  *
@@ -9,7 +9,7 @@
 import { type Address, formatAddress } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { LogEntry } from '@hearsay/common/log/log-line';
-import type { Node, Runtime } from '@hearsay/common/node/runtime';
+import type { Node } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import type { NetworkOptions } from './network/link-model.js';
 import {
@@ -71,7 +71,7 @@ export class Simulator extends SimulatedNetwork {
    */
   spawn<N extends Node>(
     address: Address,
-    make: (runtime: Runtime) => N,
+    make: (runtime: SimulatedProcess) => N,
     role: LogEntry['role'] = 'peer',
     recorder?: Recorder,
     fingerprint?: Fingerprint,

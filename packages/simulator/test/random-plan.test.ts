@@ -7,13 +7,22 @@ import {
   parsePlan,
   planSchema,
 } from '@hearsay/simulator/plans/plan';
-import { randomMajorityPlan, randomPlan } from '@hearsay/simulator/plans/random-plan';
+import {
+  randomLanPlan,
+  randomMajorityPlan,
+  randomPlan,
+} from '@hearsay/simulator/plans/random-plan';
 import { shrinkPlan } from '@hearsay/simulator/plans/shrink-plan';
 import { expect, test } from 'vitest';
 import { faultScheduleOf } from '../src/plans/fault-schedule.js';
 
 const plans = Array.from({ length: 500 }, (_, rng) => randomPlan(rng));
-const allPlans = [...plans, ...Array.from({ length: 50 }, (_, rng) => randomMajorityPlan(rng))];
+const allPlans = [
+  ...plans,
+  ...[randomMajorityPlan, randomLanPlan].flatMap((planOf) =>
+    Array.from({ length: 50 }, (_, rng) => planOf(rng)),
+  ),
+];
 
 test('a random seed always gives the same plan, which survives JSON', () => {
   expect(randomPlan(12)).toEqual(randomPlan(12));

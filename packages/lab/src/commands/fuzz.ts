@@ -1,10 +1,11 @@
 /** `lab fuzz`: simulates random networks, and shrinks the plan of each run that fails. */
 
-import { count, file, time, unset } from '@hearsay/common/options/builders';
+import { choice, count, file, time, unset } from '@hearsay/common/options/builders';
 import { decideOption, randomSeedMax } from '@hearsay/common/options/node-options';
 import { type ShardFile, writeShardFile } from '@hearsay/grader/class/shard-file';
 import { jsonOption } from '@hearsay/runtime/cli/command';
 import { shardFolder, shardLine, shardOption } from '@hearsay/runtime/cli/shard';
+import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { requireWritable } from '@hearsay/runtime/cli/writable';
 import { type FuzzResult, fuzzPlans, fuzzSummary } from '@hearsay/simulator/fuzz/fuzz-plans';
 import { labCommand } from './lab-command.js';
@@ -23,6 +24,7 @@ export type FuzzShard = ShardFile<
     readonly forMs: number | null;
     readonly rng: number;
     readonly decide?: string;
+    readonly profile?: string;
   },
   FuzzResult & { readonly tookMs: number }
 >;
@@ -48,6 +50,9 @@ const program = {
       ...decideOption,
       help: 'alone: networks of every kind; majority: seeds that vote, lie and restart',
     },
+    profile: choice('--profile NAME', 'course', ['course', 'lan'], {
+      help: 'lan: closed clusters that are found by name, move, and replace their secret',
+    }),
     threads: threadsOption,
     shard: shardOption,
     corpus: file('--corpus DIR', unset(corpusFolder), {
@@ -60,6 +65,10 @@ const program = {
 export const fuzzCommand = labCommand(program, async (values, cli) => {
   const { rng, shard, forMs, threads } = values;
   const isMajority = values.decide === 'majority';
+  const isLan = values.profile === 'lan';
+  if (isLan && isMajority) {
+    throw new UsageError('--profile lan has no seeds that could vote: leave --decide out');
+  }
   const corpus = values.corpus ?? (shard ? shardFolder('fuzz', shard) : corpusFolder);
   requireWritable(corpus, '--corpus');
   const runsMax = values.runs ?? (forMs === undefined ? 200 : Number.POSITIVE_INFINITY);
@@ -76,6 +85,7 @@ export const fuzzCommand = labCommand(program, async (values, cli) => {
     corpus,
     signal,
     isMajority,
+    isLan,
     mustEnd: () => performance.now() >= untilMs,
     onRun: (done, failed) =>
       cli.progress.show(progressText(done, ownRunsMax, failed, performance.now() - startMs)),
@@ -88,6 +98,7 @@ export const fuzzCommand = labCommand(program, async (values, cli) => {
       forMs: forMs ?? null,
       rng,
       ...(isMajority && { decide: 'majority' }),
+      ...(isLan && { profile: 'lan' }),
     };
     const part: FuzzShard = { command: 'fuzz', shard, job, results: { ...result, tookMs } };
     writeShardFile(corpus, part);

@@ -43,10 +43,10 @@ export function simulationLines(
   ];
 }
 
-function networkText({ transport, overlay, seeds, peers }: Plan, outcome: RunOutcome): string {
+function networkText({ overlay, seeds, peers }: Plan, outcome: RunOutcome): string {
   const { formedMs, recoveredMs, livingPeers } = outcome;
-  const hasSeeds = transport !== 'udp' && overlay !== 'mesh';
-  const shape = transport === 'udp' ? 'a graph of' : 'a mesh of';
+  const hasSeeds = seeds > 0;
+  const shape = overlay === 'mesh' ? 'a mesh of' : 'a graph of';
   const size = `${hasSeeds ? `${pluralize(seeds, 'seed')},` : shape} ${pluralize(peers, 'peer')}`;
   const living = livingPeers === peers ? '' : `, ${formatNumber(livingPeers)} of them living`;
   const formed =

@@ -23,14 +23,16 @@ export const faultGraceMs = 10_000;
 export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
   /** For example `peer 3`. */
   readonly name: string;
-  readonly id: NodeId;
+  /** Changes with `address`, if the member of a `lan` cluster moves. */
+  id: NodeId;
   /** Counts all members from 0, the seeds first. */
   readonly index: number;
   /**
    * Holds the key of all processes at this place, if connections are encrypted. Nodes that know the
-   * first key refuse any other, so with a new key the network could not recover.
+   * first key refuse any other, so with a new key the network could not recover. In a `lan`
+   * cluster each process has a new key.
    */
-  readonly signer: Signer | undefined;
+  signer: Signer | undefined;
   /** The current or last process; undefined before the first. */
   instance: SimulatedProcess<N> | undefined;
   /** The number of this process among all that were ever started, from 0. */
@@ -65,18 +67,27 @@ export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
    */
   activeFaults = 0;
   suspectUntilMs = 0;
+  /** The simulator's time in ms at which its last suspension ends. */
+  pausedUntilMs = Number.NEGATIVE_INFINITY;
+  /** By how many milliseconds the wall clock of a new process is wrong. */
+  clockErrorMs = 0;
 
   /** @param number counts the members of a role from 1. */
   constructor(
     readonly role: Role,
     number: number,
-    readonly address: Address,
+    public address: Address,
     plan: Plan,
   ) {
     this.name = `${role} ${number}`;
     this.id = formatAddress(address);
     this.index = number - 1 + (role === 'peer' ? plan.seeds : 0);
     this.signer = plan.transport === 'tls' ? deterministicSigner(plan.rng, this.name) : undefined;
+  }
+
+  /** Its `--name` in a `lan` cluster. */
+  get memberName(): string {
+    return this.name.replace(' ', '-');
   }
 }
 

@@ -8,10 +8,20 @@ import { readSigned, type SignedText, type Signer } from '@hearsay/common/signat
 import { MessageHashCache } from '@hearsay/peer/gossip/seen-messages';
 import type { Peer } from '@hearsay/peer/peer';
 import { type PeerValues, peerDefaults } from '@hearsay/peer/settings/options';
+import { withPreset } from '@hearsay/peer/settings/presets';
 import { startPeer } from '@hearsay/peer/start-peer';
 import { type Seed, startSeed } from '@hearsay/seed/seed';
 import type { Plan } from '../plans/plan.js';
 import type { Member, PeerMember, SeedMember } from './cluster-member.js';
+import { lanName } from './simulated-lan.js';
+
+/** A member of a `lan` cluster, or a stranger. It has a secret if it has a key. */
+interface LanPeer {
+  readonly address: Address;
+  readonly memberName: string;
+  readonly index: number;
+  readonly signer: Signer | undefined;
+}
 
 /** Logged in place of the program's version and its files. */
 const placeholder = 'simulated';
@@ -116,6 +126,30 @@ export class NodeFactory {
     });
   }
 
+  /** @param ips what the host name stands for at the start. */
+  lanPeer(runtime: Runtime, peer: LanPeer, ips: readonly string[], network?: string): Peer {
+    const { plan, limits, readSigned, hashCache } = this;
+    const { address: self, signer } = peer;
+    const closure = signer && ({ transport: 'tls', secretFile: placeholder } as const);
+    const given = { overlay: plan.overlay, neighborsMin: plan.peer.neighborsMin, network };
+    const values = { ...peerDefaults, ...given, ...closure, preset: 'lan', quiet: true } as const;
+    return startPeer(
+      withPreset(values, (name) => name in given),
+      {
+        runtime,
+        rng: this.random.below(2 ** 31),
+        self,
+        limits,
+        connect: [{ ...lanName, ips }],
+        profile: { version: placeholder, name: peer.memberName },
+        signer,
+        readSigned,
+        hashCache,
+        started: startFactsOf(peer),
+      },
+    );
+  }
+
   private readonly readSigned: typeof readSigned = (whole) =>
     this.signedTexts.getOrCreate(whole, () => {
       const signed = readSigned(whole);
@@ -124,6 +158,6 @@ export class NodeFactory {
     });
 }
 
-function startFactsOf({ index }: Member) {
+function startFactsOf({ index }: Pick<Member, 'index'>) {
   return { version: placeholder, node: placeholder, process: index + 1 };
 }

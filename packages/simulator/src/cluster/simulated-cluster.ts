@@ -2,7 +2,7 @@
  * All nodes of a simulated network: real `Seed` and `Peer` objects in processes that can end and
  * start again.
  */
-import type { Address, NodeId, NodeRole } from '@hearsay/common/address';
+import { type Address, formatAddress, type NodeId, type NodeRole } from '@hearsay/common/address';
 import type { Limits } from '@hearsay/common/limits';
 import type { LogEntry } from '@hearsay/common/log/log-line';
 import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
@@ -12,7 +12,8 @@ import type { Signer } from '@hearsay/common/signatures';
 import type { Peer } from '@hearsay/peer/peer';
 import type { Seed } from '@hearsay/seed/seed';
 import type { SimulatedProcess } from '../network/simulated-process.js';
-import { limitsOf, type Plan } from '../plans/plan.js';
+import type { SocketOwner } from '../network/simulated-socket.js';
+import { type Fault, limitsOf, type Plan, type StrangerKind } from '../plans/plan.js';
 import type { Simulator } from '../simulator.js';
 import {
   ClusterMember,
@@ -24,6 +25,7 @@ import {
 import { deterministicSigner } from './deterministic-keys.js';
 import { NodeFactory } from './node-factory.js';
 import { SimulatedDisk } from './simulated-disk.js';
+import { SimulatedLan } from './simulated-lan.js';
 import { connectedComponents, randomGraph, type StaticGraph } from './static-graph.js';
 
 /** The first ports of seeds and peers, as in config.txt and the documents. */
@@ -43,7 +45,10 @@ export class SimulatedCluster {
   readonly seeds: readonly SeedMember[];
   readonly peers: readonly PeerMember[];
   readonly all: readonly Member[];
-  private readonly byId: ReadonlyMap<NodeId, Member>;
+  readonly lan: SimulatedLan | undefined;
+  /** The processes that try to join a `lan` cluster, but do not belong to it. */
+  readonly strangers = new Map<SocketOwner, StrangerKind>();
+  private readonly byId: Map<NodeId, Member>;
   private readonly byName: ReadonlyMap<string, Member>;
   /** The neighbors of each peer, if peers gossip by datagram. */
   private readonly graph: StaticGraph | undefined;
@@ -55,7 +60,7 @@ export class SimulatedCluster {
   /** Called for each signature of a seed; `isOwnFinding` is false if a liar has made it. */
   onSigned?: (seed: SeedMember, text: string, signature: string, isOwnFinding: boolean) => void;
   /** Called for each new process of a peer, before it has handled any event. */
-  onPeerStarted?: (peer: PeerMember, node: Peer) => void;
+  readonly onPeerStarted: ((peer: PeerMember, node: Peer) => void)[] = [];
 
   /** @param recorder receives the records of all members. */
   constructor(
@@ -63,14 +68,16 @@ export class SimulatedCluster {
     readonly plan: Plan,
     private readonly recorder: (member: Member, entry: LogEntry) => void,
   ) {
+    this.lan = plan.lan === null ? undefined : new SimulatedLan(simulator, plan.lan, plan.rng);
+    const addressOf = (n: number) =>
+      this.lan?.newAddress() ?? addressOfPeer(n, plan.files?.areFar === true);
     this.seeds = Array.from(
       { length: plan.seeds },
       (_, n) => new ClusterMember('seed', n + 1, { ip: '127.0.0.1', port: seedPort + n }, plan),
     );
     this.peers = Array.from(
       { length: plan.peers },
-      (_, n) =>
-        new ClusterMember('peer', n + 1, addressOfPeer(n, plan.files?.areFar === true), plan),
+      (_, n) => new ClusterMember('peer', n + 1, addressOf(n), plan),
     );
     this.all = [...this.seeds, ...this.peers];
     this.byId = new Map(this.all.map((member) => [member.id, member]));
@@ -134,6 +141,7 @@ export class SimulatedCluster {
    */
   connectedComponents(): PeerMember[][] {
     const living = this.running(this.peers);
+    if (this.lan !== undefined) return [living];
     const graph = this.graph ?? (this.isMesh ? this.metPeersGraph(living) : undefined);
     if (graph === undefined) return [living];
     const places = living.map(({ index }) => index);
@@ -166,7 +174,50 @@ export class SimulatedCluster {
     member.changedAtMs = this.simulator.nowMs;
     this.processCount += 1;
     if (member.role === 'seed') this.startSeed(member, keepsState);
+    else if (this.lan !== undefined) this.startLanPeer(member, this.lan);
     else this.startPeer(member, keepsState);
+  }
+
+  /** Gives a new IP to the next process of a member that is down. */
+  move(member: Member): void {
+    if (this.lan === undefined) return;
+    this.byId.delete(member.id);
+    member.address = this.lan.newAddress();
+    member.id = formatAddress(member.address);
+    this.byId.set(member.id, member);
+  }
+
+  /** @returns the stranger's address. A member that had it moves. */
+  startStranger({ has, node }: Fault & { kind: 'stranger' }): NodeId {
+    const { plan, simulator } = this;
+    const lan = this.lan as SimulatedLan;
+    const member = node === undefined ? undefined : this.memberNamed(node);
+    const former = member && !isRunning(member) ? member : undefined;
+    const address = former?.address ?? lan.newAddress();
+    if (former !== undefined) this.move(former);
+    const memberName = `stranger-${this.strangers.size + 1}`;
+    const signer = has === 'no-secret' ? undefined : deterministicSigner(plan.rng, memberName);
+    const [network, secrets] =
+      has === 'other-network'
+        ? [memberName, lan.secretsOf(member ?? (this.peers[0] as PeerMember))]
+        : [plan.lan?.network, signer && [memberName]];
+    const peer = { address, memberName, signer, index: this.all.length + this.strangers.size };
+    const make = (runtime: Runtime) => this.factory.lanPeer(runtime, peer, lan.ips(), network);
+    const stranger = simulator.spawn(address, make, 'peer', () => {}, signer?.fingerprint, secrets);
+    this.strangers.set(stranger, has);
+    return stranger.id;
+  }
+
+  /** It has no files, so it keeps nothing of an earlier process. */
+  private startLanPeer(peer: PeerMember, lan: SimulatedLan): void {
+    const { rng, lan: options } = this.plan;
+    peer.receiverIndex = peer.processNumber;
+    peer.signer = deterministicSigner(rng, `${peer.processNumber}`);
+    peer.instance = this.spawn(peer, (runtime) =>
+      this.factory.lanPeer(runtime, peer, lan.ips(), options?.network),
+    );
+    lan.updateRecord(peer, 1);
+    for (const listener of this.onPeerStarted) listener(peer, peer.instance.node);
   }
 
   private startSeed(seed: SeedMember, keepsState: boolean): void {
@@ -199,7 +250,7 @@ export class SimulatedCluster {
     }
     const lastNumber = keepsState ? (peer.instance?.node.gossip.lastNumber ?? 0) : 0;
     peer.instance = this.spawn(peer, (runtime) => this.factory.peer(runtime, peer, lastNumber));
-    this.onPeerStarted?.(peer, peer.instance.node);
+    for (const listener of this.onPeerStarted) listener(peer, peer.instance.node);
   }
 
   private spawn<N extends Peer | Seed>(
@@ -208,7 +259,12 @@ export class SimulatedCluster {
   ): SimulatedProcess<N> {
     const { address, role, signer } = member;
     const recorder = (entry: LogEntry) => this.recorder(member as Member, entry);
-    return this.simulator.spawn(address, make, role, recorder, signer?.fingerprint);
+    const secrets = this.lan?.secretsOf(member as Member);
+    const start = (process: SimulatedProcess) => {
+      process.clock.jump(member.clockErrorMs);
+      return make(process);
+    };
+    return this.simulator.spawn(address, start, role, recorder, signer?.fingerprint, secrets);
   }
 
   /**

@@ -23,6 +23,11 @@ import { LyingSeed, lieDescriptions } from './lying-seed.js';
 /** Minimum milliseconds for a peer to leave and for its last messages to arrive. */
 const leaveMs = 1_000;
 
+/** In a `lan` cluster, a pause of up to this many milliseconds must cause no death. */
+const harmlessPauseMs = 5_000;
+/** Two pauses count as one unless the process runs for a liveness interval or two between them. */
+const pauseGapMs = 2_000;
+
 /** Messages that an attacker replays, and as many altered ones; below the rate limit. */
 const replayedMax = 100;
 /** Milliseconds between two unasked lies. */
@@ -112,7 +117,8 @@ export class FaultInjector {
         // Overlapping faults of a process end together with the last of them.
         const key = `${fault.kind} ${member.processNumber}`;
         this.overlapCounts.set(key, (this.overlapCounts.get(key) ?? 0) + 1);
-        return this.endLater(fault.forMs, [member], () => {
+        const isHarmless = fault.kind === 'stop' && this.addPause(member, fault.forMs);
+        return this.endLater(fault.forMs, isHarmless ? [] : [member], () => {
           const left = (this.overlapCounts.get(key) ?? 1) - 1;
           this.overlapCounts.set(key, left);
           if (left > 0) return;
@@ -127,9 +133,10 @@ export class FaultInjector {
       case 'leave':
         return this.endProcess(fault);
       case 'clock': {
-        const { instance } = cluster.memberNamed(fault.node);
-        instance?.clock.jump(fault.jumpMs);
-        instance?.clock.drift(fault.rate);
+        const member = cluster.memberNamed(fault.node);
+        member.instance?.clock.jump(fault.jumpMs);
+        member.instance?.clock.drift(fault.rate);
+        if (fault.forMs !== undefined) this.keepClockWrong(member, fault.jumpMs, fault.forMs);
         const direction = fault.rate < 1 ? 'slow' : 'fast';
         const speed = `${formatShare(Math.abs(fault.rate - 1))} ${direction}`;
         const changes = [
@@ -156,6 +163,20 @@ export class FaultInjector {
       }
       case 'lie':
         return this.startLying(fault);
+      case 'firewall': {
+        const { id } = cluster.memberNamed(fault.node);
+        simulator.firewalled.add(id);
+        this.announce(`a firewall drops dials to ${fault.node}`);
+        return this.endLater(fault.forMs, [], () => {
+          simulator.firewalled.delete(id);
+          this.announce(`the firewall of ${fault.node} is open again`);
+        });
+      }
+      case 'rotate':
+        cluster.lan?.rotateSecret(cluster.peers, fault.forMs);
+        return this.announce(`the secret is replaced within ${fault.forMs} ms`);
+      case 'stranger':
+        return this.announce(`a stranger (${fault.has}) starts at ${cluster.startStranger(fault)}`);
       case 'weather': {
         const { kind: _, atMs: _at, forMs, ...options } = fault;
         const conditions = options as Partial<NetworkOptions>;
@@ -170,6 +191,23 @@ export class FaultInjector {
         });
       }
     }
+  }
+
+  /** @returns whether the other members must put up with this pause. */
+  private addPause(member: Member, forMs: number): boolean {
+    const { nowMs } = this.simulator;
+    const isSeparate = nowMs >= member.pausedUntilMs + pauseGapMs;
+    member.pausedUntilMs = Math.max(member.pausedUntilMs, nowMs + forMs);
+    return this.cluster.lan !== undefined && isSeparate && forMs <= harmlessPauseMs;
+  }
+
+  private keepClockWrong(member: Member, byMs: number, forMs: number): void {
+    member.clockErrorMs += byMs;
+    this.endLater(forMs, [member], () => {
+      member.clockErrorMs -= byMs;
+      member.instance?.clock.jump(-byMs);
+      this.announce(`the clock of ${member.name} is corrected`);
+    });
   }
 
   /** The lie ends with the process, or with the next lie of the same seed. */
@@ -205,7 +243,9 @@ export class FaultInjector {
     const { instance } = member;
     if (instance === undefined || !isRunning(member)) return;
     if (fault.kind === 'crash') instance.kill(fault.death);
+    else if (this.cluster.lan !== undefined) instance.interrupt();
     else instance.type('/leave');
+    this.cluster.lan?.updateRecord(member, -1);
     if (fault.kind === 'crash' && fault.death === 'silent') {
       member.disk?.losePower(new Random(fault.atMs));
       member.memory = {};
@@ -222,8 +262,10 @@ export class FaultInjector {
     this.endLater(awayMs, [member], () => {
       // A suspended process has not left yet.
       if (member.instance === instance) instance.kill('ended');
+      const moves = fault.moves === true && !isRunning(member);
+      if (moves) this.cluster.move(member);
       this.cluster.start(member, fault.keepsState);
-      this.announce(`${fault.node} restarts`);
+      this.announce(`${fault.node} restarts${moves ? ` at ${member.id}` : ''}`);
     });
   }
 

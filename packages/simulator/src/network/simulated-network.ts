@@ -191,7 +191,7 @@ export class SimulatedNetwork {
       return this.clock.at(this.handshakeMs(dialer), () => dialer.fail('refused'));
     if (listener.trust === undefined && dialer.owner.trust === undefined)
       return this.accept(dialer, listener);
-    // The process decides about admission, not its kernel, so a suspended one lets the dial time out.
+    // The process decides about admission, so a dial to a suspended one times out.
     listener.inbox.receive(() => {
       if (!dialer.isOpening) return;
       const refusal = shakeHands(dialer.owner, listener);

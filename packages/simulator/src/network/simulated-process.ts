@@ -77,7 +77,7 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   constructor(
     private readonly network: SimulatedNetwork,
     private readonly options: SimulatedProcessOptions,
-    make: (runtime: Runtime) => N,
+    make: (runtime: SimulatedProcess) => N,
   ) {
     this.address = options.address;
     this.fingerprint = options.fingerprint;

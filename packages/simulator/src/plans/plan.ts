@@ -100,6 +100,18 @@ const seed = z.strictObject({
   statusIntervalMs: positive.default(10_000).describe('time between two status lines in the log'),
 });
 
+const lan = z.strictObject({
+  isMesh: z.boolean().default(true).describe('false: `--overlay ranked`, without seeds'),
+  network: z
+    .string()
+    .regex(/^[a-z]{1,64}$/)
+    .optional()
+    .describe('name of the network (`--network`), in lowercase letters'),
+  dnsDelayMs: distribution
+    .default([0, 5_000])
+    .describe('time until the name server knows that a peer has started or ended'),
+});
+
 const churn = z.strictObject({
   sessionMs: distribution.describe('time until a peer stops'),
   awayMs: distribution.default(10_000).describe('time until the peer starts again'),
@@ -152,6 +164,7 @@ const keepsState = z
   .boolean()
   .default(false)
   .describe('whether a peer continues its message numbers, and a seed its list');
+const moves = z.boolean().optional().describe('whether it restarts at a new IP; only with `lan`');
 
 /** The highest rate of a process's clock, compared with the simulator's. */
 export const clockRateMax = 2;
@@ -171,6 +184,11 @@ export const lies = [
 ] as const;
 
 export type Lie = (typeof lies)[number];
+
+/** A stranger of another network has the secret of the members. */
+export const strangerKinds = ['other-secret', 'no-secret', 'other-network'] as const;
+
+export type StrangerKind = (typeof strangerKinds)[number];
 
 /** One schema for each kind of fault. */
 export const faultSchemas = {
@@ -208,6 +226,7 @@ export const faultSchemas = {
       forMs: away,
       node,
       keepsState,
+      moves,
       // After a power failure, a seed's data file may lack any part of what was not synced.
       death: z
         .enum(['ended', 'reset', 'silent'])
@@ -218,7 +237,7 @@ export const faultSchemas = {
     })
     .describe('a process is killed, and restarted unless `forMs` is null'),
   leave: z
-    .strictObject({ kind: z.literal('leave'), atMs, forMs: away, node, keepsState })
+    .strictObject({ kind: z.literal('leave'), atMs, forMs: away, node, keepsState, moves })
     .describe('a peer leaves, and is restarted unless `forMs` is null'),
   slow: z
     .strictObject({
@@ -235,6 +254,9 @@ export const faultSchemas = {
       atMs,
       node,
       jumpMs: z.number().default(0).describe('jump of the wall clock in ms; negative: back'),
+      forMs: time
+        .optional()
+        .describe('time until the jump is undone; until then a restarted process has it too'),
       rate: z
         .number()
         .min(0.5)
@@ -275,6 +297,20 @@ export const faultSchemas = {
       how: z.enum(lies).describe('the kind of lie; see `lies`'),
     })
     .describe('a seed lies to the other seeds or to peers; only with `decide: majority`'),
+  firewall: z
+    .strictObject({ kind: z.literal('firewall'), atMs, forMs, node })
+    .describe('a peer can dial others, but cannot be dialed; only with `lan`'),
+  rotate: z
+    .strictObject({ kind: z.literal('rotate'), atMs, forMs })
+    .describe('all peers get a new secret, and then lose the old one; only with `lan`'),
+  stranger: z
+    .strictObject({
+      kind: z.literal('stranger'),
+      atMs,
+      has: z.enum(strangerKinds).describe('how it differs from the members'),
+      node: node.optional().describe('if this peer is down, the stranger takes its address'),
+    })
+    .describe('a peer of another cluster tries to join until the run ends; only with `lan`'),
 } as const;
 
 type FaultSchema = (typeof faultSchemas)[keyof typeof faultSchemas];
@@ -329,6 +365,14 @@ export const planSchema = z
       .default({})
       .describe('changed limits, by their names in packages/common/src/limits.ts'),
     network: network.prefault({}).describe('delays and losses of the network'),
+    lan: lan
+      .nullable()
+      .default(null)
+      .describe(
+        'peers with `--profile lan`, a secret, one host name in `--connect` and a new key at ' +
+          'each start; this decides `transport`, `overlay` and `seeds`, and only `neighborsMin` ' +
+          'of `peer` applies',
+      ),
     churn: churn.nullable().default(null).describe('peers that stop and start again at random'),
     files: files.nullable().default(null).describe('files that peers share and fetch'),
     agent: agent
@@ -347,6 +391,11 @@ export const planSchema = z
       .describe('list of faults'),
   })
   .overwrite((plan) => {
+    if (plan.lan === null) return plan;
+    const overlay = plan.lan.isMesh ? ('mesh' as const) : ('ranked' as const);
+    return { ...plan, transport: 'tls' as const, overlay, seeds: 0 };
+  })
+  .overwrite((plan) => {
     if (plan.overlay === 'mesh') {
       return { ...plan, seeds: 0, peer: { ...plan.peer, neighborsMax: meshNeighborsMax } };
     }
@@ -357,7 +406,7 @@ export const planSchema = z
     const { joinMs, forMs: runMs, faults: planned, files: shared } = plan;
     const refuse = (path: (string | number)[], message: string) =>
       context.addIssue({ code: 'custom', path, message });
-    if (transport !== 'udp' && overlay === 'ranked' && seeds === 0) {
+    if (transport !== 'udp' && overlay === 'ranked' && seeds === 0 && plan.lan === null) {
       refuse(['seeds'], 'peers need seeds to find each other');
     }
     if (transport !== 'udp' && peerSettings.diffusionMs !== undefined) {
@@ -376,6 +425,7 @@ export const planSchema = z
       const message = '`neighborsMax` must be above `neighborsMin` for a connected graph';
       refuse(['peer', 'neighborsMax'], message);
     }
+    if (plan.lan !== null && shared !== null) refuse(['files'], 'a closed network shares no files');
     const isMajority = plan.seed.decide === 'majority';
     if (isMajority && seeds === 0) refuse(['seed', 'decide'], 'there are no seeds that could vote');
     if (isMajority && plan.seed.trustReports) {
@@ -392,6 +442,10 @@ export const planSchema = z
         refuseFault(`\`replay\` needs \`tls\`, because ${transport} has no signatures`);
       }
       if (fault.kind === 'forge' && shared === null) refuseFault('`forge` needs `files`');
+      if (plan.lan === null && ['firewall', 'rotate', 'stranger'].includes(fault.kind)) {
+        refuseFault(`\`${fault.kind}\` needs \`lan\``);
+      }
+      if (plan.lan === null && 'moves' in fault && fault.moves) refuseFault('`moves` needs `lan`');
       if (fault.kind === 'lie' && !(isMajority && fault.node.startsWith('seed'))) {
         refuseFault('`lie` needs a seed, and `seed: { decide: majority }`');
       }
@@ -413,7 +467,10 @@ export type Fault = z.output<FaultSchema>;
 export function nodesIn(fault: Fault): readonly string[] {
   switch (fault.kind) {
     case 'weather':
+    case 'rotate':
       return [];
+    case 'stranger':
+      return fault.node === undefined ? [] : [fault.node];
     case 'cut':
       return [...fault.from, ...fault.to];
     case 'disconnect':

@@ -5,8 +5,9 @@
  */
 import type { Limits } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
+import type { KillMode } from '../network/simulated-process.js';
 import { nodeNames, randomFault, randomLinkConditions } from './fault-schedule.js';
-import { lies, limitsOf, type Plan, type PlanInput, parsePlan } from './plan.js';
+import { lies, limitsOf, type Plan, type PlanInput, parsePlan, strangerKinds } from './plan.js';
 
 /** Limits that a small network can reach, with ranges that still let it connect. */
 const lowLimits: Partial<Record<keyof Limits, readonly [min: number, max: number]>> = {
@@ -48,7 +49,9 @@ function drawsFrom(rng: number) {
   const random = new Random(rng);
   const oneOf = <T>(...choices: readonly T[]): T => choices[random.below(choices.length)] as T;
   const between = (min: number, max: number) => min + random.below(max - min + 1);
-  return { random, oneOf, between };
+  const some = <T>(countMax: number, make: () => T) =>
+    Array.from({ length: between(0, countMax) }, make);
+  return { random, oneOf, between, some };
 }
 
 /** Sizes from a few bytes to some hundred blocks. */
@@ -155,9 +158,7 @@ const lowVotingLimits = {
  * lie, and all may restart with or without their data. Peers gossip little, so runs are quick.
  */
 export function randomMajorityPlan(rng: number): Plan {
-  const { random, oneOf, between } = drawsFrom(rng ^ 0x3a70);
-  const some = <T>(countMax: number, make: () => T) =>
-    Array.from({ length: between(0, countMax) }, make);
+  const { random, oneOf, between, some } = drawsFrom(rng ^ 0x3a70);
   const size = { seeds: oneOf(1, 2, 3, 3, 3, 4, 4, 5, 7), peers: between(2, oneOf(4, 10)) };
   const shape = {
     ...size,
@@ -203,6 +204,67 @@ export function randomMajorityPlan(rng: number): Plan {
         to: names('peer', size.peers).slice(0, between(1, size.peers)),
       })),
       ...some(5, () => randomFault({ ...shape, forMs }, random)),
+    ],
+  });
+}
+
+/** A plan of a closed cluster with `--profile lan`, and the faults that its operators meet. */
+export function randomLanPlan(rng: number): Plan {
+  const { random, oneOf, between, some } = drawsFrom(rng ^ 0x1a4);
+  const peers = between(2, oneOf(4, 8));
+  const forMs = between(15_000, 45_000);
+  const names = nodeNames('peer', peers);
+  const place = () => ({ atMs: between(0, forMs), node: oneOf(...names) });
+  const period = () => ({ atMs: between(0, forMs), forMs: between(100, forMs) });
+  const has = () => oneOf(...strangerKinds);
+  const restart = () => {
+    const { atMs, node } = place();
+    const awayMs = random.below(6) === 0 ? null : between(0, oneOf(1_000, 15_000));
+    const end = { atMs, node, forMs: awayMs, moves: random.below(4) > 0 };
+    const death = oneOf<KillMode>('ended', 'reset', 'silent');
+    const takenMs = Math.min(forMs, atMs + between(1, 2_000));
+    return [
+      random.below(3) === 0
+        ? { kind: 'leave' as const, ...end }
+        : { kind: 'crash' as const, ...end, death },
+      ...some(oneOf(0, 1), () => ({ kind: 'stranger' as const, atMs: takenMs, node, has: has() })),
+    ];
+  };
+  const split = () => {
+    const from = random.shuffle(names).slice(0, between(1, peers - 1));
+    const to = names.filter((name) => !from.includes(name));
+    return { kind: 'cut' as const, ...period(), from, to };
+  };
+  const wrongClock = () => {
+    const jumpMs = oneOf(1, -1) * oneOf(20_000, 3_600_000, 86_400_000);
+    return { kind: 'clock' as const, ...period(), atMs: 0, node: oneOf(...names), jumpMs };
+  };
+  const firewall = () => {
+    const { atMs, node } = place();
+    const loss = () => ({ kind: 'disconnect' as const, ...place(), other: node });
+    return [{ kind: 'firewall' as const, atMs: oneOf(0, atMs), forMs, node }, ...some(1, loss)];
+  };
+  const shape = { transport: 'tls', files: null, seeds: 0, peers, forMs } as const;
+  return parsePlan({
+    rng,
+    ...shape,
+    joinMs: oneOf(0, between(0, 10_000)),
+    lan: {
+      isMesh: random.below(3) > 0,
+      dnsDelayMs: [0, oneOf(100, 5_000, 20_000)],
+      ...(random.below(3) === 0 && { network: 'shop' }),
+    },
+    peer: { neighborsMin: between(2, 4) },
+    agent: random.below(4) === 0 ? { largeBytes: [0, 2_000] } : null,
+    faults: [
+      ...some(oneOf(1, 6), restart).flat(),
+      ...some(oneOf(0, 1), split),
+      ...some(oneOf(0, 1), wrongClock),
+      ...some(oneOf(0, 2), () => ({ kind: 'stop' as const, ...place(), forMs: 5_000 })),
+      ...some(1, firewall).flat(),
+      ...some(1, () => ({ kind: 'rotate' as const, ...period() })),
+      ...some(1, () => ({ kind: 'stranger' as const, atMs: between(0, forMs), has: has() })),
+      ...some(oneOf(0, 0, 2), () => randomFault(shape, random)),
     ],
   });
 }

@@ -6,7 +6,7 @@ import { type Fault, hasNode, nodesIn, type Plan, parsePlan } from './plan.js';
 
 /** Simpler plans, the largest reductions first. */
 function simplerPlans(plan: Plan): Plan[] {
-  const { transport, faults, peers, seeds, forMs, files, agent } = plan;
+  const { transport, faults, peers, seeds, forMs, files, agent, lan } = plan;
   const defaults = parsePlan({});
   const simpler: Plan[] = [];
   const add = (part: Partial<Plan>): void => {
@@ -14,7 +14,8 @@ function simplerPlans(plan: Plan): Plan[] {
     if (JSON.stringify(next) !== JSON.stringify(plan)) simpler.push(withoutMissingNodes(next));
   };
   add({ faults: [] });
-  if (transport === 'tls') {
+  if (lan !== null) add({ lan: { isMesh: lan.isMesh, dnsDelayMs: 0 } });
+  else if (transport === 'tls') {
     add({ transport: 'tcp', faults: faults.filter(({ kind }) => kind !== 'replay') });
   }
   add({ files: null, faults: faults.filter(({ kind }) => kind !== 'forge') });
@@ -39,7 +40,7 @@ function simplerPlans(plan: Plan): Plan[] {
   }
   add({ joinMs: 0 });
   add({ forMs: Math.round(forMs / 2) });
-  add({ peer: { ...defaults.peer, ...timingOf(plan) } });
+  if (lan === null) add({ peer: { ...defaults.peer, ...timingOf(plan) } });
   return simpler;
 }
 

@@ -23,7 +23,8 @@ const hopsMax = 254;
 
 interface OracleMessage {
   readonly madeAtMs: number;
-  readonly author: Member;
+  /** The fingerprint of the author's key at that time. */
+  readonly signer: string | undefined;
   /** Given for a broadcast of the agent, which not every peer has to get. */
   readonly isOwedTo: ((peer: PeerMember) => boolean) | undefined;
   /** By receiver index: 0 if not received, otherwise the number of connections plus 1. */
@@ -54,7 +55,8 @@ export class DeliveryOracle {
     this.removeExpired(nowMs);
     const hopsByReceiver = new Uint8Array(this.cluster.processCount);
     hopsByReceiver[author.receiverIndex] = 1;
-    this.messages.set(name, { madeAtMs: nowMs, author, isOwedTo, hopsByReceiver });
+    const signer = author.signer?.fingerprint;
+    this.messages.set(name, { madeAtMs: nowMs, signer, isOwedTo, hopsByReceiver });
   }
 
   removeBroadcast(name: string): void {
@@ -73,7 +75,7 @@ export class DeliveryOracle {
   ): DeliveryError | undefined {
     const message = this.messages.get(text);
     if (message === undefined) return 'never sent';
-    if (signer !== message.author.signer?.fingerprint) return 'not signed by its author';
+    if (signer !== message.signer) return 'not signed by its author';
     if (receiverIndex >= message.hopsByReceiver.length)
       message.hopsByReceiver = grown(message.hopsByReceiver, receiverIndex + 1);
     const { hopsByReceiver } = message;

@@ -41,10 +41,16 @@ export const properties = {
   'answers-true':
     'each answer to a query is what its member replied, and a large message has no more receipts ' +
     'than receivers',
+  // The exceptions are those of `removed-if-unreachable`. A firewall, a new secret and a pause of
+  // up to five seconds are no exceptions.
+  'dead-if-unreachable': 'with `lan`, a member is reported dead only if it was unreachable',
+  'no-flapping': 'with `lan`, a firewall alone does not make a member suspect',
+  'strangers-stay-out': 'with `lan`, no member sends a message to a stranger or reports it',
 
   // The following properties hold after the faults have ended. The network may take 70 liveness
   // intervals, 5 probe intervals and a minute to recover, which is 21 minutes by default. If the
-  // seeds vote, the simulator waits two more minutes, because a seed may abstain for that long.
+  // seeds vote, the simulator waits two more minutes, because a seed may abstain for that long. A
+  // `lan` cluster may take one minute.
   connected:
     'all running peers form one network; on a fixed graph, running neighbors are connected; in a ' +
     'mesh, each peer has exactly the others as neighbors',
@@ -59,6 +65,7 @@ export const properties = {
   'reaches-all': 'a new message reaches every running peer',
   'file-arrives': 'a requested file arrives if a running peer has it',
   'members-agree': 'every member list shows exactly the running peers as alive, with their tags',
+  'last-event-true': 'with `lan`, the last event about each name says whether that member runs',
   'agent-reaches-all':
     'a new message on a topic, a large message and a query reach every running peer, and each ' +
     'receipt and answer comes back',

@@ -11,6 +11,7 @@ import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { DatagramMonitor } from './datagram-monitor.js';
 import { type Delivery, DeliveryOracle } from './delivery-oracle.js';
 import { FileMonitor } from './file-monitor.js';
+import { LanMonitor } from './lan-monitor.js';
 import { type Breach, nodeLabel, type ReportBreach } from './properties.js';
 import { Reachability } from './reachability.js';
 import { StreamMonitor } from './stream-monitor.js';
@@ -27,6 +28,7 @@ export class SafetyChecker {
   readonly files: FileMonitor;
   /** Given if the seeds decide by majority. */
   readonly votes: VoteMonitor | undefined;
+  readonly lan: LanMonitor | undefined;
   private readonly reachability: Reachability;
 
   constructor(private readonly cluster: SimulatedCluster) {
@@ -38,6 +40,7 @@ export class SafetyChecker {
     this.files = new FileMonitor(cluster, this.report);
     if (cluster.decidesByMajority)
       this.votes = new VoteMonitor(cluster, this.reachability, this.report);
+    this.lan = cluster.lan && new LanMonitor(cluster, this.reachability, this.report);
     simulator.tapDatagrams((from, to, bytes) => {
       const monitor = plan.files !== null && isFileMessage(bytes) ? this.files : this.datagrams;
       monitor.sent(from, to, bytes);
@@ -89,6 +92,8 @@ export class SafetyChecker {
   private checkNeighborLoss(member: Member, { neighbor, reason }: RecordOf<'neighbor-lost'>): void {
     const other = this.cluster.memberAt(neighbor);
     if (!this.cluster.isMesh || reason !== 'dead' || other === undefined) return;
+    // In a `lan` cluster, the events that users get are checked instead.
+    if (this.lan !== undefined) return;
     if (!isRunning(other) || this.reachability.mayMissEachOther(member, other)) return;
     // The neighbor may mean the previous process, whose connection nothing has ended.
     const { livenessIntervalMs, strikesMax } = this.cluster.plan.peer;

@@ -47,7 +47,7 @@ export class AgentWorkload {
   ) {
     this.random = new Random(cluster.plan.rng ^ 0xa6e7);
     this.topics = Array.from({ length: options.topics }, (_, n) => `topic-${n + 1}`);
-    cluster.onPeerStarted = (peer, { agent }) => this.addUser(peer, agent);
+    cluster.onPeerStarted.push((peer, { agent }) => this.addUser(peer, agent));
   }
 
   /** Lets the user of a random peer make a random call. */
@@ -228,13 +228,13 @@ export class AgentWorkload {
     });
   }
 
-  private answer({ peer, tags }: User, { text, author, tags: { group } }: Query): string {
+  private answer({ peer, tags }: User, query: Query): string {
+    const { text, author, signer } = query;
+    const { group } = query.tags;
     const name = nameOf(text, author);
     if (group !== undefined && group !== tags.group) {
       this.checker.report('delivered-if-wanted', [peer], `${name}, which is for group ${group}`);
     }
-    // A query does not show its signature to the user.
-    const signer = this.cluster.memberAt(author)?.signer?.fingerprint;
     if (author !== peer.id)
       this.checker.checkDelivery(peer, { message: name, from: author, signer });
     const length = this.random.below(4) === 0 ? longAnswerCharacters : 0;

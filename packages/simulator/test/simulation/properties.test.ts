@@ -196,6 +196,8 @@ test('every property has a test that violates it', () => {
   const ofVotes = ['majority-signed', 'votes-true', 'minority-waits', 'steps-rise'];
   // Tested in agent.test.ts.
   const ofAgent = ['delivered-if-wanted', 'answers-true', 'members-agree', 'agent-reaches-all'];
+  // Tested in lan.test.ts.
+  const ofLan = ['dead-if-unreachable', 'no-flapping', 'strangers-stay-out', 'last-event-true'];
   const tested = new Set([
     ...Object.keys(breakingActions),
     ...others,
@@ -203,6 +205,7 @@ test('every property has a test that violates it', () => {
     ...ofFiles,
     ...ofVotes,
     ...ofAgent,
+    ...ofLan,
   ]);
   expect(tested).toEqual(new Set(Object.keys(properties)));
 });

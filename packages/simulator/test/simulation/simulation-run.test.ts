@@ -66,6 +66,9 @@ describe('the network recovers', () => {
     replay: [{ kind: 'replay', ...at, node: 'peer 4' }],
     forge: [{ kind: 'forge', ...at, node: 'peer 4' }],
     lie: [{ kind: 'lie', ...at, forMs, node: 'seed 1', how: 'yes' }],
+    firewall: [{ kind: 'firewall', ...at, forMs, node: 'peer 2' }],
+    rotate: [{ kind: 'rotate', ...at, forMs }],
+    stranger: [{ kind: 'stranger', ...at, has: 'no-secret' }],
   };
 
   test.each(faultKinds)('after %s', (kind) => {
@@ -73,8 +76,9 @@ describe('the network recovers', () => {
     const transport = kind === 'replay' ? 'tls' : 'tcp';
     const faults = [...examples[kind]];
     const files = kind === 'forge' ? { count: 2 } : null;
+    const lan = ['firewall', 'rotate', 'stranger'].includes(kind) ? {} : null;
     const run = play(
-      { transport, files, faults, ...(kind === 'lie' && { seed: { decide: 'majority' } }) },
+      { transport, files, lan, faults, ...(kind === 'lie' && { seed: { decide: 'majority' } }) },
       { announced: (text) => announcements.push(text) },
     );
     expect(breachesOf(run)).toEqual([]);

@@ -1,0 +1,87 @@
+/**
+ * Checks what the members of a `lan` cluster tell their users about each other, and that they send
+ * nothing to strangers.
+ */
+import type { MemberInfo } from '@hearsay/common/api';
+import { isLive } from '@hearsay/peer/agent/member-list';
+import type { MemberEventName } from '@hearsay/peer/agent/types';
+import { faultGraceMs, isRunning, type PeerMember } from '../cluster/cluster-member.js';
+import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
+import type { SimulatedSocket } from '../network/simulated-socket.js';
+import type { ReportBreach, UnmetProperty } from './properties.js';
+import type { Reachability } from './reachability.js';
+
+export class LanMonitor {
+  /** For the current process of each member: the last event about each name. */
+  private readonly lastEvents = new Map<PeerMember, Map<string, MemberEventName>>();
+
+  constructor(
+    private readonly cluster: SimulatedCluster,
+    private readonly reachability: Reachability,
+    private readonly report: ReportBreach,
+  ) {
+    cluster.onPeerStarted.push((peer, { agent }) => {
+      this.lastEvents.set(peer, new Map());
+      agent.listen((one) => {
+        if ('member' in one) this.checkEvent(peer, one.event, one.member);
+      });
+    });
+  }
+
+  /** The name of the network is all that a stranger with the secret may learn. */
+  sent({ owner, direction, counterpart }: SimulatedSocket, bytes: Uint8Array): void {
+    const { cluster } = this;
+    if (counterpart === undefined || !cluster.strangers.has(counterpart.owner)) return;
+    const sender = cluster.memberAt(owner.id);
+    const text = Buffer.from(bytes).toString().trim().slice(0, 50);
+    if (sender === undefined || /^Network:[a-z]*$/.test(text)) return;
+    // A member without a network name does not greet, so it sends its request before it is refused.
+    const dialsUnaware = direction === 'out' && cluster.plan.lan?.network === undefined;
+    if (dialsUnaware && cluster.strangers.get(counterpart.owner) === 'other-network') return;
+    this.report('strangers-stay-out', [sender], `it sent "${text}" to ${counterpart.owner.id}`);
+  }
+
+  /** Member lists and last events that differ from the peers that run. */
+  wrongLists(): UnmetProperty[] {
+    const living = this.cluster.running(this.cluster.peers);
+    const expected = living.map(({ memberName, id }) => `${memberName} ${id} alive`).sort();
+    return living.flatMap((peer): UnmetProperty[] => {
+      const listed = (peer.instance?.node.agent.members() ?? [])
+        .filter(({ status }) => isLive(status))
+        .map(({ name, address, status }) => `${name} ${address} ${status}`);
+      const lacking = expected.filter((one) => !listed.includes(one));
+      const surplus = listed.filter((one) => !expected.includes(one));
+      if (lacking.length + surplus.length === 0) return this.wrongLastEvents(peer);
+      const found = `its list lacks [${lacking.join(', ')}] and has [${surplus.join(', ')}]`;
+      return [{ property: 'members-agree', members: [peer], found }];
+    });
+  }
+
+  private wrongLastEvents(peer: PeerMember): UnmetProperty[] {
+    return this.cluster.peers.flatMap((other): UnmetProperty | [] => {
+      const last = this.lastEvents.get(peer)?.get(other.memberName);
+      const saysAlive = last === 'join' || last === 'update';
+      if (other === peer || saysAlive === isRunning(other)) return [];
+      const state = isRunning(other) ? 'runs' : 'has ended';
+      const found = `${other.name} ${state}, but the last event about it is ${last ?? 'missing'}`;
+      return { property: 'last-event-true', members: [peer, other], found };
+    });
+  }
+
+  private checkEvent(peer: PeerMember, event: MemberEventName, about: MemberInfo): void {
+    const { peers, simulator } = this.cluster;
+    this.lastEvents.get(peer)?.set(about.name, event);
+    const other = peers.find(({ memberName }) => memberName === about.name);
+    const found = `it reports ${event} for ${about.name} at ${about.address}`;
+    if (other === undefined) return this.report('strangers-stay-out', [peer], found);
+    const isCurrent = isRunning(other) && other.id === about.address;
+    if (!isCurrent || this.reachability.mayMissEachOther(peer, other)) return;
+    if (event === 'dead') return this.report('dead-if-unreachable', [peer, other], found);
+    if (event !== 'suspect' || !simulator.firewalled.has(other.id)) return;
+    // Any member may have raised the suspicion, and a short pause is enough for one.
+    const maySuspect = (one: PeerMember) =>
+      one.pausedUntilMs + faultGraceMs > simulator.nowMs ||
+      this.reachability.mayMissEachOther(one, other);
+    if (!peers.some(maySuspect)) this.report('no-flapping', [peer, other], found);
+  }
+}

@@ -3,7 +3,7 @@
  * nothing to strangers.
  */
 import type { MemberInfo } from '@hearsay/common/api';
-import { isLive } from '@hearsay/peer/agent/member-list';
+import { isLive } from '@hearsay/peer/agent/member-entry';
 import type { MemberEventName } from '@hearsay/peer/agent/types';
 import { faultGraceMs, isRunning, type PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';

@@ -1,0 +1,20 @@
+# An image with the hearsay command. Hearsay is not in the npm registry, so the image installs the
+# archive. In a clone of Hearsay, type:
+#
+#   cp -r examples/deploy ../deploy
+#   npm pack --pack-destination ../deploy
+#   docker build --tag hearsay ../deploy
+FROM node:24-slim
+
+COPY hearsay-*.tgz /tmp/
+# The archive contains all code. Its only peer dependency is Node's type declarations.
+RUN npm install --global --offline --legacy-peer-deps --ignore-scripts /tmp/hearsay-*.tgz
+
+# This is the user "node". Kubernetes needs the number to verify that the user is not root.
+USER 1000:1000
+EXPOSE 7000 9100
+
+# In this form no shell or npm stands between the container engine and the peer, so the peer gets
+# SIGTERM and leaves the cluster.
+ENTRYPOINT ["hearsay"]
+CMD ["peer", "--profile", "lan", "--secret-file", "/run/secrets/hearsay", "--connect", "web:7000", "--port", "7000", "--http", "9100"]

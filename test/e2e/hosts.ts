@@ -51,7 +51,8 @@ export class Program {
   /** The records of a node that runs with `--log-format json`. */
   records(event: LogRecord['event']): Record<string, unknown>[] {
     const lines = this.stdout.split('\n').slice(0, -1);
-    return lines.map((line) => JSON.parse(line)).filter((record) => record.event === event);
+    const mark = `"event":"${event}"`;
+    return lines.filter((line) => line.includes(mark)).map((line) => JSON.parse(line));
   }
 
   end(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
@@ -97,7 +98,9 @@ export class Host {
   }
 
   private inside(words: readonly string[]): string[] {
-    return ['nsenter', '-t', this.pid, '-n', '-m', `--wd=${this.folder}`, ...words];
+    const enter = ['nsenter', '-t', this.pid, '-n', '-m', `--wd=${this.folder}`];
+    // The kernel ends the program if the test's process is killed.
+    return [...enter, 'setpriv', '--pdeathsig=KILL', ...words];
   }
 }
 

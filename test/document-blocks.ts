@@ -12,6 +12,7 @@
  * - `sh lesson`, `text typed`: the steps of the first lesson (e2e/getting-started.test.ts)
  * - `sh daily`: block after block, in one folder (e2e/daily-use.test.ts and programs.test.ts)
  * - `js NAME`: as two processes that use the library (e2e/library.test.ts)
+ * - `sh hosts`, `js service.mjs`: in network namespaces (e2e/six-hosts.test.ts and deploy.test.ts)
  * - `sh installed`, `ts`: in a project that has installed Hearsay (e2e/package.test.ts)
  * - `text`, `mermaid`: an illustration or a diagram, which must not contain a command
  */

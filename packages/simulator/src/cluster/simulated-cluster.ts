@@ -178,11 +178,10 @@ export class SimulatedCluster {
     else this.startPeer(member, keepsState);
   }
 
-  /** Gives a new IP to the next process of a member that is down. */
-  move(member: Member): void {
-    if (this.lan === undefined) return;
+  /** Gives another address to the next process of a member that is down. */
+  move(member: Member, address: Address): void {
     this.byId.delete(member.id);
-    member.address = this.lan.newAddress();
+    member.address = address;
     member.id = formatAddress(member.address);
     this.byId.set(member.id, member);
   }
@@ -194,7 +193,7 @@ export class SimulatedCluster {
     const member = node === undefined ? undefined : this.memberNamed(node);
     const former = member && !isRunning(member) ? member : undefined;
     const address = former?.address ?? lan.newAddress();
-    if (former !== undefined) this.move(former);
+    if (former !== undefined) this.move(former, lan.newAddress());
     const memberName = `stranger-${this.strangers.size + 1}`;
     const signer = has === 'no-secret' ? undefined : deterministicSigner(plan.rng, memberName);
     const [network, secrets] =

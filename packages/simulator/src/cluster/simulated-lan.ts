@@ -18,6 +18,7 @@ export class SimulatedLan {
   /** When the record of each member's last process appears, in the simulator's time. */
   private readonly listedAtMs = new Map<Member, number>();
   private readonly secretFiles = new Map<Member, readonly string[]>();
+  private readonly freed: Address[] = [];
   private readonly random: Random;
   private addressCount = 0;
   private rotationCount = 0;
@@ -41,6 +42,15 @@ export class SimulatedLan {
     this.addressCount += 1;
     const ip = `10.${this.random.below(256)}.${this.addressCount >> 8}.${this.addressCount & 255}`;
     return { ip, port: lanName.port };
+  }
+
+  /** Returns another address for a member. As in Kubernetes, another member may have had it. */
+  exchange(former: Address): Address {
+    // A cut applies to addresses, and must not spread to another member.
+    const isReused = !this.simulator.cuts.hasAny && this.random.below(2) === 0;
+    const address = (isReused ? this.freed.pop() : undefined) ?? this.newAddress();
+    this.freed.push(former);
+    return address;
   }
 
   /** The name server learns of a start (1) or an end (-1) with a delay, but in order. */

@@ -263,7 +263,8 @@ export class FaultInjector {
       // A suspended process has not left yet.
       if (member.instance === instance) instance.kill('ended');
       const moves = fault.moves === true && !isRunning(member);
-      if (moves) this.cluster.move(member);
+      const address = moves ? this.cluster.lan?.exchange(member.address) : undefined;
+      if (address !== undefined) this.cluster.move(member, address);
       this.cluster.start(member, fault.keepsState);
       this.announce(`${fault.node} restarts${moves ? ` at ${member.id}` : ''}`);
     });

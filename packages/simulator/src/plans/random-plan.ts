@@ -237,7 +237,8 @@ export function randomLanPlan(rng: number): Plan {
   };
   const wrongClock = () => {
     const jumpMs = oneOf(1, -1) * oneOf(20_000, 3_600_000, 86_400_000);
-    return { kind: 'clock' as const, ...period(), atMs: 0, node: oneOf(...names), jumpMs };
+    const { atMs, node } = place();
+    return { kind: 'clock' as const, ...period(), atMs: oneOf(0, 0, atMs), node, jumpMs };
   };
   const firewall = () => {
     const { atMs, node } = place();

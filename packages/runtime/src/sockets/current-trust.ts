@@ -9,12 +9,13 @@ import type { KeyObject } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
+import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Admission, Trust } from '../keys/admission.js';
 
 export interface TrustEvents {
   record(record: LogRecord): void;
-  trustReduced(): void;
+  trustReduced(unproven: ReadonlySet<Fingerprint>): void;
 }
 
 interface AdmittedKey {
@@ -23,8 +24,10 @@ interface AdmittedKey {
   trust: Trust;
 }
 
-/** Milliseconds for a key to be admitted again: twice the time that a dial may take. */
-const proofMs = 3_000;
+/** A key gets several rounds to be admitted again, because a dial can fail on a busy machine. */
+const proofRounds = 3;
+/** Milliseconds of one round: the time that a dial may take. */
+const proofRoundMs = LIMITS.dialMs;
 
 export class CurrentTrust {
   private contexts = new Map<Trust, SecureContext>();
@@ -57,9 +60,7 @@ export class CurrentTrust {
     return this.contexts.get(trust);
   }
 
-  /** Returns false if the secret or an authority was removed during the handshake. */
-  admit(socket: Socket, fingerprint: Fingerprint, trust: Trust): boolean {
-    if (!this.isCurrent(trust)) return false;
+  admit(socket: Socket, fingerprint: Fingerprint, trust: Trust): void {
     const key = this.keys.get(fingerprint) ?? { sockets: new Set(), trust };
     this.keys.set(fingerprint, key);
     key.trust = trust;
@@ -68,7 +69,6 @@ export class CurrentTrust {
       key.sockets.delete(socket);
       if (key.sockets.size === 0) this.keys.delete(fingerprint);
     });
-    return true;
   }
 
   close(): void {
@@ -86,25 +86,23 @@ export class CurrentTrust {
   private change(trusts: readonly Trust[], file: string): void {
     this.use(trusts);
     this.events.record({ event: 'trust-changed', file, trusted: this.authorities.size });
-    if (this.unprovenSockets().length === 0) return;
-    this.events.trustReduced();
     clearTimeout(this.proofTimer);
-    this.proofTimer = setTimeout(() => this.closeUnproven(), proofMs);
+    this.proveKeys(proofRounds);
   }
 
-  private closeUnproven(): void {
-    const sockets = this.unprovenSockets();
+  private proveKeys(roundsLeft: number): void {
+    const unproven = new Map([...this.keys].filter(([, { trust }]) => !this.isCurrent(trust)));
+    if (unproven.size === 0) return;
+    if (roundsLeft > 0) {
+      this.proofTimer = setTimeout(() => this.proveKeys(roundsLeft - 1), proofRoundMs);
+      return this.events.trustReduced(new Set(unproven.keys()));
+    }
+    const sockets = [...unproven.values()].flatMap((key) => [...key.sockets]);
     for (const socket of sockets) socket.destroy();
-    const connections = sockets.length;
-    if (connections > 0) this.events.record({ event: 'trust-ended', connections });
+    this.events.record({ event: 'trust-ended', connections: sockets.length });
   }
 
-  private unprovenSockets(): Socket[] {
-    const unproven = [...this.keys.values()].filter(({ trust }) => !this.isCurrent(trust));
-    return unproven.flatMap(({ sockets }) => [...sockets]);
-  }
-
-  private isCurrent({ authorities }: Trust): boolean {
+  isCurrent({ authorities }: Trust): boolean {
     return authorities.every((authority) => this.authorities.has(authority));
   }
 }

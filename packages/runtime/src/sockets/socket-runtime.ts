@@ -14,6 +14,7 @@ import type { LogRecord } from '@hearsay/common/log/records';
 import type { ConnectionId, ConnectionInfo, Node, Runtime } from '@hearsay/common/node/runtime';
 import { type Result, success } from '@hearsay/common/result';
 import type { Credentials } from '../keys/credentials.js';
+import type { TrustEvents } from './current-trust.js';
 import type { DatagramSocket } from './datagram-socket.js';
 import { type DatagramPort, type ListenError, type Listening, listen } from './listen.js';
 import { lookUpAll } from './look-up.js';
@@ -96,9 +97,9 @@ export class SocketRuntime implements Runtime {
     this.limits = { ...LIMITS, ...options.limits };
     this.lingering = new BoundedMap(this.limits.lingeringLinksMax, (_, oldest) => oldest.destroy());
     const { credentials } = options;
-    const events = {
-      record: (record: LogRecord) => this.record(record),
-      trustReduced: () => this.node.trustReduced(),
+    const events: TrustEvents = {
+      record: (record) => this.record(record),
+      trustReduced: (unproven) => this.node.trustReduced(unproven),
     };
     this.transport =
       credentials === undefined

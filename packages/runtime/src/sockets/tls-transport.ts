@@ -13,6 +13,7 @@ import type { Socket, TcpNetConnectOpts } from 'node:net';
 import { connect, createSecureContext, createServer, type TLSSocket } from 'node:tls';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';
+import { labelsEnd } from '@hearsay/common/protocol/framing';
 import type { HandshakeFailure } from '@hearsay/common/reasons';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { Trust } from '../keys/admission.js';
@@ -26,9 +27,6 @@ import { issueCertificate } from '../keys/x509.js';
 import { CurrentTrust, contextOptions, type TrustEvents } from './current-trust.js';
 import { type Greeting, PendingHandshakes } from './pending-handshakes.js';
 import type { ConnectCallback, ReadySocket, Transport } from './transport.js';
-
-/** Follows the labels in a server name. The domain is reserved, so it is no real host's name. */
-const labelsEnd = '.hearsay.invalid';
 
 /** The issuer of the certificate that strangers see. */
 const closedName = 'hearsay closed network';
@@ -109,8 +107,11 @@ export class TlsTransport implements Transport {
       // On Node 20, the certificate of a dialed node can only be read once.
       const certificate = socket.getPeerX509Certificate();
       const shared = others.find(({ label }) => certificate?.issuer === `CN=${label}`);
-      if (!shared || !onRedial) return onResult(this.verify(socket, certificate, trust));
-      this.labelsByAddress.set(address, shared.label);
+      const isOutdated = trust !== undefined && !this.trust?.isCurrent(trust);
+      if (!onRedial || !(shared || isOutdated)) {
+        return onResult(this.verify(socket, certificate, trust));
+      }
+      if (shared) this.labelsByAddress.set(address, shared.label);
       onRedial(this.dial(options, onResult));
       socket.destroy();
     });
@@ -148,9 +149,11 @@ export class TlsTransport implements Transport {
     }
     if (certificate === undefined || trust === undefined) return failure('no-secret');
     if (!socket.authorized) return failure(verificationFailureOf(`${socket.authorizationError}`));
+    // The secret was removed during the handshake. The other node may have a current one too.
+    if (!this.trust.isCurrent(trust)) return failure('hung-up');
     const fingerprint = fingerprintOfKey(certificate.publicKey);
-    const isAdmitted = this.trust.admit(socket, fingerprint, trust);
-    return isAdmitted ? success({ socket, fingerprint }) : failure('other-secret');
+    this.trust.admit(socket, fingerprint, trust);
+    return success({ socket, fingerprint });
   }
 }
 

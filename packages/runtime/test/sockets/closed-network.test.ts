@@ -150,6 +150,24 @@ test('removing a secret closes the connections of exactly the nodes that have no
   await until(() => former.node.eventNames().includes('dialFailed'));
 });
 
+test('a dial that began with a secret that is then removed succeeds with the new one', async () => {
+  const [client, server] = [await openMember(red, green), await openMember(red, green)];
+  client.runtime.dial(server.runtime.listenAddress);
+  client.trust(green);
+  await until(() => client.node.received.length > 1);
+  expect(client.node.eventNames()).toEqual(['start', 'opened']);
+});
+
+test('a member whose first proof is lost gets another chance', async () => {
+  const [hub, member] = [await openMember(red, green), await openMember(red, green)];
+  hub.runtime.dial(member.runtime.listenAddress);
+  await until(() => hub.node.received.length === 2);
+  hub.trust(green);
+  hub.known.push(member.runtime.listenAddress);
+  await until(() => hub.node.received.length === 5);
+  expect(hub.node.eventNames().slice(2)).toEqual(['trustReduced', 'trustReduced', 'opened']);
+});
+
 test('adding a secret admits its holders and disturbs no connection', async () => {
   const [hub, old, fresh] = [await openMember(red), await openMember(red), await openMember(green)];
   old.runtime.dial(hub.runtime.listenAddress);

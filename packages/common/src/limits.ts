@@ -106,6 +106,12 @@ export const LIMITS = {
    * closed. A handshake takes milliseconds, so a flood cannot evict an honest peer.
    */
   handshakesMax: 1_024,
+  /** Milliseconds by which a timer must be late to show overload: a quarter of `dialMs`. */
+  overloadLateMs: 375,
+  /** Milliseconds for which a node with TLS then counts as overloaded. */
+  overloadMs: 3_000,
+  /** Concurrent connect requests or probes of an overloaded node. */
+  slowDialsMax: 1,
   /** Milliseconds for the other side to read the last bytes and close a connection. */
   lingerMs: 2_000,
   /**
@@ -253,6 +259,11 @@ export const LIMITS = {
    */
   seedPauseMs: 1_000,
   seedPauseMsMax: 30_000,
+  /**
+   * The longest such pause if the seed is running but too busy for a TLS handshake. It is shorter,
+   * so that the lists are complete soon after the overload.
+   */
+  busySeedPauseMsMax: 8_000,
   /** Milliseconds for a seed to answer a registration or a list request. */
   registerAnswerMs: 3_000,
   /**
@@ -304,6 +315,11 @@ export const LIMITS = {
 
   /** Milliseconds for the answer to a connect request; a full classic peer never answers. */
   connectAnswerMs: 1_500,
+  /**
+   * Milliseconds for that answer after a TLS handshake. Only Hearsay peers use TLS, and they always
+   * answer, so giving up on a slow one would only waste the handshake.
+   */
+  tlsAnswerMs: 5_000,
   /**
    * Burst of connect requests: enough to join or to replace a hub's connections, and few enough for
    * a list of dead addresses.

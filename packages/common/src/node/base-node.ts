@@ -3,6 +3,7 @@
  * and requests one wake for the next timer after each event.
  */
 import { type Address, formatAddress } from '../address.js';
+import type { Fingerprint } from '../fingerprint.js';
 import type { Limits } from '../limits.js';
 import type { LogRecord } from '../log/records.js';
 import type { Random } from '../random.js';
@@ -143,8 +144,8 @@ export abstract class BaseNode implements Node {
     this.scheduleWake();
   }
 
-  trustReduced(): void {
-    this.connections.proveKeysAgain();
+  trustReduced(unproven?: ReadonlySet<Fingerprint>): void {
+    this.connections.proveKeysAgain(unproven);
     this.scheduleWake();
   }
 
@@ -162,6 +163,7 @@ export abstract class BaseNode implements Node {
     const nowMs = this.runtime.monotonicMs();
     const lateMs = nowMs - (this.nextWakeMs ?? nowMs);
     this.nextWakeMs = undefined;
+    this.connections.recordWake(lateMs);
     this.onWake(lateMs);
     if (lateMs > this.lateWakeMs) {
       this.runtime.record({ event: 'woke-late', lateMs: Math.round(lateMs) });

@@ -12,7 +12,13 @@ import { type Address, addressOf, formatAddress, type NodeId } from '../address.
 import type { Fingerprint } from '../fingerprint.js';
 import type { Limits } from '../limits.js';
 import { decode, encode } from '../protocol/codec.js';
-import { encodeFrame, FrameDecoder, type FrameEvent, isTls } from '../protocol/framing.js';
+import {
+  encodeFrame,
+  FrameDecoder,
+  type FrameEvent,
+  isFromClosedNetwork,
+  isTls,
+} from '../protocol/framing.js';
 import {
   type CloseReason,
   type DialFailure,
@@ -89,6 +95,8 @@ export class Connections {
   private readonly silenceTimer: Timer;
   /** Bytes in all send queues together. */
   private queuedBytes = 0;
+  private usesTls = false;
+  private overloadedUntilMs = 0;
   /** Messages dropped because a send queue was full. */
   lostMessages = 0;
   observer: TrafficObserver | undefined;
@@ -119,6 +127,23 @@ export class Connections {
 
   get(id: ConnectionId): Connection | undefined {
     return this.all.get(id);
+  }
+
+  /**
+   * Whether this node has TLS and lacks processor time. It should then start one handshake at a
+   * time: if it started many, all would time out, and their retries would keep it overloaded.
+   */
+  get isOverloaded(): boolean {
+    if (!this.usesTls) return false;
+    const nowMs = this.runtime.monotonicMs();
+    // After a pause, the node handles its input before it wakes.
+    const lateMs = nowMs - (this.timers.nextDueMs() ?? nowMs);
+    return nowMs < this.overloadedUntilMs || lateMs >= this.limits.overloadLateMs;
+  }
+
+  recordWake(lateMs: number): void {
+    const { overloadLateMs, overloadMs } = this.limits;
+    if (lateMs >= overloadLateMs) this.overloadedUntilMs = this.runtime.monotonicMs() + overloadMs;
   }
 
   /** Dials a node. The handler receives `opened` or `closed` later. */
@@ -204,6 +229,7 @@ export class Connections {
   }
 
   opened(id: ConnectionId, info: ConnectionInfo): void {
+    this.usesTls ||= info.fingerprint !== undefined;
     const dialed = this.all.get(id);
     const nowMs = this.runtime.monotonicMs();
     if (dialed !== undefined) {
@@ -275,8 +301,12 @@ export class Connections {
   }
 
   /** Opens and closes a connection to each connected node, so that both keys are admitted anew. */
-  proveKeysAgain(): void {
-    const ids = [...this.all.values()].flatMap(
+  proveKeysAgain(unproven?: ReadonlySet<Fingerprint>): void {
+    const connections = [...this.all.values()].filter(
+      ({ fingerprint }) =>
+        unproven === undefined || (fingerprint !== undefined && unproven.has(fingerprint)),
+    );
+    const ids = connections.flatMap(
       ({ direction, from, handler }) => handler.nodeId ?? (direction === 'out' ? from : []),
     );
     const handler: ConnectionHandler = {
@@ -309,7 +339,9 @@ export class Connections {
     const reason = 'the other node uses TLS: start this node with --transport tls';
     // The first five bytes are the TLS record header; the rest is binary.
     const beginning = Buffer.from(chunk.subarray(0, 5)).toString('latin1');
-    this.log.recordDropped(reason, beginning, connection.from, chunk.length);
+    if (isFromClosedNetwork(chunk))
+      this.log.recordAdmissionFailure('needs-secret', connection.remote, connection.direction);
+    else this.log.recordDropped(reason, beginning, connection.from, chunk.length);
     // Any plain text shows the other side that this is not TLS.
     this.send(connection, encode({ kind: 'connect-refused', reason: 'plain text' }));
     this.closeAndNotify(connection, 'uses TLS');

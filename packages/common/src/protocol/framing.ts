@@ -57,6 +57,15 @@ export function isTls([type, version]: Uint8Array): boolean {
   return (type === 22 || type === 21) && version === 3;
 }
 
+/** A node of a closed network ends its TLS server name with this. The domain is reserved. */
+export const labelsEnd = '.hearsay.invalid';
+
+/** Whether a TLS record is such a node's hello, or its alert `access_denied`. */
+export function isFromClosedNetwork(record: Uint8Array): boolean {
+  const isAlert = record[0] === 21;
+  return isAlert ? record[6] === 49 : Buffer.from(record).includes(labelsEnd);
+}
+
 export class FrameDecoder {
   /** Whether the other side has sent a line feed or the Hearsay tag. */
   isLineFramed = false;

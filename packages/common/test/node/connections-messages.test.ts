@@ -101,6 +101,16 @@ describe('a connection that starts with TLS', () => {
     expect(handler.events).toEqual(['opened', 'closed uses TLS']);
   });
 
+  test.each([
+    ['hello', '\x16\x03\x01\x00\x20 0123456789abcdef.hearsay.invalid'],
+    ['alert', '\x15\x03\x03\x00\x02\x02\x31'],
+  ])('and is the %s of a closed network makes the log ask for the secret', (_, text) => {
+    const harness = new ConnectionsHarness();
+    harness.receive(harness.accept(), text);
+    expect(harness.runtime.recordsOf('not-admitted')).toMatchObject([{ reason: 'needs-secret' }]);
+    expect([harness.runtime.recordsOf('dropped'), harness.connections.count]).toEqual([[], 0]);
+  });
+
   test('is recognized only by its first bytes', () => {
     const harness = new ConnectionsHarness();
     const id = harness.accept();

@@ -208,7 +208,9 @@ export class Registration implements ConnectionHandler {
     const hasHeld =
       this.state === 'registered' && nowMs - this.registeredAtMs > limits.seedPauseMsMax;
     if (hasHeld) this.backoff.reset();
-    const retryMs = Math.round(random.jitter(this.backoff.next()));
+    const isSeedBusy = reason === 'handshake-timed-out';
+    const longestMs = isSeedBusy ? limits.busySeedPauseMsMax : limits.seedPauseMsMax;
+    const retryMs = Math.round(random.jitter(this.backoff.next(longestMs)));
     this.state = 'retrying';
     this.hasFailed = true;
     this.location.failed();

@@ -47,6 +47,7 @@ export class ConnectAttempt implements ConnectionHandler {
     const isTagged = this.isTagged || connection.fingerprint !== undefined;
     const request = { kind: 'connect-request', from: context.self, isTagged } as const;
     context.connections.send(connection, encode(request));
+    if (connection.fingerprint !== undefined) this.answerTimer.after(context.limits.tlsAnswerMs);
   }
 
   messageReceived(connection: Connection, text: string): void {

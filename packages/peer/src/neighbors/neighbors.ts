@@ -142,7 +142,9 @@ export class Neighbors {
       this.ownCapacity(),
     );
     const isEligible = (id: NodeId) => !this.isNeighborOrPending(id) && !this.isBanned(id);
-    const count = wanted - this.pendingCount();
+    const { connections, limits } = this.context;
+    const dialsLeft = connections.isOverloaded ? limits.slowDialsMax - this.attempts.size : wanted;
+    const count = Math.min(wanted - this.pendingCount(), dialsLeft);
     for (const id of this.candidates.pick(isEligible, count)) this.startAttempt(id);
     const isStuck = wanted > 0 && this.attempts.size === 0;
     this.discovery.setNeedsPeers?.(missing > 0 || isStuck);

@@ -54,6 +54,7 @@ export function checkHangUp(context: PeerContext, to: Address, textRejected: () 
 export class AddressVerifier {
   private readonly probeRate: TokenBucket;
   private readonly addressRates: RateLimiter;
+  private runningProbes = 0;
 
   /** @param verified called when the key at an address is known. */
   constructor(
@@ -68,13 +69,16 @@ export class AddressVerifier {
 
   /** Probes an address, at most once an interval. */
   verify(id: NodeId): void {
-    const { knownKeys, runtime } = this.context;
-    if (knownKeys.isVerified(id)) return;
+    const { knownKeys, runtime, limits, connections } = this.context;
+    if (knownKeys.isVerified(id) || (connections.isOverloaded && this.runningProbes > 0)) return;
     const nowMs = runtime.monotonicMs();
     if (!this.addressRates.take(id, nowMs) || !this.probeRate.take(nowMs)) return;
+    this.runningProbes += 1;
     // The answer does not matter: the key was checked when the connection opened.
-    probeAddress(this.context, addressOf(id), () => {
+    const done = () => {
+      this.runningProbes -= 1;
       if (knownKeys.isVerified(id)) this.verified(id);
-    });
+    };
+    probeAddress(this.context, addressOf(id), done, { answerTimeoutMs: limits.tlsAnswerMs });
   }
 }

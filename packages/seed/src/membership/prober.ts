@@ -8,7 +8,11 @@
  */
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { NodeContext } from '@hearsay/common/node/base-node';
-import { OneShotRequest, type OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
+import {
+  isTimeout,
+  OneShotRequest,
+  type OneShotRequestOutcome,
+} from '@hearsay/common/node/one-shot-request';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import { formatTimestamp } from '@hearsay/common/protocol/message';
 import type { ReportRefusal } from '@hearsay/common/reasons';
@@ -86,7 +90,9 @@ export class Prober<T extends ProbeTarget> {
   }
 
   private startPending(): void {
-    while (this.running.size < this.context.limits.probesMax) {
+    const { connections, limits } = this.context;
+    const runningMax = connections.isOverloaded ? limits.slowDialsMax : limits.probesMax;
+    while (this.running.size < runningMax) {
       const next = this.takeNext();
       if (next === undefined) return;
       this.start(next);
@@ -116,7 +122,7 @@ export class Prober<T extends ProbeTarget> {
   }
 
   private start(peer: T): void {
-    const { runtime, limits, self } = this.context;
+    const { runtime, connections, limits, self } = this.context;
     const timestamp = formatTimestamp(runtime.wallMs());
     const isUrgent = !peer.isListed || this.isAccused(peer);
     const urgentMs =
@@ -132,7 +138,7 @@ export class Prober<T extends ProbeTarget> {
         answerTimeoutMs: isUrgent ? urgentMs : limits.sweepAnswerMs,
         isAnswer: (text) => isReply(text, timestamp, peer.address.port),
       },
-      (outcome) => this.finish(peer, ...findingOf(outcome)),
+      (outcome) => this.finish(peer, ...findingOf(outcome, connections.isOverloaded)),
     );
     this.running.set(peer, request);
   }
@@ -153,10 +159,14 @@ function takeFirst<T>(queue: Set<T>): T | undefined {
 }
 
 /** A lack of resources on this side says nothing about the peer. */
-function findingOf(outcome: OneShotRequestOutcome): [ProbeOutcome, (Fingerprint | undefined)?] {
+function findingOf(
+  outcome: OneShotRequestOutcome,
+  isOverloaded: boolean,
+): [ProbeOutcome, (Fingerprint | undefined)?] {
   if (outcome.kind === 'answered') return ['alive', outcome.fingerprint];
   const reason = outcome.kind === 'failed' ? outcome.reason : undefined;
   if (reason === 'no-resources' || reason === 'evicted') return ['unknown'];
+  if (isOverloaded && isTimeout(outcome)) return ['unknown'];
   return [reason === 'refused' ? 'refused' : 'silent'];
 }
 

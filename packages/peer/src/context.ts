@@ -2,7 +2,6 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { PeerStore } from '@hearsay/common/node/peer-store';
-import type { LocalHealth } from './local-health.js';
 import type { PeerSettings } from './settings/options.js';
 import type { BanList } from './trust/ban-list.js';
 import type { KnownKeys } from './trust/known-keys.js';
@@ -10,8 +9,6 @@ import type { KnownKeys } from './trust/known-keys.js';
 export interface PeerContext extends NodeContext {
   readonly settings: PeerSettings;
   readonly selfId: NodeId;
-  /** Only with `--profile lan`. */
-  readonly health?: LocalHealth | undefined;
   readonly banList: BanList;
   readonly knownKeys: KnownKeys;
   /** Peers and messages known from earlier runs, if they are kept. */

@@ -34,7 +34,6 @@ import { MessageHashCache } from './gossip/seen-messages.js';
 import { Liveness } from './liveness/liveness.js';
 import { livenessLog } from './liveness/liveness-log.js';
 import { SelfCheck } from './liveness/self-check.js';
-import { LocalHealth } from './local-health.js';
 import { recordRefusedBy } from './neighbors/candidate-pool.js';
 import type { Discovery, DiscoveryFactory } from './neighbors/discovery.js';
 import type { ConnectionSource, Neighbor, ProtocolExtension } from './neighbors/neighbor.js';
@@ -118,7 +117,7 @@ export class Peer extends BaseNode {
     super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
     const udp = settings.transport === 'udp' ? options.udp : undefined;
     if (settings.transport === 'udp' && !udp) throw new Error("transport 'udp' needs `udp`");
-    const { timers, connections, lookups, log } = this;
+    const { timers, connections, lookups, health, log } = this;
     const selfId = formatAddress(self);
     const banList = new BanList(runtime, limits);
     const knownKeys: KnownKeys = new KnownKeys({
@@ -138,18 +137,19 @@ export class Peer extends BaseNode {
       timers,
       connections,
       lookups,
+      health,
       log,
       random,
       limits,
       settings,
       self,
       selfId,
-      health: isLan ? new LocalHealth(runtime, settings.livenessIntervalMs) : undefined,
       banList,
       knownKeys,
       peerStore,
     };
     this.context = context;
+    if (isLan) health.scoreIntervalMs = settings.livenessIntervalMs;
     this.networkGate.name = settings.network;
     this.networkGate.allowsUnnamedSeeds =
       settings.network !== undefined && options.seeds !== undefined;
@@ -219,10 +219,6 @@ export class Peer extends BaseNode {
     this.agentExtension.start();
     this.intervalTimer.after(this.context.settings.livenessIntervalMs);
     this.writeStatus();
-  }
-
-  protected override onWake(lateMs: number): void {
-    this.context.health?.recordWake(lateMs);
   }
 
   protected resetAfterPause(): void {

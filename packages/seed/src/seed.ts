@@ -110,10 +110,10 @@ export class Seed extends BaseNode {
     super(options.runtime, limits, limits.seedLinksMax, limits.probeMs, limits.seedVisitorLinksMax);
     const { runtime, random, self, seeds, majority } = options;
     this.settings = { ...seedDefaults, ...options.settings };
-    const { timers, connections, lookups, log } = this;
+    const { timers, connections, lookups, health, log } = this;
     this.networkGate.name = this.settings.network;
     this.networkGate.allowsUnnamedSeeds = this.settings.network === undefined;
-    const node = { runtime, timers, connections, lookups, log, random, limits, self };
+    const node = { runtime, timers, connections, lookups, health, log, random, limits, self };
     this.store = options.store && new StoreWriter(node, options.store);
     const others = seeds.filter((seed) => !addressesOf(seed).some((one) => sameAddress(one, self)));
     // This seed is part of the list, so that no other line can take its address.

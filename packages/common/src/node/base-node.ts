@@ -10,6 +10,7 @@ import type { Random } from '../random.js';
 import { type DialFailure, type HandshakeFailure, isAdmissionFailure } from '../reasons.js';
 import type { Result } from '../result.js';
 import { type Connection, type ConnectionHandler, Connections } from './connections.js';
+import { LocalHealth } from './local-health.js';
 import { Lookups } from './lookups.js';
 import { NetworkGate } from './network-gate.js';
 import { RateLimitedLog } from './rate-limited-log.js';
@@ -22,6 +23,7 @@ export interface NodeContext {
   readonly timers: Timers;
   readonly connections: Connections;
   readonly lookups: Lookups;
+  readonly health: LocalHealth;
   readonly log: RateLimitedLog;
   readonly random: Random;
   readonly limits: Limits;
@@ -34,6 +36,7 @@ export abstract class BaseNode implements Node {
   readonly log: RateLimitedLog;
   protected readonly connections: Connections;
   protected readonly lookups: Lookups;
+  protected readonly health: LocalHealth;
   protected readonly networkGate: NetworkGate;
   private nextWakeMs: number | undefined;
   private lastStatus = '';
@@ -53,6 +56,7 @@ export abstract class BaseNode implements Node {
   ) {
     this.timers = new Timers(runtime);
     this.log = new RateLimitedLog(runtime, limits, this.timers);
+    this.health = new LocalHealth(runtime, this.timers, limits);
     this.lookups = new Lookups(runtime);
     const initialHandler: ConnectionHandler = {
       messageReceived: (connection, text) => this.onMessage(connection, text),
@@ -85,8 +89,6 @@ export abstract class BaseNode implements Node {
   protected abstract onMessage(connection: Connection, text: string): void;
   /** The process was paused. Deadlines that passed meanwhile must not count against other nodes. */
   protected abstract resetAfterPause(nowMs: number): void;
-  /** Called before the timers fire, with the time by which they are late. */
-  protected onWake(_lateMs: number): void {}
   protected onDatagram(_from: Address, _bytes: Uint8Array): void {}
   /** All input that had arrived when `requestBatchEnd` was called has been handled. */
   protected onBatchEnd(): void {}
@@ -99,6 +101,7 @@ export abstract class BaseNode implements Node {
   }
 
   opened(id: ConnectionId, info: ConnectionInfo): void {
+    this.health.usesTls ||= info.fingerprint !== undefined;
     this.networkGate.opened(id, info);
     this.scheduleWake();
   }
@@ -163,8 +166,7 @@ export abstract class BaseNode implements Node {
     const nowMs = this.runtime.monotonicMs();
     const lateMs = nowMs - (this.nextWakeMs ?? nowMs);
     this.nextWakeMs = undefined;
-    this.connections.recordWake(lateMs);
-    this.onWake(lateMs);
+    this.health.recordWake(nowMs, lateMs);
     if (lateMs > this.lateWakeMs) {
       this.runtime.record({ event: 'woke-late', lateMs: Math.round(lateMs) });
       this.resetAfterPause(nowMs);

@@ -95,8 +95,6 @@ export class Connections {
   private readonly silenceTimer: Timer;
   /** Bytes in all send queues together. */
   private queuedBytes = 0;
-  private usesTls = false;
-  private overloadedUntilMs = 0;
   /** Messages dropped because a send queue was full. */
   lostMessages = 0;
   observer: TrafficObserver | undefined;
@@ -127,23 +125,6 @@ export class Connections {
 
   get(id: ConnectionId): Connection | undefined {
     return this.all.get(id);
-  }
-
-  /**
-   * Whether this node has TLS and lacks processor time. It should then start one handshake at a
-   * time: if it started many, all would time out, and their retries would keep it overloaded.
-   */
-  get isOverloaded(): boolean {
-    if (!this.usesTls) return false;
-    const nowMs = this.runtime.monotonicMs();
-    // After a pause, the node handles its input before it wakes.
-    const lateMs = nowMs - (this.timers.nextDueMs() ?? nowMs);
-    return nowMs < this.overloadedUntilMs || lateMs >= this.limits.overloadLateMs;
-  }
-
-  recordWake(lateMs: number): void {
-    const { overloadLateMs, overloadMs } = this.limits;
-    if (lateMs >= overloadLateMs) this.overloadedUntilMs = this.runtime.monotonicMs() + overloadMs;
   }
 
   /** Dials a node. The handler receives `opened` or `closed` later. */
@@ -229,7 +210,6 @@ export class Connections {
   }
 
   opened(id: ConnectionId, info: ConnectionInfo): void {
-    this.usesTls ||= info.fingerprint !== undefined;
     const dialed = this.all.get(id);
     const nowMs = this.runtime.monotonicMs();
     if (dialed !== undefined) {

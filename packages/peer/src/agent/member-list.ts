@@ -200,7 +200,7 @@ export class MemberList {
   /** With `--profile lan`, a peer believes its own connection more than the claims of others. */
   private isStillAnswering(address: NodeId): boolean {
     const neighbor = this.context.parts.neighbors.get(address);
-    return this.context.peer.health !== undefined && neighbor?.isAnswering === true;
+    return this.context.peer.settings.preset === 'lan' && neighbor?.isAnswering === true;
   }
 
   private makeRoom(): boolean {
@@ -275,6 +275,6 @@ export class MemberList {
     if (status === 'alive') return timer.clear();
     const suspicionMs = settings.strikesMax * settings.livenessIntervalMs;
     const suspectMs = claim.status === 'dead' ? limits.refuteMs : suspicionMs;
-    timer.after(isLive(status) ? (health?.stretch(suspectMs) ?? suspectMs) : limits.formerMemberMs);
+    timer.after(isLive(status) ? health.stretch(suspectMs) : limits.formerMemberMs);
   }
 }

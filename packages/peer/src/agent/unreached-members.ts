@@ -45,7 +45,7 @@ export class UnreachedMembers {
     const timer = timers.create(() => {
       if (entry.claim === claim) this.list.accuse(address, 'suspect');
     });
-    timer.after(health?.stretch(limits.refuteMs) ?? limits.refuteMs);
+    timer.after(health.stretch(limits.refuteMs));
   }
 
   /** Another member has failed to probe this record. */

@@ -198,8 +198,7 @@ export class Liveness {
       const mayWait = watch.strikes < settings.strikesMax + limits.suspicionIntervals;
       if (!mayWait || !this.suspicions?.ask(neighbor)) return this.events.dead(neighbor);
     }
-    const intervalMs = settings.livenessIntervalMs;
-    watch.intervalTimer.set(nowMs + (health?.stretch(intervalMs) ?? intervalMs));
+    watch.intervalTimer.set(nowMs + health.stretch(settings.livenessIntervalMs));
     watch.isAnswerPending = true;
     watch.answeredAtAddress = false;
     watch.isConfirmedByOthers = false;

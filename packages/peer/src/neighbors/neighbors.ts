@@ -142,8 +142,8 @@ export class Neighbors {
       this.ownCapacity(),
     );
     const isEligible = (id: NodeId) => !this.isNeighborOrPending(id) && !this.isBanned(id);
-    const { connections, limits } = this.context;
-    const dialsLeft = connections.isOverloaded ? limits.slowDialsMax - this.attempts.size : wanted;
+    const { health, limits } = this.context;
+    const dialsLeft = health.isOverloaded ? limits.slowDialsMax - this.attempts.size : wanted;
     const count = Math.min(wanted - this.pendingCount(), dialsLeft);
     for (const id of this.candidates.pick(isEligible, count)) this.startAttempt(id);
     const isStuck = wanted > 0 && this.attempts.size === 0;

@@ -69,8 +69,8 @@ export class AddressVerifier {
 
   /** Probes an address, at most once an interval. */
   verify(id: NodeId): void {
-    const { knownKeys, runtime, limits, connections } = this.context;
-    if (knownKeys.isVerified(id) || (connections.isOverloaded && this.runningProbes > 0)) return;
+    const { knownKeys, runtime, limits, health } = this.context;
+    if (knownKeys.isVerified(id) || (health.isOverloaded && this.runningProbes > 0)) return;
     const nowMs = runtime.monotonicMs();
     if (!this.addressRates.take(id, nowMs) || !this.probeRate.take(nowMs)) return;
     this.runningProbes += 1;

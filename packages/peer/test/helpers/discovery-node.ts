@@ -36,7 +36,7 @@ export class DiscoveryNode extends BaseNode {
 
   constructor(runtime: Runtime, seeds: readonly NodeId[], limits: Limits, seedCount: number) {
     super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
-    const { timers, connections, lookups, log } = this;
+    const { timers, connections, lookups, health, log } = this;
     const self = toAddress('127.0.0.1:6001');
     const selfId = formatAddress(self);
     const random = new Random(1);
@@ -45,6 +45,7 @@ export class DiscoveryNode extends BaseNode {
       timers,
       connections,
       lookups,
+      health,
       log,
       random,
       limits,

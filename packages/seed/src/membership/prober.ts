@@ -90,8 +90,8 @@ export class Prober<T extends ProbeTarget> {
   }
 
   private startPending(): void {
-    const { connections, limits } = this.context;
-    const runningMax = connections.isOverloaded ? limits.slowDialsMax : limits.probesMax;
+    const { health, limits } = this.context;
+    const runningMax = health.isOverloaded ? limits.slowDialsMax : limits.probesMax;
     while (this.running.size < runningMax) {
       const next = this.takeNext();
       if (next === undefined) return;
@@ -122,7 +122,7 @@ export class Prober<T extends ProbeTarget> {
   }
 
   private start(peer: T): void {
-    const { runtime, connections, limits, self } = this.context;
+    const { runtime, health, limits, self } = this.context;
     const timestamp = formatTimestamp(runtime.wallMs());
     const isUrgent = !peer.isListed || this.isAccused(peer);
     const urgentMs =
@@ -138,7 +138,7 @@ export class Prober<T extends ProbeTarget> {
         answerTimeoutMs: isUrgent ? urgentMs : limits.sweepAnswerMs,
         isAnswer: (text) => isReply(text, timestamp, peer.address.port),
       },
-      (outcome) => this.finish(peer, ...findingOf(outcome, connections.isOverloaded)),
+      (outcome) => this.finish(peer, ...findingOf(outcome, health.isOverloaded)),
     );
     this.running.set(peer, request);
   }

@@ -223,8 +223,10 @@ export class Liveness {
     const isLast = watch.strikes >= settings.strikesMax - 1;
     if (isLast) this.udpWitnesses?.ask(neighbor);
     if (isLinked) neighbor.send(request);
-    // Only the end that dialed restores a connection. Otherwise both would open one.
-    else if (neighbor.isDialedByUs) return this.neighbors.redial(neighbor);
+    // Only the end that dialed restores a connection. Otherwise both would open one. With the
+    // profile `lan` the other end tries too, because a firewall may now block dials to it.
+    else if (neighbor.isDialedByUs || settings.preset === 'lan')
+      return this.neighbors.redial(neighbor);
     if (isLast || !isLinked) this.probeAtAddress(watch);
   }
 

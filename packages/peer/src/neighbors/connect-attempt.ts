@@ -20,6 +20,7 @@ export type ConnectOutcome =
   | { readonly kind: 'failed'; readonly reason: CloseReason | 'unanswered' };
 
 export class ConnectAttempt implements ConnectionHandler {
+  hasSentRequest = false;
   private readonly connection: Connection;
   private readonly answerTimer: Timer;
 
@@ -48,6 +49,7 @@ export class ConnectAttempt implements ConnectionHandler {
     const request = { kind: 'connect-request', from: context.self, isTagged } as const;
     context.connections.send(connection, encode(request));
     if (connection.fingerprint !== undefined) this.answerTimer.after(context.limits.tlsAnswerMs);
+    this.hasSentRequest = true;
   }
 
   messageReceived(connection: Connection, text: string): void {

@@ -111,7 +111,7 @@ export const LIMITS = {
   /** Milliseconds for which a node with TLS then counts as overloaded. */
   overloadMs: 3_000,
   /** Concurrent connect requests or probes of an overloaded node. */
-  slowDialsMax: 1,
+  slowHandshakesMax: 1,
   /** Milliseconds for the other side to read the last bytes and close a connection. */
   lingerMs: 2_000,
   /**
@@ -260,7 +260,7 @@ export const LIMITS = {
   seedPauseMs: 1_000,
   seedPauseMsMax: 30_000,
   /**
-   * The longest such pause if the seed is running but too busy for a TLS handshake. It is shorter,
+   * Milliseconds of the longest pause if the seed is too busy for a TLS handshake. It is shorter,
    * so that the lists are complete soon after the overload.
    */
   busySeedPauseMsMax: 8_000,

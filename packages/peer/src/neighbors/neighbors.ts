@@ -143,7 +143,7 @@ export class Neighbors {
     );
     const isEligible = (id: NodeId) => !this.isNeighborOrPending(id) && !this.isBanned(id);
     const { health, limits } = this.context;
-    const dialsLeft = health.isOverloaded ? limits.slowDialsMax - this.attempts.size : wanted;
+    const dialsLeft = health.isOverloaded ? limits.slowHandshakesMax - this.attempts.size : wanted;
     const count = Math.min(wanted - this.pendingCount(), dialsLeft);
     for (const id of this.candidates.pick(isEligible, count)) this.startAttempt(id);
     const isStuck = wanted > 0 && this.attempts.size === 0;

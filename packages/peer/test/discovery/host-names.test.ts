@@ -9,7 +9,7 @@ const idAt = (n: number) => `${ipAt(n)}:7000`;
 const web = { host: 'web', port: 7000, ips: [] };
 
 /** Hosts are numbered by the end of their IP, and all peers have the same port. */
-function hostsOf(overlay: 'mesh' | 'ranked', rng = 1) {
+function hostsOf(overlay: 'mesh' | 'ranked', rng = 1, livenessIntervalMs = 1_000) {
   let host = 0;
   const cluster = new TestCluster({ rng, ipOf: () => ipAt(host) });
   const { simulator } = cluster;
@@ -25,7 +25,7 @@ function hostsOf(overlay: 'mesh' | 'ranked', rng = 1) {
       parts: Parameters<TestCluster['startWithoutSeeds']>[1] = { connect: [web] },
     ) => {
       host = n;
-      const settings = { overlay, livenessIntervalMs: 1_000, neighborsMin: 2 };
+      const settings = { overlay, livenessIntervalMs, neighborsMin: 2 };
       return cluster.startWithoutSeeds(7000, { ...parts, settings });
     },
     point: (...hosts: number[]) => simulator.hostNames.set('web', hosts.map(ipAt)),
@@ -66,6 +66,25 @@ describe.each(['mesh', 'ranked'] as const)(
       expect(lookups).toBeLessThan(250);
       point(12);
       cluster.runUntil(() => neighborsOf(11).length === 1, 4_000);
+    });
+
+    test('lookupIntervals, lookupNeededMs: is resolved more often while peers are needed', () => {
+      const lookupsOf = (hosts: number[]) => {
+        const { simulator, start } = hostsOf(overlay, 1, 10_000);
+        for (const host of hosts) start(host, {});
+        let lookups = 0;
+        simulator.ipsOf = () => {
+          lookups += 1;
+          return hosts.map(ipAt);
+        };
+        start(11);
+        simulator.run({ forMs: 60_000 });
+        lookups = 0;
+        simulator.run({ forMs: 600_000 });
+        return lookups;
+      };
+      expect(lookupsOf([]) / (600_000 / LIMITS.lookupNeededMs)).toBeCloseTo(1, 0);
+      expect(lookupsOf([12, 13]) / (60 / LIMITS.lookupIntervals)).toBeCloseTo(1, 0);
     });
 
     test('is logged when its addresses change, but not when their order does', () => {

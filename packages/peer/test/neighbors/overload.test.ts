@@ -3,7 +3,7 @@ import { idAt, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cl
 import { expect, test } from 'vitest';
 import { ScriptedListener } from '../helpers/scripted-nodes.js';
 
-test('a peer that woke late dials one peer at a time, and the others later', () => {
+test('overloadLateMs, slowHandshakesMax: a peer that woke late dials one peer at a time, and the others later', () => {
   const mesh = new TestCluster({ transport: 'tls' });
   const { simulator } = mesh;
   const ports = [8081, 8082, 8083, 8084, 8085, 8086];
@@ -25,7 +25,7 @@ test('a peer that woke late dials one peer at a time, and the others later', () 
   expect(dialsIn(20_000)).toBeGreaterThanOrEqual(5);
 });
 
-test('a peer waits for a slow answer to its connect request once the handshake is done', () => {
+test('tlsAnswerMs: a peer waits for a slow answer once the handshake is done', () => {
   const mesh = new TestCluster({ transport: 'tls' });
   const slow = mesh.startInMesh(8080);
   mesh.simulator.run({ forMs: 1_000 });
@@ -38,7 +38,7 @@ test('a peer waits for a slow answer to its connect request once the handshake i
   expect(recordsOf(peer, 'neighbor')).toMatchObject([{ neighbor: idAt(8080) }]);
 });
 
-test('a peer retries a seed that is too busy for a handshake at least every ten seconds', () => {
+test('busySeedPauseMsMax: a peer retries a seed that is too busy at least every ten seconds', () => {
   const cluster = new TestCluster();
   const peer = cluster.startPeer();
   // The simulator has no handshakes, so its refused dials are given that reason.

@@ -91,7 +91,7 @@ export class Prober<T extends ProbeTarget> {
 
   private startPending(): void {
     const { health, limits } = this.context;
-    const runningMax = health.isOverloaded ? limits.slowDialsMax : limits.probesMax;
+    const runningMax = health.isOverloaded ? limits.slowHandshakesMax : limits.probesMax;
     while (this.running.size < runningMax) {
       const next = this.takeNext();
       if (next === undefined) return;

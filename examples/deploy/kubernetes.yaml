@@ -43,6 +43,8 @@ spec:
       shareProcessNamespace: true
       securityContext:
         runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
         # The secret's file belongs to root and to this group.
         fsGroup: 1000
       containers:

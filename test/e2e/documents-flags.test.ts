@@ -18,6 +18,7 @@ async function helpText([program, ...words]: readonly string[]): Promise<string>
   return stdout;
 }
 
+const peerCommands = ['peer keygen', 'peer search', 'peer get'];
 const controlCommands = ['members', 'publish', 'ask', 'monitor', 'tag', 'leave'];
 
 const labCommands = [
@@ -80,7 +81,7 @@ This page lists all commands. Add \`--help\` to a command to see its options and
 
 ## Running nodes
 
-${rowsOf(['seed', 'peer', 'hearsay mesh', 'hearsay secret', 'peer keygen', 'peer search', 'peer get'])}
+${rowsOf(['seed', 'peer', 'hearsay mesh', 'hearsay secret', ...peerCommands])}
 
 ## Talking to a running peer
 

@@ -323,8 +323,8 @@ export class Neighbors {
     if (neighbor?.connection !== undefined) return 'duplicate';
     // Within an interval, a neighbor cannot be replaced by a peer of the other kind.
     if (neighbor !== undefined && neighbor.kind !== kind && neighbor.isAlive) return 'duplicate';
-    // If both ends have dialed, the connection of the smaller address stays. With the profile `lan`,
-    // a dial counts only once it has opened, since a firewall may drop every dial of this peer.
+    // If both ends have dialed, the connection of the smaller address stays. With the profile
+    // `lan`, a dial counts only once it has opened, since a firewall may drop all of them.
     const attempt = this.attempts.get(id);
     const hasDialed = settings.preset === 'lan' ? attempt?.hasSentRequest : attempt !== undefined;
     if (hasDialed === true && selfId < id) return 'duplicate';

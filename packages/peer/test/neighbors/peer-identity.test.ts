@@ -45,7 +45,8 @@ describe('a known address with another key', () => {
       (key) => testSigner(key).fingerprint,
     );
     for (const port of [8080, 8081, 8082]) {
-      const mend = `if its key was replaced, type /forget ${idAt(8083)} or run hearsay forget ${idAt(8083)}`;
+      const forget = `forget ${idAt(8083)}`;
+      const mend = `if its key was replaced, type /${forget} or run hearsay ${forget}`;
       expect(recordsOf(mesh.peerAt(port), 'key-refused')).toMatchObject([
         { known, fingerprint, mend },
       ]);

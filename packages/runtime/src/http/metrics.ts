@@ -10,7 +10,7 @@ type Stats = PeerStats & SeedStats;
 type Metric = readonly [type: 'gauge' | 'counter', help: string];
 
 /** The name of a metric follows from its key: `pauses` is `hearsay_pauses_total`. */
-export const metrics: Record<keyof Stats, Metric> = {
+const metrics: Record<keyof Stats, Metric> = {
   ready: ['gauge', '1 if the node is ready, and otherwise 0.'],
   connections: ['gauge', 'Open connections to and from other nodes.'],
   connectionsRefused: [

@@ -252,7 +252,7 @@ async function expectOutsidersGotNothing(cluster: Cluster): Promise<void> {
     for (const run of members) expect(run.handled, run.name).toEqual(['from a member']);
     const refused = runs.filter((run) => !outsiders.includes(run)).flatMap((run) => run.refusedIps);
     for (const { name, number, program } of outsiders) {
-      expect(program.records('connect-failed'), `${name} has tried`).not.toEqual([]);
+      expect(program.records('not-admitted'), `${name} knows why`).not.toEqual([]);
       expect(refused, `a member has refused ${name}`).toContain(ipAt(number));
     }
   });

@@ -230,6 +230,12 @@ export function randomLanPlan(rng: number): Plan {
       ...some(oneOf(0, 1), () => ({ kind: 'stranger' as const, atMs: takenMs, node, has: has() })),
     ];
   };
+  const crashLoop = () => {
+    const { atMs, node } = place();
+    const crash = { kind: 'crash', node, death: 'silent', moves: true } as const;
+    const soon = () => Math.min(forMs, atMs + between(0, 4_000));
+    return some(4, () => ({ ...crash, atMs: soon(), forMs: between(0, 1_000) }));
+  };
   const split = () => {
     const from = random.shuffle(names).slice(0, between(1, peers - 1));
     const to = names.filter((name) => !from.includes(name));
@@ -259,6 +265,7 @@ export function randomLanPlan(rng: number): Plan {
     agent: random.below(4) === 0 ? { largeBytes: [0, 2_000] } : null,
     faults: [
       ...some(oneOf(1, 6), restart).flat(),
+      ...some(oneOf(0, 1), crashLoop).flat(),
       ...some(oneOf(0, 1), split),
       ...some(oneOf(0, 1), wrongClock),
       ...some(oneOf(0, 2), () => ({ kind: 'stop' as const, ...place(), forMs: 5_000 })),

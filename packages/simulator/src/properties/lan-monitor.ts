@@ -68,6 +68,12 @@ export class LanMonitor {
     });
   }
 
+  /** Whether a peer knows that a running member is at its present address. */
+  private listsAsAlive({ instance }: PeerMember, other: PeerMember): boolean {
+    const entry = instance?.node.agent.members().find(({ address }) => address === other.id);
+    return isRunning(other) && entry?.name === other.memberName && entry.status === 'alive';
+  }
+
   private checkEvent(peer: PeerMember, event: MemberEventName, about: MemberInfo): void {
     const { peers, simulator } = this.cluster;
     this.lastEvents.get(peer)?.set(about.name, event);
@@ -75,6 +81,8 @@ export class LanMonitor {
     const found = `it reports ${event} for ${about.name} at ${about.address}`;
     if (other === undefined) return this.report('strangers-stay-out', [peer], found);
     const isCurrent = isRunning(other) && other.id === about.address;
+    if (event === 'dead' && !isCurrent && this.listsAsAlive(peer, other))
+      return this.report('last-event-true', [peer, other], `${found}, which has moved`);
     if (!isCurrent || this.reachability.mayMissEachOther(peer, other)) return;
     if (event === 'dead') return this.report('dead-if-unreachable', [peer, other], found);
     if (event !== 'suspect' || !simulator.firewalled.has(other.id)) return;

@@ -65,6 +65,7 @@ export const properties = {
   'reaches-all': 'a new message reaches every running peer',
   'file-arrives': 'a requested file arrives if a running peer has it',
   'members-agree': 'every member list shows exactly the running peers as alive, with their tags',
+  // At no time may a member report the death of a former run if it knows the present one.
   'last-event-true': 'with `lan`, the last event about each name says whether that member runs',
   'agent-reaches-all':
     'a new message on a topic, a large message and a query reach every running peer, and each ' +

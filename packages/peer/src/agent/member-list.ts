@@ -182,6 +182,8 @@ export class MemberList {
     // After a partition each side calls the other dead, which must not run a `dead` handler.
     const mayRefute = claim.status === 'dead' && isLive(entry.status);
     this.setStatus(entry, mayRefute ? 'suspect' : claim.status, isSame, from?.id);
+    // A restart at a former address is no join, but may also have left a run behind.
+    if (before.run !== after.run) this.lookForFormerRun(entry);
   }
 
   private add(claim: MemberClaim): MemberEntry {
@@ -225,17 +227,22 @@ export class MemberList {
     if (change === 'join') this.lookForFormerRun(entry);
   }
 
-  /** If several other members have the name of a new one, the name identifies none of them. */
+  /** If several other members surely live under the name of a new one, it identifies none. */
   private lookForFormerRun(joined: MemberEntry): void {
-    const [other, ...more] = namesakesOf(joined, this.entries.values());
-    if (other === undefined || more.length > 0) return;
+    const others = namesakesOf(joined, this.entries.values());
+    if (others.filter((one) => one.status === 'alive' && !one.mayHaveMoved).length > 1) return;
+    // A member that restarts again and again leaves several former runs.
+    for (const other of others) if (isLive(joined.status)) this.compareRuns(joined, other);
+  }
+
+  private compareRuns(joined: MemberEntry, other: MemberEntry): void {
     if (!isLive(other.status)) other.isReplaced = true;
     else if (other.status === 'suspect' && joined.status === 'alive') this.replace(other, joined);
     else if (joined.status === 'suspect' && other.status === 'alive') this.replace(joined, other);
     else {
       // Clocks may be wrong, so only a probe can tell which of the two is the former run.
       for (const entry of [other, joined]) {
-        if (entry.claim.address === this.context.peer.selfId) continue;
+        if (entry.mayHaveMoved || entry.claim.address === this.context.peer.selfId) continue;
         entry.mayHaveMoved = true;
         this.events.nameShared(entry);
       }
@@ -246,7 +253,6 @@ export class MemberList {
     const { address } = former.claim;
     former.status = 'dead';
     former.isReplaced = true;
-    successor.mayHaveMoved = false;
     this.revision += 1;
     this.setTimer(former);
     // The claim must end too, or this peer would tell newcomers that the former run lives.

@@ -19,7 +19,7 @@ async function helpText([program, ...words]: readonly string[]): Promise<string>
 }
 
 const peerCommands = ['peer keygen', 'peer search', 'peer get'];
-const controlCommands = ['members', 'publish', 'ask', 'monitor', 'tag', 'leave'];
+const controlCommands = ['members', 'publish', 'ask', 'monitor', 'tag', 'leave', 'forget'];
 
 const peerCommands = ['peer keygen', 'peer search', 'peer get'];
 

@@ -21,8 +21,6 @@ async function helpText([program, ...words]: readonly string[]): Promise<string>
 const peerCommands = ['peer keygen', 'peer search', 'peer get'];
 const controlCommands = ['members', 'publish', 'ask', 'monitor', 'tag', 'leave', 'forget'];
 
-const peerCommands = ['peer keygen', 'peer search', 'peer get'];
-
 const labCommands = [
   ...['start', 'watch', 'graph', 'soak'],
   ...['run', 'adapt', 'check', 'grade', 'grade-all', 'merge', 'gradescope', 'selftest'],

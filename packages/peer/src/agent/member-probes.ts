@@ -74,6 +74,8 @@ export class MemberProbes {
   private probeNext(): void {
     const { livenessIntervalMs } = this.context.settings;
     this.intervalTimer.after(livenessIntervalMs);
+    // The handshake would probably time out, and cause a retry and a suspicion.
+    if (this.context.health.isOverloaded) return;
     if (this.round.length === 0) this.round = this.shuffledOthers();
     const entry = this.round.pop();
     if (entry !== undefined && isLive(entry.status)) this.probe(entry, livenessIntervalMs, 2);

@@ -1,6 +1,7 @@
 /** Peers with TLS that lack processor time must not throw away handshakes, which are costly. */
 import { idAt, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { LanCluster } from '../helpers/lan-cluster.js';
 import { ScriptedListener } from '../helpers/scripted-nodes.js';
 
 test('overloadLateMs, slowHandshakesMax: a peer that woke late dials one peer at a time, and the others later', () => {
@@ -48,4 +49,17 @@ test('busySeedPauseMsMax: a peer retries a seed that is too busy at least every 
   const longestMs = Math.max(...recordsOf(peer, 'seed-lost').map(({ retryMs }) => retryMs));
   expect(longestMs).toBeGreaterThan(6_000);
   expect(longestMs).toBeLessThan(10_000);
+});
+
+test('a member that woke late pauses its periodic probes, and resumes them later', () => {
+  const cluster = new LanCluster().form(3, { transport: 'tls', secretFile: 'secret' });
+  const peer = cluster.peerAt(1);
+  peer.suspend();
+  cluster.wait(1_500);
+  const dial = vi.spyOn(peer, 'dial');
+  peer.resume();
+  cluster.wait(2_500);
+  expect(dial).not.toHaveBeenCalled();
+  cluster.wait(3_000);
+  expect(dial).toHaveBeenCalled();
 });

@@ -524,6 +524,11 @@ export const LIMITS = {
   clockStepMs: 30_000,
   /** Milliseconds between two warnings that other members cannot connect to this peer. */
   unreachableWarningMs: 600_000,
+  /**
+   * Liveness intervals between two probes of members that answer as neighbors. Such a probe can
+   * only find a firewall, and measure the round-trip time.
+   */
+  neighborProbeIntervals: 1,
   /** Strikes after which a peer tells the other members that its neighbor is a suspect. */
   suspectStrikes: 1,
   /** Milliseconds for a member to refute a claim of its death, before users see it as dead. */

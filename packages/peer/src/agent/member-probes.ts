@@ -24,11 +24,13 @@ export class MemberProbes {
   private round: MemberEntry[] = [];
   private unmeasured: MemberEntry[] = [];
   private measuringCount = 0;
+  private turns = 0;
   private waiting: (() => void)[] = [];
 
   constructor(
     private readonly context: PeerContext,
     private readonly members: MemberList,
+    private readonly isAnswering: (entry: MemberEntry) => boolean,
     private readonly onSilent: (entry: MemberEntry) => void,
   ) {
     this.intervalTimer = context.timers.create(() => this.probeNext());
@@ -72,13 +74,17 @@ export class MemberProbes {
   }
 
   private probeNext(): void {
-    const { livenessIntervalMs } = this.context.settings;
-    this.intervalTimer.after(livenessIntervalMs);
+    const { settings, limits } = this.context;
+    this.intervalTimer.after(settings.livenessIntervalMs);
     // The handshake would probably time out, and cause a retry and a suspicion.
     if (this.context.health.isOverloaded) return;
     if (this.round.length === 0) this.round = this.shuffledOthers();
     const entry = this.round.pop();
-    if (entry !== undefined && isLive(entry.status)) this.probe(entry, livenessIntervalMs, 2);
+    if (entry === undefined || !isLive(entry.status)) return;
+    this.turns += 1;
+    const isSkipped = this.turns % limits.neighborProbeIntervals !== 0;
+    if (isSkipped && this.isAnswering(entry)) return;
+    this.probeNow(entry);
   }
 
   private shuffledOthers(): MemberEntry[] {

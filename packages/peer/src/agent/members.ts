@@ -49,8 +49,11 @@ export class Members {
     context.listeners.add(({ event }) => {
       if (event === 'join') this.postponeSettling();
     });
-    this.probes = new MemberProbes(context.peer, this.list, (one) =>
-      this.unreached.probeFailed(one),
+    this.probes = new MemberProbes(
+      context.peer,
+      this.list,
+      ({ claim }) => context.parts.neighbors.get(claim.address)?.isAnswering === true,
+      (entry) => this.unreached.probeFailed(entry),
     );
     this.settleTimer = timers.create((nowMs) => {
       if (nowMs >= this.settleEndMs || this.isComplete()) this.settle();

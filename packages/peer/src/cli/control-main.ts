@@ -67,7 +67,10 @@ const forget = controlCommand(
       'there. Run it for each peer that has logged key-refused.',
     acts: true,
     incomplete: 'the peer knew no key at that address',
-    examples: { 'hearsay forget 10.0.0.12:7000': 'let that member return with a new key' },
+    examples: {
+      'hearsay forget 10.0.0.12:7000': 'let that member return with a new key',
+      'hearsay forget 10.0.0.12:7000 --peer ops': 'the same at one of several local peers',
+    },
     args: { usage: 'IP:PORT', help: 'address of the member' },
     options: {},
   },

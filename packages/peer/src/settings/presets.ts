@@ -31,6 +31,8 @@ export const lanLimits = {
   refuteMs: 500,
   // A single late answer is common under load, and each suspicion adds two floods to that load.
   suspectStrikes: 3,
+  // Otherwise an idle member of a closed mesh would spend most of its time on TLS handshakes.
+  neighborProbeIntervals: 10,
 } satisfies Partial<Limits>;
 
 /** The rows of the table that give way if the user has set one of the other options. */

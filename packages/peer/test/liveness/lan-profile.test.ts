@@ -1,6 +1,6 @@
 /** What `--profile lan` promises about deaths, and how flags override it. */
 import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { type PeerValues, peerDefaults, usesSeeds } from '../../src/settings/options.js';
 import { lanHelp, withPreset } from '../../src/settings/presets.js';
 import { LanCluster } from '../helpers/lan-cluster.js';
@@ -48,6 +48,13 @@ test('suspectStrikes: a member that is blocked for two seconds does not become a
   cluster.peerAt(3).suspend();
   expect(cluster.wait(2_500).toldAt(1)).toEqual([]);
   expect(cluster.wait(1_600).toldAt(1)).toEqual(['suspect m3']);
+});
+
+test('neighborProbeIntervals: an idle member of a mesh opens one connection in ten seconds', () => {
+  const cluster = new LanCluster().form(4);
+  const dial = vi.spyOn(cluster.peerAt(1), 'dial');
+  cluster.wait(60_000);
+  expect(dial).toHaveBeenCalledTimes(6);
 });
 
 test('a peer whose own timers are late waits longer for others, but still finds a death', () => {

@@ -1,7 +1,7 @@
 /** Peers with TLS that lack processor time must not throw away handshakes, which are costly. */
 import { idAt, recordsOf, TestCluster } from '@hearsay/simulator/testing/test-cluster';
 import { expect, test, vi } from 'vitest';
-import { LanCluster } from '../helpers/lan-cluster.js';
+import { AgentCluster } from '../helpers/agent-cluster.js';
 import { ScriptedListener } from '../helpers/scripted-nodes.js';
 
 test('overloadLateMs, slowHandshakesMax: a peer that woke late dials one peer at a time, and the others later', () => {
@@ -52,7 +52,7 @@ test('busySeedPauseMsMax: a peer retries a seed that is too busy at least every 
 });
 
 test('a member that woke late pauses its periodic probes, and resumes them later', () => {
-  const cluster = new LanCluster().form(3, { transport: 'tls', secretFile: 'secret' });
+  const cluster = new AgentCluster({ transport: 'tls' }).line({ name: 'a' }, {}, {}).wait(10_000);
   const peer = cluster.peerAt(1);
   peer.suspend();
   cluster.wait(1_500);

@@ -125,6 +125,8 @@ export const wireParsers: readonly Parser[] = [
       'Block:0123456789abcdef:1',
       'Content Held:0123456789abcdef',
       'Members:0123abcd',
+      'Member Probe:1769938200123',
+      'Member Unreached:10.0.0.1:7000:1769938200123',
       'Member:left:10.0.0.1:1:2:{"version":"1","name":"a","topics":{"t":{"rate":5,"size":9}}}',
     ],
   },

@@ -31,8 +31,8 @@ export interface SimulatedProcessOptions {
   readonly secrets?: readonly string[] | undefined;
 }
 
-/** Milliseconds for a key to be admitted again after a secret was removed, as on sockets. */
-const proofMs = 2 * LIMITS.dialMs;
+/** Attempts for a key to be admitted again after a secret was removed, as on sockets. */
+const proofRounds = 3;
 
 export type Recorder = (entry: LogEntry) => void;
 
@@ -141,18 +141,22 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   changeSecrets(labels: readonly string[]): void {
     const { trust, network } = this;
     if (trust === undefined) throw new Error(`${this.id} was started without a secret`);
-    const closeUnproven = () => {
-      if (trust.labels !== labels) return;
+    const proveKeys = (roundsLeft: number): void => {
       const sockets = trust.unproven(this.sockets.values());
+      if (trust.labels !== labels || sockets.length === 0) return;
+      if (roundsLeft > 0) {
+        const next = () => this.inbox.receive(() => proveKeys(roundsLeft - 1));
+        network.clock.after(LIMITS.dialMs, next);
+        const keys = sockets.flatMap(({ counterpart }) => counterpart?.owner.fingerprint ?? []);
+        return this.node.trustReduced(new Set(keys));
+      }
       for (const socket of sockets) socket.disconnect(true);
-      if (sockets.length > 0) this.record({ event: 'trust-ended', connections: sockets.length });
+      this.record({ event: 'trust-ended', connections: sockets.length });
     };
     this.run(() => {
       trust.labels = labels;
       this.record({ event: 'trust-changed', file: 'simulated', trusted: labels.length });
-      if (trust.unproven(this.sockets.values()).length === 0) return;
-      this.node.trustReduced();
-      network.clock.after(proofMs, () => this.inbox.receive(closeUnproven));
+      proveKeys(proofRounds);
     });
   }
 

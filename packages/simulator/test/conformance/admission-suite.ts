@@ -52,7 +52,7 @@ export function describeAdmission(name: string, makeHarness: () => RuntimeHarnes
       harness.changeSecrets(hub.address, ['old', 'new']);
       harness.changeSecrets(hub.address, ['new']);
       await harness.until(() => hub.node.callNamesOf(lost).includes('closed'));
-      expect(hub.node.count('trustReduced')).toBe(1);
+      expect(hub.node.count('trustReduced')).toBe(3);
       expect(hub.node.calls).toContainEqual(expect.objectContaining({ reason: 'other-secret' }));
       await harness.until(() => former.node.count('ended') + former.node.count('closed') > 0);
       hub.node.send(kept, 'still connected');

@@ -225,6 +225,7 @@ export class Peer extends BaseNode {
     this.liveness.resetAfterPause();
     this.selfCheck.resetAfterPause();
     this.agentExtension.members.list.resetAfterPause();
+    this.agentExtension.members.unreached.forgetOwnFailures();
     this.discovery.resetAfterPause?.();
   }
 

@@ -110,7 +110,7 @@ export class AgentExtension implements ProtocolExtension {
     if (message.kind === 'probe') {
       const isHere = message.run === this.members.list.own.run;
       this.context.peer.connections.send(connection, probeAnswers[isHere ? 'here' : 'absent']);
-      this.members.unreached.probeReceived();
+      this.members.unreached.forgetOwnFailures();
       return undefined;
     }
     if (message.kind === 'answer') {

@@ -4,6 +4,7 @@
  * indirect probe. A member that is alive then sends a new record, and learns of its problem.
  */
 import type { NodeId } from '@hearsay/common/address';
+import type { Timer } from '@hearsay/common/node/timers';
 import { encodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Neighbor } from '../neighbors/neighbor.js';
@@ -20,12 +21,14 @@ export class UnreachedMembers {
   /** The failed probes of this peer since one has arrived. */
   private ownFailures = 0;
   private readonly warningRate: TokenBucket;
+  private readonly warningTimer: Timer;
 
   constructor(
     private readonly context: AgentContext,
     private readonly list: MemberList,
   ) {
     this.warningRate = new TokenBucket(1, 1_000 / context.peer.limits.unreachableWarningMs);
+    this.warningTimer = context.peer.timers.create(() => this.warn());
   }
 
   probeFailed(entry: MemberEntry): void {
@@ -61,9 +64,10 @@ export class UnreachedMembers {
     if (isCurrent || incarnation === 0) this.countOwnFailure();
   }
 
-  /** A probe has arrived, so this peer can be reached. */
-  probeReceived(): void {
+  /** A probe has arrived, or this peer was paused, so no firewall is to blame for the failures. */
+  forgetOwnFailures(): void {
     this.ownFailures = 0;
+    this.warningTimer.clear();
   }
 
   private flood(entry: MemberEntry, from?: Neighbor): void {
@@ -77,9 +81,16 @@ export class UnreachedMembers {
   }
 
   private countOwnFailure(): void {
-    const { runtime, selfId } = this.context.peer;
+    const { settings, health } = this.context.peer;
+    if (health.isOverloaded) return;
     this.ownFailures += 1;
-    if (this.ownFailures < failuresBeforeWarning) return;
+    // The warning waits, because a peer reads its input before it notices that it was paused.
+    if (this.ownFailures >= failuresBeforeWarning && !this.warningTimer.isSet)
+      this.warningTimer.after(settings.livenessIntervalMs);
+  }
+
+  private warn(): void {
+    const { runtime, selfId } = this.context.peer;
     if (!this.warningRate.take(runtime.monotonicMs())) return;
     runtime.record({
       event: 'unreachable',

@@ -114,6 +114,16 @@ describe('a member behind a firewall that lets it only dial', () => {
     expect(recordsOf(cluster.peerAt(3), 'unreachable')).toEqual([]);
   });
 
+  test('is not confused with a member whose probes failed because it was paused', () => {
+    const cluster = new AgentCluster({ peer: { strikesMax: 30 } }).line({ name: 'a' }, {});
+    const neighbor = cluster.script(9, 2);
+    cluster.peerAt(2).suspend();
+    for (const _ of [1, 2, 3]) neighbor.sendLine(`Member Unreached:${idAt(2)}:0`);
+    cluster.peerAt(1).kill();
+    cluster.wait(5_000).peerAt(2).resume();
+    expect(recordsOf(cluster.wait(5_000).peerAt(2), 'unreachable')).toEqual([]);
+  });
+
   test('is still found dead if it dies together with its only neighbor', () => {
     const cluster = lineWithFirewall().wait(10_000);
     for (const port of [3, 4]) cluster.peerAt(port).kill('silent');

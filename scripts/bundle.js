@@ -173,14 +173,15 @@ function bundle(options) {
 /**
  * V8 keeps a source in memory, with two bytes a character if one is beyond Latin-1; esbuild leaves
  * such characters in comments and patterns. Vega is minified, which keeps the archive small. Our
- * own code stays readable, for the stack traces in bug reports.
+ * own code stays readable, for the stack traces in bug reports, but loses its doc comments.
  */
 function compacted(file) {
+  const text = file.text.replace(/^ +\/\*\*(?:[^*]|\*(?!\/))*\*\/\n/gm, '');
   if (file.path.endsWith('.cjs')) {
     const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
-    return { path: file.path, contents: file.text.replace(/[\x80-\uffff]/g, escaped) };
+    return { path: file.path, contents: text.replace(/[\x80-\uffff]/g, escaped) };
   }
-  if (!basename(file.path).startsWith('figure-')) return file;
+  if (!basename(file.path).startsWith('figure-')) return { path: file.path, contents: text };
   const { code } = transformSync(file.text, { minify: true, target: 'node20.12' });
   return { path: file.path, contents: code };
 }

@@ -81,3 +81,25 @@ test('a closed seed waits for its own name, and its peer follows it to a new IP'
     await seed.end();
   }
 });
+
+test('a member whose machine gets another IP warns, and moves there by itself', async (context) => {
+  skipOrFail(context, whyNoHosts());
+  const lan = await Lan.create();
+  const [a, b] = [await lan.addHost(11), await lan.addHost(12)];
+  lan.point('web', 11, 12);
+  const first = startMember(a);
+  const words = [...hearsay, ...line, ...json, '--name', 'mover', '--http', '9100'];
+  const mover = b.start(words, secret);
+  await expectMembers(a, 11, 12);
+  b.sh(`ip addr del ${ipAt(12)}/24 dev eth0 && ip addr add ${ipAt(22)}/24 dev eth0`);
+  expect(await logged(mover, 'address-lost')).toMatchObject([{ ip: ipAt(12) }]);
+  await expectMembers(a, 11, 22);
+  await expectMembers(b, 11, 22);
+  expect(first.records('member').at(-1)).toMatchObject({ name: 'mover', peer: `${ipAt(22)}:7000` });
+  const probe = "fetch('http://127.0.0.1:9100/readyz').then(({ status }) => console.log(status))";
+  const readiness = b.start([process.execPath, '--eval', probe]);
+  await readiness.ended;
+  expect(readiness.stdout).toBe('200\n');
+  await mover.end();
+  await expect.poll(() => first.records('member').at(-1)?.change, patiently).toBe('left');
+});

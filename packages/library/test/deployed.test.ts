@@ -2,10 +2,12 @@
 import { randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { LogRecord } from '@hearsay/common/log/records';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { scratchFolder } from '../../runtime/test/scratch.js';
 import { connectPeer, type LogDetails, type Peer } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
+import { warningOf } from '../src/warnings.js';
 import { portOf, real } from './nodes.js';
 
 /** Without a host, the first peer of this profile listens on the machine's network. */
@@ -101,4 +103,22 @@ test.each([
   peer.respond(() => 'answer');
   await network.run('1s');
   expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/^anyone who can .*`secret`$/)));
+});
+
+test.each<[LogRecord, string]>([
+  [
+    { event: 'name-unresolved', name: 'web', reason: 'ENOTFOUND', remedy: 'check the name' },
+    'web does not resolve (ENOTFOUND): check the name',
+  ],
+  [
+    { event: 'address-lost', ip: '10.0.0.5', remedy: 'restart' },
+    'this machine no longer has the IP 10.0.0.5: restart',
+  ],
+  [{ event: 'trust-ended', connections: 2 }, 'this node has closed 2 connections'],
+  [
+    { event: 'unreachable', advertised: '10.0.0.5:7000', seeds: [], remedy: 'open the port' },
+    'other members cannot reach 10.0.0.5:7000: open the port',
+  ],
+])('a program is warned of %o', (record, text) => {
+  expect(warningOf(record, () => '')?.text).toContain(text);
 });

@@ -40,6 +40,8 @@ export interface RunOptions<N extends Node = Node> {
   /** Where the figures of the monitor are served. */
   readonly http?: Endpoint | undefined;
   readonly monitor?: Monitor<N>;
+  /** Lets the node start again at another IP after the machine has lost its IP. */
+  readonly move?: { isPossible(node: N): Promise<boolean>; setUp(): Promise<NodeSetup<N>> };
   /** Opens the control socket of the running node. An error is only a warning. */
   openControl?(node: N, runtime: SocketRuntime): Promise<Result<ControlSocket, string>>;
 }
@@ -75,11 +77,14 @@ class NodeRun {
   private prompt: Prompt | undefined;
   private control: ControlSocket | undefined;
   private isEnding = false;
+  private isMoving = false;
+  private hasLostAddress = false;
+  private httpUrl: string | undefined;
   private isCrashing = false;
   private isTerminalClosed = false;
 
   constructor(
-    private readonly setup: NodeSetup,
+    private setup: NodeSetup,
     private readonly options: RunOptions,
   ) {
     // Seeds have no commands.
@@ -90,32 +95,9 @@ class NodeRun {
     const { role } = this.setup;
     const { http, monitor } = this.options;
     const server = http && monitor && (await orExit(role, bindHttp(http, role, monitor)));
-    const listening = await orExit(role, bindPorts(this.setup));
-    const { limits, credentials } = this.setup;
-    const { listenAddress, ownAddress } = listening;
-    // Binding the port ensures that no other run of this node writes the file.
-    const log = this.openLog(ownAddress, listenAddress.port);
-    const filter = this.options.logEvents === 'operator' ? new OperatorEvents() : undefined;
-    const record = (one: LogRecord) => {
-      const logged = filter === undefined ? one : filter.select(one, performance.now());
-      if (logged !== undefined) log.record(logged);
-      if (server !== undefined) monitor?.record(one);
-    };
-    const running = new SocketRuntime(listening, {
-      credentials,
-      limits,
-      log: { record },
-      makeNode: (runtime) => {
-        this.runtime = runtime;
-        this.node = this.setup.makeNode(runtime, ownAddress, log.path || undefined);
-        return this.node;
-      },
-      print: (lines) => this.print(lines),
-      onExit: () => void this.end(),
-    });
+    this.httpUrl = server?.url;
+    await this.startNode();
     if (this.isEnding) return;
-    monitor?.watch(this.node as Node);
-    if (server !== undefined) record({ event: 'http-listening', url: server.url });
     process.on('SIGINT', () => this.onInterrupt());
     process.on('SIGTERM', () => this.stop('SIGTERM'));
     process.on('SIGHUP', () => this.onHangUp());
@@ -125,7 +107,73 @@ class NodeRun {
     if (this.hasUser) this.openPrompt();
     else if (this.options.stdin) this.readInput();
     else discardInput();
-    const control = await this.options.openControl?.(this.node as Node, running);
+    await this.openControl();
+  }
+
+  private async startNode(): Promise<void> {
+    const { httpUrl } = this;
+    const { monitor } = this.options;
+    const listening = await orExit(this.setup.role, bindPorts(this.setup));
+    const { limits, credentials } = this.setup;
+    const { listenAddress, ownAddress } = listening;
+    // Binding the port ensures that no other run of this node writes the file.
+    const log = this.openLog(ownAddress, listenAddress.port);
+    const filter = this.options.logEvents === 'operator' ? new OperatorEvents() : undefined;
+    const record = (one: LogRecord) => {
+      const logged = filter === undefined ? one : filter.select(one, performance.now());
+      if (logged !== undefined) log.record(logged);
+      if (httpUrl !== undefined) monitor?.record(one);
+      if (one.event === 'address-restored') this.hasLostAddress = false;
+      if (one.event === 'address-lost' && !this.hasLostAddress) void this.moveWhenPossible();
+    };
+    new SocketRuntime(listening, {
+      credentials,
+      limits,
+      log: { record },
+      makeNode: (runtime) => {
+        this.runtime = runtime;
+        this.node = this.setup.makeNode(runtime, ownAddress, log.path || undefined);
+        return this.node;
+      },
+      print: (lines) => this.print(lines),
+      onExit: () => {
+        if (!this.isMoving) void this.end();
+      },
+    });
+    if (this.isEnding) return;
+    monitor?.watch(this.node as Node);
+    if (httpUrl !== undefined) record({ event: 'http-listening', url: httpUrl });
+  }
+
+  /** The node ends and starts again in this process, unless its IP returns first. */
+  private async moveWhenPossible(): Promise<void> {
+    const { move } = this.options;
+    this.hasLostAddress = true;
+    if (move === undefined) return;
+    do {
+      await elapsed(this.setup.limits.refreshFewMs);
+      if (!this.hasLostAddress) return;
+    } while (!(await move.isPossible(this.node as Node)));
+    if (this.isEnding || !this.hasLostAddress) return;
+    this.isMoving = true;
+    this.node?.stopping('address-lost');
+    this.node = undefined;
+    this.control?.close();
+    this.runtime?.destroy();
+    this.setup.close?.();
+    await this.flushOutput();
+    this.setup = await orExit(this.setup.role, move.setUp());
+    this.isMoving = false;
+    this.hasLostAddress = false;
+    await this.startNode();
+    await this.openControl();
+  }
+
+  private async openControl(): Promise<void> {
+    const control = await this.options.openControl?.(
+      this.node as Node,
+      this.runtime as SocketRuntime,
+    );
     if (control?.ok === false) warn(this.setup, escapeControlCharacters(control.error));
     else if (this.isEnding) control?.value.close();
     else this.control = control?.value;

@@ -23,10 +23,12 @@ export abstract class Monitor<N extends Node = Node, Stats extends NodeStats = N
   /** Must get each record of the node, from its first one on. */
   record(record: LogRecord): void {
     const { event } = record;
+    // A peer that has moved to another IP counts as restarted.
+    if (event === 'peer-started') this.counts.clear();
     this.add(event);
     this.lastRecords.set(event, record);
     if (event === 'address-lost') this.hasLostAddress = true;
-    else if (event === 'address-restored') this.hasLostAddress = false;
+    else if (event === 'address-restored' || event === 'peer-started') this.hasLostAddress = false;
   }
 
   /** Counts an event that has no record. */

@@ -1,10 +1,12 @@
 /** Runs a peer as this process, for the commands `peer` and `hearsay mesh`. */
 
+import { addressOf, isLoopbackIp } from '@hearsay/common/address';
 import type { Machine } from '@hearsay/runtime/machine';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { runNode } from '@hearsay/runtime/run-node';
 import { orExit } from '@hearsay/runtime/start-error';
 import { PeerMonitor } from '../monitoring/peer-monitor.js';
+import type { Peer } from '../peer.js';
 import { type PeerValues, peerDefaults, peerOptions } from '../settings/options.js';
 import { lanHelp } from '../settings/presets.js';
 import { serveControl } from './serve-control.js';
@@ -38,6 +40,7 @@ export const peerProgram = {
 };
 
 export function runPeer(values: PeerValues, machine: Machine): void {
+  const choosesIp = values.preset === 'lan' && machine.ipToward !== undefined;
   // The commands are bundled as CommonJS, so they cannot await this at their top level.
   void orExit('peer', setUpPeer(values, machine)).then((setup) =>
     runNode(setup, {
@@ -51,9 +54,22 @@ export function runPeer(values: PeerValues, machine: Machine): void {
             record: (record) => runtime.record(record),
           }),
       }),
+      ...(choosesIp && {
+        move: {
+          isPossible: (peer) => hasOtherRoute(peer, machine),
+          setUp: () => setUpPeer(values, machine),
+        },
+      }),
       advice: { 'majority-lacking': adviceWithoutSeeds(values) },
     }),
   );
+}
+
+/** Whether another IP of this machine now leads to the members that the peer knows. */
+async function hasOtherRoute({ discovery, context }: Peer, { ipToward }: Machine) {
+  const [member] = discovery.knownPeers;
+  const ip = member === undefined ? undefined : await ipToward?.(addressOf(member));
+  return ip !== undefined && ip !== context.self.ip && !isLoopbackIp(ip);
 }
 
 /** Names the command for a seed that this peer can use. */

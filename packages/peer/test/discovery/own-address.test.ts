@@ -127,7 +127,8 @@ test('a peer logs once that its IP is gone, what the machine has instead, and th
   }
   expect(recordsOf(peer, 'address-lost').map(({ remedy }) => remedy)).toEqual([
     "check the machine's network; the peer rejoins when this IP returns",
-    'the peer rejoins when this IP returns; to use 10.0.0.6 instead, restart the peer',
+    'the peer rejoins when this IP returns; to use 10.0.0.6 instead, restart the peer unless ' +
+      'it does so itself',
   ]);
   expect(recordsOf(peer, 'address-restored')).toMatchObject([{ ip: '10.0.0.5' }]);
 });

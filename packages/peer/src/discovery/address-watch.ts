@@ -38,5 +38,6 @@ function remedyFor(lostIp: string, ips: readonly string[]): string {
   const others = ips.filter((ip) => ip.includes(':') === lostIp.includes(':'));
   const wait = 'the peer rejoins when this IP returns';
   if (others.length === 0) return `check the machine's network; ${wait}`;
-  return `${wait}; to use ${others.slice(0, 3).join(' or ')} instead, restart the peer unless it does so itself`;
+  const choices = others.slice(0, 3).join(' or ');
+  return `${wait}; to use ${choices} instead, restart the peer unless it does so itself`;
 }

@@ -59,6 +59,7 @@ describe('settings', () => {
     vi.stubEnv('HEARSAY_PORT', '6001');
     expect(read('--port', '6002')).toEqual({
       kind: 'run',
+      setByUser: ['port', 'gossipIntervalMs'],
       values: { port: 6_002, gossipIntervalMs: 2_000, logDir: 'logs', quiet: false },
       args: [],
       stderr: '',
@@ -122,6 +123,7 @@ test('an empty variable is ignored', () => {
   for (const name of ['PORT', 'GOSSIP_INTERVAL', 'QUIET']) vi.stubEnv(`HEARSAY_${name}`, '');
   expect(read()).toEqual({
     kind: 'run',
+    setByUser: [],
     values: { port: undefined, gossipIntervalMs: 5_000, logDir: 'logs', quiet: false },
     args: [],
     stderr: '',

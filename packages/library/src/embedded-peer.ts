@@ -117,7 +117,8 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     for (;;) {
       if (signal?.aborted)
         throw new AbortError('ABORT_ERR', 'ready() was aborted', { cause: signal.reason });
-      if (this.closed) throw errorOf(closedError('ready()'));
+      if (this.closed)
+        throw errorOf({ code: 'CLOSED', message: 'the peer was closed before it was ready' });
       const problem = this.#monitor.whyNotReady(members);
       if (problem === undefined) break;
       const leftMs = untilMs - environment.monotonicMs();

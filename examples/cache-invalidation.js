@@ -18,11 +18,9 @@ async function startWebServer(name, place) {
   peer.on('message', (message) => {
     if (message.topic === 'cache') cache.delete(message.text);
   });
-  // This server may have missed invalidations while the other one was cut off.
-  peer.on('member-join', () => cache.clear());
   peer.on('member-dead', (member) => console.log(`${member.name} is dead`));
+  await peer.ready({ timeout: '30s' });
   process.once('SIGTERM', () => peer.close());
-  await peer.ready();
 
   async function handle(request) {
     const key = request.url;

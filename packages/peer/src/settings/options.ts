@@ -52,6 +52,7 @@ export const peerOptions = {
   }),
   ...shared.keyOptions,
   knownPeers: file('--known-peers FILE', unset('none'), {
+    heading: 'Encryption (--transport tls):',
     help: 'file that keeps the known peers and their keys for the next run',
   }),
   overlay: choice('--overlay WHICH', 'ranked', ['ranked', 'mesh'], {

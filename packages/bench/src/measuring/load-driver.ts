@@ -29,7 +29,9 @@ export async function measureGossip(system: System<InProcess>, plan: GossipPlan)
   const network = await system(regularGraph(nodes, degree), driver.onMessage);
   const toAllMs = await driver.sendOneByOne(network, alone);
   // The memory is measured before any load.
-  const nodeMb = (process.memoryUsage().rss - beforeBytes) / 2 ** 20 / nodes;
+  const grownBytes = process.memoryUsage().rss - beforeBytes;
+  // A garbage collection can free more than a few small nodes take, which leaves no figure.
+  const nodeMb = grownBytes > 0 ? grownBytes / 2 ** 20 / nodes : null;
   const loads = [];
   for (const load of plan.loads) loads.push(await driver.measureLoad(network, load, plan));
   await network.close();

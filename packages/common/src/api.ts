@@ -39,6 +39,24 @@ export interface TopicMessage extends Message {
   readonly topic: string;
 }
 
+/** Messages of one author that this peer will never get. Later ones follow in order. */
+export interface Gap {
+  /** Address of the peer that published them. */
+  readonly author: string;
+  /** Their number. Messages on topics that this peer does not subscribe to are not counted. */
+  readonly missed: number;
+  /** False if the peer cannot tell which of the messages were for it. `missed` is then too high. */
+  readonly exact: boolean;
+  /** The number for each topic, where `''` stands for no topic. It is empty unless `exact`. */
+  readonly topics: Readonly<Record<string, number>>;
+  /**
+   * - `expired`: no neighbor has them any more.
+   * - `refused`: a topic's limit or a validator on the way has stopped them.
+   * - `unread`: the program did not read them in time.
+   */
+  readonly reason: 'expired' | 'refused' | 'unread';
+}
+
 /**
  * A peer neither delivers nor forwards a message after `ignore` or `reject`. After 5 rejected
  * messages it slows their author, and after 10 it disconnects the author if that is a neighbor.
@@ -88,20 +106,25 @@ export interface ForgetResult extends Member {
 export interface PublishResult {
   /** The number of neighbors that it was sent to; 0 if the peer is alone. */
   readonly sentTo: number;
-  /** Only with a topic, or for a large message: the other live peers that should get it. */
+  /** The other live peers that should get it. A short text without a topic has no such number. */
   readonly recipients?: number;
-  /** Only for a large message: the other peers that have it. */
+  /** Only with receipts: the other peers that have it. */
   readonly deliveredTo?: number;
-  /** Only for a large message: the recipients that lack it; the reason is `silent` or their own. */
+  /** Only with receipts: the recipients that lack it; the reason is `silent` or their own. */
   readonly missing?: readonly (NamedMember & { readonly reason: string })[];
 }
 
 export interface PublishOptions {
   /** Only subscribers get the message. Default: all peers get it. */
   readonly topic?: string | undefined;
-  /** The longest wait for the recipients of a large message. Default: 30 s. */
+  /**
+   * Whether to wait until the recipients confirm the message. Default: only for a large message,
+   * and never with `profile: 'lan'`.
+   */
+  readonly receipts?: boolean | undefined;
+  /** The longest wait for receipts. Default: 30 s. */
   readonly timeout?: Duration | undefined;
-  /** For a large message: at the start, and whenever a block was sent or a peer has it. */
+  /** With receipts: at the start, and whenever a block was sent or a peer has the message. */
   readonly onProgress?: ((progress: PublishProgress) => void) | undefined;
 }
 

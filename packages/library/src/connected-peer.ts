@@ -90,7 +90,7 @@ export class PeerClient
   }
 
   #emit(event: AgentEvent): void {
-    if (this.closed || event.event === 'query') return;
+    if (this.closed || event.event === 'query' || event.event === 'gap') return;
     if (event.event === 'message') this.emit('message', event.message);
     else this.emit(`member-${event.event}`, event.member);
   }

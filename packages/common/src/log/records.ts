@@ -356,6 +356,8 @@ export const RECORDS = {
   }),
   /** The peer received a topic message or a large message. */
   delivered: info({ topic: 'text?', text: 'text?', bytes: 'number', id: 'text', author: 'text' }),
+  /** The peer will never get `missed` messages of an author, or with `atMost` up to that many. */
+  gap: warning({ author: 'text', missed: 'number', atMost: 'text?', reason: 'text' }),
   /** The peer refused a query, topic message or large message. */
   'message-refused': warning({
     topic: 'text?',

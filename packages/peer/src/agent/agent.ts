@@ -156,6 +156,16 @@ export class Agent {
     };
   }
 
+  /** While a listener has a backlog, the neighbors are told to send no more messages. */
+  setBusy(isBusy: boolean): void {
+    void isBusy;
+  }
+
+  /** Whether every neighbor that still reads has been sent all messages of this peer. */
+  get isSent(): boolean {
+    return true;
+  }
+
   /** Responders are tried in turn. @returns a function that removes this one. */
   respond(responder: types.Responder): () => void {
     const { responders } = this.extension.queries;

@@ -23,7 +23,9 @@ type InMs<Options> = Omit<Options, 'timeout'> & { readonly timeoutMs?: number | 
 
 export type QueryOptions = InMs<api.AskOptions>;
 
-export interface PublishOptions extends InMs<api.PublishOptions> {
+export interface PublishOptions extends InMs<Omit<api.PublishOptions, 'receipts'>> {
+  /** `large` waits for the receipts of a large message only, whatever the profile. */
+  readonly receipts?: boolean | 'large' | undefined;
   /** If true, a message that comes too early waits in a queue. Otherwise it is refused. */
   readonly waitsForTurn?: boolean;
 }
@@ -33,6 +35,8 @@ export type MemberEventName = 'join' | 'update' | 'suspect' | 'dead' | 'left';
 export type AgentEvent =
   /** This includes the messages that this peer has published through `publish`. */
   | { readonly event: 'message'; readonly message: api.Message }
+  /** A gap comes at its place among the messages of its author. */
+  | { readonly event: 'gap'; readonly gap: api.Gap }
   /** The member is another peer, except in the update that retracts this peer's former run. */
   | { readonly event: MemberEventName; readonly member: api.MemberInfo }
   /** Only queries that ask for the tags of this peer are reported. */

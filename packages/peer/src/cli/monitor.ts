@@ -57,6 +57,7 @@ export const monitor = controlCommand(
 
 function describe(event: JsonEvent): string {
   if (event.event === 'query') return `from ${event.query.author}: ${event.query.text}`;
+  if (event.event === 'gap') return `from ${event.gap.author}: ${event.gap.missed} missed`;
   if (event.event !== 'message') {
     const { name, address, tags } = event.member;
     return [...new Set([name, address]), ...tagTexts(tags)].join(' ');

@@ -305,5 +305,6 @@ function takeOldest(queue: Queue): Job {
 
 function subjectOf(event: AgentEvent): string {
   if (event.event === 'message') return messageIdOf(event.message.id);
+  if (event.event === 'gap') return event.gap.author;
   return event.event === 'query' ? event.query.id : event.member.address;
 }

@@ -21,6 +21,8 @@ import {
 } from '@hearsay/common/options/builders';
 import * as shared from '@hearsay/common/options/node-options';
 import { address, duration, ip, orOff, parseEndpoints } from '@hearsay/common/options/parsers';
+import { failure, success } from '@hearsay/common/result';
+import { bytesOf } from '../sizes.js';
 import { parseHandler } from './handler.js';
 import { parseName, parseTag, parseTopic } from './profile.js';
 
@@ -29,6 +31,11 @@ const usualGossipCount = 10;
 const usualNeighborsMax = { ranked: 64, mesh: LIMITS.peerLinksMax / 2 };
 
 const gossipInterval = orOff(duration({ min: 1, max: 3_600_000, example: 5_000 }));
+
+function parseRetention(text: string) {
+  const bytes = bytesOf(text);
+  return bytes >= 65_536 ? success(bytes) : failure('Use at least 64kB, like 128MB.');
+}
 
 /** If a user types a value without its flag, the first row that accepts it is suggested. */
 export const peerOptions = {
@@ -87,6 +94,18 @@ export const peerOptions = {
   }),
   handlersMax: count('--handlers-max N', '4', [1, 64], {
     help: 'handlers that run at once; as many again for queries',
+    isNeverGuessed: true,
+  }),
+  retentionBytes: option('--retention-size SIZE', '128MB', parseRetention, {
+    help: 'memory for published messages, from which other peers catch up',
+    isNeverGuessed: true,
+  }),
+  retentionMs: time('--retention-time TIME', '5m', ['1s', '24h'], {
+    help: 'time for which published messages are kept',
+    isNeverGuessed: true,
+  }),
+  messageRate: count('--message-rate N', '1000', [1, 100_000_000], {
+    help: 'messages per second to accept from a neighbor, and to publish; no limit if closed',
     isNeverGuessed: true,
   }),
   control: choice('--control on|off', 'on', ['on', 'off'], {
@@ -194,6 +213,8 @@ export interface PeerSettings extends PeerValues {
   readonly logsNewRows: boolean;
   /** Connections of classic peers are refused. */
   readonly refusesClassic: boolean;
+  /** The peer acts like a version without streams. Only simulations set this. */
+  readonly lacksStreams: boolean;
 }
 
 /** Adds the defaults. What a command does beyond them, such as starting early, stays off. */
@@ -208,6 +229,7 @@ export function completeSettings(given: Partial<PeerValues> | Partial<PeerSettin
     logsPings: values.periodMs !== undefined,
     logsLiveness: false,
     logsNewRows: false,
+    lacksStreams: false,
     refusesClassic: values.transport !== 'tcp',
     ...peerDefaults,
     ...given,

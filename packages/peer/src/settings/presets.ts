@@ -20,6 +20,7 @@ const lanValues = {
   livenessIntervalMs: 1_000,
   strikesMax: 6,
   detect: 'fast',
+  messageRate: 10_000_000,
   logDir: '',
   logLiveness: 'off',
   logEvents: 'operator',

@@ -575,8 +575,10 @@ export const LIMITS = {
   queryRequestsPerSecondMax: 10,
   /** Bytes of an answer: a screen full of text, several times. */
   answerBytesMax: 16_384,
-  /** Answers on their way at once, each over a connection of its own. */
+  /** Peers that are dialed at once to send them answers. */
   answerLinksMax: 256,
+  /** Consecutive messages that one receipt confirms. The author looks up each of them. */
+  receiptMessagesMax: 1_024,
 
   // Large messages
 

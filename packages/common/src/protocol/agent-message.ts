@@ -24,6 +24,10 @@ export interface Profile {
   readonly topics?: Readonly<Record<string, TopicLimits>> | undefined;
   /** The start time of its process, in the records of other members. Older versions omit it. */
   readonly run?: number | undefined;
+  /** It has a neighbor that offers this extension, but no streams. */
+  readonly hasOldNeighbor?: true | undefined;
+  /** The hash of its topic list, if the record has no room for all its topics. */
+  readonly topicsHash?: string | undefined;
 }
 
 /** Of two claims about one incarnation, the later in this list wins. */
@@ -42,15 +46,22 @@ export interface MemberClaim {
   readonly record: string;
 }
 
+/** These fields tie a broadcast to its author's stream. */
+interface StreamFields {
+  readonly run?: number | undefined;
+  /** The real topic, if `topic` is a stand-in that older versions accept. */
+  readonly name?: string | undefined;
+}
+
 /** A text on a topic, the hash of a large message, or a query. */
 export type BroadcastBody =
-  | { readonly type: 'Topic'; readonly topic: string; readonly text: string }
-  | {
+  | (StreamFields & { readonly type: 'Topic'; readonly topic: string; readonly text: string })
+  | (StreamFields & {
       readonly type: 'Large';
       readonly topic?: string | undefined;
       readonly sha256: string;
       readonly size: number;
-    }
+    })
   | { readonly type: 'Query'; readonly text: string; readonly tags: Tags; readonly ms: number };
 
 /** `Type:ts:ip:port:n:body`, for all peers that offer the extension. */
@@ -67,8 +78,14 @@ export interface AnswerPart {
   readonly kind: 'answer';
   readonly id: string;
   readonly from: NodeId;
-  /** `more`: the text goes on in the next part. */
-  readonly body: { readonly text: string; readonly error?: string; readonly more?: boolean };
+  readonly body: {
+    readonly text: string;
+    readonly error?: string;
+    /** The text goes on in the next part. */
+    readonly more?: boolean;
+    /** This is the receipt of that many consecutive messages of a stream, from `id` on. */
+    readonly count?: number;
+  };
 }
 
 export const probeTitle = 'Member Probe:';
@@ -108,9 +125,15 @@ const contentPattern = wholeText(`Content (Wanted|Held|Gone):${id}`);
 const blockPattern = new RegExp(String.raw`^Block:${id}:(\d{1,6})(:|$)`);
 const sha256Pattern = /^[0-9a-f]{64}$/;
 const keyPattern = /^[A-Za-z0-9][\w./-]{0,63}$/;
+const topicPattern = /^[A-Za-z0-9][\w.:/-]{0,127}$/;
+const hiddenPattern = /^\{"version":\[([01])(?:,"([\w-]{22})")?[^\]]*\],/;
 const unprintablePattern = /[\p{Cc}\p{Cs}\p{Bidi_Control}\u2028\u2029]/u;
 
-/** Whether a text can be the name of a topic or of a tag. */
+export function isTopic(value: unknown): value is string {
+  return typeof value === 'string' && topicPattern.test(value);
+}
+
+/** Whether a text can be the name of a tag, or of a topic that older versions accept. */
 export function isKey(value: unknown): value is string {
   return typeof value === 'string' && keyPattern.test(value);
 }
@@ -147,6 +170,9 @@ const isProfile = ({ version, name, tags, topics, run }: Fields) =>
   isAbsentOr(name, isPrintable) &&
   isAbsentOr(tags, isTags) &&
   isAbsentOr(topics, isTopics);
+
+const hasStreamFields = ({ run, name }: Fields) =>
+  isAbsentOr(run, Number.isSafeInteger) && isAbsentOr(name, isTopic);
 
 const bodyChecks: Record<BroadcastBody['type'], (fields: Fields) => boolean> = {
   Topic: ({ topic, text }) => isKey(topic) && typeof text === 'string',
@@ -192,11 +218,12 @@ function decodeProbe(text: string): AgentWireMessage | undefined {
 }
 
 function decodeMember(text: string): MemberClaim | undefined {
-  const [, word, record = '', addressText = '', number, body] = memberPattern.exec(text) ?? [];
+  const [, word, record = '', addressText = '', number, body = ''] = memberPattern.exec(text) ?? [];
   const status = memberStatuses.find((one) => one === word);
   const [member, fields] = [parseNodeId(addressText), body && parseObject(body)];
   if (status === undefined || member === undefined || !fields || !isProfile(fields)) return;
-  const profile = fields as unknown as Profile;
+  const [, flag, topicsHash] = hiddenPattern.exec(body) ?? [];
+  const profile = { ...fields, hasOldNeighbor: flag === '1' || undefined, topicsHash } as Profile;
   return { kind: 'member', status, address: member, incarnation: Number(number), profile, record };
 }
 
@@ -205,6 +232,7 @@ function decodeBroadcast(text: string): Broadcast | undefined {
     broadcastPattern.exec(text) ?? [];
   const [author, fields] = [parseNodeId(addressText), body && parseObject(body)];
   if (author === undefined || !fields || !bodyChecks[type as 'Topic'](fields)) return;
+  if (type !== 'Query' && !hasStreamFields(fields)) return;
   const typed = { ...fields, type } as BroadcastBody;
   return { kind: 'broadcast', timestamp, author, number: Number(number), body: typed };
 }
@@ -214,7 +242,19 @@ function decodeAnswer(text: string): AnswerPart | undefined {
   const [from, fields] = [parseNodeId(addressText), body && parseObject(body)];
   if (from === undefined || !fields || typeof fields.text !== 'string') return;
   if (!isAbsentOr(fields.error, isPrintable)) return;
+  if (!isAbsentOr(fields.count, (count) => isIntegerUpTo(count, LIMITS.receiptMessagesMax))) return;
   return { kind: 'answer', id: answerId, from, body: fields as AnswerPart['body'] };
+}
+
+/**
+ * The JSON of a record. Older versions report a change of any field as an update of the member. So
+ * the newer fields are the value of a first key `version`, which the real one replaces in a parser.
+ */
+export function encodeProfile({ hasOldNeighbor, topicsHash, version, ...rest }: Profile): string {
+  const json = JSON.stringify({ version, ...rest });
+  if (hasOldNeighbor === undefined && topicsHash === undefined) return json;
+  const hidden = [hasOldNeighbor ? 1 : 0, ...(topicsHash === undefined ? [] : [topicsHash])];
+  return `{"version":${JSON.stringify(hidden)},${json.slice(1)}`;
 }
 
 /** Without a signature, except for a claim, whose record contains it. */

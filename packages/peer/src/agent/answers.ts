@@ -1,10 +1,12 @@
 /**
  * Answers to queries, and receipts of large messages. A peer sends them straight to the author:
- * over the existing connection if the author is a neighbor, and otherwise over a new one.
+ * over the existing connection if the author is a neighbor, and otherwise over a new one, which
+ * all answers to that author share until it has opened.
  */
 import { addressOf, type NodeId } from '@hearsay/common/address';
 import type { Answer, AskResult, NamedMember } from '@hearsay/common/api';
 import { isTimeout, OneShotRequest } from '@hearsay/common/node/one-shot-request';
+import type { Timer } from '@hearsay/common/node/timers';
 import { type AnswerPart, encodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { AgentContext } from './agent-context.js';
@@ -24,16 +26,31 @@ interface CollectOptions {
   onEnd(collected: Omit<AskResult, 'dead'>): void;
 }
 
-/** The answers to one broadcast of this peer. */
+/** The answers to one message of this peer. A burst of messages opens tens of thousands. */
 interface Collection {
-  receive(address: NodeId, body: AnswerPart['body']): void;
-  stopWaitingFor(address: NodeId): void;
-  end(): void;
+  readonly id: MessageId;
+  readonly options: CollectOptions;
+  readonly startMs: number;
+  readonly timer: Timer;
+  readonly answers: Answer[];
+  /** The number of expected members that have neither answered nor ended. */
+  awaitedCount: number;
+  /** The members that have answered, or that have ended without an answer. */
+  states?: Map<NodeId, 'answered' | 'ended'>;
+  beginnings?: Map<NodeId, string>;
+}
+
+/** The answers that wait for the connection to one author. */
+interface Parcel {
+  readonly ids: MessageId[];
+  text: string;
 }
 
 export class Answers {
   private readonly collections = new Map<MessageId, Collection>();
-  private sendingCount = 0;
+  /** Collections that were given the same array of expected members share one set. */
+  private readonly addresses = new WeakMap<readonly NamedMember[], Set<NodeId>>();
+  private readonly parcels = new Map<NodeId, Parcel>();
 
   constructor(
     private readonly context: AgentContext,
@@ -42,80 +59,122 @@ export class Answers {
     context.listeners.add((change) => {
       // A member that is dead or has left will not answer.
       if (change.event !== 'dead' && change.event !== 'left') return;
-      for (const one of [...this.collections.values()]) one.stopWaitingFor(change.member.address);
+      const { address } = change.member;
+      for (const one of [...this.collections.values()]) this.stopWaiting(one, address, 'ended');
     });
   }
 
-  /** Collects the answers to a broadcast of this peer, until all expected ones have arrived. */
-  collect(envelope: Envelope, { expected, timeoutMs, onAnswer, onEnd }: CollectOptions): void {
-    const { runtime, timers, limits } = this.context.peer;
-    const id = messageIdOf(envelope.id);
-    const startMs = runtime.monotonicMs();
-    const awaited = new Set(expected.map(({ address }) => address));
-    const beginnings = new Map<NodeId, string>();
-    const answers = new Map<NodeId, Answer>();
-    const end = () => {
-      if (!this.collections.delete(id)) return;
-      timer.clear();
-      const silent = expected.filter(({ address }) => !answers.has(address));
-      const ms = Math.round(runtime.monotonicMs() - startMs);
-      onEnd({ answers: [...answers.values()], silent, ms });
+  /** Collects the answers to a message of this peer, until all expected ones have arrived. */
+  collect(envelope: Pick<Envelope, 'id'>, options: CollectOptions): void {
+    const { runtime, timers } = this.context.peer;
+    const { expected, timeoutMs } = options;
+    if (!this.addresses.has(expected))
+      this.addresses.set(expected, new Set(expected.map(({ address }) => address)));
+    const collection: Collection = {
+      id: messageIdOf(envelope.id),
+      options,
+      startMs: runtime.monotonicMs(),
+      timer: timers.create(() => this.end(collection)),
+      answers: [],
+      awaitedCount: expected.length,
     };
-    const stopWaitingFor = (address: NodeId) => {
-      if (awaited.delete(address) && awaited.size === 0) end();
-    };
-    const receive: Collection['receive'] = (address, body) => {
-      const member = this.members.entries.get(address);
-      if (member === undefined || answers.has(address)) return;
-      const text = (beginnings.get(address) ?? '') + body.text;
-      beginnings.set(address, text);
-      if (body.more === true && text.length <= limits.answerBytesMax) return;
-      beginnings.delete(address);
-      const ms = Math.round(10 * (runtime.monotonicMs() - startMs)) / 10;
-      const answer = { ...nameOf(member), ...this.bounded({ ...body, text }), ms };
-      answers.set(address, answer);
-      onAnswer(answer);
-      stopWaitingFor(address);
-    };
-    const timer = timers.create(end);
-    timer.after(timeoutMs);
-    this.collections.set(id, { receive, stopWaitingFor, end });
-    if (awaited.size === 0) end();
+    collection.timer.set(collection.startMs + timeoutMs);
+    this.collections.set(collection.id, collection);
+    if (expected.length === 0) this.end(collection);
   }
 
   /** Late answers, second answers and those of unknown peers are ignored. */
   receive({ id, from, body }: AnswerPart): void {
-    this.collections.get(id)?.receive(from, body);
+    for (let index = 0; index < (body.count ?? 1); index += 1) {
+      const collection = this.collections.get(index === 0 ? id : idAfter(id, index));
+      if (collection !== undefined) this.add(collection, from, body);
+    }
   }
 
   endAll(): void {
-    for (const collection of [...this.collections.values()]) collection.end();
+    for (const collection of [...this.collections.values()]) this.end(collection);
+  }
+
+  private add(collection: Collection, address: NodeId, body: AnswerPart['body']): void {
+    const { runtime, limits } = this.context.peer;
+    const member = this.members.entries.get(address);
+    if (member === undefined || collection.states?.get(address) === 'answered') return;
+    const text = (collection.beginnings?.get(address) ?? '') + body.text;
+    if (body.more === true && text.length <= limits.answerBytesMax) {
+      collection.beginnings ??= new Map();
+      collection.beginnings.set(address, text);
+      return;
+    }
+    collection.beginnings?.delete(address);
+    const ms = Math.round(10 * (runtime.monotonicMs() - collection.startMs)) / 10;
+    const answer = { ...nameOf(member), ...this.bounded({ ...body, text }), ms };
+    collection.answers.push(answer);
+    collection.options.onAnswer(answer);
+    this.stopWaiting(collection, address, 'answered');
+  }
+
+  private stopWaiting(collection: Collection, address: NodeId, state: 'answered' | 'ended'): void {
+    collection.states ??= new Map();
+    const isFirst = !collection.states.has(address);
+    if (isFirst || state === 'answered') collection.states.set(address, state);
+    if (!isFirst || !this.addresses.get(collection.options.expected)?.has(address)) return;
+    collection.awaitedCount -= 1;
+    if (collection.awaitedCount === 0) this.end(collection);
+  }
+
+  private end({ id, options, startMs, timer, answers, states }: Collection): void {
+    if (!this.collections.delete(id)) return;
+    timer.clear();
+    const silent = options.expected.filter(({ address }) => states?.get(address) !== 'answered');
+    const ms = Math.round(this.context.peer.runtime.monotonicMs() - startMs);
+    options.onEnd({ answers, silent, ms });
   }
 
   // Sending
 
-  send({ id: hash, author }: Envelope, reply: Reply): void {
-    const { selfId: from } = this.context.peer;
+  /** @param count makes this the receipt of that many consecutive messages of a stream. */
+  send({ id: hash, author }: Pick<Envelope, 'id' | 'author'>, reply: Reply, count = 1): void {
+    const { selfId: from, limits } = this.context.peer;
     const head = { kind: 'answer', id: messageIdOf(hash), from } as const;
-    if (author === from) return this.receive({ ...head, body: reply });
-    const lines = this.linesOf(head, this.bounded(reply)).join('\n');
-    const neighbor = [...this.context.partners].find(({ id }) => id === author);
-    if (neighbor?.send(lines) !== true) this.dial(head.id, author, lines, 1);
+    const { receiptMessagesMax: countMax } = limits;
+    for (let done = 0; done < count; done += countMax) {
+      const id = done === 0 ? head.id : idAfter(head.id, done);
+      const rest = count > 1 && { count: Math.min(count - done, countMax) };
+      const part = { ...head, id, body: { ...this.bounded(reply), ...rest } };
+      if (author === from) this.receive(part);
+      else this.sendTo(author, id, this.linesOf(part).join('\n'));
+    }
+  }
+
+  private sendTo(peer: NodeId, id: MessageId, lines: string): void {
+    const { partners, parts, peer: own } = this.context;
+    const neighbor = parts.neighbors.get(peer);
+    if (neighbor !== undefined && partners.has(neighbor) && neighbor.send(lines)) return;
+    const parcel = this.parcels.get(peer);
+    if (parcel === undefined && this.parcels.size < own.limits.answerLinksMax) {
+      this.dial(peer, { ids: [id], text: lines }, 1);
+    } else if (parcel !== undefined && parcel.text.length < own.limits.linkQueueBytesMax) {
+      parcel.ids.push(id);
+      parcel.text += `\n${lines}`;
+    } else own.log.write({ event: 'answer-failed', id, reason: 'too many answers at once', peer });
   }
 
   private bounded({ text, error }: Reply): Reply {
     const { answerBytesMax } = this.context.peer.limits;
-    const bytes = Buffer.from(text);
-    const isCut = bytes.length > answerBytesMax;
+    const isCut = Buffer.byteLength(text) > answerBytesMax;
     const problem = error ?? (isCut ? `cut off after ${answerBytesMax} bytes` : undefined);
-    const kept = isCut ? bytes.toString('utf8', 0, answerBytesMax).replace(/\ufffd$/, '') : text;
+    const kept = isCut
+      ? Buffer.from(text)
+          .toString('utf8', 0, answerBytesMax)
+          .replace(/\ufffd$/, '')
+      : text;
     if (problem === undefined) return { text: kept };
     const line = problem.slice(0, errorCharactersMax).replace(/[\p{C}\p{Zl}\p{Zp}]/gu, ' ');
     return { text: kept, error: line };
   }
 
   /** Splits a reply into parts that each fit into a message. */
-  private linesOf(head: Omit<AnswerPart, 'body'>, reply: Reply): string[] {
+  private linesOf({ body: reply, ...head }: AnswerPart): string[] {
     const whole = encodeAgentMessage({ ...head, body: reply });
     if (Buffer.byteLength(whole) <= this.context.peer.limits.messageBytesMax) return [whole];
     // In JSON a character takes up to six bytes.
@@ -124,23 +183,30 @@ export class Answers {
     return bodies.map((body) => encodeAgentMessage({ ...head, body }));
   }
 
-  private dial(id: MessageId, peer: NodeId, text: string, attempt: number): void {
+  private dial(peer: NodeId, parcel: Parcel, attempt: number): void {
     const { limits, log } = this.context.peer;
-    const fail = (reason: string) => log.write({ event: 'answer-failed', id, reason, peer });
-    if (this.sendingCount >= limits.answerLinksMax) return fail('too many answers at once');
-    this.sendingCount += 1;
+    this.parcels.set(peer, parcel);
     const request = {
       to: addressOf(peer),
-      text,
+      // The text is read when the connection opens.
+      get text() {
+        return parcel.text;
+      },
       isLineFramed: true,
       answerTimeoutMs: limits.dialMs,
     };
     new OneShotRequest(this.context.peer, request, (outcome) => {
-      this.sendingCount -= 1;
+      this.parcels.delete(peer);
       if (outcome.kind !== 'failed') return;
-      if (!isTimeout(outcome)) fail(outcome.reason);
-      else if (attempt < attemptsMax) this.dial(id, peer, text, attempt + 1);
-      else fail('timed-out');
+      if (isTimeout(outcome) && attempt < attemptsMax) return this.dial(peer, parcel, attempt + 1);
+      const reason = isTimeout(outcome) ? 'timed-out' : outcome.reason;
+      for (const id of parcel.ids) log.write({ event: 'answer-failed', id, reason, peer });
     });
   }
+}
+
+/** The last ten hex digits of the ID of a stream's message are its number. */
+function idAfter(id: MessageId, distance: number): MessageId {
+  const number = Number.parseInt(id.slice(6), 16) + distance;
+  return id.slice(0, 6) + number.toString(16).padStart(10, '0');
 }

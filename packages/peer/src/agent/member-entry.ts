@@ -1,7 +1,7 @@
 /** One row of the member list, and how users see it. */
 import type { MemberInfo, NamedMember } from '@hearsay/common/api';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { MemberClaim, MemberStatus } from '@hearsay/common/protocol/agent-message';
+import type { MemberClaim, MemberStatus, Profile } from '@hearsay/common/protocol/agent-message';
 import type { MemberEventName } from './types.js';
 
 export interface MemberEntry {
@@ -38,13 +38,19 @@ export function namesakesOf(entry: MemberEntry, all: Iterable<MemberEntry>): Mem
   return [...all].filter((one) => one !== entry && isNamesake(one));
 }
 
+/** Users are not told when a member gains or loses an old neighbor. */
+export function isSameProfile(before: Profile, after: Profile): boolean {
+  const textOf = ({ hasOldNeighbor: _, ...shown }: Profile) => JSON.stringify(shown);
+  return textOf(before) === textOf(after);
+}
+
 /** The event that users get for a change of the status or the profile, if any. */
 export function changeOf(
   before: MemberStatus,
   after: MemberStatus,
-  isSameProfile: boolean,
+  isSame: boolean,
 ): MemberEventName | undefined {
   if (!isLive(before)) return isLive(after) ? 'join' : undefined;
   if (after !== before) return after === 'alive' ? 'update' : after;
-  return isSameProfile ? undefined : 'update';
+  return isSame ? undefined : 'update';
 }

@@ -22,7 +22,14 @@ import {
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { AgentContext } from './agent-context.js';
-import { changeOf, isLive, type MemberEntry, memberOf, namesakesOf } from './member-entry.js';
+import {
+  changeOf,
+  isLive,
+  isSameProfile,
+  type MemberEntry,
+  memberOf,
+  namesakesOf,
+} from './member-entry.js';
 import { OwnRecord } from './own-record.js';
 import type { MemberEventName } from './types.js';
 
@@ -79,6 +86,14 @@ export class MemberList {
     this.revision += 1;
     if (this.isActive) this.own.announce();
     else this.activate();
+  }
+
+  /** This does not activate the list. */
+  setHasOldNeighbor(hasOldNeighbor: boolean): void {
+    if (hasOldNeighbor === (this.profile.hasOldNeighbor === true)) return;
+    const profile = { ...this.profile, hasOldNeighbor: hasOldNeighbor || undefined };
+    if (this.isActive) this.setProfile(profile);
+    else this.own.claim = { ...this.own.claim, profile };
   }
 
   activate(): void {
@@ -173,7 +188,7 @@ export class MemberList {
     this.context.sendToPartners(encodeAgentMessage(claim), (neighbor) => neighbor === from);
     const entry = this.entries.get(claim.address) ?? this.add(claim);
     const [before, after] = [entry.claim.profile, claim.profile];
-    const isSame = JSON.stringify(before) === JSON.stringify(after);
+    const isSame = isSameProfile(before, after);
     // Another process has taken over the address.
     if (before.run !== after.run && before.name !== after.name)
       this.setStatus(entry, 'dead', true, from?.id);

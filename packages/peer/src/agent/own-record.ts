@@ -5,6 +5,7 @@
 import type { Timer } from '@hearsay/common/node/timers';
 import {
   encodeAgentMessage,
+  encodeProfile,
   type MemberClaim,
   type Profile,
 } from '@hearsay/common/protocol/agent-message';
@@ -48,7 +49,7 @@ export class OwnRecord {
     // The clock was set back. Other members refuse its earlier time, so that need not be beaten.
     if (this.isFromFuture(this.knownIncarnation)) this.knownIncarnation = 0;
     const incarnation = Math.max(this.knownIncarnation + 1, Math.floor(runtime.wallMs()));
-    const json = JSON.stringify({ ...this.claim.profile, run: this.run });
+    const json = encodeProfile({ ...this.claim.profile, run: this.run });
     const record = this.context.signed(`${selfId}:${incarnation}:${json}`);
     this.knownIncarnation = incarnation;
     this.claim = { ...this.claim, incarnation, record };

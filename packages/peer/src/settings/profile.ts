@@ -140,7 +140,7 @@ export function profileProblem(profile: Profile): string | undefined {
   ];
   const problem = problems.find((one) => one !== undefined);
   if (problem !== undefined) return problem;
-  const bytes = Buffer.byteLength(JSON.stringify(profile));
+  const bytes = Buffer.byteLength(JSON.stringify({ ...profile, hasOldNeighbor: undefined }));
   return bytes > LIMITS.profileBytesMax ? tooLarge(`they would have ${bytes} bytes`) : undefined;
 }
 

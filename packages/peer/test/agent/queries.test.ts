@@ -178,7 +178,14 @@ describe('limits of queries', () => {
     const query = (n: number) => cluster.broadcast('Query', 8, n, { text: 'q', tags: {}, ms: 900 });
     flooder.sendLine(Array.from({ length: 10 }, (_, n) => query(n)).join('\n'));
     expect(recordsOf(cluster.wait(100).peerAt(1), 'message-refused')).toHaveLength(4);
-    expect(victim.accepted).toHaveLength(4);
+    // The six answers to one author share a connection.
+    expect(victim.accepted).toHaveLength(1);
+    const authors = [11, 12, 13, 14, 15];
+    const others = authors.map((port) => cluster.simulator.listen(addressAt(port)));
+    const body = { text: 'q', tags: {}, ms: 900 };
+    flooder.sendLine(authors.map((port) => cluster.broadcast('Query', port, 1, body)).join('\n'));
+    cluster.wait(100);
+    expect(others.map(({ accepted }) => accepted.length)).toEqual([1, 1, 1, 1, 0]);
   });
 
   test('a query of a peer that leaves ends with an error', () => {

@@ -35,3 +35,13 @@ test('the warnings about refused messages do not quote them', () => {
     expect(logged).not.toContain('private');
   }
 });
+
+test('a flood of gaps is logged as few records, whose counts add up', () => {
+  const filter = new OperatorEvents();
+  const gap = (author: string) => ({ event: 'gap', author, missed: 2, reason: 'expired' }) as const;
+  const records = Array.from({ length: 1_000 }, (_, index) => gap(index % 2 === 0 ? 'a' : 'b'));
+  const stopped = { event: 'stopped', reason: 'left' } as const;
+  const lines = [...records, stopped].flatMap((record) => filter.linesFor(record, 0));
+  const sums = ['a', 'b'].map((author) => ({ ...gap(author), missed: 980 }));
+  expect(lines).toEqual([...records.slice(0, 20), ...sums, stopped]);
+});

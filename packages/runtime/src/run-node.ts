@@ -120,8 +120,7 @@ class NodeRun {
     const log = this.openLog(ownAddress, listenAddress.port);
     const filter = this.options.logEvents === 'operator' ? new OperatorEvents() : undefined;
     const record = (one: LogRecord) => {
-      const logged = filter === undefined ? one : filter.select(one, performance.now());
-      if (logged !== undefined) log.record(logged);
+      for (const logged of filter?.linesFor(one, performance.now()) ?? [one]) log.record(logged);
       if (httpUrl !== undefined) monitor?.record(one);
       if (one.event === 'address-restored') this.hasLostAddress = false;
       if (one.event === 'address-lost' && !this.hasLostAddress) void this.moveWhenPossible();

@@ -5,8 +5,8 @@
 import { BoundedMap } from '../bounded-map.js';
 import { LIMITS } from '../limits.js';
 import type { ConnectRefusal, HandshakeFailure } from '../reasons.js';
-import { RateLimiter } from '../token-bucket.js';
-import { type EventName, type LogRecord, RECORDS } from './records.js';
+import { RateLimiter, TokenBucket } from '../token-bucket.js';
+import { type EventName, type LogRecord, RECORDS, type RecordOf } from './records.js';
 
 /**
  * - `limited`: once a minute for each reason.
@@ -48,6 +48,7 @@ const rules: Partial<Record<EventName, Rule>> = {
   'neighbor-lost': 'never',
   'seed-lost': 'never',
   'content-failed': 'never',
+  gap: 'never',
 };
 
 const routineReasons: readonly string[] = [
@@ -64,6 +65,21 @@ export class OperatorEvents {
   private readonly rates = new RateLimiter(1, 1 / 60, LIMITS.countedNeighborsMax);
   /** The last logged failure at each address, or `neighbor`. */
   private readonly outcomes = new BoundedMap<string, string>(LIMITS.namedPeersMax);
+  private readonly gapRate = new TokenBucket(20, 0.1);
+  private readonly gaps = new Map<string, RecordOf<'gap'>>();
+
+  /** Gaps beyond their limit are added up, and logged before a later record of any kind. */
+  linesFor(record: LogRecord, nowMs: number): LogRecord[] {
+    if (record.event === 'gap') {
+      const key = `${record.author} ${record.reason} ${record.atMost}`;
+      this.gaps.set(key, { ...record, missed: record.missed + (this.gaps.get(key)?.missed ?? 0) });
+    }
+    const isDue = this.gaps.size > 0 && (record.event === 'stopped' || this.gapRate.take(nowMs));
+    const sums: LogRecord[] = isDue ? [...this.gaps.values()] : [];
+    if (isDue) this.gaps.clear();
+    const selected = this.select(record, nowMs);
+    return selected === undefined ? sums : [...sums, selected];
+  }
 
   /** @returns the record as it is logged, or undefined if it is not. */
   select(record: LogRecord, nowMs: number): LogRecord | undefined {

@@ -113,7 +113,7 @@ export class ControlClient {
 
   async publish(
     content: string | Uint8Array,
-    { topic, timeoutMs, onProgress }: PublishOptions = {},
+    { topic, timeoutMs, receipts, onProgress }: PublishOptions & Params<'publish'> = {},
   ): Promise<PublishResult> {
     const bytes = Buffer.byteLength(content);
     if (bytes > LIMITS.contentBytesMax) throw tooLargeError(`${bytes} bytes are too many`);
@@ -122,7 +122,7 @@ export class ControlClient {
       isText && content.length <= textCharactersMax
         ? { text: content }
         : { base64: base64Of(isText ? Buffer.from(content) : content) };
-    return this.request('publish', { ...body, topic, timeoutMs }, onProgress);
+    return this.request('publish', { ...body, topic, timeoutMs, receipts }, onProgress);
   }
 
   ask(text: string, { tags, timeoutMs, onAnswer }: QueryOptions = {}): Promise<AskResult> {
@@ -141,6 +141,8 @@ export class ControlClient {
   /** Resolves when the peer reports its events. They come until the connection ends. */
   monitor(listener: (event: AgentEvent) => void): Promise<{ topics: readonly string[] }> {
     this.listeners.add(listener);
+    // An older peer refuses this request, and has no gaps to report.
+    this.request('monitor', { gaps: true }).catch(() => {});
     return this.request('monitor', {});
   }
 

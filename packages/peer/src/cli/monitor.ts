@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { repeatable } from '@hearsay/common/options/builders';
 import { asList } from '@hearsay/common/options/parsers';
 import { printable } from '@hearsay/runtime/cli/printable';
-import { eventToJson, type JsonEvent } from '../control/protocol.js';
+import { eventToJson, gapText, type JsonEvent } from '../control/protocol.js';
 import { parseTopicName } from '../settings/profile.js';
 import { bytesText } from '../sizes.js';
 import { controlCommand, exitCodes, tagTexts } from './control-command.js';
@@ -15,14 +15,14 @@ const shownCharactersMax = 200;
 export const monitor = controlCommand(
   {
     name: 'hearsay monitor',
-    summary: 'Prints the messages, queries and member changes that a peer sees, until Ctrl-C.',
+    summary: 'Prints the messages, gaps, queries and member changes of a peer, until Ctrl-C.',
     examples: {
       'hearsay monitor': 'all events',
       'hearsay monitor --topic builds --json': 'the messages of one topic, for a program',
     },
     options: {
       wanted: repeatable('--topic TOPIC', asList(parseTopicName), {
-        help: 'only messages on this topic, to which the peer subscribes',
+        help: 'only messages and gaps on this topic, to which the peer subscribes',
       }),
     },
   },
@@ -31,7 +31,9 @@ export const monitor = controlCommand(
     let isPaused = false;
     const { topics } = await client.monitor((event) => {
       const isWanted = (topic: string) =>
-        event.event === 'message' && event.message.topic === topic;
+        event.event === 'gap'
+          ? !event.gap.exact || Object.hasOwn(event.gap.topics, topic)
+          : event.event === 'message' && event.message.topic === topic;
       if (wanted.length > 0 && !wanted.some(isWanted)) return;
       const time = new Date().toISOString();
       const shown = eventToJson(event);
@@ -57,7 +59,7 @@ export const monitor = controlCommand(
 
 function describe(event: JsonEvent): string {
   if (event.event === 'query') return `from ${event.query.author}: ${event.query.text}`;
-  if (event.event === 'gap') return `from ${event.gap.author}: ${event.gap.missed} missed`;
+  if (event.event === 'gap') return `of ${gapText(event.gap)}`;
   if (event.event !== 'message') {
     const { name, address, tags } = event.member;
     return [...new Set([name, address]), ...tagTexts(tags)].join(' ');

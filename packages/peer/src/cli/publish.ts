@@ -4,7 +4,7 @@ import { createReadStream } from 'node:fs';
 import type { PublishProgress, PublishResult } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import { formatSeconds } from '@hearsay/common/number-format';
-import { file, option, unset } from '@hearsay/common/options/builders';
+import { choice, file, option, unset } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
 import { parseTopicName } from '../settings/profile.js';
 import { bytesText } from '../sizes.js';
@@ -15,7 +15,7 @@ export const publish = controlCommand(
   {
     name: 'hearsay publish',
     summary: 'Sends a message of up to 16 MB through a running peer.',
-    incomplete: 'no other peer gets it, or a recipient lacks a large message',
+    incomplete: 'no other peer gets it, or a recipient has not confirmed it',
     acts: true,
     examples: {
       'hearsay publish "hello"': 'a line to all peers',
@@ -28,13 +28,14 @@ export const publish = controlCommand(
         isNeverGuessed: true,
       }),
       path: file('--file FILE', unset('none'), { help: 'file whose bytes are the message' }),
-      timeoutMs: waitOption(
-        LIMITS.deliveryMs,
-        'longest wait for the recipients of a large message',
-      ),
+      wait: choice('--receipts on|off', unset('on if large'), ['on', 'off'], {
+        help: 'wait until the recipients confirm the message',
+        isNeverGuessed: true,
+      }),
+      timeoutMs: waitOption(LIMITS.deliveryMs, 'longest wait for receipts'),
     },
   },
-  async ({ topic, path, timeoutMs, json }, { cli, connect, tell }) => {
+  async ({ topic, path, wait, timeoutMs, json }, { cli, connect, tell }) => {
     const [text] = cli.args;
     if ((text === undefined) === (path === undefined)) {
       const remedy = 'give one message: a text in quotes, --file FILE, or - for standard input';
@@ -50,7 +51,8 @@ export const publish = controlCommand(
       process.exit(130);
     });
     const startMs = performance.now();
-    const result = await client.publish(content, { topic, timeoutMs, onProgress });
+    const receipts = wait && wait === 'on';
+    const result = await client.publish(content, { topic, timeoutMs, receipts, onProgress });
     const problems = problemsOf(result, topic);
     if (json) cli.printJson(result);
     else if (result.sentTo > 0 && result.recipients !== 0) {

@@ -86,11 +86,11 @@ export class ControlServer {
       case 'members':
         return agent.refreshMembers((members) => done(success(members)));
       case 'publish': {
-        const { text, base64 = '', ...options } = params;
+        const { text, base64 = '', receipts = 'large' as const, ...options } = params;
         const content = text ?? Buffer.from(base64, 'base64');
         // Node skips what is not Base64, which would publish other bytes in silence.
         if (typeof content === 'string' || content.toString('base64') === base64) {
-          return agent.publish(content, { ...options, onProgress: update }, done);
+          return agent.publish(content, { ...options, receipts, onProgress: update }, done);
         }
         const message = '"base64" is invalid: use standard Base64 with padding, in one line';
         return done(failure({ code: 'INVALID_REQUEST', message }));
@@ -103,6 +103,7 @@ export class ControlServer {
         return done(agent.forget(params.address as string));
       case 'monitor':
         done(success({ topics: agent.topics }));
+        session.wantsGaps ||= params.gaps === true;
         return this.addMonitor(session);
       case 'leave':
         done(success({}));
@@ -117,7 +118,9 @@ export class ControlServer {
     this.stopListening = this.peer.agent.listen((event) => {
       // All monitors share the bytes of a line.
       const line = encodeLine(eventToJson(event));
-      for (const monitor of this.monitors) monitor.send(line);
+      for (const monitor of this.monitors) {
+        if (event.event !== 'gap' || monitor.wantsGaps) monitor.send(line);
+      }
     });
     this.peer.agent.watchMembers();
   }
@@ -125,6 +128,7 @@ export class ControlServer {
 
 /** Reads the requests of one client, and queues the lines that it has not read yet. */
 class ControlSession implements ControlListener {
+  wantsGaps = false;
   private readonly splitter = splitterOfSingleLines((line) => {
     if (!this.isClosed) this.readLine(line);
   });

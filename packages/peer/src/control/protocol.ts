@@ -3,9 +3,10 @@
  * of the agent. docs/reference/protocol-extensions.md describes it.
  */
 import { isUtf8 } from 'node:buffer';
-import type { Message, Tags } from '@hearsay/common/api';
+import type { Gap, Message, Tags } from '@hearsay/common/api';
 import { quote } from '@hearsay/common/control-characters';
 import { type Fields, isObject } from '@hearsay/common/json';
+import { pluralize } from '@hearsay/common/pluralize';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { AgentError, AgentEvent } from '../agent/types.js';
 
@@ -42,14 +43,17 @@ export interface Greeting {
   readonly error?: ControlFailure;
 }
 
+const withContent = { text: 'string', base64: 'string', timeoutMs: 'number' } as const;
+
 /** The parameters of each method, with their JSON types. The agent checks their values. */
 const parameters = {
   ping: {},
   members: {},
-  publish: { text: 'string', base64: 'string', topic: 'string', timeoutMs: 'number' },
+  publish: { ...withContent, topic: 'string', receipts: 'boolean' },
   ask: { text: 'string', tags: 'object', timeoutMs: 'number' },
   setTags: { tags: 'object' },
-  monitor: {},
+  // Older clients fail at an event that they do not know, so a client must ask for gaps.
+  monitor: { gaps: 'boolean' },
   leave: {},
   forget: { address: 'string' },
 } as const;
@@ -64,7 +68,8 @@ const required: Partial<Record<Method, readonly string[]>> = {
 
 export type Method = keyof typeof parameters;
 
-type ValueOf<Type> = Type extends 'string' ? string : Type extends 'number' ? number : Tags;
+type JsonTypes = { string: string; number: number; boolean: boolean; object: Tags };
+type ValueOf<Type> = JsonTypes[Type & keyof JsonTypes];
 
 export type Params<M extends Method> = {
   [Name in keyof (typeof parameters)[M]]?: ValueOf<(typeof parameters)[M][Name]> | undefined;
@@ -137,6 +142,10 @@ export function eventFromJson(event: JsonEvent): AgentEvent {
   if (bytes === undefined) return { event: 'message', message: { ...rest, text } };
   const data = base64 === undefined ? Buffer.from(text) : Buffer.from(base64, 'base64');
   return { event: 'message', message: { ...rest, text: data.toString(), data } };
+}
+
+export function gapText({ author, missed, exact, reason }: Gap): string {
+  return `${exact ? '' : 'up to '}${pluralize(missed, 'message')} from ${author} (${reason})`;
 }
 
 export function base64Of({ buffer, byteOffset, length }: Uint8Array): string {

@@ -65,7 +65,7 @@ export class Handlers {
     this.queues = handlers.map((handler) => ({ handler, jobs: [], bytes: 0, unlogged: 0 }));
     agent.listen((event) => this.handle(event));
     agent.respond((query, reply) => this.answer(query, reply));
-    if (handlers.some(({ event }) => event !== 'message' && event !== 'query')) {
+    if (handlers.some(({ event }) => !['message', 'query', 'gap'].includes(event))) {
       agent.watchMembers();
     }
   }
@@ -288,6 +288,7 @@ function variablesOf(prefix: string, fields: object): [string, string][] {
       const nameOf = (tag: string) => `${prefix}_TAG_${tag.replace(/\W/g, '_').toUpperCase()}`;
       return Object.entries(value as Tags).map(([tag, text]) => [nameOf(tag), text]);
     }
+    if (key === 'topics') return [[`${prefix}_TOPICS`, JSON.stringify(value)]];
     const name = `${prefix}_${key.replace(/[A-Z]/g, '_$&').toUpperCase()}`;
     if (typeof value === 'object') return variablesOf(name, value);
     // A value that does not fit is left out, since half a text would be worse than none.

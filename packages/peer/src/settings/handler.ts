@@ -3,7 +3,7 @@ import { failure, type Result } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
 import { topicProblem, unless } from './profile.js';
 
-const events = ['message', 'query', 'join', 'update', 'suspect', 'dead', 'left'] as const;
+const events = ['message', 'query', 'join', 'update', 'suspect', 'dead', 'left', 'gap'] as const;
 
 /** What serf calls `member-failed` and `member-leave`, and its `user` events. */
 const otherNames = new Map([

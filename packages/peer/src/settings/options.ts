@@ -86,7 +86,7 @@ export const peerOptions = {
   on: repeatable('--on EVENT=COMMAND', parseHandler, {
     help:
       'shell command to run on message, message:TOPIC, query, query:WORD, join, update, suspect, ' +
-      'dead or left; it gets the event as JSON on standard input and in HEARSAY_ variables',
+      'dead, left or gap; it gets the event as JSON on standard input and in HEARSAY_ variables',
   }),
   handlerTimeoutMs: time('--handler-timeout TIME', '1m', ['10ms', '24h'], {
     help: 'time after which a handler is ended',

@@ -218,11 +218,13 @@ export interface PeerStats extends NodeStats {
   readonly messagesReceived: number;
   /** Counts the messages that were refused for their age, signature, rate or content. */
   readonly messagesRefused: number;
-  /** Counts the large messages that the peer gave up fetching. */
+  /** Counts the messages of all gaps, and the large messages that the peer gave up fetching. */
   readonly messagesMissed: number;
+  /** Counts the `gap` events. */
+  readonly gaps: number;
   /** Counts the liveness requests that a neighbor did not answer. */
   readonly strikes: number;
-  /** Counts the failed calls of the responder and the validators. */
+  /** Counts the failed calls of the responder, the validators and the handlers of topics. */
   readonly handlerFailures: number;
 }
 

@@ -39,19 +39,21 @@ export function orThrow<T>(result: Result<T, agent.AgentError>): T {
 }
 
 /** The control socket does not pass `waitsForTurn` on, so only an embedded peer waits. */
-export function readPublishOptions(given: PublishOptions, on: Environment): agent.PublishOptions {
+export function readPublishOptions(given: PublishOptions, defer: Environment['defer']) {
   // `texts.map(peer.publish, peer)` passes an index.
   if (typeof given === 'number') return { waitsForTurn: true };
-  checkNames(given, ['topic', 'timeout', 'onProgress']);
-  const { topic, timeout, onProgress } = given;
-  const report = deferred('onProgress', onProgress, on);
-  return { topic, timeoutMs: msOf(timeout), onProgress: report, waitsForTurn: true };
+  checkNames(given, ['topic', 'receipts', 'timeout', 'onProgress']);
+  const { topic, receipts, timeout, onProgress } = given;
+  if (receipts !== undefined && typeof receipts !== 'boolean')
+    throw invalidOption('receipts', receipts, 'Use true or false.');
+  const report = deferred('onProgress', onProgress, defer);
+  return { topic, receipts, timeoutMs: msOf(timeout), onProgress: report, waitsForTurn: true };
 }
 
-export function readAskOptions(given: AskOptions, on: Environment): agent.QueryOptions {
+export function readAskOptions(given: AskOptions, defer: Environment['defer']): agent.QueryOptions {
   checkNames(given, ['tags', 'timeout', 'onAnswer']);
   const { tags, timeout, onAnswer } = given;
-  return { tags, timeoutMs: msOf(timeout), onAnswer: deferred('onAnswer', onAnswer, on) };
+  return { tags, timeoutMs: msOf(timeout), onAnswer: deferred('onAnswer', onAnswer, defer) };
 }
 
 export function readReadyOptions(given: ReadyOptions) {
@@ -68,8 +70,12 @@ function msOf(timeout: Duration | undefined): number | undefined {
   return timeout === undefined ? undefined : readValue('timeout', timeout, timeouts, 'ms');
 }
 
-function deferred<T>(name: string, callback: ((value: T) => void) | undefined, on: Environment) {
+function deferred<T>(
+  name: string,
+  callback: ((value: T) => void) | undefined,
+  defer: Environment['defer'],
+) {
   if (callback === undefined) return undefined;
   if (typeof callback !== 'function') throw invalidOption(name, callback, 'Use a function.');
-  return (value: T) => on.defer(() => callback(value));
+  return (value: T) => defer(() => callback(value));
 }

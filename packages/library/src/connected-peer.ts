@@ -1,5 +1,6 @@
 /** The {@link api.ConnectedPeer} that `connectPeer` returns: a client of a control socket. */
 import { isObject } from '@hearsay/common/json';
+import { TokenBucket } from '@hearsay/common/token-bucket';
 import { publishRefusal, withoutRemoved } from '@hearsay/peer/agent/checks';
 import type { AgentEvent } from '@hearsay/peer/agent/types';
 import { connectControl } from '@hearsay/peer/cli/connect-control';
@@ -11,6 +12,7 @@ import { refuseOption } from './node-options.js';
 import { checkNames, invalidOption } from './option-reader.js';
 import { realEnvironment } from './real-environment.js';
 import type * as api from './types.js';
+import { gapWarning } from './warnings.js';
 
 const { defer } = realEnvironment;
 
@@ -22,6 +24,7 @@ export class PeerClient
   readonly address: string;
   readonly #client: ControlClient;
   readonly #ended: Promise<void>;
+  readonly #warnings = new TokenBucket(1, 1 / 60);
   #isMonitoring = false;
 
   static async connect(options: api.ConnectOptions): Promise<api.ConnectedPeer> {
@@ -46,14 +49,14 @@ export class PeerClient
   // The peer checks all calls. These methods check only what JSON could change or drop in silence.
 
   async publish(content: string | Uint8Array, given: api.PublishOptions = {}) {
-    const options = readPublishOptions(given, realEnvironment);
+    const options = readPublishOptions(given, defer);
     const refusal = publishRefusal(content, options);
     if (refusal !== undefined) throw errorOf(refusal.error);
     return settled(this.#client.publish(content, options));
   }
 
   async ask(text: string, given: api.AskOptions = {}): Promise<api.AskResult> {
-    const options = readAskOptions(given, realEnvironment);
+    const options = readAskOptions(given, defer);
     if (options.tags !== undefined) refuseOption(tagsProblem(options.tags));
     return settled(this.#client.ask(text, options));
   }
@@ -83,16 +86,18 @@ export class PeerClient
   }
 
   protected override listenerAdded(event: string): void {
-    if (this.#isMonitoring || !/^(message$|member-)/.test(event)) return;
+    if (this.#isMonitoring || !/^(message$|gap$|member-)/.test(event)) return;
     this.#isMonitoring = true;
     // Without its events the connection must not seem to work.
     this.#client.monitor((one) => defer(() => this.#emit(one))).catch(() => this.close());
   }
 
   #emit(event: AgentEvent): void {
-    if (this.closed || event.event === 'query' || event.event === 'gap') return;
+    if (this.closed || event.event === 'query') return;
     if (event.event === 'message') this.emit('message', event.message);
-    else this.emit(`member-${event.event}`, event.member);
+    else if (event.event !== 'gap') this.emit(`member-${event.event}`, event.member);
+    else if (!this.emit('gap', event.gap) && this.#warnings.take(performance.now()))
+      this.emit('warning', gapWarning(event.gap));
   }
 }
 

@@ -22,6 +22,7 @@ import { StartError } from '@hearsay/runtime/start-error';
 import type { Environment, RunningNode } from './environment.js';
 import { AbortError, ConfigError, ListenError } from './errors.js';
 import { optionTables, withOptionNames } from './flag-options.js';
+import { createInbox } from './inbox.js';
 import { ListenedEmitter } from './listened-emitter.js';
 import type { NodeEvents, PeerOptions } from './types.js';
 import { warningOf } from './warnings.js';
@@ -43,6 +44,7 @@ export abstract class EmbeddedNode<
 > extends ListenedEmitter<Events> {
   address = '';
   fingerprint: string | undefined;
+  protected readonly defer: Environment['defer'];
   readonly #environment: Environment;
   readonly #options: Options;
   readonly #role: NodeRole;
@@ -63,6 +65,7 @@ export abstract class EmbeddedNode<
   protected constructor(environment: Environment, options: Options, role: NodeRole) {
     super();
     this.#environment = environment;
+    this.defer = createInbox(environment);
     this.#options = options;
     this.#role = role;
   }
@@ -131,7 +134,7 @@ export abstract class EmbeddedNode<
       await this.close();
       throw this.#publicError(error);
     }
-    for (const event of this.#heldEvents ?? []) environment.defer(event);
+    for (const event of this.#heldEvents ?? []) this.defer(event);
     this.#heldEvents = undefined;
     return this;
   }
@@ -139,7 +142,7 @@ export abstract class EmbeddedNode<
   /** Schedules code of the program, unless the node is closing. */
   protected notify(event: () => void): void {
     if (this.closed) return;
-    if (this.#heldEvents === undefined) this.environment.defer(event);
+    if (this.#heldEvents === undefined) this.defer(event);
     else this.#heldEvents.push(event);
   }
 
@@ -154,7 +157,7 @@ export abstract class EmbeddedNode<
   protected warn(line: string): void {
     const { logger } = this.#options;
     const text = withOptionNames(line, optionTables[this.#role]);
-    if (logger !== undefined) this.environment.defer(() => logger.warn(text, {}));
+    if (logger !== undefined) this.defer(() => logger.warn(text, {}));
     this.notify(() => (this as EventEmitter).emit('warning', text));
   }
 
@@ -175,7 +178,7 @@ export abstract class EmbeddedNode<
     if (this.#log !== undefined) await this.environment.waitForDisk(this.#log.close());
     for (const file of this.#files) filesInUse.delete(file);
     await new Promise<void>((done) => {
-      this.environment.defer(() => {
+      this.defer(() => {
         done();
         this.onClosed?.();
         (this as EventEmitter).emit('close');
@@ -216,8 +219,7 @@ export abstract class EmbeddedNode<
   protected record(record: LogRecord): void {
     this.monitor.record(record);
     const filter = this.#filter;
-    const logged = filter ? filter.select(record, this.environment.monotonicMs()) : record;
-    if (logged !== undefined) {
+    for (const logged of filter?.linesFor(record, this.environment.monotonicMs()) ?? [record]) {
       this.#log?.record(logged);
       this.#tellLogger(logged);
     }
@@ -239,7 +241,7 @@ export abstract class EmbeddedNode<
     // The message list is printed for the user of a terminal, but would flood a program's log.
     const isShown = isForScreen(record) && !record.event.startsWith('ml-');
     const level = isShown || this.#filter !== undefined ? 'info' : 'debug';
-    this.environment.defer(() => logger[isWarning ? 'warn' : level]?.(line, { record }));
+    this.defer(() => logger[isWarning ? 'warn' : level]?.(line, { record }));
   }
 
   #publicError(error: unknown): unknown {

@@ -27,6 +27,7 @@ import { MessageQueue } from './message-queue.js';
 import { type EmbeddedPeerValues, readPeerOptions, readTopicLimits } from './node-options.js';
 import { invalidOption } from './option-reader.js';
 import type * as api from './types.js';
+import { gapWarning } from './warnings.js';
 
 /** The longest wait for the seeds to dial back. A classic seed never does. */
 const dialBackMs = 250;
@@ -34,6 +35,8 @@ const dialBackMs = 250;
 const acknowledgeMs = 2_000;
 /** `ready` may wait for hours, so it looks less often than the waits of the start. */
 const readyPollMs = 20;
+/** Above this many bytes of undelivered messages, the neighbors wait. Each counts as 1 kB more. */
+const backlogBytesMax = 8_000_000;
 
 const verdicts: readonly unknown[] = ['accept', 'ignore', 'reject'];
 
@@ -44,6 +47,11 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   readonly #pendingCalls = new Set<Done<never>>();
   readonly #isIdle = () => this.#pendingCalls.size === 0;
   readonly #validators = new Map<string, api.Validator>();
+  readonly #handlers = new Map<string, readonly api.TopicHandler[]>();
+  /** These subscriptions outlast their handlers. */
+  readonly #lastingTopics: Set<string>;
+  #backlogBytes = 0;
+  #isBusy = false;
   #removeResponder: (() => void) | undefined;
   #controlSocket: { close(): void } | undefined;
 
@@ -58,22 +66,28 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   private constructor(environment: Environment, options: api.PeerOptions) {
     super(environment, options, 'peer');
     this.#values = readPeerOptions(options, environment);
-    this.#queue = new MessageQueue(this.#values.queueSize);
+    this.#queue = new MessageQueue(this.#values.queueSize, this.defer, (gap) => {
+      this.record({ event: 'gap', author: gap.author, missed: gap.missed, reason: gap.reason });
+      this.#emitGap(gap);
+    });
+    this.#lastingTopics = new Set(this.#values.topics.map(([topic]) => topic));
   }
 
   // Calls
 
   async publish(content: string | Uint8Array, given: api.PublishOptions = {}) {
-    const options = readPublishOptions(given, this.environment);
+    const options = readPublishOptions(given, this.defer);
     if (this.closed) throw errorOf(closedError('publish()'));
-    return this.#call<api.PublishResult>(
-      (done) => this.node.agent.publish(content, options, done),
-      options.topic === undefined && options.onProgress === undefined,
+    const result = await this.#call<api.PublishResult>((done) =>
+      this.node.agent.publish(content, options, done),
     );
+    if (result.sentTo === 0 && this.mayWarn('alone'))
+      this.warn('this peer has published without a neighbor: await ready({ members: 2 }) first');
+    return result;
   }
 
   async ask(text: string, given: api.AskOptions = {}): Promise<api.AskResult> {
-    const options = readAskOptions(given, this.environment);
+    const options = readAskOptions(given, this.defer);
     return this.#call((done) => this.#openAgent.ask(text, options, done));
   }
 
@@ -89,11 +103,35 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     return orThrow(this.#openAgent.forget(address));
   }
 
-  subscribe(topic: string, limits: api.TopicOptions = {}): void {
-    orThrow(this.#openAgent.subscribe(topic, readTopicLimits(topic, limits)));
+  subscribe(topic: string, limits?: api.TopicOptions): void;
+  subscribe(topic: string, handler: api.TopicHandler, limits?: api.TopicOptions): () => void;
+  subscribe(topic: string, given: api.TopicHandler | api.TopicOptions = {}, limits?: object) {
+    const agent = this.#openAgent;
+    if (typeof given !== 'function') {
+      orThrow(agent.subscribe(topic, readTopicLimits(topic, given)));
+      return void this.#lastingTopics.add(topic);
+    }
+    if (limits !== undefined || !(this.#lastingTopics.has(topic) || this.#handlers.has(topic)))
+      orThrow(agent.subscribe(topic, readTopicLimits(topic, limits ?? {})));
+    const handler = async (message: api.TopicMessage) => {
+      try {
+        await given(message);
+      } catch (error) {
+        this.#failed(`a handler of ${topic} has failed`, error);
+      }
+    };
+    this.#handlers.set(topic, [...(this.#handlers.get(topic) ?? []), handler]);
+    return () => {
+      const others = this.#handlers.get(topic)?.filter((one) => one !== handler) ?? [];
+      if (others.length > 0) this.#handlers.set(topic, others);
+      else if (this.#handlers.delete(topic) && !this.#lastingTopics.has(topic))
+        this.unsubscribe(topic);
+    };
   }
 
   unsubscribe(topic: string): void {
+    this.#handlers.delete(topic);
+    this.#lastingTopics.delete(topic);
     if (!this.closed) this.node.agent.unsubscribe(topic);
   }
 
@@ -128,7 +166,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       await (environment.sleep?.(pauseMs) ?? environment.waitUntil(() => false, pauseMs));
     }
     // The events that have made the peer ready come first.
-    await new Promise<void>((done) => environment.defer(done));
+    await new Promise<void>(this.defer);
   }
 
   protected get monitor(): PeerMonitor {
@@ -144,29 +182,28 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     return this.node.agent;
   }
 
-  /**
-   * The promise settles after the callbacks that the call has deferred.
-   * @param isQuick whether a result that is known at once may skip that turn of the event loop.
-   */
-  #call<T>(start: (done: Done<T>) => void, isQuick = false): Promise<T> {
+  /** The promise settles after the callbacks that the call has deferred. */
+  #call<T>(start: (done: Done<T>) => void): Promise<T> {
     return new Promise((resolve, reject) => {
-      let state: 'starting' | 'pending' | 'done' = 'starting';
+      let isDone = false;
       const done: Done<T> = (result) => {
-        const settle = () => (result.ok ? resolve(result.value) : reject(errorOf(result.error)));
-        if (state === 'starting' && isQuick) settle();
-        else this.environment.defer(settle);
-        state = 'done';
+        this.defer(() => (result.ok ? resolve(result.value) : reject(errorOf(result.error))));
+        isDone = true;
         this.#pendingCalls.delete(done);
       };
       start(done);
-      if (state !== 'starting') return;
-      state = 'pending';
+      if (isDone) return;
       this.#pendingCalls.add(done);
       this.environment.passTimeUntil?.(this.#isIdle);
     });
   }
 
   // Responders and validators
+
+  #failed(what: string, error: unknown): void {
+    this.#monitor.add('handler-failed');
+    if (this.mayWarn(what)) this.warn(`${what}: ${shown(error)}`);
+  }
 
   respond(responder: api.Responder | undefined): void {
     checkFunction('responder', responder);
@@ -193,16 +230,18 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       if (typeof text === 'string') return { text };
       throw new Error(`the answer is ${shown(text)}, not a string: convert it with JSON.stringify`);
     } catch (error) {
-      this.#monitor.add('handler-failed');
-      if (this.mayWarn('responder')) this.warn(`the responder has failed: ${shown(error)}`);
+      this.#failed('the responder has failed', error);
       return { text: '', error: shown(error) };
     }
   }
 
   validate(topic: string, validator: api.Validator | undefined): void {
     checkFunction('validator', validator);
+    // A verdict is due within seconds, so it must not wait in the inbox behind a slow listener.
     const check = (message: api.TopicMessage, decide: (verdict: api.Verdict) => void) =>
-      this.notify(() => this.#check(validator as api.Validator, message, decide));
+      this.environment.defer(
+        () => this.closed || this.#check(validator as api.Validator, message, decide),
+      );
     orThrow(this.#openAgent.validate(topic, validator && check));
     if (validator === undefined) this.#validators.delete(topic);
     else this.#validators.set(topic, validator);
@@ -219,9 +258,8 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       if (verdicts.includes(value)) verdict = value;
       else throw new Error(`it returned ${shown(value)}, not 'accept', 'ignore' or 'reject'`);
     } catch (error) {
-      this.#monitor.add('handler-failed');
       const line = `the validator of ${message.topic} has failed, so the message is ignored`;
-      if (this.mayWarn(`validator ${message.topic}`)) this.warn(`${line}: ${shown(error)}`);
+      this.#failed(line, error);
     }
     if (!this.closed) decide(verdict);
   }
@@ -242,12 +280,16 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
 
   #handleEvent(event: AgentEvent): void {
     if ('member' in event) this.notify(() => this.emit(`member-${event.event}`, event.member));
+    if (event.event === 'gap') this.notify(() => this.#emitGap(event.gap));
     // Repair can also bring what this address has published before a restart.
     if (event.event !== 'message' || event.message.author === this.address) return;
     const { message } = event;
     const { topic = '' } = message;
     const wasValidated = this.#validators.has(topic);
+    const bytes = 1_000 + (message.data ?? message.text).length;
+    if (!this.closed) this.#addBacklog(bytes);
     this.notify(() => {
+      this.#addBacklog(-bytes);
       const validator = this.#validators.get(topic);
       if (wasValidated || validator === undefined) return this.#deliver(message);
       // The message has arrived during the start, before the program could call `validate`.
@@ -257,10 +299,24 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     });
   }
 
+  #addBacklog(bytes: number): void {
+    this.#backlogBytes += bytes;
+    const isBusy = this.#backlogBytes > (this.#isBusy ? backlogBytesMax / 2 : backlogBytesMax);
+    if (isBusy !== this.#isBusy) this.node.agent.setBusy(isBusy);
+    this.#isBusy = isBusy;
+  }
+
   #deliver(message: api.Message): void {
+    const handlers = this.#handlers.get(message.topic ?? '');
     // A program that only listens for events needs no queue.
-    if (this.#queue.hasReaders || this.listenerCount('message') === 0) this.#queue.push(message);
+    const isTaken = handlers !== undefined || this.listenerCount('message') > 0;
+    if (this.#queue.hasReaders || !isTaken) this.#queue.push(message);
+    for (const handler of handlers ?? []) handler(message as api.TopicMessage);
     this.emit('message', message);
+  }
+
+  #emitGap(gap: api.Gap): void {
+    if (!this.emit('gap', gap) && this.mayWarn('gap')) this.warn(gapWarning(gap));
   }
 
   protected handleRecord(record: LogRecord): void {

@@ -1,5 +1,6 @@
 /** The messages that wait for `for await`. If the queue is full, the oldest is dropped. */
-import type { Message } from '@hearsay/common/api';
+import type { Gap, Message } from '@hearsay/common/api';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import { LIMITS } from '@hearsay/common/limits';
 
 export class MessageQueue {
@@ -12,8 +13,14 @@ export class MessageQueue {
   private readonly waitingReaders: (() => void)[] = [];
   private readonly readers = new Set<object>();
   private hasEnded = false;
+  /** The dropped messages that no gap has reported yet, by author and topic. */
+  private readonly losses = new BoundedMap<string, Map<string, number>>(LIMITS.countedMakersMax);
 
-  constructor(private readonly sizeMax: number) {}
+  constructor(
+    private readonly sizeMax: number,
+    private readonly defer: (callback: () => void) => void,
+    private readonly onGap: (gap: Gap) => void,
+  ) {}
 
   get hasReaders(): boolean {
     return this.readers.size > 0;
@@ -22,15 +29,30 @@ export class MessageQueue {
   push(item: Message): void {
     this.bytes += item.data?.length ?? 0;
     while (this.items.size === this.sizeMax || this.bytes > LIMITS.heldContentBytesMax) {
-      this.takeOldest();
+      const { receivedFrom, author = receivedFrom, topic = '' } = this.takeOldest();
+      if (this.losses.size === 0) this.defer(() => this.reportLosses());
+      const topics = this.losses.getOrCreate(author, () => new Map());
+      topics.set(topic, (topics.get(topic) ?? 0) + 1);
       this.dropped += 1;
     }
     this.items.set(this.oldestNumber + this.items.size, item);
     this.waitingReaders.shift()?.();
   }
 
+  /** A program that never iterates misses nothing, so the losses wait for a reader. */
+  private reportLosses(): void {
+    if (this.losses.size === 0 || !this.hasReaders || this.hasEnded) return;
+    for (const [author, counts] of this.losses) {
+      this.losses.delete(author);
+      const missed = [...counts.values()].reduce((sum, count) => sum + count);
+      const topics = Object.fromEntries(counts);
+      this.onGap({ author, missed, exact: true, topics, reason: 'unread' });
+    }
+  }
+
   /** Readers end after the items that are still waiting. */
   end(): void {
+    this.reportLosses();
     this.hasEnded = true;
     this.wakeAll();
   }
@@ -41,6 +63,7 @@ export class MessageQueue {
     const reader: AsyncIterator<Message, undefined> = {
       next: async () => {
         while (this.readers.has(reader)) {
+          this.reportLosses();
           if (this.items.size > 0) return { done: false, value: this.takeOldest() };
           if (this.hasEnded) break;
           await new Promise<void>((wake) => this.waitingReaders.push(wake));

@@ -28,6 +28,9 @@ export interface EmbeddedPeerValues extends PeerValues, SeedSource {
   readonly publishRate: number;
 }
 
+/** No peer is this fast, so this rate stands for no limit. */
+const rateMax = 100_000_000;
+
 export const seedOptionNames = optionNames(seedOptions);
 export const peerOptionNames = [...optionNames(peerOptions), 'queueSize', 'publishRate'];
 
@@ -75,12 +78,12 @@ export function readPeerOptions(
   }
   const isAutomatic = options.gossipInterval !== undefined || options.gossipCount !== undefined;
   const { usual, max } = publishRates(values);
-  const rates = integer({ min: 1, max, example: usual });
+  const rates = integer({ min: 1, max: Math.min(max, rateMax), example: Math.min(usual, 1_000) });
   const queueSizes = integer({ min: 1, max: 1_000_000, example: 1_024 });
   return {
     ...values,
     ...source,
-    publishRate: readValue('publishRate', options.publishRate ?? usual, rates),
+    publishRate: readValue('publishRate', options.publishRate ?? Math.min(usual, rateMax), rates),
     tags: readTags(tags),
     topics: readTopics(topics),
     logDir: options.logDir ?? '',

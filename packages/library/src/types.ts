@@ -21,6 +21,9 @@ export interface TopicOptions {
   readonly size?: number | `${number}${'kB' | 'MB'}` | undefined;
 }
 
+/** If it throws or rejects, the peer emits a `warning`. The peer does not await it. */
+export type TopicHandler = (message: api.TopicMessage) => unknown;
+
 /** A winston logger, `console`, or any object with these methods. */
 export interface Logger {
   info(line: string, details: LogDetails): unknown;
@@ -101,9 +104,11 @@ interface PeerSettings extends NodeSettings {
   logLiveness: 'on' | 'off';
   /**
    * Unread messages to keep for `for await`. Default: 1,024. Beyond this number or 64 MiB, the
-   * oldest message is dropped.
+   * oldest is dropped, with a `gap` event.
    */
   queueSize: number;
+  /** Memory for messages from which peers catch up: bytes, or a text. Default: `'128MB'`. */
+  retentionSize: NonNullable<TopicOptions['size']>;
   /**
    * Messages per second after a burst of 400 (160 with `udp`). The default is what peers accept
    * from one publisher: 1,000 in a mesh, 20 with `udp`, and otherwise 50. With seeds it can be
@@ -144,6 +149,9 @@ export interface ConnectedPeerEvents extends api.MemberEvents {
    * heard of the first listener; await any call to be sure of that.
    */
   message: [message: api.Message];
+  gap: [gap: api.Gap];
+  /** It reports a gap if no listener does. */
+  warning: [text: string];
   /** The last event: the connection has ended. */
   close: [reason: string];
 }
@@ -156,8 +164,10 @@ export interface NodeEvents {
 }
 
 export interface PeerEvents extends NodeEvents, api.MemberEvents {
-  /** Another peer has published a message. Each arrives at most once, in no fixed order. */
+  /** Another peer has published a message. Each arrives once, in the order of its author. */
   message: [message: api.Message];
+  /** Messages are lost. Without a listener for this event, the peer emits a `warning`. */
+  gap: [gap: api.Gap];
   /** A neighbor is connected. */
   neighbor: [neighbor: api.Member];
   /** A neighbor is gone. The reason is `dead`, `left`, or another text for people. */
@@ -207,9 +217,9 @@ export interface ConnectedPeer
 
 /**
  * A peer in this process. Read its messages with a `message` listener or with `for await`. While
- * there is a listener and no loop, no messages are queued. Several loops share the messages, so
- * each message goes to one loop. `break` leaves the peer running, and `close` ends a loop after the
- * queued messages.
+ * no loop runs, a message that a listener or handler gets is not queued. Several loops share the
+ * messages, so each message goes to one loop. `break` leaves the peer running, and `close` ends a
+ * loop after the queued messages.
  */
 export interface Peer
   extends Node,
@@ -225,6 +235,12 @@ export interface Peer
   readonly droppedMessages: number;
   /** Subscribing again replaces the limits. Throws a `ConfigError`. */
   subscribe(topic: string, limits?: TopicOptions): void;
+  /**
+   * Also calls the handler for each message on the topic. The returned function removes the
+   * handler. The subscription ends with its last handler, unless it was also made without one.
+   */
+  subscribe(topic: string, handler: TopicHandler, limits?: TopicOptions): () => void;
+  /** Ends the subscription, and removes its handlers. */
   unsubscribe(topic: string): void;
   /**
    * Checks each message of another peer on a topic before it is delivered or forwarded. The message

@@ -1,7 +1,9 @@
 /** The log records that a program must hear of, as the texts of its `warning` events. */
+import type { Gap } from '@hearsay/common/api';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { isRoutineReason } from '@hearsay/common/log/operator-events';
 import type { LogRecord } from '@hearsay/common/log/records';
+import { gapText } from '@hearsay/peer/control/protocol';
 
 export interface Warning {
   /** The problem and its fix. */
@@ -72,6 +74,15 @@ export function warningOf(record: LogRecord, hint: () => string): Warning | unde
     default:
       return undefined;
   }
+}
+
+export function gapWarning(gap: Gap): string {
+  const remedy = {
+    expired: 'raise `retentionSize` and `retentionTime` at all peers',
+    refused: 'give all peers the same validators and topic limits',
+    unread: 'read faster or raise `queueSize`',
+  }[gap.reason];
+  return `this peer has missed ${gapText(gap)}: ${remedy}, and listen for \`gap\` to recover`;
 }
 
 /** The reason comes from another node, and may be any text. */

@@ -11,7 +11,6 @@ import type { Node } from './runtime.js';
 
 export abstract class Monitor<N extends Node = Node, Stats extends NodeStats = NodeStats> {
   private readonly counts = new Map<EventName, number>();
-  private readonly lastRecords = new Map<EventName, LogRecord>();
   private watched: N | undefined;
   private hasLostAddress = false;
 
@@ -26,7 +25,6 @@ export abstract class Monitor<N extends Node = Node, Stats extends NodeStats = N
     // A peer that has moved to another IP counts as restarted.
     if (event === 'peer-started') this.counts.clear();
     this.add(event);
-    this.lastRecords.set(event, record);
     if (event === 'address-lost') this.hasLostAddress = true;
     else if (event === 'address-restored' || event === 'peer-started') this.hasLostAddress = false;
   }
@@ -64,10 +62,6 @@ export abstract class Monitor<N extends Node = Node, Stats extends NodeStats = N
   /** Includes the records that the log's rate limits have suppressed. */
   protected count(event: EventName): number {
     return (this.counts.get(event) ?? 0) + (this.log.unlogged.get(event) ?? 0);
-  }
-
-  protected last<E extends EventName>(event: E): RecordOf<E> | undefined {
-    return this.lastRecords.get(event) as RecordOf<E> | undefined;
   }
 
   protected nodeStats(status: RecordOf<'peer-status' | 'seed-status'>): NodeStats {

@@ -14,6 +14,8 @@ export const joinMs = 3_000;
 
 export class PeerMonitor extends Monitor<Peer, PeerStats> {
   private joinEndMs = 0;
+  private seedsNeeded = 0;
+  private missed = 0;
   /** Why the last attempt to connect to an address has failed. */
   private readonly failures = new BoundedMap<NodeId, string>(LIMITS.namedPeersMax);
 
@@ -21,6 +23,10 @@ export class PeerMonitor extends Monitor<Peer, PeerStats> {
     super.record(record);
     if (record.event === 'connect-failed') this.failures.setNewest(record.neighbor, record.reason);
     else if (record.event === 'neighbor') this.failures.delete(record.neighbor);
+    else if (record.event === 'gap') this.missed += record.missed;
+    else if (record.event === 'peer-started') this.missed = 0;
+    else if (record.event === 'majority-reached' || record.event === 'majority-lacking')
+      this.seedsNeeded = record.needed;
   }
 
   override watch(peer: Peer): void {
@@ -45,7 +51,8 @@ export class PeerMonitor extends Monitor<Peer, PeerStats> {
       messagesPublished: status.made + this.count('published'),
       messagesReceived: status.received + this.count('delivered'),
       messagesRefused: status.refused + this.count('message-refused'),
-      messagesMissed: this.count('content-missed'),
+      messagesMissed: this.missed + this.count('content-missed'),
+      gaps: this.count('gap'),
       strikes: this.count('strike'),
       handlerFailures: this.count('handler-failed'),
     };
@@ -94,9 +101,5 @@ export class PeerMonitor extends Monitor<Peer, PeerStats> {
     if (expected === undefined) return undefined;
     const failure = this.failures.get(expected) ?? 'no answer';
     return `this peer has no neighbor, and cannot connect to a peer that it expects (${failure})`;
-  }
-
-  private get seedsNeeded(): number {
-    return (this.last('majority-reached') ?? this.last('majority-lacking'))?.needed ?? 0;
   }
 }

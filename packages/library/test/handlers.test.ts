@@ -1,0 +1,128 @@
+/** How messages reach the program: handlers of topics, listeners, loops, and their gaps. */
+import { once } from 'node:events';
+import { expect, test } from 'vitest';
+import type { Gap, PeerOptions } from '../src/index.js';
+import { createNetwork } from '../src/testing/index.js';
+import { numbers, pair, real, textsOf } from './nodes.js';
+
+async function setUp(options: PeerOptions = {}) {
+  const network = createNetwork();
+  const { sender, receiver } = await pair(network, { overlay: 'mesh', ...options });
+  const warnings: string[] = [];
+  receiver.on('warning', (text) => warnings.push(text));
+  /** @returns the recipients of the last text. */
+  const send = async (topic: string | undefined, ...texts: string[]) => {
+    await network.run('1s');
+    const results = await Promise.all(texts.map((text) => sender.publish(text, { topic })));
+    await network.run('1s');
+    return results.at(-1)?.recipients;
+  };
+  return { network, sender, receiver, warnings, send };
+}
+
+test('a handler gets its topic only, and the subscription ends with its last handler', async () => {
+  const { receiver, send } = await setUp({ topics: ['other'] });
+  const calls: string[] = [];
+  const [first, second] = ['first', 'second'].map((name) =>
+    receiver.subscribe('t', ({ text }) => calls.push(`${name} ${text}`)),
+  );
+  await send('other', 'x');
+  await send('t', 'a');
+  first?.();
+  first?.();
+  expect(await send('t', 'b')).toBe(1);
+  second?.();
+  expect(await send('t', 'c')).toBe(0);
+  expect(calls).toEqual(['first a', 'second a', 'second b']);
+});
+
+test('a subscription without a handler outlasts handlers, and keeps its limits', async () => {
+  const { receiver, send } = await setUp({ topics: { option: { size: 2 } } });
+  const removers = ['option', 'call'].map((topic) => receiver.subscribe(topic, () => {}));
+  receiver.subscribe('call');
+  for (const remove of removers) remove();
+  expect([await send('option', 'a'), await send('call', 'a')]).toEqual([1, 1]);
+  await expect(send('option', 'abc')).rejects.toMatchObject({ code: 'TEXT_TOO_LONG' });
+  receiver.subscribe('call', () => {}, { size: 1 });
+  await expect(send('call', 'ab')).rejects.toMatchObject({ code: 'TEXT_TOO_LONG' });
+});
+
+test('unsubscribe removes the handlers, whose removers then do nothing', async () => {
+  const { receiver, send } = await setUp();
+  const calls: string[] = [];
+  const remove = receiver.subscribe('t', () => calls.push('old'));
+  receiver.unsubscribe('t');
+  receiver.subscribe('t', () => calls.push('new'));
+  remove();
+  await send('t', 'a');
+  expect(calls).toEqual(['new']);
+});
+
+test('a handler that throws or rejects warns, and the others still get the message', async () => {
+  const { receiver, warnings, send } = await setUp();
+  const texts = textsOf(receiver);
+  receiver.subscribe('t', ({ text }) => JSON.parse(text));
+  receiver.subscribe('t', () => Promise.reject(new Error('late')));
+  await send('t', '{', '1');
+  expect([texts, receiver.stats().handlerFailures]).toEqual([['{', '1'], 3]);
+  expect(warnings).toEqual([expect.stringMatching(/^a handler of t has failed: .*JSON/)]);
+});
+
+test('messages that a handler gets are not queued for a loop', async () => {
+  const { receiver, send } = await setUp({ queueSize: 2 });
+  receiver.subscribe('t', () => {});
+  await send(undefined, 'kept');
+  await send('t', ...numbers(5));
+  const { value } = await receiver[Symbol.asyncIterator]().next();
+  expect([value.text, receiver.droppedMessages]).toEqual(['kept', 0]);
+});
+
+test('a program that awaits one message after the other misses none of a burst', async () => {
+  const { sender, receiver } = await pair(real, { overlay: 'mesh' });
+  const texts: string[] = [];
+  void (async () => {
+    for (;;) texts.push((await once(receiver, 'message'))[0].text);
+  })();
+  await Promise.all(numbers(300).map((text) => sender.publish(text)));
+  await real.runUntil(() => texts.at(-1) === '299');
+  expect(texts).toEqual(numbers(300));
+});
+
+test('a slow loop hears of its losses before its next message, in the log and metrics too', async () => {
+  const logged: string[] = [];
+  const logger = { info() {}, warn: (line: string) => logged.push(line) };
+  const { sender, receiver, warnings, send } = await setUp({ queueSize: 2, topics: ['t'], logger });
+  const seen: (Gap | string)[] = [];
+  receiver.on('gap', (gap) => seen.push(gap));
+  await send(undefined, 'a');
+  await send('t', 'b', 'c', 'd', 'e');
+  expect([seen, warnings, receiver.stats().gaps]).toEqual([[], [], 0]);
+  seen.push((await receiver[Symbol.asyncIterator]().next()).value.text);
+  const gap = { author: sender.address, exact: true, reason: 'unread' };
+  expect(seen).toEqual([{ ...gap, missed: 3, topics: { '': 1, t: 2 } }, 'd']);
+  // The loop is stuck now, and the gap does not wait for it.
+  await send('t', 'f', 'g');
+  expect(seen.slice(2)).toEqual([{ ...gap, missed: 1, topics: { t: 1 } }]);
+  expect(receiver.stats()).toMatchObject({ gaps: 2, messagesMissed: 4 });
+  expect([receiver.droppedMessages, warnings]).toEqual([4, []]);
+  expect(logged).toEqual([3, 1].map((n) => expect.stringMatching(`gap .*missed=${n} `)));
+});
+
+test('without a listener for gaps, the peer warns once with the remedy', async () => {
+  const { receiver, warnings, send } = await setUp({ queueSize: 1 });
+  receiver[Symbol.asyncIterator]();
+  await send(undefined, 'a', 'b');
+  await send(undefined, 'c');
+  const text = /^this peer has missed 1 message from \S+:6002 \(unread\): .* `queueSize`/;
+  expect(warnings).toEqual([expect.stringMatching(text)]);
+});
+
+test('a peer that publishes without a neighbor warns once', async () => {
+  const network = createNetwork();
+  const peer = await network.createPeer({ noSeeds: true });
+  const warnings: string[] = [];
+  peer.on('warning', (text) => warnings.push(text));
+  for (const text of numbers(2)) await peer.publish(text);
+  await network.run('1s');
+  expect(warnings).toEqual([expect.stringContaining('published without a neighbor')]);
+});

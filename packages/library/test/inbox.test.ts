@@ -1,0 +1,55 @@
+/** The order and the time slices in which the code of the program runs. */
+import { expect, test } from 'vitest';
+import { createInbox } from '../src/inbox.js';
+import { realEnvironment } from '../src/real-environment.js';
+
+/** An inbox whose clock only the test moves. `deferred` counts its turns of the event loop. */
+function setUp() {
+  const state = { nowMs: 0, deferred: 0 };
+  const add = createInbox({
+    ...realEnvironment,
+    monotonicMs: () => state.nowMs,
+    defer: (callback) => {
+      state.deferred += 1;
+      setImmediate(callback);
+    },
+  });
+  return { state, add, drained: () => new Promise<void>(add) };
+}
+
+test('quick callbacks share one turn, and the promises of each run before the next', async () => {
+  const { state, add, drained } = setUp();
+  const order: string[] = [];
+  for (const name of ['a', 'b']) {
+    add(async () => {
+      order.push(name);
+      for (let step = 0; step < 20; step += 1) await null;
+      order.push(`${name} goes on`);
+    });
+  }
+  await drained();
+  expect(order).toEqual(['a', 'a goes on', 'b', 'b goes on']);
+  expect(state.deferred).toBeLessThanOrEqual(1);
+});
+
+test('the event loop goes on between slow callbacks', async () => {
+  const { state, add, drained } = setUp();
+  const order: string[] = [];
+  for (const name of ['a', 'b']) {
+    add(() => {
+      state.nowMs += 10;
+      order.push(name);
+      setImmediate(() => order.push('turn'));
+    });
+  }
+  await drained();
+  expect(order).toEqual(['a', 'turn', 'b', 'turn']);
+});
+
+test('a loop that awaits two inboxes in turn does not starve the event loop', async () => {
+  const [first, second] = [setUp(), setUp()];
+  let [hasTurned, rounds] = [false, 0];
+  setImmediate(() => (hasTurned = true));
+  for (; !hasTurned && rounds < 1_000; rounds += 1) await first.drained().then(second.drained);
+  expect(rounds).toBeLessThan(1_000);
+});

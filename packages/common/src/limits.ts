@@ -564,6 +564,49 @@ export const LIMITS = {
   /** Milliseconds without a rejected message after which a sender is forgiven. */
   rejectionMs: 60_000,
 
+  // Streams
+
+  /** Messages in a batch, and its bytes after which the next batch begins. */
+  batchMessagesMax: 1_024,
+  batchBytesMax: 61_440,
+  /** Bytes of a batch in one frame. A larger batch takes several, and other messages can pass. */
+  framePartBytesMax: 65_536,
+  /** Bytes of any binary frame: the totals of `countedTopicsMax` long topics fit. */
+  frameBytesMax: 196_608,
+  /**
+   * Unacknowledged bytes on a connection. With one more frame they fit into the connection's queue,
+   * and at a round trip of 40 ms they allow 12 MB per second.
+   */
+  streamWindowBytes: 524_288,
+  /** Bytes that all neighbors may have to read before a publisher waits. */
+  sendBufferBytes: 2_097_152,
+  /** Milliseconds without progress after which a publisher no longer waits for a neighbor. */
+  stallMs: 2_000,
+  /** Milliseconds for which one slow neighbor may hold up a publisher and its other neighbors. */
+  holdMs: 500,
+  /** Milliseconds between the notes to a neighbor that takes a stream from another peer. */
+  noteIntervalMs: 1_000,
+  /** Milliseconds for a source to catch up with another neighbor; doubled up to the next value. */
+  sourcePatienceMs: 500,
+  sourcePatienceMsMax: 8_000,
+  /** Milliseconds for repair to bring a numbered line that an older version has not forwarded. */
+  holeMs: 35_000,
+  /** Numbered lines of one stream that wait for an earlier one: as many as repair can bring. */
+  earlyMessagesMax: 4_096,
+  /** Streams whose positions a peer remembers. Beyond this, it forgets the one idle longest. */
+  streamsMax: 16_384,
+  /** Streams that a peer names to a new neighbor, if they have had a message within the next value. */
+  announcedStreamsMax: 1_024,
+  idleStreamMs: 3_600_000,
+  /** Burst of new streams and of requests from one neighbor: twice those of a new connection. */
+  streamRequestsMax: 4_096,
+  /** Such requests per second after the burst. */
+  streamRequestsPerSecondMax: 200,
+  /** Topics of one stream that are counted separately. With more, its gaps are not exact. */
+  countedTopicsMax: 1_200,
+  /** Milliseconds for which a message is also flooded to an older version that has just appeared. */
+  lateFloodMs: 2_000,
+
   // Queries
 
   /** Milliseconds for which a query waits by default; a user may choose up to the next value. */

@@ -5,7 +5,7 @@ import type { Options } from '@hearsay/common/options/builders';
 import type { SecretValue } from '@hearsay/common/options/node-options';
 import { integer } from '@hearsay/common/options/parsers';
 import type { TopicLimits } from '@hearsay/common/protocol/agent-message';
-import { publishRates } from '@hearsay/peer/agent/agent';
+import { publishRates } from '@hearsay/peer/agent/publish-queue';
 import {
   completeSettings,
   type PeerValues,

@@ -40,7 +40,7 @@ import type { ConnectionSource, Neighbor, ProtocolExtension } from './neighbors/
 import { Neighbors } from './neighbors/neighbors.js';
 import { AddressVerifier } from './neighbors/probe.js';
 import { completeSettings, type PeerSettings } from './settings/options.js';
-import { lanLimits } from './settings/presets.js';
+import { limitsFor } from './settings/presets.js';
 import { BanList } from './trust/ban-list.js';
 import { KnownKeys } from './trust/known-keys.js';
 import { type ReceivedDatagram, UdpGossip } from './udp/udp-gossip.js';
@@ -111,9 +111,7 @@ export class Peer extends BaseNode {
     const { runtime, random, self, peerStore, signer, readSigned } = options;
     const settings = completeSettings(options.settings ?? {});
     const isLan = settings.preset === 'lan';
-    const limits = isLan
-      ? { ...LIMITS, ...options.limits, ...lanLimits }
-      : (options.limits ?? LIMITS);
+    const limits = limitsFor(settings, options.limits ?? LIMITS);
     super(runtime, limits, limits.peerLinksMax, settings.livenessIntervalMs);
     const udp = settings.transport === 'udp' ? options.udp : undefined;
     if (settings.transport === 'udp' && !udp) throw new Error("transport 'udp' needs `udp`");
@@ -199,9 +197,11 @@ export class Peer extends BaseNode {
 
     const agent = new AgentExtension(this, options);
     const indirectProbes = liveness.suspicions ?? liveness.udpWitnesses;
-    const offered = [udpGossip, indirectProbes, repair, discovery.extension, files, agent];
+    const offered = [udpGossip, indirectProbes, repair, discovery.extension, files];
+    // The agent's `handleExtensions` needs to know whether the neighbor has streams.
+    const all = [...offered, agent.streams, agent];
     this.agentExtension = agent;
-    this.extensions = offered.filter((one) => one !== undefined);
+    this.extensions = all.filter((one) => one !== undefined);
     const leave = () => this.leave();
     this.agent = new Agent(this, agent, leave, () => this.scheduleWake());
     this.console = new PeerConsole(this, options.logFile);
@@ -249,7 +249,7 @@ export class Peer extends BaseNode {
 
   protected override onBatchEnd(): void {
     this.gossip.forwardPending();
-    this.agentExtension.broadcasts.forwardPending();
+    this.agentExtension.flush();
   }
 
   protected onMessage(connection: Connection, text: string): void {
@@ -315,6 +315,7 @@ export class Peer extends BaseNode {
       const own = formatEndpoint(message.ownIp, message.ownPort);
       this.context.knownKeys.recordClaim(own, neighbor.fingerprint);
       this.liveness.answered(neighbor);
+      this.agentExtension.oldNodes.look(neighbor);
     } else if (message.kind === 'connect-refused') {
       if (message.reason === 'leaving')
         this.agentExtension.members.neighborGone(neighbor.id, 'left');
@@ -351,6 +352,7 @@ export class Peer extends BaseNode {
 
   private neighborAdded(neighbor: Neighbor): void {
     this.liveness.watch(neighbor);
+    this.agentExtension.oldNodes.look(neighbor);
     this.startGossip();
     if (!this.context.settings.startsEarly || this.neighbors.isConnecting) return;
     // The first message still waits if a neighbor is a classic program, which answers before it is

@@ -358,6 +358,8 @@ export const RECORDS = {
   delivered: info({ topic: 'text?', text: 'text?', bytes: 'number', id: 'text', author: 'text' }),
   /** The peer will never get `missed` messages of an author, or with `atMost` up to that many. */
   gap: warning({ author: 'text', missed: 'number', atMost: 'text?', reason: 'text' }),
+  /** An older version is in the network, so the peer publishes at most `perSecond` messages. */
+  'old-version': warning({ perSecond: 'number', remedy: 'text' }),
   /** The peer refused a query, topic message or large message. */
   'message-refused': warning({
     topic: 'text?',

@@ -61,6 +61,7 @@ export class Connection {
   /** @internal */ readonly decoder: FrameDecoder;
   /** @internal */ evictionClass: EvictionClass = 'retained';
   /** @internal */ readonly sendQueue = new SendQueue();
+  /** @internal */ onBinary: ((payload: Buffer) => void) | undefined;
   /** @internal */ hasReceived = false;
   /** @internal */ isFull = false;
   /** @internal */ messageEndTimer: Timer | undefined;
@@ -157,21 +158,27 @@ export class Connections {
     connection.decoder.bytesMax = bytesMax;
   }
 
+  /** Allows binary frames between the lines of a connection. */
+  acceptBinary(connection: Connection, onBinary: (payload: Buffer) => void): void {
+    connection.decoder.binaryBytesMax = this.limits.frameBytesMax;
+    connection.onBinary = onBinary;
+  }
+
   /** Sends a message. Returns false if the connection is closed or its queue is full. */
   send(connection: Connection, text: string): boolean {
-    const isSent = this.sendOrQueue(connection, text, false);
+    const isSent = this.sendBytes(connection, encodeFrame(text, connection.isLineFramed), false);
     if (isSent) this.observer?.('sent', connection, text);
     return isSent;
   }
 
   /** Forwards another node's message. It is queued behind the node's own and dropped first. */
   forward(connection: Connection, text: string): boolean {
-    return this.sendOrQueue(connection, text, true);
+    return this.sendBytes(connection, encodeFrame(text, connection.isLineFramed), true);
   }
 
-  private sendOrQueue(connection: Connection, text: string, isForwarded: boolean): boolean {
+  /** Sends one whole frame, as `send` or as `forward` does. */
+  sendBytes(connection: Connection, bytes: Uint8Array, isForwarded: boolean): boolean {
     if (connection.isClosed) return false;
-    const bytes = encodeFrame(text, connection.isLineFramed);
     if (!connection.isFull) {
       connection.isFull = !this.runtime.send(connection.id, bytes);
       return true;
@@ -334,6 +341,7 @@ export class Connections {
       connection.handler.messageReceived(connection, event.text);
       return;
     }
+    if (event.kind === 'binary') return connection.onBinary?.(event.payload);
     const { code, bytes, beginning } = event;
     this.log.recordDropped(code, beginning, connection.from, bytes);
   }

@@ -1,11 +1,13 @@
+import { Fifo } from '../fifo.js';
+
 /**
  * Messages for one connection whose buffer is full. The node's own messages go first: a neighbor
  * that lags behind with gossip must still get its liveness replies in time.
  */
 export class SendQueue {
   bytes = 0;
-  private readonly ownMessages = new Fifo();
-  private readonly forwardedMessages = new Fifo();
+  private readonly ownMessages = new Fifo<Uint8Array>();
+  private readonly forwardedMessages = new Fifo<Uint8Array>();
 
   push(bytes: Uint8Array, isForwarded: boolean): void {
     this.bytes += bytes.length;
@@ -17,24 +19,5 @@ export class SendQueue {
     const bytes = this.ownMessages.shift() ?? this.forwardedMessages.shift();
     this.bytes -= bytes?.length ?? 0;
     return bytes;
-  }
-}
-
-/** `shift` takes constant time, unlike `Array.shift` on long arrays. */
-class Fifo {
-  private items: Uint8Array[] = [];
-  private taken = 0;
-
-  push(item: Uint8Array): void {
-    this.items.push(item);
-  }
-
-  shift(): Uint8Array | undefined {
-    const item = this.items[this.taken];
-    this.taken += 1;
-    if (this.taken < this.items.length) return item;
-    this.items = [];
-    this.taken = 0;
-    return item;
   }
 }

@@ -4,6 +4,9 @@
  * before a pause or the end of the stream. A message that ends with the Hearsay tag is complete,
  * and lines follow it.
  *
+ * A connection can also allow binary frames between its lines: the byte 255, which begins no UTF-8,
+ * the length in four bytes, and the payload.
+ *
  * The buffer never exceeds the size of one message. The decoder has no clock: its user calls {@link
  * FrameDecoder.take} after a pause.
  */
@@ -12,6 +15,7 @@ import { endsWithTag } from './message.js';
 
 export type FrameEvent =
   | { readonly kind: 'message'; readonly text: string }
+  | { readonly kind: 'binary'; readonly payload: Buffer }
   | {
       readonly kind: 'broken';
       readonly code: 'too long' | 'not text' | 'incomplete line';
@@ -22,6 +26,8 @@ export type FrameEvent =
 
 const lineFeed = 0x0a;
 const carriageReturn = 0x0d;
+const binaryMark = 0xff;
+export const binaryHeadBytes = 5;
 const beginningBytesMax = 64;
 /**
  * Unterminated text up to this length is checked for completeness after every chunk. Classic
@@ -49,6 +55,16 @@ export function encodeFrame(text: string, isLine: boolean): Uint8Array {
   return lastBytes;
 }
 
+/** The payload is an ASCII text and the bytes that follow it. */
+export function encodeBinaryFrame(text: string, bytes: Uint8Array = emptyBuffer): Buffer {
+  const frame = Buffer.allocUnsafe(binaryHeadBytes + text.length + bytes.length);
+  frame[0] = binaryMark;
+  frame.writeUInt32BE(text.length + bytes.length, 1);
+  frame.write(text, binaryHeadBytes, 'latin1');
+  frame.set(bytes, binaryHeadBytes + text.length);
+  return frame;
+}
+
 /**
  * Whether a stream begins with a TLS handshake (22) or alert (21) record. The major version is 3
  * from SSL 3 to TLS 1.3 (RFC 8446, 5.1).
@@ -69,6 +85,10 @@ export function isFromClosedNetwork(record: Uint8Array): boolean {
 export class FrameDecoder {
   /** Whether the other side has sent a line feed or the Hearsay tag. */
   isLineFramed = false;
+  /** The longest payload of a binary frame. Without it, all bytes are text. */
+  binaryBytesMax: number | undefined;
+  /** The binary frame that is arriving. Until its length is known, this is only its head. */
+  private binary: { frame: Buffer; filled: number } | undefined;
   /** The first `bufferedBytes` are in use. */
   private buffer: Buffer = emptyBuffer;
   private bufferedBytes = 0;
@@ -103,7 +123,13 @@ export class FrameDecoder {
     // Almost all messages are ASCII. Decoded as Latin-1 they give the same text in half the time.
     const encoding = isAscii(bytes) ? 'latin1' : 'utf8';
     let start = 0;
-    for (let end = bytes.indexOf(lineFeed); end >= 0; end = bytes.indexOf(lineFeed, start)) {
+    while (start < bytes.length) {
+      if (this.binary !== undefined || this.beginsBinary(bytes[start])) {
+        start = this.takeBinary(bytes, start, events);
+        continue;
+      }
+      const end = bytes.indexOf(lineFeed, start);
+      if (end < 0) break;
       this.isLineFramed = true;
       const event = this.takeLine(bytes, start, end, encoding);
       start = end + 1;
@@ -141,6 +167,36 @@ export class FrameDecoder {
     return isTooLong
       ? brokenFrame('too long', bytes, total)
       : decodeFrame(bytes, 0, bytes.length, 'utf8', total);
+  }
+
+  private beginsBinary(byte: number | undefined): boolean {
+    return byte === binaryMark && this.binaryBytesMax !== undefined && this.pendingBytes === 0;
+  }
+
+  /** Reads on in a binary frame. @returns the place of the first byte that it has not used. */
+  private takeBinary(bytes: Buffer, start: number, events: FrameEvent[]): number {
+    const bytesMax = this.binaryBytesMax as number;
+    if (this.binary === undefined && start + binaryHeadBytes <= bytes.length) {
+      const length = bytes.readUInt32BE(start + 1);
+      const end = start + binaryHeadBytes + length;
+      if (end <= bytes.length && length <= bytesMax) {
+        events.push({ kind: 'binary', payload: bytes.subarray(start + binaryHeadBytes, end) });
+        return end;
+      }
+    }
+    const { frame, filled } = this.binary ?? { frame: Buffer.alloc(binaryHeadBytes), filled: 0 };
+    const copied = bytes.copy(frame, filled, start);
+    this.binary = filled + copied < frame.length ? { frame, filled: filled + copied } : undefined;
+    if (this.binary !== undefined) return start + copied;
+    const length = frame.readUInt32BE(1);
+    if (length > bytesMax) events.push(brokenFrame('too long', frame, length));
+    else if (binaryHeadBytes + length === frame.length)
+      events.push({ kind: 'binary', payload: frame.subarray(binaryHeadBytes) });
+    else {
+      this.binary = { frame: Buffer.allocUnsafe(binaryHeadBytes + length), filled: frame.length };
+      frame.copy(this.binary.frame);
+    }
+    return start + copied;
   }
 
   /** Most lines arrive in one chunk and need no buffer. */

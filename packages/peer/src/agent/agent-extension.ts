@@ -14,30 +14,48 @@ import {
 } from '@hearsay/common/protocol/agent-message';
 import type { WithheldFilter } from '../gossip/repair.js';
 import type { ConnectionSource, Neighbor, ProtocolExtension } from '../neighbors/neighbor.js';
+import { Streams } from '../streams/streams.js';
 import { AgentContext, type AgentOptions, type AgentParts } from './agent-context.js';
 import { Answers } from './answers.js';
+import { Bridge } from './bridge.js';
 import { Broadcasts } from './broadcasts.js';
+import { Delivery } from './delivery.js';
 import { Members } from './members.js';
+import { OldNodes } from './old-nodes.js';
 import { Queries } from './queries.js';
-import { Topics } from './topics.js';
 
 export class AgentExtension implements ProtocolExtension {
   readonly members: Members;
-  readonly topics: Topics;
+  readonly streams: Streams;
+  readonly delivery: Delivery;
+  readonly bridge: Bridge;
+  readonly oldNodes: OldNodes;
   readonly queries: Queries;
   readonly broadcasts: Broadcasts;
   isStopped = false;
   onStop: (() => void) | undefined;
   readonly context: AgentContext;
-  private readonly answers: Answers;
+  readonly answers: Answers;
 
   constructor(parts: AgentParts, options: AgentOptions) {
     const context = new AgentContext(parts, options);
     this.context = context;
-    this.members = new Members(context, options.profile ?? { version: 'unknown' });
+    this.members = new Members(context, options.profile ?? { version: 'unknown' }, () => {
+      this.streams.activate([agentExtension]);
+      for (const neighbor of parts.neighbors.list()) this.oldNodes.look(neighbor);
+    });
+    const { list } = this.members;
     this.broadcasts = new Broadcasts(context);
-    this.answers = new Answers(context, this.members.list);
-    this.topics = new Topics(context, this.members, this.broadcasts, this.answers);
+    this.answers = new Answers(context, list);
+    this.delivery = new Delivery(context, list, this.answers);
+    const { broadcasts, answers, delivery } = this;
+    this.streams = new Streams(context.peer, parts.neighbors, {
+      reader: delivery,
+      sign: options.signer && ((text) => context.signed(text)),
+      verify: options.signer && ((...args) => context.forgeryReason(...args)),
+    });
+    this.bridge = new Bridge(context, list, broadcasts, answers, delivery, this.streams);
+    this.oldNodes = new OldNodes(context, list, this.streams, () => this.bridge.backfill());
     this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
   }
 
@@ -52,12 +70,19 @@ export class AgentExtension implements ProtocolExtension {
   stop(): void {
     this.isStopped = true;
     this.onStop?.();
-    this.broadcasts.forwardPending();
+    this.flush();
     this.members.stop();
     this.answers.endAll();
   }
 
+  /** Sends what this turn has brought. A flooded line goes ahead of its copy in the stream. */
+  flush(): void {
+    this.broadcasts.forwardPending();
+    this.streams.flush();
+  }
+
   leave(): void {
+    this.flush();
     this.members.list.leave();
     this.stop();
   }
@@ -75,15 +100,20 @@ export class AgentExtension implements ProtocolExtension {
   }
 
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {
-    if (!names.includes(agentExtension) || this.context.partners.has(neighbor)) return;
+    if (names.includes(agentExtension) && !this.context.partners.has(neighbor)) this.add(neighbor);
+    this.oldNodes.look(neighbor);
+  }
+
+  private add(neighbor: Neighbor): void {
     this.members.list.activate();
     this.context.partners.add(neighbor);
     this.members.list.sendSum(neighbor);
-    this.topics.contents.partnerAdded(neighbor);
+    this.bridge.contents.partnerAdded(neighbor);
   }
 
   neighborRemoved(neighbor: Neighbor): void {
-    if (this.context.partners.delete(neighbor)) this.topics.contents.partnerRemoved(neighbor);
+    this.oldNodes.neighborRemoved(neighbor);
+    if (this.context.partners.delete(neighbor)) this.bridge.contents.partnerRemoved(neighbor);
   }
 
   /** @returns false if the text is not for the agent. */
@@ -92,7 +122,7 @@ export class AgentExtension implements ProtocolExtension {
     if (!this.members.list.isActive && !text.startsWith(probeTitle)) return false;
     const { limits, log } = this.context.peer;
     const isLong =
-      this.topics.contents.hasFetched &&
+      this.bridge.contents.hasFetched &&
       !text.startsWith('Block:') &&
       Buffer.byteLength(text) > limits.messageBytesMax;
     if (!isLong && !hasAgentTitle(text)) return false;
@@ -129,20 +159,24 @@ export class AgentExtension implements ProtocolExtension {
   }
 
   private handleOfPartner(text: string, message: AgentWireMessage, neighbor: Neighbor) {
-    const { members, topics, queries } = this;
-    if (message.kind === 'member') return members.list.receive(neighbor, message);
+    const { members, bridge, queries } = this;
+    if (message.kind === 'member') {
+      const problem = members.list.receive(neighbor, message);
+      if (message.profile.hasOldNeighbor) this.oldNodes.check();
+      return problem;
+    }
     if (message.kind === 'members') members.list.receiveSum(neighbor, message.sum);
     else if (message.kind === 'unreached')
       members.unreached.receive(neighbor, message.address, message.incarnation);
     else if (message.kind === 'content')
-      topics.contents.receive(neighbor, message.what, message.id);
+      bridge.contents.receive(neighbor, message.what, message.id);
     else if (message.kind === 'block') {
       const { id, index, data } = message;
-      if (data === undefined) topics.contents.sendBlock(neighbor, id, index);
-      else topics.contents.receiveBlock(neighbor, id, index, data);
+      if (data === undefined) bridge.contents.sendBlock(neighbor, id, index);
+      else bridge.contents.receiveBlock(neighbor, id, index, data);
     } else if (message.kind === 'broadcast') {
       const { body, author } = message;
-      if (body.type !== 'Query') return topics.receive(text, message, body, neighbor) as undefined;
+      if (body.type !== 'Query') return bridge.receive(text, message, body, neighbor) as undefined;
       const limitOf = () => queries.refusalOf(author);
       const arrival = this.broadcasts.receive(text, message, neighbor, limitOf);
       arrival?.forward();

@@ -1,8 +1,8 @@
 /**
  * What a program can ask of a peer: members, topics, queries and messages of any size. The agent
- * checks, paces and orders these calls for the library, the control socket and the handlers.
- * `Broadcasts` then floods a query or a message, `Contents` transfers the bytes of a large message,
- * and `Answers` brings the replies back.
+ * checks these calls for the library, the control socket and the handlers. A message then waits in
+ * the `PublishQueue` and travels in this peer's stream, a query is flooded by `Broadcasts`, and
+ * `Answers` brings the replies back.
  *
  * Callbacks run inside the peer, possibly before the call that takes them returns. They must not
  * throw, so the code of a user has to be deferred.
@@ -12,52 +12,23 @@ import { formatAddress, parseAddress } from '@hearsay/common/address';
 import type * as api from '@hearsay/common/api';
 import { isObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
-import type { Timer } from '@hearsay/common/node/timers';
 import type { Profile, TopicLimits } from '@hearsay/common/protocol/agent-message';
 import { decode } from '@hearsay/common/protocol/codec';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { EncodedMessage } from '../gossip/message-format.js';
-import type { HistoryEntry } from '../gossip/message-list.js';
 import { profileProblem, tagsProblem, topicProblem } from '../settings/profile.js';
 import type { AgentParts } from './agent-context.js';
 import type { AgentExtension } from './agent-extension.js';
 import * as checks from './checks.js';
+import { PublishQueue, type RateOptions } from './publish-queue.js';
 import type * as types from './types.js';
 
-interface RateOptions {
-  readonly transport: string;
-  readonly overlay: string;
-  readonly publishRate?: number | undefined;
-}
-
-/** A checked message that has not been sent yet. */
-interface Outgoing {
-  readonly content: string | Buffer;
-  readonly bytes: number;
-  /** A plain message is one of the assignment: a short text without a topic. */
-  readonly isPlain: boolean;
-  readonly options: types.PublishOptions;
-  readonly done: types.Done<api.PublishResult>;
-}
-
-/** For this long after the start, messages wait for a neighbor, so that new peers can meet. */
-const meetingMs = 2_000;
-const meetingPollMs = 2;
-const waitingMessagesMax = 4_096;
-
-const ended = { code: 'CLOSED', message: 'the peer has ended meanwhile' } as const;
+const { ended } = checks;
 
 export class Agent {
   /** Counts the liveness requests of nodes that are not neighbors. */
   probesAnswered = 0;
-  /** The rate is unlimited until `limitRate` is called: simulations flood on purpose. */
-  private allowance: TokenBucket | undefined;
-  private perSecond = Number.POSITIVE_INFINITY;
-  private readonly waiting: Outgoing[] = [];
-  private waitingBytes = 0;
-  private readonly turnTimer: Timer;
-  private meetingEndMs: number;
+  private readonly queue: PublishQueue;
   private headerBytes: number | undefined;
 
   /** @param timersChanged must follow each call that may have set a timer. */
@@ -67,8 +38,7 @@ export class Agent {
     private readonly startLeaving: () => void,
     private readonly timersChanged: () => void,
   ) {
-    this.turnTimer = parts.context.timers.create(() => this.sendWaiting());
-    this.meetingEndMs = this.nowMs + meetingMs;
+    this.queue = new PublishQueue(extension, () => this.neighbors().length > 0 && this.hasJoined);
     extension.onStop = () => this.refuseWaiting(ended);
   }
 
@@ -158,12 +128,16 @@ export class Agent {
 
   /** While a listener has a backlog, the neighbors are told to send no more messages. */
   setBusy(isBusy: boolean): void {
-    void isBusy;
+    this.run(() => this.extension.streams.receiver.setBusy(isBusy));
   }
 
-  /** Whether every neighbor that still reads has been sent all messages of this peer. */
+  /** The bytes that wait in this peer, for itself or for neighbors that still read. */
+  get unsent(): number {
+    return this.queue.bytes + (this.extension.streams.own?.unsentBytes ?? 0);
+  }
+
   get isSent(): boolean {
-    return true;
+    return this.unsent === 0;
   }
 
   /** Responders are tried in turn. @returns a function that removes this one. */
@@ -179,7 +153,7 @@ export class Agent {
   validate(topic: string, validator?: types.Validator): Result<undefined, types.AgentError> {
     const problem = topicProblem(topic);
     if (problem !== undefined) return checks.invalidOption(problem);
-    const { validators } = this.extension.topics.validation;
+    const { validators } = this.extension.delivery.validation;
     if (validator === undefined) validators.delete(topic);
     else {
       validators.set(topic, (message, decide) =>
@@ -202,26 +176,37 @@ export class Agent {
 
   /**
    * A message that other peers would drop in silence is refused here, and never waits for that.
-   * For a large message, the call ends when all recipients have it or the time is over.
+   * With receipts, the call ends when all recipients have it or the time is over.
    */
-  publish(given: string | Uint8Array, options: types.PublishOptions, done: Outgoing['done']): void {
-    const invalid = checks.publishRefusal(given, options, this.parts.context.limits);
+  publish(
+    given: string | Uint8Array,
+    options: types.PublishOptions,
+    done: types.Done<api.PublishResult>,
+  ): void {
+    const { limits, settings } = this.parts.context;
+    const invalid = checks.publishRefusal(given, options, limits);
     if (invalid !== undefined) return done(invalid);
+    const { topic, receipts = settings.preset === 'lan' ? false : 'large' } = options;
     const bytes = Buffer.byteLength(given);
-    const isText = typeof given === 'string' && options.topic === undefined;
-    const isPlain = isText && bytes <= this.textBytesMax;
-    const refusal = isPlain
-      ? checks.lineRefusal(given, () => decode(this.longestMessage(given)).ok)
-      : this.diffusionRefusal(isText && options.waitsForTurn ? bytes : undefined);
-    if (refusal !== undefined) return done(refusal);
+    const isText = typeof given === 'string';
+    const isShort =
+      isText &&
+      (topic === undefined
+        ? bytes <= this.textBytesMax
+        : this.extension.bridge.fitsLine(topic, given, this.textBytesMax));
+    const hasNoTopic = isText && topic === undefined;
+    const refusal =
+      isShort && hasNoTopic
+        ? checks.lineRefusal(given, () => decode(this.longestMessage(given)).ok)
+        : this.diffusionRefusal(hasNoTopic && options.waitsForTurn ? bytes : undefined);
+    const problem = refusal ?? (receipts === true ? this.diffusionRefusal() : undefined);
+    if (problem !== undefined) return done(problem);
+    if (this.extension.isStopped) return done(failure(ended));
     // The caller may change its bytes afterwards.
-    const content = typeof given === 'string' ? given : Buffer.from(given);
-    const message = { content, bytes, isPlain, options, done };
-    if (options.waitsForTurn) return this.enqueue(message);
-    if (this.takeTurn()) return this.send(message);
-    const cause = `this peer may publish ${this.perSecond} messages a second, or its neighbors`;
-    const remedy = 'wait, or publish several lines as one message';
-    done(checks.refusal('TOO_MANY_MESSAGES', `${cause} would refuse them: ${remedy}`));
+    const content = isShort ? given : Buffer.from(given);
+    const wantsReceipt = receipts === 'large' ? !isShort : receipts;
+    this.queue.add({ topic, content, wantsReceipt, bytes, options, done });
+    this.timersChanged();
   }
 
   /** What the longest header and the signature leave of a plain message. */
@@ -231,80 +216,21 @@ export class Agent {
     return this.parts.context.limits.messageBytesMax - this.headerBytes;
   }
 
-  /** The library, the control socket and typed lines all draw on this one allowance. */
   limitRate(options: RateOptions): void {
-    const { burst, usual } = publishRates(options);
-    this.perSecond = options.publishRate ?? usual;
-    this.allowance = new TokenBucket(burst, this.perSecond);
+    this.queue.limitRate(options);
   }
 
-  /** Counts a message against the allowance, unless it comes too early. */
+  /** Counts a message against the rate limit, unless it comes too early. */
   takeTurn(): boolean {
-    return this.allowance?.take(this.nowMs) ?? true;
+    return this.queue.takeTurn();
   }
 
   /** Ends the calls whose messages still wait for their turn. */
   refuseWaiting(error: types.AgentError): void {
-    this.waitingBytes = 0;
-    for (const { done } of this.waiting.splice(0)) done(failure(error));
+    this.queue.refuseAll(error);
   }
 
-  private enqueue(message: Outgoing): void {
-    const { waiting } = this;
-    if (this.extension.isStopped) return message.done(failure(ended));
-    const bytes = this.waitingBytes + message.bytes;
-    if (waiting.length === waitingMessagesMax || bytes > LIMITS.heldContentBytesMax) {
-      const cause = `${waiting.length} messages wait to be sent`;
-      const remedy = 'await publish() before the next call';
-      return message.done(checks.refusal('TOO_MANY_MESSAGES', `${cause}: ${remedy}`));
-    }
-    this.waitingBytes = bytes;
-    if (waiting.push(message) === 1) this.run(() => this.sendWaiting());
-  }
-
-  /** Sends the waiting messages in order, and arranges to go on when the next one is due. */
-  private sendWaiting(): void {
-    const { members } = this.extension;
-    for (let next = this.waiting[0]; next !== undefined; next = this.waiting[0]) {
-      if (this.isMeeting()) return this.turnTimer.after(meetingPollMs);
-      // A plain message must not overtake one that needs the member list.
-      if (!next.isPlain && !members.isSettled) return members.whenSettled(() => this.sendWaiting());
-      if (!this.takeTurn()) return this.turnTimer.set(this.allowance?.readyAtMs(this.nowMs) ?? 0);
-      this.waiting.shift();
-      this.waitingBytes -= next.bytes;
-      this.send(next);
-    }
-  }
-
-  private isMeeting(): boolean {
-    if (this.nowMs >= this.meetingEndMs) return false;
-    if (this.neighbors().length === 0 || !this.hasJoined) return true;
-    this.meetingEndMs = this.nowMs;
-    return false;
-  }
-
-  private send({ content, isPlain, options, done }: Outgoing): void {
-    if (isPlain) return done(this.sendPlain(content as string));
-    this.broadcast(done, (finish) => this.extension.topics.publish(content, options, finish));
-  }
-
-  private sendPlain(text: string): Result<api.PublishResult, types.AgentError> {
-    if (this.extension.isStopped) return failure(ended);
-    const { gossip, messages, context } = this.parts;
-    const sentBefore = gossip.sent;
-    const problem = gossip.publish(text);
-    this.timersChanged();
-    if (problem)
-      return checks.refusal('TOO_MANY_MESSAGES', `${problem}: add a counter to the text`);
-    const [{ hashed, receivedAtMs: sentAt }] = messages.history.newest(1) as [HistoryEntry];
-    const [author, signer] = [context.selfId, this.extension.context.signer?.fingerprint];
-    const message = { text, author, receivedFrom: author, sentAt, id: hashed.hash, signer };
-    const sentTo = gossip.sent - sentBefore;
-    this.extension.context.emit({ event: 'message', message });
-    return success({ sentTo });
-  }
-
-  /** Sends a query, a message on a topic or a large message once the members are known. */
+  /** Sends a query once the members are known. */
   private broadcast<T>(done: types.Done<T>, send: (done: types.Done<T>) => void): void {
     const { extension } = this;
     if (extension.isStopped) return done(failure(ended));
@@ -391,27 +317,9 @@ export class Agent {
     return this.parts.context.connections.count > 0;
   }
 
-  private get nowMs(): number {
-    return this.parts.context.runtime.monotonicMs();
-  }
-
   private run(action: () => void): void {
     if (this.extension.isStopped) return;
     action();
     this.timersChanged();
   }
-}
-
-/**
- * The messages per second that neighbors accept. Outside of a mesh, they may not have this peer on
- * their lists yet. With datagrams they limit each author, and ban one that exceeds the limit.
- */
-export function publishRates({ transport, overlay }: RateOptions) {
-  const isUdp = transport === 'udp';
-  const [burst, perSecond] = isUdp
-    ? [LIMITS.ownMessagesMax, LIMITS.ownMessagesPerSecondMax]
-    : [LIMITS.strangerMessagesMax, LIMITS.strangerMessagesPerSecondMax];
-  const max = isUdp ? perSecond : LIMITS.neighborMessagesPerSecondMax;
-  // The rest of the burst is for messages that were delayed and arrive together.
-  return { burst: 0.8 * burst, usual: overlay === 'mesh' ? max : perSecond, max };
 }

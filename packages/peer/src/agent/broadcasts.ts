@@ -1,7 +1,7 @@
 /**
- * Floods the broadcasts of the agent to the neighbors that offer it. They share the message list
- * with gossip, so duplicates are found and missed ones repaired in the same way. Their numbers,
- * counters and rate limits are their own.
+ * Floods queries, and the lines in which older versions get topics and large messages. These share
+ * the message list with gossip, so duplicates are found and missed ones repaired in the same way.
+ * Their counters and rate limits are their own.
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Message } from '@hearsay/common/api';
@@ -12,6 +12,7 @@ import {
   broadcastTypeOf,
   encodeAgentMessage,
 } from '@hearsay/common/protocol/agent-message';
+import type { BatchHead } from '@hearsay/common/protocol/batch';
 import { formatTimestamp, messageIdOf, timestampMs } from '@hearsay/common/protocol/message';
 import { GossipRateLimits } from '../gossip/gossip-rate-limits.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
@@ -42,10 +43,14 @@ export class Broadcasts {
     this.rateLimits = new GossipRateLimits(context.peer.limits);
   }
 
-  /** The text of a broadcast; undefined if it does not fit into a message. */
-  write(body: BroadcastBody): string | undefined {
-    const { runtime, selfId: author, limits } = this.context.peer;
-    const head = { timestamp: formatTimestamp(runtime.wallMs()), author, number: this.number + 1 };
+  /**
+   * The text of a broadcast; undefined if it does not fit into a message.
+   * @param place is given for a message of a stream.
+   */
+  write(body: BroadcastBody, place?: Omit<BatchHead, 'run'>): string | undefined {
+    const { runtime, selfId, limits } = this.context.peer;
+    const { author = selfId, first = this.number + 1, sentAt = runtime.wallMs() } = place ?? {};
+    const head = { timestamp: formatTimestamp(sentAt), author, number: first };
     const text = this.context.signed(encodeAgentMessage({ kind: 'broadcast', ...head, body }));
     return Buffer.byteLength(text) > limits.messageBytesMax ? undefined : text;
   }

@@ -11,6 +11,8 @@ import { tagsProblem, topicProblem } from '../settings/profile.js';
 import { exactBytesText } from '../sizes.js';
 import type { AgentError, PublishOptions, QueryOptions } from './types.js';
 
+export const ended = { code: 'CLOSED', message: 'the peer has ended meanwhile' } as const;
+
 export function refusal(code: AgentError['code'], message: string): Failure<AgentError> {
   return failure({ code, message });
 }

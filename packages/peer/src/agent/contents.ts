@@ -1,5 +1,5 @@
 /**
- * The contents of large messages. A peer that has one, checked against its SHA-256, tells its
+ * The contents of large messages, as older versions transfer them. A peer that has one, checked against its SHA-256, tells its
  * neighbors; a peer that wants it fetches it from one of them. So it crosses each connection at
  * most once.
  *
@@ -26,7 +26,7 @@ interface Announcement {
   readonly sha256: string;
   readonly size: number;
   readonly author: NodeId;
-  /** A message of this peer has no announcer. */
+  /** A content that this peer has from the start has no announcer. */
   readonly announcer?: Neighbor;
   /** This is called once. The content is offered to others only if `done` gets true. */
   onFetched?(data: Buffer, done: (isAccepted: boolean) => void): void;
@@ -80,7 +80,7 @@ export class Contents {
     return free >= bytes;
   }
 
-  /** Offers a content of this peer. @returns a function that allows its eviction. */
+  /** Offers a content that this peer has. @returns a function that allows its eviction. */
   addOwn(announcement: Announcement, data: Buffer): () => void {
     const content = this.remember(announcement);
     content.data = data;

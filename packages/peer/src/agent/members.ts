@@ -6,11 +6,7 @@ import type { NodeId } from '@hearsay/common/address';
 import type { MemberInfo, NamedMember } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Timer } from '@hearsay/common/node/timers';
-import {
-  agentExtension,
-  type MemberStatus,
-  type Profile,
-} from '@hearsay/common/protocol/agent-message';
+import type { MemberStatus, Profile } from '@hearsay/common/protocol/agent-message';
 import type { AgentContext } from './agent-context.js';
 import { isLive, type MemberEntry, memberOf, nameOf } from './member-entry.js';
 import { MemberList } from './member-list.js';
@@ -31,14 +27,13 @@ export class Members {
   constructor(
     private readonly context: AgentContext,
     profile: Profile,
+    onActivated: () => void,
   ) {
     const { runtime, limits, timers } = context.peer;
     this.gone = new BoundedMap(limits.removedPeersMax);
     this.list = new MemberList(context, profile, {
       activated: () => {
-        for (const neighbor of context.parts.neighbors.list()) {
-          if (neighbor.connection !== undefined) neighbor.offer([agentExtension]);
-        }
+        onActivated();
         this.probes.start();
         this.settleEndMs = runtime.monotonicMs() + limits.memberSettleMsMax;
         this.postponeSettling();

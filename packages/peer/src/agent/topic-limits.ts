@@ -56,14 +56,20 @@ export class TopicLimiter {
     return refusal('TOO_MANY_MESSAGES', message);
   }
 
-  /** Counts a message of another peer. @returns the limit that it exceeds. */
-  take(topic: string, bytes: number, author: NodeId): string | undefined {
-    const { runtime, limits } = this.context;
+  /** Whether a subscriber has set a limit. */
+  isLimited(topic: string): boolean {
+    const { rate, size } = this.limitsOf(topic);
+    return rate.by !== undefined || size.by !== undefined;
+  }
+
+  /** Counts a message of another peer at a time. @returns the limit that it exceeds. */
+  take(topic: string, bytes: number, author: NodeId, atMs: number): string | undefined {
+    const { limits } = this.context;
     const { rate, size } = this.limitsOf(topic);
     if (bytes > size.value) return 'too large for its topic';
     const burst = 2 + (rate.value * limits.topicBurstMs) / 1_000;
     const bucket = this.bucketOf(topic, author, rate.value, burst);
-    return bucket.take(runtime.monotonicMs()) ? undefined : 'too many messages on its topic';
+    return bucket.take(atMs) ? undefined : 'too many messages on its topic';
   }
 
   private bucketOf(topic: string, author: NodeId, rate: number, burst: number) {

@@ -7,11 +7,11 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { Message, TopicMessage, Verdict } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
+import { Fifo } from '@hearsay/common/fifo';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { AgentContext } from './agent-context.js';
-import type { Arrival } from './broadcasts.js';
 import type { Validator } from './types.js';
 
 interface Rejections {
@@ -20,36 +20,80 @@ interface Rejections {
   readonly slowRate: TokenBucket;
 }
 
+/** Gets the reason if the message was not accepted. */
+type Done = (refusal: string | undefined) => void;
+
 export class Validation {
   readonly validators = new Map<string, Validator>();
   private readonly rejections: BoundedMap<string, Rejections>;
   private waitingCount = 0;
+  /** The checks that begin when fewer messages wait for a verdict. */
+  private readonly queued = new Fifo<() => void>();
+  private isStarting = false;
+  /** A numbered line comes both by flooding and in its stream, and gets one verdict. */
+  private readonly shared: BoundedMap<string, Done[] | { refusal: string | undefined }>;
 
   constructor(private readonly context: AgentContext) {
     this.rejections = new BoundedMap(context.peer.limits.countedMakersMax);
+    this.shared = new BoundedMap(context.peer.limits.recentMessagesMax);
   }
 
-  /** @returns why a new message is refused without being validated, if it is. */
-  refusalOf(neighbor: Neighbor, author: NodeId, topic: string | undefined): string | undefined {
-    const { runtime, limits } = this.context.peer;
-    const known = this.rejectionsOf(`${neighbor.id} ${author}`);
-    const isSlowed = known !== undefined && known.count >= limits.slowingMessagesMax;
-    if (isSlowed && !known.slowRate.take(runtime.monotonicMs())) return 'its sender is slowed';
-    const isFull = this.waitingCount >= limits.validatedMessagesMax;
+  /** Whether a peer has nothing to check, which is the usual case. */
+  get isIdle(): boolean {
+    return this.validators.size + this.rejections.size === 0;
+  }
+
+  /** A flooded message cannot wait, since its sender gets no backpressure. */
+  refusalOf(topic: string | undefined): string | undefined {
+    const isFull = this.waitingCount >= this.context.peer.limits.validatedMessagesMax;
     return isFull && this.validators.has(topic ?? '') ? 'the validator is too slow' : undefined;
   }
 
-  /** @param done gets the reason if the message was not accepted. */
-  check(
-    { envelope, neighbor }: Arrival,
-    topic: string | undefined,
-    message: () => Message,
-    done: (refusal: string | undefined) => void,
-  ): void {
-    const { limits, timers, log } = this.context.peer;
-    const validator = this.validators.get(topic ?? '');
-    if (topic === undefined || validator === undefined) return done(undefined);
-    const { author, receivedFrom: from } = envelope;
+  /** Checks a message that may come twice. */
+  checkOnce(message: Message, neighbor: Neighbor | undefined, done: Done): void {
+    if (this.isIdle) return done(undefined);
+    const known = this.shared.get(message.id);
+    if (Array.isArray(known)) return void known.push(done);
+    if (known !== undefined) return done(known.refusal);
+    const waiting = [done];
+    this.shared.set(message.id, waiting);
+    this.check(message, neighbor, (refusal) => {
+      this.shared.set(message.id, { refusal });
+      for (const one of waiting) one(refusal);
+    });
+  }
+
+  check(message: Message, neighbor: Neighbor | undefined, done: Done): void {
+    const { runtime, limits } = this.context.peer;
+    const known = neighbor && this.rejectionsOf(`${neighbor.id} ${message.author}`);
+    const isSlowed = known !== undefined && known.count >= limits.slowingMessagesMax;
+    if (isSlowed && !known.slowRate.take(runtime.monotonicMs()))
+      return done(this.refuse(message, 'its sender is slowed'));
+    if (!this.validators.has(message.topic ?? '')) return done(undefined);
+    this.queued.push(() => this.start(message as TopicMessage, neighbor, done));
+    this.startQueued();
+  }
+
+  /** Logs the refusal of a message. @returns the reason. */
+  refuse({ topic, id, author = '', receivedFrom: from }: Message, reason: string): string {
+    const head = { ...(topic !== undefined && { topic }), id: messageIdOf(id) };
+    this.context.peer.log.write({ event: 'message-refused', ...head, reason, author, from });
+    return reason;
+  }
+
+  private startQueued(): void {
+    if (this.isStarting) return;
+    this.isStarting = true;
+    const { validatedMessagesMax } = this.context.peer.limits;
+    while (this.waitingCount < validatedMessagesMax && this.queued.length > 0)
+      this.queued.shift()?.();
+    this.isStarting = false;
+  }
+
+  private start(message: TopicMessage, neighbor: Neighbor | undefined, done: Done): void {
+    const { limits, timers } = this.context.peer;
+    const validator = this.validators.get(message.topic);
+    if (validator === undefined) return done(undefined);
     const timeout = timers.create(() => decide('late'));
     let isDecided = false;
     const decide = (verdict: Verdict | 'late') => {
@@ -57,21 +101,22 @@ export class Validation {
       isDecided = true;
       timeout.clear();
       this.waitingCount -= 1;
-      if (verdict === 'accept') return done(undefined);
-      const [id, reason] = [messageIdOf(envelope.id), reasons[verdict]];
-      log.write({ event: 'message-refused', topic, id, reason, author, from });
-      if (verdict === 'reject') this.countRejection(neighbor, author);
-      done(reason);
+      const refusal = verdict === 'accept' ? undefined : this.refuse(message, reasons[verdict]);
+      if (verdict === 'reject' && neighbor) this.countRejection(neighbor, message.author as NodeId);
+      done(refusal);
+      this.startQueued();
     };
     this.waitingCount += 1;
     timeout.after(limits.validationMs);
-    validator(message() as TopicMessage, decide);
+    validator(message, decide);
   }
 
   private rejectionsOf(key: string): Rejections | undefined {
     const { runtime, limits } = this.context.peer;
     const known = this.rejections.get(key);
-    return known && runtime.monotonicMs() - known.lastMs < limits.rejectionMs ? known : undefined;
+    if (known && runtime.monotonicMs() - known.lastMs < limits.rejectionMs) return known;
+    this.rejections.delete(key);
+    return undefined;
   }
 
   private countRejection(neighbor: Neighbor, author: NodeId): void {
@@ -94,6 +139,11 @@ export class Validation {
       this.context.parts.neighbors.recordOffence(neighbor, 'rejected messages', true);
     }
   }
+}
+
+/** Whether the program itself has decided against a message, which is then no loss. */
+export function isVerdict(refusal: string): boolean {
+  return refusal === reasons.ignore || refusal === reasons.reject;
 }
 
 const reasons = {

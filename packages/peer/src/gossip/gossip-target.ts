@@ -39,4 +39,6 @@ export interface MessageSource {
   readonly neighbor?: GossipTarget | undefined;
   /** The author, if it was sent beside the message. */
   readonly author?: NodeId | undefined;
+  /** The message has come in a stream, which has its own rate limit. These have it or will get it. */
+  readonly sharedWith?: readonly GossipTarget[];
 }

@@ -43,6 +43,8 @@ export class Gossip {
   sent = 0;
   /** These are called with each new message, and must not call back into the peer. */
   listeners: ((message: DeliveredMessage) => void)[] = [];
+  /** This sees each new message with a text first. If it takes one, the listeners do not get it. */
+  takeNumbered: ((text: string, source: MessageSource) => boolean) | undefined;
   readonly listLog: MessageListLog;
   private automaticCount = 0;
   private nextSendMs = 0;
@@ -89,11 +91,14 @@ export class Gossip {
     this.sendTimer.set(this.nextSendMs);
   }
 
-  /** Sends a message, with the text that a user typed or without. Returns an error, if any. */
-  publish(text?: string): string | undefined {
+  /**
+   * Sends a message, with the text that a user typed or without. Returns an error, if any.
+   * @param place its run and number, if it belongs to this peer's stream.
+   */
+  publish(text?: string, place?: { run: number; number: number }): string | undefined {
     const { runtime, limits, self, selfId } = this.context;
     const wallMs = runtime.wallMs();
-    const own = { self, number: this.lastNumber + 1, wallMs, text };
+    const own = { self, number: this.lastNumber + 1, wallMs, text, ...place };
     const encoded = this.format.write(own, (other) => this.parts.messages.has(other));
     if (encoded === undefined) return 'not sent: the same text too often within a second';
     const { message, stampMs, isClassicSafe } = encoded;
@@ -102,7 +107,7 @@ export class Gossip {
     const now = { monotonicMs: runtime.monotonicMs(), wallMs };
     this.diffusion?.chooseStemRelay([...this.targets.list()]);
     const { hash } = this.parts.messages.addOwn(message, stampMs, now);
-    this.lastNumber += 1;
+    if (place === undefined) this.lastNumber += 1;
     this.made += 1;
     this.listLog.rowAdded();
     const author = this.authorToReveal(selfId);
@@ -150,8 +155,9 @@ export class Gossip {
     message: Message,
     info: MessageInfo,
     author: NodeId | undefined,
-    { from, neighbor }: MessageSource,
+    source: MessageSource,
   ): void {
+    const { from, neighbor, sharedWith } = source;
     const { runtime, settings } = this.context;
     const { messages, repair } = this.parts;
     const { stampMs, isClassicSafe, logFields, proof } = info;
@@ -161,21 +167,24 @@ export class Gossip {
     const signer = proof?.signer;
     const isPlain = logFields === undefined && signer === undefined;
     runtime.record(isPlain ? received : { ...received, ...logFields, ...(signer && { signer }) });
-    for (const listener of this.listeners) {
-      const typed = typedTextOf(message, info);
-      listener({ text: typed, author, receivedFrom: from, sentAt: stampMs, id: hash, signer });
+    const typed = typedTextOf(message, info);
+    if (typed === '' || this.takeNumbered?.(text, source) !== true) {
+      for (const listener of this.listeners)
+        listener({ text: typed, author, receivedFrom: from, sentAt: stampMs, id: hash, signer });
     }
     // A message from before this peer joined is not forwarded: most others have it, and repair
     // brings it to the rest.
     if (settings.wantsHistory && repair.isRequestedHistory(messageIdOf(hash), stampMs)) return;
     if (this.pending.size === 0) runtime.requestBatchEnd();
+    const alreadyHave = [neighbor, author === undefined ? undefined : this.targets.get(author)];
+    if (sharedWith !== undefined) alreadyHave.push(...sharedWith);
     this.pending.set(text, {
       text,
       isOwn: false,
       isClassicSafe,
       author: this.authorToReveal(author),
       historyRow: messages.history.newestRow,
-      alreadyHave: [neighbor, author === undefined ? undefined : this.targets.get(author)],
+      alreadyHave,
     });
   }
 
@@ -237,7 +246,7 @@ export class Gossip {
     { stampMs, proof }: MessageInfo,
     author: NodeId | undefined,
     wallMs: number,
-    { from, neighbor }: MessageSource,
+    { from, neighbor, sharedWith }: MessageSource,
   ): MessageCheck<GossipRefusal> {
     const { messages, repair } = this.parts;
     if (author === this.context.selfId) {
@@ -248,6 +257,7 @@ export class Gossip {
     }
     const monotonicMs = this.context.runtime.monotonicMs();
     const refusalOf = () => {
+      if (sharedWith !== undefined) return undefined;
       if (!this.context.knownKeys.maySignFor(author, proof?.signer))
         return 'signed by another peer';
       if (!this.rateLimits.take(neighbor, author, monotonicMs)) return 'too many new messages';

@@ -4,6 +4,7 @@
  */
 import { type Address, formatEndpoint, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
+import { timestampWithRun } from '@hearsay/common/protocol/batch';
 import { encode } from '@hearsay/common/protocol/codec';
 import { formatLocalTime, parseLocalTime } from '@hearsay/common/protocol/local-time';
 import { formatTimestamp, type Message, timestampMs } from '@hearsay/common/protocol/message';
@@ -15,6 +16,8 @@ export interface OwnMessage {
   readonly wallMs: number;
   /** Text that a user typed. */
   readonly text?: string | undefined;
+  /** The run of the stream in which the message has its number, if it is in one. */
+  readonly run?: number | undefined;
 }
 
 export interface MessageInfo {
@@ -61,10 +64,11 @@ export interface MessageFormat {
 export const numberedFormat: MessageFormat = {
   timestampStepMs: 1,
 
-  write({ self, number, wallMs, text }) {
-    const timestamp = formatTimestamp(wallMs);
+  write({ self, number, wallMs, text, run }) {
+    const timestamp = run === undefined ? formatTimestamp(wallMs) : timestampWithRun(wallMs, run);
     const message = encode({ kind: 'gossip', timestamp, ...self, number, isTitled: true, text });
-    return { message, stampMs: wallMs, isClassicSafe: true };
+    const stampMs = run === undefined ? wallMs : timestampMs(timestamp);
+    return { message, stampMs, isClassicSafe: true };
   },
 
   read(message) {

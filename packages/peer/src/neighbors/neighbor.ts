@@ -38,6 +38,8 @@ export class Neighbor {
   sendDatagram: ((text: string, author: NodeId | undefined) => void) | undefined;
   /** Whether it ever answered a liveness request. */
   hasAnswered = false;
+  /** When it last did so. */
+  answeredMs = Number.NEGATIVE_INFINITY;
   /** Whether it answered over a connection that was open for an interval. */
   isProven = false;
   /** Whether it connected to this peer and no seed has ever listed it. */
@@ -146,7 +148,8 @@ export class Neighbor {
 
   answered(): void {
     this.hasAnswered = true;
-    this.lastSeenMs = this.context.runtime.monotonicMs();
+    this.answeredMs = this.context.runtime.monotonicMs();
+    this.lastSeenMs = this.answeredMs;
     if (this.isOlderThanInterval(this.connectedAtMs)) this.isProven = true;
   }
 

@@ -4,6 +4,7 @@
  * a member says about itself.
  */
 import type { Limits } from '@hearsay/common/limits';
+import { closedBy } from '@hearsay/common/options/node-options';
 import { formatDuration } from '@hearsay/common/options/parsers';
 import { isUdp, type PeerValues, peerOptions } from './options.js';
 
@@ -26,7 +27,7 @@ const lanValues = {
   logEvents: 'operator',
 } satisfies Partial<PeerValues>;
 
-export const lanLimits = {
+const lanLimits = {
   // Six refused probes and the time to refute a death take less than a second together.
   quickLookPauseMs: 20,
   refuteMs: 500,
@@ -35,6 +36,19 @@ export const lanLimits = {
   // Otherwise an idle member of a closed mesh would spend most of its time on TLS handshakes.
   neighborProbeIntervals: 10,
 } satisfies Partial<Limits>;
+
+/** The messages per second that a peer accepts from a neighbor. A closed network has no limit. */
+export function messageRateOf(values: PeerValues): number {
+  return closedBy(values) === undefined ? values.messageRate : Number.MAX_SAFE_INTEGER;
+}
+
+/** The limits that follow from the profile and from the message rate. */
+export function limitsFor(values: PeerValues, usual: Limits): Limits {
+  const limits = values.preset === 'lan' ? { ...usual, ...lanLimits } : usual;
+  const rate = messageRateOf(values);
+  if (rate === peerOptions.messageRate.fallback) return limits;
+  return { ...limits, neighborMessagesPerSecondMax: rate, topicMessagesPerSecondMax: rate };
+}
 
 /** The rows of the table that give way if the user has set one of the other options. */
 const replacedBy: Partial<Record<OptionName, readonly OptionName[]>> = {

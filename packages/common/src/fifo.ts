@@ -1,0 +1,30 @@
+/** A queue whose `shift` takes constant time, unlike that of a long array. */
+export class Fifo<T> {
+  private items: (T | undefined)[] = [];
+  private taken = 0;
+
+  get length(): number {
+    return this.items.length - this.taken;
+  }
+
+  /** The oldest item has the index 0. */
+  at(index: number): T | undefined {
+    return index < 0 ? undefined : this.items[this.taken + index];
+  }
+
+  push(item: T): void {
+    this.items.push(item);
+  }
+
+  shift(): T | undefined {
+    if (this.length === 0) return undefined;
+    const item = this.items[this.taken];
+    this.items[this.taken] = undefined;
+    this.taken += 1;
+    if (2 * this.taken >= this.items.length) {
+      this.items = this.items.slice(this.taken);
+      this.taken = 0;
+    }
+    return item;
+  }
+}

@@ -1,0 +1,174 @@
+/**
+ * Gives the messages of the streams to the users of this peer. Every peer carries all messages, and
+ * only subscribers see them. A message that a subscriber will never get is reported as a gap.
+ */
+import type { NodeId } from '@hearsay/common/address';
+import type { Gap, Message } from '@hearsay/common/api';
+import { type Entry, idsOf } from '@hearsay/common/protocol/batch';
+import { messageIdOf } from '@hearsay/common/protocol/message';
+import { type Arrived, refusedOnTheWay, type StreamReader } from '../streams/stream.js';
+import type { Totals } from '../streams/stream-log.js';
+import type { AgentContext } from './agent-context.js';
+import type { Answers } from './answers.js';
+import type { Envelope } from './broadcasts.js';
+import type { MemberList } from './member-list.js';
+import { subscribes, TopicLimiter } from './topic-limits.js';
+import { isVerdict, Validation } from './validation.js';
+
+/** Up to this size, making a copy and a text at once is faster than making them on demand. */
+const eagerBytesMax = 1_024;
+
+export class Delivery implements StreamReader {
+  readonly validation: Validation;
+  /** This is called for gossip that has come in a stream, before it is delivered. */
+  onGossip: ((arrived: Arrived) => void) | undefined;
+  private readonly limiter: TopicLimiter;
+
+  constructor(
+    private readonly context: AgentContext,
+    private readonly members: MemberList,
+    private readonly answers: Answers,
+  ) {
+    this.validation = new Validation(context);
+    this.limiter = new TopicLimiter(context.peer, members);
+  }
+
+  subscribes(topic: string | undefined): boolean {
+    return subscribes(this.members.profile, topic);
+  }
+
+  judge(arrived: Arrived, done: () => void): void {
+    const { validation, limiter } = this;
+    const { batch, refusals, neighbor } = arrived;
+    const isLimited = ({ topic }: Entry, index: number) =>
+      topic !== undefined && topic !== batch.entries[index - 1]?.topic && limiter.isLimited(topic);
+    if (validation.isIdle && !batch.entries.some(isLimited)) return done();
+    const { runtime, settings } = this.context.peer;
+    // Catching up is no burst, so a message counts at the time when it was published.
+    const atMs = Math.max(arrived.publishedMs, runtime.monotonicMs() - settings.retentionMs);
+    const envelopeAt = this.envelopesOf(arrived);
+    let openCount = batch.entries.length;
+    for (const [index, { topic, content }] of batch.entries.entries()) {
+      const decided = (refusal: string | undefined) => {
+        if (refusal === undefined) refusals.delete(index);
+        else refusals.set(index, refusal);
+        openCount -= 1;
+        if (openCount === 0) done();
+      };
+      const message = messageOf(envelopeAt(index), topic, content);
+      const excess =
+        topic !== undefined && limiter.isLimited(topic)
+          ? limiter.take(topic, Buffer.byteLength(content), batch.author, atMs)
+          : undefined;
+      // A peer with a validator of its own does not depend on the verdict of another.
+      const isStopped = refusals.has(index) && !validation.validators.has(topic ?? '');
+      if (excess !== undefined) decided(validation.refuse(message, excess));
+      else if (isStopped) decided(refusedOnTheWay);
+      else if (batch.form === 'Batch') validation.check(message, neighbor, decided);
+      else validation.checkOnce(message, neighbor, decided);
+    }
+  }
+
+  deliver(arrived: Arrived, start: number): void {
+    const { batch, refusals } = arrived;
+    const { author, entries, form } = batch;
+    if (form === 'Gossip') this.onGossip?.(arrived);
+    const envelopeAt = this.envelopesOf(arrived);
+    /** Consecutive messages with the same outcome share one receipt. */
+    const receipts: { start: number; count: number; error: string | undefined }[] = [];
+    for (let index = start; index < entries.length; index += 1) {
+      const { topic, content, wantsReceipt } = entries[index] as Entry;
+      if (!this.subscribes(topic)) continue;
+      const error = refusals.size === 0 ? undefined : refusals.get(index);
+      if (error === undefined) this.emit(envelopeAt(index), topic, content, form !== 'Gossip');
+      else if (!isVerdict(error)) this.report(author, 1, { [topic ?? '']: 1 }, 'refused');
+      if (!wantsReceipt) continue;
+      const last = receipts.at(-1);
+      if (last && last.start + last.count === index && last.error === error) last.count += 1;
+      else receipts.push({ start: index, count: 1, error });
+    }
+    for (const { start: index, count, error } of receipts)
+      this.answers.send(envelopeAt(index), { text: '', ...(error && { error }) }, count);
+  }
+
+  skipped(author: NodeId, count: number, totals: Totals | undefined): void {
+    if (totals === undefined) return this.report(author, count, undefined, 'expired');
+    const wanted = [...totals].filter(([topic]) => this.subscribes(topic || undefined));
+    const missed = wanted.reduce((sum, [, number]) => sum + number, 0);
+    if (missed > 0) this.report(author, missed, Object.fromEntries(wanted), 'expired');
+  }
+
+  /** @param isLogged is false for gossip, which has a record of its own. */
+  emit(envelope: Envelope, topic: string | undefined, content: string | Buffer, isLogged = true) {
+    if (isLogged) {
+      const { id, author } = envelope;
+      const record = { event: 'delivered', bytes: 0, id: messageIdOf(id), author } as const;
+      this.context.peer.runtime.record(withContent({ ...record }, topic, content));
+    }
+    this.context.emit({ event: 'message', message: messageOf(envelope, topic, content) });
+  }
+
+  private report(
+    author: NodeId,
+    missed: number,
+    topics: Gap['topics'] | undefined,
+    reason: Gap['reason'],
+  ): void {
+    const gap = { author, missed, exact: topics !== undefined, topics: topics ?? {}, reason };
+    const doubt = !gap.exact && { atMost: 'yes' };
+    this.context.peer.runtime.record({ event: 'gap', author, missed, ...doubt, reason });
+    this.context.emit({ event: 'gap', gap });
+  }
+
+  private envelopesOf({ batch, from }: Arrived): (index: number) => Envelope {
+    const { author, sentAt, header } = batch;
+    const idAt = idsOf(batch);
+    const signer = this.context.signer && this.context.readSigned(header)?.signer;
+    return (index) => ({ author, receivedFrom: from, sentAt, id: idAt(index), signer });
+  }
+}
+
+/** Completes the log record of a message. */
+export function withContent<R extends { bytes: number }>(
+  record: R & { topic?: string; text?: string },
+  topic: string | undefined,
+  content: string | Buffer,
+): R {
+  if (topic !== undefined) record.topic = topic;
+  if (typeof content === 'string') record.text = content;
+  record.bytes = Buffer.byteLength(content);
+  return record;
+}
+
+/** Users get a copy of the bytes, since neighbors would ban this peer for changed ones. */
+export function messageOf(
+  { author, receivedFrom, sentAt, id, signer }: Envelope,
+  topic: string | undefined,
+  content: string | Buffer,
+): Message {
+  const isText = typeof content === 'string';
+  const isEager = isText || content.length <= eagerBytesMax;
+  const text = isEager ? content.toString() : '';
+  const message: { -readonly [K in keyof Message]: Message[K] } =
+    topic === undefined
+      ? { text, author, receivedFrom, sentAt, id, signer }
+      : { text, author, receivedFrom, sentAt, id, signer, topic };
+  if (isText) return message;
+  if (isEager) {
+    message.data = Buffer.from(content);
+    return message;
+  }
+  let lateText: string | undefined;
+  let data: Buffer | undefined;
+  return {
+    ...message,
+    get text() {
+      lateText ??= content.toString();
+      return lateText;
+    },
+    get data() {
+      data ??= Buffer.from(content);
+      return data;
+    },
+  };
+}

@@ -1,0 +1,178 @@
+/**
+ * Chooses the one neighbor from which this peer takes a stream, as in the epidemic broadcast trees
+ * of Scuttlebutt. The other neighbors only say how far they are. The author is the best source. A
+ * source is replaced if another neighbor is ahead and the source does not catch up. Loss is
+ * accepted only from the last neighbor that is worth a try.
+ */
+import { Backoff } from '@hearsay/common/backoff';
+import type { Timer } from '@hearsay/common/node/timers';
+import type { PeerContext } from '../context.js';
+import type { Channel } from './channel.js';
+import type { Stream } from './stream.js';
+
+/** What a neighbor has said about the stream, and how well it has served. */
+export interface Claim {
+  readonly channel: Channel;
+  first: number;
+  last: number;
+  /** The times that it was asked in vain since it last brought a batch. */
+  failures: number;
+  failedMs: number;
+  /** It cannot send this message without loss. */
+  lacks: number | undefined;
+  /** It was asked to send what it has, even with loss. */
+  mayLose: boolean;
+}
+
+const untried = { failures: 0, failedMs: -Infinity, lacks: undefined, mayLose: false };
+
+/** A neighbor that has said nothing of loss gets two tries before loss is accepted from another. */
+const lossPenalty = 1.5;
+
+export class Source {
+  readonly claims = new Map<Channel, Claim>();
+  current: Claim | undefined;
+  /** The bytes of new batches that have arrived. */
+  private bytes = 0;
+  /** The state when the source was given some time to catch up. */
+  private watched = { last: 0, bytes: 0 };
+  private readonly patience: Backoff;
+  private readonly timer: Timer;
+
+  /** @param seek tells a neighbor to stop sending, and to say at once when it has more. */
+  constructor(
+    private readonly context: PeerContext,
+    private readonly stream: Stream,
+    private readonly seek: (channel: Channel) => void,
+  ) {
+    const { limits, timers } = context;
+    this.patience = new Backoff(limits.sourcePatienceMs, limits.sourcePatienceMsMax);
+    this.timer = timers.create(() => this.check());
+  }
+
+  noted(channel: Channel, first: number, last: number): void {
+    const { runtime, limits } = this.context;
+    const claim = this.claims.get(channel) ?? { ...untried, channel, first, last };
+    this.claims.set(channel, Object.assign(claim, { first, last }));
+    const isForgiven = runtime.monotonicMs() - claim.failedMs > limits.sourcePatienceMsMax;
+    const isAuthor = channel.neighbor.id === this.stream.author && isForgiven;
+    const isAhead = this.isAhead(claim);
+    // A source that is sending writes no notes, so this one has stopped, or was not asked yet.
+    const mayTake = this.current === claim ? isAhead : this.current === undefined && isAhead;
+    const isBetter = isAuthor && this.current !== claim && last > 0;
+    if ((mayTake || isBetter) && !this.lacksNext(claim)) this.take(claim, claim.mayLose);
+    this.watch();
+  }
+
+  /** The neighbor has stopped at a message that it does not have, or has refused. */
+  lacked(channel: Channel): void {
+    const claim = this.claims.get(channel);
+    if (claim === undefined || claim !== this.current) return;
+    claim.lacks = this.stream.needed;
+    this.replace();
+  }
+
+  removed(channel: Channel): void {
+    const claim = this.claims.get(channel);
+    this.claims.delete(channel);
+    if (claim !== undefined && claim === this.current) this.replace();
+  }
+
+  brought(channel: Channel, bytes: number): void {
+    this.bytes += bytes;
+    if (this.current?.channel === channel) this.current.failures = 0;
+  }
+
+  mayLose(channel: Channel): boolean {
+    return this.current?.channel === channel && this.current.mayLose;
+  }
+
+  /** Fetches the stream anew from a neighbor with older messages. @returns false if none has any. */
+  refill(asker: Channel): boolean {
+    const { first } = this.stream.log;
+    const older = [...this.claims.values()].filter(
+      (one) => one.channel !== asker && one.first < first && one.last >= first - 1,
+    );
+    const [best] = older.sort((a, b) => a.first - b.first);
+    if (best === undefined || !this.stream.refill()) return false;
+    // A running transfer would ignore the request.
+    if (best === this.current) this.seek(best.channel);
+    this.take(best, true);
+    return true;
+  }
+
+  stop(): void {
+    this.timer.clear();
+  }
+
+  private replace(): void {
+    this.current = undefined;
+    const [best] = this.ranked().filter((one) => !this.lacksNext(one));
+    if (best !== undefined) this.take(best, false);
+    else for (const channel of this.claims.keys()) this.seek(channel);
+    this.watch();
+  }
+
+  private take(claim: Claim, acceptsLoss: boolean): void {
+    const { settings } = this.context;
+    const { key, needed, isRefilling } = this.stream;
+    if (claim !== this.current) {
+      if (this.current !== undefined) this.seek(this.current.channel);
+      this.timer.clear();
+    }
+    this.current = claim;
+    claim.mayLose = acceptsLoss;
+    const historyMs = settings.wantsHistory || isRefilling ? settings.retentionMs : 0;
+    claim.channel.send({ type: 'want', stream: key, from: needed, historyMs, acceptsLoss });
+    this.watch();
+  }
+
+  private watch(): void {
+    if (this.timer.isSet) return;
+    let last = 0;
+    for (const claim of this.claims.values()) last = Math.max(last, claim.last);
+    if (last === 0 || last < this.stream.needed) return this.patience.reset();
+    this.watched = { last, bytes: this.arrivedBytes };
+    this.timer.after(this.patience.pauseMs);
+  }
+
+  private check(): void {
+    const { current, watched } = this;
+    const bytesMin = (this.context.limits.contentBytesPerSecondMin * this.patience.pauseMs) / 1_000;
+    const isWorking = this.arrivedBytes - watched.bytes >= bytesMin;
+    if (this.stream.needed > watched.last || isWorking) this.patience.reset();
+    else if (current?.channel.isHeldBack !== true) {
+      if (current !== undefined) {
+        current.failures += 1;
+        current.failedMs = this.context.runtime.monotonicMs();
+        this.patience.grow();
+      }
+      const [best] = this.ranked();
+      if (best !== undefined)
+        this.take(best, this.lacksNext(best) || (best === current && best.mayLose));
+    }
+    this.watch();
+  }
+
+  /** This includes the parts of a large batch that the source is still sending. */
+  private get arrivedBytes(): number {
+    const channel = this.current?.channel;
+    const isNew =
+      channel?.partOf?.stream === this.stream.key && channel.partOf.last >= this.stream.needed;
+    return this.bytes + (isNew ? channel.partBytes : 0);
+  }
+
+  private ranked(): Claim[] {
+    const penalty = (one: Claim) => one.failures + (this.lacksNext(one) ? lossPenalty : 0);
+    const ahead = [...this.claims.values()].filter((one) => this.isAhead(one));
+    return ahead.sort((a, b) => penalty(a) - penalty(b) || a.first - b.first);
+  }
+
+  private isAhead({ last }: Claim): boolean {
+    return last > 0 && last >= this.stream.needed;
+  }
+
+  private lacksNext({ lacks }: Claim): boolean {
+    return lacks === this.stream.needed;
+  }
+}

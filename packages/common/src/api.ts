@@ -164,6 +164,8 @@ export interface AskResult {
 export interface Query {
   readonly id: string;
   readonly text: string;
+  /** Only for a request with bytes. `text` is then their UTF-8. */
+  readonly data?: Uint8Array | undefined;
   /** Address of the peer that asks. */
   readonly author: string;
   /** Fingerprint of the key that signed it, with TLS. */

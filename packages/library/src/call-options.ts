@@ -6,7 +6,7 @@ import type { Result } from '@hearsay/common/result';
 import type * as agent from '@hearsay/peer/agent/types';
 import type { ControlError } from '@hearsay/peer/cli/control-client';
 import type { Environment } from './environment.js';
-import { ConfigError, ConnectError, PublishError } from './errors.js';
+import { ConfigError, ConnectError, HearsayError, PublishError } from './errors.js';
 import { checkNames, invalidOption, readValue } from './option-reader.js';
 import type { AskOptions, Duration, PublishOptions, ReadyOptions } from './types.js';
 
@@ -25,6 +25,9 @@ export function errorOf(error: agent.AgentError | ControlError): Error {
     case 'TOO_MANY_CLIENTS':
     case 'TIMEOUT':
       return new ConnectError(code, message.replace('--peer', '`peer`'), { unconfirmed });
+    case 'UNKNOWN_MEMBER':
+    case 'MEMBER_UNAVAILABLE':
+      return new HearsayError(code, message, { unconfirmed });
     case 'TOO_MANY_REQUESTS':
       return new PublishError('TOO_MANY_MESSAGES', message, { unconfirmed });
     default:

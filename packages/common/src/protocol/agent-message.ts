@@ -73,9 +73,10 @@ export interface Broadcast {
   readonly body: BroadcastBody;
 }
 
-/** `Answer:id:ip:port:body`: to a query, or the receipt of a large message. */
-export interface AnswerPart {
-  readonly kind: 'answer';
+/** `Type:id:ip:port:body`, for one peer: an answer or a receipt, or a request. */
+export interface DirectMessage {
+  readonly kind: 'direct';
+  readonly type: 'Answer' | 'Request';
   readonly id: string;
   readonly from: NodeId;
   readonly body: {
@@ -85,6 +86,9 @@ export interface AnswerPart {
     readonly more?: boolean;
     /** This is the receipt of that many consecutive messages of a stream, from `id` on. */
     readonly count?: number;
+    /** The timeout of a request, and whether its text is the Base64 of bytes. */
+    readonly ms?: number;
+    readonly base64?: boolean;
   };
 }
 
@@ -100,7 +104,7 @@ export type AgentWireMessage =
   /** `Member Unreached:ip:port:incarnation`: a probe of that record got no answer. */
   | { readonly kind: 'unreached'; readonly address: NodeId; readonly incarnation: number }
   | Broadcast
-  | AnswerPart
+  | DirectMessage
   /** `Content Wanted:id` · `Content Held:id` · `Content Gone:id`; the ID is that of a broadcast. */
   | { readonly kind: 'content'; readonly what: 'Wanted' | 'Held' | 'Gone'; readonly id: string }
   /** `Block:id:index` requests a block, and `Block:id:index:base64` is the answer. */
@@ -116,8 +120,8 @@ const broadcastPattern = wholeText(
   String.raw`(Topic|Large|Query):(\d{1,12}\.\d{1,9}):${address}:(\d{1,15}):${json}`,
 );
 const titlePattern =
-  /^(?:Members?|Member (?:Probe|Unreached)|Topic|Large|Query|Answer|Content \w+|Block):/;
-const answerPattern = wholeText(`Answer:${id}:${address}:${json}`);
+  /^(?:Members?|Member (?:Probe|Unreached)|Topic|Large|Query|Answer|Request|Content \w+|Block):/;
+const directPattern = wholeText(`(Answer|Request):${id}:${address}:${json}`);
 const sumPattern = wholeText('Members:([0-9a-f]{8})');
 const probePattern = wholeText(String.raw`${probeTitle}(-?\d{1,15})`);
 const unreachedPattern = wholeText(String.raw`Member Unreached:${address}:(\d{1,15})`);
@@ -157,10 +161,11 @@ export function isIntegerUpTo(value: unknown, max: number): value is number {
 
 const isAbsentOr = (value: unknown, isValid: (value: unknown) => boolean) =>
   value === undefined || isValid(value);
-const isMapOf = (isValid: (value: unknown) => boolean) => (value: unknown) =>
-  isObject(value) && Object.entries(value).every(([key, one]) => isKey(key) && isValid(one));
-const isTags = isMapOf(isPrintable);
+const isMapOf = (isName: typeof isKey, isValid: (value: unknown) => boolean) => (value: unknown) =>
+  isObject(value) && Object.entries(value).every(([key, one]) => isName(key) && isValid(one));
+const isTags = isMapOf(isKey, isPrintable);
 const isTopics = isMapOf(
+  isKey,
   (one) => isObject(one) && isAbsentOr(one.rate, isRate) && isAbsentOr(one.size, isSize),
 );
 
@@ -205,7 +210,7 @@ export function decodeAgentMessage(text: string): AgentWireMessage | undefined {
   if (sum !== undefined) return { kind: 'members', sum };
   const [, what, contentId = ''] = contentPattern.exec(text) ?? [];
   if (what !== undefined) return { kind: 'content', what: what as 'Held', id: contentId };
-  return decodeBroadcast(text) ?? decodeMember(text) ?? decodeAnswer(text) ?? decodeProbe(text);
+  return decodeBroadcast(text) ?? decodeMember(text) ?? decodeDirect(text) ?? decodeProbe(text);
 }
 
 function decodeProbe(text: string): AgentWireMessage | undefined {
@@ -237,13 +242,14 @@ function decodeBroadcast(text: string): Broadcast | undefined {
   return { kind: 'broadcast', timestamp, author, number: Number(number), body: typed };
 }
 
-function decodeAnswer(text: string): AnswerPart | undefined {
-  const [, answerId = '', addressText = '', body] = answerPattern.exec(text) ?? [];
+function decodeDirect(text: string): DirectMessage | undefined {
+  const [, type, id = '', addressText = '', body] = directPattern.exec(text) ?? [];
   const [from, fields] = [parseNodeId(addressText), body && parseObject(body)];
   if (from === undefined || !fields || typeof fields.text !== 'string') return;
   if (!isAbsentOr(fields.error, isPrintable)) return;
   if (!isAbsentOr(fields.count, (count) => isIntegerUpTo(count, LIMITS.receiptMessagesMax))) return;
-  return { kind: 'answer', id: answerId, from, body: fields as AnswerPart['body'] };
+  if (!isAbsentOr(fields.ms, (ms) => isIntegerUpTo(ms, LIMITS.queryMsMax))) return;
+  return { kind: 'direct', type, id, from, body: fields } as DirectMessage;
 }
 
 /**
@@ -273,8 +279,8 @@ export function encodeAgentMessage(message: AgentWireMessage): string {
       const { type, ...fields } = body;
       return `${type}:${timestamp}:${author}:${number}:${JSON.stringify(fields)}`;
     }
-    case 'answer':
-      return `Answer:${message.id}:${message.from}:${JSON.stringify(message.body)}`;
+    case 'direct':
+      return `${message.type}:${message.id}:${message.from}:${JSON.stringify(message.body)}`;
     case 'content':
       return `Content ${message.what}:${message.id}`;
     case 'block': {

@@ -28,6 +28,8 @@ export class AgentContext {
   readonly peer: PeerContext;
   /** The neighbors that offer the extension. */
   readonly partners = new Set<Neighbor>();
+  /** The partners with streams that have not yet sent this peer's record back. */
+  readonly unconfirmed = new Set<Neighbor>();
   readonly listeners = new Set<(event: AgentEvent) => void>();
   readonly signer: Signer | undefined;
   readonly readSigned: typeof readSigned;

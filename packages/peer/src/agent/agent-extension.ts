@@ -8,6 +8,7 @@ import {
   type AgentWireMessage,
   agentExtension,
   decodeAgentMessage,
+  encodeAgentMessage,
   hasAgentTitle,
   probeAnswers,
   probeTitle,
@@ -107,11 +108,14 @@ export class AgentExtension implements ProtocolExtension {
   private add(neighbor: Neighbor): void {
     this.members.list.activate();
     this.context.partners.add(neighbor);
+    neighbor.forwardByConnection(encodeAgentMessage(this.members.list.own.claim));
+    if (this.streams.senders.has(neighbor)) this.context.unconfirmed.add(neighbor);
     this.members.list.sendSum(neighbor);
     this.bridge.contents.partnerAdded(neighbor);
   }
 
   neighborRemoved(neighbor: Neighbor): void {
+    this.context.unconfirmed.delete(neighbor);
     this.oldNodes.neighborRemoved(neighbor);
     if (this.context.partners.delete(neighbor)) this.bridge.contents.partnerRemoved(neighbor);
   }
@@ -143,10 +147,14 @@ export class AgentExtension implements ProtocolExtension {
       this.members.unreached.forgetOwnFailures();
       return undefined;
     }
-    if (message.kind === 'answer') {
+    if (message.kind === 'direct') {
       if (!this.mayAnswerFor(message.from, connection, neighbor)) return "in another peer's name";
-      this.answers.receive(message);
-      return undefined;
+      const whole = this.answers.join(connection, message);
+      // A peer that is no neighbor can claim any address, so rate limits count its socket's IP.
+      const source = neighbor?.id ?? connection.remote.ip;
+      if (whole?.type === 'Request')
+        return this.queries.receive(whole, source, connection.fingerprint);
+      return whole && void this.answers.receive(whole);
     }
     if (neighbor === undefined || !this.context.partners.has(neighbor))
       return 'agent was not offered';

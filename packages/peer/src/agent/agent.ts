@@ -79,7 +79,7 @@ export class Agent {
 
   /** Subscribing to a topic again replaces its limits. */
   subscribe(topic: string, { rate, size }: TopicLimits = {}): Result<undefined, types.AgentError> {
-    const problem = topicProblem(topic);
+    const problem = topicProblem(topic, { rate, size });
     if (problem !== undefined) return checks.invalidOption(problem);
     const topics = { ...this.profile.topics, [topic]: { rate, size } };
     return this.setProfile({ ...this.profile, topics }, undefined);
@@ -172,6 +172,21 @@ export class Agent {
     // The caller may change its tags while the query waits.
     const kept = { ...options, tags: { ...options.tags } };
     this.broadcast(done, (finish) => this.extension.queries.ask(text, kept, finish));
+  }
+
+  /** Asks one member, given by its name or address. An answer may have an `error` of its own. */
+  request(
+    member: string,
+    given: string | Uint8Array,
+    { timeoutMs = this.parts.context.limits.queryMs }: Pick<types.QueryOptions, 'timeoutMs'>,
+    done: types.Done<api.Answer>,
+  ): void {
+    const base64 = given instanceof Uint8Array;
+    const text = base64 ? Buffer.from(given).toString('base64') : given;
+    const refusal = checks.queryRefusal(text, { timeoutMs }) ?? this.diffusionRefusal();
+    if (refusal !== undefined) return done(refusal);
+    const body = { text, ms: timeoutMs, ...(base64 && { base64 }) };
+    this.broadcast(done, (finish) => this.extension.queries.request(member, body, finish));
   }
 
   /**
@@ -286,10 +301,11 @@ export class Agent {
     if (neighbors.get(neighbor)?.isUnlisted === true) this.run(() => discovery.refreshSoon());
   }
 
-  /** Whether the first lists have arrived, and each chosen neighbor has answered or failed. */
+  /** Whether the first lists have arrived, and each chosen neighbor knows this peer or failed. */
   get hasJoined(): boolean {
     const { discovery, neighbors } = this.parts;
     if (discovery.isJoining === true || neighbors.isConnecting) return false;
+    if (this.extension.context.unconfirmed.size > 0) return false;
     return [...neighbors.list()].every((one) => one.hasAnswered || one.kind === 'classic');
   }
 

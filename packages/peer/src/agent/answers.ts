@@ -1,13 +1,12 @@
 /**
- * Answers to queries, and receipts of large messages. A peer sends them straight to the author:
- * over the existing connection if the author is a neighbor, and otherwise over a new one, which
- * all answers to that author share until it has opened.
+ * Answers, receipts and other direct messages. A peer sends them to their receiver over the
+ * connection to a neighbor, and otherwise over a new one, which they share until it has opened.
  */
 import { addressOf, type NodeId } from '@hearsay/common/address';
 import type { Answer, AskResult, NamedMember } from '@hearsay/common/api';
+import type { Connection } from '@hearsay/common/node/connections';
 import { isTimeout, OneShotRequest } from '@hearsay/common/node/one-shot-request';
-import type { Timer } from '@hearsay/common/node/timers';
-import { type AnswerPart, encodeAgentMessage } from '@hearsay/common/protocol/agent-message';
+import { type DirectMessage, encodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { type MessageId, messageIdOf } from '@hearsay/common/protocol/message';
 import type { AgentContext } from './agent-context.js';
 import type { Envelope } from './broadcasts.js';
@@ -26,31 +25,22 @@ interface CollectOptions {
   onEnd(collected: Omit<AskResult, 'dead'>): void;
 }
 
-/** The answers to one message of this peer. A burst of messages opens tens of thousands. */
+/** The answers to one message of this peer. */
 interface Collection {
-  readonly id: MessageId;
-  readonly options: CollectOptions;
-  readonly startMs: number;
-  readonly timer: Timer;
-  readonly answers: Answer[];
-  /** The number of expected members that have neither answered nor ended. */
-  awaitedCount: number;
-  /** The members that have answered, or that have ended without an answer. */
-  states?: Map<NodeId, 'answered' | 'ended'>;
-  beginnings?: Map<NodeId, string>;
+  receive(address: NodeId, reply: Reply): void;
+  stopWaitingFor(address: NodeId): void;
+  end(): void;
 }
 
-/** The answers that wait for the connection to one author. */
-interface Parcel {
-  readonly ids: MessageId[];
-  text: string;
-}
+type Outgoing = Omit<DirectMessage, 'kind' | 'from'>;
+
+/** The lines that wait for the connection to one peer, and the IDs of their messages. */
+type Parcel = { text: string; readonly ids: MessageId[] };
 
 export class Answers {
   private readonly collections = new Map<MessageId, Collection>();
-  /** Collections that were given the same array of expected members share one set. */
-  private readonly addresses = new WeakMap<readonly NamedMember[], Set<NodeId>>();
   private readonly parcels = new Map<NodeId, Parcel>();
+  private readonly beginnings = new WeakMap<Connection, string>();
 
   constructor(
     private readonly context: AgentContext,
@@ -59,132 +49,120 @@ export class Answers {
     context.listeners.add((change) => {
       // A member that is dead or has left will not answer.
       if (change.event !== 'dead' && change.event !== 'left') return;
-      const { address } = change.member;
-      for (const one of [...this.collections.values()]) this.stopWaiting(one, address, 'ended');
+      for (const one of [...this.collections.values()]) one.stopWaitingFor(change.member.address);
     });
   }
 
   /** Collects the answers to a message of this peer, until all expected ones have arrived. */
   collect(envelope: Pick<Envelope, 'id'>, options: CollectOptions): void {
+    const { expected, timeoutMs, onAnswer, onEnd } = options;
     const { runtime, timers } = this.context.peer;
-    const { expected, timeoutMs } = options;
-    if (!this.addresses.has(expected))
-      this.addresses.set(expected, new Set(expected.map(({ address }) => address)));
-    const collection: Collection = {
-      id: messageIdOf(envelope.id),
-      options,
-      startMs: runtime.monotonicMs(),
-      timer: timers.create(() => this.end(collection)),
-      answers: [],
-      awaitedCount: expected.length,
+    const id = messageIdOf(envelope.id);
+    const startMs = runtime.monotonicMs();
+    const awaited = new Set(expected.map(({ address }) => address));
+    const answers = new Map<NodeId, Answer>();
+    const end = () => {
+      if (!this.collections.delete(id)) return;
+      timer.clear();
+      const silent = expected.filter(({ address }) => !answers.has(address));
+      const ms = Math.round(runtime.monotonicMs() - startMs);
+      onEnd({ answers: [...answers.values()], silent, ms });
     };
-    collection.timer.set(collection.startMs + timeoutMs);
-    this.collections.set(collection.id, collection);
-    if (expected.length === 0) this.end(collection);
+    const stopWaitingFor = (address: NodeId) => {
+      if (awaited.delete(address) && awaited.size === 0) end();
+    };
+    const receive: Collection['receive'] = (address, reply) => {
+      const member = this.members.entries.get(address);
+      if (member === undefined || answers.has(address)) return;
+      const ms = Math.round(10 * (runtime.monotonicMs() - startMs)) / 10;
+      const answer = Object.assign(nameOf(member), reply, { ms });
+      answers.set(address, answer);
+      onAnswer(answer);
+      stopWaitingFor(address);
+    };
+    const timer = timers.create(end);
+    timer.after(timeoutMs);
+    this.collections.set(id, { receive, stopWaitingFor, end });
+    if (awaited.size === 0) end();
+  }
+
+  /** Parts follow each other on their connection. @returns the message after its last part. */
+  join(connection: Connection, part: DirectMessage): DirectMessage | undefined {
+    const { beginnings } = this;
+    let text = beginnings.get(connection) ?? '';
+    // Twice the size leaves room for Base64, and for noticing that an answer is too long.
+    if (text.length < 2 * this.context.peer.limits.answerBytesMax) text += part.body.text;
+    if (part.body.more === true) return void beginnings.set(connection, text);
+    beginnings.delete(connection);
+    return { ...part, body: { ...part.body, text } };
   }
 
   /** Late answers, second answers and those of unknown peers are ignored. */
-  receive({ id, from, body }: AnswerPart): void {
-    for (let index = 0; index < (body.count ?? 1); index += 1) {
-      const collection = this.collections.get(index === 0 ? id : idAfter(id, index));
-      if (collection !== undefined) this.add(collection, from, body);
-    }
+  receive({ id, from, body }: Pick<DirectMessage, 'id' | 'from' | 'body'>): void {
+    const reply = this.bounded(body);
+    for (let index = 0; index < (body.count ?? 1); index += 1)
+      this.collections.get(idAfter(id, index))?.receive(from, reply);
   }
 
   endAll(): void {
-    for (const collection of [...this.collections.values()]) this.end(collection);
-  }
-
-  private add(collection: Collection, address: NodeId, body: AnswerPart['body']): void {
-    const { runtime, limits } = this.context.peer;
-    const member = this.members.entries.get(address);
-    if (member === undefined || collection.states?.get(address) === 'answered') return;
-    const text = (collection.beginnings?.get(address) ?? '') + body.text;
-    if (body.more === true && text.length <= limits.answerBytesMax) {
-      collection.beginnings ??= new Map();
-      collection.beginnings.set(address, text);
-      return;
-    }
-    collection.beginnings?.delete(address);
-    const ms = Math.round(10 * (runtime.monotonicMs() - collection.startMs)) / 10;
-    const answer = { ...nameOf(member), ...this.bounded({ ...body, text }), ms };
-    collection.answers.push(answer);
-    collection.options.onAnswer(answer);
-    this.stopWaiting(collection, address, 'answered');
-  }
-
-  private stopWaiting(collection: Collection, address: NodeId, state: 'answered' | 'ended'): void {
-    collection.states ??= new Map();
-    const isFirst = !collection.states.has(address);
-    if (isFirst || state === 'answered') collection.states.set(address, state);
-    if (!isFirst || !this.addresses.get(collection.options.expected)?.has(address)) return;
-    collection.awaitedCount -= 1;
-    if (collection.awaitedCount === 0) this.end(collection);
-  }
-
-  private end({ id, options, startMs, timer, answers, states }: Collection): void {
-    if (!this.collections.delete(id)) return;
-    timer.clear();
-    const silent = options.expected.filter(({ address }) => states?.get(address) !== 'answered');
-    const ms = Math.round(this.context.peer.runtime.monotonicMs() - startMs);
-    options.onEnd({ answers, silent, ms });
+    for (const collection of [...this.collections.values()]) collection.end();
   }
 
   // Sending
 
   /** @param count makes this the receipt of that many consecutive messages of a stream. */
-  send({ id: hash, author }: Pick<Envelope, 'id' | 'author'>, reply: Reply, count = 1): void {
+  send({ id: hash, author: peer }: Pick<Envelope, 'id' | 'author'>, reply: Reply, count = 1): void {
     const { selfId: from, limits } = this.context.peer;
-    const head = { kind: 'answer', id: messageIdOf(hash), from } as const;
-    const { receiptMessagesMax: countMax } = limits;
-    for (let done = 0; done < count; done += countMax) {
-      const id = done === 0 ? head.id : idAfter(head.id, done);
-      const rest = count > 1 && { count: Math.min(count - done, countMax) };
-      const part = { ...head, id, body: { ...this.bounded(reply), ...rest } };
-      if (author === from) this.receive(part);
-      else this.sendTo(author, id, this.linesOf(part).join('\n'));
+    for (let done = 0; done < count; done += limits.receiptMessagesMax) {
+      const id = idAfter(messageIdOf(hash), done);
+      const rest = count > 1 && { count: Math.min(count - done, limits.receiptMessagesMax) };
+      const body = { ...this.bounded(reply), ...rest };
+      if (peer === from) this.receive({ id, from, body });
+      else this.sendTo(peer, { type: 'Answer', id, body });
     }
   }
 
-  private sendTo(peer: NodeId, id: MessageId, lines: string): void {
-    const { partners, parts, peer: own } = this.context;
-    const neighbor = parts.neighbors.get(peer);
-    if (neighbor !== undefined && partners.has(neighbor) && neighbor.send(lines)) return;
+  sendTo(peer: NodeId, message: Outgoing): void {
+    const { answerLinksMax, linkQueueBytesMax } = this.context.peer.limits;
+    const text = this.linesOf(message).join('\n');
+    const neighbor = this.context.parts.neighbors.get(peer);
+    if (neighbor && this.context.partners.has(neighbor) && neighbor.send(text)) return;
     const parcel = this.parcels.get(peer);
-    if (parcel === undefined && this.parcels.size < own.limits.answerLinksMax) {
-      this.dial(peer, { ids: [id], text: lines }, 1);
-    } else if (parcel !== undefined && parcel.text.length < own.limits.linkQueueBytesMax) {
-      parcel.ids.push(id);
-      parcel.text += `\n${lines}`;
-    } else own.log.write({ event: 'answer-failed', id, reason: 'too many answers at once', peer });
+    if (parcel === undefined && this.parcels.size < answerLinksMax) {
+      this.dial(peer, { text, ids: [message.id] }, 1);
+    } else if (parcel !== undefined && parcel.text.length < linkQueueBytesMax) {
+      parcel.text += `\n${text}`;
+      parcel.ids.push(message.id);
+    } else this.logFailure(message.id, peer, 'too many answers at once');
+  }
+
+  private logFailure(id: MessageId, peer: NodeId, reason: string): void {
+    this.context.peer.log.write({ event: 'answer-failed', id, reason, peer });
   }
 
   private bounded({ text, error }: Reply): Reply {
     const { answerBytesMax } = this.context.peer.limits;
-    const isCut = Buffer.byteLength(text) > answerBytesMax;
+    const bytes = Buffer.from(text);
+    const isCut = bytes.length > answerBytesMax;
     const problem = error ?? (isCut ? `cut off after ${answerBytesMax} bytes` : undefined);
-    const kept = isCut
-      ? Buffer.from(text)
-          .toString('utf8', 0, answerBytesMax)
-          .replace(/\ufffd$/, '')
-      : text;
+    const kept = isCut ? bytes.toString('utf8', 0, answerBytesMax).replace(/\ufffd$/, '') : text;
     if (problem === undefined) return { text: kept };
     const line = problem.slice(0, errorCharactersMax).replace(/[\p{C}\p{Zl}\p{Zp}]/gu, ' ');
     return { text: kept, error: line };
   }
 
-  /** Splits a reply into parts that each fit into a message. */
-  private linesOf({ body: reply, ...head }: AnswerPart): string[] {
+  /** Splits a message into parts that each fit into a line. */
+  private linesOf({ body: reply, type, id }: Outgoing): string[] {
+    const head = { kind: 'direct', type, id, from: this.context.peer.selfId } as const;
     const whole = encodeAgentMessage({ ...head, body: reply });
     if (Buffer.byteLength(whole) <= this.context.peer.limits.messageBytesMax) return [whole];
-    // In JSON a character takes up to six bytes.
-    const pieces = reply.text.match(/.{1,150}/gsu) ?? [];
+    // In JSON a character takes up to six bytes, but printable ASCII at most two.
+    const pieces = reply.text.match(/[ -~]{150,440}|.{1,150}/gsu) ?? [];
     const bodies = [...pieces.map((text) => ({ text, more: true })), { ...reply, text: '' }];
     return bodies.map((body) => encodeAgentMessage({ ...head, body }));
   }
 
   private dial(peer: NodeId, parcel: Parcel, attempt: number): void {
-    const { limits, log } = this.context.peer;
     this.parcels.set(peer, parcel);
     const request = {
       to: addressOf(peer),
@@ -193,14 +171,14 @@ export class Answers {
         return parcel.text;
       },
       isLineFramed: true,
-      answerTimeoutMs: limits.dialMs,
+      answerTimeoutMs: this.context.peer.limits.dialMs,
     };
     new OneShotRequest(this.context.peer, request, (outcome) => {
       this.parcels.delete(peer);
       if (outcome.kind !== 'failed') return;
       if (isTimeout(outcome) && attempt < attemptsMax) return this.dial(peer, parcel, attempt + 1);
       const reason = isTimeout(outcome) ? 'timed-out' : outcome.reason;
-      for (const id of parcel.ids) log.write({ event: 'answer-failed', id, reason, peer });
+      for (const id of parcel.ids) this.logFailure(id, peer, reason);
     });
   }
 }

@@ -134,7 +134,11 @@ export class MemberList {
   /** @returns why the claim was refused, if it was. */
   receive(neighbor: Neighbor, claim: MemberClaim): string | undefined {
     const { runtime, selfId } = this.context.peer;
-    if (!this.isNews(claim)) return undefined;
+    // A member learns from this echo that its neighbor knows it.
+    const echo = () =>
+      claim.address === neighbor.id && neighbor.forwardByConnection(encodeAgentMessage(claim));
+    if (claim.record === this.own.claim.record) this.context.unconfirmed.delete(neighbor);
+    if (!this.isNews(claim)) return void echo();
     if (this.own.isFromFuture(claim.incarnation)) return 'member from the future';
     if (claim.address === selfId) {
       this.own.announce(claim.incarnation);
@@ -149,6 +153,7 @@ export class MemberList {
     if (forgery !== undefined) return forgery;
     if (!this.entries.has(claim.address) && !this.makeRoom()) return 'too many members';
     this.merge(claim, neighbor);
+    echo();
     return undefined;
   }
 

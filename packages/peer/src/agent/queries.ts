@@ -1,18 +1,28 @@
-/** Queries: a question is flooded, and each member with the tags answers straight back. */
+/**
+ * A query is flooded, and each member with the tags answers straight back. A request goes directly
+ * to one member, whose responders see it as a query without tags.
+ */
+import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
-import type { AskResult, Tags } from '@hearsay/common/api';
-import type { BroadcastBody, Profile } from '@hearsay/common/protocol/agent-message';
+import type { Answer, AskResult, Tags } from '@hearsay/common/api';
+import { quote } from '@hearsay/common/control-characters';
+import { closedBy } from '@hearsay/common/options/node-options';
+import type { BroadcastBody, DirectMessage, Profile } from '@hearsay/common/protocol/agent-message';
 import { messageIdOf } from '@hearsay/common/protocol/message';
-import { success } from '@hearsay/common/result';
+import { failure, success } from '@hearsay/common/result';
 import { RateLimiter } from '@hearsay/common/token-bucket';
 import type { AgentContext } from './agent-context.js';
 import type { Answers } from './answers.js';
 import type { Broadcasts, Envelope } from './broadcasts.js';
 import { refusal } from './checks.js';
+import { isLive } from './member-entry.js';
 import type { Members } from './members.js';
 import type { Done, QueryOptions, Reply, Responder } from './types.js';
 
-type QueryBody = BroadcastBody & { readonly type: 'Query' };
+type Request = Pick<DirectMessage, 'id' | 'from' | 'body'>;
+type QueryBody = Omit<BroadcastBody & { readonly type: 'Query' }, 'type'>;
+
+const unavailable = (message: string) => refusal('MEMBER_UNAVAILABLE', message);
 
 /** Values are compared in their normal form, since accents can be typed in two ways. */
 export function hasTags(own: Tags, wanted: Tags): boolean {
@@ -24,6 +34,7 @@ export function hasTags(own: Tags, wanted: Tags): boolean {
 export class Queries {
   readonly responders = new Set<Responder>();
   private readonly rates: RateLimiter;
+  private requestCount = 0;
 
   constructor(
     private readonly context: AgentContext,
@@ -80,12 +91,75 @@ export class Queries {
     return isAllowed ? undefined : 'too many queries';
   }
 
-  answer(envelope: Envelope, { text, tags, ms: timeoutMs }: QueryBody): void {
+  request(member: string, body: DirectMessage['body'] & { ms: number }, done: Done<Answer>): void {
+    const { selfId: from, settings, limits } = this.context.peer;
+    const bytes = Buffer.byteLength(body.text, body.base64 ? 'base64' : 'utf8');
+    if (bytes > limits.answerBytesMax) {
+      const cause = `the request has ${bytes} bytes, but the limit is ${limits.answerBytesMax}`;
+      return done(refusal('TEXT_TOO_LONG', `${cause}: shorten it, or publish it as a message`));
+    }
+    const found = this.find(member);
+    if (!found.ok) return done(found);
+    if (!this.takeRequest(from, 1)) {
+      const cause = `more than ${settings.messageRate} requests a second`;
+      return done(refusal('TOO_MANY_MESSAGES', `${cause}: raise --message-rate on all peers`));
+    }
+    const { address } = found.value;
+    const { own, entries } = this.members.list;
+    this.requestCount += 1;
+    const id = messageIdOf(hash('sha256', `${from} ${own.run} ${this.requestCount}`));
+    const onEnd = ({ answers }: Pick<AskResult, 'answers'>) => {
+      const answer = answers.find((one) => one.address === address);
+      if (answer !== undefined) return done(success(answer));
+      const { error } = isLive(entries.get(address)?.status ?? 'dead')
+        ? refusal('TIMEOUT', `${member} has not answered within ${body.ms} ms`)
+        : unavailable(`${member} has died or left before it answered`);
+      done(failure({ ...error, unconfirmed: true }));
+    };
+    const expected = [found.value];
+    this.answers.collect({ id }, { expected, timeoutMs: body.ms, onAnswer: () => {}, onEnd });
+    if (address !== from) this.answers.sendTo(address, { type: 'Request', id, body });
+    else this.receive({ id, from, body }, from, this.context.signer?.fingerprint);
+  }
+
+  private find(member: string) {
+    const all = this.members.all().filter(({ name, address }) => [name, address].includes(member));
+    const [found, ...others] = all.filter(({ status }) => isLive(status));
+    if (all.length === 0 || others.length > 0) {
+      const cause = `${all.length === 0 ? 'no' : 'more than one'} member is named ${quote(member)}`;
+      return refusal('UNKNOWN_MEMBER', `${cause}: use an address from the member list`);
+    }
+    if (found === undefined) return unavailable(`${member} is dead or has left`);
+    const { run } = this.members.list.entries.get(found.address)?.claim.profile ?? {};
+    if (run !== undefined || found.address === this.context.peer.selfId) return success(found);
+    return unavailable(`${member} runs a version without requests: upgrade it, or send a query`);
+  }
+
+  /** @returns why the request was dropped, if it was. */
+  receive({ id, from: author, body }: Request, source: string, signer?: string) {
+    if (!this.takeRequest(`from ${source}`, 2)) return 'too many requests';
+    const { text, ms = this.context.peer.limits.queryMs } = body;
+    const data = body.base64 === true ? Buffer.from(text, 'base64') : undefined;
+    this.answer({ id, author, signer }, { text: data?.toString() ?? text, tags: {}, ms }, data);
+    return undefined;
+  }
+
+  private takeRequest(source: string, burstSeconds: number): boolean {
+    const { runtime, settings } = this.context.peer;
+    if (closedBy(settings) !== undefined) return true;
+    const rate = settings.messageRate;
+    const bucket = this.rates.bucketOf(`request ${source}`, burstSeconds * rate, rate);
+    return bucket.take(runtime.monotonicMs());
+  }
+
+  answer(envelope: Pick<Envelope, 'id' | 'author' | 'signer'>, body: QueryBody, data?: Buffer) {
+    const { text, tags, ms: timeoutMs } = body;
     const { runtime, log } = this.context.peer;
     if (!hasTags(this.members.list.profile.tags ?? {}, tags)) return;
     const { author, signer } = envelope;
     const id = messageIdOf(envelope.id);
-    const query = { id, text, author, ...(signer !== undefined && { signer }), tags, timeoutMs };
+    const optional = { ...(signer !== undefined && { signer }), ...(data && { data }) };
+    const query = { id, text, author, ...optional, tags, timeoutMs };
     log.writeRequired({ event: 'query-received', text, id, author });
     this.context.emit({ event: 'query', query });
     let endMs = runtime.monotonicMs() + timeoutMs;

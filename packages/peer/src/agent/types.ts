@@ -8,6 +8,9 @@ export interface AgentError {
     | 'INVALID_TEXT'
     | 'TOO_MANY_MESSAGES'
     | 'INVALID_OPTION'
+    | 'UNKNOWN_MEMBER'
+    | 'MEMBER_UNAVAILABLE'
+    | 'TIMEOUT'
     | 'CLOSED';
   /** The message names the cause and the remedy. */
   readonly message: string;

@@ -209,7 +209,8 @@ describe('the lists of two neighbors', () => {
     const neighbor = cluster.script(9, 1);
     neighbor.sendLine(claimOf(8, 1, {}, 'dead') + '\nMembers:00000000'.repeat(50));
     expect(cluster.wait(50).memberAt(1, 8)).toBeUndefined();
-    expect(neighbor.texts('Member:')).toHaveLength(2);
+    // The first record was sent when the neighbor connected.
+    expect(neighbor.texts('Member:')).toHaveLength(1 + 2);
   });
 });
 

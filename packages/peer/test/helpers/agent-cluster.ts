@@ -4,6 +4,8 @@ import type { AskResult, Message, PublishResult } from '@hearsay/common/api';
 import type { Profile } from '@hearsay/common/protocol/agent-message';
 import type { Result } from '@hearsay/common/result';
 import type { Agent } from '@hearsay/peer/agent/agent';
+import type { AgentExtension } from '@hearsay/peer/agent/agent-extension';
+import type { MemberList } from '@hearsay/peer/agent/member-list';
 import type {
   AgentError,
   AgentEvent,
@@ -46,6 +48,14 @@ export class AgentCluster extends TestCluster {
 
   agent(port: number): Agent {
     return this.peerAt(port).node.agent;
+  }
+
+  extensionAt(port: number): AgentExtension {
+    return Reflect.get(this.agent(port), 'extension');
+  }
+
+  memberListAt(port: number): MemberList {
+    return this.extensionAt(port).members.list;
   }
 
   wait(forMs: number): this {

@@ -7,7 +7,7 @@ import { peerStoreHeader } from '@hearsay/common/node/peer-store';
 import { decodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { decodeStandard } from '@hearsay/common/protocol/codec';
 import { signaturesBytesMax } from '@hearsay/common/protocol/voting-message';
-import { publishRates } from '@hearsay/peer/agent/agent';
+import { publishRates } from '@hearsay/peer/agent/publish-queue';
 import { CONTROL_LIMITS } from '@hearsay/peer/control/protocol';
 import { seedDataHeader } from '@hearsay/seed/store/seed-data';
 import { expect, test } from 'vitest';

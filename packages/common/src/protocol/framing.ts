@@ -55,13 +55,13 @@ export function encodeFrame(text: string, isLine: boolean): Uint8Array {
   return lastBytes;
 }
 
-/** The payload is an ASCII text and the bytes that follow it. */
+/** The payload is a text and the bytes that follow it. */
 export function encodeBinaryFrame(text: string, bytes: Uint8Array = emptyBuffer): Buffer {
-  const frame = Buffer.allocUnsafe(binaryHeadBytes + text.length + bytes.length);
+  const length = Buffer.byteLength(text) + bytes.length;
+  const frame = Buffer.allocUnsafe(binaryHeadBytes + length);
   frame[0] = binaryMark;
-  frame.writeUInt32BE(text.length + bytes.length, 1);
-  frame.write(text, binaryHeadBytes, 'latin1');
-  frame.set(bytes, binaryHeadBytes + text.length);
+  frame.writeUInt32BE(length, 1);
+  frame.set(bytes, binaryHeadBytes + frame.write(text, binaryHeadBytes));
   return frame;
 }
 

@@ -4,6 +4,8 @@
  */
 import { type NodeId, parseNodeId } from '../address.js';
 import { type Fields, parseObject } from '../json.js';
+import { LIMITS } from '../limits.js';
+import { isTopic } from './agent-message.js';
 import { encodeBinaryFrame } from './framing.js';
 
 export const streamsExtension = 'streams';
@@ -41,6 +43,11 @@ export interface Base {
   readonly proof?: string | undefined;
 }
 
+/** The author leaves, and its last message is the one before `next`. */
+export interface End extends Pick<Base, 'stream' | 'next' | 'totals' | 'proof'> {
+  readonly type: 'end';
+}
+
 export interface Data {
   readonly type: 'data';
   readonly stream: StreamKey;
@@ -61,6 +68,7 @@ export type StreamMessage =
   /** The sender cannot serve a `want` without loss. */
   | { readonly type: 'lacks'; readonly stream: StreamKey }
   | Base
+  | End
   | Data
   /** The sender has read this many bytes of `base` and `data` frames over this connection. */
   | { readonly type: 'ack'; readonly bytes: number };
@@ -84,19 +92,20 @@ const tupleOf =
   (value) =>
     Array.isArray(value) && checks.every((check, index) => check(value[index]));
 
+const positionChecks: Record<string, Check> = {
+  stream: isKey,
+  next: (value) => isCount(value) && value !== 0,
+  totals: optional(listOf(tupleOf((topic) => topic === '' || isTopic(topic), isCount))),
+  proof: optional((value) => isText(value) && (value as string).length <= LIMITS.messageBytesMax),
+};
+
 const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
   hello: { uptimeMs: isCount },
   notes: { notes: listOf(tupleOf(isKey, isCount, isCount, isFlag)) },
   want: { stream: isKey, from: isCount, historyMs: isCount, acceptsLoss: isFlag },
   lacks: { stream: isKey },
-  base: {
-    stream: isKey,
-    next: (value) => isCount(value) && value !== 0,
-    ageMs: optional(isCount),
-    streamAgeMs: optional(isCount),
-    totals: optional(listOf(tupleOf(isText, isCount))),
-    proof: optional(isText),
-  },
+  base: { ...positionChecks, ageMs: optional(isCount), streamAgeMs: optional(isCount) },
+  end: positionChecks,
   data: { stream: isKey, last: isCount, ageMs: isCount, refused: optional(listOf(isCount)) },
   ack: { bytes: isCount },
 };
@@ -109,7 +118,7 @@ export function encodeStreamMessage(message: StreamMessage, part?: Uint8Array): 
 /** Unknown fields are ignored. @param payload the content of a frame. */
 export function decodeStreamMessage(payload: Buffer) {
   const end = payload.indexOf(0x0a);
-  const fields = end < 0 ? undefined : parseObject(payload.toString('latin1', 0, end));
+  const fields = end < 0 ? undefined : parseObject(payload.toString('utf8', 0, end));
   if (fields === undefined || !isValid(fields)) return undefined;
   return { message: fields as unknown as StreamMessage, part: payload.subarray(end + 1) };
 }

@@ -108,7 +108,7 @@ test('the buffer never exceeds the limit', () => {
       for (const chunk of chunks) {
         const events = decoder.push(chunk);
         const decodedBytes = events.map((event) =>
-          event.kind === 'message' ? Buffer.byteLength(event.text) : event.beginning.length,
+          event.kind === 'broken' ? event.beginning.length : Buffer.byteLength('text' in event ? event.text : event.payload),
         );
         expect(Math.max(bufferBytesOf(decoder), ...decodedBytes)).toBeLessThanOrEqual(bytesMax);
       }

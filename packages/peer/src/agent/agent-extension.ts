@@ -83,7 +83,7 @@ export class AgentExtension implements ProtocolExtension {
   }
 
   leave(): void {
-    this.flush();
+    this.streams.leave();
     this.members.list.leave();
     this.stop();
   }

@@ -128,14 +128,14 @@ export class Bridge {
     });
     if (isFresh && isPlain) for (const neighbor of neighbors.list()) neighbor.forward(line);
     else if (isFresh) this.context.sendToPartners(line);
-    if (typeof content !== 'string') this.hold(line, content, author)();
+    if (typeof content !== 'string') this.hold(line, content, author)(true);
   }
 
   // Reading
 
   receive(text: string, broadcast: Broadcast, body: TopicBody, neighbor: Neighbor): void {
     const { validation } = this.delivery;
-    const { runtime, settings } = this.context.peer;
+    const { runtime } = this.context.peer;
     const { author } = broadcast;
     const topic = body.name ?? body.topic;
     const bytes = body.type === 'Topic' ? Buffer.byteLength(body.text) : body.size;
@@ -159,30 +159,37 @@ export class Bridge {
       return onContent(body.text, (isAccepted) => isAccepted && arrival.forward());
     arrival.forward();
     // A neighbor with streams sends the content in the stream, which needs it on every topic.
+    const place = this.place(text, neighbor);
     const isWanted =
-      body.run === undefined || settings.lacksStreams
+      place === 'unordered'
         ? this.delivery.subscribes(topic)
-        : !this.streams.senders.has(neighbor);
+        : place === 'new' && !this.streams.senders.has(neighbor);
     const content = { id: messageIdOf(envelope.id), sha256: body.sha256, size: body.size, author };
     this.contents.add({ ...content, announcer: neighbor, onFetched: onContent }, isWanted);
   }
 
-  /** @returns false if the line belongs to no stream. */
-  private addToStream(line: string, data: Buffer | undefined, from: string, neighbor?: Neighbor) {
-    const { runtime, settings, selfId } = this.context.peer;
+  private place(line: string, neighbor: Neighbor | undefined) {
+    const { settings, selfId } = this.context.peer;
     const isSigned = this.context.signer !== undefined;
     const head = settings.lacksStreams ? undefined : decodeHeader(line, isSigned);
-    if (head === undefined || head.author === selfId) return false;
-    if (this.streams.receiver.has(head)) return true;
+    if (head === undefined || head.author === selfId) return 'unordered';
+    const authorStartedAt = this.members.entries.get(head.author)?.claim.profile.run ?? 0;
+    return this.streams.receiver.placeLine(head, neighbor, authorStartedAt >= this.startedAt);
+  }
+
+  /** @returns false if the line has no place in a stream. */
+  private addToStream(line: string, data: Buffer | undefined, from: string, neighbor?: Neighbor) {
+    const { runtime } = this.context.peer;
+    const place = this.place(line, neighbor);
+    if (place !== 'new') return place === 'known';
     const bytes = this.streams.retention.join(line, data);
-    const batch = decodeBatch(bytes, isSigned);
+    const batch = decodeBatch(bytes, this.context.signer !== undefined);
     if (batch === undefined) return false;
     // A flooded line has no age, and repair may have brought it late.
     const publishedMs = runtime.monotonicMs() - Math.max(0, runtime.wallMs() - batch.sentAt);
     const arrived = { batch, bytes, publishedMs, from, neighbor, refusals: new Map() };
-    const authorStartedAt = this.members.entries.get(batch.author)?.claim.profile.run ?? 0;
-    const isWhole = authorStartedAt >= this.startedAt;
-    return this.streams.receiver.receiveLine({ ...arrived, isJudged: false }, isWhole);
+    this.streams.receiver.addLine({ ...arrived, isJudged: false });
+    return true;
   }
 
   /** Gossip that has come only in its stream is still logged, and forwarded to older versions. */

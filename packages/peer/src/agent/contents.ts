@@ -80,14 +80,18 @@ export class Contents {
     return free >= bytes;
   }
 
-  /** Offers a content that this peer has. @returns a function that allows its eviction. */
-  addOwn(announcement: Announcement, data: Buffer): () => void {
+  /**
+   * Offers a content that this peer has.
+   * @returns a function that allows its eviction: at once if its recipients have had their time.
+   */
+  addOwn(announcement: Announcement, data: Buffer): (isOver: boolean) => void {
     const content = this.remember(announcement);
     content.data = data;
     content.neededUntilMs = Number.POSITIVE_INFINITY;
     this.offer(content);
-    return () => {
+    return (isOver) => {
       content.neededUntilMs = 0;
+      if (!isOver) this.keep(content);
     };
   }
 

@@ -6,8 +6,9 @@ import type { NodeId } from '@hearsay/common/address';
 import type { Gap, Message } from '@hearsay/common/api';
 import { type Entry, idsOf } from '@hearsay/common/protocol/batch';
 import { messageIdOf } from '@hearsay/common/protocol/message';
+import type { TopicTotals } from '@hearsay/common/protocol/stream-message';
 import { type Arrived, refusedOnTheWay, type StreamReader } from '../streams/stream.js';
-import type { Totals } from '../streams/stream-log.js';
+import { add, type Totals } from '../streams/stream-log.js';
 import type { AgentContext } from './agent-context.js';
 import type { Answers } from './answers.js';
 import type { Envelope } from './broadcasts.js';
@@ -72,30 +73,35 @@ export class Delivery implements StreamReader {
   deliver(arrived: Arrived, start: number): void {
     const { batch, refusals } = arrived;
     const { author, entries, form } = batch;
+    // An earlier process at this address has published it, and this peer only passes it on.
+    if (author === this.context.peer.selfId) return;
     if (form === 'Gossip') this.onGossip?.(arrived);
     const envelopeAt = this.envelopesOf(arrived);
     /** Consecutive messages with the same outcome share one receipt. */
     const receipts: { start: number; count: number; error: string | undefined }[] = [];
+    const refused: Totals = new Map();
     for (let index = start; index < entries.length; index += 1) {
       const { topic, content, wantsReceipt } = entries[index] as Entry;
       if (!this.subscribes(topic)) continue;
       const error = refusals.size === 0 ? undefined : refusals.get(index);
-      if (error === undefined) this.emit(envelopeAt(index), topic, content, form !== 'Gossip');
-      else if (!isVerdict(error)) this.report(author, 1, { [topic ?? '']: 1 }, 'refused');
+      if (error === undefined) {
+        this.reportRefused(author, refused);
+        this.emit(envelopeAt(index), topic, content, form !== 'Gossip');
+      } else if (!isVerdict(error)) add(refused, topic ?? '', 1);
       if (!wantsReceipt) continue;
       const last = receipts.at(-1);
       if (last && last.start + last.count === index && last.error === error) last.count += 1;
       else receipts.push({ start: index, count: 1, error });
     }
+    this.reportRefused(author, refused);
     for (const { start: index, count, error } of receipts)
       this.answers.send(envelopeAt(index), { text: '', ...(error && { error }) }, count);
   }
 
   skipped(author: NodeId, count: number, totals: Totals | undefined): void {
-    if (totals === undefined) return this.report(author, count, undefined, 'expired');
-    const wanted = [...totals].filter(([topic]) => this.subscribes(topic || undefined));
-    const missed = wanted.reduce((sum, [, number]) => sum + number, 0);
-    if (missed > 0) this.report(author, missed, Object.fromEntries(wanted), 'expired');
+    if (author === this.context.peer.selfId) return;
+    const wanted = totals && [...totals].filter(([topic]) => this.subscribes(topic || undefined));
+    this.report(author, wanted ?? count, 'expired');
   }
 
   /** @param isLogged is false for gossip, which has a record of its own. */
@@ -108,13 +114,18 @@ export class Delivery implements StreamReader {
     this.context.emit({ event: 'message', message: messageOf(envelope, topic, content) });
   }
 
-  private report(
-    author: NodeId,
-    missed: number,
-    topics: Gap['topics'] | undefined,
-    reason: Gap['reason'],
-  ): void {
-    const gap = { author, missed, exact: topics !== undefined, topics: topics ?? {}, reason };
+  private reportRefused(author: NodeId, refused: Totals): void {
+    if (refused.size === 0) return;
+    this.report(author, [...refused], 'refused');
+    refused.clear();
+  }
+
+  /** @param lost the number on each topic, or the number of all messages that may be concerned. */
+  private report(author: NodeId, lost: TopicTotals | number, reason: Gap['reason']): void {
+    const exact = typeof lost !== 'number';
+    const missed = exact ? lost.reduce((sum, [, count]) => sum + count, 0) : lost;
+    if (missed === 0) return;
+    const gap = { author, missed, exact, topics: exact ? Object.fromEntries(lost) : {}, reason };
     const doubt = !gap.exact && { atMost: 'yes' };
     this.context.peer.runtime.record({ event: 'gap', author, missed, ...doubt, reason });
     this.context.emit({ event: 'gap', gap });

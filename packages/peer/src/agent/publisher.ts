@@ -29,7 +29,7 @@ interface Sent {
   readonly sentAt: number;
   readonly sentTo: number;
   /** Ends the duty to hold the content for old nodes. */
-  readonly release?: () => void;
+  readonly release?: (isOver: boolean) => void;
 }
 
 /** A plain message is one of the assignment: a short text without a topic. */
@@ -92,7 +92,7 @@ export class Publisher {
       context.emit({ event: 'message', message: messageOf(own, topic, content) });
     }
     if (receipts !== undefined) return receipts.collect(sent);
-    sent.release?.();
+    sent.release?.(false);
     if (isPlain(message)) done(success({ sentTo }));
     else done(success({ sentTo, recipients: this.recipientsOf(topic).length }));
   }
@@ -186,7 +186,7 @@ export class Publisher {
         },
         onEnd: ({ answers: given, silent }) => {
           isOver = true;
-          sent.release?.();
+          sent.release?.(true);
           const missing = [
             ...given.flatMap(({ address, name, error }) =>
               error === undefined ? [] : { address, name, reason: error },

@@ -14,7 +14,12 @@ import {
   lastOf,
 } from '@hearsay/common/protocol/batch';
 import { messageIdOf } from '@hearsay/common/protocol/message';
-import { type Base, type Data, streamKeyOf } from '@hearsay/common/protocol/stream-message';
+import {
+  type Base,
+  type Data,
+  type End,
+  streamKeyOf,
+} from '@hearsay/common/protocol/stream-message';
 import type { PeerContext } from '../context.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { Channel } from './channel.js';
@@ -157,8 +162,20 @@ export class Receiver {
     return undefined;
   }
 
+  receiveEnd({ neighbor }: Channel, end: End): void {
+    const { stream, source } = this.streams.find(end.stream) ?? {};
+    if (stream?.author !== neighbor.id || this.provenTime(stream, end, neighbor) === undefined)
+      return;
+    const { next, totals, proof } = end;
+    const lastMs = this.context.runtime.monotonicMs();
+    source?.endsAt(next, () => {
+      if (stream.owed === 0) stream.jump(1, { ...beginning, totals: undefined });
+      stream.jump(next, { totals: totals && new Map(totals), lastMs, proof });
+    });
+  }
+
   /** When the author wrote the proof. Without signatures any position is believed. */
-  private provenTime({ key, author }: Stream, { next, proof = '' }: Base, from: Neighbor) {
+  private provenTime({ key, author }: Stream, { next, proof = '' }: Base | End, from: Neighbor) {
     if (this.verify === undefined || next === 1) return -Infinity;
     const head = decodeHeader(proof, true);
     if (head === undefined || streamKeyOf(head.author, head.run) !== key) return undefined;
@@ -173,28 +190,26 @@ export class Receiver {
     return closedBy(settings) === undefined && sentAt > startedAt + clockToleranceMs;
   }
 
-  /** Whether a numbered line has arrived before, so that it need not be decoded. */
-  has({ author, run, first }: BatchHead): boolean {
-    const stream = this.streams.find(streamKeyOf(author, run))?.stream;
-    return stream !== undefined && first < stream.needed && first >= stream.guessedFirst;
+  /**
+   * A numbered line has been flooded to this peer, and was verified on that way. If no neighbor can
+   * say where its stream begins for this peer, the first such line decides that.
+   * @param isWhole whether the author is known to have started after this peer.
+   * @returns `unordered` for a line from before a beginning that was only guessed.
+   */
+  placeLine({ author, run, first }: BatchHead, neighbor: Neighbor | undefined, isWhole: boolean) {
+    const { stream, source } = this.streams.open(author, run);
+    this.streams.activate();
+    const canAsk = source.claims.size > 0 || (neighbor && this.streams.senders.has(neighbor));
+    if (stream.owed === 0 && (first === 1 || (isWhole && !canAsk)))
+      stream.jump(1, { ...beginning, totals: new Map() });
+    else if (stream.owed === 0 && !canAsk) stream.guess(first);
+    if (first < stream.guessedFirst) return 'unordered';
+    return first < stream.needed ? 'known' : 'new';
   }
 
-  /**
-   * Adds a numbered line that was flooded as in older versions, and has been verified on that way.
-   * @param isWhole whether the author is known to have started after this peer.
-   * @returns false if it is from before the place at which this peer guessed that it should begin.
-   */
-  receiveLine(arrived: Arrived, isWhole: boolean): boolean {
-    const { batch, neighbor } = arrived;
-    const { stream, source } = this.streams.open(batch.author, batch.run);
-    this.streams.activate();
-    if (batch.first < stream.guessedFirst) return false;
-    const canAsk = source.claims.size > 0 || (neighbor && this.streams.senders.has(neighbor));
-    if (stream.owed === 0 && (batch.first === 1 || (isWhole && !canAsk)))
-      stream.jump(1, { ...beginning, totals: new Map() });
-    else if (stream.owed === 0 && !canAsk) stream.guess(batch.first);
+  addLine(arrived: Arrived): void {
+    const { stream, source } = this.streams.open(arrived.batch.author, arrived.batch.run);
     stream.add(arrived, source.current !== undefined);
-    return true;
   }
 }
 

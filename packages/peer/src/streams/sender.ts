@@ -80,6 +80,14 @@ export class Sender {
     this.ready.delete(stream);
   }
 
+  /** Tells the neighbor where this peer's own stream ends, unless it has been sent all of it. */
+  end(stream: Stream): void {
+    const { key, log } = stream;
+    if (this.positionIn(stream) === log.next) return;
+    const { totals, proof } = this.baseAt(stream, log.next);
+    this.channel.send({ type: 'end', stream: key, next: log.next, totals, proof });
+  }
+
   get hasWork(): boolean {
     return this.ready.size + this.urgentNotes.size + this.laterNotes.size > 0;
   }

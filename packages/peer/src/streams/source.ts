@@ -36,6 +36,8 @@ export class Source {
   private bytes = 0;
   /** The state when the source was given some time to catch up. */
   private watched = { last: 0, bytes: 0 };
+  /** The author has left. What no other neighbor has up to this message is lost. */
+  private end: { last: number; giveUp: () => void } | undefined;
   private readonly patience: Backoff;
   private readonly timer: Timer;
 
@@ -76,6 +78,11 @@ export class Source {
     const claim = this.claims.get(channel);
     this.claims.delete(channel);
     if (claim !== undefined && claim === this.current) this.replace();
+  }
+
+  endsAt(next: number, giveUp: () => void): void {
+    this.end = { last: next - 1, giveUp };
+    this.watch();
   }
 
   brought(channel: Channel, bytes: number): void {
@@ -129,7 +136,7 @@ export class Source {
 
   private watch(): void {
     if (this.timer.isSet) return;
-    let last = 0;
+    let last = this.end?.last ?? 0;
     for (const claim of this.claims.values()) last = Math.max(last, claim.last);
     if (last === 0 || last < this.stream.needed) return this.patience.reset();
     this.watched = { last, bytes: this.arrivedBytes };
@@ -148,6 +155,7 @@ export class Source {
         this.patience.grow();
       }
       const [best] = this.ranked();
+      if (best === undefined) this.end?.giveUp();
       if (best !== undefined)
         this.take(best, this.lacksNext(best) || (best === current && best.mayLose));
     }

@@ -55,8 +55,6 @@ export class Streams implements ProtocolExtension {
   own: OwnStream | undefined;
   /** The stream that changed longest ago comes first. */
   private readonly all: BoundedMap<StreamKey, { stream: Stream; source: Source }>;
-  /** Neighbors remember these runs of earlier processes at this address. */
-  private readonly formerRuns: BoundedMap<number, true>;
   private readonly offeredMs = new WeakMap<Neighbor, number>();
   private readonly requestRates = new WeakMap<Channel, TokenBucket>();
   private readonly tickTimer: Timer;
@@ -72,7 +70,6 @@ export class Streams implements ProtocolExtension {
     this.startMs = runtime.monotonicMs();
     this.retention = new Retention(context);
     this.receiver = new Receiver(this, options.verify);
-    this.formerRuns = new BoundedMap(limits.streamsMax);
     this.all = new BoundedMap(limits.streamsMax, ({ stream, source }) => {
       source.stop();
       for (const sender of this.senders.values()) sender.forget(stream);
@@ -96,7 +93,8 @@ export class Streams implements ProtocolExtension {
     if (this.own !== undefined) return this.own;
     const { runtime, selfId } = this.context;
     let run = 1 + (Math.floor(Math.abs(runtime.wallMs())) % runsMax);
-    while (this.formerRuns.has(run)) run = 1 + (run % runsMax);
+    // Neighbors have named the streams of the earlier processes at this address.
+    while (this.all.has(streamKeyOf(selfId, run))) run = 1 + (run % runsMax);
     const stream = new Stream(this, selfId, run);
     stream.log.restart(1, { totals: new Map(), lastMs: -Infinity, proof: undefined });
     stream.beganMs = runtime.monotonicMs();
@@ -114,7 +112,7 @@ export class Streams implements ProtocolExtension {
     return stored;
   }
 
-  /** The stream of another author. It is created if it is new. */
+  /** The stream of another process. It is created if it is new. */
   open(author: NodeId, run: number) {
     return this.all.getOrCreate(streamKeyOf(author, run), () => {
       const stream = new Stream(this, author, run);
@@ -132,10 +130,10 @@ export class Streams implements ProtocolExtension {
     if (stored !== undefined) this.retention.add(stored);
     const known = this.all.get(stream.key);
     if (known !== undefined) this.all.setNewest(stream.key, known);
-    for (const [{ id }, sender] of this.senders) {
-      // The author has all its messages, and the source is ahead of this peer anyway.
-      const isFrom = id === stream.author || sender.channel === known?.source.current?.channel;
-      if (!isFrom || sender.positionIn(stream) !== undefined) sender.changed(stream);
+    for (const sender of this.senders.values()) {
+      // The source is ahead of this peer, so it needs no notes.
+      const isSource = sender.channel === known?.source.current?.channel;
+      if (!isSource || sender.positionIn(stream) !== undefined) sender.changed(stream);
     }
     this.context.runtime.requestBatchEnd();
   }
@@ -163,6 +161,12 @@ export class Streams implements ProtocolExtension {
     this.retention.evict();
     if (hasWork && !this.tickTimer.isSet) this.tickTimer.after(this.context.limits.noteIntervalMs);
     this.own?.check();
+  }
+
+  /** A neighbor that is still behind must learn what it misses when this peer is gone. */
+  leave(): void {
+    this.flush();
+    for (const sender of this.senders.values()) if (this.own) sender.end(this.own.stream);
   }
 
   // Neighbors
@@ -237,6 +241,7 @@ export class Streams implements ProtocolExtension {
     if (message === undefined) return 'malformed stream message';
     if (message.type === 'hello') channel.startMs ??= channel.offeredMs - message.uptimeMs;
     else if (message.type === 'ack') channel.acknowledged(message.bytes);
+    else if (message.type === 'end') this.receiver.receiveEnd(channel, message);
     else if (message.type === 'lacks') this.find(message.stream)?.source.lacked(channel);
     else if (message.type === 'notes') {
       if (!message.notes.every((note) => this.noted(sender, note))) return 'too many new streams';
@@ -259,10 +264,8 @@ export class Streams implements ProtocolExtension {
     if (known === undefined) {
       const name = parseStreamKey(key);
       if (name === undefined || !this.takeRequest(sender.channel)) return false;
-      if (name.author === this.context.selfId) this.formerRuns.set(name.run, true);
-      else known = this.open(name.author, name.run);
+      known = this.open(name.author, name.run);
     }
-    if (known === undefined) return true;
     sender.noted(known.stream, last, isSeeking);
     known.source.noted(sender.channel, first, last);
     return true;

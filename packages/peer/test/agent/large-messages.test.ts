@@ -1,4 +1,7 @@
-/** Large messages: a hash is flooded, and the content is fetched from neighbors that have it. */
+/**
+ * Large messages. Older versions flood a hash, and fetch the content from neighbors that have it.
+ * The tests with `older` check that way, which a peer still uses for their sake.
+ */
 import { createHash } from 'node:crypto';
 import type { PublishProgress } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
@@ -10,6 +13,7 @@ import { type ScriptedDialer, sha256 } from '../helpers/scripted-nodes.js';
 const topic = 'config';
 const subscriber = { topics: { config: {} } };
 const content = patternBytes(3 * LIMITS.contentBlockBytes + 1);
+const older = { peer: { lacksStreams: true } };
 const hashOf = (bytes: Uint8Array = Buffer.alloc(0)) =>
   createHash('sha256').update(bytes).digest('hex');
 const hashesAt = (cluster: AgentCluster, port: number) =>
@@ -27,7 +31,7 @@ function promise(cluster: AgentCluster, liar: ScriptedDialer, number = 1, bytes 
 
 /** Peer 1 is the neighbor of a liar, and of peer 2, whose content arrives later than the liar's. */
 function racedByLiar() {
-  const cluster = new AgentCluster().line({}, {}, {});
+  const cluster = new AgentCluster(older).line({}, {}, {});
   const liar = cluster.script(9, 1);
   cluster.wait(2_500);
   const lines = cluster.tapLines();
@@ -94,7 +98,7 @@ describe('the size of a message', () => {
 
 describe('the way of the content', () => {
   test('each of twelve well connected peers gets each block once', () => {
-    const cluster = new AgentCluster({ latencyMs: 5 });
+    const cluster = new AgentCluster({ latencyMs: 5, ...older });
     for (let port = 1; port <= 12; port += 1) {
       cluster.start(
         port,
@@ -107,7 +111,7 @@ describe('the way of the content', () => {
   });
 
   test('a peer without the topic carries it only if it is on the way, and does not see it', () => {
-    const cluster = new AgentCluster().line({}, {}, subscriber, {}).start(5, [1]).wait(500);
+    const cluster = new AgentCluster(older).line({}, {}, subscriber, {}).start(5, [1]).wait(500);
     expect(cluster.publish(1, content, { topic })).toMatchObject({ recipients: 1, deliveredTo: 1 });
     const fetchCount = (port: number) => recordsOf(cluster.peerAt(port), 'content-fetched').length;
     cluster.wait(60_000);
@@ -116,7 +120,7 @@ describe('the way of the content', () => {
   });
 
   test('contentPauseMs: if the neighbor on the way dies, another one brings it', () => {
-    const cluster = new AgentCluster().line({}, {}, subscriber).start(4, [1]).start(5, [3, 4]);
+    const cluster = new AgentCluster(older).line({}, {}, subscriber).start(4, [1]).start(5, [3, 4]);
     cluster
       .wait(2_500)
       .agent(1)
@@ -162,7 +166,7 @@ describe('the way of the content', () => {
     cluster.agent(2).validate(topic, ({ data }, decide) => decide(data?.[0] ? 'accept' : 'reject'));
     expect(cluster.publish(1, content, { topic, timeoutMs: 5_000 }).missing).toMatchObject([
       { address: idAt(2), reason: 'rejected by the validator' },
-      { address: idAt(3), reason: 'silent' },
+      { address: idAt(3), reason: 'refused on the way' },
     ]);
     expect(cluster.publish(1, patternBytes(5, 1), { topic }).deliveredTo).toBe(2);
     expect(cluster.messagesAt(3)).toHaveLength(1);
@@ -241,7 +245,7 @@ describe('a peer that promises content', () => {
 describe('memory and queues', () => {
   test('heldContentBytesMax: a publisher gets an error while its memory is full; receivers wait', () => {
     const limits = { heldContentBytesMax: 2 * content.length };
-    const cluster = new AgentCluster({ limits }).line({ name: 'a' }, {}, {});
+    const cluster = new AgentCluster({ limits, ...older }).line({ name: 'a' }, {}, {});
     for (const start of [1, 2]) {
       cluster.agent(1).publish(patternBytes(content.length, start), {}, () => {});
     }

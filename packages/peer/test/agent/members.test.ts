@@ -273,7 +273,7 @@ describe('peers without the agent', () => {
     const old = cluster.script(9, 1, 'repair');
     cluster.publish(2, 'news', { topic: 'builds' });
     cluster.wait(60_000);
-    expect(old.texts('Extensions').at(-1)).toBe('Extensions:repair,agent');
+    expect(old.texts('Extensions').at(-1)).toBe('Extensions:repair,streams,agent');
     expect(old.texts().filter((text) => /^(Member|Topic)/.test(text))).toEqual([]);
     // Its checksums would never agree with those of a list that has the broadcast.
     expect(old.texts('Compare').at(-1)).toMatch(/:00000000(,00000000){15}$/);

@@ -237,10 +237,21 @@ describe('a validator', () => {
     cluster.agent(2).validate(topic, (_, decide) => waiting.push(decide));
     for (const text of ['a', 'b', 'c']) cluster.publish(1, text, { topic });
     cluster.wait(1_000);
+    expect(waiting).toHaveLength(2);
     waiting[0]?.('accept');
-    cluster.wait(LIMITS.validationMs);
+    cluster.wait(LIMITS.validationMs - 500);
     waiting[1]?.('accept');
-    expect(cluster.textsAt(2)).toEqual(['a']);
-    expect(refusalsAt(cluster, 2)).toEqual(['the validator is too slow', 'no verdict in time']);
+    waiting[2]?.('accept');
+    expect(cluster.textsAt(2)).toEqual(['a', 'c']);
+    expect(refusalsAt(cluster, 2)).toEqual(['no verdict in time']);
+    expect(cluster.gapsAt(2)).toMatchObject([{ missed: 1, reason: 'refused' }]);
+  });
+
+  test('validatedMessagesMax: refuses further lines of an older version, which cannot wait', () => {
+    const cluster = new AgentCluster({ limits: { validatedMessagesMax: 2 } }).line(subscriber);
+    cluster.agent(1).validate(topic, () => {});
+    const old = cluster.script(9, 1);
+    for (const n of [1, 2, 3]) old.sendLine(cluster.broadcast('Topic', 9, n, { topic, text: 'x' }));
+    expect(refusalsAt(cluster.wait(50), 1)).toEqual(['the validator is too slow']);
   });
 });

@@ -52,7 +52,7 @@ class Client {
 }
 
 /** Two simulated peers; the first has the control socket. */
-function setUp(limits: Partial<ControlLimits> = {}, transport = 'tcp') {
+function setUp(limits: Partial<ControlLimits> = {}, transport: 'tcp' | 'udp' = 'tcp') {
   const cluster = new TestCluster({ seeds: 1, peer: { forwardsOnly: true } }).startSeeds();
   const [own, other] = [cluster.startPeer(), cluster.startPeer()];
   const run = (forMs: number) => cluster.simulator.run({ forMs });

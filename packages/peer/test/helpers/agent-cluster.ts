@@ -1,6 +1,6 @@
 /** Peers that use the agent in a simulated network, and scripted neighbors that offer it. */
 
-import type { AskResult, Message, PublishResult } from '@hearsay/common/api';
+import type { AskResult, Gap, Message, PublishResult } from '@hearsay/common/api';
 import type { Profile } from '@hearsay/common/protocol/agent-message';
 import type { Result } from '@hearsay/common/result';
 import type { Agent } from '@hearsay/peer/agent/agent';
@@ -16,7 +16,7 @@ import type { PeerOptions } from '@hearsay/peer/peer';
 import { addressAt, idAt, TestCluster, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { ScriptedDialer } from './scripted-nodes.js';
 
-export type Description = Omit<Profile, 'version'>;
+export type Description = Omit<Profile, 'version'> & { settings?: PeerOptions['settings'] };
 
 /** Peers on a given graph, named by their ports. They look for no other neighbors. */
 export class AgentCluster extends TestCluster {
@@ -24,13 +24,14 @@ export class AgentCluster extends TestCluster {
   private readonly events = new Map<number, AgentEvent[]>();
 
   start(port: number, neighbors: readonly number[] = [], description: Description = {}): this {
+    const { settings, ...profile } = description;
     const { transport = 'tcp' } = this.options;
     const options: Partial<PeerOptions> = {
-      profile: { version: '1.2.3', ...description },
+      profile: { version: '1.2.3', ...profile },
       signer: transport === 'tls' ? testSigner(`key of ${port}`) : undefined,
       udp: { secret: String(port), name: String(port), utcOffsetMsAt: () => 0 },
       neighbors: neighbors.map(addressAt),
-      settings: { transport, neighborsMin: Math.max(1, neighbors.length) },
+      settings: { transport, neighborsMin: Math.max(1, neighbors.length), ...settings },
     };
     this.signers.set(port, options.signer);
     this.startWithoutSeeds(port, options);
@@ -107,6 +108,17 @@ export class AgentCluster extends TestCluster {
 
   textsAt(port: number): string[] {
     return this.messagesAt(port).map(({ text }) => text);
+  }
+
+  gapsAt(port: number): Gap[] {
+    return (this.events.get(port) ?? []).flatMap((one) => ('gap' in one ? one.gap : []));
+  }
+
+  /** The texts of the messages and the sizes of the gaps, in their order. */
+  streamAt(port: number): (string | number)[] {
+    return (this.events.get(port) ?? []).flatMap<string | number>((one) =>
+      'message' in one ? one.message.text : 'gap' in one ? one.gap.missed : [],
+    );
   }
 
   /** The events about one member, as a peer has told them. */

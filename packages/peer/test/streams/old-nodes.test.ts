@@ -1,0 +1,101 @@
+/** Streams in a network with versions that know none. */
+import { LIMITS } from '@hearsay/common/limits';
+import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { describe, expect, test } from 'vitest';
+import { fast, numbered, StreamCluster, subscriber, topic } from '../helpers/stream-cluster.js';
+
+const old = { ...subscriber, settings: { lacksStreams: true } };
+const service = { ...subscriber, settings: fast };
+const long = 'large'.padEnd(100_000, '.');
+
+function publishAllKinds(cluster: StreamCluster, port = 1): string[] {
+  cluster.burst(port, [long, 'on a topic', Buffer.from('bytes')]).burst(port, ['plain'], {});
+  return [long, 'on a topic', 'bytes', 'plain'];
+}
+
+describe.each(['tcp', 'tls'] as const)('over %s', (transport) => {
+  test('an old relay gets every message, and the order holds behind it', () => {
+    const cluster = new StreamCluster({ transport }).line(service, service, old, service);
+    const texts = publishAllKinds(cluster.wait(1_000));
+    cluster.wait(60_000);
+    expect(cluster.textsAt(3).sort()).toEqual(texts.toSorted());
+    for (const port of [2, 4]) expect(cluster.streamAt(port)).toEqual(texts);
+  });
+
+  test('a message that comes both in its stream and through an old node is delivered once', () => {
+    const cluster = new StreamCluster({ transport }).line(service, old, service);
+    cluster.start(4, [1, 3], service).wait(1_000);
+    const texts = publishAllKinds(cluster);
+    expect(cluster.wait(60_000).streamAt(3)).toEqual(texts);
+  });
+
+  test('the messages of an old author reach new peers, and old ones behind them', () => {
+    const cluster = new StreamCluster({ transport }).line(old, service, old);
+    const texts = publishAllKinds(cluster).sort();
+    for (const port of [2, 3]) expect(cluster.wait(1_000).textsAt(port).sort()).toEqual(texts);
+  });
+
+  test('an old node that joins later gets the history', () => {
+    const cluster = new StreamCluster({ transport }).line(service, service);
+    const texts = publishAllKinds(cluster);
+    const settings = { lacksStreams: true, wantsHistory: true };
+    cluster
+      .wait(10_000)
+      .start(3, [2], { ...subscriber, settings })
+      .wait(90_000);
+    expect(cluster.textsAt(3).sort()).toEqual(texts.toSorted());
+    expect(cluster.streamAt(2)).toEqual(texts);
+  });
+
+  test('lateFloodMs: an old node gets what is published before the author has heard of it', () => {
+    const cluster = new StreamCluster({ transport, latencyMs: 50 }).line(service, service, service);
+    cluster.wait(2_000).start(4, [3], old).wait(150).burst(1, ['at once']);
+    expect(cluster.wait(LIMITS.lateFloodMs).textsAt(4)).toEqual(['at once']);
+  });
+});
+
+test('a topic with a colon passes an old relay', () => {
+  const cluster = new StreamCluster().line(service, old, { topics: { 'a:b': {} } }).wait(1_000);
+  cluster.burst(1, ['x'], { topic: 'a:b' }).wait(100);
+  expect(cluster.messagesAt(3)).toMatchObject([{ text: 'x', topic: 'a:b' }]);
+  expect(recordsOf(cluster.peerAt(2), 'dropped')).toEqual([]);
+});
+
+test('without old nodes no line is flooded, apart from the gossip of the assignment', () => {
+  const cluster = new StreamCluster().line(subscriber, subscriber);
+  const lines = cluster.tapLines();
+  publishAllKinds(cluster);
+  cluster.wait(1_000);
+  expect(lines.filter((line) => /^(Topic|Large|Block):/.test(line))).toEqual([]);
+  expect(recordsOf(cluster.peerAt(2), 'gossip-received')).toMatchObject([
+    { message: expect.stringMatching(/^\d+\.\d+:127\.0\.0\.1:1:GOSSIP\d:plain$/) },
+  ]);
+});
+
+test('an old node lowers the rate of a publisher to what it accepts, which is logged', () => {
+  const cluster = new StreamCluster().line(service, old).wait(3_000);
+  cluster.agent(1).limitRate({ ...fast, overlay: 'mesh' });
+  cluster.burst(1, numbered(1, 1_000), { topic, waitsForTurn: true });
+  expect(cluster.wait(100).acceptedCount).toBeCloseTo(500, -1);
+  expect(recordsOf(cluster.peerAt(1), 'old-version')).toMatchObject([{ perSecond: 1_000 }]);
+});
+
+describe('a line that an old relay drops', () => {
+  function holed(limits = {}) {
+    const cluster = new StreamCluster({ limits }).line(service, old, service).wait(1_000);
+    cluster
+      .agent(2)
+      .validate(topic, ({ text }, decide) => decide(text === 'b' ? 'ignore' : 'accept'));
+    return cluster.burst(1, ['a', 'b', 'c', 'd']);
+  }
+
+  test('holeMs: becomes a gap when repair has had its time', () => {
+    const cluster = holed();
+    expect(cluster.wait(LIMITS.holeMs - 100).streamAt(3)).toEqual(['a']);
+    expect(cluster.wait(200).streamAt(3)).toEqual(['a', 1, 'c', 'd']);
+  });
+
+  test('earlyMessagesMax: becomes a gap at once if too many lines wait behind it', () => {
+    expect(holed({ earlyMessagesMax: 1 }).wait(100).streamAt(3)).toEqual(['a', 1, 'c', 'd']);
+  });
+});

@@ -108,7 +108,9 @@ test('the buffer never exceeds the limit', () => {
       for (const chunk of chunks) {
         const events = decoder.push(chunk);
         const decodedBytes = events.map((event) =>
-          event.kind === 'broken' ? event.beginning.length : Buffer.byteLength('text' in event ? event.text : event.payload),
+          event.kind === 'broken'
+            ? event.beginning.length
+            : Buffer.byteLength('text' in event ? event.text : event.payload),
         );
         expect(Math.max(bufferBytesOf(decoder), ...decodedBytes)).toBeLessThanOrEqual(bytesMax);
       }

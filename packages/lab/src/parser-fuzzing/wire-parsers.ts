@@ -1,6 +1,8 @@
 /** The parsers of what nodes receive from other nodes. */
 import { parseNodeIds } from '@hearsay/common/address';
 import { decodeAgentMessage } from '@hearsay/common/protocol/agent-message';
+import { decodeBatch } from '@hearsay/common/protocol/batch';
+import { decodeStreamMessage, encodeStreamMessage, parseStreamKey } from '@hearsay/common/protocol/stream-message';
 import { decode } from '@hearsay/common/protocol/codec';
 import { decodeDatagram } from '@hearsay/common/protocol/datagram';
 import {
@@ -57,6 +59,13 @@ const fileMessages: readonly FileMessage[] = [
   { msgtype: 'searchresult', replyto: 'a', atpeer: peer },
   { msgtype: 'getfile', msgid: 7, filename: 'a', offset: 2 ** 33, length: 9, token: 't', sha256 },
   { msgtype: 'filecontents', replyto: 7, filecontents: Uint8Array.of(0, 255), size: 2, sha256 },
+];
+
+const stream = '127.0.0.1:6001/7';
+const batches = [
+  `Batch:${stamp}:127.0.0.1:6001:7:1:2:\n\0\x01t\0\0\0\x01a\x07\0\0\0\x02\xff\0`,
+  `${stamp}000007:127.0.0.1:6001:GOSSIP2:hello\n`,
+  `Topic:${stamp}:127.0.0.1:6001:2:{"topic":"t","text":"a","run":7}\n`,
 ];
 
 export const wireParsers: readonly Parser[] = [
@@ -129,6 +138,24 @@ export const wireParsers: readonly Parser[] = [
       'Member Unreached:10.0.0.1:7000:1769938200123',
       'Member:left:10.0.0.1:1:2:{"version":"1","name":"a","topics":{"t":{"rate":5,"size":9}}}',
     ],
+  },
+  {
+    name: 'stream frame',
+    accepts: (text) => {
+      const frame = new FrameDecoder(1_024);
+      frame.binaryBytesMax = 4_096;
+      const [event] = halvesOf(text).flatMap((half) => frame.push(bytesOf(half)));
+      const decoded = event?.kind === 'binary' ? decodeStreamMessage(event.payload) : undefined;
+      if (decoded?.message.type !== 'data') return decoded !== undefined;
+      return (parseStreamKey(decoded.message.stream) && decodeBatch(decoded.part, false)) !== undefined;
+    },
+    samples: [
+      encodeStreamMessage({ type: 'notes', notes: [[stream, 1, 2, true]] }),
+      encodeStreamMessage({ type: 'base', stream, next: 3, totals: [['a:b', 2]], proof: 'x' }),
+      ...batches.map((batch) =>
+        encodeStreamMessage({ type: 'data', stream, last: 2, ageMs: 5 }, bytesOf(batch)),
+      ),
+    ].map(textOf),
   },
   {
     name: 'file message',

@@ -52,12 +52,12 @@ class Client {
 }
 
 /** Two simulated peers; the first has the control socket. */
-function setUp(limits: Partial<ControlLimits> = {}, transport: 'tcp' | 'udp' = 'tcp') {
+function setUp(limits: Partial<ControlLimits> = {}, transport = 'tcp') {
   const cluster = new TestCluster({ seeds: 1, peer: { forwardsOnly: true } }).startSeeds();
   const [own, other] = [cluster.startPeer(), cluster.startPeer()];
   const run = (forMs: number) => cluster.simulator.run({ forMs });
   run(5_000);
-  own.node.agent.limitRate({ transport, overlay: 'ranked' });
+  own.node.agent.limitRate({ transport: transport as 'tcp', overlay: 'ranked' });
   const records: LogRecord[] = [];
   const server = new ControlServer(
     {

@@ -77,7 +77,9 @@ test('lines and binary frames come apart, wherever the chunks end', () => {
     const found: unknown[] = [];
     for (let at = 0; at < bytes.length; at += size) {
       for (const event of decoder.push(bytes.subarray(at, at + size)))
-        found.push('payload' in event ? Uint8Array.from(event.payload) : 'text' in event && event.text);
+        found.push(
+          'payload' in event ? Uint8Array.from(event.payload) : 'text' in event && event.text,
+        );
     }
     expect(found).toEqual(['first', ...some]);
   });

@@ -2,7 +2,6 @@
 import { parseNodeIds } from '@hearsay/common/address';
 import { decodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { decodeBatch } from '@hearsay/common/protocol/batch';
-import { decodeStreamMessage, encodeStreamMessage, parseStreamKey } from '@hearsay/common/protocol/stream-message';
 import { decode } from '@hearsay/common/protocol/codec';
 import { decodeDatagram } from '@hearsay/common/protocol/datagram';
 import {
@@ -13,6 +12,11 @@ import {
 } from '@hearsay/common/protocol/file-message';
 import { FrameDecoder } from '@hearsay/common/protocol/framing';
 import { isLocalTime, localTimeLength, parseLocalTime } from '@hearsay/common/protocol/local-time';
+import {
+  decodeStreamMessage,
+  encodeStreamMessage,
+  parseStreamKey,
+} from '@hearsay/common/protocol/stream-message';
 import {
   decodeAnswer,
   decodeRequest,
@@ -147,7 +151,9 @@ export const wireParsers: readonly Parser[] = [
       const [event] = halvesOf(text).flatMap((half) => frame.push(bytesOf(half)));
       const decoded = event?.kind === 'binary' ? decodeStreamMessage(event.payload) : undefined;
       if (decoded?.message.type !== 'data') return decoded !== undefined;
-      return (parseStreamKey(decoded.message.stream) && decodeBatch(decoded.part, false)) !== undefined;
+      return (
+        (parseStreamKey(decoded.message.stream) && decodeBatch(decoded.part, false)) !== undefined
+      );
     },
     samples: [
       encodeStreamMessage({ type: 'notes', notes: [[stream, 1, 2, true]] }),

@@ -566,8 +566,9 @@ export const LIMITS = {
 
   // Streams
 
-  /** Messages in a batch, and its bytes after which the next batch begins. */
+  /** Messages in a batch. They all reach the listeners in one step. */
   batchMessagesMax: 1_024,
+  /** Bytes after which the next batch begins, so that most batches fit into one frame. */
   batchBytesMax: 61_440,
   /** Bytes of a batch in one frame. A larger batch takes several, and other messages can pass. */
   framePartBytesMax: 65_536,
@@ -595,8 +596,9 @@ export const LIMITS = {
   earlyMessagesMax: 4_096,
   /** Streams whose positions a peer remembers. Beyond this, it forgets the one idle longest. */
   streamsMax: 16_384,
-  /** Streams that a peer names to a new neighbor, if they have had a message within the next value. */
+  /** Streams that a peer names to a new neighbor: the newest ones. */
   announcedStreamsMax: 1_024,
+  /** Milliseconds without a message after which a stream is no longer named to a new neighbor. */
   idleStreamMs: 3_600_000,
   /** Burst of new streams and of requests from one neighbor: twice those of a new connection. */
   streamRequestsMax: 4_096,

@@ -27,7 +27,17 @@ const units = [
     'Certificates',
     'Claims',
   ],
-  ...['Replies', 'Clients', 'Hops', 'Searches', 'Providers', 'Files', 'Fetches'],
+  ...[
+    'Replies',
+    'Clients',
+    'Hops',
+    'Searches',
+    'Providers',
+    'Files',
+    'Fetches',
+    'Streams',
+    'Topics',
+  ],
 ];
 
 /** All words in all other tests. */

@@ -167,7 +167,10 @@ export class Peer extends BaseNode {
       received: (text, source) => this.receive(text, source),
       added: (neighbor) => this.neighborAdded(neighbor),
       removed: (neighbor) => this.neighborRemoved(neighbor),
-      disconnected: (neighbor) => this.liveness.disconnected(neighbor),
+      disconnected: (neighbor) => {
+        this.agentExtension.streams.neighborRemoved(neighbor);
+        this.liveness.disconnected(neighbor);
+      },
       reconnected: (neighbor) => this.liveness.reconnected(neighbor),
       extensionsFor: (neighbor) =>
         this.extensions.flatMap((one) => one.extensionNameFor(neighbor) ?? []),

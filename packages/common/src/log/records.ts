@@ -426,7 +426,9 @@ type ValueOf<Kind> = Kind extends { words: infer Words }
 
 type ValuesOf<F> = {
   readonly [K in keyof F as F[K] extends `${string}?` ? never : K]: ValueOf<F[K]>;
-} & { readonly [K in keyof F as F[K] extends `${string}?` ? K : never]?: ValueOf<F[K]> };
+} & {
+  readonly [K in keyof F as F[K] extends `${string}?` ? K : never]?: ValueOf<F[K]> | undefined;
+};
 
 /** A record without its time and node, which the log adds. */
 export type LogRecord = {

@@ -24,6 +24,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'peer/src/cli/control-command.ts parsePeer': oneValue,
   'peer/src/cli/control-main.ts parseDeleted': oneValue,
   'peer/src/cli/get.ts parseSha256': oneValue,
+  'peer/src/settings/options.ts parseRetention': oneValue,
   'simulator/src/plans/plan.ts parsePlan': 'applies that schema to an object of the program',
   'grader/src/run/proxy/proxy-connection.ts decodeUtf8': "is one call of Node's `Buffer`",
   'grader/src/program/submission/build.ts splitIgnoringLineEnds': 'splits at a fixed text',

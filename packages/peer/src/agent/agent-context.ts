@@ -44,7 +44,7 @@ export class AgentContext {
   }
 
   emit(event: AgentEvent): void {
-    for (const listener of [...this.listeners]) listener(event);
+    for (const listener of this.listeners) listener(event);
   }
 
   signed(text: string): string {

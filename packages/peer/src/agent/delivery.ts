@@ -107,9 +107,10 @@ export class Delivery implements StreamReader {
   /** @param isLogged is false for gossip, which has a record of its own. */
   emit(envelope: Envelope, topic: string | undefined, content: string | Buffer, isLogged = true) {
     if (isLogged) {
-      const { id, author } = envelope;
-      const record = { event: 'delivered', bytes: 0, id: messageIdOf(id), author } as const;
-      this.context.peer.runtime.record(withContent({ ...record }, topic, content));
+      const { author } = envelope;
+      const text = typeof content === 'string' ? content : undefined;
+      const [bytes, id] = [Buffer.byteLength(content), messageIdOf(envelope.id)];
+      this.context.peer.runtime.record({ event: 'delivered', topic, text, bytes, id, author });
     }
     this.context.emit({ event: 'message', message: messageOf(envelope, topic, content) });
   }
@@ -137,18 +138,6 @@ export class Delivery implements StreamReader {
     const signer = this.context.signer && this.context.readSigned(header)?.signer;
     return (index) => ({ author, receivedFrom: from, sentAt, id: idAt(index), signer });
   }
-}
-
-/** Completes the log record of a message. */
-export function withContent<R extends { bytes: number }>(
-  record: R & { topic?: string; text?: string },
-  topic: string | undefined,
-  content: string | Buffer,
-): R {
-  if (topic !== undefined) record.topic = topic;
-  if (typeof content === 'string') record.text = content;
-  record.bytes = Buffer.byteLength(content);
-  return record;
 }
 
 /** Users get a copy of the bytes, since neighbors would ban this peer for changed ones. */

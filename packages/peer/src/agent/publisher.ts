@@ -13,7 +13,7 @@ import { bytesText } from '../sizes.js';
 import type { SentListener } from '../streams/own-stream.js';
 import type { AgentExtension } from './agent-extension.js';
 import { ended, refusal } from './checks.js';
-import { messageOf, withContent } from './delivery.js';
+import { messageOf } from './delivery.js';
 import { subscribes, TopicLimiter } from './topic-limits.js';
 import type { Done, PublishOptions } from './types.js';
 
@@ -33,7 +33,7 @@ interface Sent {
 }
 
 /** A plain message is one of the assignment: a short text without a topic. */
-export function isPlain({ topic, content }: Pick<Entry, 'topic' | 'content'>): boolean {
+function isPlain({ topic, content }: Pick<Entry, 'topic' | 'content'>): boolean {
   return topic === undefined && typeof content === 'string';
 }
 
@@ -42,20 +42,20 @@ export class Publisher {
   /** The recipients of each topic, for as long as the member list stays the same. */
   private readonly recipients = new Map<string | undefined, NamedMember[]>();
   private revision = -1;
+  private readonly isUsualRate: boolean;
   private idAt: ((number: number) => string) | undefined;
 
   constructor(private readonly extension: AgentExtension) {
     this.limiter = new TopicLimiter(extension.context.peer, extension.members.list);
+    const rate = extension.context.peer.limits.neighborMessagesPerSecondMax;
+    this.isUsualRate = rate <= LIMITS.neighborMessagesPerSecondMax;
   }
 
   /** Whether a message travels as gossip even without old nodes, which needs no member list. */
   isGossip(message: Outgoing): boolean {
-    const { limits, settings } = this.extension.context.peer;
-    const isUsualRate = limits.neighborMessagesPerSecondMax <= LIMITS.neighborMessagesPerSecondMax;
-    const isAssignment = isUsualRate && !message.wantsReceipt;
-    const hasNoStream =
-      settings.lacksStreams || (settings.transport === 'udp' && !message.wantsReceipt);
-    return isPlain(message) && (isAssignment || hasNoStream);
+    const { lacksStreams, transport } = this.extension.context.peer.settings;
+    const isUsual = lacksStreams || this.isUsualRate || transport === 'udp';
+    return isUsual && isPlain(message) && !message.wantsReceipt;
   }
 
   send(message: Outgoing): void {
@@ -71,7 +71,8 @@ export class Publisher {
         refusal('TOO_MANY_MESSAGES', `${cause} are on their way: wait until one has arrived`),
       );
     }
-    const problem = topic === undefined ? undefined : this.limiter.takeOwn(topic, bytes);
+    const isLimited = topic !== undefined && (this.isUsualRate || this.limiter.isLimited(topic));
+    const problem = isLimited ? this.limiter.takeOwn(topic, bytes) : undefined;
     if (problem !== undefined) return done(problem);
     const receipts = message.wantsReceipt ? this.receiptsFor(message) : undefined;
     const isGossip = isLine && !isLarge && topic === undefined;
@@ -84,8 +85,8 @@ export class Publisher {
       return done(refusal('TOO_MANY_MESSAGES', `${sent}: add a counter to the text`));
     const { id, sentAt, sentTo } = sent;
     if (!isGossip) {
-      const record = { event: 'published', bytes, id: messageIdOf(id), neighbors: sentTo } as const;
-      runtime.record(withContent({ ...record }, topic, content));
+      const [text, short] = [typeof content === 'string' ? content : undefined, messageIdOf(id)];
+      runtime.record({ event: 'published', topic, text, bytes, id: short, neighbors: sentTo });
     }
     if (delivery.subscribes(topic)) {
       const own = { author, receivedFrom: author, sentAt, id, signer: context.signer?.fingerprint };

@@ -7,6 +7,7 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Timer } from '@hearsay/common/node/timers';
 import { closedBy } from '@hearsay/common/options/node-options';
 import {
+  type Batch,
   type BatchHead,
   decodeBatch,
   decodeHeader,
@@ -95,22 +96,19 @@ export class Receiver {
   }
 
   private receiveBatch(channel: Channel, data: Data, parts: Buffer[]): string | undefined {
-    const { runtime, log } = this.context;
     const { stream, source } = this.streams.find(data.stream) ?? {};
     // The batch was on its way when this peer changed its source.
     if (!stream || !source || stream.needed === 0 || data.last < stream.needed) return undefined;
-    if (data.refused !== undefined && !source.mayLose(channel)) return undefined;
     const bytes = this.streams.retention.copy(parts);
     const batch = decodeBatch(bytes, this.verify !== undefined);
     if (batch === undefined || streamKeyOf(batch.author, batch.run) !== stream.key)
       return 'malformed batch';
-    if (batch.first > stream.needed || lastOf(batch) < stream.needed) return undefined;
     const { neighbor } = channel;
-    const { author, entries } = batch;
-    const reason = this.verify?.(batch.header, author, neighbor);
-    if (reason !== undefined) {
-      const id = messageIdOf(idsOf(batch)(0));
-      log.write({ event: 'message-refused', id, reason, author, from: neighbor.id });
+    const { entries } = batch;
+    const isNext = batch.first <= stream.needed && lastOf(batch) >= stream.needed;
+    const isAllowed = data.refused === undefined || source.mayLose(channel);
+    if (!isNext || !isAllowed || !this.isGenuine(batch, neighbor)) {
+      source.dropped(channel, data.last);
       return undefined;
     }
     this.charge(channel, entries.length);
@@ -122,10 +120,19 @@ export class Receiver {
     }
     const refused = data.refused?.filter((index) => index < entries.length);
     const refusals = new Map(refused?.map((index) => [index, refusedOnTheWay]));
-    const publishedMs = runtime.monotonicMs() - data.ageMs;
+    const publishedMs = this.context.runtime.monotonicMs() - data.ageMs;
     const from = neighbor.id;
     stream.add({ batch, bytes, publishedMs, from, neighbor, refusals, isJudged: false }, true);
     return undefined;
+  }
+
+  private isGenuine(batch: Batch, neighbor: Neighbor): boolean {
+    const { header, author } = batch;
+    const reason = this.verify?.(header, author, neighbor);
+    if (reason === undefined) return true;
+    const id = messageIdOf(idsOf(batch)(0));
+    this.context.log.write({ event: 'message-refused', id, reason, author, from: neighbor.id });
+    return false;
   }
 
   /** A neighbor may save its rate up for as long as a partition can be repaired. */

@@ -22,9 +22,17 @@ export interface Claim {
   lacks: number | undefined;
   /** It was asked to send what it has, even with loss. */
   mayLose: boolean;
+  /** This peer has dropped a batch from it, so the transfer must begin anew. */
+  isBroken: boolean;
 }
 
-const untried = { failures: 0, failedMs: -Infinity, lacks: undefined, mayLose: false };
+const untried = {
+  failures: 0,
+  failedMs: -Infinity,
+  lacks: undefined,
+  mayLose: false,
+  isBroken: false,
+};
 
 /** A neighbor that has said nothing of loss gets two tries before loss is accepted from another. */
 const lossPenalty = 1.5;
@@ -87,7 +95,16 @@ export class Source {
 
   brought(channel: Channel, bytes: number): void {
     this.bytes += bytes;
-    if (this.current?.channel === channel) this.current.failures = 0;
+    if (this.current?.channel !== channel) return;
+    this.current.failures = 0;
+    this.current.isBroken = false;
+  }
+
+  dropped(channel: Channel, last: number): void {
+    if (this.current?.channel !== channel) return;
+    this.current.isBroken = true;
+    this.current.last = Math.max(this.current.last, last);
+    this.watch();
   }
 
   mayLose(channel: Channel): boolean {
@@ -102,8 +119,7 @@ export class Source {
     );
     const [best] = older.sort((a, b) => a.first - b.first);
     if (best === undefined || !this.stream.refill()) return false;
-    // A running transfer would ignore the request.
-    if (best === this.current) this.seek(best.channel);
+    best.isBroken = true;
     this.take(best, true);
     return true;
   }
@@ -123,10 +139,12 @@ export class Source {
   private take(claim: Claim, acceptsLoss: boolean): void {
     const { settings } = this.context;
     const { key, needed, isRefilling } = this.stream;
-    if (claim !== this.current) {
+    // A running transfer never moves back, so a broken one is stopped first.
+    if (claim !== this.current || claim.isBroken) {
       if (this.current !== undefined) this.seek(this.current.channel);
       this.timer.clear();
     }
+    claim.isBroken = false;
     this.current = claim;
     claim.mayLose = acceptsLoss;
     const historyMs = settings.wantsHistory || isRefilling ? settings.retentionMs : 0;

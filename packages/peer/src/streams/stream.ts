@@ -40,6 +40,8 @@ export interface StreamHost {
   readonly reader: StreamReader;
   /** The bytes of the batches that wait for a verdict. */
   unjudgedBytes: number;
+  /** The wall time of the last message in any stream that this peer has forgotten. */
+  readonly forgottenAt: number;
   /** The log has another end, and with `stored` a new batch. */
   changed(stream: Stream, stored?: Stored): void;
 }
@@ -61,6 +63,8 @@ export class Stream {
   /** A jump that waits for the verdicts on the batches before it. */
   private jumps: { next: number; past: Past }[] = [];
   private isAdvancing = false;
+  /** The reader may have had the messages up to this time, before the stream was forgotten. */
+  private readonly doubtfulAt: number;
   private readonly holeTimer: Timer;
 
   constructor(
@@ -70,6 +74,7 @@ export class Stream {
   ) {
     const { timers, limits } = host.context;
     this.key = streamKeyOf(author, run);
+    this.doubtfulAt = host.forgottenAt;
     this.log = new StreamLog(limits.countedTopicsMax);
     this.holeTimer = timers.create(() => this.giveUpHole());
   }
@@ -170,7 +175,9 @@ export class Stream {
     if (batch.first === 1) this.beganMs = publishedMs;
     this.activeMs = publishedMs;
     if (readerAt !== undefined && log.next >= readerAt.next) this.readerAt = undefined;
-    if (start < batch.entries.length) host.reader.deliver(arrived, start);
+    const count = batch.entries.length - start;
+    if (count > 0 && batch.sentAt > this.doubtfulAt) host.reader.deliver(arrived, start);
+    else if (count > 0) host.reader.skipped(this.author, count, undefined);
     host.changed(this, stored);
   }
 

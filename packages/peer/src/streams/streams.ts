@@ -50,6 +50,7 @@ export class Streams implements ProtocolExtension {
   readonly sign: StreamsOptions['sign'];
   readonly startMs: number;
   unjudgedBytes = 0;
+  forgottenAt = Number.NEGATIVE_INFINITY;
   isActive = false;
   /** This is undefined until the peer publishes. */
   own: OwnStream | undefined;
@@ -72,6 +73,8 @@ export class Streams implements ProtocolExtension {
     this.receiver = new Receiver(this, options.verify);
     this.all = new BoundedMap(limits.streamsMax, ({ stream, source }) => {
       source.stop();
+      const activeAt = runtime.wallMs() - (runtime.monotonicMs() - stream.activeMs);
+      this.forgottenAt = Math.max(this.forgottenAt, Math.ceil(activeAt));
       for (const sender of this.senders.values()) sender.forget(stream);
     });
     this.tickTimer = timers.create(() => this.flush(true));
@@ -215,6 +218,7 @@ export class Streams implements ProtocolExtension {
 
   neighborRemoved(neighbor: Neighbor): void {
     const channel = this.senders.get(neighbor)?.channel;
+    this.offeredMs.delete(neighbor);
     if (channel === undefined) return;
     this.senders.delete(neighbor);
     for (const { source } of this.all.values()) source.removed(channel);

@@ -155,13 +155,21 @@ describe('a neighbor that breaks the rules', () => {
     expect(reasons()).toEqual(['more data than the window allows']);
   });
 
-  test('streamRequestsMax, streamRequestsPerSecondMax, streamsMax: cannot invent streams without end', () => {
-    const { cluster, send, reasons } = scripted({ streamRequestsMax: 5, streamsMax: 3 });
+  test('streamRequestsMax, streamRequestsPerSecondMax: cannot invent streams without end', () => {
+    const { cluster, send, reasons } = scripted({ streamRequestsMax: 5 });
     send({ type: 'notes', notes: [1, 2, 3, 4, 5, 6].map(note) });
     expect(reasons()).toEqual(['too many new streams']);
     cluster.wait(1_000 / LIMITS.streamRequestsPerSecondMax);
     send({ type: 'notes', notes: [note(7)] });
     expect(reasons()).toHaveLength(1);
+  });
+
+  test('streamsMax: cannot make a peer deliver a message twice by pushing its stream out', () => {
+    const { cluster, send } = scripted({ streamsMax: 3 });
+    cluster.start(2, [1]).burst(2, ['a']).wait(3_000);
+    send({ type: 'notes', notes: [1, 2, 3].map(note) });
+    cluster.wait(100).start(3, [1, 2]).burst(2, ['b']).wait(10_000);
+    expect(cluster.textsAt(1)).toEqual(['a', 'b']);
   });
 });
 

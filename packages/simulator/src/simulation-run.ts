@@ -222,7 +222,11 @@ export class SimulationRun {
     this.phase = 'repair';
     this.recoveredMs = this.nowMs - plan.forMs;
     const sinceMs = this.nowMs - Math.max(0, repairWindowMs - disseminationMs);
-    yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
+    // Without automatic gossip, a plan with bursts need not wait for that.
+    if (plan.talkers !== 0 || !plan.agent?.burstMax)
+      yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
+    if (agent) yield { withinMs: disseminationMs, unmet: () => agent.sequences.incomplete() };
+    if (plan.agent?.lie !== undefined) return;
 
     if (files !== null) {
       this.phase = 'files';

@@ -5,12 +5,14 @@ import {
   faultKinds,
   nodesIn,
   parsePlan,
+  peerLies,
   planSchema,
 } from '@hearsay/simulator/plans/plan';
 import {
   randomLanPlan,
   randomMajorityPlan,
   randomPlan,
+  randomStreamsPlan,
 } from '@hearsay/simulator/plans/random-plan';
 import { shrinkPlan } from '@hearsay/simulator/plans/shrink-plan';
 import { expect, test } from 'vitest';
@@ -19,7 +21,7 @@ import { faultScheduleOf } from '../src/plans/fault-schedule.js';
 const plans = Array.from({ length: 500 }, (_, rng) => randomPlan(rng));
 const allPlans = [
   ...plans,
-  ...[randomMajorityPlan, randomLanPlan].flatMap((planOf) =>
+  ...[randomMajorityPlan, randomLanPlan, randomStreamsPlan].flatMap((planOf) =>
     Array.from({ length: 50 }, (_, rng) => planOf(rng)),
   ),
 ];
@@ -61,6 +63,15 @@ test('more than a third of the plans use the agent, in networks of every shape',
   expect(new Set(shapes).size).toBe(5);
 });
 
+test('the plans for streams have every shape, every kind of connection, and every lie', () => {
+  const some = Array.from({ length: 300 }, (_, rng) => randomStreamsPlan(rng));
+  const kinds = some.map(({ lan, graph, overlay, transport, isClosed }) =>
+    lan ? `lan ${overlay}` : `${isClosed ? 'closed' : transport} ${graph ?? overlay}`,
+  );
+  expect(new Set(kinds).size).toBe(2 + 3 * 4);
+  expect(new Set(some.flatMap(({ agent }) => agent?.lie ?? []))).toEqual(new Set(peerLies));
+});
+
 test('with churn every peer leaves and returns at its own times', () => {
   const churn = { sessionMs: 10_000, awayMs: 1_000 } as const;
   const schedule = faultScheduleOf(parsePlan({ peers: 5, forMs: 100_000, churn }));
@@ -88,6 +99,18 @@ test('shrinking a plan that fails because of two faults leaves these two and a s
   expect(least.faults).toEqual(culprits);
   expect(least).toMatchObject({ peers: 3, seeds: 1, churn: null, limits: {}, joinMs: 0 });
   expect(tries).toBeLessThan(300);
+});
+
+test('shrinking a plan that fails because of its liar removes the other troubles of its users', async () => {
+  const settings = { retentionMs: 1_000 };
+  const troubles = { burstMax: 100, validators: 0.3, old: 0.3, busyMs: 500, settings };
+  const agent = { ...troubles, lie: 'claims' } as const;
+  const plan = parsePlan({ graph: 'ring', transport: 'tls', isClosed: true, agent });
+  const least = await shrinkPlan(plan, 300, async (one) => one.agent?.lie !== undefined);
+  expect(parsePlan(least)).toMatchObject({ transport: 'tcp', peers: 1 });
+  expect(least.agent).toEqual(
+    parsePlan({ agent: { topics: 1, largeBytes: 0, lie: 'claims' } }).agent,
+  );
 });
 
 test('shrinking without any runs returns the original plan', async () => {

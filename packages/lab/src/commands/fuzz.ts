@@ -50,8 +50,8 @@ const program = {
       ...decideOption,
       help: 'alone: networks of every kind; majority: seeds that vote, lie and restart',
     },
-    profile: choice('--profile NAME', 'course', ['course', 'lan'], {
-      help: 'lan: closed clusters that are found by name, move, and replace their secret',
+    profile: choice('--profile NAME', 'course', ['course', 'lan', 'streams'], {
+      help: 'lan: closed clusters that move and replace their secret; streams: order and gaps',
     }),
     threads: threadsOption,
     shard: shardOption,
@@ -63,11 +63,10 @@ const program = {
 };
 
 export const fuzzCommand = labCommand(program, async (values, cli) => {
-  const { rng, shard, forMs, threads } = values;
+  const { rng, shard, forMs, threads, profile } = values;
   const isMajority = values.decide === 'majority';
-  const isLan = values.profile === 'lan';
-  if (isLan && isMajority) {
-    throw new UsageError('--profile lan has no seeds that could vote: leave --decide out');
+  if (profile !== 'course' && isMajority) {
+    throw new UsageError(`--profile ${profile} has no seeds that could vote: leave --decide out`);
   }
   const corpus = values.corpus ?? (shard ? shardFolder('fuzz', shard) : corpusFolder);
   requireWritable(corpus, '--corpus');
@@ -85,7 +84,7 @@ export const fuzzCommand = labCommand(program, async (values, cli) => {
     corpus,
     signal,
     isMajority,
-    isLan,
+    profile,
     mustEnd: () => performance.now() >= untilMs,
     onRun: (done, failed) =>
       cli.progress.show(progressText(done, ownRunsMax, failed, performance.now() - startMs)),
@@ -98,7 +97,7 @@ export const fuzzCommand = labCommand(program, async (values, cli) => {
       forMs: forMs ?? null,
       rng,
       ...(isMajority && { decide: 'majority' }),
-      ...(isLan && { profile: 'lan' }),
+      ...(profile !== 'course' && { profile }),
     };
     const part: FuzzShard = { command: 'fuzz', shard, job, results: { ...result, tookMs } };
     writeShardFile(corpus, part);

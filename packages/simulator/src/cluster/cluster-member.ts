@@ -50,6 +50,8 @@ export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
   /** Replaced by a new object when a seed loses its data, and so may forget what it knew. */
   memory: object = {};
   hasLied = false;
+  /** Whether the current process acts like a version without streams. */
+  isOld = false;
   /** The simulator's time in ms at which a process last started or was told to end. */
   changedAtMs = Number.NEGATIVE_INFINITY;
   /** The simulator's time in ms at which the current process got its first neighbor. */

@@ -21,6 +21,7 @@ interface LanPeer {
   readonly memberName: string;
   readonly index: number;
   readonly signer: Signer | undefined;
+  readonly isOld?: boolean;
 }
 
 /** Logged in place of the program's version and its files. */
@@ -51,6 +52,8 @@ export class NodeFactory {
     this.values = {
       ...peerDefaults,
       ...plan.peer,
+      ...plan.agent?.settings,
+      ...(plan.isClosed && { secretFile: placeholder }),
       indirectProbes,
       transport,
       overlay,
@@ -83,14 +86,15 @@ export class NodeFactory {
     const { gossipIntervalMs, gossipCount, alpha, indirectProbes } = plan.peer;
     const known = member.knownPeers.map((peer) => peer.address);
     const [isUdp, isMesh] = [plan.transport === 'udp', plan.overlay === 'mesh'];
+    const isFixed = isUdp || plan.graph !== undefined;
     const rng = this.random.below(2 ** 31);
     return startPeer(this.values, {
       runtime,
       rng,
       self: address,
       limits,
-      seeds: isUdp || isMesh ? undefined : this.seeds,
-      neighbors: isUdp ? known : [],
+      seeds: isFixed || isMesh ? undefined : this.seeds,
+      neighbors: isFixed ? known : [],
       connect: isMesh ? known : [],
       // A restarted process may count from 1 within the same second, so it needs another name.
       udp: { secret: String(rng), name: `${id}#${processNumber}`, utcOffsetMsAt: () => 0 },
@@ -110,11 +114,12 @@ export class NodeFactory {
       settings: {
         forwardsOnly: index - plan.seeds >= (plan.talkers ?? Number.POSITIVE_INFINITY),
         startsEarly: plan.peer.startsEarly,
-        neighborsMin: isUdp ? Math.max(1, known.length) : plan.peer.neighborsMin,
+        neighborsMin: isFixed ? Math.max(1, known.length) : plan.peer.neighborsMin,
         neighborsMax: plan.peer.neighborsMax,
         refusesClassic: isUdp,
         logsLiveness: false,
         logsNewRows: false,
+        lacksStreams: member.isOld,
       },
       // The trace hash covers the first record, which has always had these fields in a simulation.
       started: {
@@ -131,7 +136,8 @@ export class NodeFactory {
     const { plan, limits, readSigned, hashCache } = this;
     const { address: self, signer } = peer;
     const closure = signer && ({ transport: 'tls', secretFile: placeholder } as const);
-    const given = { overlay: plan.overlay, neighborsMin: plan.peer.neighborsMin, network };
+    const { overlay, agent } = plan;
+    const given = { overlay, neighborsMin: plan.peer.neighborsMin, network, ...agent?.settings };
     const values = { ...peerDefaults, ...given, ...closure, preset: 'lan', quiet: true } as const;
     return startPeer(
       withPreset(values, (name) => name in given),
@@ -145,6 +151,7 @@ export class NodeFactory {
         signer,
         readSigned,
         hashCache,
+        settings: { lacksStreams: peer.isOld === true },
         started: startFactsOf(peer),
       },
     );

@@ -26,7 +26,7 @@ import { deterministicSigner } from './deterministic-keys.js';
 import { NodeFactory } from './node-factory.js';
 import { SimulatedDisk } from './simulated-disk.js';
 import { SimulatedLan } from './simulated-lan.js';
-import { connectedComponents, randomGraph, type StaticGraph } from './static-graph.js';
+import { chainGraph, connectedComponents, randomGraph, type StaticGraph } from './static-graph.js';
 
 /** The first ports of seeds and peers, as in config.txt and the documents. */
 const seedPort = 5_001;
@@ -50,7 +50,7 @@ export class SimulatedCluster {
   readonly strangers = new Map<SocketOwner, StrangerKind>();
   private readonly byId: Map<NodeId, Member>;
   private readonly byName: ReadonlyMap<string, Member>;
-  /** The neighbors of each peer, if peers gossip by datagram. */
+  /** The neighbors of each peer, if the plan sets them. */
   private readonly graph: StaticGraph | undefined;
   readonly limits: Limits;
   private readonly factory: NodeFactory;
@@ -82,7 +82,8 @@ export class SimulatedCluster {
     this.all = [...this.seeds, ...this.peers];
     this.byId = new Map(this.all.map((member) => [member.id, member]));
     this.byName = new Map(this.all.map((member) => [member.name, member]));
-    this.graph = plan.transport === 'udp' ? randomGraph(plan) : undefined;
+    if (plan.graph !== undefined) this.graph = chainGraph(plan);
+    else if (plan.transport === 'udp') this.graph = randomGraph(plan);
     this.limits = limitsOf(plan);
     const seedAddresses = this.seeds.map(({ address }) => address);
     this.factory = new NodeFactory(plan, this.limits, seedAddresses);
@@ -172,6 +173,8 @@ export class SimulatedCluster {
     member.processNumber = this.processCount;
     member.joinedMs = undefined;
     member.changedAtMs = this.simulator.nowMs;
+    const oldShare = this.plan.agent?.old ?? 0;
+    member.isOld = oldShare > 0 && this.random.fraction() < oldShare;
     this.processCount += 1;
     if (member.role === 'seed') this.startSeed(member, keepsState);
     else if (this.lan !== undefined) this.startLanPeer(member, this.lan);
@@ -258,7 +261,8 @@ export class SimulatedCluster {
   ): SimulatedProcess<N> {
     const { address, role, signer } = member;
     const recorder = (entry: LogEntry) => this.recorder(member as Member, entry);
-    const secrets = this.lan?.secretsOf(member as Member);
+    const shared = this.plan.isClosed ? ['secret'] : undefined;
+    const secrets = this.lan?.secretsOf(member as Member) ?? shared;
     const start = (process: SimulatedProcess) => {
       process.clock.jump(member.clockErrorMs);
       return make(process);

@@ -29,6 +29,13 @@ export function randomGraph({
   return graph;
 }
 
+/** Each peer is a neighbor of the next. In a ring, the last is also a neighbor of the first. */
+export function chainGraph({ peers, graph }: Pick<Plan, 'peers' | 'graph'>): StaticGraph {
+  const places = Array.from({ length: peers }, (_, n) => n);
+  const distances = graph === 'ring' ? [1, peers - 1] : [1];
+  return places.map((n) => places.filter((m) => m !== n && distances.includes(Math.abs(n - m))));
+}
+
 /** Groups the given nodes into connected components, using edges between them only. */
 export function connectedComponents(graph: StaticGraph, nodes: readonly number[]): number[][] {
   const remaining = new Set(nodes);

@@ -295,7 +295,7 @@ export class FaultInjector {
 }
 
 /** Whether packets may be so late that a running node misses a deadline of 700 ms. */
-function mayCauseTimeouts(options: NetworkOptions): boolean {
+export function mayCauseTimeouts(options: NetworkOptions): boolean {
   const { latencyMs, loss, reordering, bytesPerSecond } = options;
   const longestMs = Array.isArray(latencyMs) ? latencyMs[1] : latencyMs;
   const isFast = typeof longestMs === 'number' && longestMs <= lateFromMs;

@@ -9,7 +9,7 @@ import type { Shard } from '@hearsay/runtime/cli/shard';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import type { Plan } from '../plans/plan.js';
-import { randomLanPlan, randomMajorityPlan, randomPlan } from '../plans/random-plan.js';
+import { randomMajorityPlan, randomPlans } from '../plans/random-plan.js';
 import { shrinkPlan } from '../plans/shrink-plan.js';
 import { type Breach, breachLines } from '../properties/properties.js';
 import type { WorkerPool } from '../threads/worker-pool.js';
@@ -33,8 +33,8 @@ export interface FuzzOptions {
   readonly rng: number;
   /** Whether the plans have seeds that decide by majority, some of which lie. */
   readonly isMajority?: boolean;
-  /** Whether the plans have closed clusters with `--profile lan`. */
-  readonly isLan?: boolean;
+  /** The kind of plans: closed clusters with `--profile lan`, or checks of messages and gaps. */
+  readonly profile?: keyof typeof randomPlans;
   /** The part of the runs to do; by default all. */
   readonly shard?: Shard | undefined;
   /** The folder for the plans of failed runs. */
@@ -58,8 +58,7 @@ export interface FuzzResult {
 export async function fuzzPlans(options: FuzzOptions): Promise<FuzzResult> {
   const { pool, corpus, signal, print } = options;
   const { number, count } = options.shard ?? { number: 1, count: 1 };
-  const coursePlanOf = options.isMajority ? randomMajorityPlan : randomPlan;
-  const planOf = options.isLan ? randomLanPlan : coursePlanOf;
+  const planOf = options.isMajority ? randomMajorityPlan : randomPlans[options.profile ?? 'course'];
   const failures: FailedRun[] = [];
   let [next, done] = [number - 1, 0];
 

@@ -67,6 +67,8 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
   readonly printed: string[] = [];
   /** Whether the node has asked for its exit. */
   hasExited = false;
+  /** Gives the bytes that are sent in place of each frame of the node. */
+  tamper: ((frame: Uint8Array) => Uint8Array) | undefined;
 
   private interceptor: Interceptor | undefined;
   private requestedWakeMs: number | undefined;
@@ -196,6 +198,7 @@ export class SimulatedProcess<N extends Node = Node> implements Runtime, SocketO
 
   send(connection: ConnectionId, bytes: Uint8Array): boolean {
     const socket = this.sockets.get(connection);
+    if (this.tamper !== undefined) return socket?.send(this.tamper(bytes)) ?? true;
     if (this.interceptor === undefined) return socket?.send(bytes) ?? true;
     const text = this.interceptor.sending(Buffer.from(bytes).toString());
     return text === undefined || (socket?.send(Buffer.from(text)) ?? true);

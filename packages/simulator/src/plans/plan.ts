@@ -149,12 +149,24 @@ const files = z.strictObject({
     .describe('whether each peer has its own IP, which makes blocks shorter'),
 });
 
+/** How a neighbor can lie about streams; see ../faults/lying-peer.ts. `forges` needs `tls`. */
+export const peerLies = ['claims', 'withholds', 'replays', 'skips', 'refuses', 'forges'] as const;
+
 const agent = z.strictObject({
   topics: z.int().min(1).max(20).default(2).describe('number of topics'),
   callIntervalMs: distribution
     .default(1_000)
     .describe('time between two calls in the whole network'),
   largeBytes: sizeUpTo(1_000_000).describe('size of a large message: a number or a range'),
+  burstMax: z.int().min(0).default(0).describe('messages that a user may publish at once'),
+  validators: share.default(0).describe('share of the processes whose validators ignore spam'),
+  old: share.default(0).describe('share of the processes that act like a version without streams'),
+  busyMs: time.default(0).describe('time for which a user sometimes reads no messages'),
+  lie: z.enum(peerLies).optional().describe('how peer 1 lies to its neighbors for the whole run'),
+  settings: z
+    .partialRecord(z.enum(['retentionBytes', 'retentionMs', 'messageRate']), positive)
+    .default({})
+    .describe('`--retention-size`, `--retention-time` and `--message-rate` of all peers'),
 });
 
 const atMs = time.describe('time at which the fault starts');
@@ -341,6 +353,11 @@ export const planSchema = z
       .enum(['ranked', 'mesh'])
       .default('ranked')
       .describe('`ranked` uses seeds; in a `mesh`, all peers are neighbors and there are no seeds'),
+    graph: z
+      .enum(['line', 'ring'])
+      .optional()
+      .describe('shape of fixed neighbors; this decides `overlay` and `seeds`'),
+    isClosed: z.boolean().optional().describe('whether all nodes share a secret; only with `tls`'),
     seeds: z
       .int()
       .min(0)
@@ -396,6 +413,7 @@ export const planSchema = z
     return { ...plan, transport: 'tls' as const, overlay, seeds: 0 };
   })
   .overwrite((plan) => {
+    if (plan.graph !== undefined) return { ...plan, overlay: 'ranked' as const, seeds: 0 };
     if (plan.overlay === 'mesh') {
       return { ...plan, seeds: 0, peer: { ...plan.peer, neighborsMax: meshNeighborsMax } };
     }
@@ -406,9 +424,11 @@ export const planSchema = z
     const { joinMs, forMs: runMs, faults: planned, files: shared } = plan;
     const refuse = (path: (string | number)[], message: string) =>
       context.addIssue({ code: 'custom', path, message });
-    if (transport !== 'udp' && overlay === 'ranked' && seeds === 0 && plan.lan === null) {
+    if (transport !== 'udp' && overlay === 'ranked' && seeds === 0 && !plan.lan && !plan.graph) {
       refuse(['seeds'], 'peers need seeds to find each other');
     }
+    if (plan.graph && plan.lan) refuse(['graph'], 'with `lan` the peers choose their neighbors');
+    if (plan.isClosed && transport !== 'tls') refuse(['isClosed'], 'a secret needs `tls`');
     if (transport !== 'udp' && peerSettings.diffusionMs !== undefined) {
       refuse(['peer', 'diffusionMs'], `over ${transport} each message names its author`);
     }

@@ -7,7 +7,18 @@ import type { Limits } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
 import type { KillMode } from '../network/simulated-process.js';
 import { nodeNames, randomFault, randomLinkConditions } from './fault-schedule.js';
-import { lies, limitsOf, type Plan, type PlanInput, parsePlan, strangerKinds } from './plan.js';
+import {
+  lies,
+  limitsOf,
+  type Plan,
+  type PlanInput,
+  parsePlan,
+  peerLies,
+  strangerKinds,
+} from './plan.js';
+
+/** By the value of `lab fuzz --profile`. */
+export const randomPlans = { course: randomPlan, lan: randomLanPlan, streams: randomStreamsPlan };
 
 /** Limits that a small network can reach, with ranges that still let it connect. */
 const lowLimits: Partial<Record<keyof Limits, readonly [min: number, max: number]>> = {
@@ -79,7 +90,7 @@ export function randomPlan(rng: number): Plan {
   // The requests for blocks must fit into the queue of a connection, as with the default limits.
   const blockBytesMax = limitsOf(plan).linkQueueBytesMax / 32;
   const contentBlockBytes = Math.floor(Math.min(oneOf(1_024, 32_768), blockBytesMax));
-  return {
+  return parsePlan({
     ...plan,
     peer: { ...plan.peer, startsEarly: plan.seeds > 0 },
     limits: { ...plan.limits, contentBlockBytes },
@@ -88,7 +99,7 @@ export function randomPlan(rng: number): Plan {
       callIntervalMs: [10, oneOf(1_000, 5_000)],
       largeBytes: [0, contentBlockBytes * oneOf(1, 2, contentBlockBytes > 1_024 ? 3 : 20)],
     },
-  };
+  });
 }
 
 function randomNetworkPlan(rng: number): Plan {
@@ -274,5 +285,46 @@ export function randomLanPlan(rng: number): Plan {
       ...some(1, () => ({ kind: 'stranger' as const, atMs: between(0, forMs), has: has() })),
       ...some(oneOf(0, 0, 2), () => randomFault(shape, random)),
     ],
+  });
+}
+
+/** A plan in which users publish bursts, and check the order of their messages and gaps. */
+export function randomStreamsPlan(rng: number): Plan {
+  const { random, oneOf, between, some } = drawsFrom(rng ^ 0x57e);
+  const peers = between(3, oneOf(4, 5, 6, 12));
+  // A few plans last long enough for a subscriber to give up waiting for a message.
+  const forMs = between(3_000, oneOf(8_000, 8_000, 15_000, 60_000));
+  const security = oneOf<PlanInput>({}, { transport: 'tls', isClosed: oneOf(true, false) });
+  const shape = oneOf<PlanInput>(
+    { ...security, seeds: 1 },
+    { ...security, overlay: 'mesh' },
+    { ...security, graph: 'line' },
+    { ...security, graph: 'ring' },
+    { lan: { isMesh: random.below(3) > 0, dnsDelayMs: 0 } },
+  );
+  const fault = () =>
+    randomFault({ transport: 'tcp', files: null, seeds: 0, peers, forMs }, random);
+  return parsePlan({
+    rng,
+    ...shape,
+    peers,
+    forMs,
+    joinMs: oneOf(0, between(0, 3_000)),
+    talkers: 0,
+    peer: { livenessIntervalMs: oneOf(1_000, 4_000), neighborsMin: between(2, 3) },
+    agent: {
+      topics: between(1, 4),
+      callIntervalMs: [10, Math.round(forMs / oneOf(4, 10))],
+      largeBytes: [0, oneOf(2_000, 2_000, 200_000)],
+      burstMax: oneOf(3, 10, 10, 100),
+      validators: oneOf(0, 0, 0.3),
+      ...oneOf<object>({}, { old: 0.3 }, shape.graph === 'line' ? {} : { lie: oneOf(...peerLies) }),
+      busyMs: oneOf(0, between(100, forMs)),
+      settings: {
+        ...oneOf({}, {}, { retentionBytes: 65_536 }, { retentionMs: between(1_000, 5_000) }),
+        ...oneOf({}, {}, { messageRate: oneOf(100, 10_000_000) }),
+      },
+    },
+    faults: some(oneOf(2, 6, 12), fault).filter(({ kind }) => kind !== 'clock'),
   });
 }

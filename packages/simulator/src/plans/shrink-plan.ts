@@ -16,14 +16,16 @@ function simplerPlans(plan: Plan): Plan[] {
   add({ faults: [] });
   if (lan !== null) add({ lan: { isMesh: lan.isMesh, dnsDelayMs: 0 } });
   else if (transport === 'tls') {
-    add({ transport: 'tcp', faults: faults.filter(({ kind }) => kind !== 'replay') });
+    const others = faults.filter(({ kind }) => kind !== 'replay');
+    add({ transport: 'tcp', isClosed: undefined, faults: others });
   }
   add({ files: null, faults: faults.filter(({ kind }) => kind !== 'forge') });
   if (files !== null) add({ files: { ...files, count: 1, versions: 1 } });
   add({ agent: null });
   if (agent !== null) {
-    add({ agent: { ...agent, topics: 1 } });
-    add({ agent: { ...agent, largeBytes: 0 } });
+    const none = { largeBytes: 0, validators: 0, old: 0, busyMs: 0, settings: {} };
+    const simplest = { topics: 1, ...none, lie: undefined, burstMax: agent.burstMax >> 2 };
+    for (const [key, value] of Object.entries(simplest)) add({ agent: { ...agent, [key]: value } });
   }
   add({ churn: null });
   add({ network: defaults.network });
@@ -39,7 +41,8 @@ function simplerPlans(plan: Plan): Plan[] {
     for (const one of faults) add({ faults: faults.filter((other) => other !== one) });
   }
   add({ joinMs: 0 });
-  add({ forMs: Math.round(forMs / 2) });
+  const halfMs = Math.round(forMs / 2);
+  add({ forMs: halfMs, faults: faults.filter(({ atMs }) => atMs <= halfMs) });
   if (lan === null) add({ peer: { ...defaults.peer, ...timingOf(plan) } });
   return simpler;
 }

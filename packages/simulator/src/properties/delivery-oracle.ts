@@ -25,8 +25,8 @@ interface OracleMessage {
   readonly madeAtMs: number;
   /** The fingerprint of the author's key at that time. */
   readonly signer: string | undefined;
-  /** Given for a broadcast of the agent, which not every peer has to get. */
-  readonly isOwedTo: ((peer: PeerMember) => boolean) | undefined;
+  /** False for a broadcast of the agent, which not every peer has to get. */
+  readonly isGossip: boolean;
   /** By receiver index: 0 if not received, otherwise the number of connections plus 1. */
   hopsByReceiver: Uint8Array;
 }
@@ -46,17 +46,17 @@ export class DeliveryOracle {
   addMessage(author: Member, { message }: RecordOf<'gossip-made'>): void {
     this.messageCount += 1;
     this.expectedDeliveries += this.cluster.running(this.cluster.peers).length - 1;
-    this.addBroadcast(author, message, undefined);
+    this.addBroadcast(author, message, true);
   }
 
   /** The broadcasts of the agent are checked like gossip, but the figures count only gossip. */
-  addBroadcast(author: Member, name: string, isOwedTo: OracleMessage['isOwedTo']): void {
+  addBroadcast(author: Member, name: string, isGossip = false): void {
     const { nowMs } = this.cluster.simulator;
     this.removeExpired(nowMs);
     const hopsByReceiver = new Uint8Array(this.cluster.processCount);
     hopsByReceiver[author.receiverIndex] = 1;
     const signer = author.signer?.fingerprint;
-    this.messages.set(name, { madeAtMs: nowMs, signer, isOwedTo, hopsByReceiver });
+    this.messages.set(name, { madeAtMs: nowMs, signer, isGossip, hopsByReceiver });
   }
 
   removeBroadcast(name: string): void {
@@ -83,7 +83,7 @@ export class DeliveryOracle {
     const sender = this.cluster.memberAt(from)?.receiverIndex ?? -1;
     const hops = Math.max(1, hopsByReceiver[sender] ?? 0);
     hopsByReceiver[receiverIndex] = Math.min(hops + 1, hopsMax + 1);
-    if (message.isOwedTo !== undefined) return undefined;
+    if (!message.isGossip) return undefined;
     this.deliveryCount += 1;
     this.delaysMs.add(this.cluster.simulator.nowMs - message.madeAtMs);
     this.hops.add(hops);
@@ -97,7 +97,7 @@ export class DeliveryOracle {
 
   newestMessages(count: number): string[] {
     return [...this.messages]
-      .flatMap(([text, { isOwedTo }]) => (isOwedTo ? [] : text))
+      .flatMap(([text, { isGossip }]) => (isGossip ? text : []))
       .slice(-count);
   }
 
@@ -124,12 +124,12 @@ export class DeliveryOracle {
     const recent = [...this.messages].filter(([, { madeAtMs }]) => madeAtMs >= sinceMs);
     const inWindow = recent.filter(([, { madeAtMs }]) => madeAtMs < sinceMs + repairWindowMs);
     if (inWindow.length > recentMessagesMax / 2) return undefined;
-    for (const [text, { madeAtMs, hopsByReceiver, isOwedTo }] of recent) {
-      if (madeAtMs > untilMs) continue;
+    for (const [text, { madeAtMs, hopsByReceiver, isGossip }] of recent) {
+      if (madeAtMs > untilMs || !isGossip) continue;
       const membersThen = members.filter(({ joinedMs = madeAtMs }) => joinedMs < madeAtMs);
       const lacking = membersThen.filter(({ receiverIndex }) => !hopsByReceiver[receiverIndex]);
-      const owed = isOwedTo === undefined ? lacking : lacking.filter(isOwedTo);
-      if (owed.length > 0 && lacking.length < membersThen.length) return { text, members: owed };
+      if (lacking.length > 0 && lacking.length < membersThen.length)
+        return { text, members: lacking };
     }
     return undefined;
   }

@@ -41,6 +41,10 @@ export const properties = {
   'answers-true':
     'each answer to a query is what its member replied, and a large message has no more receipts ' +
     'than receivers',
+  'in-order-or-gap':
+    "a subscriber gets an author's messages in order, and a gap in place of those that it misses",
+  // This is skipped if the plan limits the retention or has old peers.
+  'no-needless-gap': 'only a validator causes a gap while the author runs',
   // The exceptions are those of `removed-if-unreachable`. A firewall, a new secret and a pause of
   // up to five seconds are no exceptions.
   'dead-if-unreachable': 'with `lan`, a member is reported dead only if it was unreachable',
@@ -62,6 +66,8 @@ export const properties = {
   // messages. It is skipped if a clock was wrong, or if the messages half fill a peer's store.
   'nothing-lost':
     'in the end, a peer has every message that was sent while it ran and that another peer has',
+  'nothing-unreported':
+    'in the end, a subscriber has each message that a connected peer has, or a gap for it',
   'reaches-all': 'a new message reaches every running peer',
   'file-arrives': 'a requested file arrives if a running peer has it',
   'members-agree': 'every member list shows exactly the running peers as alive, with their tags',

@@ -6,23 +6,17 @@ import { hash } from 'node:crypto';
 import type { NodeId } from '@hearsay/common/address';
 import type { Message, Query, Tags } from '@hearsay/common/api';
 import { Random } from '@hearsay/common/random';
-import type { Agent } from '@hearsay/peer/agent/agent';
+import type { PublishOptions } from '@hearsay/peer/agent/types';
+import type { Peer } from '@hearsay/peer/peer';
 import { isRunning, type PeerMember } from '../cluster/cluster-member.js';
 import { generateContent } from '../cluster/generated-content.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { sample } from '../distribution.js';
+import { lyingPeer } from '../faults/lying-peer.js';
 import type { Plan } from '../plans/plan.js';
 import { nodeLabel, type UnmetProperty } from '../properties/properties.js';
 import type { SafetyChecker } from '../properties/safety-checker.js';
-
-/** The user of one process. */
-interface User {
-  readonly peer: PeerMember;
-  readonly agent: Agent;
-  tags: Tags;
-  /** The subscribed topics, each with the virtual time in ms since which it is subscribed. */
-  readonly topics: Map<string, number>;
-}
+import { Publication, SequenceChecker, User } from '../properties/sequence-checker.js';
 
 /** The values of the tag `group`, by which queries choose their members. */
 const groups = ['a', 'b'];
@@ -30,10 +24,14 @@ const groups = ['a', 'b'];
 const longAnswerCharacters = 2_000;
 /** All peers subscribe to this topic at the end of a run. */
 const finalTopic = 'final';
+/** Validators ignore the messages that begin with this word. */
+const spam = 'spam';
 
 export class AgentWorkload {
   /** Messages and queries that were sent, their deliveries, and the answers that came back. */
   readonly counts = { messages: 0, largeMessages: 0, deliveries: 0, queries: 0, answers: 0 };
+  readonly sequences: SequenceChecker;
+  private readonly publications = new Map<string, Publication>();
   private readonly users = new Map<PeerMember, User>();
   private readonly topics: readonly string[];
   /** Every answer that a user has given, as its address, the query and the text. */
@@ -47,7 +45,8 @@ export class AgentWorkload {
   ) {
     this.random = new Random(cluster.plan.rng ^ 0xa6e7);
     this.topics = Array.from({ length: options.topics }, (_, n) => `topic-${n + 1}`);
-    cluster.onPeerStarted.push((peer, { agent }) => this.addUser(peer, agent));
+    this.sequences = new SequenceChecker(cluster, checker.report);
+    cluster.onPeerStarted.push((peer, node) => this.addUser(peer, node));
   }
 
   /** Lets the user of a random peer make a random call. */
@@ -61,9 +60,11 @@ export class AgentWorkload {
       (user) => this.publishText(user, topic),
       (user) => this.publishLarge(user, this.oneOf([topic, undefined])),
       (user) => this.ask(user, this.oneOf([{ group }, {}])),
+      ...(this.options.busyMs > 0 ? [(user: User) => this.stopReading(user)] : []),
+      ...Array(this.options.burstMax > 0 ? 5 : 0).fill((user: User) => this.publishBurst(user)),
     ]);
-    // The pick is undefined while no peer runs.
-    if (peer !== undefined) this.inProcess(peer, call);
+    // The pick is undefined while no peer runs. A liar only forwards.
+    if (peer !== undefined && !peer.instance?.tamper) this.inProcess(peer, call);
   }
 
   /**
@@ -125,13 +126,27 @@ export class AgentWorkload {
   }
 
   /** Some users start without a topic or a tag: their peers must join in when a neighbor does. */
-  private addUser(peer: PeerMember, agent: Agent): void {
-    const user: User = { peer, agent, tags: {}, topics: new Map() };
+  private addUser(peer: PeerMember, node: Peer): void {
+    const { agent } = node;
+    const { validators, burstMax, lie } = this.options;
+    const user = new User(peer, agent, validators > 0 && this.random.fraction() < validators);
     this.users.set(peer, user);
+    if (lie && peer.instance && peer === this.cluster.peers[0])
+      peer.instance.tamper = lyingPeer(lie, new Random(peer.processNumber), peer.signer);
+    else if (!peer.isOld) this.sequences.users.push(user);
+    if (burstMax > 0) agent.limitRate(node.context.settings);
     this.inProcess(peer, () => {
       agent.listen((event) => {
         if (event.event === 'message') this.checkMessage(user, event.message);
+        if (event.event === 'gap') this.sequences.checkGap(user, event.gap);
       });
+      for (const topic of user.validates ? this.topics : []) {
+        agent.validate(topic, ({ text }, decide) => {
+          const judge = () => decide(text.startsWith(spam) ? 'ignore' : 'accept');
+          if (this.oneOf([true, false])) judge();
+          else user.instance?.run(judge);
+        });
+      }
       agent.respond((query, reply) => {
         reply({ text: this.answer(user, query) });
         return true;
@@ -142,12 +157,14 @@ export class AgentWorkload {
     });
   }
 
-  private setSubscription({ agent, topics }: User, topic: string, isWanted: boolean): void {
+  private setSubscription(user: User, topic: string, isWanted: boolean): void {
+    const { agent, topics, changedMs } = user;
+    changedMs.set(topic, this.cluster.simulator.nowMs);
     if (!isWanted) {
       agent.unsubscribe(topic);
       // A peer that is leaving ignores the call.
       if (!agent.topics.includes(topic)) topics.delete(topic);
-    } else if (agent.subscribe(topic).ok) topics.set(topic, this.cluster.simulator.nowMs);
+    } else if (agent.subscribe(topic).ok) topics.add(topic);
   }
 
   /** The tag `since` makes each change visible, even if the group stays the same. */
@@ -158,31 +175,60 @@ export class AgentWorkload {
 
   private publishText(user: User, topic: string): string {
     this.counts.messages += 1;
-    return this.publish(user, `message ${this.counts.messages}`, topic);
+    return this.publish(user, `message ${this.counts.messages}`, { topic });
+  }
+
+  private stopReading({ agent, instance }: User): void {
+    agent.setBusy(true);
+    this.cluster.simulator.clock.after(this.options.busyMs, () =>
+      instance?.run(() => agent.setBusy(false)),
+    );
+  }
+
+  /** Texts and bytes of mixed sizes, with and without topics and receipts. */
+  private publishBurst(user: User): void {
+    const count = this.options.burstMax ** this.random.fraction();
+    for (let n = 0; n < count; n += 1) {
+      this.counts.messages += 1;
+      const topic = this.oneOf([...this.topics, undefined]);
+      const word = topic !== undefined && this.random.below(8) === 0 ? spam : 'message';
+      const text = `${word} ${this.counts.messages}`.padEnd(this.oneOf([0, 0, 0, 300, 3_000]), '.');
+      const content = this.oneOf([text, text, Buffer.from(text)]);
+      this.publish(user, content, { topic, receipts: this.random.below(16) === 0 });
+    }
   }
 
   private publishLarge(user: User, topic?: string, onEnd?: (missing: NodeId[]) => void): string {
     this.counts.largeMessages += 1;
     const name = `large message ${this.counts.largeMessages}`;
-    const filling = generateContent(name, Math.round(sample(this.options.largeBytes, this.random)));
-    return this.publish(user, Buffer.concat([Buffer.from(name), filling]), topic, onEnd);
+    const bytes = Math.round(sample(this.options.largeBytes, this.random));
+    // The final messages must not evict each other.
+    const bytesMax = (onEnd && this.options.settings.retentionBytes) ?? Number.POSITIVE_INFINITY;
+    const filling = generateContent(name, Math.min(bytes, Math.floor(bytesMax / 4)));
+    const content = Buffer.concat([Buffer.from(name), filling]);
+    return this.publish(user, content, { topic, receipts: 'large' }, onEnd);
   }
 
   /** @returns the name under which the oracle knows the message. */
   private publish(
-    { peer, agent }: User,
-    content: string | Uint8Array,
-    topic: string | undefined,
+    user: User,
+    content: string | Buffer,
+    options: PublishOptions,
     onEnd?: (missing: NodeId[]) => void,
   ): string {
+    const [{ peer, agent, published }, { topic }] = [user, options];
     const { oracle, report } = this.checker;
     const name = nameOf(content, peer.id, topic);
     const { nowMs } = this.cluster.simulator;
-    const isOwedTo = (other: PeerMember) =>
-      topic === undefined || (this.userOf(other).topics.get(topic) ?? nowMs) < nowMs;
-    oracle.addBroadcast(peer, name, isOwedTo);
-    agent.publish(content, { topic }, (result) => {
+    oracle.addBroadcast(peer, name);
+    const isSpam = content.slice(0, spam.length).toString() === spam;
+    const publication = new Publication(name, user, topic ?? '', isSpam, nowMs);
+    published.push(publication);
+    this.publications.set(name, publication);
+    agent.publish(content, { ...options, waitsForTurn: this.options.burstMax > 0 }, (result) => {
+      publication.endedMs = this.cluster.simulator.nowMs;
       // A call that ends without `unconfirmed` in its error has sent nothing.
+      publication.isRefused = !result.ok && !result.error.unconfirmed;
       if (!result.ok) return result.error.unconfirmed || oracle.removeBroadcast(name);
       const { deliveredTo = 0, missing = [] } = result.value;
       const receivers = oracle.receiverCountOf(name);
@@ -198,10 +244,11 @@ export class AgentWorkload {
     return name;
   }
 
-  private checkMessage({ peer, topics }: User, message: Message): void {
+  private checkMessage(user: User, message: Message): void {
+    const { peer, topics } = user;
     const { text, data, topic, author = '', receivedFrom: from, signer } = message;
     // The gossip of the assignment is checked by its log records.
-    if (topic === undefined && data === undefined) return;
+    if (topic === undefined && data === undefined && !text.startsWith('message')) return;
     const name = nameOf(data ?? text, author, topic);
     if (topic !== undefined && !topics.has(topic)) {
       this.checker.report('delivered-if-wanted', [peer], `${name}, without a subscription`);
@@ -209,13 +256,14 @@ export class AgentWorkload {
     if (author === peer.id) return;
     this.counts.deliveries += 1;
     this.checker.checkDelivery(peer, { message: name, from, signer });
+    const publication = this.publications.get(name);
+    if (publication !== undefined) this.sequences.checkMessage(user, publication);
   }
 
   private ask({ peer, agent }: User, tags: Tags, onAnswer?: (address: NodeId) => void): void {
     this.counts.queries += 1;
     const text = `query ${this.counts.queries}`;
-    // A query is not repaired, so it is owed to no peer while there are faults.
-    this.checker.oracle.addBroadcast(peer, nameOf(text, peer.id), () => false);
+    this.checker.oracle.addBroadcast(peer, nameOf(text, peer.id));
     agent.ask(text, { tags }, (result) => {
       for (const answer of result.ok ? result.value.answers : []) {
         this.counts.answers += 1;
@@ -260,9 +308,10 @@ export class AgentWorkload {
 
 /** A message with another content, author or topic has another name, which no user has sent. */
 function nameOf(content: string | Uint8Array, author: string, topic?: string): string {
+  // A long text arrives as bytes.
   const what =
-    typeof content === 'string'
-      ? content
+    content.length < 50
+      ? Buffer.from(content).toString('latin1')
       : `content ${hash('sha256', content, 'hex').slice(0, 16)}`;
   return `${what} of ${author}${topic === undefined ? '' : ` on ${topic}`}`;
 }

@@ -1,11 +1,13 @@
 /** Runs in which users call the agent, and defects of the agent that such runs find. */
 import { Answers } from '@hearsay/peer/agent/answers';
-import { Broadcasts } from '@hearsay/peer/agent/broadcasts';
-import { Contents } from '@hearsay/peer/agent/contents';
+import { Delivery } from '@hearsay/peer/agent/delivery';
 import { MemberList } from '@hearsay/peer/agent/member-list';
 import { Queries } from '@hearsay/peer/agent/queries';
-import { Topics } from '@hearsay/peer/agent/topics';
-import { type Plan, type PlanInput, parsePlan } from '@hearsay/simulator/plans/plan';
+import { Sender } from '@hearsay/peer/streams/sender';
+import { Source } from '@hearsay/peer/streams/source';
+import type { Arrived } from '@hearsay/peer/streams/stream';
+import { StreamLog } from '@hearsay/peer/streams/stream-log';
+import { type Plan, type PlanInput, parsePlan, peerLies } from '@hearsay/simulator/plans/plan';
 import { randomPlan } from '@hearsay/simulator/plans/random-plan';
 import { shrinkPlan } from '@hearsay/simulator/plans/shrink-plan';
 import { breachLines, type Property } from '@hearsay/simulator/properties/properties';
@@ -70,13 +72,13 @@ function replace(
   });
 }
 
-const deliverEveryTopic = () => replace(Topics.prototype, 'subscribes', () => true);
+const deliverEveryTopic = () => replace(Delivery.prototype, 'subscribes', () => true);
 
 test.each<[Property, string, () => void]>([
   [
     'delivered-once',
     'delivers a message twice',
-    () => replace(Topics.prototype, 'emit', (real, ...args) => [real(...args), real(...args)]),
+    () => replace(Delivery.prototype, 'emit', (real, ...args) => [real(...args), real(...args)]),
   ],
   [
     'delivered-once',
@@ -87,7 +89,7 @@ test.each<[Property, string, () => void]>([
     'delivered-if-made',
     'drops a byte of a large message',
     () =>
-      replace(Topics.prototype, 'emit', (real, envelope, topic, content: string | Buffer) =>
+      replace(Delivery.prototype, 'emit', (real, envelope, topic, content: string | Buffer) =>
         real(envelope, topic, typeof content === 'string' ? content : content.subarray(1)),
       ),
   ],
@@ -109,31 +111,117 @@ test.each<[Property, string, () => void]>([
   [
     'answers-true',
     'confirms a large message that it has not delivered',
-    () =>
-      replace(Topics.prototype, 'validate', (real, arrival, topic, content, passOn: Call) =>
-        typeof content === 'string' ? real(arrival, topic, content, passOn) : passOn(undefined),
-      ),
-  ],
-  [
-    'nothing-lost',
-    'never repairs a missed broadcast',
-    () => replace(Broadcasts.prototype, 'isWithheld', () => true),
+    () => replace(Delivery.prototype, 'emit', () => {}),
   ],
   [
     'members-agree',
     'never finds a member dead',
     () => replace(MemberList.prototype, 'accuse', () => {}),
   ],
-  [
-    'members-agree',
-    'never compares its member list',
-    () => replace(MemberList.prototype, 'receiveSum', () => {}),
-  ],
   ['agent-reaches-all', 'sends no answers', () => replace(Answers.prototype, 'send', () => {})],
-  ['nothing-lost', 'sends no blocks', () => replace(Contents.prototype, 'sendBlock', () => {})],
+  ['nothing-unreported', 'sends no batches', () => replace(Sender.prototype, 'wanted', () => {})],
 ])('%s finds an agent that %s', (property, _, addDefect) => {
   addDefect();
   expect(play(planWith()).breaches[0]?.property).toBe(property);
+});
+
+test('members-agree finds an agent that never compares its member list', () => {
+  replace(MemberList.prototype, 'receiveSum', () => {});
+  // Frequent changes of tags would bring each record to the restarted peer anyway.
+  const plan = planWith({ agent: { callIntervalMs: 2_000, largeBytes: 0 } });
+  expect(play(plan).breaches[0]?.property).toBe('members-agree');
+});
+
+/** The retention is so short that peer 1 misses messages during its cut. */
+const lossy: PlanInput = {
+  agent: { callIntervalMs: 200, largeBytes: 100, burstMax: 10, settings: { retentionMs: 2_000 } },
+};
+const ample: PlanInput = { agent: { ...lossy.agent, settings: {} } };
+
+test.each<PlanInput>([{}, { graph: 'ring' }, { transport: 'tls', isClosed: true }])(
+  'bursts and gaps add up if the retention is shorter than a cut: %j',
+  (input) => {
+    const skipped = vi.spyOn(Delivery.prototype, 'skipped');
+    expect(play(planWith({ ...lossy, ...input })).breaches.flatMap(breachLines)).toEqual([]);
+    expect(skipped).toHaveBeenCalled();
+  },
+);
+
+type Totals = Map<string, number>;
+
+/** Changes what a peer believes that it has missed. */
+function changeGaps(change: (count: number, totals: Totals) => [number, Totals | undefined]) {
+  replace(Delivery.prototype, 'skipped', (real, author, count: number, totals: Totals) =>
+    real(author, ...change(count, totals)),
+  );
+}
+
+test.each<[string, () => void]>([
+  ['reports no gaps', () => replace(Delivery.prototype, 'skipped', () => {})],
+  [
+    'reports each gap twice',
+    () => replace(Delivery.prototype, 'skipped', (real, ...args) => [real(...args), real(...args)]),
+  ],
+  [
+    'counts too many messages in an exact gap',
+    () => changeGaps((count, totals) => [count, new Map([...totals].map(([k, n]) => [k, n + 1]))]),
+  ],
+  ['counts too few messages in an inexact gap', () => changeGaps(() => [1, undefined])],
+  [
+    'counts messages that were never published',
+    () => changeGaps((count) => [count + 1_000, undefined]),
+  ],
+  [
+    'reports a gap after the messages that follow it',
+    () => {
+      const late: (() => void)[] = [];
+      replace(Delivery.prototype, 'skipped', (real, ...args) => late.push(() => real(...args)));
+      replace(Delivery.prototype, 'deliver', (real, ...args) => {
+        real(...args);
+        for (const report of late.splice(0)) report();
+      });
+    },
+  ],
+  [
+    'delivers a batch backwards',
+    () =>
+      replace(Delivery.prototype, 'deliver', (real, arrived: Arrived, start) => {
+        const batch = { ...arrived.batch, entries: arrived.batch.entries.toReversed() };
+        real({ ...arrived, batch }, start);
+      }),
+  ],
+])('in-order-or-gap finds a peer that %s', (_, addDefect) => {
+  addDefect();
+  expect(play(planWith(lossy)).breaches[0]?.property).toBe('in-order-or-gap');
+});
+
+test('in-order-or-gap finds a restarted peer that gets messages from long before its start', () => {
+  const faults: PlanInput['faults'] = [{ kind: 'crash', atMs: 9_000, forMs: 500, node: 'peer 4' }];
+  expect(play(planWith({ ...ample, faults })).breaches).toEqual([]);
+  replace(StreamLog.prototype, 'firstSince', (real) => real(Number.NEGATIVE_INFINITY));
+  expect(play(planWith({ ...ample, faults })).breaches[0]?.found).toMatch('is not for this');
+});
+
+test('no-needless-gap finds a peer that forgets messages before the retention ends', () => {
+  expect(play(planWith(ample)).breaches).toEqual([]);
+  replace(StreamLog.prototype, 'append', (real, batch, fields: { storedMs: number }) =>
+    real(batch, { ...fields, storedMs: fields.storedMs - 298_000 }),
+  );
+  expect(play(planWith(ample)).breaches[0]?.property).toBe('no-needless-gap');
+});
+
+const withLiar = (lie: (typeof peerLies)[number]) =>
+  planWith({ transport: 'tls', graph: 'ring', faults: [], agent: { ...ample.agent, lie } });
+
+test.each(peerLies)('the peers of a ring get every message though one of them %s', (lie) => {
+  const run = play(withLiar(lie));
+  expect(run.breaches.flatMap(breachLines)).toEqual([]);
+  expect(run.agent?.counts.deliveries).toBeGreaterThan(100);
+});
+
+test('a liar shows a peer that never replaces its source', () => {
+  replace(Source.prototype, 'check', () => {});
+  expect(play(withLiar('refuses')).breaches[0]?.property).toBe('no-needless-gap');
 });
 
 test('a random plan finds a defect of the agent, and shrinks to fewer peers without faults', async () => {

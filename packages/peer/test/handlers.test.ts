@@ -130,10 +130,11 @@ test('4,096 events wait for a handler; of more, the oldest are dropped and count
 });
 
 test('32 MB of messages wait for a handler; of more, the oldest is dropped', () => {
-  const { server, started, reasons } = network(['message=deploy']);
+  const { run, server, started, reasons } = network(['message=deploy']);
   for (const byte of [1, 2, 3, 4]) {
     server.node.agent.publish(Buffer.alloc(11 * 2 ** 20, 64 + byte), {}, () => {});
   }
+  run(1_000);
   for (const one of started) one.ended(undefined);
   expect(started.map(({ file }) => file?.content[0])).toEqual([65, 67, 68]);
   expect(reasons()).toHaveLength(1);

@@ -39,7 +39,7 @@ export class Agent {
     private readonly timersChanged: () => void,
   ) {
     this.queue = new PublishQueue(extension, () => this.neighbors().length > 0 && this.hasJoined);
-    extension.onStop = () => this.refuseWaiting(ended);
+    extension.onStop = () => this.queue.refuseAll(ended);
   }
 
   // Members
@@ -240,9 +240,9 @@ export class Agent {
     return this.queue.takeTurn();
   }
 
-  /** Ends the calls whose messages still wait for their turn. */
+  /** Ends the calls whose messages wait for more than room in the send buffer. */
   refuseWaiting(error: types.AgentError): void {
-    this.queue.refuseAll(error);
+    this.run(() => this.queue.close(error));
   }
 
   /** Sends a query once the members are known. */

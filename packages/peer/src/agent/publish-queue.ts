@@ -40,6 +40,7 @@ export class PublishQueue {
   private readonly timer: Timer;
   private meetingEndMs: number;
   private isSending = false;
+  private closing: AgentError | undefined;
 
   /** @param hasMet whether the peer has joined and has a neighbor. */
   constructor(
@@ -90,6 +91,12 @@ export class PublishQueue {
     if (this.waiting.length === 1) this.sendWaiting();
   }
 
+  /** From now on, a message is refused unless it waits only for room in the send buffer. */
+  close(error: AgentError): void {
+    this.closing = error;
+    this.sendWaiting();
+  }
+
   /** Ends the calls whose messages still wait. */
   refuseAll(error: AgentError): void {
     this.bytes = 0;
@@ -114,9 +121,12 @@ export class PublishQueue {
     if (waitsForTurn && this.isMeeting()) this.timer.after(meetingPollMs);
     else if (!members.isSettled && !this.publisher.isGossip(message))
       members.whenSettled(this.sendWaiting);
-    else if (streams.own?.isFull === true) streams.own.onRoom = this.sendWaiting;
-    else if (!waitsForTurn || this.takeTurn()) return true;
+    else if (streams.own?.isFull === true) {
+      streams.own.onRoom = this.sendWaiting;
+      return false;
+    } else if (!waitsForTurn || this.takeTurn()) return true;
     else this.timer.set(this.allowance?.bucket.readyAtMs(this.nowMs) ?? 0);
+    if (this.closing !== undefined) this.refuseAll(this.closing);
     return false;
   }
 

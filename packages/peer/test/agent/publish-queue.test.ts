@@ -57,3 +57,12 @@ test('when the peer leaves, each waiting call ends at once, and so does a later 
   expect(outcomes).toEqual(['CLOSED', 'CLOSED', 'CLOSED']);
   expect([cluster.wait(1_000).textsAt(2), outcomes.length]).toEqual([[], 3]);
 });
+
+test('before the peer closes, a message still goes out if it waits only for the send buffer', () => {
+  const cluster = new AgentCluster().line({ name: 'a' }, {}).wait(2_000);
+  const agent = cluster.agent(1);
+  const texts = ['large'.repeat(20_000), 'small'];
+  for (const text of texts) agent.publish(text, { waitsForTurn: true }, () => {});
+  agent.refuseWaiting({ code: 'CLOSED', message: '' });
+  expect(cluster.wait(100).textsAt(2)).toEqual(texts);
+});

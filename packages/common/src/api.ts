@@ -262,7 +262,7 @@ export interface PeerCalls {
    */
   ask(text: string, options?: AskOptions): Promise<AskResult>;
   /**
-   * Sets or removes tags of the peer, and resolves to all its tags. The name, tags and topics of a
+   * Sets or removes tags of the peer, and resolves to all its tags. The name and tags of a
    * peer may have 768 bytes together.
    */
   setTags(changes: TagChanges): Promise<Tags>;

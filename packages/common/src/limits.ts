@@ -506,7 +506,7 @@ export const LIMITS = {
 
   // Members
 
-  /** Bytes of a member's name, tags and topics as JSON: they fit into a message when signed. */
+  /** Bytes of the name, tags and topics in a member's record: they fit into a message when signed. */
   profileBytesMax: 768,
   /** Peers on the member list. Beyond this, a dead one is forgotten, or the new one is refused. */
   memberPeersMax: 4_096,
@@ -549,6 +549,12 @@ export const LIMITS = {
 
   // Topics
 
+  /** Topics of one peer. */
+  topicsMax: 2_000,
+  /** Bytes of their list, with the longest names and limits. It fits into a connection's queue. */
+  topicListBytesMax: 400_000,
+  /** Bytes of the different topic lists of all members: 200 lists of 1,000 long names. */
+  topicListsBytesMax: 33_554_432,
   /** Messages per second and author on a topic without a limit of its own. */
   topicMessagesPerSecondMax: 1_000,
   /** Milliseconds of a topic's rate that a receiver accepts at once: repair brings bursts. */
@@ -618,7 +624,7 @@ export const LIMITS = {
   queryRequestsMax: 100,
   /** Queries per second after the burst: each costs every member a connection. */
   queryRequestsPerSecondMax: 10,
-  /** Bytes of an answer: a screen full of text, several times. */
+  /** Bytes of an answer or a request: a screen full of text, several times. */
   answerBytesMax: 16_384,
   /** Peers that are dialed at once to send them answers. */
   answerLinksMax: 256,

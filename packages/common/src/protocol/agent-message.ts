@@ -44,6 +44,8 @@ export interface MemberClaim {
   readonly profile: Profile;
   /** The text after the status, as the member wrote and signed it. */
   readonly record: string;
+  /** The topic list with the record's hash, once it is known. The profile then has all topics. */
+  readonly topicsText?: string | undefined;
 }
 
 /** These fields tie a broadcast to its author's stream. */
@@ -73,10 +75,10 @@ export interface Broadcast {
   readonly body: BroadcastBody;
 }
 
-/** `Type:id:ip:port:body`, for one peer: an answer or a receipt, or a request. */
+/** `Type:id:ip:port:body`, for one peer: an answer or a receipt, a request, or a topic list. */
 export interface DirectMessage {
   readonly kind: 'direct';
-  readonly type: 'Answer' | 'Request';
+  readonly type: 'Answer' | 'Request' | 'Topics';
   readonly id: string;
   readonly from: NodeId;
   readonly body: {
@@ -120,8 +122,8 @@ const broadcastPattern = wholeText(
   String.raw`(Topic|Large|Query):(\d{1,12}\.\d{1,9}):${address}:(\d{1,15}):${json}`,
 );
 const titlePattern =
-  /^(?:Members?|Member (?:Probe|Unreached)|Topic|Large|Query|Answer|Request|Content \w+|Block):/;
-const directPattern = wholeText(`(Answer|Request):${id}:${address}:${json}`);
+  /^(?:Members?|Member (?:Probe|Unreached)|Topics?|Large|Query|Answer|Request|Content \w+|Block):/;
+const directPattern = wholeText(`(Answer|Request|Topics):${id}:${address}:${json}`);
 const sumPattern = wholeText('Members:([0-9a-f]{8})');
 const probePattern = wholeText(String.raw`${probeTitle}(-?\d{1,15})`);
 const unreachedPattern = wholeText(String.raw`Member Unreached:${address}:(\d{1,15})`);
@@ -164,8 +166,8 @@ const isAbsentOr = (value: unknown, isValid: (value: unknown) => boolean) =>
 const isMapOf = (isName: typeof isKey, isValid: (value: unknown) => boolean) => (value: unknown) =>
   isObject(value) && Object.entries(value).every(([key, one]) => isName(key) && isValid(one));
 const isTags = isMapOf(isKey, isPrintable);
-const isTopics = isMapOf(
-  isKey,
+export const isTopics = isMapOf(
+  isTopic,
   (one) => isObject(one) && isAbsentOr(one.rate, isRate) && isAbsentOr(one.size, isSize),
 );
 

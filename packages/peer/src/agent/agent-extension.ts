@@ -24,6 +24,7 @@ import { Delivery } from './delivery.js';
 import { Members } from './members.js';
 import { OldNodes } from './old-nodes.js';
 import { Queries } from './queries.js';
+import { TopicLists } from './topic-lists.js';
 
 export class AgentExtension implements ProtocolExtension {
   readonly members: Members;
@@ -37,6 +38,7 @@ export class AgentExtension implements ProtocolExtension {
   onStop: (() => void) | undefined;
   readonly context: AgentContext;
   readonly answers: Answers;
+  private readonly topicLists: TopicLists;
 
   constructor(parts: AgentParts, options: AgentOptions) {
     const context = new AgentContext(parts, options);
@@ -48,6 +50,7 @@ export class AgentExtension implements ProtocolExtension {
     const { list } = this.members;
     this.broadcasts = new Broadcasts(context);
     this.answers = new Answers(context, list);
+    this.topicLists = new TopicLists(context.peer, list, this.answers);
     this.delivery = new Delivery(context, list, this.answers);
     const { broadcasts, answers, delivery } = this;
     this.streams = new Streams(context.peer, parts.neighbors, {
@@ -152,6 +155,11 @@ export class AgentExtension implements ProtocolExtension {
       const whole = this.answers.join(connection, message);
       // A peer that is no neighbor can claim any address, so rate limits count its socket's IP.
       const source = neighbor?.id ?? connection.remote.ip;
+      if (whole?.type === 'Topics')
+        return (
+          this.queries.refusalOf(`topics ${source}`) ??
+          this.topicLists.receive(whole.from, whole.body.text)
+        );
       if (whole?.type === 'Request')
         return this.queries.receive(whole, source, connection.fingerprint);
       return whole && void this.answers.receive(whole);
@@ -169,9 +177,12 @@ export class AgentExtension implements ProtocolExtension {
   private handleOfPartner(text: string, message: AgentWireMessage, neighbor: Neighbor) {
     const { members, bridge, queries } = this;
     if (message.kind === 'member') {
-      const problem = members.list.receive(neighbor, message);
-      if (message.profile.hasOldNeighbor) this.oldNodes.check();
-      return problem;
+      return members.list.receive(neighbor, message, (merge) =>
+        this.topicLists.complete(message, neighbor.id, () => {
+          merge();
+          if (message.profile.hasOldNeighbor) this.oldNodes.check();
+        }),
+      );
     }
     if (message.kind === 'members') members.list.receiveSum(neighbor, message.sum);
     else if (message.kind === 'unreached')

@@ -69,7 +69,7 @@ export class Agent {
   setTags(changes: api.TagChanges): Result<api.Tags, types.AgentError> {
     if (!isObject(changes)) return checks.invalidOption(tagsProblem(changes) as string);
     const tags = checks.withoutRemoved({ ...this.profile.tags, ...changes });
-    return this.setProfile({ ...this.profile, tags }, { ...tags });
+    return this.setProfile({ ...this.profile, tags }, { ...tags }, (one) => one.tags ?? {});
   }
 
   /** The topics that this peer subscribes to. */
@@ -82,24 +82,24 @@ export class Agent {
     const problem = topicProblem(topic, { rate, size });
     if (problem !== undefined) return checks.invalidOption(problem);
     const topics = { ...this.profile.topics, [topic]: { rate, size } };
-    return this.setProfile({ ...this.profile, topics }, undefined);
+    return this.setProfile({ ...this.profile, topics }, undefined, (one) => one.topics?.[topic]);
   }
 
   unsubscribe(topic: string): void {
     const { [topic]: _, ...topics } = this.profile.topics ?? {};
-    this.setProfile({ ...this.profile, topics }, undefined);
+    this.setProfile({ ...this.profile, topics }, undefined, (one) => one.topics?.[topic]);
   }
 
   private get profile(): Profile {
     return this.extension.members.list.profile;
   }
 
-  private setProfile<T>(profile: Profile, result: T): Result<T, types.AgentError> {
+  /** @param partOf selects what may have changed, since comparing thousands of topics is slow. */
+  private setProfile<T>(profile: Profile, result: T, partOf: (profile: Profile) => unknown) {
     const problem = profileProblem(profile);
     if (problem !== undefined) return checks.invalidOption(problem);
     if (this.extension.isStopped) return failure(ended);
-    const textOf = ({ tags = {}, topics = {} }: Profile) => JSON.stringify([tags, topics]);
-    const isSame = textOf(profile) === textOf(this.profile);
+    const isSame = JSON.stringify(partOf(profile)) === JSON.stringify(partOf(this.profile));
     if (!isSame) this.run(() => this.extension.members.list.setProfile(profile));
     return success(result);
   }

@@ -4,6 +4,7 @@
  */
 import { addressOf, type NodeId } from '@hearsay/common/address';
 import type { Answer, AskResult, NamedMember } from '@hearsay/common/api';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Connection } from '@hearsay/common/node/connections';
 import { isTimeout, OneShotRequest } from '@hearsay/common/node/one-shot-request';
 import { type DirectMessage, encodeAgentMessage } from '@hearsay/common/protocol/agent-message';
@@ -41,6 +42,7 @@ export class Answers {
   private readonly collections = new Map<MessageId, Collection>();
   private readonly parcels = new Map<NodeId, Parcel>();
   private readonly beginnings = new WeakMap<Connection, string>();
+  private readonly listBeginnings = new BoundedMap<Connection, string>(64);
 
   constructor(
     private readonly context: AgentContext,
@@ -88,10 +90,12 @@ export class Answers {
 
   /** Parts follow each other on their connection. @returns the message after its last part. */
   join(connection: Connection, part: DirectMessage): DirectMessage | undefined {
-    const { beginnings } = this;
+    const { answerBytesMax, topicListBytesMax } = this.context.peer.limits;
+    const isList = part.type === 'Topics';
+    const beginnings = isList ? this.listBeginnings : this.beginnings;
     let text = beginnings.get(connection) ?? '';
     // Twice the size leaves room for Base64, and for noticing that an answer is too long.
-    if (text.length < 2 * this.context.peer.limits.answerBytesMax) text += part.body.text;
+    if (text.length < (isList ? topicListBytesMax : 2 * answerBytesMax)) text += part.body.text;
     if (part.body.more === true) return void beginnings.set(connection, text);
     beginnings.delete(connection);
     return { ...part, body: { ...part.body, text } };

@@ -40,7 +40,8 @@ export function namesakesOf(entry: MemberEntry, all: Iterable<MemberEntry>): Mem
 
 /** Users are not told when a member gains or loses an old neighbor. */
 export function isSameProfile(before: Profile, after: Profile): boolean {
-  const textOf = ({ hasOldNeighbor: _, ...shown }: Profile) => JSON.stringify(shown);
+  const textOf = ({ hasOldNeighbor: _, topics, ...shown }: Profile) =>
+    JSON.stringify([shown, shown.topicsHash ?? topics]);
   return textOf(before) === textOf(after);
 }
 

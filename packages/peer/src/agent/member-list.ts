@@ -131,8 +131,8 @@ export class MemberList {
     }
   }
 
-  /** @returns why the claim was refused, if it was. */
-  receive(neighbor: Neighbor, claim: MemberClaim): string | undefined {
+  /** `prepare` may delay the merge. @returns why the claim was refused, if it was. */
+  receive(neighbor: Neighbor, claim: MemberClaim, prepare: (merge: () => void) => void) {
     const { runtime, selfId } = this.context.peer;
     // A member learns from this echo that its neighbor knows it.
     const echo = () =>
@@ -152,8 +152,10 @@ export class MemberList {
       : this.context.forgeryReason(claim.record, claim.address, neighbor);
     if (forgery !== undefined) return forgery;
     if (!this.entries.has(claim.address) && !this.makeRoom()) return 'too many members';
-    this.merge(claim, neighbor);
-    echo();
+    prepare(() => {
+      if (this.entries.has(claim.address) || this.makeRoom()) this.merge(claim, neighbor);
+      echo();
+    });
     return undefined;
   }
 

@@ -2,15 +2,19 @@
  * The record in which this peer describes itself to the other members. Its incarnation is the time,
  * so it beats the records of earlier runs. If the clock is set, the record is written anew.
  */
+import { hash } from 'node:crypto';
 import type { Timer } from '@hearsay/common/node/timers';
 import {
   encodeAgentMessage,
   encodeProfile,
+  isKey,
   type MemberClaim,
   type Profile,
 } from '@hearsay/common/protocol/agent-message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { AgentContext } from './agent-context.js';
+
+export const hashOfTopics = (text: string) => hash('sha256', text, 'base64url').slice(0, 22);
 
 export class OwnRecord {
   claim: MemberClaim;
@@ -49,10 +53,12 @@ export class OwnRecord {
     // The clock was set back. Other members refuse its earlier time, so that need not be beaten.
     if (this.isFromFuture(this.knownIncarnation)) this.knownIncarnation = 0;
     const incarnation = Math.max(this.knownIncarnation + 1, Math.floor(runtime.wallMs()));
-    const json = encodeProfile({ ...this.claim.profile, run: this.run });
+    const { topics: kept, topicsText } = this.shortenTopics();
+    const profile = { ...this.claim.profile, topicsHash: topicsText && hashOfTopics(topicsText) };
+    const json = encodeProfile({ ...profile, topics: kept, run: this.run });
     const record = this.context.signed(`${selfId}:${incarnation}:${json}`);
     this.knownIncarnation = incarnation;
-    this.claim = { ...this.claim, incarnation, record };
+    this.claim = { ...this.claim, incarnation, record, profile, topicsText };
     this.context.sendToPartners(encodeAgentMessage(this.claim));
     if (this.clockTimer.isSet) return;
     this.clockOffsetMs = runtime.wallMs() - nowMs;
@@ -68,6 +74,26 @@ export class OwnRecord {
   isFromFuture(incarnation: number): boolean {
     const { runtime, limits } = this.context.peer;
     return incarnation > runtime.wallMs() + limits.clockSkewMs;
+  }
+
+  /** A record has only the first topics, and only those that older versions accept. */
+  private shortenTopics(): Pick<Profile, 'topics'> & { topicsText?: string } {
+    const { limits, selfId } = this.context.peer;
+    const { version, name, tags, topics = {} } = this.claim.profile;
+    const fitting = (bytesMax: number) => {
+      let kept: Profile['topics'];
+      for (const topic of Object.keys(topics).filter(isKey)) {
+        const more = { version, name, tags, topics: { ...kept, [topic]: topics[topic] ?? {} } };
+        if (Buffer.byteLength(JSON.stringify(more)) > bytesMax) break;
+        kept = more.topics;
+      }
+      return kept;
+    };
+    const kept = fitting(limits.profileBytesMax);
+    if (Object.keys(kept ?? {}).length === Object.keys(topics).length) return { topics: kept };
+    // Beyond 29 characters of the address, the hash would not fit into a signed message.
+    const bytesMax = limits.profileBytesMax - Math.max(0, selfId.length - 29);
+    return { topics: fitting(bytesMax), topicsText: JSON.stringify(topics) };
   }
 
   private checkClock(): void {

@@ -93,7 +93,7 @@ export async function setUpPeer(
   };
 }
 
-/** Throws if name, tags and topics are too large together. */
+/** Throws if name and tags are too large together, or if there are too many topics. */
 function profileOf({ name, tags, topics, on }: PeerValues, { warn }: Machine): Profile {
   const handled = on.flatMap(({ event, filter }) =>
     event === 'message' && filter !== undefined ? [[filter, {}] as const] : [],

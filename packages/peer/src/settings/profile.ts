@@ -12,6 +12,7 @@ import {
   isPrintable,
   isRate,
   isSize,
+  isTopic,
   type Profile,
   type TopicLimits,
 } from '@hearsay/common/protocol/agent-message';
@@ -98,6 +99,7 @@ function lastValues<T>(
 const nameCharactersMax = 64;
 
 const keyRule = 'use up to 64 letters, digits and . _ / -, beginning with a letter or digit';
+const topicRule = 'use up to 128 letters, digits and . _ : / -, beginning with a letter or digit';
 
 function shown(value: unknown): string {
   return typeof value === 'string' ? quote(value.slice(0, 40)) : `a value of type ${typeof value}`;
@@ -120,7 +122,7 @@ export function tagsProblem(tags: unknown): string | undefined {
 }
 
 export function topicProblem(topic: unknown, limits: TopicLimits = {}): string | undefined {
-  if (!isKey(topic)) return `${shown(topic)} cannot be the name of a topic: ${keyRule}`;
+  if (!isTopic(topic)) return `${shown(topic)} cannot be the name of a topic: ${topicRule}`;
   if (limits.rate !== undefined && !isRate(limits.rate)) {
     const max = LIMITS.topicMessagesPerSecondMax;
     return `the topic ${topic} has an invalid rate: use 0.001 to ${max} messages per second`;
@@ -130,23 +132,22 @@ export function topicProblem(topic: unknown, limits: TopicLimits = {}): string |
   return `the topic ${topic} has an invalid size: use 1 byte to ${sizeMax}`;
 }
 
-/** Checks each part, and that all fit into one message. */
-export function profileProblem(profile: Profile): string | undefined {
-  const { name, tags = {}, topics = {} } = profile;
-  const problems = [
-    name === undefined ? undefined : nameProblem(name),
-    tagsProblem(tags),
-    ...Object.entries(topics).map(([topic, limits]) => topicProblem(topic, limits)),
-  ];
-  const problem = problems.find((one) => one !== undefined);
+/** Checks the name, the tags and the number of topics. `topicProblem` checks each topic. */
+export function profileProblem({ version, name, tags, topics = {} }: Profile): string | undefined {
+  const problem = (name === undefined ? undefined : nameProblem(name)) ?? tagsProblem(tags ?? {});
   if (problem !== undefined) return problem;
-  const bytes = Buffer.byteLength(JSON.stringify({ ...profile, hasOldNeighbor: undefined }));
+  const count = Object.keys(topics).length;
+  if (count > LIMITS.topicsMax)
+    return `a peer may have ${LIMITS.topicsMax} topics, not ${count}: let messages share a topic`;
+  // With topics, the record needs room for the hash of their list.
+  const shortest = { version, name, tags, topics: count > 0 ? { a: {} } : undefined };
+  const bytes = Buffer.byteLength(JSON.stringify(shortest));
   return bytes > LIMITS.profileBytesMax ? tooLarge(`they would have ${bytes} bytes`) : undefined;
 }
 
 function tooLarge(cause: string): string {
   return (
-    `name, tags and topics may have ${LIMITS.profileBytesMax} bytes together, but ${cause}: ` +
+    `name and tags may have ${LIMITS.profileBytesMax} bytes together, but ${cause}: ` +
     'shorten them, and publish long texts as messages'
   );
 }

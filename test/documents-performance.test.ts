@@ -1,12 +1,16 @@
 /**
- * The headlines in performance.md and the pictures are made from the rows in docs/benchmarks.
+ * The figures in README.md and performance.md and the pictures are made from the rows in docs/benchmarks.
  * `npm run figures` writes them anew, after a measurement or a change of their wording.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { benchmarks } from '@hearsay/bench/benchmarks';
+import { evaluateGoal } from '@hearsay/bench/goals';
+import { pubsub } from '@hearsay/bench/questions/pubsub';
+import { boundOf, measuredText, verdictOf } from '@hearsay/bench/report';
 import { drawResults, resultsJson, type SavedResults } from '@hearsay/bench/results';
 import { pluralize } from '@hearsay/common/pluralize';
+import { numberAt, roughlyAt } from '@hearsay/studies/rows';
 import { expect, test } from 'vitest';
 import { root } from './markdown.js';
 import { withSection } from './measured-sections.js';
@@ -26,6 +30,39 @@ const all = Object.entries(benchmarks).map(([name, benchmark]) => {
 /** Whether all benchmarks share this fact about the machine, which the page then states once. */
 const isShared = (fact: string) => all.every(({ machine }) => machine.includes(fact));
 
+const pubsubRows = all.find(({ name }) => name === 'pubsub')?.saved.rows ?? [];
+
+/** Replaces the rows of the table whose first heading is given. */
+function withRows(page: string, heading: string, rows: readonly (readonly string[])[]): string {
+  const table = new RegExp(`(^\\| ${heading} \\|.*\\n.*\\n)(\\|.*\\n)*`, 'm');
+  expect(page).toMatch(table);
+  const lines = rows.map((cells) => `| ${cells.join(' | ')} |\n`);
+  return page.replace(table, (_, head: string) => head + lines.join(''));
+}
+
+test('README.md has the figures of the benchmark pubsub: npm run figures', async () => {
+  const readme = join(root, 'README.md');
+  const fanout = Object.entries({
+    Hearsay: 'hearsay',
+    'Hearsay with a secret (TLS)': 'hearsay with secret',
+    Redis: 'redis',
+    NATS: 'nats',
+    'bare TCP sockets (the upper limit)': 'sockets',
+  }).map(([name, system]) => {
+    const point = { setup: 'fanout', system, content: 'text' };
+    const delayMs = numberAt(pubsubRows, 'delayMs', point, 2);
+    return [name, roughlyAt(pubsubRows, 'perS', point), `${delayMs} ms`];
+  });
+  const network = ['Hearsay', 'gossipsub'].map((name) => {
+    const point = { setup: 'network', system: name.toLowerCase() };
+    const largeMs = numberAt(pubsubRows, 'largeMs', point);
+    const copies = numberAt(pubsubRows, 'copies', point, 2);
+    return [name, roughlyAt(pubsubRows, 'perCpuS', point), copies, `${largeMs} ms`];
+  });
+  const page = withRows(readFileSync(readme, 'utf8'), 'one publisher, four subscribers', fanout);
+  await expect(withRows(page, '50 processes', network)).toMatchFileSnapshot(readme);
+});
+
 test('performance.md has the headline and the origin of each benchmark: npm run figures', async () => {
   const shared = all[0]?.machine.filter(isShared).join(', ');
   let page = readFileSync(path, 'utf8');
@@ -43,6 +80,23 @@ test('performance.md has the headline and the origin of each benchmark: npm run 
       origin: [pluralize(saved.rounds, 'round'), saved.date, ...own, ...leftOut].join(', '),
     });
   }
+  const goals = pubsub.goals.map((goal) => {
+    const result = evaluateGoal(goal, pubsubRows);
+    return [goal.name, boundOf(goal), measuredText(result), verdictOf(result).toLowerCase()];
+  });
+  const frozenAt = (column: string, decimals = 1) =>
+    numberAt(pubsubRows, column, { setup: 'frozen' }, decimals);
+  const frozen = [
+    ['published', `${frozenAt('publishedMb')} MB`],
+    ['growth of heap and buffers, after a garbage collection', `${frozenAt('liveMb')} MB`],
+    ['growth of resident memory', `${frozenAt('residentMb')} MB`],
+    [
+      'messages per second at the other subscribers',
+      roughlyAt(pubsubRows, 'perS', { setup: 'frozen' }),
+    ],
+    ['messages that `gap` events reported', frozenAt('inGaps', 0)],
+  ];
+  page = withRows(withRows(page, 'goal', goals), 'publisher with a frozen subscriber', frozen);
   await expect(page).toMatchFileSnapshot(path);
 });
 

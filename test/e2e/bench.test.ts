@@ -68,6 +68,14 @@ describe('a quick run of all benchmarks', () => {
     expect(rowsWith(rows, { lost: 1, when: 'just started' })).toEqual([]);
   });
 
+  test('finds that all messages of pubsub arrive in order, also at the frozen subscriber', () => {
+    const rows = results.find(({ name }) => name === 'pubsub')?.rows ?? [];
+    const own = rows.filter(({ system }) => String(system).startsWith('hearsay'));
+    expect(own).toHaveLength(5);
+    for (const row of own) expect(row).toMatchObject({ lost: 0, inGaps: 0, disordered: 0 });
+    expect(rowsWith(own, { setup: 'fanout' }).map((row) => row.burstFaults)).toEqual([0, 0, 0]);
+  });
+
   test.each(all)('has plausible figures for every trial of %s', (name, benchmark) => {
     const { rows = [], leftOut = [] } = results.find((one) => one.name === name) ?? {};
     const trials = benchmark.points('quick');

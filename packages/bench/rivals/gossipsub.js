@@ -64,18 +64,18 @@ export async function openGossipsub(graph, heard, messageOf, isSigned) {
   };
 }
 
-/** One node that dials these addresses, unsigned, for a process of its own. */
-export async function startGossipsub(others, heard) {
+/** The adapter for one node in a process of its own: unsigned, and in plain text. */
+export async function startClient({ others, neighborsMin }, onMessage) {
   // Message IDs are the default: the SHA-256 of the data.
   const node = await start(false, {});
   const { pubsub } = node.services;
   pubsub.subscribe(topic);
-  pubsub.addEventListener('message', ({ detail }) => heard(detail.data));
+  pubsub.addEventListener('message', ({ detail }) => onMessage(detail.data));
   for (const address of others) await node.dial(multiaddr(address));
   return {
     address: String(node.getMultiaddrs()[0]),
-    links: (neighborsMin) =>
-      pubsub.getMeshPeers(topic).length < neighborsMin ? 0 : node.getConnections().length,
+    isReady: () => pubsub.getMeshPeers(topic).length >= neighborsMin,
+    neighbors: () => node.getConnections().length,
     publish: (data) => pubsub.publish(topic, data),
   };
 }

@@ -1,45 +1,23 @@
-// A NATS server, and a client for each node. The server is a broker that forwards all messages
-// itself, so the graph is ignored, and each node receives one copy of each message.
-import { spawn } from 'node:child_process';
+// A NATS server with default settings, and the adapter for its official client.
 import { connect } from 'nats';
+import { startServer } from './server.js';
 
 const subject = 'bench';
 
-/** @param cpuSecondsOf the processor seconds that a process has used. */
-export async function openNats(graph, heard, messageOf, cpuSecondsOf) {
-  const server = spawn('nats-server', ['--addr', '127.0.0.1', '--port', '-1'], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  process.on('exit', () => server.kill());
-  const port = await portOf(server);
-  const clients = [];
-  for (let node = 0; node < graph.nodes; node += 1) {
-    const client = await connect({ servers: `127.0.0.1:${port}`, noEcho: true });
-    client.subscribe(subject, {
-      callback: (_, { data }) => heard(Buffer.from(data).toString('latin1')),
-    });
-    await client.flush();
-    clients.push(client);
-  }
-  return {
-    publish: (node, saying) => clients[node].publish(subject, Buffer.from(messageOf(node, saying))),
-    otherCpuS: () => cpuSecondsOf(server.pid),
-    close: async () => {
-      await Promise.all(clients.map((client) => client.close()));
-      server.kill();
-    },
-  };
+/** Resolves with the address of the server. */
+export async function startBroker() {
+  const flags = ['--addr', '127.0.0.1', '--port', '-1'];
+  const listening = /Listening for client connections on (\S+:\d+)\s/;
+  return (await startServer('nats-server', flags, listening))[1];
 }
 
-/** The port that the server prints on stderr. */
-function portOf(server) {
-  return new Promise((resolve, reject) => {
-    let output = '';
-    server.on('error', reject);
-    server.stderr.on('data', (text) => {
-      output += text;
-      const port = /Listening for client connections on \S+:(\d+)/.exec(output)?.[1];
-      if (port !== undefined) resolve(port);
-    });
-  });
+export async function startClient({ others, isSubscriber, isText }, onMessage) {
+  const client = await connect({ servers: others });
+  const callback = (error, message) => {
+    if (error) throw error;
+    onMessage(isText ? message.string() : message.data);
+  };
+  if (isSubscriber) client.subscribe(subject, { callback });
+  await client.flush();
+  return { publish: (content) => client.publish(subject, content), flush: () => client.flush() };
 }

@@ -59,11 +59,6 @@ export async function startSerf(agents, ports, flags, listener) {
       /** Milliseconds from the start of the agent until it knew another one. */
       metMs: () => metMs,
       say: (text) => send('event', pack({ Name: 'bench', Payload: text, Coalesce: false })),
-      trySay: (text) =>
-        new Promise((resolve) => {
-          const fields = { Name: 'bench', Payload: text, Coalesce: false };
-          request('event', fields, (header) => resolve(header.Error));
-        }),
       ask: (name, replyType, timeoutMs) =>
         new Promise((resolve, reject) => {
           const repliers = new Set();

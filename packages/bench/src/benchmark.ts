@@ -17,6 +17,8 @@ export interface Benchmark<Point extends Row = Row>
   readonly derived?: readonly string[];
   /** Whether its trials mostly wait, so that a quick run can start them all at once. */
   readonly mostlyWaits?: boolean;
+  /** The number of rounds without `--rounds`, if three would take too long. */
+  readonly rounds?: number;
   points(size: Size): readonly Point[];
   /**
    * Runs a trial in a process of its own. Returns one row, or several that differ in further

@@ -15,11 +15,13 @@ import { encryption } from './questions/encryption.js';
 import { files } from './questions/files.js';
 import { parts } from './questions/parts.js';
 import { processes } from './questions/processes.js';
+import { pubsub } from './questions/pubsub.js';
 import { rest } from './questions/rest.js';
 import { scaling } from './questions/scaling.js';
 import { seeds } from './questions/seeds.js';
 
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
+  pubsub,
   dissemination,
   encryption,
   datagrams,

@@ -64,6 +64,11 @@ export function completeGraph(nodes: number): BenchGraph {
   return { nodes, edges };
 }
 
+/** Node 0, and further nodes that dial only node 0. */
+export function starGraph(others: number): BenchGraph {
+  return { nodes: others + 1, edges: Array.from({ length: others }, (_, n) => [n + 1, 0]) };
+}
+
 export function neighborsIn({ nodes, edges }: BenchGraph): number[][] {
   const neighbors = Array.from({ length: nodes }, (): number[] => []);
   for (const [from, to] of edges) {

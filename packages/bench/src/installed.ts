@@ -29,6 +29,7 @@ const rivals: Record<string, { readonly program?: string; version(): string }> =
     },
   },
   serf: { program: 'serf', version: () => programVersion('serf', 'version') },
+  redis: { program: 'redis-server', version: () => programVersion('redis-server', '--version') },
   nats: { program: 'nats-server', version: () => programVersion('nats-server', '--version') },
 };
 

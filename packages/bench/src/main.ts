@@ -1,5 +1,6 @@
 /** The `bench` command: measures Hearsay and other systems side by side. */
-import { count, file, flag } from '@hearsay/common/options/builders';
+import { count, file, flag, list, unset } from '@hearsay/common/options/builders';
+import { success } from '@hearsay/common/result';
 import { command, interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { requireWritable } from '@hearsay/runtime/cli/writable';
@@ -8,7 +9,7 @@ import { benchmarks } from './benchmarks.js';
 import { evaluateGoal } from './goals.js';
 import { benchmarkLines, goalLines } from './report.js';
 import { machineText, writeResults } from './results.js';
-import { type BenchmarkResults, runBenchmark } from './run-benchmark.js';
+import { type BenchmarkResults, pointsWith, runBenchmark } from './run-benchmark.js';
 
 const names = Object.keys(benchmarks);
 
@@ -18,6 +19,7 @@ const program = {
   examples: {
     'npm run bench': 'runs all benchmarks',
     'npm run bench -- parts': 'runs one benchmark',
+    'npm run bench -- pubsub --only fanout': 'runs some trials of one benchmark',
     'npm run bench -- --goals': 'checks that Hearsay is as fast as required',
     'npm run bench -- --quick': 'runs all of them briefly, to see that they work',
   },
@@ -27,7 +29,13 @@ const program = {
       help: 'run only what the speed goals need; exit with 1 unless all goals are met',
     }),
     quick: flag('--quick', { help: 'use tiny sizes, and run each trial once' }),
-    rounds: count('--rounds N', '3', [1, 100], { help: 'number of runs of each trial' }),
+    rounds: count('--rounds N', unset('3, or 2 for pubsub'), [1, 100, 3], {
+      help: 'number of runs of each trial',
+    }),
+    only: list('--only VALUES', 'all trials', (text) => success(text.split(',')), {
+      help: 'run only the trials with these values, like fanout,hearsay,nats; write no files',
+      isNeverGuessed: true,
+    }),
     out: file('--out DIR', 'benchmarks', { help: 'folder for the results and the figures' }),
     json: jsonOption,
   },
@@ -43,12 +51,15 @@ const bench = command(program, async (values, cli) => {
   }
   requireWritable(values.out, '--out');
   const size = values.quick ? 'quick' : 'full';
-  const rounds = values.quick ? 1 : values.rounds;
+  const isWhole = values.only.length === 0;
   const signal = cli.catchInterrupt();
   const all: BenchmarkResults[] = [];
   cli.print([style.colors.dim(machineText()), '']);
   for (const name of words.length > 0 ? words : names) {
-    const benchmark = benchmarks[name] as (typeof benchmarks)[string];
+    const whole = benchmarks[name] as (typeof benchmarks)[string];
+    const points = pointsWith(whole.points(size), values.only);
+    const benchmark = { ...whole, points: () => points };
+    const rounds = values.quick ? 1 : (values.rounds ?? benchmark.rounds ?? 3);
     cli.print([style.colors.bold(benchmark.question)]);
     const options = { name, size, rounds, isOnlyForGoals: values.goals, signal } as const;
     const results = await runBenchmark(benchmark, options);
@@ -57,6 +68,10 @@ const bench = command(program, async (values, cli) => {
     // With only a part of the trials there is no answer.
     if (values.goals) continue;
     cli.print([...benchmarkLines(benchmark, results, style), '']);
+    const goals = benchmark.goals.map((goal) => evaluateGoal(goal, results.rows));
+    const shown = goals.filter(({ figure }) => isWhole || figure !== undefined);
+    if (size === 'full' && shown.length > 0) cli.print([...goalLines(shown, style), '']);
+    if (!isWhole) continue;
     cli.print([(await writeResults(benchmark, results, values.out)).join(' '), '']);
   }
   const judgements = all.flatMap(({ name, rows }) =>

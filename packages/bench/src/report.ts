@@ -5,7 +5,7 @@ import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { type Columns, formatTable } from '@hearsay/runtime/cli/text-table';
 import { groupsOf, numbersOf } from '@hearsay/studies/rows';
 import { conditionsOf, type Row } from '@hearsay/studies/study';
-import { answerLines, type TableColumn } from '@hearsay/studies/write-study';
+import { answerLines, type TableColumn, tableLines } from '@hearsay/studies/write-study';
 import type { Benchmark } from './benchmark.js';
 import type { GoalResult } from './goals.js';
 import type { BenchmarkResults } from './run-benchmark.js';
@@ -23,18 +23,23 @@ export function benchmarkLines(
   { rows, rounds, size }: Pick<BenchmarkResults, 'rows' | 'rounds' | 'size'>,
   style: TerminalStyle,
 ): string[] {
-  const { answer } = benchmark.conclude(rows);
+  const { answer, table = rows } = benchmark.conclude(rows);
   const conditions = conditionsOf({ ...benchmark, repetitions: rounds }, size === 'quick');
-  return answerLines(benchmarkTable(benchmark, rows), answer, conditions, style);
+  // Trials of different setups have different figures, which would not fit into one table.
+  const tables = groupsOf(table, ['setup']).map((group) => benchmarkTable(benchmark, group));
+  const last = answerLines(tables.pop() ?? [], answer, conditions, style);
+  return [...tables.flatMap((one) => [...tableLines(one, style), '']), ...last];
 }
 
 /** The columns of the table, the varied ones first, with one cell for each point. */
 function benchmarkTable(
-  { varied, columns, conclude }: ReportedBenchmark,
+  { varied, columns }: ReportedBenchmark,
   rows: readonly Row[],
 ): TableColumn[] {
-  const points = groupsOf(conclude(rows).table ?? rows, varied);
-  const measured = Object.keys(columns).filter((name) => !varied.includes(name));
+  const points = groupsOf(rows, varied);
+  const measured = Object.keys(columns).filter(
+    (name) => !varied.includes(name) && numbersOf(rows, name).length > 0,
+  );
   return [
     ...varied.map((name) => ({
       name,
@@ -53,7 +58,7 @@ export function goalLines(
   { columns, colors }: TerminalStyle,
 ): string[] {
   const table: Columns<GoalResult> = {
-    verdict: [['', ({ figure, isMet }) => (!figure ? '????' : isMet ? 'MET' : 'MISSED')]],
+    verdict: [['', verdictOf]],
     goal: [['goal', ({ goal }) => goal.name]],
     must: [['must', ({ goal }) => boundOf(goal), 'right']],
     measured: [['measured', measuredText, 'right']],
@@ -67,13 +72,17 @@ export function goalLines(
   });
 }
 
-function boundOf({ must, wanted, unit }: GoalResult['goal']): string {
+export function verdictOf({ figure, isMet }: GoalResult): string {
+  return !figure ? '????' : isMet ? 'MET' : 'MISSED';
+}
+
+export function boundOf({ must, wanted, unit }: GoalResult['goal']): string {
   const bound =
     'atLeast' in must ? `≥ ${formatDigits(must.atLeast)}` : `≤ ${formatDigits(must.atMost)}`;
   return bound + unit + (wanted === undefined ? '' : ` (${formatDigits(wanted)}${unit})`);
 }
 
-function measuredText({ goal, figure }: GoalResult): string {
+export function measuredText({ goal, figure }: GoalResult): string {
   return figure === undefined ? 'not measured' : formatDigits(figure.median) + goal.unit;
 }
 

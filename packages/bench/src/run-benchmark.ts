@@ -1,5 +1,6 @@
 /** Runs all trials of a benchmark, round by round, and shows the progress. */
 import { ProgressLine } from '@hearsay/runtime/cli/progress-line';
+import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import type { Row } from '@hearsay/studies/study';
 import type { Benchmark, Size } from './benchmark.js';
 import { roundColumn } from './goals.js';
@@ -25,6 +26,20 @@ export interface BenchmarkResults {
   readonly leftOut: readonly string[];
   /** Each row has the number of its round, from 1. */
   readonly rows: readonly Row[];
+}
+
+/** The points that `--only` selects. Several values of one column are alternatives. */
+export function pointsWith(points: readonly Row[], wanted: readonly string[]): Row[] {
+  const cells = points.flatMap((point) => Object.entries(point));
+  const columns = wanted.map((word) => {
+    const [column] = cells.find(([, value]) => String(value) === word) ?? [];
+    if (column !== undefined) return column;
+    const known = [...new Set(cells.map(([, value]) => value))].join(', ');
+    throw new UsageError(`no trial has the value \`${word}\`: give --only some of ${known}`);
+  });
+  const selected = points.filter((point) => columns.every((at) => wanted.includes(`${point[at]}`)));
+  if (selected.length > 0) return selected;
+  throw new UsageError('no trial has all the values of --only: leave one of them out');
 }
 
 /** This many quick trials run at once. They disturb each other, but their figures mean nothing. */

@@ -21,7 +21,7 @@ export type System<Ability extends keyof Network> = (
 export type ReceiptHandler = (text: string) => void;
 export type Running<Ability extends keyof Network> = Pick<Network, Ability | 'close'>;
 /** The abilities of a system whose nodes all run in the measuring process. */
-export type InProcess = 'publish' | 'copies' | 'linkCpuMs' | 'otherCpuS';
+export type InProcess = 'publish' | 'copies' | 'linkCpuMs';
 
 /** All that the running nodes of a system may be able to do. Nodes are numbered from 0. */
 export interface Network {
@@ -29,13 +29,6 @@ export interface Network {
   publish(node: number, text: string): void;
   /** The times of all published texts, in the order of sending. It is called once, at the end. */
   messageTimes(): Promise<readonly MessageTimes[]>;
-  /**
-   * Sends random bytes from a node. Resolves with the milliseconds until all others had them, or
-   * with null after {@link timeoutMs}.
-   */
-  publishBytes(node: number, bytes: number): Promise<number | null>;
-  /** Finds the largest accepted size up to the wanted one, if the system refuses large messages. */
-  acceptedBytes?(wanted: number): Promise<number>;
   /**
    * Asks all nodes, including the asking one. Resolves with the milliseconds until all had
    * answered, or with null after {@link timeoutMs}.
@@ -54,14 +47,10 @@ export interface Network {
   firstMessageMs(): number | null;
   /** The process IDs of the nodes, by which their CPU time and memory are read. */
   readonly pids: readonly number[];
-  /** The number of connections between the nodes, if these carry the messages. */
-  readonly links?: number;
   /** The number of received copies including duplicates, if the system counts them. */
   copies?(): number;
   /** CPU milliseconds per new connection, both ends together, if the system can tell. */
   readonly linkCpuMs?: number;
-  /** The CPU seconds that other processes of the system, such as its server, have used so far. */
-  otherCpuS?(): number;
   close(): Promise<void>;
 }
 
@@ -88,7 +77,7 @@ export interface Detection {
   readonly reports?: number;
 }
 
-/** A large message or a query that has not reached all nodes after this time is incomplete. */
+/** A message or a query that has not reached all nodes after this time is incomplete. */
 export const timeoutMs = 10_000;
 /** The command that a node's handler runs for a query. */
 export const shellCommand = 'echo ok';

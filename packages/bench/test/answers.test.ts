@@ -30,17 +30,16 @@ test('a tiny loss at the highest rate is not rounded away', () => {
   expect(processesAnswer([4_000, 50, 0.000_01])).toContain('makes 99.9 % of deliveries');
 });
 
-test('throughput is compared at a load that gossipsub bears, and also with the faster broker', () => {
+test('throughput is compared at a load at which neither side loses messages', () => {
   const rows = [
     { system: 'hearsay', inFlight: 64, deliveriesPerCpuS: 44_912, lost: 0 },
     { system: 'hearsay', inFlight: 256, deliveriesPerCpuS: 54_655, lost: 0 },
-    { system: 'gossipsub', inFlight: 64, deliveriesPerCpuS: 3_010, lost: 0 },
-    { system: 'gossipsub', inFlight: 256, deliveriesPerCpuS: 2_929, lost: 0.276 },
-    { system: 'nats', inFlight: 64, deliveriesPerCpuS: 298_000, lost: 0 },
+    { system: 'bare flood', inFlight: 64, deliveriesPerCpuS: 98_010, lost: 0 },
+    { system: 'bare flood', inFlight: 256, deliveriesPerCpuS: 2_929, lost: 0.276 },
   ].map((row) => ({ ...row, nodes: 50 }));
   expect(dissemination.conclude(rows).answer).toContain(
     'With 64 messages in flight, Hearsay makes 44,900 deliveries per CPU second ' +
-      '(gossipsub: 3,010, NATS: 298,000).',
+      '(bare flood: 98,000).',
   );
 });
 

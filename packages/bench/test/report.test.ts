@@ -63,6 +63,22 @@ test('a benchmark has one line per point over all rounds, followed by its answer
   expect(linesOf(1, 'quick').at(-1)).toMatch(/^A quick run/);
 });
 
+test('each setup has a table of its own, without the columns that it does not measure', () => {
+  const benchmark = {
+    setting: 'Here.',
+    varied: ['setup'],
+    columns: { setup: { title: 'setup' }, pace: { title: 'pace' }, mb: { title: 'mb' } },
+    conclude: () => ({ answer: 'So fast.', panels: [] }),
+  };
+  const rows = [
+    { setup: 'small', pace: 1000, mb: null },
+    { setup: 'large', pace: null, mb: 20 },
+  ];
+  expect(benchmarkLines(benchmark, { rows, rounds: 1, size: 'full' }, style).join('\n')).toBe(
+    'setup   pace\nsmall  1,000\n\nsetup  mb\nlarge  20\n\nSo fast.\nHere. One run only.',
+  );
+});
+
 test('each goal is met, missed or not measured, with its limit, figure and rounds', () => {
   const goalOf = (name: string, must: Goal['must'], column: string): Goal => ({
     name,

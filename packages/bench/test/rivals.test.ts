@@ -32,6 +32,7 @@ test('a trial of Hearsay alone needs nothing installed', () => {
 
 test.each([
   [{ program: 'serf -profile=local' }, 'serf'],
+  [{ system: 'redis' }, 'redis-server'],
   [{ system: 'nats', nodes: 50 }, 'nats-server'],
 ])('a missing program is named with the command that installs it: %o', (point, program) => {
   expect(missingRequirementOf(point, import.meta.dirname)).toBe(

@@ -1,7 +1,7 @@
 /** Trials run round by round, even if some fail. */
 import { getEventListeners } from 'node:events';
 import type { Benchmark } from '@hearsay/bench/benchmark';
-import { type BenchmarkOptions, runBenchmark } from '@hearsay/bench/run-benchmark';
+import { type BenchmarkOptions, pointsWith, runBenchmark } from '@hearsay/bench/run-benchmark';
 import type { Row } from '@hearsay/studies/study';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 
@@ -175,3 +175,16 @@ test.each([
     expect(most).toBe(atOnce);
   },
 );
+
+test('--only takes values of one column as alternatives, and refuses what selects nothing', () => {
+  const points = [
+    { system: 'a', nodes: 5 },
+    { system: 'b', nodes: 5 },
+    { system: 'c', nodes: 5 },
+    { system: 'a', nodes: 50 },
+  ];
+  expect(pointsWith(points, [])).toEqual(points);
+  expect(pointsWith(points, ['a', '5', 'b'])).toEqual(points.slice(0, 2));
+  expect(() => pointsWith(points, ['d'])).toThrow('give --only some of a, 5, b, c, 50');
+  expect(() => pointsWith(points, ['b', '50'])).toThrow('no trial has all the values');
+});

@@ -73,14 +73,21 @@ export function answerLines(
   table: readonly TableColumn[],
   answer: string,
   conditions: string,
+  style: TerminalStyle,
+): string[] {
+  const below = [answer, conditions].flatMap((text) => wrap(text, style.columns));
+  return [...tableLines(table, style), '', ...below];
+}
+
+export function tableLines(
+  table: readonly TableColumn[],
   { columns: width, colors }: TerminalStyle,
 ): string[] {
   const columns: Columns<number> = {};
   for (const { name, cells } of table) columns[name] = [[name, (row) => cells[row] ?? '', 'right']];
   const rows = [...(table[0]?.cells.keys() ?? [])];
   const paint: CellPainter = (text, _, row) => (row < 0 ? colors.dim(text) : text);
-  const below = [answer, conditions].flatMap((text) => wrap(text, width));
-  return [...formatTable(rows, columns, '', width, paint), '', ...below];
+  return formatTable(rows, columns, '', width, paint);
 }
 
 function studyTable({ columns }: Study, rows: readonly Row[]): TableColumn[] {

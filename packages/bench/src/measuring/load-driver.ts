@@ -157,7 +157,7 @@ export class LoadDriver {
     const { user, system } = process.cpuUsage();
     return {
       atMs: performance.now(),
-      cpuS: (user + system) / 1e6 + (network.otherCpuS?.() ?? 0),
+      cpuS: (user + system) / 1e6,
       deliveries: this.deliveries,
       copies: network.copies?.() ?? 0,
       readBytes: readBytesOf(process.pid),

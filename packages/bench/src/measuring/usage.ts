@@ -1,5 +1,6 @@
 /** What processes use of a Linux machine (proc(5)). */
 import { readFileSync } from 'node:fs';
+import { setTimeout as elapsed } from 'node:timers/promises';
 import { meanOf } from '@hearsay/common/averages';
 import { type ProcessEntry, readProcess } from '@hearsay/runtime/process/process-entry';
 
@@ -28,4 +29,15 @@ export async function usageDuring(pids: readonly number[], activity: () => Promi
 /** Bytes that a process has read from files and sockets. */
 export function readBytesOf(pid: number): number {
   return Number(/^rchar: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1]);
+}
+
+/** All bytes that the processes have read, once each reads less than 5 kB in 100 ms on average. */
+export async function readBytesWhenQuiet(pids: readonly number[]): Promise<number> {
+  const total = () => pids.reduce((sum, pid) => sum + readBytesOf(pid), 0);
+  for (let tries = 0; tries < 300; tries += 1) {
+    const before = total();
+    await elapsed(100);
+    if (total() - before < 5_000 * pids.length) return total();
+  }
+  throw new Error('the nodes still sent data 30 s after the last message');
 }

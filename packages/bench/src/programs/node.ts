@@ -1,76 +1,118 @@
-/** A small program with one node of Hearsay or gossipsub. It does what its parent asks. */
-import { randomBytes } from 'node:crypto';
-import { importLibrary, rivalModule } from '../installed.js';
-import { type Receipt, receiptFor } from '../measuring/receipts.js';
-
-export type ProgramSystem = 'hearsay' | 'gossipsub';
+/**
+ * The small program that runs one node of any system through that system's public API. It does what
+ * its parent asks. Only the adapter differs, so all systems do the same work for each message.
+ */
+import { createHash, randomBytes } from 'node:crypto';
+import { setTimeout as elapsed } from 'node:timers/promises';
+import { rivalModule } from '../installed.js';
+import { type Content, numberedMessage, Tally } from '../measuring/numbered-messages.js';
+import { type Client, type ClientOptions, hearsay, type StartClient, sockets } from './clients.js';
 
 /** What the parent can call, one at a time. */
 export type Calls = typeof calls;
-/** What the parent receives. */
-export type Report = { readonly result?: unknown } | { readonly receipt: Receipt };
 
-interface ProgramNode {
-  readonly address: string;
-  /** The number of its connections; 0 until it has enough to forward as usual. */
-  links(neighborsMin: number): number;
-  publish(data: Uint8Array): Promise<unknown>;
-  /** Resolves with the number of answers. */
-  ask?(timeoutMs: number): Promise<number>;
+const [system = '', author = ''] = process.argv.slice(2);
+/** All programs load their code at once, and then start one after the other. */
+const startClient: StartClient =
+  { hearsay, sockets }[system] ?? (await import(rivalModule(system))).startClient;
+/** The monotonic clock is the same in all processes of a machine. */
+const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
+
+const tally = new Tally();
+let client: Client;
+let isText: boolean;
+let filler: string | Buffer;
+let [published, refused] = [0, 0];
+/** The last message that this node has sent or received. */
+let last: Content = '';
+/** The time of each message that this node has sent or received, while these are recorded. */
+let timesMs: number[] | undefined;
+let awaited: { readonly count: number; reached(): void } | undefined;
+
+function onMessage(content: Content): void {
+  timesMs?.push(nowMs());
+  last = content;
+  tally.add(content, filler.length);
+  checkAwaited();
 }
 
-const system = process.argv[2] as ProgramSystem;
-/** All programs load their code at once, and then start one after the other. */
-const starter: Promise<typeof startPeer> =
-  system === 'hearsay'
-    ? importLibrary().then(() => startPeer)
-    : import(rivalModule(system)).then(({ startGossipsub }) => startGossipsub);
-let node: ProgramNode;
+function onGap(missed: number): void {
+  tally.inGaps += missed;
+  checkAwaited();
+}
+
+function checkAwaited(): void {
+  if (awaited !== undefined && tally.delivered + tally.inGaps >= awaited.count) awaited.reached();
+}
+
+/** Publishes messages without awaiting any of them, and then waits for all. */
+async function publishAtOnce(count: number): Promise<void> {
+  const results: Promise<unknown>[] = [];
+  for (const end = published + count; published < end; published += 1) {
+    last = numberedMessage(Number(author), published, filler);
+    timesMs?.push(nowMs());
+    const result = client.publish(last);
+    if (result !== undefined) results.push(result);
+  }
+  const outcomes = await Promise.allSettled(results);
+  refused += outcomes.filter(({ status }) => status === 'rejected').length;
+  if (count > 1) await client.flush?.();
+}
 
 const calls = {
-  /** @param others Hearsay's seeds, or the nodes that gossipsub dials. */
-  async start(others: readonly string[]): Promise<string> {
-    node = await (await starter)(others, (data) => report({ receipt: receiptFor(data) }));
-    return node.address;
+  async start(options: ClientOptions) {
+    isText = options.isText;
+    client = await startClient(options, onMessage, onGap);
+    return client.address;
   },
-  links: async (neighborsMin: number) => node.links(neighborsMin),
-  async publish(bytes: number): Promise<Receipt> {
-    const data = randomBytes(bytes);
-    const receipt = receiptFor(data);
-    // A rejection ends this process, and with it the trial.
-    void node.publish(data);
-    return receipt;
+  isReady: () => client.isReady?.() ?? true,
+  /** Sets the size of the next messages, and whether their times are recorded. */
+  prepare(bytes: number, isTimed: boolean) {
+    filler = isText ? 'x'.repeat(bytes) : randomBytes(bytes);
+    timesMs = isTimed ? [] : undefined;
   },
-  async ask(timeoutMs: number): Promise<{ answers: number | undefined; ms: number }> {
-    const beganMs = performance.now();
-    return { answers: await node.ask?.(timeoutMs), ms: performance.now() - beganMs };
+  /** Publishes `atOnce` messages, and repeats that until `forMs` have passed. */
+  async publish(atOnce: number, forMs: number) {
+    const beganMs = nowMs();
+    do await publishAtOnce(atOnce);
+    while (nowMs() - beganMs < forMs);
+    return { beganMs, published, refused };
+  },
+  async publishSingly(count: number, pauseMs: number) {
+    const beganMs = nowMs();
+    for (let n = 0; n < count; n += 1) await publishAtOnce(1).then(() => elapsed(pauseMs));
+    return { beganMs, published, refused };
+  },
+  /** Waits until this many messages were delivered or reported as missed, or for the timeout. */
+  async receive(count: number, timeoutMs: number) {
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((reached) => {
+      awaited = { count, reached };
+      timer = setTimeout(reached, timeoutMs);
+      checkAwaited();
+    });
+    clearTimeout(timer);
+    awaited = undefined;
+    return { ...tally, endedMs: nowMs() };
+  },
+  timed: () => ({ timesMs, lastDigest: createHash('sha256').update(last).digest('hex') }),
+  usage() {
+    const { user, system } = process.cpuUsage();
+    return { cpuS: (user + system) / 1e6, neighbors: client.neighbors?.() ?? 0 };
+  },
+  /** Bytes after a garbage collection. The second one waits until buffers have been freed. */
+  memory() {
+    for (let n = 0; n < 2; n += 1) globalThis.gc?.();
+    const { heapUsed, external, rss } = process.memoryUsage();
+    return { live: heapUsed + external, resident: rss };
+  },
+  async ask(timeoutMs: number) {
+    const beganMs = nowMs();
+    return { answers: await client.ask?.(timeoutMs), ms: nowMs() - beganMs };
   },
 };
 
-async function startPeer(
-  seeds: readonly string[],
-  heard: (data: Uint8Array) => void,
-): Promise<ProgramNode> {
-  const peer = await (await importLibrary()).createPeer({ seeds });
-  // Reading `text` would decode the random bytes as UTF-8, which takes longer than their transfer.
-  peer.on('message', ({ data }) => data && heard(data));
-  peer.respond(() => 'ok');
-  return {
-    address: peer.address,
-    links: (neighborsMin) => (peer.neighbors().length < neighborsMin ? 0 : peer.neighbors().length),
-    publish: (data) => peer.publish(data),
-    ask: async (timeoutMs) => {
-      const { answers } = await peer.ask('ready?', { timeout: timeoutMs });
-      return answers.filter(({ text }) => text === 'ok').length;
-    },
-  };
-}
-
-function report(what: Report): void {
-  process.send?.(what);
-}
-
 process.on('disconnect', () => process.exit());
 process.on('message', async ([name, ...args]: [keyof Calls, ...unknown[]]) =>
-  report({ result: await Reflect.apply(calls[name], calls, args) }),
+  process.send?.({ result: await Reflect.apply(calls[name], calls, args) }),
 );

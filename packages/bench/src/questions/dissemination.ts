@@ -1,23 +1,21 @@
 /**
  * Gossip among the nodes of one process: latency and throughput. All nodes share one CPU core, so
- * deliveries per CPU second say more than deliveries per second. The time of the NATS server is
- * included.
+ * deliveries per CPU second say more than deliveries per second.
  *
- * Hearsay does all that a peer normally does, but has no seeds, since the graph is given. Compare
- * it with unsigned gossipsub, which does not authenticate authors either. `bare flood` and `raw
- * tcp` are the upper limits of this runtime (systems/bare.ts).
+ * This drives the core of the assignment's gossip directly, so it is not compared with other
+ * products; pubsub.ts does that. Hearsay does all that a peer normally does, but has no seeds,
+ * since the graph is given. `bare flood` and `raw tcp` are the upper limits of this runtime
+ * (systems/bare.ts).
  */
 import { formatNumber } from '@hearsay/common/number-format';
 import { numberAt, numbersOf, roughlyAt, rowsWith } from '@hearsay/studies/rows';
 import type { Row } from '@hearsay/studies/study';
 import { type Benchmark, namesIn } from '../benchmark.js';
-import { type Goal, latencyGoals, ratioOf } from '../goals.js';
+import { ratioOf } from '../goals.js';
 import { usualDegree } from '../graph.js';
 import { latencyOf, measureGossip } from '../measuring/load-driver.js';
 import { bare } from '../systems/bare.js';
-import { gossipsub } from '../systems/gossipsub.js';
 import { hearsayInProcess } from '../systems/hearsay-in-process.js';
-import { nats } from '../systems/nats.js';
 
 const amounts = {
   full: { sizes: [20, 50, 100], alone: 300, inFlight: [16, 64, 256], warmUpMs: 700, forMs: 2_000 },
@@ -31,9 +29,6 @@ const goalNodes = 50;
 const systems = {
   hearsay: hearsayInProcess(),
   'hearsay, no log': hearsayInProcess({ hasNoLog: true }),
-  gossipsub: gossipsub(),
-  'gossipsub, signed': gossipsub({ isSigned: true }),
-  nats,
   'bare flood': bare({ isFlooding: true }),
   'raw tcp': bare({ isFlooding: false }),
 };
@@ -76,9 +71,9 @@ export const dissemination: Benchmark<{ system: SystemName; nodes: number }> = {
     return {
       answer:
         `A message reaches ${formatNumber(nodes)} nodes in one process in ${soon('hearsay')} ms ` +
-        `(gossipsub: ${soon('gossipsub')} ms, NATS: ${soon('nats')} ms). With ` +
-        `${formatNumber(inFlight)} messages in flight, Hearsay makes ${at('hearsay')} deliveries ` +
-        `per CPU second (gossipsub: ${at('gossipsub')}, NATS: ${at('nats')}).`,
+        `(bare flood: ${soon('bare flood')} ms). With ${formatNumber(inFlight)} messages in ` +
+        `flight, Hearsay makes ${at('hearsay')} deliveries per CPU second (bare flood: ` +
+        `${at('bare flood')}).`,
       table: rows.filter((row) => row.nodes === nodes),
       panels: [
         {
@@ -102,40 +97,21 @@ export const dissemination: Benchmark<{ system: SystemName; nodes: number }> = {
     };
   },
   isNeededForGoals: ({ system, nodes }) =>
-    nodes === goalNodes && system !== 'nats' && system !== 'raw tcp',
-  goals: [
-    ...[
-      { inFlight: 16, plain: [5, 8], signed: [17, 25] },
-      { inFlight: 64, plain: [9, 15], signed: [28, 45] },
-    ].flatMap(({ inFlight, plain, signed }) => [
-      throughputGoal('hearsay', 'gossipsub', inFlight, plain),
-      throughputGoal('hearsay', 'gossipsub, signed', inFlight, signed),
-    ]),
-    ...[16, 64].map((inFlight) =>
-      throughputGoal('hearsay, no log', 'bare flood', inFlight, [0.6, 0.9]),
-    ),
-    ...latencyGoals('gossipsub', { nodes: goalNodes, inFlight: 1 }, 1 / 2, 1 / 3),
-  ],
+    nodes === goalNodes && (system === 'hearsay, no log' || system === 'bare flood'),
+  goals: [16, 64].map((inFlight) => {
+    const at = (system: SystemName) => ({ system, nodes: goalNodes, inFlight });
+    return {
+      name: `deliveries/s, ${inFlight} in flight: hearsay, no log against bare flood`,
+      must: { atLeast: 0.6 },
+      wanted: 0.9,
+      ...ratioOf('deliveriesPerS', at('hearsay, no log'), at('bare flood')),
+    };
+  }),
 };
 
-/** The most messages in flight that overload neither Hearsay nor gossipsub. */
+/** The most messages in flight that overload neither Hearsay nor the bare flood. */
 function highestFairLoad(rows: readonly Row[]): number {
-  const compared = rows.filter(({ system }) => system === 'hearsay' || system === 'gossipsub');
+  const compared = rows.filter(({ system }) => system === 'hearsay' || system === 'bare flood');
   const isFair = (inFlight: number) => rowsWith(compared, { inFlight }).every(({ lost }) => !lost);
   return Math.max(...numbersOf(compared, 'inFlight').filter(isFair));
-}
-
-function throughputGoal(
-  system: SystemName,
-  other: SystemName,
-  inFlight: number,
-  [atLeast = 0, wanted = 0]: readonly number[],
-): Goal {
-  const point = { nodes: goalNodes, inFlight };
-  return {
-    name: `deliveries/s, ${inFlight} in flight: ${system} against ${other}`,
-    must: { atLeast },
-    wanted,
-    ...ratioOf('deliveriesPerS', { ...point, system }, { ...point, system: other }),
-  };
 }

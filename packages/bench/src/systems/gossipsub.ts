@@ -1,7 +1,6 @@
-/** Gossipsub, the gossip of libp2p: all nodes in this process, or each in a program of its own. */
+/** Gossipsub, the gossip of libp2p, with all nodes in this process. */
 import { rivalModule } from '../installed.js';
 import { encodedGossip, type InProcess, type System } from '../system.js';
-import { startNodePrograms } from './node-programs.js';
 
 /** With `isSigned`, messages are signed and connections are encrypted. */
 export function gossipsub({ isSigned = false } = {}): System<InProcess> {
@@ -10,6 +9,3 @@ export function gossipsub({ isSigned = false } = {}): System<InProcess> {
     return openGossipsub(graph, onMessage, encodedGossip, isSigned);
   };
 }
-
-export const gossipsubPrograms: System<'publishBytes' | 'pids' | 'links'> = (graph) =>
-  startNodePrograms('gossipsub', graph);

@@ -1,7 +1,4 @@
-/**
- * Hearsay as users run it, with a process for each node: as the commands `seed` and `peer`, or as
- * small programs on the library.
- */
+/** Hearsay as the commands `seed` and `peer`, with a process for each node. */
 import { basename, dirname } from 'node:path';
 import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import {
@@ -16,11 +13,9 @@ import type { FetchedFile } from '@hearsay/peer/files/file-fetch';
 import { fileTarget } from '@hearsay/runtime/files/download-target';
 import { LogBlocks } from '@hearsay/runtime/log/log-reader';
 import { DatagramClient } from '@hearsay/runtime/sockets/datagram-client';
-import { importLibrary } from '../installed.js';
 import type { LossyTraffic } from '../measuring/lossy-traffic.js';
 import { trialFolder } from '../measuring/trial-folder.js';
 import { type MessageTimes, type Network, type System, timeoutMs } from '../system.js';
-import { startNodePrograms } from './node-programs.js';
 
 /** Milliseconds for a network to form on a busy machine. */
 const formMs = 120_000;
@@ -44,7 +39,7 @@ export function hearsayCommands({
   measured = 'peer',
   stopsReadingLogs = false,
   ...options
-}: CommandOptions): System<Exclude<keyof Network, 'publishBytes' | 'fetch'>> {
+}: CommandOptions): System<Exclude<keyof Network, 'fetch'>> {
   return async ({ nodes }) => {
     /** The time at which each peer has sent its first message. */
     const firstMadeMs = new Map<string, number>();
@@ -155,14 +150,6 @@ function readMessageTimes(messages: ReadonlyMap<string, MessageTimes>, logFile: 
     }
   }
 }
-
-/** Programs on the library. Their three seeds run in this process, and carry no messages. */
-export const hearsayPrograms: System<'publishBytes' | 'ask' | 'pids' | 'links'> = (graph) =>
-  startNodePrograms('hearsay', graph, async () => {
-    const { createSeed } = await importLibrary();
-    const seeds = await Promise.all([0, 0, 0].map((port) => createSeed({ port })));
-    return seeds.map(({ address }) => address);
-  });
 
 /** Peers that share the folder of a file. This process fetches the file as `peer get` does. */
 export function hearsayFileSharing(file: string, traffic: LossyTraffic): System<'fetch'> {

@@ -1,56 +1,74 @@
-/** A network of small programs, each with one node of Hearsay or gossipsub. */
+/** Starts the nodes of a system as small programs (programs/node.ts), each in its own process. */
 import { fork } from 'node:child_process';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { type BenchGraph, neighborsIn, usualDegree } from '../graph.js';
-import { type Receipt, Receipts } from '../measuring/receipts.js';
-import type { Calls, ProgramSystem, Report } from '../programs/node.js';
-import { type Running, timeoutMs } from '../system.js';
+import { importLibrary, rivalModule } from '../installed.js';
+import type { ClientOptions } from '../programs/clients.js';
+import type { Calls } from '../programs/node.js';
+import { type System, timeoutMs } from '../system.js';
 
-/** Milliseconds between two checks whether all nodes have enough neighbors. */
-const checkMs = 200;
+export type NodeProgram = ReturnType<typeof startProgram>;
 
-/** @param startSeeds if given, the nodes find each other through seeds instead of the graph. */
+/** Milliseconds between two checks whether all nodes are ready. */
+const checkMs = 100;
+/** A trial fails after this time, since an overloaded network may never recover. */
+const trialMsMax = 150_000;
+
+/**
+ * Resolves when all nodes are ready. They end with this process.
+ * @param graph each node dials its earlier neighbors, unless the system has a broker or seeds.
+ */
 export async function startNodePrograms(
-  system: ProgramSystem,
+  system: string,
   graph: BenchGraph,
-  startSeeds?: () => Promise<string[]>,
-): Promise<Running<'publishBytes' | 'ask' | 'pids' | 'links'>> {
-  const { nodes } = graph;
-  const receipts = new Receipts(nodes, timeoutMs);
-  const programs = Array.from({ length: nodes }, (_, node) =>
-    startProgram(system, (receipt) => receipts.add(node, receipt)),
-  );
-  const at = (node: number) => programs[node] as (typeof programs)[number];
-  const seeds = await startSeeds?.();
-  const addresses: string[] = [];
+  optionsOf: (node: number) => Omit<ClientOptions, 'others' | 'neighborsMin'>,
+): Promise<NodeProgram[]> {
+  setTimeout(() => {
+    throw new Error(`the nodes were not done within ${trialMsMax / 1_000} s`);
+  }, trialMsMax);
+  process.setMaxListeners(2 * graph.nodes + 10);
+  const programs = Array.from({ length: graph.nodes }, (_, node) => startProgram(system, node));
+  const hasBroker = system === 'redis' || system === 'nats';
+  const broker = hasBroker ? [await (await import(rivalModule(system))).startBroker()] : undefined;
+  const neighborsMin = Math.min(usualDegree / 2, graph.nodes - 1);
+  const addresses: (string | undefined)[] = [];
   for (const [node, neighbors] of neighborsIn(graph).entries()) {
-    const started = neighbors.flatMap((other) => addresses[other] ?? []);
-    addresses.push(await at(node).call('start', seeds ?? started));
+    const others = broker ?? neighbors.flatMap((other) => addresses[other] ?? []);
+    const options = { ...optionsOf(node), others, neighborsMin };
+    addresses.push(await programs[node]?.call('start', options));
   }
-  const neighborsMin = Math.min(usualDegree / 2, nodes - 1);
-  const countLinks = () => Promise.all(programs.map(({ call }) => call('links', neighborsMin)));
-  while ((await countLinks()).includes(0)) await elapsed(checkMs);
+  do await elapsed(checkMs);
+  while ((await Promise.all(programs.map(({ call }) => call('isReady')))).includes(false));
+  return programs;
+}
+
+/** Three seeds in this process, which carry no messages. Returns their addresses. */
+export async function startSeeds(): Promise<string[]> {
+  const { createSeed } = await importLibrary();
+  const seeds = await Promise.all([0, 0, 0].map((port) => createSeed({ port })));
+  return seeds.map(({ address }) => address);
+}
+
+/** Peers with seeds and default options, which answer queries from a function. */
+export const hearsayPrograms: System<'ask'> = async (graph) => {
+  const options = { isSubscriber: false, isText: true, peer: { seeds: await startSeeds() } };
+  const programs = await startNodePrograms('hearsay', graph, () => options);
   return {
-    pids: programs.map(({ pid }) => pid),
-    links: (await countLinks()).reduce((sum, links) => sum + links) / 2,
-    publishBytes: async (node, bytes) =>
-      receipts.timeToAll(node, await at(node).call('publish', bytes)),
     ask: async (node) => {
-      const { answers, ms } = await at(node).call('ask', timeoutMs);
-      return answers === nodes ? ms : null;
+      const { answers, ms } = await (programs[node] as NodeProgram).call('ask', timeoutMs);
+      return answers === graph.nodes ? ms : null;
     },
     close: async () => {},
   };
-}
+};
 
-/** The program ends with this process. If it ends before, the trial fails. */
-function startProgram(system: ProgramSystem, onReceipt: (receipt: Receipt) => void) {
-  const child = fork(new URL('../programs/node.js', import.meta.url), [system]);
-  let onResult: (result: never) => void;
-  child.on('message', (report: Report) => {
-    if ('receipt' in report) onReceipt(report.receipt);
-    else onResult(report.result as never);
+/** The program inherits Node's flags, such as `--cpu-prof`. If it ends, the trial fails. */
+function startProgram(system: string, node: number) {
+  const child = fork(new URL('../programs/node.js', import.meta.url), [system, String(node)], {
+    execArgv: [...process.execArgv, '--expose-gc'],
   });
+  // After a failure the program may be too busy to notice that its parent has ended.
+  process.on('exit', (code) => code !== 0 && child.kill('SIGKILL'));
   child.on('exit', () => {
     throw new Error('the process of a node has ended');
   });
@@ -58,7 +76,7 @@ function startProgram(system: ProgramSystem, onReceipt: (receipt: Receipt) => vo
     pid: child.pid as number,
     call: <Name extends keyof Calls>(name: Name, ...args: Parameters<Calls[Name]>) =>
       new Promise<Awaited<ReturnType<Calls[Name]>>>((resolve) => {
-        onResult = resolve;
+        child.once('message', ({ result }: { result: never }) => resolve(result));
         child.send([name, ...args]);
       }),
   };

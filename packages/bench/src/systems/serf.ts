@@ -2,12 +2,10 @@
  * Serf's agents as real processes. They are measured with two profiles: the default for a LAN, and
  * the one for a single machine, which gossips and probes faster.
  */
-import { randomBytes } from 'node:crypto';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { claimPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Row } from '@hearsay/studies/study';
 import { rivalModule } from '../installed.js';
-import { Receipts, receiptFor } from '../measuring/receipts.js';
 import {
   encodedGossip,
   type MessageTimes,
@@ -24,8 +22,6 @@ interface SerfAgent {
   readonly process: { readonly pid: number; kill(signal: NodeJS.Signals): boolean };
   /** Sends a text as an event. */
   say(text: string): void;
-  /** Sends it too, and resolves with the agent's error, which is empty if it accepts the text. */
-  trySay(text: string): Promise<string>;
   /** Resolves with the number of agents that replied: when all have, or after the timeout. */
   ask(name: string, replyType: 'ack' | 'response', timeoutMs: number): Promise<number>;
   /** Milliseconds from its start until it knew another agent, if it does. */
@@ -58,15 +54,14 @@ export function serf({ flags = [] as readonly string[], hasHandler = false }): S
   return async ({ nodes }) => {
     /** The short messages, by their texts. */
     const messages = new Map<string, MessageTimes & { readonly author: number }>();
-    const receipts = new Receipts(nodes, timeoutMs);
     /** For each agent, the others that take it for dead. */
     const accusers = new Map<number, Set<number>>();
     const listener = {
       message(agent: number, text: string): void {
         const message = messages.get(text);
-        if (message === undefined) receipts.add(agent, receiptFor(text));
+        if (message === undefined) return;
         // The author of a message receives it too.
-        else if (message.author === agent) message.madeMs = wallMs();
+        if (message.author === agent) message.madeMs = wallMs();
         else {
           message.lastMs = wallMs();
           message.receivers += 1;
@@ -91,13 +86,6 @@ export function serf({ flags = [] as readonly string[], hasHandler = false }): S
         at(node).say(gossip);
       },
       messageTimes: async () => [...messages.values()],
-      acceptedBytes: (wanted) => largestAccepted(at(0), wanted),
-      publishBytes: (node, bytes) => {
-        const text = randomText(bytes);
-        const sent = receiptFor(text);
-        at(node).say(text);
-        return receipts.timeToAll(node, sent);
-      },
       ask: async (node) => {
         const beganMs = performance.now();
         const replies = await at(node).ask('ready', hasHandler ? 'response' : 'ack', timeoutMs);
@@ -120,20 +108,6 @@ export function serf({ flags = [] as readonly string[], hasHandler = false }): S
       close: async () => end(),
     };
   };
-}
-
-/** Tries the wanted size, and bisects if the agent refuses it. */
-async function largestAccepted(agent: SerfAgent, wanted: number): Promise<number> {
-  let [accepted, refused] = [0, wanted + 1];
-  for (let bytes = wanted; bytes > accepted; bytes = Math.floor((accepted + refused) / 2)) {
-    if ((await agent.trySay(randomText(bytes))) === '') accepted = bytes;
-    else refused = bytes;
-  }
-  return accepted;
-}
-
-function randomText(bytes: number): string {
-  return randomBytes(bytes).toString('latin1');
 }
 
 /** Milliseconds since the epoch, with fractions. */

@@ -199,7 +199,7 @@ export class Receiver {
 
   /**
    * A numbered line has been flooded to this peer, and was verified on that way. If no neighbor can
-   * say where its stream begins for this peer, the first such line decides that.
+   * say where its stream begins for this peer, the first lines decide that.
    * @param isWhole whether the author is known to have started after this peer.
    * @returns `unordered` for a line from before a beginning that was only guessed.
    */
@@ -209,7 +209,10 @@ export class Receiver {
     const canAsk = source.claims.size > 0 || (neighbor && this.streams.senders.has(neighbor));
     if (stream.owed === 0 && (first === 1 || (isWhole && !canAsk)))
       stream.jump(1, { ...beginning, totals: new Map() });
-    else if (stream.owed === 0 && !canAsk) stream.guess(first);
+    const { limits, settings } = this.context;
+    // Old nodes do not keep the order, and repair brings the history only after some seconds.
+    const waitMs = canAsk || settings.wantsHistory ? limits.holeMs : limits.sourcePatienceMs;
+    if (stream.owed === 0) stream.guessLater(first, waitMs);
     if (first < stream.guessedFirst) return 'unordered';
     return first < stream.needed ? 'known' : 'new';
   }

@@ -56,6 +56,7 @@ export class Stream {
   needed = 0;
   /** The first message for the reader, if the peer could not learn which ones it should get. */
   guessedFirst = 0;
+  private lowestSeen = Number.POSITIVE_INFINITY;
   /** Where the reader is while the log is filled again from an earlier message. */
   private readerAt: { next: number; totals: Totals | undefined } | undefined;
   /** The batches that wait for a verdict or for earlier ones, in order. */
@@ -107,10 +108,10 @@ export class Stream {
     return true;
   }
 
-  /** Begins at a message without knowing whether the earlier ones were for this peer. */
-  guess(first: number): void {
-    this.guessedFirst = first;
-    this.jump(first, { totals: undefined, lastMs: -Infinity, proof: undefined });
+  /** Unless the peer learns in time where to begin, it begins at the lowest number it has seen. */
+  guessLater(number: number, waitMs: number): void {
+    this.lowestSeen = Math.min(this.lowestSeen, number);
+    if (!this.holeTimer.isSet) this.holeTimer.after(waitMs);
   }
 
   /** @param hasSource whether a neighbor will send the batch again if it is dropped here. */
@@ -200,9 +201,12 @@ export class Stream {
 
   /** Older versions forward numbered lines, but cannot say which ones are lost for good. */
   private giveUpHole(): void {
+    if (this.owed === 0) {
+      this.guessedFirst = this.lowestSeen;
+      return this.jump(this.lowestSeen, { totals: undefined, lastMs: -Infinity, proof: undefined });
+    }
     const first = this.waiting.find(({ batch }) => batch.first > this.needed)?.batch.first;
     if (first === undefined) return;
-    if (this.owed === 0) return this.guess(first);
     const lastMs = this.host.context.runtime.monotonicMs();
     this.jump(first, { totals: undefined, lastMs, proof: undefined });
   }

@@ -99,3 +99,17 @@ describe('a line that an old relay drops', () => {
     expect(holed({ earlyMessagesMax: 1 }).wait(100).streamAt(3)).toEqual(['a', 1, 'c', 'd']);
   });
 });
+
+test.each([
+  [false, ['3', '4']],
+  [true, ['1', '2', '3', '4']],
+])('a newcomer behind an old relay begins in order (history: %s)', (wantsHistory, texts) => {
+  const cluster = new StreamCluster().line(service, old).wait(1_000).burst(1, ['1', '2']);
+  cluster.wait(20_000).start(3, [2], { ...subscriber, settings: { wantsHistory } });
+  // The bytes have to be fetched, so the text overtakes them.
+  cluster
+    .wait(1_000)
+    .burst(1, [Buffer.from('3')])
+    .burst(1, ['4']);
+  expect(cluster.wait(LIMITS.holeMs + 100).streamAt(3)).toEqual(texts);
+});

@@ -22,7 +22,7 @@ import { StartError } from '@hearsay/runtime/start-error';
 import type { Environment, RunningNode } from './environment.js';
 import { AbortError, ConfigError, ListenError } from './errors.js';
 import { optionTables, withOptionNames } from './flag-options.js';
-import { createInbox } from './inbox.js';
+import { Inbox } from './inbox.js';
 import { ListenedEmitter } from './listened-emitter.js';
 import type { NodeEvents, PeerOptions } from './types.js';
 import { warningOf } from './warnings.js';
@@ -44,7 +44,7 @@ export abstract class EmbeddedNode<
 > extends ListenedEmitter<Events> {
   address = '';
   fingerprint: string | undefined;
-  protected readonly defer: Environment['defer'];
+  protected readonly inbox: Inbox;
   readonly #environment: Environment;
   readonly #options: Options;
   readonly #role: NodeRole;
@@ -65,7 +65,7 @@ export abstract class EmbeddedNode<
   protected constructor(environment: Environment, options: Options, role: NodeRole) {
     super();
     this.#environment = environment;
-    this.defer = createInbox(environment);
+    this.inbox = new Inbox(environment);
     this.#options = options;
     this.#role = role;
   }
@@ -134,7 +134,7 @@ export abstract class EmbeddedNode<
       await this.close();
       throw this.#publicError(error);
     }
-    for (const event of this.#heldEvents ?? []) this.defer(event);
+    for (const event of this.#heldEvents ?? []) this.inbox.add(event);
     this.#heldEvents = undefined;
     return this;
   }
@@ -142,7 +142,7 @@ export abstract class EmbeddedNode<
   /** Schedules code of the program, unless the node is closing. */
   protected notify(event: () => void): void {
     if (this.closed) return;
-    if (this.#heldEvents === undefined) this.defer(event);
+    if (this.#heldEvents === undefined) this.inbox.add(event);
     else this.#heldEvents.push(event);
   }
 
@@ -154,11 +154,14 @@ export abstract class EmbeddedNode<
     return true;
   }
 
-  protected warn(line: string): void {
+  /** @param isAboutClosing whether the program hears it although the node is closing. */
+  protected warn(line: string, isAboutClosing = false): void {
     const { logger } = this.#options;
     const text = withOptionNames(line, optionTables[this.#role]);
-    if (logger !== undefined) this.defer(() => logger.warn(text, {}));
-    this.notify(() => (this as EventEmitter).emit('warning', text));
+    if (logger !== undefined) this.inbox.add(() => logger.warn(text, {}));
+    const emit = () => (this as EventEmitter).emit('warning', text);
+    if (isAboutClosing) this.inbox.add(emit);
+    else this.notify(emit);
   }
 
   close(): Promise<void> {
@@ -178,7 +181,7 @@ export abstract class EmbeddedNode<
     if (this.#log !== undefined) await this.environment.waitForDisk(this.#log.close());
     for (const file of this.#files) filesInUse.delete(file);
     await new Promise<void>((done) => {
-      this.defer(() => {
+      this.inbox.add(() => {
         done();
         this.onClosed?.();
         (this as EventEmitter).emit('close');
@@ -241,7 +244,7 @@ export abstract class EmbeddedNode<
     // The message list is printed for the user of a terminal, but would flood a program's log.
     const isShown = isForScreen(record) && !record.event.startsWith('ml-');
     const level = isShown || this.#filter !== undefined ? 'info' : 'debug';
-    this.defer(() => logger[isWarning ? 'warn' : level]?.(line, { record }));
+    this.inbox.add(() => logger[isWarning ? 'warn' : level]?.(line, { record }));
   }
 
   #publicError(error: unknown): unknown {

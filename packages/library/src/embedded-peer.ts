@@ -33,6 +33,8 @@ import { gapWarning } from './warnings.js';
 const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;
+/** Before it leaves, the peer sends its messages, unless no neighbor reads any for this long. */
+const progressMs = 3_000;
 /** `ready` may wait for hours, so it looks less often than the waits of the start. */
 const readyPollMs = 20;
 /** Above this many bytes of undelivered messages, the neighbors wait. Each counts as 1 kB more. */
@@ -66,7 +68,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   private constructor(environment: Environment, options: api.PeerOptions) {
     super(environment, options, 'peer');
     this.#values = readPeerOptions(options, environment);
-    this.#queue = new MessageQueue(this.#values.queueSize, this.defer, (gap) => {
+    this.#queue = new MessageQueue(this.#values.queueSize, this.inbox, environment, (gap) => {
       this.record({ event: 'gap', author: gap.author, missed: gap.missed, reason: gap.reason });
       this.#emitGap(gap);
     });
@@ -76,10 +78,11 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   // Calls
 
   async publish(content: string | Uint8Array, given: api.PublishOptions = {}) {
-    const options = readPublishOptions(given, this.defer);
+    const options = readPublishOptions(given, this.inbox.add);
     if (this.closed) throw errorOf(closedError('publish()'));
-    const result = await this.#call<api.PublishResult>((done) =>
-      this.node.agent.publish(content, options, done),
+    const result = await this.#call<api.PublishResult>(
+      (done) => this.node.agent.publish(content, options, done),
+      options.onProgress === undefined,
     );
     if (result.sentTo === 0 && this.mayWarn('alone'))
       this.warn('this peer has published without a neighbor: await ready({ members: 2 }) first');
@@ -87,7 +90,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   }
 
   async ask(text: string, given: api.AskOptions = {}): Promise<api.AskResult> {
-    const options = readAskOptions(given, this.defer);
+    const options = readAskOptions(given, this.inbox.add);
     return this.#call((done) => this.#openAgent.ask(text, options, done));
   }
 
@@ -166,7 +169,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       await (environment.sleep?.(pauseMs) ?? environment.waitUntil(() => false, pauseMs));
     }
     // The events that have made the peer ready come first.
-    await new Promise<void>(this.defer);
+    await new Promise<void>(this.inbox.add);
   }
 
   protected get monitor(): PeerMonitor {
@@ -182,12 +185,18 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     return this.node.agent;
   }
 
-  /** The promise settles after the callbacks that the call has deferred. */
-  #call<T>(start: (done: Done<T>) => void): Promise<T> {
+  /**
+   * The promise settles after the callbacks that the call has deferred.
+   * @param mayOvertake whether it skips a backlog that is long, or that a loop has no room for.
+   */
+  #call<T>(start: (done: Done<T>) => void, mayOvertake = false): Promise<T> {
     return new Promise((resolve, reject) => {
       let isDone = false;
       const done: Done<T> = (result) => {
-        this.defer(() => (result.ok ? resolve(result.value) : reject(errorOf(result.error))));
+        const settle = () => (result.ok ? resolve(result.value) : reject(errorOf(result.error)));
+        const isFull = this.#queue.hasReaders && this.inbox.size >= this.#queue.room;
+        if (mayOvertake && (isFull || this.#isBusy)) this.environment.defer(settle);
+        else this.inbox.add(settle);
         isDone = true;
         this.#pendingCalls.delete(done);
       };
@@ -358,6 +367,14 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   protected override async onClosing(running: RunningNode<Peer>): Promise<void> {
     const { agent } = running.node;
     agent.refuseWaiting(closedError('publish()'));
+    for (let left = agent.unsent; left > 0 && !running.hasExited; left = agent.unsent) {
+      if (
+        await this.environment.waitUntil(() => running.hasExited || agent.unsent < left, progressMs)
+      )
+        continue;
+      this.warn('this peer leaves before a slow neighbor has all messages: use `receipts`', true);
+      break;
+    }
     if (!running.hasExited) {
       agent.flush();
       // After the goodbye, a neighbor refuses the datagrams that are still on their way.

@@ -2,40 +2,65 @@
  * Runs the code of the program in order, outside of the node's own calls. All promises that follow
  * from one callback run before the next, so that `await once(peer, 'message')` misses nothing.
  */
+import { Fifo } from '@hearsay/common/fifo';
 import type { Environment } from './environment.js';
 
 /** After this time, the event loop gets a turn, so that the peer can answer its neighbors. */
 const sliceMs = 5;
+/** Short slices can follow each other without end, for example if two peers publish in turn. */
+const slicesPerTurnMax = 64;
 
-/** @returns the function that adds a callback. */
-export function createInbox(environment: Environment): (callback: () => void) => void {
-  const added: (() => void)[] = [];
-  /** The next callback is the last item, since `shift` would copy a long array. */
-  let due: (() => void)[] = [];
-  let [isActive, sliceEndMs] = [false, 0];
-  const startSlice = () => {
-    sliceEndMs = environment.monotonicMs() + sliceMs;
-    runNext();
+export class Inbox {
+  private readonly callbacks = new Fifo<() => void>();
+  private isActive = false;
+  private slices = 0;
+  private sliceEndMs = 0;
+  /** A callback can set this, so that the next one waits for it. */
+  pause: Promise<unknown> | undefined;
+
+  constructor(private readonly environment: Environment) {}
+
+  get size(): number {
+    return this.callbacks.length;
+  }
+
+  readonly add = (callback: () => void): void => {
+    this.callbacks.push(callback);
+    if (this.isActive) return;
+    this.isActive = true;
+    this.slices += 1;
+    // A virtual clock stops only for a deferred callback.
+    const isVirtual = this.environment.passTimeUntil !== undefined;
+    if (isVirtual || this.slices % slicesPerTurnMax === 0) this.deferSlice();
+    else afterPromises(this.startSlice);
   };
-  const runNext = () => {
-    if (due.length === 0) due = added.splice(0).reverse();
-    isActive = due.length > 0;
+
+  private readonly deferSlice = () => this.environment.defer(this.startSlice);
+
+  private readonly startSlice = () => {
+    this.sliceEndMs = this.environment.monotonicMs() + sliceMs;
+    this.pause = undefined;
+    this.runNext();
+  };
+
+  private readonly runNext = () => {
+    this.isActive = this.size > 0;
+    if (!this.isActive) return;
     try {
-      due.pop()?.();
+      this.callbacks.shift()?.();
     } catch (error) {
-      sliceEndMs = 0;
-      environment.defer(() => {
+      this.pause ??= Promise.resolve();
+      this.environment.defer(() => {
         throw error;
       });
     }
-    if (!isActive) return;
-    if (environment.monotonicMs() >= sliceEndMs) environment.defer(startSlice);
-    // A tick that a microtask has scheduled runs when no microtask is left.
-    else void Promise.resolve(runNext).then(process.nextTick);
+    if (this.pause !== undefined) void this.pause.then(this.deferSlice);
+    else if (this.environment.monotonicMs() < this.sliceEndMs) afterPromises(this.runNext);
+    else this.deferSlice();
   };
-  return (callback) => {
-    added.push(callback);
-    if (!isActive) environment.defer(startSlice);
-    isActive = true;
-  };
+}
+
+/** A tick that a microtask has scheduled runs when no microtask is left. */
+function afterPromises(callback: () => void): void {
+  void Promise.resolve(callback).then(process.nextTick);
 }

@@ -1,24 +1,32 @@
 /** The messages that wait for `for await`. If the queue is full, the oldest is dropped. */
 import type { Gap, Message } from '@hearsay/common/api';
 import { BoundedMap } from '@hearsay/common/bounded-map';
+import { Fifo } from '@hearsay/common/fifo';
 import { LIMITS } from '@hearsay/common/limits';
+import type { Environment } from './environment.js';
+import type { Inbox } from './inbox.js';
+
+/** If the queue is full, the readers get the time to read a batch before anything is dropped. */
+const batchMax = 512;
+const msPerMessage = 0.5;
 
 export class MessageQueue {
   dropped = 0;
   /** Only large messages count here. */
   private bytes = 0;
-  /** The messages are kept by their numbers, since `shift` would copy a long array. */
-  private readonly items = new Map<number, Message>();
-  private oldestNumber = 0;
+  private readonly items = new Fifo<Message>();
   private readonly waitingReaders: (() => void)[] = [];
   private readonly readers = new Set<object>();
   private hasEnded = false;
+  /** The readers have not kept up, and have not emptied the queue since. */
+  private isSlow = false;
   /** The dropped messages that no gap has reported yet, by author and topic. */
   private readonly losses = new BoundedMap<string, Map<string, number>>(LIMITS.countedMakersMax);
 
   constructor(
     private readonly sizeMax: number,
-    private readonly defer: (callback: () => void) => void,
+    private readonly inbox: Inbox,
+    private readonly environment: Environment,
     private readonly onGap: (gap: Gap) => void,
   ) {}
 
@@ -26,17 +34,27 @@ export class MessageQueue {
     return this.readers.size > 0;
   }
 
+  get room(): number {
+    return this.sizeMax - this.items.length;
+  }
+
+  /** Call this in a callback of the inbox. */
   push(item: Message): void {
+    this.isSlow &&= this.items.length > 0;
     this.bytes += item.data?.length ?? 0;
-    while (this.items.size === this.sizeMax || this.bytes > LIMITS.heldContentBytesMax) {
+    while (this.room === 0 || this.bytes > LIMITS.heldContentBytesMax) {
       const { receivedFrom, author = receivedFrom, topic = '' } = this.takeOldest();
-      if (this.losses.size === 0) this.defer(() => this.reportLosses());
+      if (this.losses.size === 0) this.inbox.add(() => this.reportLosses());
       const topics = this.losses.getOrCreate(author, () => new Map());
       topics.set(topic, (topics.get(topic) ?? 0) + 1);
       this.dropped += 1;
     }
-    this.items.set(this.oldestNumber + this.items.size, item);
-    this.waitingReaders.shift()?.();
+    this.items.push(item);
+    if (this.waitingReaders.length > 0) return this.waitingReaders.shift()?.();
+    if (this.room > 0 || !this.hasReaders || this.isSlow) return;
+    const batch = Math.min(this.sizeMax, batchMax);
+    const waited = this.environment.waitUntil(() => this.room >= batch, batch * msPerMessage);
+    this.inbox.pause = waited.then((hasRoom) => (this.isSlow = !hasRoom));
   }
 
   /** A program that never iterates misses nothing, so the losses wait for a reader. */
@@ -64,7 +82,7 @@ export class MessageQueue {
       next: async () => {
         while (this.readers.has(reader)) {
           this.reportLosses();
-          if (this.items.size > 0) return { done: false, value: this.takeOldest() };
+          if (this.items.length > 0) return { done: false, value: this.takeOldest() };
           if (this.hasEnded) break;
           await new Promise<void>((wake) => this.waitingReaders.push(wake));
         }
@@ -85,9 +103,7 @@ export class MessageQueue {
   }
 
   private takeOldest(): Message {
-    const item = this.items.get(this.oldestNumber) as Message;
-    this.items.delete(this.oldestNumber);
-    this.oldestNumber += 1;
+    const item = this.items.shift() as Message;
     this.bytes -= item.data?.length ?? 0;
     return item;
   }

@@ -1,12 +1,12 @@
 /** The order and the time slices in which the code of the program runs. */
 import { expect, test } from 'vitest';
-import { createInbox } from '../src/inbox.js';
+import { Inbox } from '../src/inbox.js';
 import { realEnvironment } from '../src/real-environment.js';
 
 /** An inbox whose clock only the test moves. `deferred` counts its turns of the event loop. */
 function setUp() {
   const state = { nowMs: 0, deferred: 0 };
-  const add = createInbox({
+  const { add } = new Inbox({
     ...realEnvironment,
     monotonicMs: () => state.nowMs,
     defer: (callback) => {
@@ -17,7 +17,7 @@ function setUp() {
   return { state, add, drained: () => new Promise<void>(add) };
 }
 
-test('quick callbacks share one turn, and the promises of each run before the next', async () => {
+test('quick callbacks cost no turn, and the promises of each run before the next', async () => {
   const { state, add, drained } = setUp();
   const order: string[] = [];
   for (const name of ['a', 'b']) {
@@ -29,7 +29,7 @@ test('quick callbacks share one turn, and the promises of each run before the ne
   }
   await drained();
   expect(order).toEqual(['a', 'a goes on', 'b', 'b goes on']);
-  expect(state.deferred).toBeLessThanOrEqual(1);
+  expect(state.deferred).toBe(0);
 });
 
 test('the event loop goes on between slow callbacks', async () => {

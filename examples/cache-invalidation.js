@@ -13,11 +13,11 @@ const secret = randomBytes(32).toString('hex');
 /** In production, each process calls this once, with `{ connect: ['web:7000'], port: 7000 }`. */
 async function startWebServer(name, place) {
   const cache = new Map();
-  const peer = await createPeer({ profile: 'lan', secret, ...place, name, topics: ['cache'] });
+  const peer = await createPeer({ profile: 'lan', secret, ...place, name });
   peer.on('warning', console.error);
-  peer.on('message', (message) => {
-    if (message.topic === 'cache') cache.delete(message.text);
-  });
+  peer.subscribe('cache', (message) => cache.delete(message.text));
+  // A gap means that some invalidations are lost.
+  peer.on('gap', () => cache.clear());
   peer.on('member-dead', (member) => console.log(`${member.name} is dead`));
   await peer.ready({ timeout: '30s' });
   process.once('SIGTERM', () => peer.close());

@@ -31,7 +31,7 @@ export interface Message {
   readonly signer: string | undefined;
   /** Only if it was published on a topic. */
   readonly topic?: string;
-  /** Only in a large message: its bytes, of which `text` is the reading as UTF-8. */
+  /** Only if it is binary or longer than about 1 kB: its bytes, of which `text` is the reading as UTF-8. */
   readonly data?: Uint8Array;
 }
 
@@ -119,7 +119,7 @@ export interface PublishOptions {
   readonly topic?: string | undefined;
   /**
    * Whether to wait until the recipients confirm the message. Default: only for a large message,
-   * and never with `profile: 'lan'`.
+   * and never in an embedded peer with `profile: 'lan'`.
    */
   readonly receipts?: boolean | undefined;
   /** The longest wait for receipts. Default: 30 s. */
@@ -243,13 +243,13 @@ export interface SeedStats extends NodeStats {
 /** What both `createPeer` and `connectPeer` offer. */
 export interface PeerCalls {
   /**
-   * Sends up to 16 MiB to all other peers, or to the subscribers of a topic. For a large message it
-   * resolves when the recipients have it or the timeout is over. Rejects with a `PublishError`.
+   * Sends up to 16 MiB to all other peers, or to the subscribers of a topic. It resolves when the
+   * message is accepted, or with `receipts` when it is confirmed. Rejects with a `PublishError`.
    *
    * - The content must not be empty. A short text without a topic must be one line without control
    *   characters. `JSON.stringify` escapes all of them except U+007F.
-   * - An embedded peer waits for its `publishRate`, and in its first 2 seconds for a neighbor. Up
-   *   to 4,096 calls and 64 MiB can wait.
+   * - An embedded peer waits for its `publishRate`, for room in its send buffer, and in its first 2
+   *   seconds for a neighbor. Up to `retentionSize`, and at least 64 MiB, can wait.
    * - With `udp`, equal texts of two authors in the same second can count as one message. Put the
    *   address and a counter into the text.
    * - A peer with `diffusion` cannot use topics, large messages or queries, since they name it.
@@ -261,6 +261,15 @@ export interface PeerCalls {
    * per second.
    */
   ask(text: string, options?: AskOptions): Promise<AskResult>;
+  /**
+   * Sends up to 16 KiB to one member, given by name or address, and resolves to its answer. Rejects
+   * with the code `UNKNOWN_MEMBER`, `MEMBER_UNAVAILABLE` (dead or too old) or `TIMEOUT`.
+   */
+  request(
+    member: string | Member,
+    content: string | Uint8Array,
+    options?: Pick<AskOptions, 'timeout'>,
+  ): Promise<Answer>;
   /**
    * Sets or removes tags of the peer, and resolves to all its tags. The name and tags of a
    * peer may have 768 bytes together.

@@ -8,7 +8,9 @@ const neighbor = '10.0.0.2:7000';
 /** The indexes of the records that are logged, if they come `stepMs` apart. */
 function keptOf(records: readonly LogRecord[], stepMs = 0): number[] {
   const filter = new OperatorEvents();
-  return records.flatMap((record, index) => (filter.select(record, index * stepMs) ? index : []));
+  return records.flatMap((record, index) =>
+    filter.linesFor(record, index * stepMs).map(() => index),
+  );
 }
 
 test('a failed connection is logged once, and not at all if it led to a former neighbor', () => {
@@ -30,7 +32,7 @@ test('the warnings about refused messages do not quote them', () => {
     { event: 'gossip-refused', reason: 'too old', message: 'private', from: neighbor },
   ];
   for (const record of records) {
-    const logged = JSON.stringify(new OperatorEvents().select(record, 0));
+    const logged = JSON.stringify(new OperatorEvents().linesFor(record, 0));
     expect(logged).toContain(record.event);
     expect(logged).not.toContain('private');
   }

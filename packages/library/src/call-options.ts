@@ -4,11 +4,11 @@ import { LIMITS } from '@hearsay/common/limits';
 import { duration, integer } from '@hearsay/common/options/parsers';
 import type { Result } from '@hearsay/common/result';
 import type * as agent from '@hearsay/peer/agent/types';
-import type { ControlError } from '@hearsay/peer/cli/control-client';
+import { ControlError } from '@hearsay/peer/cli/control-client';
 import type { Environment } from './environment.js';
-import { ConfigError, ConnectError, HearsayError, PublishError } from './errors.js';
+import { ConfigError, ConnectError, HearsayError, PublishError, TimeoutError } from './errors.js';
 import { checkNames, invalidOption, readValue } from './option-reader.js';
-import type { AskOptions, Duration, PublishOptions, ReadyOptions } from './types.js';
+import type * as api from './types.js';
 
 const timeouts = duration({ min: 1, max: LIMITS.queryMsMax, example: 3_000 });
 const readyTimeouts = duration({ min: 1, max: 24 * 3_600_000, example: 30_000 });
@@ -16,6 +16,8 @@ const memberCounts = integer({ min: 1, max: LIMITS.memberPeersMax, example: 3 })
 
 export function errorOf(error: agent.AgentError | ControlError): Error {
   const { code, message, unconfirmed = false } = error;
+  const isSilentPeer = error instanceof ControlError && !error.isFromPeer;
+  if (code === 'TIMEOUT' && !isSilentPeer) return new TimeoutError(code, message, { unconfirmed });
   switch (code) {
     case 'INVALID_OPTION':
     case 'INVALID_REQUEST':
@@ -42,7 +44,7 @@ export function orThrow<T>(result: Result<T, agent.AgentError>): T {
 }
 
 /** The control socket does not pass `waitsForTurn` on, so only an embedded peer waits. */
-export function readPublishOptions(given: PublishOptions, defer: Environment['defer']) {
+export function readPublishOptions(given: api.PublishOptions, defer: Environment['defer']) {
   // `texts.map(peer.publish, peer)` passes an index.
   if (typeof given === 'number') return { waitsForTurn: true };
   checkNames(given, ['topic', 'receipts', 'timeout', 'onProgress']);
@@ -53,13 +55,23 @@ export function readPublishOptions(given: PublishOptions, defer: Environment['de
   return { topic, receipts, timeoutMs: msOf(timeout), onProgress: report, waitsForTurn: true };
 }
 
-export function readAskOptions(given: AskOptions, defer: Environment['defer']): agent.QueryOptions {
+export function readAskOptions(
+  given: api.AskOptions,
+  defer: Environment['defer'],
+): agent.QueryOptions {
   checkNames(given, ['tags', 'timeout', 'onAnswer']);
   const { tags, timeout, onAnswer } = given;
   return { tags, timeoutMs: msOf(timeout), onAnswer: deferred('onAnswer', onAnswer, defer) };
 }
 
-export function readReadyOptions(given: ReadyOptions) {
+export function readRequest(member: string | api.Member, given: api.AskOptions) {
+  checkNames(given, ['timeout']);
+  const name = typeof member === 'string' ? member : member?.address;
+  if (typeof name === 'string') return { name, timeoutMs: msOf(given.timeout) };
+  throw invalidOption('member', member, 'Use a name, an address or a member.');
+}
+
+export function readReadyOptions(given: api.ReadyOptions) {
   checkNames(given, ['members', 'timeout', 'signal']);
   const { members = 1, timeout, signal } = given;
   if (signal !== undefined && typeof signal?.aborted !== 'boolean')
@@ -69,7 +81,7 @@ export function readReadyOptions(given: ReadyOptions) {
   return { members: readValue('members', members, memberCounts), timeoutMs, signal };
 }
 
-function msOf(timeout: Duration | undefined): number | undefined {
+function msOf(timeout: api.Duration | undefined): number | undefined {
   return timeout === undefined ? undefined : readValue('timeout', timeout, timeouts, 'ms');
 }
 

@@ -6,7 +6,7 @@ import type { AgentEvent } from '@hearsay/peer/agent/types';
 import { connectControl } from '@hearsay/peer/cli/connect-control';
 import { type ControlClient, ControlError } from '@hearsay/peer/cli/control-client';
 import { tagsProblem } from '@hearsay/peer/settings/profile';
-import { errorOf, readAskOptions, readPublishOptions } from './call-options.js';
+import { errorOf, readAskOptions, readPublishOptions, readRequest } from './call-options.js';
 import { ListenedEmitter } from './listened-emitter.js';
 import { refuseOption } from './node-options.js';
 import { checkNames, invalidOption } from './option-reader.js';
@@ -59,6 +59,11 @@ export class PeerClient
     const options = readAskOptions(given, defer);
     if (options.tags !== undefined) refuseOption(tagsProblem(options.tags));
     return settled(this.#client.ask(text, options));
+  }
+
+  async request(member: string | api.Member, content: string | Uint8Array, given = {}) {
+    const { name, timeoutMs } = readRequest(member, given);
+    return settled(this.#client.askMember(name, content, timeoutMs));
   }
 
   async setTags(changes: api.TagChanges): Promise<api.Tags> {

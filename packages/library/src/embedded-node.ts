@@ -221,7 +221,10 @@ export abstract class EmbeddedNode<
 
   protected record(record: LogRecord): void {
     this.monitor.record(record);
+    // These two records come with each message, and usually go nowhere.
+    const isPerMessage = record.event === 'published' || record.event === 'delivered';
     const filter = this.#filter;
+    if (isPerMessage && (filter || !(this.#log || this.#options.logger))) return;
     for (const logged of filter?.linesFor(record, this.environment.monotonicMs()) ?? [record]) {
       this.#log?.record(logged);
       this.#tellLogger(logged);

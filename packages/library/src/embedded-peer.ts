@@ -19,6 +19,7 @@ import {
   readAskOptions,
   readPublishOptions,
   readReadyOptions,
+  readRequest,
 } from './call-options.js';
 import { EmbeddedNode } from './embedded-node.js';
 import type { Environment, RunningNode } from './environment.js';
@@ -92,6 +93,14 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   async ask(text: string, given: api.AskOptions = {}): Promise<api.AskResult> {
     const options = readAskOptions(given, this.inbox.add);
     return this.#call((done) => this.#openAgent.ask(text, options, done));
+  }
+
+  async request(member: string | api.Member, content: string | Uint8Array, given = {}) {
+    const { name, ...options } = readRequest(member, given);
+    return this.#call<api.Answer>(
+      (done) => this.#openAgent.request(name, content, options, done),
+      true,
+    );
   }
 
   fetchMembers(): Promise<api.MemberInfo[]> {

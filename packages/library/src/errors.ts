@@ -68,7 +68,7 @@ export class AbortError extends HearsayError<'ABORT_ERR'> {
   override readonly name: string = 'AbortError';
 }
 
-/** The peer was not `ready` in time, or the condition of a test's `runUntil` did not come true. */
+/** The time is over for `ready`, for a `request`, or for the condition of a test's `runUntil`. */
 export class TimeoutError extends HearsayError<'TIMEOUT'> {
   override readonly name: string = 'TimeoutError';
 }

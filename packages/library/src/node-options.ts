@@ -28,9 +28,6 @@ export interface EmbeddedPeerValues extends PeerValues, SeedSource {
   readonly publishRate: number;
 }
 
-/** No peer is this fast, so this rate stands for no limit. */
-const rateMax = 100_000_000;
-
 export const seedOptionNames = optionNames(seedOptions);
 export const peerOptionNames = [...optionNames(peerOptions), 'queueSize', 'publishRate'];
 
@@ -78,12 +75,13 @@ export function readPeerOptions(
   }
   const isAutomatic = options.gossipInterval !== undefined || options.gossipCount !== undefined;
   const { usual, max } = publishRates(values);
-  const rates = integer({ min: 1, max: Math.min(max, rateMax), example: Math.min(usual, 1_000) });
+  const rate = options.publishRate ?? usual;
+  const rates = integer({ min: 1, max: Math.min(max, 1e8), example: Math.min(usual, 1_000) });
   const queueSizes = integer({ min: 1, max: 1_000_000, example: 1_024 });
   return {
     ...values,
     ...source,
-    publishRate: readValue('publishRate', options.publishRate ?? Math.min(usual, rateMax), rates),
+    publishRate: rate === usual ? usual : readValue('publishRate', rate, rates),
     tags: readTags(tags),
     topics: readTopics(topics),
     logDir: options.logDir ?? '',

@@ -110,10 +110,9 @@ interface PeerSettings extends NodeSettings {
   /** Memory for messages from which peers catch up: bytes, or a text. Default: `'128MB'`. */
   retentionSize: NonNullable<TopicOptions['size']>;
   /**
-   * Messages per second after a burst of 400 (160 with `udp`). The default is what peers accept
-   * from one publisher: 1,000 in a mesh, 20 with `udp`, and otherwise 50. With seeds it can be
-   * raised to 1,000, but a peer refuses more than 50 per second from a neighbor until it has found
-   * that neighbor on its lists. Clients of the control socket share this rate.
+   * Messages per second after a burst of at least 400 (160 with `udp`), shared with the control
+   * socket. Default: what peers accept. That is 20 with `udp`, no limit with a `secret` or `ca`,
+   * `messageRate` in a mesh or if it was raised, and otherwise 50.
    */
   publishRate: number;
 }
@@ -164,7 +163,7 @@ export interface NodeEvents {
 }
 
 export interface PeerEvents extends NodeEvents, api.MemberEvents {
-  /** Another peer has published a message. Each arrives once, in the order of its author. */
+  /** Another peer has published a message. Each arrives once and in order, or is in a `gap`. */
   message: [message: api.Message];
   /** Messages are lost. Without a listener for this event, the peer emits a `warning`. */
   gap: [gap: api.Gap];
@@ -192,8 +191,8 @@ interface Node extends AsyncDisposable {
   /** True from the call of `close` on. */
   readonly closed: boolean;
   /**
-   * Leaves the network, completes the log file, and frees ports and timers. `await using` calls it
-   * too. It may be called again.
+   * Sends what was published, leaves the network, completes the log file, and frees ports and
+   * timers. `await using` calls it too. It may be called again.
    */
   close(): Promise<void>;
 }
@@ -252,11 +251,9 @@ export interface Peer
   respond(responder: api.Responder | undefined): void;
   /**
    * The alive and suspect members as this peer knows them now, itself first. It sends nothing.
-   *
-   * Peers exchange a member list only after one of them has a name, tag or topic, listens for a
-   * `member-` event, calls `fetchMembers` or `ask`, or publishes a large message. The first such
-   * call waits up to 2 seconds for the list. Until then, this method returns only the addresses of
-   * the neighbors and of the peers on the seeds' lists, which can be 65 seconds old.
+   * Peers exchange a member list only once one of them needs it, as for a name, tag, topic, query
+   * or `member-` listener. Until then, this method returns only the addresses of the neighbors and
+   * of the peers on the seeds' lists, which can be 65 seconds old.
    */
   members(): api.MemberInfo[];
   /** The peers that this one is connected to. */

@@ -140,3 +140,43 @@ test('a program and the clients of its control socket share one allowance', asyn
   const more = Promise.all(numbers(60).map((text) => client.publish(text)));
   await expect(more).rejects.toMatchObject({ code: 'TOO_MANY_MESSAGES', unconfirmed: false });
 });
+
+test('a connected program sends requests, and keeps its default for receipts under lan', async () => {
+  const lan = { profile: 'lan', host: '127.0.0.1' } as const;
+  const peer = await real.createPeer({ ...lan, control: 'on' });
+  const other = await real.createPeer({ ...lan, connect: [peer.address], name: 'b' });
+  const client = await connectPeer();
+  onTestFinished(() => client.close());
+  other.respond(({ data }) => (data === undefined ? new Promise(() => {}) : data.join()));
+  const answer = await client.request('b', Uint8Array.of(0, 255), { timeout: '20s' });
+  expect(answer).toMatchObject({ name: 'b', text: '0,255' });
+  const late = { name: 'TimeoutError', unconfirmed: true };
+  await expect(client.request('b', 'hang', { timeout: 1 })).rejects.toMatchObject(late);
+  await expect(client.request('c', 'hi')).rejects.toMatchObject({ code: 'UNKNOWN_MEMBER' });
+  expect(await client.publish(Uint8Array.of(1))).toMatchObject({ deliveredTo: 1 });
+  expect(await client.publish(Uint8Array.of(1), { receipts: false })).not.toHaveProperty('missing');
+  expect(await client.publish('short', { receipts: true })).toMatchObject({ deliveredTo: 1 });
+});
+
+test.each([true, false])(
+  'a connected program hears of a gap; by a listener: %s',
+  async (listens) => {
+    const gap = { author: '127.0.0.1:2', missed: 3, exact: false, topics: {}, reason: 'expired' };
+    const server = createServer((socket) => {
+      socket.write(`${JSON.stringify({ protocol: 1, address: '127.0.0.1:1', name: 'a' })}\n`);
+      socket
+        .on('error', () => {})
+        .on('data', (line) => {
+          if (`${line}`.includes('"gaps":true'))
+            socket.write(`${JSON.stringify({ event: 'gap', gap })}\n`);
+        });
+    });
+    onTestFinished(() => void server.close());
+    await once(server.listen(join(folder, '127.0.0.1_1.sock')), 'listening');
+    const client = await connectPeer();
+    onTestFinished(() => client.close());
+    if (!listens) client.on('message', () => {});
+    const [event] = await once(client, listens ? 'gap' : 'warning');
+    expect(event).toEqual(listens ? gap : expect.stringContaining('missed up to 3 messages from'));
+  },
+);

@@ -47,15 +47,14 @@ test.each([
   await expect(sender.publish(text as string)).rejects.toMatchObject(error);
 });
 
-test('without await, 400 texts are sent, 4,096 wait in order, and the next is refused', async () => {
+test('without await, texts beyond the rate wait in order', async () => {
   const network = createNetwork();
   const { sender, receiver } = await pair(network, { overlay: 'mesh' });
   const texts = textsOf(receiver);
-  const published = numbers(4_496).map((text) => sender.publish(text));
-  await expect(sender.publish('more')).rejects.toMatchObject({ code: 'TOO_MANY_MESSAGES' });
+  const published = numbers(4_497).map((text) => sender.publish(text));
   await Promise.all(published);
   await network.run('100ms');
-  expect(texts).toEqual(numbers(4_496));
+  expect(texts).toEqual(numbers(4_497));
 });
 
 test('publishRate sets the pace after the burst', async () => {

@@ -68,7 +68,7 @@ export class OperatorEvents {
   private readonly gapRate = new TokenBucket(20, 0.1);
   private readonly gaps = new Map<string, RecordOf<'gap'>>();
 
-  /** Gaps beyond their limit are added up, and logged before a later record of any kind. */
+  /** What is logged now. Gaps beyond their limit are added up, and precede a later record. */
   linesFor(record: LogRecord, nowMs: number): LogRecord[] {
     if (record.event === 'gap') {
       const key = `${record.author} ${record.reason} ${record.atMost}`;
@@ -77,16 +77,13 @@ export class OperatorEvents {
     const isDue = this.gaps.size > 0 && (record.event === 'stopped' || this.gapRate.take(nowMs));
     const sums: LogRecord[] = isDue ? [...this.gaps.values()] : [];
     if (isDue) this.gaps.clear();
-    const selected = this.select(record, nowMs);
-    return selected === undefined ? sums : [...sums, selected];
-  }
-
-  /** @returns the record as it is logged, or undefined if it is not. */
-  select(record: LogRecord, nowMs: number): LogRecord | undefined {
     if (record.event === 'neighbor') this.outcomes.setNewest(record.neighbor, 'neighbor');
-    if (!this.isLogged(record, nowMs)) return undefined;
-    if (record.event === 'dropped') return { ...record, text: '(omitted)' };
-    return record.event === 'gossip-refused' ? { ...record, message: '(omitted)' } : record;
+    if (!this.isLogged(record, nowMs)) return sums;
+    if (record.event === 'dropped') return [...sums, { ...record, text: '(omitted)' }];
+    return [
+      ...sums,
+      record.event === 'gossip-refused' ? { ...record, message: '(omitted)' } : record,
+    ];
   }
 
   private isLogged(record: LogRecord, nowMs: number): boolean {

@@ -2,6 +2,7 @@
 
 import { connect, type Socket } from 'node:net';
 import type {
+  Answer,
   AskResult,
   ForgetResult,
   MemberInfo,
@@ -12,9 +13,7 @@ import type {
 import { parseObject } from '@hearsay/common/json';
 import { LIMITS } from '@hearsay/common/limits';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
-
 import { formatDuration } from '@hearsay/common/options/parsers';
-
 import type { AgentEvent, PublishOptions, QueryOptions } from '../agent/types.js';
 import {
   base64Of,
@@ -36,9 +35,10 @@ export class ControlError extends Error {
    * never will, and the request can safely be repeated.
    */
   constructor(
-    readonly code: ControlFailure['code'] | 'NO_PEER' | 'SEVERAL_PEERS' | 'TIMEOUT',
+    readonly code: ControlFailure['code'] | 'NO_PEER' | 'SEVERAL_PEERS',
     message: string,
     readonly unconfirmed = false,
+    readonly isFromPeer = false,
   ) {
     super(message);
   }
@@ -58,7 +58,7 @@ const textCharactersMax = 1_000_000;
 const greetingId = 0;
 
 /** These requests change something, so a user must check before repeating them. */
-const actions: readonly Method[] = ['publish', 'ask', 'setTags', 'leave'];
+const actions: readonly Method[] = ['publish', 'ask', 'request', 'setTags', 'leave'];
 
 /** Methods reject with a {@link ControlError}. Callbacks must not throw. */
 export class ControlClient {
@@ -115,18 +115,15 @@ export class ControlClient {
     content: string | Uint8Array,
     { topic, timeoutMs, receipts, onProgress }: PublishOptions & Params<'publish'> = {},
   ): Promise<PublishResult> {
-    const bytes = Buffer.byteLength(content);
-    if (bytes > LIMITS.contentBytesMax) throw tooLargeError(`${bytes} bytes are too many`);
-    const isText = typeof content === 'string';
-    const body =
-      isText && content.length <= textCharactersMax
-        ? { text: content }
-        : { base64: base64Of(isText ? Buffer.from(content) : content) };
-    return this.request('publish', { ...body, topic, timeoutMs, receipts }, onProgress);
+    return this.request('publish', { ...bodyOf(content), topic, timeoutMs, receipts }, onProgress);
   }
 
   ask(text: string, { tags, timeoutMs, onAnswer }: QueryOptions = {}): Promise<AskResult> {
     return this.request('ask', { text, tags, timeoutMs }, onAnswer);
+  }
+
+  askMember(member: string, content: string | Uint8Array, timeoutMs?: number): Promise<Answer> {
+    return this.request('request', { member, ...bodyOf(content), timeoutMs });
   }
 
   /** @returns all tags of the peer. */
@@ -214,7 +211,12 @@ export class ControlClient {
     if ('update' in line) return request?.onUpdate?.(line.update as never);
     this.pending.delete(line.id);
     if (!('error' in line)) return request?.resolve(line.result as never);
-    const error = new ControlError(line.error.code, line.error.message);
+    const error = new ControlError(
+      line.error.code,
+      line.error.message,
+      line.error.unconfirmed,
+      true,
+    );
     if (line.id === undefined) this.end(error);
     else request?.reject(error);
   }
@@ -244,6 +246,13 @@ export class ControlClient {
     this.pending.clear();
     return this.endReason;
   }
+}
+
+function bodyOf(content: string | Uint8Array): Params<'publish' | 'request'> {
+  const bytes = Buffer.byteLength(content);
+  if (bytes > LIMITS.contentBytesMax) throw tooLargeError(`${bytes} bytes are too many`);
+  if (typeof content !== 'string') return { base64: base64Of(content) };
+  return content.length <= textCharactersMax ? { text: content } : bodyOf(Buffer.from(content));
 }
 
 export function asUnconfirmed({ code, message }: ControlError): ControlError {

@@ -85,15 +85,17 @@ export class ControlServer {
         return done(success({}));
       case 'members':
         return agent.refreshMembers((members) => done(success(members)));
-      case 'publish': {
-        const { text, base64 = '', receipts = 'large' as const, ...options } = params;
+      case 'publish':
+      case 'request': {
+        const { text, base64 = '', ...options } = params;
         const content = text ?? Buffer.from(base64, 'base64');
-        // Node skips what is not Base64, which would publish other bytes in silence.
-        if (typeof content === 'string' || content.toString('base64') === base64) {
-          return agent.publish(content, { ...options, receipts, onProgress: update }, done);
+        // Node skips what is not Base64, which would send other bytes in silence.
+        if (typeof content !== 'string' && content.toString('base64') !== base64) {
+          const message = '"base64" is invalid: use standard Base64 with padding, in one line';
+          return done(failure({ code: 'INVALID_REQUEST', message }));
         }
-        const message = '"base64" is invalid: use standard Base64 with padding, in one line';
-        return done(failure({ code: 'INVALID_REQUEST', message }));
+        if (method === 'request') return agent.request(params.member ?? '', content, options, done);
+        return agent.publish(content, { receipts: 'large', ...options, onProgress: update }, done);
       }
       case 'ask':
         return agent.ask(params.text as string, { ...params, onAnswer: update }, done);

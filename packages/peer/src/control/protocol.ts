@@ -28,10 +28,8 @@ export const CONTROL_LIMITS = {
 
 export type ControlLimits = Readonly<Record<keyof typeof CONTROL_LIMITS, number>>;
 
-export interface ControlFailure {
+export interface ControlFailure extends Omit<AgentError, 'code'> {
   readonly code: AgentError['code'] | 'INVALID_REQUEST' | 'TOO_MANY_CLIENTS' | 'TOO_MANY_REQUESTS';
-  /** The message names the cause and the remedy. */
-  readonly message: string;
 }
 
 /** The greeting is the first line that the peer sends. */
@@ -43,14 +41,19 @@ export interface Greeting {
   readonly error?: ControlFailure;
 }
 
-const withContent = { text: 'string', base64: 'string', timeoutMs: 'number' } as const;
-
 /** The parameters of each method, with their JSON types. The agent checks their values. */
 const parameters = {
   ping: {},
   members: {},
-  publish: { ...withContent, topic: 'string', receipts: 'boolean' },
+  publish: {
+    text: 'string',
+    base64: 'string',
+    timeoutMs: 'number',
+    topic: 'string',
+    receipts: 'boolean',
+  },
   ask: { text: 'string', tags: 'object', timeoutMs: 'number' },
+  request: { member: 'string', text: 'string', base64: 'string', timeoutMs: 'number' },
   setTags: { tags: 'object' },
   // Older clients fail at an event that they do not know, so a client must ask for gaps.
   monitor: { gaps: 'boolean' },
@@ -62,6 +65,7 @@ const parameters = {
 const required: Partial<Record<Method, readonly string[]>> = {
   publish: ['text', 'base64'],
   ask: ['text'],
+  request: ['text', 'base64'],
   setTags: ['tags'],
   forget: ['address'],
 };
@@ -127,6 +131,10 @@ export type JsonEvent =
 const binaryPattern = /[\0-\x08\x0b\x0e-\x1f]/;
 
 export function eventToJson(event: AgentEvent): JsonEvent {
+  if (event.event === 'query' && event.query.data !== undefined) {
+    const query = { ...event.query, data: undefined, base64: base64Of(event.query.data) };
+    return { event: 'query', query };
+  }
   if (event.event !== 'message' || event.message.data === undefined) return event;
   // A spread would read `text`, which decodes the bytes and is slow for binary ones.
   const { data, author, receivedFrom, sentAt, id, signer, topic } = event.message;

@@ -135,6 +135,34 @@ describe('the methods', () => {
     expect(monitor.messages).toMatchObject([{ data: content, text: content.toString() }]);
   });
 
+  test('only a monitor that asks for gaps gets them, since older clients fail at one', () => {
+    const { connect, run, own, agent, publish } = setUp();
+    const [old, asking] = [
+      connect().request('monitor'),
+      connect().request('monitor', { gaps: true }),
+    ];
+    asking.request('monitor');
+    own.node.agent.subscribe('t');
+    run(5_000);
+    // The author has not heard of this limit yet.
+    own.node.agent.subscribe('t', { size: 1 });
+    agent.publish('too long', { topic: 't' }, () => publish('after'));
+    run(5_000);
+    const gaps = [old, asking].map(({ lines }) => lines.filter(({ event }) => event === 'gap'));
+    expect(gaps).toMatchObject([[], [{ gap: { missed: 1, reason: 'refused' } }]]);
+    expect(old.messages).toMatchObject([{ text: 'after' }]);
+  });
+
+  test('a monitor gets the bytes of a request as Base64', () => {
+    const { connect, run, agent } = setUp();
+    const monitor = connect().request('monitor');
+    run(5_000);
+    agent.request('127.0.0.1:6001', Buffer.of(0, 255), {}, () => {});
+    run(1_000);
+    expect(monitor.last?.query).toMatchObject({ base64: 'AP8=' });
+    expect(monitor.last?.query).not.toHaveProperty('data');
+  });
+
   test('leave is answered, and then the peer leaves', () => {
     const { connect, run, own } = setUp();
     expect(connect().request('leave').last).toEqual({ id: 1, result: {} });

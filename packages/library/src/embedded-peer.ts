@@ -34,8 +34,8 @@ import { gapWarning } from './warnings.js';
 const dialBackMs = 250;
 /** The longest wait for acknowledgements before leaving: a datagram is sent five times in it. */
 const acknowledgeMs = 2_000;
-/** Before it leaves, the peer sends its messages, unless no neighbor reads any for this long. */
-const progressMs = 3_000;
+/** The longest wait for neighbors that keep reading. One that has stalled is not waited for. */
+const sendMs = 20_000;
 /** `ready` may wait for hours, so it looks less often than the waits of the start. */
 const readyPollMs = 20;
 /** Above this many bytes of undelivered messages, the neighbors wait. Each counts as 1 kB more. */
@@ -376,14 +376,10 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   protected override async onClosing(running: RunningNode<Peer>): Promise<void> {
     const { agent } = running.node;
     agent.refuseWaiting(closedError('publish()'));
-    for (let left = agent.unsent; left > 0 && !running.hasExited; left = agent.unsent) {
-      if (
-        await this.environment.waitUntil(() => running.hasExited || agent.unsent < left, progressMs)
-      )
-        continue;
+    if (!agent.isSent)
+      await this.environment.waitUntil(() => running.hasExited || agent.isSent, sendMs);
+    if (!running.hasExited && agent.hasLaggingNeighbor)
       this.warn('this peer leaves before a slow neighbor has all messages: use `receipts`', true);
-      break;
-    }
     if (!running.hasExited) {
       agent.flush();
       // After the goodbye, a neighbor refuses the datagrams that are still on their way.

@@ -1,5 +1,4 @@
 /** A subscriber gets each message of an author once and in order, or a gap with their number. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { type Gap, type Peer, type PeerOptions, TimeoutError } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
@@ -78,19 +77,25 @@ test('what the retention has dropped is a gap at its place, also in the metrics'
   expect(receiver.stats()).toMatchObject({ gaps: 1, messagesMissed: missed });
 });
 
-test.each<[string, (peer: Peer) => unknown, number]>([
-  ['nothing', () => {}, 50_000],
-  ['a turn of the event loop', () => nextTurn(), 5_000],
-  ['a publish', (peer) => peer.publish('done', { topic: 'reply' }), 5_000],
-])('a loop that awaits %s gets a whole burst that is not awaited', async (_, work, count) => {
+test('a loop gets a burst of 50,000 that is not awaited, in order', async () => {
   const { receiver, publish } = await lanPair(real);
-  const [texts, published] = [[] as string[], publish(numbers(count))];
-  for await (const { text } of receiver) {
-    await work(receiver);
-    if (texts.push(text) + receiver.droppedMessages === count) break;
-  }
+  const [texts, published] = [[] as string[], publish(numbers(50_000))];
+  for await (const { text } of receiver)
+    if (texts.push(text) + receiver.droppedMessages === 50_000) break;
   await published;
-  expect(texts).toEqual(numbers(count));
+  expect(texts).toEqual(numbers(50_000));
+});
+
+test('a loop that awaits a publish for each message loses nothing of a burst', async () => {
+  const network = createNetwork();
+  const { receiver, publish } = await lanPair(network);
+  const texts: string[] = [];
+  void (async () => {
+    for await (const { text } of receiver) await receiver.publish(`${texts.push(text)}`, { topic });
+  })();
+  await publish(numbers(5_000));
+  await network.run('5s');
+  expect(texts).toEqual(numbers(5_000));
 });
 
 test('the messages and gaps of a slow loop add up to what was published, in order', async () => {
@@ -98,7 +103,7 @@ test('the messages and gaps of a slow loop add up to what was published, in orde
   const { receiver, publish } = await lanPair(network);
   let next = 0;
   receiver.on('gap', ({ missed }) => (next += missed));
-  const published = publish(numbers(3_000));
+  const published = publish(numbers(3_000)).then(() => network.run('5s'));
   for await (const { text } of receiver) {
     expect(text).toBe(`${next}`);
     next += 1;

@@ -136,6 +136,10 @@ export class Agent {
     return this.queue.bytes + (this.extension.streams.own?.unsentBytes ?? 0);
   }
 
+  get hasLaggingNeighbor(): boolean {
+    return this.extension.streams.own?.isComplete === false;
+  }
+
   get isSent(): boolean {
     return this.unsent === 0;
   }

@@ -204,10 +204,12 @@ export class Connections {
     );
   }
 
-  /** Closes a connection after sending its queue. The handler is not notified. */
-  close(connection: Connection): void {
+  /** Closes a connection after sending its queue, and then `lastText`. The handler is not told. */
+  close(connection: Connection, lastText?: string): void {
     if (connection.isClosed) return;
     this.flushQueue(connection, () => true);
+    connection.isFull = false;
+    if (lastText !== undefined) this.send(connection, lastText);
     this.remove(connection);
     this.runtime.close(connection.id);
   }

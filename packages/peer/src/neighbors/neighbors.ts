@@ -262,8 +262,7 @@ export class Neighbors {
   /** Tells a Hearsay peer why its connection ends, and closes it. */
   private refuse(connection: Connection | undefined, reason: ConnectRefusal): void {
     if (connection === undefined) return;
-    this.context.connections.send(connection, encode({ kind: 'connect-refused', reason }));
-    this.context.connections.close(connection);
+    this.context.connections.close(connection, encode({ kind: 'connect-refused', reason }));
   }
 
   /** Removes an unlisted neighbor if all places are taken. @returns whether there is a place. */

@@ -237,7 +237,9 @@ test.each(['close', 'crash'])('%s rejects all pending calls, and later ones', as
   await peer.fetchMembers();
   network.crash(other, { silent: true });
   const calls = () =>
-    [peer.ask('load'), peer.publish(new Uint8Array(1))].map((one) => one.catch(({ code }) => code));
+    [peer.ask('load', { timeout: '1m' }), peer.publish(new Uint8Array(1))].map((one) =>
+      one.catch(({ code }) => code),
+    );
   const [pending, members] = [calls(), peer.fetchMembers().catch(() => {})];
   if (how === 'crash') network.crash(peer);
   await Promise.all([peer.close(), members]);

@@ -96,6 +96,23 @@ test('a handler gets its events one at a time and in order, and only those of it
   expect(texts()).toEqual(['1', '2', '3']);
 });
 
+test('a handler for gaps gets their author, number and topics', () => {
+  const { server, client, publish, started } = network(['gap=reload']);
+  // The author has not heard of this limit yet.
+  server.node.agent.subscribe('a', { size: 1 });
+  publish('too long', 'a', 1_000);
+  expect(started.map(({ variables }) => variables)).toMatchObject([
+    {
+      HEARSAY_EVENT: 'gap',
+      HEARSAY_GAP_AUTHOR: client.node.agent.self.address,
+      HEARSAY_GAP_MISSED: '1',
+      HEARSAY_GAP_EXACT: 'true',
+      HEARSAY_GAP_REASON: 'refused',
+      HEARSAY_GAP_TOPICS: '{"a":1}',
+    },
+  ]);
+});
+
 test('a handler that hangs is ended at its time limit, and the next event runs', () => {
   const { publish, run, texts, reasons } = network(['message=deploy']);
   for (const text of ['1', '2']) publish(text);

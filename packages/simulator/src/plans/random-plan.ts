@@ -302,6 +302,9 @@ export function randomStreamsPlan(rng: number): Plan {
     { ...security, graph: 'ring' },
     { lan: { isMesh: random.below(3) > 0, dnsDelayMs: 0 } },
   );
+  // A line has no way around a liar, and only open TLS networks doubt a neighbor's positions.
+  const [lie, isOpenTls] = [oneOf(...peerLies), shape.isClosed === false];
+  const mayLie = shape.graph !== 'line' && (lie !== 'skips' || isOpenTls);
   const fault = () =>
     randomFault({ transport: 'tcp', files: null, seeds: 0, peers, forMs }, random);
   return parsePlan({
@@ -318,7 +321,7 @@ export function randomStreamsPlan(rng: number): Plan {
       largeBytes: [0, oneOf(2_000, 2_000, 200_000)],
       burstMax: oneOf(3, 10, 10, 100),
       validators: oneOf(0, 0, 0.3),
-      ...oneOf<object>({}, { old: 0.3 }, shape.graph === 'line' ? {} : { lie: oneOf(...peerLies) }),
+      ...oneOf<object>({}, { old: 0.3 }, mayLie ? { lie } : {}),
       busyMs: oneOf(0, between(100, forMs)),
       settings: {
         ...oneOf({}, {}, { retentionBytes: 65_536 }, { retentionMs: between(1_000, 5_000) }),

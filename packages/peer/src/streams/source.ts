@@ -24,6 +24,8 @@ export interface Claim {
   mayLose: boolean;
   /** This peer has dropped a batch from it, so the transfer must begin anew. */
   isBroken: boolean;
+  /** It was asked for the messages before this one. */
+  refilled?: number;
 }
 
 const untried = {
@@ -117,8 +119,11 @@ export class Source {
     const older = [...this.claims.values()].filter(
       (one) => one.channel !== asker && one.first < first && one.last >= first - 1,
     );
-    const [best] = older.sort((a, b) => a.first - b.first);
+    // A source that has joined late too can ask its own source, so it gets one try.
+    const mayAsk = this.current?.channel !== asker && this.current?.refilled !== first;
+    const [best = mayAsk ? this.current : undefined] = older.sort((a, b) => a.first - b.first);
     if (best === undefined || !this.stream.refill()) return false;
+    best.refilled = first;
     best.isBroken = true;
     this.take(best, true);
     return true;

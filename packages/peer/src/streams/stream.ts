@@ -21,6 +21,8 @@ export interface Arrived {
   /** The reason for each message that is refused, by its index. The reader's `judge` adds to it. */
   readonly refusals: Map<number, string>;
   isJudged: boolean;
+  /** When a hole before it is given up. */
+  dueMs?: number;
 }
 
 export const refusedOnTheWay = 'refused on the way';
@@ -38,6 +40,7 @@ export interface StreamReader {
 export interface StreamHost {
   readonly context: PeerContext;
   readonly reader: StreamReader;
+  readonly startMs: number;
   /** The bytes of the batches that wait for a verdict. */
   unjudgedBytes: number;
   /** The wall time of the last message in any stream that this peer has forgotten. */
@@ -126,6 +129,8 @@ export class Stream {
     if (before !== undefined && lastOf(before.batch) >= last) return;
     const isOver = first > this.needed && waiting.length >= host.context.limits.earlyMessagesMax;
     if (isOver && hasSource) return;
+    if (first > this.needed)
+      arrived.dueMs = host.context.runtime.monotonicMs() + host.context.limits.holeMs;
     waiting.splice(index, 0, arrived);
     host.unjudgedBytes += arrived.bytes.length;
     host.reader.judge(arrived, () => {
@@ -203,12 +208,17 @@ export class Stream {
   private giveUpHole(): void {
     if (this.owed === 0) {
       this.guessedFirst = this.lowestSeen;
-      return this.jump(this.lowestSeen, { totals: undefined, lastMs: -Infinity, proof: undefined });
+      // The guess holds only for this peer. A neighbor that is older may have missed messages.
+      const lastMs = this.host.startMs - 1;
+      return this.jump(this.lowestSeen, { totals: undefined, lastMs, proof: undefined });
     }
     const first = this.waiting.find(({ batch }) => batch.first > this.needed)?.batch.first;
     if (first === undefined) return;
     const lastMs = this.host.context.runtime.monotonicMs();
     this.jump(first, { totals: undefined, lastMs, proof: undefined });
+    // The next hole has waited as well. Otherwise each hole would add to the delay.
+    const next = this.waiting.find(({ batch }) => batch.first > this.needed);
+    if (next?.dueMs !== undefined) this.holeTimer.set(next.dueMs);
   }
 }
 

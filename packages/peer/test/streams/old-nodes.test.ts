@@ -113,3 +113,23 @@ test.each([
     .burst(1, ['4']);
   expect(cluster.wait(LIMITS.holeMs + 100).streamAt(3)).toEqual(texts);
 });
+
+test('holeMs: several messages that an old relay has refused delay the others only once', () => {
+  const cluster = new StreamCluster().line(service, old, service).wait(1_000);
+  cluster
+    .agent(2)
+    .validate(topic, ({ text }, decide) => decide(text === 'x' ? 'ignore' : 'accept'));
+  cluster.burst(1, ['1', 'x', '2', 'x', '3', 'x', '4']).wait(LIMITS.holeMs + 1_000);
+  expect(cluster.streamAt(3)).toEqual(['1', 1, '2', 1, '3', 1, '4']);
+});
+
+test('a neighbor that has guessed where a stream begins hides no message from an older peer', () => {
+  const cluster = new StreamCluster().line(service, old, service, service).wait(1_000);
+  cluster.peerAt(3).kill();
+  cluster
+    .wait(100)
+    .burst(1, ['1'])
+    .wait(LIMITS.repairWindowMs + 60_000);
+  cluster.start(3, [2, 4], service).wait(1_000).burst(1, ['2']).wait(5_000);
+  expect([cluster.streamAt(3), cluster.streamAt(4)]).toEqual([['2'], [1, '2']]);
+});

@@ -80,6 +80,28 @@ test('a restarted relay fetches what its neighbor has missed meanwhile', () => {
   expect([cluster.streamAt(2), cluster.streamAt(3)]).toEqual([['3'], ['1', '2', '3']]);
 });
 
+test('relays that restart together fetch through each other what a subscriber has missed', () => {
+  const cluster = new StreamCluster().line({}, {}, {}, subscriber).burst(1, ['1']).wait(1_000);
+  for (const relay of [2, 3]) cluster.peerAt(relay).kill();
+  cluster.wait(100).burst(1, ['2']).wait(1_000).start(2, [1]).start(3, [2]).wait(100);
+  cluster.burst(1, ['3']).wait(60_000);
+  expect(cluster.streamAt(4)).toEqual(['1', '2', '3']);
+});
+
+test('a subscriber gets its gap if the relays ask each other in vain for older messages', () => {
+  const cluster = new StreamCluster().line(
+    { settings: { retentionMs: 1_000 } },
+    {},
+    {},
+    subscriber,
+  );
+  cluster.burst(1, ['1']).wait(1_000);
+  for (const relay of [2, 3]) cluster.peerAt(relay).kill();
+  cluster.wait(100).burst(1, ['2']).wait(3_000).start(2, [1]).start(3, [2]).wait(100);
+  cluster.burst(1, ['3']).wait(60_000);
+  expect(cluster.streamAt(4)).toEqual(['1', 1, '3']);
+});
+
 test('a restarted author has a new stream, whose numbers are no duplicates', () => {
   const cluster = new StreamCluster().line(subscriber, {});
   for (const text of ['a', 'b', 'c']) {

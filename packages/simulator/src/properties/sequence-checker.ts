@@ -14,6 +14,7 @@ import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { connectedComponents } from '../cluster/static-graph.js';
 import { mayCauseTimeouts } from '../faults/fault-injector.js';
 import { faultScheduleOf } from '../plans/fault-schedule.js';
+import type { Fault } from '../plans/plan.js';
 import type { ReportBreach, UnmetProperty } from './properties.js';
 
 /** One process of a peer, as author and as subscriber. Times are virtual milliseconds. */
@@ -63,7 +64,7 @@ type Place = readonly [min: number, max: number];
 /** A place for each process that has run at one address. */
 type Reading = readonly Place[];
 
-/** Milliseconds by which a message may precede a subscriber's start, plus the delays by faults. */
+/** Milliseconds by which a message may precede a subscriber's start. */
 const earlyMsMax = 2_000;
 
 export class SequenceChecker {
@@ -78,14 +79,13 @@ export class SequenceChecker {
     private readonly report: ReportBreach,
   ) {
     const { plan, simulator } = cluster;
-    const delays = faultScheduleOf(plan).map((fault) => {
-      if (fault.kind === 'cut' || fault.kind === 'stop') return fault.forMs;
-      return ['slow', 'weather', 'clock'].includes(fault.kind) ? Infinity : 0;
-    });
-    const usualMs = mayCauseTimeouts(simulator.options) ? Infinity : earlyMsMax;
-    this.earlyMs = delays.reduce((sum, delayMs) => sum + delayMs, usualMs);
-    const { retentionBytes, retentionMs = peerDefaults.retentionMs } = plan.agent?.settings ?? {};
-    this.keepsAll = !retentionBytes && retentionMs > plan.forMs + 120_000 && !plan.agent?.old;
+    const { old, lie, busyMs, settings } = plan.agent ?? {};
+    // A new peer begins where its first source is, and almost any trouble can leave that behind.
+    const isCalm = !(old || lie || busyMs || mayCauseTimeouts(simulator.options));
+    const canDelay = ({ kind }: Fault) => plan.graph || !['crash', 'leave'].includes(kind);
+    this.earlyMs = isCalm && !faultScheduleOf(plan).some(canDelay) ? earlyMsMax : Infinity;
+    const { retentionBytes, retentionMs = peerDefaults.retentionMs } = settings ?? {};
+    this.keepsAll = !retentionBytes && retentionMs > plan.forMs + 120_000 && !old;
   }
 
   checkMessage(user: User, message: Publication): void {

@@ -1,0 +1,34 @@
+// One server of a chat. Run it with: node server.js HTTP_PORT PEER_PORT [OTHER_PEER_PORT...]
+import { createServer } from 'node:http';
+import { createPeer } from 'hearsay';
+import { Server } from 'socket.io';
+import { createAdapter } from './adapter.js';
+
+const [httpPort, port, ...connect] = process.argv.slice(2).map(Number);
+const host = '127.0.0.1';
+const peer = await createPeer({ profile: 'lan', host, port, connect });
+peer.on('warning', console.error);
+await peer.ready({ timeout: '30s' });
+
+const http = createServer();
+const io = new Server(http, { adapter: createAdapter(peer) });
+const chat = io.of('/chat');
+chat.adapter.on('publish-error', console.error);
+chat.adapter.on('gap', ({ missed }) => chat.local.emit('missed', missed));
+chat.on('connection', (socket) => {
+  const { name, room } = socket.handshake.auth;
+  socket.data.name = name;
+  socket.join(room);
+  /** Answers a client's request with the result of a function, or with its error. */
+  const serve = (event, run) =>
+    socket.on(event, (reply) =>
+      run()
+        .catch((error) => ({ error: error.message }))
+        .then(reply),
+    );
+  socket.on('say', (content) => socket.to(room).emit('said', name, content));
+  serve('who', async () => (await chat.in(room).fetchSockets()).map(({ data }) => data.name));
+  serve('poll', () => socket.to(room).timeout(30_000).emitWithAck('vote'));
+});
+http.listen(httpPort, host, () => console.log(`listening at http://${host}:${httpPort}/chat`));
+process.once('SIGTERM', () => io.close().then(() => peer.close()));

@@ -1,5 +1,5 @@
 /**
- * The figures in README.md and performance.md and the pictures are made from the rows in docs/benchmarks.
+ * The figures in README.md and performance.md, and the pictures, are made from docs/benchmarks.
  * `npm run figures` writes them anew, after a measurement or a change of their wording.
  */
 import { readFileSync } from 'node:fs';

@@ -19,6 +19,8 @@ export interface Benchmark<Point extends Row = Row>
   readonly mostlyWaits?: boolean;
   /** The number of rounds without `--rounds`, if three would take too long. */
   readonly rounds?: number;
+  /** Whether a trial takes so long that it runs only in the first round. */
+  runsOnce?(point: Point): boolean;
   points(size: Size): readonly Point[];
   /**
    * Runs a trial in a process of its own. Returns one row, or several that differ in further

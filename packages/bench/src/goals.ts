@@ -19,6 +19,8 @@ export interface Goal {
   readonly wanted?: number;
   /** Whether every round must meet the goal; otherwise their median must. */
   readonly isForEachRound?: boolean;
+  /** Whether its trials run only in the first round. */
+  readonly isMeasuredOnce?: boolean;
   /** Computes the figure from the rows of one round. It is NaN if something was not measured. */
   of(rows: readonly Row[]): number;
 }
@@ -48,7 +50,7 @@ export function evaluateGoal(goal: Goal, rows: readonly Row[]): GoalResult {
   return {
     goal,
     figure: { median, low: Math.min(...figures), high: Math.max(...figures) },
-    isMet: isMet && figures.length === rounds.length,
+    isMet: isMet && figures.length === (goal.isMeasuredOnce ? 1 : rounds.length),
   };
 }
 

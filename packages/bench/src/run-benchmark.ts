@@ -50,7 +50,7 @@ const quickTrialsAtOnce = 3;
  * Tests replace the child process and the check of the machine through the last parameter.
  */
 export async function runBenchmark(
-  { varied, columns, derived = [], mostlyWaits, isNeededForGoals, points }: Benchmark,
+  { varied, columns, derived = [], mostlyWaits, isNeededForGoals, points, runsOnce }: Benchmark,
   { name, size, rounds, isOnlyForGoals, signal }: BenchmarkOptions,
   { measure, missingFor } = { measure: measureInChild, missingFor: missingRequirementOf },
 ): Promise<BenchmarkResults> {
@@ -79,7 +79,9 @@ export async function runBenchmark(
   signal.addEventListener('abort', interrupt);
   const all = Array.from({ length: rounds }, (_, n) =>
     (n % 2 === 0 ? runnable : runnable.toReversed()).map((point) => ({ point, round: n + 1 })),
-  ).flat();
+  )
+    .flat()
+    .filter(({ point, round }) => round === 1 || !runsOnce?.(point));
   // A row has exactly the columns of its benchmark, whichever figures its trial returns.
   const names = Object.keys(columns).filter((column) => !derived.includes(column));
   const rowOf = (values: Row, round: number): Row => ({

@@ -79,3 +79,10 @@ test('the answer says so if Hearsay has lost messages', () => {
   expect(answerWith(1)).toContain('Hearsay lost or reordered messages');
   expect(answerWith(0)).not.toContain('lost');
 });
+
+test('the goals of the 50 processes need no second round', () => {
+  const first = rowsAfter({}, {});
+  const second = rowsAfter({}, { round: 2 }).filter(({ setup }) => setup !== 'network');
+  const missed = pubsub.goals.filter((goal) => !evaluateGoal(goal, [...first, ...second]).isMet);
+  expect(missed).toEqual([]);
+});

@@ -188,3 +188,8 @@ test('--only takes values of one column as alternatives, and refuses what select
   expect(() => pointsWith(points, ['d'])).toThrow('give --only some of a, 5, b, c, 50');
   expect(() => pointsWith(points, ['b', '50'])).toThrow('no trial has all the values');
 });
+
+test('a trial that runs once is left out of later rounds', async () => {
+  await run([trial('a'), trial('b')], { rounds: 3 }, { runsOnce: ({ system }) => system === 'b' });
+  expect(made.join('')).toBe('abaa');
+});

@@ -25,9 +25,10 @@ export const pubsub: Benchmark<Point> = {
   question: 'Publish and subscribe',
   setting:
     'Public APIs, a process for each node, messages of 100 bytes on loopback. Only Hearsay with ' +
-    'a secret encrypts.',
+    'a secret encrypts. The 50 processes run only once.',
   varied: ['setup', 'system', 'content'],
   rounds: 2,
+  runsOnce: ({ setup }) => setup === 'network',
   columns: {
     setup: { title: 'setup' },
     system: { title: 'system' },
@@ -45,7 +46,7 @@ export const pubsub: Benchmark<Point> = {
     liveMb: { title: "MB by which the publisher's heap and buffers grew, after a collection" },
     residentMb: { title: "MB by which the publisher's resident memory grew" },
     inGaps: { title: 'deliveries that gap events reported as missed' },
-    lost: { title: 'deliveries that were neither made nor reported as missed within 10 s' },
+    lost: { title: 'deliveries that were neither made nor reported as missed within 30 s' },
     disordered: { title: 'deliveries that were repeated or out of order' },
   },
   points: () => [
@@ -85,13 +86,9 @@ export const pubsub: Benchmark<Point> = {
     const isSound = [...Object.values(variants), among('hearsay')].every((point) =>
       isFaultless(rows, point),
     );
-    const named = rows.map((row) => ({ ...row, name: `${row.system}, ${row.content}` }));
-    const panel = (title: string, setup: string, y: string) => ({
-      title,
-      rows: rowsWith(named, { setup }),
-      x: 'name',
-      y,
-    });
+    const named = rowsWith(rows, { setup: 'fanout' })
+      .map((row) => ({ ...row, name: `${row.system}, ${row.content}` }))
+      .toSorted((one, other) => one.name.localeCompare(other.name, 'en'));
     return {
       answer:
         'The number of texts per second that reach four subscribers is ' +
@@ -101,10 +98,8 @@ export const pubsub: Benchmark<Point> = {
         `${compare('largeMs', among, ['gossipsub'], 0)}.` +
         (isSound ? '' : ' Hearsay lost or reordered messages in these trials.'),
       panels: [
-        panel('Four subscribers under load', 'fanout', 'perS'),
-        panel('Four subscribers, one message at a time', 'fanout', 'delayMs'),
-        panel('50 processes under load', 'network', 'perCpuS'),
-        panel('1 MB to 50 processes', 'network', 'largeMs'),
+        { title: 'Four subscribers under load', rows: named, x: 'name', y: 'perS' },
+        { title: 'Four subscribers, one message at a time', rows: named, x: 'name', y: 'delayMs' },
       ],
     };
   },
@@ -163,5 +158,11 @@ function goalOf(name: string, must: Goal['must'], column: string, own: Point, ot
     const theirs = others?.map((point) => medianAt(rows, column, point)) ?? [1];
     return medianAt(rows, column, own) / Math.max(...theirs);
   };
-  return { name, must, unit: others === undefined ? '' : '×', of };
+  return {
+    name,
+    must,
+    unit: others === undefined ? '' : '×',
+    isMeasuredOnce: own.setup === 'network',
+    of,
+  };
 }

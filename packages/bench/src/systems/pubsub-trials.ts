@@ -3,7 +3,6 @@ import { meanOf, medianOf } from '@hearsay/common/averages';
 import type { Row } from '@hearsay/studies/study';
 import { faultsOf } from '../measuring/numbered-messages.js';
 import { readBytesWhenQuiet } from '../measuring/usage.js';
-import { timeoutMs } from '../system.js';
 import type { NodeProgram } from './node-programs.js';
 
 export const amounts = {
@@ -17,6 +16,8 @@ export const retentionMb = 16;
 const megabyte = 2 ** 20;
 /** Milliseconds between two single messages, so that each travels alone. */
 const pauseMs = 3;
+/** Messages count as lost after this time, which gossipsub's first turn must stay well below. */
+const timeoutMs = 30_000;
 /** This many nodes of a network take turns publishing. */
 const authorsMax = 4;
 

@@ -31,7 +31,7 @@ export interface Message {
   readonly signer: string | undefined;
   /** Only if it was published on a topic. */
   readonly topic?: string;
-  /** Only if it is binary or longer than about 1 kB: its bytes, of which `text` is the reading as UTF-8. */
+  /** Only if it is binary or longer than about 1 kB: its bytes, which `text` reads as UTF-8. */
   readonly data?: Uint8Array;
 }
 

@@ -506,7 +506,7 @@ export const LIMITS = {
 
   // Members
 
-  /** Bytes of the name, tags and topics in a member's record: they fit into a message when signed. */
+  /** Bytes of the name, tags and topics in a member's record, so that it fits into a message. */
   profileBytesMax: 768,
   /** Peers on the member list. Beyond this, a dead one is forgotten, or the new one is refused. */
   memberPeersMax: 4_096,
@@ -612,7 +612,7 @@ export const LIMITS = {
   streamRequestsPerSecondMax: 200,
   /** Topics of one stream that are counted separately. With more, its gaps are not exact. */
   countedTopicsMax: 1_200,
-  /** Milliseconds for which a message is also flooded to an older version that has just appeared. */
+  /** Milliseconds for which a message is still flooded to an old node that has just appeared. */
   lateFloodMs: 2_000,
 
   // Queries

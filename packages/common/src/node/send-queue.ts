@@ -1,9 +1,9 @@
-import { Fifo } from '../fifo.js';
-
 /**
  * Messages for one connection whose buffer is full. The node's own messages go first: a neighbor
  * that lags behind with gossip must still get its liveness replies in time.
  */
+import { Fifo } from '../fifo.js';
+
 export class SendQueue {
   bytes = 0;
   private readonly ownMessages = new Fifo<Uint8Array>();

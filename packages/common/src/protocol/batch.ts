@@ -43,7 +43,7 @@ const sameTopicFlag = 4;
 export const entryBytesMax = 6;
 
 const headerPattern =
-  /^Batch:(\d{1,12}\.\d{3}):(\S+?:\d{1,5}):(\d{1,6}):(\d{1,12}):(\d{1,5}):([0-9a-f]{64})?(?::Signed:|$)/;
+  /^Batch:(\d{1,12}\.\d{3}):(\S+?):(\d{1,6}):(\d{1,12}):(\d{1,5}):([0-9a-f]{64})?(?::Signed:|$)/;
 const runPattern = /^(\d+\.\d{3})(?!0{6})(\d{6})$/;
 const signaturePattern = /:Signed:[\w-]{43}:[\w-]{86}$/;
 
@@ -60,7 +60,9 @@ export function encodeBatch(
 ): { header: string; body: Buffer } {
   const body = encodeBody(entries);
   const sum = sign === undefined ? '' : hash('sha256', body, 'hex');
-  const text = `Batch:${formatTimestamp(sentAt)}:${author}:${run}:${first}:${entries.length}:${sum}`;
+  const text = ['Batch', formatTimestamp(sentAt), author, run, first, entries.length, sum].join(
+    ':',
+  );
   return { header: sign?.(text) ?? text, body };
 }
 

@@ -90,6 +90,7 @@ export class Bridge {
    */
   backfill(): void {
     const { runtime, limits, selfId } = this.context.peer;
+    this.streams.own?.seal();
     const { batches } = this.streams.retention;
     const isSigned = this.context.signer !== undefined;
     const nowMs = runtime.monotonicMs();

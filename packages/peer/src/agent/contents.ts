@@ -1,7 +1,7 @@
 /**
- * The contents of large messages, as older versions transfer them. A peer that has one, checked against its SHA-256, tells its
- * neighbors; a peer that wants it fetches it from one of them. So it crosses each connection at
- * most once.
+ * The contents of large messages, as older versions transfer them. A peer that has one, checked
+ * against its SHA-256, tells its neighbors; a peer that wants it fetches it from one of them. So it
+ * crosses each connection at most once.
  *
  * A peer that wants a content says so to the neighbor that announced it, which then wants it too.
  * So peers without the topic carry it only if they are on the way. If no neighbor offers it, the

@@ -39,6 +39,6 @@ export interface MessageSource {
   readonly neighbor?: GossipTarget | undefined;
   /** The author, if it was sent beside the message. */
   readonly author?: NodeId | undefined;
-  /** The message has come in a stream, which has its own rate limit. These have it or will get it. */
+  /** Given if it came in a stream, which has its own rate limit: the peers that need no copy. */
   readonly sharedWith?: readonly GossipTarget[];
 }

@@ -113,7 +113,7 @@ export class Source {
     return this.current?.channel === channel && this.current.mayLose;
   }
 
-  /** Fetches the stream anew from a neighbor with older messages. @returns false if none has any. */
+  /** Fetches the stream anew from a neighbor with older messages, if there is one. */
   refill(asker: Channel): boolean {
     const { first } = this.stream.log;
     const older = [...this.claims.values()].filter(

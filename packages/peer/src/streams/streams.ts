@@ -207,7 +207,7 @@ export class Streams implements ProtocolExtension {
     sender.flush();
   }
 
-  /** Each short-lived publisher leaves a stream behind, so those that are long idle are left out. */
+  /** Each short-lived publisher leaves a stream behind, so idle streams are left out. */
   private streamsToAnnounce(to: NodeId): Stream[] {
     const { runtime, limits, settings } = this.context;
     const sinceMs = runtime.monotonicMs() - Math.max(limits.idleStreamMs, settings.retentionMs);

@@ -1,7 +1,8 @@
 /** Streams in a network with versions that know none. */
 import { LIMITS } from '@hearsay/common/limits';
-import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
+import { ScriptedDialer } from '../helpers/scripted-nodes.js';
 import { fast, numbered, StreamCluster, subscriber, topic } from '../helpers/stream-cluster.js';
 
 const old = { ...subscriber, settings: { lacksStreams: true } };
@@ -132,4 +133,15 @@ test('a neighbor that has guessed where a stream begins hides no message from an
     .wait(LIMITS.repairWindowMs + 60_000);
   cluster.start(3, [2, 4], service).wait(1_000).burst(1, ['2']).wait(5_000);
   expect([cluster.streamAt(3), cluster.streamAt(4)]).toEqual([['2'], [1, '2']]);
+});
+
+test('an old node that appears in the middle of a turn gets the messages of the open batch', () => {
+  const cluster = new StreamCluster().line(service, service).burst(1, ['1']).wait(5_000);
+  const oldNode = new ScriptedDialer(cluster.simulator, cluster.peerAt(1), idAt(9));
+  oldNode.isAlive = false;
+  cluster.wait(20);
+  cluster.simulator.at(cluster.simulator.nowMs + 1, () => cluster.burst(1, ['2']));
+  oldNode.sendLine('Extensions:repair,agent');
+  cluster.wait(100);
+  expect(oldNode.texts('Topic:')).toEqual([expect.stringContaining('"text":"2"')]);
 });

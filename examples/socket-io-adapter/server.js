@@ -31,4 +31,8 @@ chat.on('connection', (socket) => {
   serve('poll', () => socket.to(room).timeout(30_000).emitWithAck('vote'));
 });
 http.listen(httpPort, host, () => console.log(`listening at http://${host}:${httpPort}/chat`));
-process.once('SIGTERM', () => io.close().then(() => peer.close()));
+process.once('SIGTERM', async () => {
+  await io.close();
+  await peer.close();
+  process.exit(); // socket.io keeps a timer for each poll until the poll's timeout.
+});

@@ -29,8 +29,8 @@ const program = {
       help: 'run only what the speed goals need; exit with 1 unless all goals are met',
     }),
     quick: flag('--quick', { help: 'use tiny sizes, and run each trial once' }),
-    rounds: count('--rounds N', unset('3, or 2 for pubsub'), [1, 100, 3], {
-      help: 'number of runs of each trial',
+    rounds: count('--rounds N', unset('3'), [1, 100, 3], {
+      help: 'number of runs of each trial; pubsub makes 2 unless this is given',
     }),
     only: list('--only VALUES', 'all trials', (text) => success(text.split(',')), {
       help: 'run only the trials with these values, like fanout,hearsay,nats; write no files',

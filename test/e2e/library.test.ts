@@ -168,8 +168,9 @@ test('a program that never reads does not grow by the 18 MB of further messages'
   const folder = project(`
     import { createNetwork } from 'hearsay/testing';
     const network = createNetwork();
-    const deaf = await network.createPeer({ overlay: 'mesh' });
-    const sender = await network.createPeer({ overlay: 'mesh', connect: [deaf.address] });
+    const options = { overlay: 'mesh', retentionSize: '1MB' };
+    const deaf = await network.createPeer(options);
+    const sender = await network.createPeer({ ...options, connect: [deaf.address] });
     async function heapAfter(count) {
       for (let sent = 0; sent < count; sent += 1) await sender.publish('x'.repeat(900));
       await network.run('1s');

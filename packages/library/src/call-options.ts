@@ -67,7 +67,7 @@ export function readAskOptions(
 export function readRequest(member: string | api.Member, given: api.AskOptions) {
   checkNames(given, ['timeout']);
   const name = typeof member === 'string' ? member : member?.address;
-  if (typeof name === 'string') return { name, timeoutMs: msOf(given.timeout) };
+  if (typeof name === 'string') return { member: name, timeoutMs: msOf(given.timeout) };
   throw invalidOption('member', member, 'Use a name, an address or a member.');
 }
 

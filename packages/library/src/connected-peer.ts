@@ -4,7 +4,7 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import { publishRefusal, withoutRemoved } from '@hearsay/peer/agent/checks';
 import type { AgentEvent } from '@hearsay/peer/agent/types';
 import { connectControl } from '@hearsay/peer/cli/connect-control';
-import { type ControlClient, ControlError } from '@hearsay/peer/cli/control-client';
+import { bodyOf, type ControlClient, ControlError } from '@hearsay/peer/cli/control-client';
 import { tagsProblem } from '@hearsay/peer/settings/profile';
 import { errorOf, readAskOptions, readPublishOptions, readRequest } from './call-options.js';
 import { ListenedEmitter } from './listened-emitter.js';
@@ -62,8 +62,8 @@ export class PeerClient
   }
 
   async request(member: string | api.Member, content: string | Uint8Array, given = {}) {
-    const { name, timeoutMs } = readRequest(member, given);
-    return settled(this.#client.askMember(name, content, timeoutMs));
+    const params = { ...readRequest(member, given), ...bodyOf(content) };
+    return settled<api.Answer>(this.#client.request('request', params));
   }
 
   async setTags(changes: api.TagChanges): Promise<api.Tags> {

@@ -223,11 +223,10 @@ export abstract class EmbeddedNode<
     this.monitor.record(record);
     // These two records come with each message, and usually go nowhere.
     const isPerMessage = record.event === 'published' || record.event === 'delivered';
-    const filter = this.#filter;
-    if (isPerMessage && (filter || !(this.#log || this.#options.logger))) return;
-    for (const logged of filter?.linesFor(record, this.environment.monotonicMs()) ?? [record]) {
-      this.#log?.record(logged);
-      this.#tellLogger(logged);
+    if (isPerMessage && (this.#filter || !(this.#log || this.#options.logger))) return;
+    for (const line of this.#filter?.linesFor(record, this.environment.monotonicMs()) ?? [record]) {
+      this.#log?.record(line);
+      this.#tellLogger(line);
     }
     this.handleRecord(record);
     if (record.event === 'neighbor' || record.event === 'majority-reached') this.#cause = undefined;

@@ -49,7 +49,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   readonly #monitor = new PeerMonitor();
   readonly #pendingCalls = new Set<Done<never>>();
   readonly #isIdle = () => this.#pendingCalls.size === 0;
-  readonly #validators = new Map<string, api.Validator>();
+  readonly #validators = new Map<string, api.Validator | undefined>();
   readonly #handlers = new Map<string, readonly api.TopicHandler[]>();
   /** These subscriptions outlast their handlers. */
   readonly #lastingTopics: Set<string>;
@@ -86,7 +86,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       options.onProgress === undefined,
     );
     if (result.sentTo === 0 && this.mayWarn('alone'))
-      this.warn('this peer has published without a neighbor: await ready({ members: 2 }) first');
+      this.warn('published without a neighbor, so the message may be lost: see ready({ members })');
     return result;
   }
 
@@ -96,7 +96,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   }
 
   async request(member: string | api.Member, content: string | Uint8Array, given = {}) {
-    const { name, ...options } = readRequest(member, given);
+    const { member: name, ...options } = readRequest(member, given);
     return this.#call<api.Answer>(
       (done) => this.#openAgent.request(name, content, options, done),
       true,
@@ -200,17 +200,19 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
    */
   #call<T>(start: (done: Done<T>) => void, mayOvertake = false): Promise<T> {
     return new Promise((resolve, reject) => {
-      let isDone = false;
+      let state: 'starting' | 'pending' | 'done' = 'starting';
       const done: Done<T> = (result) => {
         const settle = () => (result.ok ? resolve(result.value) : reject(errorOf(result.error)));
         const isFull = this.#queue.hasReaders && this.inbox.size >= this.#queue.room;
-        if (mayOvertake && (isFull || this.#isBusy)) this.environment.defer(settle);
+        if (state === 'starting' && mayOvertake && result.ok && this.inbox.size === 0) settle();
+        else if (mayOvertake && (isFull || this.#isBusy)) this.environment.defer(settle);
         else this.inbox.add(settle);
-        isDone = true;
+        state = 'done';
         this.#pendingCalls.delete(done);
       };
       start(done);
-      if (isDone) return;
+      if (state !== 'starting') return;
+      state = 'pending';
       this.#pendingCalls.add(done);
       this.environment.passTimeUntil?.(this.#isIdle);
     });
@@ -261,8 +263,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
         () => this.closed || this.#check(validator as api.Validator, message, decide),
       );
     orThrow(this.#openAgent.validate(topic, validator && check));
-    if (validator === undefined) this.#validators.delete(topic);
-    else this.#validators.set(topic, validator);
+    this.#validators.set(topic, validator);
   }
 
   async #check(
@@ -303,7 +304,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
     if (event.event !== 'message' || event.message.author === this.address) return;
     const { message } = event;
     const { topic = '' } = message;
-    const wasValidated = this.#validators.has(topic);
+    const wasValidated = this.#validators.get(topic) !== undefined;
     const bytes = 1_000 + (message.data ?? message.text).length;
     if (!this.closed) this.#addBacklog(bytes);
     this.notify(() => {

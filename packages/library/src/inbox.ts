@@ -30,8 +30,7 @@ export class Inbox {
     this.isActive = true;
     this.slices += 1;
     // A virtual clock stops only for a deferred callback.
-    const isVirtual = this.environment.passTimeUntil !== undefined;
-    if (isVirtual || this.slices % slicesPerTurnMax === 0) this.deferSlice();
+    if (this.environment.passTimeUntil || this.slices % slicesPerTurnMax === 0) this.deferSlice();
     else afterPromises(this.startSlice);
   };
 

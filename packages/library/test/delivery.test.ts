@@ -179,3 +179,13 @@ test('a request reaches one member by name, address or object, or says why it ca
   await receiver.close();
   await expect(sender.request('b', 'hi')).rejects.toMatchObject({ code: 'MEMBER_UNAVAILABLE' });
 });
+
+test.each([topic, undefined])('a loop that publishes on %s lets timers run', async (name) => {
+  const peer = await real.createPeer({ profile: 'lan', host: '127.0.0.1' });
+  await real.createPeer({ profile: 'lan', host: '127.0.0.1', connect: [peer.address] });
+  await peer.publish('first', { topic: name });
+  let [hasFired, count] = [false, 0];
+  setTimeout(() => (hasFired = true), 1);
+  for (; !hasFired && count < 100_000; count += 1) await peer.publish('x', { topic: name });
+  expect(count).toBeLessThan(100_000);
+});

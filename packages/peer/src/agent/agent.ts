@@ -131,17 +131,13 @@ export class Agent {
     this.run(() => this.extension.streams.receiver.setBusy(isBusy));
   }
 
-  /** The bytes that wait in this peer, for itself or for neighbors that still read. */
-  get unsent(): number {
-    return this.queue.bytes + (this.extension.streams.own?.unsentBytes ?? 0);
-  }
-
   get hasLaggingNeighbor(): boolean {
     return this.extension.streams.own?.isComplete === false;
   }
 
+  /** Whether no message waits in this peer, except for neighbors that have stopped reading. */
   get isSent(): boolean {
-    return this.unsent === 0;
+    return this.queue.bytes === 0 && !this.extension.streams.own?.unsentBytes;
   }
 
   /** Responders are tried in turn. @returns a function that removes this one. */

@@ -2,7 +2,6 @@
 
 import { connect, type Socket } from 'node:net';
 import type {
-  Answer,
   AskResult,
   ForgetResult,
   MemberInfo,
@@ -122,10 +121,6 @@ export class ControlClient {
     return this.request('ask', { text, tags, timeoutMs }, onAnswer);
   }
 
-  askMember(member: string, content: string | Uint8Array, timeoutMs?: number): Promise<Answer> {
-    return this.request('request', { member, ...bodyOf(content), timeoutMs });
-  }
-
   /** @returns all tags of the peer. */
   setTags(changes: TagChanges): Promise<Tags> {
     return this.request('setTags', { tags: changes as Tags });
@@ -154,10 +149,11 @@ export class ControlClient {
     if (end.code === 'TIMEOUT') throw asUnconfirmed(end);
   }
 
-  /** Stops reading events until the promise resolves, for a listener whose output is full. */
-  async pauseUntil(ready: Promise<unknown>): Promise<void> {
+  /** Stops reading events until `ready` resolves, for a listener whose output is full. */
+  async pauseUntil(ready: () => Promise<unknown>): Promise<void> {
+    if (this.socket.isPaused()) return;
     this.socket.pause();
-    await ready;
+    await ready();
     this.socket.resume();
   }
 
@@ -166,7 +162,7 @@ export class ControlClient {
     this.end(new ControlError('CLOSED', 'the connection to the peer was closed by close()'));
   }
 
-  private request<M extends Method, T>(
+  request<M extends Method, T>(
     method: M,
     params: Params<M>,
     onUpdate?: PendingRequest['onUpdate'],
@@ -248,7 +244,7 @@ export class ControlClient {
   }
 }
 
-function bodyOf(content: string | Uint8Array): Params<'publish' | 'request'> {
+export function bodyOf(content: string | Uint8Array): Params<'publish' | 'request'> {
   const bytes = Buffer.byteLength(content);
   if (bytes > LIMITS.contentBytesMax) throw tooLargeError(`${bytes} bytes are too many`);
   if (typeof content !== 'string') return { base64: base64Of(content) };

@@ -28,7 +28,6 @@ export const monitor = controlCommand(
   },
   async ({ wanted, json }, { cli, connect, tell }) => {
     const client = await connect();
-    let isPaused = false;
     const { topics } = await client.monitor((event) => {
       const isWanted = (topic: string) =>
         event.event === 'gap'
@@ -39,12 +38,9 @@ export const monitor = controlCommand(
       const shown = eventToJson(event);
       if (json) cli.printJson({ time, ...shown });
       else cli.print([printable(`${time.replace('T', ' ')} ${shown.event} ${describe(shown)}`)]);
-      if (!process.stdout.writableNeedDrain || isPaused) return;
       // Unread events then wait in the peer, which has a limit for them.
-      isPaused = true;
-      void client.pauseUntil(once(process.stdout, 'drain')).then(() => {
-        isPaused = false;
-      });
+      if (process.stdout.writableNeedDrain)
+        void client.pauseUntil(() => once(process.stdout, 'drain'));
     });
     const topic = wanted.find((one) => !topics.includes(one));
     if (topic !== undefined) {

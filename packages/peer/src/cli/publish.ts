@@ -56,7 +56,7 @@ export const publish = controlCommand(
     const problems = problemsOf(result, topic);
     if (json) cli.printJson(result);
     else if (result.sentTo > 0 && result.recipients !== 0) {
-      cli.print([resultText(result, Buffer.byteLength(content), performance.now() - startMs)]);
+      cli.print([resultText(result, Buffer.byteLength(content), startMs, topic)]);
     }
     for (const problem of problems) tell(problem);
     return problems.length === 0 ? exitCodes.done : exitCodes.incomplete;
@@ -93,12 +93,13 @@ function progressText({ bytes, sentBytes, deliveredTo, recipients }: PublishProg
   return `${deliveredTo} of ${pluralize(recipients, 'peer')} · ${sent}`;
 }
 
-function resultText(result: PublishResult, bytes: number, ms: number): string {
+function resultText(result: PublishResult, bytes: number, startMs: number, topic?: string): string {
   const { sentTo, recipients, deliveredTo } = result;
   if (recipients === undefined) return `sent to ${pluralize(sentTo, 'neighbor')}`;
-  if (deliveredTo === undefined) return `sent to ${pluralize(recipients, 'subscriber')}`;
+  if (deliveredTo === undefined)
+    return `sent to ${pluralize(recipients, topic ? 'subscriber' : 'peer')}`;
   const peers = `${deliveredTo} of ${pluralize(recipients, 'peer')}`;
-  return `${bytesText(bytes)} delivered to ${peers} in ${formatSeconds(ms)}`;
+  return `${bytesText(bytes)} delivered to ${peers} in ${formatSeconds(performance.now() - startMs)}`;
 }
 
 function problemsOf(result: PublishResult, topic: string | undefined): string[] {

@@ -60,9 +60,7 @@ export class ControlServer {
   }
 
   get unfinishedBytes(): number {
-    let bytes = 0;
-    for (const session of this.sessions) bytes += session.unfinishedBytes;
-    return bytes;
+    return [...this.sessions].reduce((sum, one) => sum + one.unfinishedBytes, 0);
   }
 
   /** @param reason is given if the client was disconnected at a limit. */

@@ -70,13 +70,12 @@ const required: Partial<Record<Method, readonly string[]>> = {
   forget: ['address'],
 };
 
-export type Method = keyof typeof parameters;
-
-type JsonTypes = { string: string; number: number; boolean: boolean; object: Tags };
-type ValueOf<Type> = JsonTypes[Type & keyof JsonTypes];
+type Declared = typeof parameters;
+export type Method = keyof Declared;
+type Types = { string: string; number: number; boolean: boolean; object: Tags };
 
 export type Params<M extends Method> = {
-  [Name in keyof (typeof parameters)[M]]?: ValueOf<(typeof parameters)[M][Name]> | undefined;
+  [Name in keyof Declared[M]]?: Types[Declared[M][Name] & keyof Types] | undefined;
 };
 
 export type Request = { [M in Method]: { method: M; params: Params<M> } }[Method];

@@ -222,11 +222,17 @@ export class SimulationRun {
     this.phase = 'repair';
     this.recoveredMs = this.nowMs - plan.forMs;
     const sinceMs = this.nowMs - Math.max(0, repairWindowMs - disseminationMs);
-    // Without automatic gossip, a plan with bursts need not wait for that.
-    if (plan.talkers !== 0 || !plan.agent?.burstMax)
-      yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
-    if (agent) yield { withinMs: disseminationMs, unmet: () => agent.sequences.incomplete() };
-    if (plan.agent?.lie !== undefined) return;
+    const sequences = {
+      withinMs: disseminationMs,
+      unmet: () => agent?.sequences.incomplete() ?? [],
+    };
+    // With bursts, a gap may take the place of a final message, so only the sequences count.
+    if (plan.agent?.burstMax) {
+      agent?.sendFinalCalls(cluster.running(cluster.peers).filter((one) => !one.instance?.tamper));
+      return yield sequences;
+    }
+    yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
+    yield sequences;
 
     if (files !== null) {
       this.phase = 'files';

@@ -238,7 +238,8 @@ export class SimulatedCluster {
 
   private startPeer(peer: PeerMember, keepsState: boolean): void {
     const previousStore = keepsState ? peer.peerStore : undefined;
-    if (previousStore === undefined) peer.receiverIndex = peer.processNumber;
+    // A store does not recognize a message in the line that is written later for old peers.
+    if (previousStore === undefined || this.plan.agent?.old) peer.receiverIndex = peer.processNumber;
     if (peer.signer !== undefined) {
       peer.peerStore =
         previousStore?.forNextRun(this.simulator.wallMs) ?? new InMemoryPeerStore(this.limits);

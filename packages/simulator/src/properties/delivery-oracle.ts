@@ -59,15 +59,6 @@ export class DeliveryOracle {
     this.messages.set(name, { madeAtMs: nowMs, signer, isGossip, hopsByReceiver });
   }
 
-  removeBroadcast(name: string): void {
-    this.messages.delete(name);
-  }
-
-  /** The number of processes that have a message, without its author. */
-  receiverCountOf(name: string): number {
-    return this.messages.get(name)?.hopsByReceiver.filter((hops) => hops > 1).length ?? 0;
-  }
-
   /** Records a delivery. Returns what is wrong with it, if anything. */
   addDelivery(
     { receiverIndex }: Member,

@@ -61,7 +61,7 @@ export class SafetyChecker {
         return this.oracle.addMessage(member, record);
       case 'gossip-received':
         // The lines for old peers may be written later, so their users check these messages.
-        if (this.cluster.plan.agent?.old && record.message.includes(':message ')) return;
+        if (record.message.includes(':message ')) return;
         return this.checkDelivery(member, record);
       case 'removed':
         return this.checkRemoval(member, record);

@@ -28,6 +28,8 @@ export class User {
   readonly published: Publication[] = [];
   /** By the address of the author. */
   readonly readings = new Map<NodeId, Reading[]>();
+  /** The index at which it may have guessed that an author's stream begins. */
+  readonly guesses = new Map<User, number>();
   tags: Tags = {};
 
   /** @param validates whether it has validators, which ignore spam. */
@@ -93,7 +95,10 @@ export class SequenceChecker {
     const run = this.runsAt(author.address).indexOf(author);
     const index = author.published.indexOf(message);
     if (run < 0 || !this.users.includes(user)) return;
-    message.receivers.push(user);
+    // Behind an old relay, a peer cannot tell what an older author has published for it.
+    const mayGuess = this.cluster.plan.agent?.old && user.startMs > author.startMs;
+    if (mayGuess && !user.guesses.has(author)) user.guesses.set(author, index);
+    if (index < (user.guesses.get(author) ?? 0)) return;
     const fail = (problem: string) =>
       this.report('in-order-or-gap', [user.peer, author.peer], `${name} ${problem}`);
     if (this.claimOf(user, message) === 'none' || (user.validates && message.isSpam))
@@ -167,8 +172,9 @@ export class SequenceChecker {
     return calledMs <= user.startMs || (isSpam && user.validates) ? 'allowed' : 'owed';
   }
 
-  private firstOwed(user: User, { published }: User, [, max]: Place, end: number) {
-    return published.slice(max, end).find((one) => this.claimOf(user, one) === 'owed');
+  private firstOwed(user: User, author: User, [, max]: Place, end: number) {
+    const start = Math.max(max, user.guesses.get(author) ?? 0);
+    return author.published.slice(start, end).find((one) => this.claimOf(user, one) === 'owed');
   }
 
   /**

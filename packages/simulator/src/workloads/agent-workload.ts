@@ -179,10 +179,9 @@ export class AgentWorkload {
   }
 
   private stopReading({ agent, instance }: User): void {
+    const readAgain = () => instance?.run(() => agent.setBusy(false));
     agent.setBusy(true);
-    this.cluster.simulator.clock.after(this.options.busyMs, () =>
-      instance?.run(() => agent.setBusy(false)),
-    );
+    this.cluster.simulator.clock.after(this.options.busyMs, readAgain);
   }
 
   /** Texts and bytes of mixed sizes, with and without topics and receipts. */
@@ -201,10 +200,7 @@ export class AgentWorkload {
   private publishLarge(user: User, topic?: string, onEnd?: (missing: NodeId[]) => void): string {
     this.counts.largeMessages += 1;
     const name = `large message ${this.counts.largeMessages}`;
-    const bytes = Math.round(sample(this.options.largeBytes, this.random));
-    // The final messages must not evict each other.
-    const bytesMax = (onEnd && this.options.settings.retentionBytes) ?? Number.POSITIVE_INFINITY;
-    const filling = generateContent(name, Math.min(bytes, Math.floor(bytesMax / 4)));
+    const filling = generateContent(name, Math.round(sample(this.options.largeBytes, this.random)));
     const content = Buffer.concat([Buffer.from(name), filling]);
     return this.publish(user, content, { topic, receipts: 'large' }, onEnd);
   }
@@ -229,15 +225,12 @@ export class AgentWorkload {
       publication.endedMs = this.cluster.simulator.nowMs;
       // A call that ends without `unconfirmed` in its error has sent nothing.
       publication.isRefused = !result.ok && !result.error.unconfirmed;
-      if (!result.ok) return result.error.unconfirmed || oracle.removeBroadcast(name);
+      if (!result.ok) return;
       const { deliveredTo = 0, missing = [] } = result.value;
-      const receivers = oracle.receiverCountOf(name);
+      const receivers = publication.receivers.length;
       if (deliveredTo > receivers) {
-        report(
-          'answers-true',
-          [peer],
-          `${deliveredTo} receipts for ${name}, which ${receivers} peers have`,
-        );
+        const found = `${deliveredTo} receipts for ${name}, which ${receivers} peers have`;
+        report('answers-true', [peer], found);
       }
       onEnd?.(missing.map(({ address }) => address));
     });
@@ -257,6 +250,7 @@ export class AgentWorkload {
     this.counts.deliveries += 1;
     this.checker.checkDelivery(peer, { message: name, from, signer });
     const publication = this.publications.get(name);
+    publication?.receivers.push(user);
     if (publication !== undefined) this.sequences.checkMessage(user, publication);
   }
 

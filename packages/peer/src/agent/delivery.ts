@@ -24,6 +24,8 @@ export class Delivery implements StreamReader {
   /** This is called for gossip that has come in a stream, before it is delivered. */
   onGossip: ((arrived: Arrived) => void) | undefined;
   private readonly limiter: TopicLimiter;
+  /** The IDs that earlier processes have stored. A batch has that of its first message. */
+  private readonly formerIds: ReadonlySet<string>;
 
   constructor(
     private readonly context: AgentContext,
@@ -32,6 +34,7 @@ export class Delivery implements StreamReader {
   ) {
     this.validation = new Validation(context);
     this.limiter = new TopicLimiter(context.peer, members);
+    this.formerIds = new Set(context.peer.peerStore?.messages.map(({ hash }) => hash));
   }
 
   subscribes(topic: string | undefined): boolean {
@@ -77,6 +80,12 @@ export class Delivery implements StreamReader {
     if (author === this.context.peer.selfId) return;
     if (form === 'Gossip') this.onGossip?.(arrived);
     const envelopeAt = this.envelopesOf(arrived);
+    const { peerStore } = this.context.peer;
+    if (peerStore !== undefined) {
+      const { id } = envelopeAt(0);
+      if (this.formerIds.has(id)) return;
+      if (form !== 'Gossip') peerStore.saveMessage({ hash: id, stampMs: batch.sentAt });
+    }
     /** Consecutive messages with the same outcome share one receipt. */
     const receipts: { start: number; count: number; error: string | undefined }[] = [];
     const refused: Totals = new Map();

@@ -1,6 +1,7 @@
 /** A subscriber gets each message of an author once and in order, or a gap that counts it. */
 import { LIMITS } from '@hearsay/common/limits';
-import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
+import { addressAt, idAt, recordsOf, testSigner } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
 import { patternBytes } from '../helpers/agent-cluster.js';
 import { fast, numbered, StreamCluster, subscriber, topic } from '../helpers/stream-cluster.js';
@@ -100,6 +101,32 @@ test('a subscriber gets its gap if the relays ask each other in vain for older m
   cluster.wait(100).burst(1, ['2']).wait(3_000).start(2, [1]).start(3, [2]).wait(100);
   cluster.burst(1, ['3']).wait(60_000);
   expect(cluster.streamAt(4)).toEqual(['1', 1, '3']);
+});
+
+test('a peer that restarts with its store does not deliver the same messages again', () => {
+  const cluster = new StreamCluster({ transport: 'tls' }).line({});
+  const startWith = (peerStore: InMemoryPeerStore) => {
+    const [signer, neighbors] = [testSigner('key of 2'), [addressAt(1)]];
+    const settings = { transport: 'tls', wantsHistory: true } as const;
+    cluster.startWithoutSeeds(2, { signer, neighbors, settings, peerStore });
+    const texts: string[] = [];
+    cluster.agent(2).listen((event) => 'message' in event && texts.push(event.message.text));
+    return texts;
+  };
+  const store = new InMemoryPeerStore(LIMITS);
+  const before = startWith(store);
+  cluster
+    .wait(1_000)
+    .burst(1, [Buffer.from('1')], {})
+    .wait(1_000)
+    .peerAt(2)
+    .kill();
+  const after = startWith(store.forNextRun(cluster.simulator.wallMs));
+  cluster
+    .wait(1_000)
+    .burst(1, [Buffer.from('2')], {})
+    .wait(1_000);
+  expect([before, after]).toEqual([['1'], ['2']]);
 });
 
 test('a restarted author has a new stream, whose numbers are no duplicates', () => {

@@ -239,7 +239,8 @@ export class SimulatedCluster {
   private startPeer(peer: PeerMember, keepsState: boolean): void {
     const previousStore = keepsState ? peer.peerStore : undefined;
     // A store does not recognize a message in the line that is written later for old peers.
-    if (previousStore === undefined || this.plan.agent?.old) peer.receiverIndex = peer.processNumber;
+    if (previousStore === undefined || this.plan.agent?.old)
+      peer.receiverIndex = peer.processNumber;
     if (peer.signer !== undefined) {
       peer.peerStore =
         previousStore?.forNextRun(this.simulator.wallMs) ?? new InMemoryPeerStore(this.limits);

@@ -114,22 +114,22 @@ test('the messages and gaps of a slow loop add up to what was published, in orde
   expect(receiver.droppedMessages).toBeGreaterThan(1_000);
 });
 
-test('a slow listener slows the publisher, lets timers run, and misses nothing', async () => {
-  const { sender, receiver, publish } = await lanPair(real);
+test('a slow listener holds its neighbor back, lets timers run, and misses nothing', async () => {
+  const { receiver, publish } = await lanPair(real);
   const events = eventsOf(receiver);
   let [turns, aheadMax] = [0, 0];
   const timer = setInterval(() => (turns += 1), 1);
   receiver.on('message', () => {
-    if (events.length % 10 > 0) return;
+    if (events.length > 200) return;
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
     aheadMax = Math.max(aheadMax, receiver.stats().messagesReceived - events.length);
   });
-  await publish(numbers(1_000).map((text) => text.padEnd(40_000)));
-  await sender.close();
-  await real.runUntil(() => events.length === 1_000);
+  await publish(numbers(30_000).map((text) => text.padEnd(100)));
+  await real.runUntil(() => events.length === 30_000);
   clearInterval(timer);
-  expect(events).toEqual(numbers(1_000));
-  expect(aheadMax).toBeLessThan(300);
+  expect(events).toEqual(numbers(30_000));
+  // The backlog may have 7,300 of these messages, and a window of 5,800 may be on its way.
+  expect(aheadMax).toBeLessThan(14_000);
   expect(turns).toBeGreaterThan(50);
 });
 

@@ -24,6 +24,11 @@ export class Random {
     return uniformInt(this.generator, 0, limit - 1);
   }
 
+  /** One of the items, or undefined if there are none. */
+  pick<T>(items: readonly T[]): T {
+    return items[this.below(Math.max(1, items.length))] as T;
+  }
+
   /** Changes a duration by up to 20 percent, so that nodes do not act in lockstep. */
   jitter(durationMs: number): number {
     return durationMs * (0.8 + 0.4 * this.fraction());

@@ -222,17 +222,12 @@ export class SimulationRun {
     this.phase = 'repair';
     this.recoveredMs = this.nowMs - plan.forMs;
     const sinceMs = this.nowMs - Math.max(0, repairWindowMs - disseminationMs);
-    const sequences = {
-      withinMs: disseminationMs,
-      unmet: () => agent?.sequences.incomplete() ?? [],
-    };
-    // With bursts, a gap may take the place of a final message, so only the sequences count.
-    if (plan.agent?.burstMax) {
-      agent?.sendFinalCalls(cluster.running(cluster.peers).filter((one) => !one.instance?.tamper));
-      return yield sequences;
-    }
-    yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
-    yield sequences;
+    // With bursts or a liar, a gap may replace a final message, so only the sequences count.
+    const endsHere = plan.agent?.burstMax || plan.agent?.lie;
+    if (endsHere) agent?.sendFinalCalls(cluster.running(cluster.peers));
+    else yield { withinMs: repairWindowMs, unmet: () => this.missingMessages(sinceMs) };
+    if (agent) yield { withinMs: disseminationMs, unmet: () => agent.sequences.incomplete() };
+    if (endsHere) return;
 
     if (files !== null) {
       this.phase = 'files';
@@ -313,8 +308,7 @@ export class SimulationRun {
       this.finalMessages.has(peer) ? [this.finalMessages.get(peer)] : [],
     );
     const notReached = component.filter(
-      (peer) =>
-        !messages.every((text) => text !== undefined && this.oracle.hasReached(text, [peer])),
+      (peer) => !messages.every((text) => text !== undefined && this.oracle.hasReached(text, peer)),
     );
     if (notReached.length === 0) return [];
     const found = `${notReached.length} of ${component.length} peers lack the final messages`;

@@ -8,7 +8,7 @@ import type { peerLies } from '../plans/plan.js';
 /** @returns a function that gives the bytes to send in place of a frame. */
 export function lyingPeer(lie: (typeof peerLies)[number], random: Random, signer?: Signer) {
   const sent: Uint8Array[] = [];
-  const withheld = ['notes', 'base', 'data', 'ack'][random.below(4)];
+  const withheld = random.pick(['notes', 'base', 'data', 'ack']);
   return (frame: Uint8Array): Uint8Array => {
     const decoded = decodeStreamMessage(Buffer.from(frame.subarray(binaryHeadBytes)));
     if (decoded === undefined) return frame;
@@ -16,8 +16,7 @@ export function lyingPeer(lie: (typeof peerLies)[number], random: Random, signer
     const changed = (fields: object) => encodeStreamMessage({ ...message, ...fields }, part);
     const more = 1 + random.below(20);
     if (lie === 'withholds' && message.type === withheld) return Buffer.alloc(0);
-    if (lie === 'replays')
-      return Buffer.concat([frame, sent[random.below(sent.push(frame))] as Uint8Array]);
+    if (lie === 'replays' && sent.push(frame)) return Buffer.concat([frame, random.pick(sent)]);
     if (lie === 'claims' && message.type === 'notes')
       return changed({ notes: message.notes.map(([key, , last]) => [key, 1, last + more, false]) });
     if (lie === 'skips' && message.type === 'base') return changed({ next: message.next + more });

@@ -73,19 +73,20 @@ export class LyingSeed implements Interceptor {
   takeTurn(nodes: readonly NodeId[], wallMs: number): void {
     for (let count = 0; count < messagesPerTurn; count += 1) {
       if (this.lie === 'yes')
-        this.demandChange(this.pick([...nodes, phantoms[0] as string]), wallMs);
-      if (this.lie === 'replays' && this.heard.length > 0) this.replay(this.pick(this.heard));
+        this.demandChange(this.random.pick([...nodes, phantoms[0] as string]), wallMs);
+      if (this.lie === 'replays' && this.heard.length > 0)
+        this.replay(this.random.pick(this.heard));
     }
   }
 
   /** Votes to list or remove a peer, and forges a certificate for that. */
   private demandChange(peer: NodeId, wallMs: number): void {
     const held = this.seed.voting?.certificates.stepOf(peer) ?? 0;
-    const step = this.pick([held + 1, held + 1, held + 1, held + 2, held + 3, wallMs]);
+    const step = this.random.pick([held + 1, held + 1, held + 1, held + 2, held + 3, wallMs]);
     const round = Math.floor(wallMs / 1_000);
     const statement: Statement = { peer, peerKind: 'hearsay', step, round };
     const own = this.vote(statement);
-    const others = this.pick([
+    const others = this.random.pick([
       () => [own, own, own],
       () => outsiders.map((outsider) => outsider.sign(statementText(statement))),
       () => this.heard.at(-1)?.signatures ?? [],
@@ -112,9 +113,5 @@ export class LyingSeed implements Interceptor {
     this.isSendingLie = true;
     this.seed.voting?.voters.broadcast(text);
     this.isSendingLie = false;
-  }
-
-  private pick<T>(items: readonly T[]): T {
-    return items[this.random.below(items.length)] as T;
   }
 }

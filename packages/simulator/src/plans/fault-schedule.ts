@@ -58,7 +58,7 @@ export function randomFault(
   random: Random,
 ): Fault {
   const names = [...nodeNames('seed', plan.seeds), ...nodeNames('peer', plan.peers)];
-  const anyNode = () => names[random.below(names.length)] as string;
+  const anyNode = () => random.pick(names);
   const peer = () => `peer ${1 + random.below(plan.peers)}`;
   const atMs = Math.round(random.fraction() * plan.forMs);
   // Log-uniform from a tenth of a second to a minute and a half.
@@ -90,7 +90,7 @@ export function randomFault(
     case 2:
       return { kind: 'stop', atMs, forMs, node: anyNode() };
     case 3: {
-      const death = (['ended', 'reset', 'silent'] as const)[random.below(3)] ?? 'ended';
+      const death = random.pick(['ended', 'reset', 'silent'] as const);
       const away = random.below(4) === 0 ? null : forMs;
       return { kind: 'crash', atMs, forMs: away, node: anyNode(), keepsState, death };
     }
@@ -115,7 +115,7 @@ export function randomLinkConditions(random: Random) {
     { latencyMs: { kind: 'lognormal' as const, median: 1 + random.below(200), sigma: 0.7 } },
     { bytesPerSecond: 5_000 + random.below(100_000), duplication: random.fraction() / 2 },
   ];
-  return conditions[random.below(conditions.length)] ?? {};
+  return random.pick(conditions);
 }
 
 /** The names `peer 1`, `peer 2` and so on. */

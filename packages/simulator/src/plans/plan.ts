@@ -485,19 +485,9 @@ export type Fault = z.output<FaultSchema>;
 
 /** The names of the nodes in a fault. */
 export function nodesIn(fault: Fault): readonly string[] {
-  switch (fault.kind) {
-    case 'weather':
-    case 'rotate':
-      return [];
-    case 'stranger':
-      return fault.node === undefined ? [] : [fault.node];
-    case 'cut':
-      return [...fault.from, ...fault.to];
-    case 'disconnect':
-      return [fault.node, fault.other];
-    default:
-      return [fault.node];
-  }
+  if (fault.kind === 'cut') return [...fault.from, ...fault.to];
+  if (fault.kind === 'disconnect') return [fault.node, fault.other];
+  return 'node' in fault && fault.node !== undefined ? [fault.node] : [];
 }
 
 /** Whether a network of this size has a node with this name. */

@@ -58,7 +58,7 @@ const networkShapes: readonly Pick<Plan, 'transport' | 'overlay'>[] = [
 /** Ways to draw from one random seed. */
 function drawsFrom(rng: number) {
   const random = new Random(rng);
-  const oneOf = <T>(...choices: readonly T[]): T => choices[random.below(choices.length)] as T;
+  const oneOf = <T>(...choices: readonly T[]): T => random.pick(choices);
   const between = (min: number, max: number) => min + random.below(max - min + 1);
   const some = <T>(countMax: number, make: () => T) =>
     Array.from({ length: between(0, countMax) }, make);

@@ -36,26 +36,19 @@ function simplerPlans(plan: Plan): Plan[] {
   for (const size of [1, Math.ceil(seeds / 2), seeds - 1]) {
     if (size >= 1 && size < seeds) add({ seeds: size });
   }
-  for (const part of halvesOf(faults)) add({ faults: part });
+  const middle = faults.length >> 1;
+  for (const part of [faults.slice(0, middle), faults.slice(middle)]) add({ faults: part });
   if (faults.length <= 16) {
     for (const one of faults) add({ faults: faults.filter((other) => other !== one) });
   }
   add({ joinMs: 0 });
   const halfMs = Math.round(forMs / 2);
   add({ forMs: halfMs, faults: faults.filter(({ atMs }) => atMs <= halfMs) });
-  if (lan === null) add({ peer: { ...defaults.peer, ...timingOf(plan) } });
+  // Shrinking keeps the intervals, since every run would change with them.
+  const { gossipIntervalMs, livenessIntervalMs, statusIntervalMs } = plan.peer;
+  const timing = { gossipIntervalMs, livenessIntervalMs, statusIntervalMs };
+  if (lan === null) add({ peer: { ...defaults.peer, ...timing } });
   return simpler;
-}
-
-function halvesOf<T>(items: readonly T[]): T[][] {
-  const middle = Math.floor(items.length / 2);
-  return middle === 0 ? [] : [items.slice(0, middle), items.slice(middle)];
-}
-
-/** Shrinking keeps the intervals, since every run would change with them. */
-function timingOf({ peer }: Plan): Partial<Plan['peer']> {
-  const { gossipIntervalMs, livenessIntervalMs, statusIntervalMs } = peer;
-  return { gossipIntervalMs, livenessIntervalMs, statusIntervalMs };
 }
 
 /** Removes the faults of nodes that the plan no longer has. */

@@ -92,13 +92,9 @@ export class DeliveryOracle {
       .slice(-count);
   }
 
-  /** Whether a recent message has reached all these members. */
-  hasReached(text: string, members: readonly Member[]): boolean {
-    const reached = this.messages.get(text)?.hopsByReceiver;
-    return (
-      reached !== undefined &&
-      members.every(({ receiverIndex }) => (reached[receiverIndex] ?? 0) > 0)
-    );
+  /** Whether a recent message has reached a member. */
+  hasReached(text: string, { receiverIndex }: Member): boolean {
+    return (this.messages.get(text)?.hopsByReceiver[receiverIndex] ?? 0) > 0;
   }
 
   /**

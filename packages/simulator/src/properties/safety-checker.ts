@@ -55,6 +55,7 @@ export class SafetyChecker {
 
   /** Checks a record of a member. */
   recorded(member: Member, { record }: LogEntry): void {
+    const { limits } = this.cluster;
     if (member.role === 'seed') this.votes?.recorded(member, record);
     switch (record.event) {
       case 'gossip-made':
@@ -70,12 +71,7 @@ export class SafetyChecker {
       case 'union':
         if (record.peers.includes(member.id))
           this.report('not-itself', [member], 'in its own list of known peers');
-        return this.checkLimit(
-          member,
-          'known peers',
-          record.peers.length,
-          this.cluster.limits.peersMax,
-        );
+        return this.checkLimit(member, 'known peers', record.peers.length, limits.peersMax);
       case 'peer-status':
         return this.checkPeerStatus(member, record);
       case 'seed-status':

@@ -8,14 +8,15 @@
 import type { NodeId } from '@hearsay/common/address';
 import type { Gap, Tags } from '@hearsay/common/api';
 import type { Agent } from '@hearsay/peer/agent/agent';
-import { peerDefaults } from '@hearsay/peer/settings/options';
 import type { PeerMember } from '../cluster/cluster-member.js';
 import type { SimulatedCluster } from '../cluster/simulated-cluster.js';
 import { connectedComponents } from '../cluster/static-graph.js';
 import { mayCauseTimeouts } from '../faults/fault-injector.js';
 import { faultScheduleOf } from '../plans/fault-schedule.js';
-import type { Fault } from '../plans/plan.js';
 import type { ReportBreach, UnmetProperty } from './properties.js';
+
+/** Validators ignore the messages that begin with this word. */
+export const spam = 'spam';
 
 /** One process of a peer, as author and as subscriber. Times are virtual milliseconds. */
 export class User {
@@ -53,7 +54,6 @@ export class Publication {
     readonly name: string,
     readonly author: User,
     readonly topic: string,
-    readonly isSpam: boolean,
     readonly calledMs: number,
   ) {}
 }
@@ -81,17 +81,18 @@ export class SequenceChecker {
     private readonly report: ReportBreach,
   ) {
     const { plan, simulator } = cluster;
-    const { old, lie, busyMs, settings } = plan.agent ?? {};
+    const { old, lie, busyMs, settings: { retentionBytes, retentionMs } = {} } = plan.agent ?? {};
     // A new peer begins where its first source is, and almost any trouble can leave that behind.
     const isCalm = !(old || lie || busyMs || mayCauseTimeouts(simulator.options));
-    const canDelay = ({ kind }: Fault) => plan.graph || !['crash', 'leave'].includes(kind);
-    this.earlyMs = isCalm && !faultScheduleOf(plan).some(canDelay) ? earlyMsMax : Infinity;
-    const { retentionBytes, retentionMs = peerDefaults.retentionMs } = settings ?? {};
-    this.keepsAll = !retentionBytes && retentionMs > plan.forMs + 120_000 && !old;
+    const delays = faultScheduleOf(plan).filter(({ kind }) => plan.graph || kind !== 'crash');
+    this.earlyMs = isCalm && delays.length === 0 ? earlyMsMax : Infinity;
+    // The default retention outlasts two minutes of faults and the recovery.
+    this.keepsAll = !(retentionBytes || retentionMs || old) && plan.forMs <= 120_000;
   }
 
   checkMessage(user: User, message: Publication): void {
-    const { author, name } = message;
+    const { author, name, receivers } = message;
+    receivers.push(user);
     const run = this.runsAt(author.address).indexOf(author);
     const index = author.published.indexOf(message);
     if (run < 0 || !this.users.includes(user)) return;
@@ -101,7 +102,7 @@ export class SequenceChecker {
     if (index < (user.guesses.get(author) ?? 0)) return;
     const fail = (problem: string) =>
       this.report('in-order-or-gap', [user.peer, author.peer], `${name} ${problem}`);
-    if (this.claimOf(user, message) === 'none' || (user.validates && message.isSpam))
+    if (this.claimOf(user, message) === 'none' || (user.validates && name.startsWith(spam)))
       return fail('is not for this process');
     const readings = this.readingsOf(user, author.address);
     const skippedIn = (one: Reading) => this.firstOwed(user, author, one[run] as Place, index);
@@ -164,12 +165,13 @@ export class SequenceChecker {
 
   /** Whether a process must hear of a message, may hear of it, or must not. */
   private claimOf(user: User, message: Publication): 'owed' | 'allowed' | 'none' {
-    const { topic, calledMs, endedMs, isRefused, isSpam, author } = message;
+    const { topic, calledMs, endedMs, isRefused, name, author } = message;
     if (isRefused || author.address === user.address || endedMs < user.startMs - this.earlyMs)
       return 'none';
     if (calledMs <= (user.changedMs.get(topic) ?? -1)) return 'allowed';
     if (topic !== '' && !user.topics.has(topic)) return 'none';
-    return calledMs <= user.startMs || (isSpam && user.validates) ? 'allowed' : 'owed';
+    const isIgnored = user.validates && name.startsWith(spam);
+    return calledMs <= user.startMs || isIgnored ? 'allowed' : 'owed';
   }
 
   private firstOwed(user: User, author: User, [, max]: Place, end: number) {

@@ -76,9 +76,8 @@ export class StreamMonitor {
 
 /** The message without its line end. */
 function textOf(bytes: Uint8Array): string {
-  const buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes);
   const length = bytes.at(-1) === lineFeed ? bytes.length - 1 : bytes.length;
-  return buffer.toString('latin1', 0, length);
+  return Buffer.from(bytes.buffer, bytes.byteOffset, length).toString('latin1');
 }
 
 /** A growing set of whole numbers from 0, with one bit for each. */

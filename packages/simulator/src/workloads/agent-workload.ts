@@ -16,7 +16,7 @@ import { lyingPeer } from '../faults/lying-peer.js';
 import type { Plan } from '../plans/plan.js';
 import { nodeLabel, type UnmetProperty } from '../properties/properties.js';
 import type { SafetyChecker } from '../properties/safety-checker.js';
-import { Publication, SequenceChecker, User } from '../properties/sequence-checker.js';
+import { Publication, SequenceChecker, spam, User } from '../properties/sequence-checker.js';
 
 /** The values of the tag `group`, by which queries choose their members. */
 const groups = ['a', 'b'];
@@ -24,8 +24,6 @@ const groups = ['a', 'b'];
 const longAnswerCharacters = 2_000;
 /** All peers subscribe to this topic at the end of a run. */
 const finalTopic = 'final';
-/** Validators ignore the messages that begin with this word. */
-const spam = 'spam';
 
 export class AgentWorkload {
   /** Messages and queries that were sent, their deliveries, and the answers that came back. */
@@ -51,15 +49,15 @@ export class AgentWorkload {
 
   /** Lets the user of a random peer make a random call. */
   makeRandomCall(): void {
-    const peer = this.oneOf(this.cluster.running(this.cluster.peers));
-    const topic = this.oneOf(this.topics);
-    const group = this.oneOf(groups);
-    const call = this.oneOf<(user: User) => void>([
+    const peer = this.random.pick(this.cluster.running(this.cluster.peers));
+    const topic = this.random.pick(this.topics);
+    const group = this.random.pick(groups);
+    const call = this.random.pick<(user: User) => void>([
       (user) => this.setSubscription(user, topic, !user.topics.has(topic)),
       (user) => this.setGroup(user, group),
       (user) => this.publishText(user, topic),
-      (user) => this.publishLarge(user, this.oneOf([topic, undefined])),
-      (user) => this.ask(user, this.oneOf([{ group }, {}])),
+      (user) => this.publishLarge(user, this.random.pick([topic, undefined])),
+      (user) => this.ask(user, this.random.pick([{ group }, {}])),
       ...(this.options.busyMs > 0 ? [(user: User) => this.stopReading(user)] : []),
       ...Array(this.options.burstMax > 0 ? 5 : 0).fill((user: User) => this.publishBurst(user)),
     ]);
@@ -74,11 +72,8 @@ export class AgentWorkload {
   wrongMemberLists(component: readonly PeerMember[]): UnmetProperty[] {
     for (const peer of component.slice(0, 1)) this.userOf(peer).agent.watchMembers();
     return component.flatMap((peer): UnmetProperty | [] => {
-      const list = new Map(
-        this.userOf(peer)
-          .agent.members()
-          .map((one) => [one.address, one]),
-      );
+      const members = this.userOf(peer).agent.members();
+      const list = new Map(members.map((one) => [one.address, one]));
       const wrong = this.cluster.peers.find((other) => {
         const { status, tags, version } = list.get(other.id) ?? {};
         if (!isRunning(other)) return status === 'alive' || status === 'suspect';
@@ -97,13 +92,14 @@ export class AgentWorkload {
   }
 
   /**
-   * Sends a message on a topic, a large message and a query to a whole component.
+   * Sends a message on a topic, a large message and a query to the honest peers of a component.
    * @returns a function that tells what is still missing.
    */
-  sendFinalCalls(component: readonly PeerMember[]): () => UnmetProperty[] {
+  sendFinalCalls(peers: readonly PeerMember[]): () => UnmetProperty[] {
+    const component = peers.filter(({ instance }) => !instance?.tamper);
     if (component.length === 0) return () => [];
     for (const peer of component) this.setSubscription(this.userOf(peer), finalTopic, true);
-    const anyUser = () => this.userOf(this.oneOf(component));
+    const anyUser = () => this.userOf(this.random.pick(component));
     const [receipts, answers] = [new Set<NodeId>(), new Set<NodeId>()];
     const text = this.publishText(anyUser(), finalTopic);
     const large = this.publishLarge(anyUser(), undefined, (missing) => {
@@ -112,8 +108,8 @@ export class AgentWorkload {
     this.ask(anyUser(), {}, (address) => answers.add(address));
     const { oracle } = this.checker;
     const goals: Record<string, (peer: PeerMember) => boolean> = {
-      'lack the message on a topic': (peer) => oracle.hasReached(text, [peer]),
-      'lack the large message': (peer) => oracle.hasReached(large, [peer]),
+      'lack the message on a topic': (peer) => oracle.hasReached(text, peer),
+      'lack the large message': (peer) => oracle.hasReached(large, peer),
       'have not confirmed the large message': ({ id }) => receipts.has(id),
       'have not answered the query': ({ id }) => answers.has(id),
     };
@@ -143,7 +139,7 @@ export class AgentWorkload {
       for (const topic of user.validates ? this.topics : []) {
         agent.validate(topic, ({ text }, decide) => {
           const judge = () => decide(text.startsWith(spam) ? 'ignore' : 'accept');
-          if (this.oneOf([true, false])) judge();
+          if (this.random.pick([true, false])) judge();
           else user.instance?.run(judge);
         });
       }
@@ -152,8 +148,8 @@ export class AgentWorkload {
         return true;
       });
       for (const topic of this.topics)
-        if (this.oneOf([true, false])) this.setSubscription(user, topic, true);
-      if (this.oneOf([true, false])) this.setGroup(user, this.oneOf(groups));
+        if (this.random.pick([true, false])) this.setSubscription(user, topic, true);
+      if (this.random.pick([true, false])) this.setGroup(user, this.random.pick(groups));
     });
   }
 
@@ -189,10 +185,13 @@ export class AgentWorkload {
     const count = this.options.burstMax ** this.random.fraction();
     for (let n = 0; n < count; n += 1) {
       this.counts.messages += 1;
-      const topic = this.oneOf([...this.topics, undefined]);
+      const topic = this.random.pick([...this.topics, undefined]);
       const word = topic !== undefined && this.random.below(8) === 0 ? spam : 'message';
-      const text = `${word} ${this.counts.messages}`.padEnd(this.oneOf([0, 0, 0, 300, 3_000]), '.');
-      const content = this.oneOf([text, text, Buffer.from(text)]);
+      const text = `${word} ${this.counts.messages}`.padEnd(
+        this.random.pick([0, 0, 0, 300, 3_000]),
+        '.',
+      );
+      const content = this.random.pick([text, text, Buffer.from(text)]);
       this.publish(user, content, { topic, receipts: this.random.below(16) === 0 });
     }
   }
@@ -217,8 +216,7 @@ export class AgentWorkload {
     const name = nameOf(content, peer.id, topic);
     const { nowMs } = this.cluster.simulator;
     oracle.addBroadcast(peer, name);
-    const isSpam = content.slice(0, spam.length).toString() === spam;
-    const publication = new Publication(name, user, topic ?? '', isSpam, nowMs);
+    const publication = new Publication(name, user, topic ?? '', nowMs);
     published.push(publication);
     this.publications.set(name, publication);
     agent.publish(content, { ...options, waitsForTurn: this.options.burstMax > 0 }, (result) => {
@@ -250,7 +248,6 @@ export class AgentWorkload {
     this.counts.deliveries += 1;
     this.checker.checkDelivery(peer, { message: name, from, signer });
     const publication = this.publications.get(name);
-    publication?.receivers.push(user);
     if (publication !== undefined) this.sequences.checkMessage(user, publication);
   }
 
@@ -294,18 +291,11 @@ export class AgentWorkload {
   private userOf(peer: PeerMember): User {
     return this.users.get(peer) as User;
   }
-
-  private oneOf<T>(choices: readonly T[]): T {
-    return choices[this.random.below(Math.max(1, choices.length))] as T;
-  }
 }
 
 /** A message with another content, author or topic has another name, which no user has sent. */
 function nameOf(content: string | Uint8Array, author: string, topic?: string): string {
-  // A long text arrives as bytes.
-  const what =
-    content.length < 50
-      ? Buffer.from(content).toString('latin1')
-      : `content ${hash('sha256', content, 'hex').slice(0, 16)}`;
+  const [words] = /^[a-z ]*\d*/.exec(Buffer.from(content.slice(0, 30)).toString()) ?? [];
+  const what = `${words} (${hash('sha256', content, 'hex').slice(0, 16)})`;
   return `${what} of ${author}${topic === undefined ? '' : ` on ${topic}`}`;
 }

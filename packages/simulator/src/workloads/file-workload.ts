@@ -63,7 +63,7 @@ export class FileWorkload {
           this.hasFile(peer, name) ? [] : [{ peer, name }],
         ),
       );
-    const choice = candidates[this.random.below(Math.max(1, candidates.length))];
+    const choice = this.random.pick(candidates);
     if (choice === undefined) return;
     const { peer, name } = choice;
     this.wantedFiles.set(peer, (this.wantedFiles.get(peer) ?? new Set()).add(name));

@@ -108,7 +108,7 @@ interface PeerSettings extends NodeSettings {
    */
   queueSize: number;
   /** Memory for messages from which peers catch up: bytes, or a text. Default: `'128MB'`. */
-  retentionSize: NonNullable<TopicOptions['size']>;
+  retentionSize: number | `${number}${'kB' | 'MB' | 'GB'}`;
   /**
    * Messages per second after a burst of at least 400 (160 with `udp`), shared with the control
    * socket. Default: what peers accept. That is 20 with `udp`, no limit with a `secret` or `ca`,

@@ -4,8 +4,8 @@ const units = ['bytes', 'kB', 'MB', 'GB', 'TB'] as const;
 
 /** `500`, `64kB`, `1.5 MB`; NaN for any other text. */
 export function bytesOf(text: string): number {
-  const [, number, unit = ' '] = /^([\d.]+) ?(?:([km])i?)?b?$/.exec(text.toLowerCase()) ?? [];
-  return Math.floor(Number(number) * 1_024 ** ' km'.indexOf(unit));
+  const [, number, unit = ' '] = /^([\d.]+) ?(?:([kmg])i?)?b?$/.exec(text.toLowerCase()) ?? [];
+  return Math.floor(Number(number) * 1_024 ** ' kmg'.indexOf(unit));
 }
 
 /** `812 bytes`, `1.2 MB`, `16 MB`. */

@@ -2,11 +2,14 @@ import { expect, test } from 'vitest';
 import { mergeTags, mergeTopics, parseTopic } from '../src/settings/profile.js';
 import { bytesOf, bytesText, exactBytesText } from '../src/sizes.js';
 
-test.each(['16MB', '1.5MB', '0.9MB', '64kB', '1.3kB'])('the limit %s keeps its value', (typed) => {
-  const printed = exactBytesText(bytesOf(typed));
-  expect(printed).toBe(typed === '0.9MB' ? '921.6 kB' : typed.replace(/[kM]B/, ' $&'));
-  expect(bytesOf(printed)).toBe(bytesOf(typed));
-});
+test.each(['16MB', '1.5MB', '0.9MB', '64kB', '1.3kB', '2GB'])(
+  'the limit %s keeps its value',
+  (typed) => {
+    const printed = exactBytesText(bytesOf(typed));
+    expect(printed).toBe(typed === '0.9MB' ? '921.6 kB' : typed.replace(/[kMG]B/, ' $&'));
+    expect(bytesOf(printed)).toBe(bytesOf(typed));
+  },
+);
 
 test.each([
   [0, '0 bytes', '0 bytes'],

@@ -130,7 +130,8 @@ export class SequenceChecker {
     if (fitting.length === 0 || gap.missed < 1 || total !== (gap.exact ? gap.missed : 0))
       return this.report('in-order-or-gap', [user.peer], `${found} does not fit the messages`);
     const isRefusal = gap.reason === 'refused' && this.users.some((one) => one.validates);
-    const ended = runs.filter(({ instance }) => instance?.isDead);
+    // An author that was told to leave sends nothing more, though its process lasts a moment.
+    const ended = runs.filter((one) => one.instance?.isDead || one.peer.changedAtMs > one.startMs);
     if (this.keepsAll && !isRefusal && readingsWith(ended).length === 0)
       this.report('no-needless-gap', [user.peer], found);
     this.keep(user, gap.author, fitting);

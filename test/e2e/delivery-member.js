@@ -49,7 +49,8 @@ function print() {
   console.log(JSON.stringify({ ...report, members: peer.members().length }));
 }
 
-const publishing = setInterval(publishDue, 20);
+// Each turn makes a signed batch, so shorter turns would cost the tests much more processor time.
+const publishing = setInterval(publishDue, 100);
 const printing = setInterval(print, 200);
 print();
 const commands = createInterface({ input: process.stdin }).on('line', (command) => {

@@ -92,12 +92,13 @@ async function startCluster(context: TestContext, rates: readonly number[], more
   const lan = await Lan.create();
   const connect = rates.map((_, index) => `${ipAt(11 + index)}:7000`);
   const common = { secret: newSecret(), port: 7000, connect, ...more };
-  const members: Member[] = [];
-  for (const [index, rate] of rates.entries()) {
-    const number = 11 + index;
-    const options = { ...common, name: `member-${number}` };
-    members.push(await started(new Member(await lan.addHost(number), number, rate, options)));
-  }
+  const members = await Promise.all(
+    rates.map(async (rate, index) => {
+      const number = 11 + index;
+      const options = { ...common, name: `member-${number}` };
+      return started(new Member(await lan.addHost(number), number, rate, options));
+    }),
+  );
   await untilTogether(members);
   return { lan, members };
 }
@@ -215,9 +216,8 @@ test('a subscriber that is frozen beyond the retention learns exactly how many i
   const { members } = await startCluster(context, [0, 0, 5_000], { retentionSize: '2MB' });
   const [reader, frozen, author] = members as [Member, Member, Member];
   frozen.program.child.kill('SIGSTOP');
-  await untilTogether([author, reader]);
-  // More than 2 MB, even if the subscriber was declared dead at once.
-  await expect.poll(() => author.report.published, patiently).toBeGreaterThan(40_000);
+  // These messages are more than the retention and all buffers on the way can hold.
+  await Promise.all([author.untilPublished(40_000), untilTogether([author, reader])]);
   frozen.program.child.kill('SIGCONT');
   await untilTogether(members);
   await stopPublishing(members);
@@ -225,7 +225,7 @@ test('a subscriber that is frozen beyond the retention learns exactly how many i
 
   const history = frozen.historyOf(author);
   expect(history.filter((entry) => 'missed' in entry)).not.toEqual([]);
-  let next = 0;
+  let next = frozen.firstNumberOf(author);
   for (const entry of history) {
     if ('missed' in entry) {
       const { missed } = entry;

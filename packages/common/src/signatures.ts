@@ -7,6 +7,7 @@
  * can be used as another.
  */
 import { createPrivateKey, createPublicKey, hash, type KeyObject, sign, verify } from 'node:crypto';
+import { BoundedMap } from './bounded-map.js';
 import { type Fingerprint, fingerprintOf } from './fingerprint.js';
 
 export interface Signer {
@@ -48,19 +49,29 @@ export function signerOf(privateKey: KeyObject): Signer {
 /** Undefined if there is no signature. Never throws. */
 export function readSigned(whole: string): SignedText | undefined {
   const [end, keyText = '', signatureText = ''] = signaturePattern.exec(whole) ?? [];
-  const [key, signature] = [decodeCanonical(keyText), decodeCanonical(signatureText)];
+  const [key, signature] = [keyOf(keyText), decodeCanonical(signatureText)];
   if (end === undefined || key === undefined || signature === undefined) return undefined;
   const text = whole.slice(0, -end.length);
   return {
     text,
-    signer: fingerprintOf(Buffer.concat([derHeader, key])),
+    signer: key.fingerprint,
     isGenuine: () => {
       // OpenSSL 3 reads a JWK (RFC 8037, 2) much faster than DER.
       const jwk = { kty: 'OKP', crv: 'Ed25519', x: keyText };
-      const publicKey = createPublicKey({ key: jwk, format: 'jwk' });
-      return verify(undefined, Buffer.from(text), publicKey, signature);
+      key.publicKey ??= createPublicKey({ key: jwk, format: 'jwk' });
+      return verify(undefined, Buffer.from(text), key.publicKey, signature);
     },
   };
+}
+
+/** The same few keys sign again and again. */
+const recentKeys = new BoundedMap<string, { fingerprint: Fingerprint; publicKey?: KeyObject }>(256);
+
+function keyOf(text: string) {
+  const bytes = recentKeys.has(text) ? undefined : decodeCanonical(text);
+  if (bytes?.length)
+    recentKeys.set(text, { fingerprint: fingerprintOf(Buffer.concat([derHeader, bytes])) });
+  return recentKeys.get(text);
 }
 
 /**

@@ -221,9 +221,6 @@ export abstract class EmbeddedNode<
 
   protected record(record: LogRecord): void {
     this.monitor.record(record);
-    // These two records come with each message, and usually go nowhere.
-    const isPerMessage = record.event === 'published' || record.event === 'delivered';
-    if (isPerMessage && (this.#filter || !(this.#log || this.#options.logger))) return;
     for (const line of this.#filter?.linesFor(record, this.environment.monotonicMs()) ?? [record]) {
       this.#log?.record(line);
       this.#tellLogger(line);

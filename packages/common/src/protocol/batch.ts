@@ -186,10 +186,26 @@ export function lastOf({ first, entries }: Batch): number {
   return first + entries.length - 1;
 }
 
-/** Makes the function that gives the ID of each message. Hashing each one would be too slow. */
-export function idsOf({ form, header, author, run, first }: Batch): (index: number) => string {
-  const sum = hash('sha256', form === 'Batch' ? `${author}/${run}` : header, 'hex');
-  if (form !== 'Batch') return () => sum;
-  const [start, end] = [sum.slice(0, 6), sum.slice(16)];
-  return (index) => start + (first + index).toString(16).padStart(10, '0') + end;
+const twoDigits = Array.from({ length: 256 }, (_, n) => n.toString(16).padStart(2, '0'));
+
+/** Gives the ID of each message in a stream's batches by its number. Hashing each is too slow. */
+export function idsOfStream(key: string): (number: number) => string {
+  const sum = hash('sha256', key, 'hex');
+  const end = sum.slice(16);
+  let [block, start] = [-1, ''];
+  return (number) => {
+    const low = number % 256;
+    if (number - low !== block) {
+      block = number - low;
+      start = sum.slice(0, 6) + (block / 256).toString(16).padStart(8, '0');
+    }
+    return start + twoDigits[low] + end;
+  };
+}
+
+/** A numbered line has the ID under which older versions know it. */
+export function idOf(batch: Batch, index: number, ofStream: (number: number) => string): string {
+  return batch.form === 'Batch'
+    ? ofStream(batch.first + index)
+    : hash('sha256', batch.header, 'hex');
 }

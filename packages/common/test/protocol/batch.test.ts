@@ -1,5 +1,5 @@
 /** Batches, the frames that carry them, and the numbered lines of older versions. */
-import { decodeBatch, type Entry, encodeBatch, idsOf } from '@hearsay/common/protocol/batch';
+import { decodeBatch, type Entry, encodeBatch, idsOfStream } from '@hearsay/common/protocol/batch';
 import { encodeBinaryFrame, FrameDecoder } from '@hearsay/common/protocol/framing';
 import { decodeStreamMessage } from '@hearsay/common/protocol/stream-message';
 import fc from 'fast-check';
@@ -24,14 +24,21 @@ function bytesOf(some: readonly Entry[], isSigned = false): Buffer {
   return Buffer.concat([Buffer.from(`${header}\n`), body]);
 }
 
-test('any messages come out of a batch as they went in, each with an ID of its own', () => {
+test('any messages come out of a batch as they went in', () => {
   const property = fc.property(entries, fc.boolean(), (some, isSigned) => {
     const batch = decodeBatch(bytesOf(some, isSigned), isSigned);
     expect(batch).toMatchObject({ ...head, entries: some });
-    const ids = some.map((_, index) => idsOf(batch as NonNullable<typeof batch>)(index));
-    expect(new Set(ids.filter((id) => /^[0-9a-f]{64}$/.test(id))).size).toBe(some.length);
   });
   fc.assert(property, { seed: 1 });
+});
+
+test('the ID of a message has its number in the digits 7 to 16, which receipts count on', () => {
+  const idAt = idsOfStream('127.0.0.1:6001/7');
+  const numbers = [1, 255, 256, 257, 2 ** 33 + 5, 3];
+  const ids = numbers.map(idAt);
+  expect(ids.map((id) => Number.parseInt(id.slice(6, 16), 16))).toEqual(numbers);
+  expect(ids.filter((id) => !/^[0-9a-f]{64}$/.test(id))).toEqual([]);
+  expect(idsOfStream('127.0.0.1:6001/8')(1)).not.toBe(ids[0]);
 });
 
 test('a batch that is cut short or lengthened is refused, and a signed one if any byte differs', () => {

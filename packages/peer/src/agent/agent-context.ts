@@ -1,5 +1,6 @@
 /** What the parts of the agent have in common. */
 import type { NodeId } from '@hearsay/common/address';
+import { closedBy } from '@hearsay/common/options/node-options';
 import type { Profile } from '@hearsay/common/protocol/agent-message';
 import { readSigned, type Signer } from '@hearsay/common/signatures';
 import type { PeerContext } from '../context.js';
@@ -33,12 +34,17 @@ export class AgentContext {
   readonly listeners = new Set<(event: AgentEvent) => void>();
   readonly signer: Signer | undefined;
   readonly readSigned: typeof readSigned;
+  /** These count the messages that are not gossip. */
+  readonly counts = { published: 0, delivered: 0 };
+  /** The operator's log has no record for each message, so none is made. */
+  readonly logsMessages: boolean;
 
   constructor(
     readonly parts: AgentParts,
     options: AgentOptions,
   ) {
     this.peer = parts.context;
+    this.logsMessages = this.peer.settings.logEvents === 'all';
     this.signer = options.signer;
     this.readSigned = options.readSigned ?? readSigned;
   }
@@ -55,6 +61,9 @@ export class AgentContext {
   forgeryReason(text: string, author: NodeId, neighbor: Neighbor): string | undefined {
     if (this.signer === undefined) return undefined;
     const proof = this.readSigned(text);
+    // TLS has proved the neighbor's key, and the members of a closed network are trusted.
+    const isOwnWord = proof !== undefined && proof.signer === neighbor.fingerprint;
+    if (isOwnWord && closedBy(this.peer.settings) !== undefined) return undefined;
     if (proof?.isGenuine() !== true) {
       this.parts.neighbors.recordOffence(neighbor, 'forged messages', true);
       return 'signature missing or wrong';

@@ -104,6 +104,11 @@ export class Agent {
     return success(result);
   }
 
+  /** The messages that this peer has published and delivered, apart from gossip. */
+  get counts() {
+    return this.extension.context.counts;
+  }
+
   // Receiving
 
   /**

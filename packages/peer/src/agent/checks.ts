@@ -38,8 +38,9 @@ export function queryRefusal(text: unknown, { tags = {}, timeoutMs }: QueryOptio
   return problem === undefined ? undefined : invalidOption(problem);
 }
 
+const invalid = (message: string) => refusal('INVALID_TEXT', message);
+
 export function publishRefusal(content: unknown, options: PublishOptions, limits: Limits = LIMITS) {
-  const invalid = (message: string) => refusal('INVALID_TEXT', message);
   if (typeof content !== 'string' && !(content instanceof Uint8Array)) {
     const cause = `publish() takes a string or bytes, not ${typeof content}`;
     return invalid(`${cause}: convert it with JSON.stringify`);
@@ -52,7 +53,8 @@ export function publishRefusal(content: unknown, options: PublishOptions, limits
     const message = `the message has ${bytes} bytes, but the limit is ${limit}: ${remedy}`;
     return refusal('TEXT_TOO_LONG', message);
   }
-  const index = typeof content === 'string' ? content.search(/\p{Surrogate}/u) : -1;
+  const isBeyondAscii = typeof content === 'string' && bytes > content.length;
+  const index = isBeyondAscii ? content.search(/\p{Surrogate}/u) : -1;
   if (index >= 0) {
     const cause = `half a surrogate pair, ${characterAt(content as string, index)}, has no UTF-8`;
     return invalid(`${cause}: encode the text with JSON.stringify`);

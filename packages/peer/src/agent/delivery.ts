@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Gap, Message } from '@hearsay/common/api';
-import { type Entry, idsOf } from '@hearsay/common/protocol/batch';
+import { type Entry, idOf } from '@hearsay/common/protocol/batch';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import type { TopicTotals } from '@hearsay/common/protocol/stream-message';
 import { type Arrived, refusedOnTheWay, type StreamReader } from '../streams/stream.js';
@@ -115,7 +115,8 @@ export class Delivery implements StreamReader {
 
   /** @param isLogged is false for gossip, which has a record of its own. */
   emit(envelope: Envelope, topic: string | undefined, content: string | Buffer, isLogged = true) {
-    if (isLogged) {
+    if (isLogged) this.context.counts.delivered += 1;
+    if (isLogged && this.context.logsMessages) {
       const { author } = envelope;
       const text = typeof content === 'string' ? content : undefined;
       const [bytes, id] = [Buffer.byteLength(content), messageIdOf(envelope.id)];
@@ -141,11 +142,16 @@ export class Delivery implements StreamReader {
     this.context.emit({ event: 'gap', gap });
   }
 
-  private envelopesOf({ batch, from }: Arrived): (index: number) => Envelope {
+  private envelopesOf({ stream, batch, from }: Arrived): (index: number) => Envelope {
     const { author, sentAt, header } = batch;
-    const idAt = idsOf(batch);
     const signer = this.context.signer && this.context.readSigned(header)?.signer;
-    return (index) => ({ author, receivedFrom: from, sentAt, id: idAt(index), signer });
+    return (index) => ({
+      author,
+      receivedFrom: from,
+      sentAt,
+      id: idOf(batch, index, stream.idAt),
+      signer,
+    });
   }
 }
 

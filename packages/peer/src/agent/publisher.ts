@@ -5,7 +5,7 @@
  */
 import type { NamedMember, PublishResult } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
-import { type Batch, type BatchHead, type Entry, idsOf } from '@hearsay/common/protocol/batch';
+import type { Batch, BatchHead, Entry } from '@hearsay/common/protocol/batch';
 import { messageIdOf } from '@hearsay/common/protocol/message';
 import { failure, success } from '@hearsay/common/result';
 import type { HistoryEntry } from '../gossip/message-list.js';
@@ -43,7 +43,6 @@ export class Publisher {
   private readonly recipients = new Map<string | undefined, NamedMember[]>();
   private revision = -1;
   private readonly isUsualRate: boolean;
-  private idAt: ((number: number) => string) | undefined;
 
   constructor(private readonly extension: AgentExtension) {
     this.limiter = new TopicLimiter(extension.context.peer, extension.members.list);
@@ -84,7 +83,8 @@ export class Publisher {
     if (typeof sent === 'string')
       return done(refusal('TOO_MANY_MESSAGES', `${sent}: add a counter to the text`));
     const { id, sentAt, sentTo } = sent;
-    if (!isGossip) {
+    if (!isGossip) context.counts.published += 1;
+    if (!isGossip && context.logsMessages) {
       const [text, short] = [typeof content === 'string' ? content : undefined, messageIdOf(id)];
       runtime.record({ event: 'published', topic, text, bytes, id: short, neighbors: sentTo });
     }
@@ -102,9 +102,8 @@ export class Publisher {
     const { streams } = this.extension;
     const own = streams.openOwn();
     const { head } = own;
-    this.idAt ??= idsOf({ ...head, first: 0, form: 'Batch', header: '', entries: [] });
     own.add(message, message.bytes, onSent);
-    return { id: this.idAt(head.first), sentAt: head.sentAt, sentTo: streams.senders.size };
+    return { id: own.stream.idAt(head.first), sentAt: head.sentAt, sentTo: streams.senders.size };
   }
 
   /** @returns the problem if the message cannot be sent. */

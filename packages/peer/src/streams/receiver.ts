@@ -11,7 +11,7 @@ import {
   type BatchHead,
   decodeBatch,
   decodeHeader,
-  idsOf,
+  idOf,
   lastOf,
 } from '@hearsay/common/protocol/batch';
 import { messageIdOf } from '@hearsay/common/protocol/message';
@@ -107,7 +107,7 @@ export class Receiver {
     const { entries } = batch;
     const isNext = batch.first <= stream.needed && lastOf(batch) >= stream.needed;
     const isAllowed = data.refused === undefined || source.mayLose(channel);
-    if (!isNext || !isAllowed || !this.isGenuine(batch, neighbor)) {
+    if (!isNext || !isAllowed || !this.isGenuine(stream, batch, neighbor)) {
       source.dropped(channel, data.last);
       return undefined;
     }
@@ -122,15 +122,18 @@ export class Receiver {
     const refusals = new Map(refused?.map((index) => [index, refusedOnTheWay]));
     const publishedMs = this.context.runtime.monotonicMs() - data.ageMs;
     const from = neighbor.id;
-    stream.add({ batch, bytes, publishedMs, from, neighbor, refusals, isJudged: false }, true);
+    stream.add(
+      { stream, batch, bytes, publishedMs, from, neighbor, refusals, isJudged: false },
+      true,
+    );
     return undefined;
   }
 
-  private isGenuine(batch: Batch, neighbor: Neighbor): boolean {
+  private isGenuine({ idAt }: Stream, batch: Batch, neighbor: Neighbor): boolean {
     const { header, author } = batch;
     const reason = this.verify?.(header, author, neighbor);
     if (reason === undefined) return true;
-    const id = messageIdOf(idsOf(batch)(0));
+    const id = messageIdOf(idOf(batch, 0, idAt));
     this.context.log.write({ event: 'message-refused', id, reason, author, from: neighbor.id });
     return false;
   }
@@ -217,9 +220,9 @@ export class Receiver {
     return first < stream.needed ? 'known' : 'new';
   }
 
-  addLine(arrived: Arrived): void {
+  addLine(arrived: Omit<Arrived, 'stream'>): void {
     const { stream, source } = this.streams.open(arrived.batch.author, arrived.batch.run);
-    stream.add(arrived, source.current !== undefined);
+    stream.add({ ...arrived, stream }, source.current !== undefined);
   }
 }
 

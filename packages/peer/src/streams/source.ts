@@ -51,11 +51,15 @@ export class Source {
   private readonly patience: Backoff;
   private readonly timer: Timer;
 
-  /** @param seek tells a neighbor to stop sending, and to say at once when it has more. */
+  /**
+   * @param seek tells a neighbor to stop sending, and to say at once when it has more.
+   * @param earliestMs no neighbor is asked before this time.
+   */
   constructor(
     private readonly context: PeerContext,
     private readonly stream: Stream,
     private readonly seek: (channel: Channel) => void,
+    private readonly earliestMs: number,
   ) {
     const { limits, timers } = context;
     this.patience = new Backoff(limits.sourcePatienceMs, limits.sourcePatienceMsMax);
@@ -142,7 +146,8 @@ export class Source {
   }
 
   private take(claim: Claim, acceptsLoss: boolean): void {
-    const { settings } = this.context;
+    const { settings, runtime } = this.context;
+    if (runtime.monotonicMs() < this.earliestMs) return;
     const { key, needed, isRefilling } = this.stream;
     // A running transfer never moves back, so a broken one is stopped first.
     if (claim !== this.current || claim.isBroken) {

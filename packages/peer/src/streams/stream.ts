@@ -4,7 +4,7 @@
  */
 import type { NodeId } from '@hearsay/common/address';
 import type { Timer } from '@hearsay/common/node/timers';
-import { type Batch, lastOf } from '@hearsay/common/protocol/batch';
+import { type Batch, idsOfStream, lastOf } from '@hearsay/common/protocol/batch';
 import { type StreamKey, streamKeyOf } from '@hearsay/common/protocol/stream-message';
 import type { PeerContext } from '../context.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
@@ -12,6 +12,7 @@ import { add, type Past, type Stored, StreamLog, type Totals } from './stream-lo
 
 /** A verified batch with the facts of its arrival. */
 export interface Arrived {
+  readonly stream: Stream;
   readonly batch: Batch;
   readonly bytes: Buffer;
   readonly publishedMs: number;
@@ -52,6 +53,7 @@ export interface StreamHost {
 export class Stream {
   readonly key: StreamKey;
   readonly log: StreamLog;
+  readonly idAt: (number: number) => string;
   /** When its first message was published, if that is known, and when its last one was. */
   beganMs: number | undefined;
   activeMs = Number.NEGATIVE_INFINITY;
@@ -78,6 +80,7 @@ export class Stream {
   ) {
     const { timers, limits } = host.context;
     this.key = streamKeyOf(author, run);
+    this.idAt = idsOfStream(this.key);
     this.doubtfulAt = host.forgottenAt;
     this.log = new StreamLog(limits.countedTopicsMax);
     this.holeTimer = timers.create(() => this.giveUpHole());

@@ -41,6 +41,8 @@ export interface StreamsOptions {
 
 /** A run has six digits. The modulus is a prime, so that regular restarts get different runs. */
 const runsMax = 999_983;
+/** The history waits, so that a program can still subscribe when its peer has joined. */
+const historyDelayMs = 1_000;
 
 export class Streams implements ProtocolExtension {
   readonly senders = new Map<Neighbor, Sender>();
@@ -58,6 +60,7 @@ export class Streams implements ProtocolExtension {
   private readonly all: BoundedMap<StreamKey, { stream: Stream; source: Source }>;
   private readonly offeredMs = new WeakMap<Neighbor, number>();
   private readonly requestRates = new WeakMap<Channel, TokenBucket>();
+  private readsFromMs: number | undefined;
   private readonly tickTimer: Timer;
 
   constructor(
@@ -121,7 +124,9 @@ export class Streams implements ProtocolExtension {
       const stream = new Stream(this, author, run);
       const seek = (channel: Channel) =>
         channel.send({ type: 'notes', notes: [this.noteOf(stream, true)] });
-      return { stream, source: new Source(this.context, stream, seek) };
+      const { settings, runtime } = this.context;
+      this.readsFromMs ??= runtime.monotonicMs() + (settings.wantsHistory ? historyDelayMs : 0);
+      return { stream, source: new Source(this.context, stream, seek, this.readsFromMs) };
     });
   }
 

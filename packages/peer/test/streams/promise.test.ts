@@ -58,7 +58,7 @@ describe.each(['tcp', 'tls'] as const)('over %s', (transport) => {
     cluster
       .start(3, [2], subscriber)
       .start(4, [2], { ...subscriber, settings: { wantsHistory: true } });
-    cluster.burst(1, ['new']).wait(1_000);
+    cluster.burst(1, ['new']).wait(2_000);
     expect([cluster.streamAt(3), cluster.streamAt(4)]).toEqual([['new'], ['old', 'new']]);
   });
 });
@@ -218,4 +218,14 @@ describe('receipts', () => {
     cluster.peerAt(2).resume();
     expect(cluster.wait(100).messagesAt(2)).toHaveLength(1);
   });
+});
+
+test('a peer that subscribes just after it has joined still gets the history', () => {
+  const cluster = new StreamCluster().line({}, {}).burst(1, ['old']).wait(1_000);
+  cluster
+    .start(3, [2], { settings: { wantsHistory: true } })
+    .wait(500)
+    .agent(3)
+    .subscribe(topic);
+  expect(cluster.wait(2_000).streamAt(3)).toEqual(['old']);
 });

@@ -70,7 +70,7 @@ describe('a new key at a known address', () => {
     const cluster = restartedWithNewKey(closed);
     expect(cluster.toldAt(1)).toEqual(['left m2', 'join m2']);
     cluster.publish(2, 'back');
-    expect(recordsOf(cluster.wait(100).peerAt(1), 'delivered')).toMatchObject([{ text: 'back' }]);
+    expect(cluster.wait(100).agent(1).counts.delivered).toBe(1);
   });
 
   test('is refused in an open network, which tells the peer why, until the key is forgotten', () => {

@@ -2,7 +2,7 @@
 // the library's types, and the licences of the bundled packages. CONTRIBUTING.md has the why.
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { build, transformSync } from 'esbuild';
@@ -172,16 +172,19 @@ function bundle(options) {
 
 /**
  * V8 keeps a source in memory, with two bytes a character if one is beyond Latin-1; esbuild leaves
- * such characters in comments and patterns. Vega is minified, which keeps the archive small. Our
- * own code stays readable, for the stack traces in bug reports, but loses its doc comments.
+ * such characters in comments and patterns. Files that consist mostly of other packages are
+ * minified, which keeps the archive small. Our own code stays readable, for the stack traces in bug
+ * reports, but loses its doc comments.
  */
 function compacted(file) {
   const text = file.text.replace(/^ +\/\*\*(?:[^*]|\*(?!\/))*\*\/\n/gm, '');
-  if (file.path.endsWith('.cjs')) {
+  if (/(nodes|library)\.cjs$/.test(file.path)) {
     const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
     return { path: file.path, contents: text.replace(/[\x80-\uffff]/g, escaped) };
   }
-  if (!basename(file.path).startsWith('figure-')) return { path: file.path, contents: text };
+  const count = (pattern) => text.match(pattern)?.length ?? 0;
+  const isOurs = count(/^\/\/ node_modules\//gm) <= count(/^\/\/ packages\//gm);
+  if (isOurs) return { path: file.path, contents: text };
   const { code } = transformSync(file.text, { minify: true, target: 'node20.12' });
   return { path: file.path, contents: code };
 }

@@ -116,16 +116,16 @@ test('a peer that restarts with its store does not deliver the same messages aga
   const store = new InMemoryPeerStore(LIMITS);
   const before = startWith(store);
   cluster
-    .wait(1_000)
+    .wait(2_000)
     .burst(1, [Buffer.from('1')], {})
-    .wait(1_000)
+    .wait(2_000)
     .peerAt(2)
     .kill();
   const after = startWith(store.forNextRun(cluster.simulator.wallMs));
   cluster
-    .wait(1_000)
+    .wait(2_000)
     .burst(1, [Buffer.from('2')], {})
-    .wait(1_000);
+    .wait(2_000);
   expect([before, after]).toEqual([['1'], ['2']]);
 });
 

@@ -217,3 +217,15 @@ test('the commands talk to a peer of the library, and fetch what it shares', asy
   await node([peerCommand, 'get', 'notes.txt', '--connect', address], folder);
   expect(readFileSync(join(folder, 'notes.txt'), 'utf8')).toBe('some notes');
 });
+
+test('a program that exits as soon as its first message on a topic is published has sent it', async () => {
+  const subscriber = await real.createPeer({ overlay: 'mesh', topics: ['t'] });
+  const received = once(subscriber, 'message');
+  const folder = project(`
+    const peer = await createPeer({ overlay: 'mesh', connect: ['${subscriber.address}'] });
+    await peer.publish('last words', { topic: 't' });
+    process.exit(0);
+  `);
+  await node(['program.mjs'], folder);
+  expect(await received).toMatchObject([{ text: 'last words' }]);
+});

@@ -85,6 +85,9 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       (done) => this.node.agent.publish(content, options, done),
       options.onProgress === undefined,
     );
+    // Programs without the profile `lan` may exit as soon as the call resolves.
+    if (options.topic !== undefined && this.#values.preset !== 'lan')
+      await new Promise<void>((done) => this.environment.defer(done));
     if (result.sentTo === 0 && this.mayWarn('alone'))
       this.warn('published without a neighbor, so the message may be lost: see ready({ members })');
     return result;

@@ -98,7 +98,13 @@ export class Receiver {
   private receiveBatch(channel: Channel, data: Data, parts: Buffer[]): string | undefined {
     const { stream, source } = this.streams.find(data.stream) ?? {};
     // The batch was on its way when this peer changed its source.
-    if (!stream || !source || stream.needed === 0 || data.last < stream.needed) return undefined;
+    if (data.last < (stream?.needed ?? 0)) return undefined;
+    if (!stream || !source || stream.needed === 0) {
+      // An author begins to send unasked. It must stop if this peer was not ready.
+      if (source?.current?.channel === channel) source.dropped(channel, data.last);
+      else channel.send({ type: 'notes', notes: [[data.stream, 0, 0, true]] });
+      return undefined;
+    }
     const bytes = this.streams.retention.copy(parts);
     const batch = decodeBatch(bytes, this.verify !== undefined);
     if (batch === undefined || streamKeyOf(batch.author, batch.run) !== stream.key)

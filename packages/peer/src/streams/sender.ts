@@ -12,7 +12,7 @@ import type { Stored } from './stream-log.js';
 interface Cursor {
   /** The next message to send. It is 0 until the first one has been chosen. */
   next: number;
-  want: Want;
+  want: Pick<Want, 'from' | 'historyMs' | 'acceptsLoss'>;
 }
 
 export interface SenderHost {
@@ -48,7 +48,7 @@ export class Sender {
   }
 
   /** A repeated request never moves back, since the batches in between are on their way. */
-  wanted(stream: Stream, want: Want): void {
+  wanted(stream: Stream, want: Cursor['want']): void {
     const next = Math.max(want.from, this.cursors.get(stream)?.next ?? 0);
     this.cursors.set(stream, { next, want });
     this.ready.add(stream);

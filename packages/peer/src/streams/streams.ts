@@ -105,6 +105,11 @@ export class Streams implements ProtocolExtension {
     stream.log.restart(1, { totals: new Map(), lastMs: -Infinity, proof: undefined });
     stream.beganMs = runtime.monotonicMs();
     this.own = new OwnStream(this, stream);
+    // The neighbors would ask for it anyway, and a program may end right after its first message.
+    for (const sender of this.senders.values()) {
+      sender.noteSoon(stream);
+      sender.wanted(stream, { from: 0, historyMs: 0, acceptsLoss: false });
+    }
     this.activate();
     return this.own;
   }

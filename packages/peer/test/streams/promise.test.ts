@@ -229,3 +229,16 @@ test('a peer that subscribes just after it has joined still gets the history', (
     .subscribe(topic);
   expect(cluster.wait(2_000).streamAt(3)).toEqual(['old']);
 });
+
+test('the first message needs no answer, so it reaches a frozen neighbor of an author that ends', () => {
+  const cluster = new StreamCluster().line({ name: 'a' }, subscriber).wait(1_000);
+  cluster.peerAt(2).suspend();
+  cluster.burst(1, ['only']).wait(5).agent(1).leave();
+  cluster.wait(1_000).peerAt(2).resume();
+  expect(cluster.wait(1_000).streamAt(2)).toEqual(['only']);
+});
+
+test('a peer whose history still waits gets the first messages of an author too', () => {
+  const cluster = new StreamCluster().line({}, { ...subscriber, settings: { wantsHistory: true } });
+  expect(cluster.burst(1, ['1', '2']).wait(2_000).streamAt(2)).toEqual(['1', '2']);
+});

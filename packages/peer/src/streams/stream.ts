@@ -47,7 +47,7 @@ export interface StreamHost {
   /** The wall time of the last message in any stream that this peer has forgotten. */
   readonly forgottenAt: number;
   /** The log has another end, and with `stored` a new batch. */
-  changed(stream: Stream, stored?: Stored): void;
+  changed(stream: Stream, stored?: Stored, from?: Neighbor): void;
 }
 
 export class Stream {
@@ -187,7 +187,7 @@ export class Stream {
     const count = batch.entries.length - start;
     if (count > 0 && batch.sentAt > this.doubtfulAt) host.reader.deliver(arrived, start);
     else if (count > 0) host.reader.skipped(this.author, count, undefined);
-    host.changed(this, stored);
+    host.changed(this, stored, arrived.neighbor);
   }
 
   private takeJump(): boolean {

@@ -139,13 +139,13 @@ export class Streams implements ProtocolExtension {
     return this.all.get(key);
   }
 
-  changed(stream: Stream, stored?: Stored): void {
+  changed(stream: Stream, stored?: Stored, from?: Neighbor): void {
     if (stored !== undefined) this.retention.add(stored);
     const known = this.all.get(stream.key);
     if (known !== undefined) this.all.setNewest(stream.key, known);
-    for (const sender of this.senders.values()) {
-      // The source is ahead of this peer, so it needs no notes.
-      const isSource = sender.channel === known?.source.current?.channel;
+    for (const [neighbor, sender] of this.senders) {
+      // The source needs no note of a batch that it has sent itself.
+      const isSource = neighbor === from && sender.channel === known?.source.current?.channel;
       if (!isSource || sender.positionIn(stream) !== undefined) sender.changed(stream);
     }
     this.context.runtime.requestBatchEnd();

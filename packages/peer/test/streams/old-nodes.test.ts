@@ -145,3 +145,11 @@ test('an old node that appears in the middle of a turn gets the messages of the 
   cluster.wait(100);
   expect(oldNode.texts('Topic:')).toEqual([expect.stringContaining('"text":"2"')]);
 });
+
+test('a peer tells its source of a large message that an old relay has brought', () => {
+  const cluster = new StreamCluster().line(service, old, service, service).wait(1_000);
+  cluster.burst(1, ['1']).wait(1_000).peerAt(3).kill();
+  cluster.wait(100).start(3, [2, 4], service).wait(2_000);
+  cluster.burst(1, [Buffer.from('2')]).wait(5_000);
+  expect(cluster.streamAt(4)).toEqual(['1', '2']);
+});

@@ -7,9 +7,9 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { closedBy } from '@hearsay/common/options/node-options';
-import { failure, success } from '@hearsay/common/result';
+import { failure, type Result, success } from '@hearsay/common/result';
 import { isLive } from '@hearsay/peer/agent/member-entry';
-import type { AgentEvent, Done, Reply } from '@hearsay/peer/agent/types';
+import type { AgentError, AgentEvent, Done, Reply } from '@hearsay/peer/agent/types';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
 import { joinMs, PeerMonitor } from '@hearsay/peer/monitoring/peer-monitor';
 import type { Peer } from '@hearsay/peer/peer';
@@ -81,10 +81,20 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   async publish(content: string | Uint8Array, given: api.PublishOptions = {}) {
     const options = readPublishOptions(given, this.inbox.add);
     if (this.closed) throw errorOf(closedError('publish()'));
-    const result = await this.#call<api.PublishResult>(
-      (done) => this.node.agent.publish(content, options, done),
-      options.onProgress === undefined,
-    );
+    // Most messages are accepted at once, and then need no further promise.
+    let early: Result<api.PublishResult, AgentError> | undefined;
+    let finish: Done<api.PublishResult> = (result) => {
+      early = result;
+    };
+    this.node.agent.publish(content, options, (result) => finish(result));
+    const mayOvertake = options.onProgress === undefined;
+    const result =
+      early?.ok && mayOvertake && this.inbox.size === 0
+        ? early.value
+        : await this.#call<api.PublishResult>((done) => {
+            finish = done;
+            if (early !== undefined) done(early);
+          }, mayOvertake);
     // Programs without the profile `lan` may exit as soon as the call resolves.
     if (options.topic !== undefined && this.#values.preset !== 'lan')
       await new Promise<void>((done) => this.environment.defer(done));
@@ -207,8 +217,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       const done: Done<T> = (result) => {
         const settle = () => (result.ok ? resolve(result.value) : reject(errorOf(result.error)));
         const isFull = this.#queue.hasReaders && this.inbox.size >= this.#queue.room;
-        if (state === 'starting' && mayOvertake && result.ok && this.inbox.size === 0) settle();
-        else if (mayOvertake && (isFull || this.#isBusy)) this.environment.defer(settle);
+        if (mayOvertake && (isFull || this.#isBusy)) this.environment.defer(settle);
         else this.inbox.add(settle);
         state = 'done';
         this.#pendingCalls.delete(done);
@@ -331,10 +340,15 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   #deliver(message: api.Message): void {
     const handlers = this.#handlers.get(message.topic ?? '');
     // A program that only listens for events needs no queue.
-    const isTaken = handlers !== undefined || this.listenerCount('message') > 0;
+    const listenerCount = this.listenerCount('message');
+    const isTaken = handlers !== undefined || listenerCount > 0;
     if (this.#queue.hasReaders || !isTaken) this.#queue.push(message);
     for (const handler of handlers ?? []) handler(message as api.TopicMessage);
     this.emit('message', message);
+    // A loop needs its turn, and so does a program that waits with `once`. Older programs, which
+    // lack the profile `lan`, may rely on a turn after each message.
+    const isAwaited = this.#queue.hasReaders || this.listenerCount('message') !== listenerCount;
+    this.inbox.goesOn = !isAwaited && this.#values.preset === 'lan';
   }
 
   #emitGap(gap: api.Gap): void {

@@ -17,6 +17,8 @@ export class Inbox {
   private sliceEndMs = 0;
   /** A callback can set this, so that the next one waits for it. */
   pause: Promise<unknown> | undefined;
+  /** A callback can set this if the next one need not wait for its promises, which is faster. */
+  goesOn = false;
 
   constructor(private readonly environment: Environment) {}
 
@@ -46,7 +48,10 @@ export class Inbox {
     this.isActive = this.size > 0;
     if (!this.isActive) return;
     try {
-      this.callbacks.shift()?.();
+      do {
+        this.goesOn = false;
+        this.callbacks.shift()?.();
+      } while (this.goesOn && this.size > 0 && this.environment.monotonicMs() < this.sliceEndMs);
     } catch (error) {
       this.pause ??= Promise.resolve();
       this.environment.defer(() => {

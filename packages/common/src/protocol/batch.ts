@@ -52,7 +52,7 @@ export function timestampWithRun(wallMs: number, run: number): Timestamp {
   return formatTimestamp(wallMs) + String(run).padStart(6, '0');
 }
 
-/** @param sign returns the text with its signature. */
+/** The body is valid only until the next call. @param sign adds a signature to a text. */
 export function encodeBatch(
   { author, run, first, sentAt }: BatchHead,
   entries: readonly Entry[],
@@ -66,11 +66,14 @@ export function encodeBatch(
   return { header: sign?.(text) ?? text, body };
 }
 
+/** Most bodies are written here, since fresh memory is slow. A character takes up to 3 bytes. */
+const scratch = Buffer.allocUnsafeSlow(262_144);
+
 function encodeBody(entries: readonly Entry[]): Buffer {
   let size = 0;
   for (const { topic = '', content } of entries)
-    size += entryBytesMax + topic.length + Buffer.byteLength(content);
-  const body = Buffer.allocUnsafe(size);
+    size += entryBytesMax + topic.length + (typeof content === 'string' ? 3 : 1) * content.length;
+  const body = size <= scratch.length ? scratch : Buffer.allocUnsafe(size);
   let at = 0;
   let lastTopic = '';
   for (const { topic = '', content, wantsReceipt } of entries) {
@@ -85,7 +88,8 @@ function encodeBody(entries: readonly Entry[]): Buffer {
       at += 1 + body.write(topic, at + 1, 'latin1');
       lastTopic = topic;
     }
-    const length = isText ? body.write(content, at + 4) : content.copy(body, at + 4);
+    if (!isText) body.set(content, at + 4);
+    const length = isText ? body.write(content, at + 4) : content.length;
     at = body.writeUInt32BE(length, at) + length;
   }
   return body.subarray(0, at);

@@ -22,7 +22,7 @@ import type { AgentContext } from './agent-context.js';
 import type { Answers } from './answers.js';
 import type { Broadcasts } from './broadcasts.js';
 import { Contents } from './contents.js';
-import { type Delivery, messageOf } from './delivery.js';
+import { copyOf, type Delivery, messageOf } from './delivery.js';
 import type { MemberList } from './member-list.js';
 import { TopicLimiter } from './topic-limits.js';
 
@@ -149,10 +149,10 @@ export class Bridge {
     const onContent = (content: string | Buffer, passOn: (isAccepted: boolean) => void) => {
       const data = typeof content === 'string' ? undefined : content;
       const isNumbered = this.addToStream(text, data, neighbor.id, neighbor);
-      validation.checkOnce(messageOf(envelope, topic, content), neighbor, (error) => {
+      validation.checkOnce(messageOf(envelope, topic, copyOf(content)), neighbor, (error) => {
         passOn(error === undefined);
         if (isNumbered || !this.delivery.subscribes(topic)) return;
-        if (error === undefined) this.delivery.emit(envelope, topic, content);
+        if (error === undefined) this.delivery.emit(envelope, topic, copyOf(content));
         if (data !== undefined) this.answers.send(envelope, { text: '', ...(error && { error }) });
       });
     };
@@ -184,7 +184,7 @@ export class Bridge {
     const place = this.place(line, neighbor);
     if (place !== 'new') return place === 'known';
     const bytes = this.streams.retention.join(line, data);
-    const batch = decodeBatch(bytes, this.context.signer !== undefined);
+    const batch = decodeBatch(Buffer.from(bytes), this.context.signer !== undefined);
     if (batch === undefined) return false;
     // A flooded line has no age, and repair may have brought it late.
     const publishedMs = runtime.monotonicMs() - Math.max(0, runtime.wallMs() - batch.sentAt);

@@ -16,9 +16,6 @@ import type { MemberList } from './member-list.js';
 import { subscribes, TopicLimiter } from './topic-limits.js';
 import { isVerdict, Validation } from './validation.js';
 
-/** Up to this size, making a copy and a text at once is faster than making them on demand. */
-const eagerBytesMax = 1_024;
-
 export class Delivery implements StreamReader {
   readonly validation: Validation;
   /** This is called for gossip that has come in a stream, before it is delivered. */
@@ -59,7 +56,7 @@ export class Delivery implements StreamReader {
         openCount -= 1;
         if (openCount === 0) done();
       };
-      const message = messageOf(envelopeAt(index), topic, content);
+      const message = messageOf(envelopeAt(index), topic, copyOf(content));
       const excess =
         topic !== undefined && limiter.isLimited(topic)
           ? limiter.take(topic, Buffer.byteLength(content), batch.author, atMs)
@@ -155,35 +152,35 @@ export class Delivery implements StreamReader {
   }
 }
 
-/** Users get a copy of the bytes, since neighbors would ban this peer for changed ones. */
+/** Decoding bytes is slow and often needless, so `text` does it when it is first read. */
+const lazyText = {
+  enumerable: true,
+  configurable: true,
+  get(this: Message): string {
+    const value = String(this.data);
+    Reflect.defineProperty(this, 'text', { value });
+    return value;
+  },
+};
+
+/** @param content is given to users, so it must be a copy of what this peer sends to others. */
 export function messageOf(
   { author, receivedFrom, sentAt, id, signer }: Envelope,
   topic: string | undefined,
   content: string | Buffer,
 ): Message {
-  const isText = typeof content === 'string';
-  const isEager = isText || content.length <= eagerBytesMax;
-  const text = isEager ? content.toString() : '';
-  const message: { -readonly [K in keyof Message]: Message[K] } =
-    topic === undefined
-      ? { text, author, receivedFrom, sentAt, id, signer }
-      : { text, author, receivedFrom, sentAt, id, signer, topic };
-  if (isText) return message;
-  if (isEager) {
-    message.data = Buffer.from(content);
-    return message;
+  if (typeof content === 'string') {
+    return topic === undefined
+      ? { text: content, author, receivedFrom, sentAt, id, signer }
+      : { text: content, author, receivedFrom, sentAt, id, signer, topic };
   }
-  let lateText: string | undefined;
-  let data: Buffer | undefined;
-  return {
-    ...message,
-    get text() {
-      lateText ??= content.toString();
-      return lateText;
-    },
-    get data() {
-      data ??= Buffer.from(content);
-      return data;
-    },
-  };
+  const message =
+    topic === undefined
+      ? { author, receivedFrom, sentAt, id, signer, data: content }
+      : { author, receivedFrom, sentAt, id, signer, topic, data: content };
+  return Object.defineProperty(message, 'text', lazyText) as Envelope as Message;
+}
+
+export function copyOf(content: string | Buffer): string | Buffer {
+  return typeof content === 'string' ? content : Buffer.from(content);
 }

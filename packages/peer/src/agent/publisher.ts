@@ -13,7 +13,7 @@ import { bytesText } from '../sizes.js';
 import type { SentListener } from '../streams/own-stream.js';
 import type { AgentExtension } from './agent-extension.js';
 import { ended, refusal } from './checks.js';
-import { messageOf } from './delivery.js';
+import { copyOf, messageOf } from './delivery.js';
 import { subscribes, TopicLimiter } from './topic-limits.js';
 import type { Done, PublishOptions } from './types.js';
 
@@ -90,7 +90,7 @@ export class Publisher {
     }
     if (delivery.subscribes(topic)) {
       const own = { author, receivedFrom: author, sentAt, id, signer: context.signer?.fingerprint };
-      context.emit({ event: 'message', message: messageOf(own, topic, content) });
+      context.emit({ event: 'message', message: messageOf(own, topic, copyOf(content)) });
     }
     if (receipts !== undefined) return receipts.collect(sent);
     sent.release?.(false);

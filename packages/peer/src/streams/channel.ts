@@ -7,7 +7,6 @@ import { Fifo } from '@hearsay/common/fifo';
 import type { Connection } from '@hearsay/common/node/connections';
 import { binaryHeadBytes } from '@hearsay/common/protocol/framing';
 import {
-  type Base,
   type Data,
   encodeStreamMessage,
   type StreamMessage,
@@ -50,8 +49,7 @@ export class Channel {
   }
 
   /** Sends a frame that counts against the window. @param notify follows its acknowledgement. */
-  sendCounted(message: Base | Data, part?: Buffer, notify?: () => void): boolean {
-    const frame = encodeStreamMessage(message, part);
+  sendCounted(frame: Buffer, notify?: () => void): boolean {
     if (!this.context.connections.sendBytes(this.connection, frame, true)) return false;
     this.sentBytes += frame.length - binaryHeadBytes;
     if (notify !== undefined) this.watchers.push({ bytes: this.sentBytes, notify });

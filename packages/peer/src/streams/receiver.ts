@@ -106,7 +106,8 @@ export class Receiver {
       return undefined;
     }
     const bytes = this.streams.retention.copy(parts);
-    const batch = decodeBatch(bytes, this.verify !== undefined);
+    const whole = parts.length === 1 ? (parts[0] as Buffer) : Buffer.from(bytes);
+    const batch = decodeBatch(whole, this.verify !== undefined);
     if (batch === undefined || streamKeyOf(batch.author, batch.run) !== stream.key)
       return 'malformed batch';
     const { neighbor } = channel;

@@ -2,7 +2,12 @@
  * What this peer sends to one neighbor: the streams that it wants, in turn and as far as the window
  * allows, and for all other streams a note of how far this peer is.
  */
-import type { Base, Note, Want } from '@hearsay/common/protocol/stream-message';
+import {
+  type Base,
+  encodeStreamMessage,
+  type Note,
+  type Want,
+} from '@hearsay/common/protocol/stream-message';
 import type { PeerContext } from '../context.js';
 import type { Channel } from './channel.js';
 import type { Stream } from './stream.js';
@@ -17,6 +22,8 @@ interface Cursor {
 
 export interface SenderHost {
   readonly context: PeerContext;
+  /** The frames of this turn, since several neighbors usually get the same batch. */
+  readonly frames: Map<Stored, Buffer>;
   noteOf(stream: Stream): Note;
   /** Fetches older messages than the log has. @returns false if that cannot be done. */
   refill(stream: Stream, asker: Channel): boolean;
@@ -88,8 +95,12 @@ export class Sender {
     this.channel.send({ type: 'end', stream: key, next: log.next, totals, proof });
   }
 
+  get hasUrgentWork(): boolean {
+    return this.ready.size + this.urgentNotes.size > 0;
+  }
+
   get hasWork(): boolean {
-    return this.ready.size + this.urgentNotes.size + this.laterNotes.size > 0;
+    return this.hasUrgentWork || this.laterNotes.size > 0 || this.current !== undefined;
   }
 
   /** @param isTick whether the notes that could wait are due. */
@@ -148,7 +159,7 @@ export class Sender {
       return 'more';
     }
     const base = isStart ? this.startOf(stream, sinceMs) : this.baseAt(stream, log.first);
-    if (!this.channel.sendCounted(base)) return 'blocked';
+    if (!this.channel.sendCounted(encodeStreamMessage(base))) return 'blocked';
     cursor.next = base.next;
     return 'more';
   }
@@ -176,7 +187,13 @@ export class Sender {
     const ageMs = this.ageOf(publishedMs) as number;
     const data = { type: 'data', stream: stream.key, last, ageMs, refused, more } as const;
     const notify = onSent && (() => onSent(offset / bytes.length, end / bytes.length));
-    if (!this.channel.sendCounted(data, bytes.subarray(offset, end), notify)) return false;
+    const { frames } = this.host;
+    const isShared = offset === 0 && !more;
+    const frame =
+      (isShared ? frames.get(stored) : undefined) ??
+      encodeStreamMessage(data, bytes.subarray(offset, end));
+    if (isShared) frames.set(stored, frame);
+    if (!this.channel.sendCounted(frame, notify)) return false;
     current.offset = end;
     if (!more) this.current = undefined;
     return true;

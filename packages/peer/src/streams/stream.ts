@@ -13,6 +13,7 @@ import { add, type Past, type Stored, StreamLog, type Totals } from './stream-lo
 /** A verified batch with the facts of its arrival. */
 export interface Arrived {
   readonly stream: Stream;
+  /** Users get the buffers of its messages, so these must not be parts of `bytes`. */
   readonly batch: Batch;
   readonly bytes: Buffer;
   readonly publishedMs: number;

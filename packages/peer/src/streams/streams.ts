@@ -46,6 +46,7 @@ const historyDelayMs = 1_000;
 
 export class Streams implements ProtocolExtension {
   readonly senders = new Map<Neighbor, Sender>();
+  readonly frames = new Map<Stored, Buffer>();
   readonly retention: Retention;
   readonly receiver: Receiver;
   readonly reader: StreamReader;
@@ -60,6 +61,7 @@ export class Streams implements ProtocolExtension {
   private readonly all: BoundedMap<StreamKey, { stream: Stream; source: Source }>;
   private readonly offeredMs = new WeakMap<Neighbor, number>();
   private readonly requestRates = new WeakMap<Channel, TokenBucket>();
+  private newest: Stream | undefined;
   private readsFromMs: number | undefined;
   private readonly tickTimer: Timer;
 
@@ -142,13 +144,17 @@ export class Streams implements ProtocolExtension {
   changed(stream: Stream, stored?: Stored, from?: Neighbor): void {
     if (stored !== undefined) this.retention.add(stored);
     const known = this.all.get(stream.key);
-    if (known !== undefined) this.all.setNewest(stream.key, known);
+    if (known !== undefined && stream !== this.newest) this.all.setNewest(stream.key, known);
+    this.newest = stream;
+    let isUrgent = stream === this.own?.stream;
     for (const [neighbor, sender] of this.senders) {
       // The source needs no note of a batch that it has sent itself.
       const isSource = neighbor === from && sender.channel === known?.source.current?.channel;
       if (!isSource || sender.positionIn(stream) !== undefined) sender.changed(stream);
+      isUrgent ||= sender.hasUrgentWork;
     }
-    this.context.runtime.requestBatchEnd();
+    if (isUrgent) this.context.runtime.requestBatchEnd();
+    else this.tickSoon();
   }
 
   noteOf(stream: Stream, isSeeking = this.find(stream.key)?.source.current === undefined): Note {
@@ -171,9 +177,14 @@ export class Streams implements ProtocolExtension {
       sender.flush(isTick);
       hasWork ||= sender.hasWork;
     }
+    this.frames.clear();
     this.retention.evict();
-    if (hasWork && !this.tickTimer.isSet) this.tickTimer.after(this.context.limits.noteIntervalMs);
+    if (hasWork) this.tickSoon();
     this.own?.check();
+  }
+
+  private tickSoon(): void {
+    if (!this.tickTimer.isSet) this.tickTimer.after(this.context.limits.noteIntervalMs);
   }
 
   /** A neighbor that is still behind must learn what it misses when this peer is gone. */
@@ -197,7 +208,9 @@ export class Streams implements ProtocolExtension {
   /** Whether a neighbor has answered a later request, but not the offer of this extension. */
   hasIgnoredOffer(neighbor: Neighbor): boolean {
     const offeredMs = this.offeredMs.get(neighbor) ?? Infinity;
-    return !this.senders.has(neighbor) && neighbor.answeredMs > offeredMs;
+    // An earlier answer may have been on its way when the offer was sent.
+    const lateMs = offeredMs + this.context.settings.livenessIntervalMs / 2;
+    return !this.senders.has(neighbor) && neighbor.answeredMs > lateMs;
   }
 
   handleExtensions(neighbor: Neighbor, names: readonly string[]): void {

@@ -50,11 +50,14 @@ export class Retention {
 
   /** The newest batch stays for its time even if it is larger than the whole retention. */
   evict(): void {
-    const { runtime, settings } = this.context;
+    const { runtime, settings, limits } = this.context;
     const nowMs = runtime.monotonicMs();
+    // Some of the memory is left for the frames that are on their way.
+    const { retentionBytes } = settings;
+    const bytesMax = retentionBytes - Math.min(retentionBytes / 8, limits.sendBufferBytes);
     for (let oldest = this.batches.at(0); oldest !== undefined; oldest = this.batches.at(0)) {
       const endMs = oldest.storedMs + settings.retentionMs;
-      const isOver = this.bytes > settings.retentionBytes && this.batches.length > 1;
+      const isOver = this.bytes > bytesMax && this.batches.length > 1;
       if (!isOver && endMs > nowMs) {
         if (!this.timer.isSet) this.timer.set(endMs + stepMs);
         return;

@@ -2,6 +2,7 @@
  * What this peer sends to one neighbor: the streams that it wants, in turn and as far as the window
  * allows, and for all other streams a note of how far this peer is.
  */
+import type { BoundedMap } from '@hearsay/common/bounded-map';
 import {
   type Base,
   encodeStreamMessage,
@@ -22,8 +23,8 @@ interface Cursor {
 
 export interface SenderHost {
   readonly context: PeerContext;
-  /** The frames of this turn, since several neighbors usually get the same batch. */
-  readonly frames: Map<Stored, Buffer>;
+  /** The latest frames, since several neighbors usually get the same ones at about one time. */
+  readonly frames: BoundedMap<string, Buffer>;
   noteOf(stream: Stream): Note;
   /** Fetches older messages than the log has. @returns false if that cannot be done. */
   refill(stream: Stream, asker: Channel): boolean;
@@ -184,15 +185,12 @@ export class Sender {
     const { bytes, last, refused, publishedMs, onSent } = stored;
     const end = Math.min(bytes.length, offset + this.host.context.limits.framePartBytesMax);
     const more = end < bytes.length || undefined;
-    const ageMs = this.ageOf(publishedMs) as number;
-    const data = { type: 'data', stream: stream.key, last, ageMs, refused, more } as const;
+    const frame = this.host.frames.getOrCreate(`${stream.key} ${stored.offset + offset}`, () => {
+      const ageMs = this.ageOf(publishedMs) as number;
+      const data = { type: 'data', stream: stream.key, last, ageMs, refused, more } as const;
+      return encodeStreamMessage(data, bytes.subarray(offset, end));
+    });
     const notify = onSent && (() => onSent(offset / bytes.length, end / bytes.length));
-    const { frames } = this.host;
-    const isShared = offset === 0 && !more;
-    const frame =
-      (isShared ? frames.get(stored) : undefined) ??
-      encodeStreamMessage(data, bytes.subarray(offset, end));
-    if (isShared) frames.set(stored, frame);
     if (!this.channel.sendCounted(frame, notify)) return false;
     current.offset = end;
     if (!more) this.current = undefined;

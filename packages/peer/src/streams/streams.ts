@@ -43,10 +43,12 @@ export interface StreamsOptions {
 const runsMax = 999_983;
 /** The history waits, so that a program can still subscribe when its peer has joined. */
 const historyDelayMs = 1_000;
+/** These are two windows of full frames. */
+const sharedFramesMax = 16;
 
 export class Streams implements ProtocolExtension {
   readonly senders = new Map<Neighbor, Sender>();
-  readonly frames = new Map<Stored, Buffer>();
+  readonly frames = new BoundedMap<string, Buffer>(sharedFramesMax);
   readonly retention: Retention;
   readonly receiver: Receiver;
   readonly reader: StreamReader;
@@ -177,7 +179,9 @@ export class Streams implements ProtocolExtension {
       sender.flush(isTick);
       hasWork ||= sender.hasWork;
     }
-    this.frames.clear();
+    // A frame has the age of its batch, so it is not kept for long.
+    if (isTick) this.frames.clear();
+    hasWork ||= this.frames.size > 0;
     this.retention.evict();
     if (hasWork) this.tickSoon();
     this.own?.check();

@@ -139,14 +139,18 @@ export class TcpConnection implements ReadSource {
 
   /** Writes all queued bytes at once. */
   flush(): void {
-    const [first] = this.unsentChunks;
-    if (first === undefined) return;
-    const whole =
-      this.unsentChunks.length === 1 ? first : Buffer.concat(this.unsentChunks, this.unsentBytes);
+    if (this.unsentChunks.length === 0) return;
+    const { unsentChunks, unsentBytes, socket } = this;
     this.unsentChunks = [];
     this.unsentBytes = 0;
-    if (!this.isOpen) this.earlyWrites.push(whole);
-    this.socket.write(whole);
+    // Joining is faster for many small chunks, but would be a costly copy of large ones.
+    const isJoined = unsentChunks.length > 1 && unsentBytes < unsentChunks.length * briefBytesMax;
+    const chunks = isJoined ? [Buffer.concat(unsentChunks, unsentBytes)] : unsentChunks;
+    if (!this.isOpen) this.earlyWrites.push(...chunks);
+    if (chunks.length === 1) return void socket.write(chunks[0] as Uint8Array);
+    socket.cork();
+    for (const chunk of chunks) socket.write(chunk);
+    socket.uncork();
   }
 
   /** Reports that a full connection accepts data again. Never called from inside the node. */

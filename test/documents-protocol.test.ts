@@ -111,6 +111,8 @@ const extensionPassages = [
   `caught up within ${time(LIMITS.sourcePatienceMs)}`,
   `fewer than ${bytes(LIMITS.streamWindowBytes)}`,
   `missing after ${time(LIMITS.holeMs)}`,
+  `${count(LIMITS.topicsMax)} topics of up to 128 characters`,
+  `fit into ${bytes(LIMITS.profileBytesMax)}`,
   `${CONTROL_LIMITS.clientsMax} clients`,
   `${mebibytes(CONTROL_LIMITS.requestBytesMax)} in one request`,
   `${mebibytes(CONTROL_LIMITS.unfinishedBytesMax)} in the unfinished requests`,
@@ -119,8 +121,9 @@ const extensionPassages = [
   rate(publishing.burst, 'messages', publishing.usual),
 ];
 
-/** The lengths of two fields belong to the format, and are not among the limits. */
-const fieldLengths = /at most 64 characters of printable|of any type and up to 64 bytes/;
+/** The lengths of some fields belong to the format, and are not among the limits. */
+const fieldLengths =
+  /64 characters (of printable|without)|any type and up to 64 bytes|22 characters/g;
 const quantity = /\d[\d,.]* (ms|seconds?|minutes?|hours?|bytes|[kM]i?B|characters|messages|per)\b/g;
 
 test.each([

@@ -112,7 +112,7 @@ function flagsIn(text: string): string[] {
 
 test('every flag that a document names is one of a program', () => {
   const known = new Set(programs.flatMap(({ help }) => flagsOf(help)));
-  for (const flag of ['--help', '--version', '--no-install']) known.add(flag);
+  for (const flag of ['--help', '--version', '--no-install', '--cpu-prof']) known.add(flag);
   const named = texts.flatMap(flagsIn);
   expect(named.length).toBeGreaterThan(30);
   expect([...new Set(named)].filter((flag) => !known.has(flag))).toEqual([]);

@@ -549,7 +549,7 @@ export const LIMITS = {
 
   // Topics
 
-  /** Topics of one peer. */
+  /** Topics to which one peer can subscribe. */
   topicsMax: 2_000,
   /** Bytes of their list, with the longest names and limits. It fits into a connection's queue. */
   topicListBytesMax: 400_000,

@@ -99,7 +99,8 @@ function resultText(result: PublishResult, bytes: number, startMs: number, topic
   if (deliveredTo === undefined)
     return `sent to ${pluralize(recipients, topic ? 'subscriber' : 'peer')}`;
   const peers = `${deliveredTo} of ${pluralize(recipients, 'peer')}`;
-  return `${bytesText(bytes)} delivered to ${peers} in ${formatSeconds(performance.now() - startMs)}`;
+  const took = formatSeconds(performance.now() - startMs);
+  return `${bytesText(bytes)} delivered to ${peers} in ${took}`;
 }
 
 function problemsOf(result: PublishResult, topic: string | undefined): string[] {

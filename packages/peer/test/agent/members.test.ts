@@ -206,7 +206,7 @@ describe('the lists of two neighbors', () => {
 
   test('are not sent more than twice at once, and bring no dead member that was unknown', () => {
     const cluster = new AgentCluster().line(web);
-    const neighbor = cluster.script(9, 1);
+    const neighbor = cluster.script(9, 1, 'agent,streams');
     neighbor.sendLine(claimOf(8, 1, {}, 'dead') + '\nMembers:00000000'.repeat(50));
     expect(cluster.wait(50).memberAt(1, 8)).toBeUndefined();
     // The first record was sent when the neighbor connected.

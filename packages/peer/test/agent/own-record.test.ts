@@ -22,7 +22,7 @@ test('an old neighbor shows in the record, but is no update for new or older ver
 test('a peer sends its record to a new neighbor at once, and sends that of the neighbor back', () => {
   const cluster = new AgentCluster().line({ name: 'a' });
   const lines = cluster.tapLines();
-  const neighbor = cluster.script(9, 1);
+  const neighbor = cluster.script(9, 1, 'agent,streams');
   expect(lines.filter((line) => line.startsWith(`Member:alive:${idAt(1)}`))).toHaveLength(1);
   const claim = `Member:alive:${idAt(9)}:${Math.floor(cluster.simulator.wallMs)}:{"version":"1"}`;
   neighbor.sendLine(claim);

@@ -54,7 +54,7 @@ describe('a topic list', () => {
     expect(cluster.memberListAt(1).revision).toBeGreaterThan(revision);
   });
 
-  test('topicsMax: has room for that many topics with limits, and one more is an error', () => {
+  test('topicsMax, topicListBytesMax: has room for that many topics with limits, and one more is an error', () => {
     const limits = { rate: 0.0012345678901234567, size: LIMITS.contentBytesMax };
     const names = namesOf(LIMITS.topicsMax);
     const topics = Object.fromEntries(names.map((name) => [name, limits]));

@@ -196,6 +196,7 @@ test('every property has a test that violates it', () => {
   const ofVotes = ['majority-signed', 'votes-true', 'minority-waits', 'steps-rise'];
   // Tested in agent.test.ts.
   const ofAgent = ['delivered-if-wanted', 'answers-true', 'members-agree', 'agent-reaches-all'];
+  const ofStreams = ['in-order-or-gap', 'no-needless-gap', 'nothing-unreported'];
   // Tested in lan.test.ts.
   const ofLan = ['dead-if-unreachable', 'no-flapping', 'strangers-stay-out', 'last-event-true'];
   const tested = new Set([
@@ -205,6 +206,7 @@ test('every property has a test that violates it', () => {
     ...ofFiles,
     ...ofVotes,
     ...ofAgent,
+    ...ofStreams,
     ...ofLan,
   ]);
   expect(tested).toEqual(new Set(Object.keys(properties)));

@@ -218,7 +218,7 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
         const settle = () => (result.ok ? resolve(result.value) : reject(errorOf(result.error)));
         const isFull = this.#queue.hasReaders && this.inbox.size >= this.#queue.room;
         if (mayOvertake && (isFull || this.#isBusy)) this.environment.defer(settle);
-        else this.inbox.add(settle);
+        else this.inbox.addResult(settle);
         state = 'done';
         this.#pendingCalls.delete(done);
       };

@@ -12,6 +12,8 @@ const slicesPerTurnMax = 64;
 
 export class Inbox {
   private readonly callbacks = new Fifo<() => void>();
+  /** The results of the last callback, if it has any and has not run yet. */
+  private results: (() => void)[] | undefined;
   private isActive = false;
   private slices = 0;
   private sliceEndMs = 0;
@@ -28,6 +30,7 @@ export class Inbox {
 
   readonly add = (callback: () => void): void => {
     this.callbacks.push(callback);
+    this.results = undefined;
     if (this.isActive) return;
     this.isActive = true;
     this.slices += 1;
@@ -35,6 +38,19 @@ export class Inbox {
     if (this.environment.passTimeUntil || this.slices % slicesPerTurnMax === 0) this.deferSlice();
     else afterPromises(this.startSlice);
   };
+
+  /** Consecutive results share one callback, since none needs to wait for another's promises. */
+  addResult(settle: () => void): void {
+    if (this.results === undefined) {
+      const results: (() => void)[] = [];
+      this.add(() => {
+        if (this.results === results) this.results = undefined;
+        for (const one of results) one();
+      });
+      this.results = results;
+    }
+    this.results.push(settle);
+  }
 
   private readonly deferSlice = () => this.environment.defer(this.startSlice);
 

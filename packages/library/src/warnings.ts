@@ -69,6 +69,10 @@ export function warningOf(record: LogRecord, hint: () => string): Warning | unde
       const text = `a message of ${bytes} bytes from ${author} is lost (${reason})`;
       return { text: `${text}: publish it again`, subject: record.event };
     }
+    case 'old-version': {
+      const problem = 'a member runs an older version, so this peer publishes at most';
+      return { text: `${problem} ${record.perSecond} messages a second: ${record.remedy}` };
+    }
     case 'control-lost':
       return { text: `the control socket ${record.path} is lost: ${record.reason}` };
     default:

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { expect, test } from 'vitest';
 import type { Gap, PeerOptions } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
+import { warningOf } from '../src/warnings.js';
 import { numbers, pair, real, textsOf } from './nodes.js';
 
 async function setUp(options: PeerOptions = {}) {
@@ -125,4 +126,9 @@ test('a peer that publishes without a neighbor warns once', async () => {
   for (const text of numbers(2)) await peer.publish(text);
   await network.run('1s');
   expect(warnings).toEqual([expect.stringContaining('published without a neighbor')]);
+});
+
+test('a program hears that an older version slows its publishing down', () => {
+  const record = { event: 'old-version', perSecond: 50, remedy: 'upgrade it' } as const;
+  expect(warningOf(record, () => '')?.text).toMatch(/at most 50 messages a second: upgrade it$/);
 });

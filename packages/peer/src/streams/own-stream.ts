@@ -58,6 +58,8 @@ export class OwnStream {
   onRoom: (() => void) | undefined;
   private entries: Entry[] = [];
   private bytes = 0;
+  private turnBytes = 0;
+  private readonly bufferBytes: number;
   private sentAt = 0;
   private listeners: { bytes: number; onSent: SentListener }[] = [];
   private readonly lags = new WeakMap<Sender, Lag>();
@@ -68,6 +70,8 @@ export class OwnStream {
     private readonly host: OwnStreamHost,
     readonly stream: Stream,
   ) {
+    const { limits, settings } = host.context;
+    this.bufferBytes = Math.min(limits.sendBufferBytes, settings.retentionBytes / 8);
     this.timer = host.context.timers.create(() => this.check());
   }
 
@@ -90,8 +94,9 @@ export class OwnStream {
     this.bytes += bytes + entryBytesMax + (entry.topic?.length ?? 0);
     if (onSent !== undefined) this.listeners.push({ bytes, onSent });
     if (this.bytes < limits.batchBytesMax && this.entries.length < limits.batchMessagesMax) return;
-    // The next message waits for the end of this turn, so that a loop cannot starve the sockets.
-    this.isFull = true;
+    // After a few batches the turn must end, so that a loop cannot starve the sockets.
+    this.turnBytes += Math.max(this.bytes, limits.batchBytesMax);
+    this.isFull = this.turnBytes >= this.bufferBytes / 8;
     this.seal();
   }
 
@@ -126,7 +131,8 @@ export class OwnStream {
   check(): void {
     const { runtime, limits, settings } = this.host.context;
     const nowMs = runtime.monotonicMs();
-    const bufferBytes = Math.min(limits.sendBufferBytes, settings.retentionBytes / 8);
+    const { bufferBytes } = this;
+    this.turnBytes = 0;
     const readers: Lag[] = [];
     let isAnyReady = false;
     for (const sender of this.host.senders.values()) {

@@ -97,7 +97,7 @@ const recipes: readonly Recipe[] = [
     // `npm run figures` rewrites the manual, so it gets a copy.
     command: / --out docs\//,
     prepare: (project) => {
-      for (const name of ['docs', 'test', 'vitest.config.ts']) {
+      for (const name of ['README.md', 'docs', 'test', 'vitest.config.ts']) {
         cpSync(join(root, name), join(project, name), { recursive: true });
       }
     },

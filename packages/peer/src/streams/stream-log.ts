@@ -43,6 +43,7 @@ export class StreamLog {
   totals: Totals | undefined;
   /** The bytes that the log has taken so far. */
   offset = 0;
+  hasEvicted = false;
   private batches = new Fifo<Stored>();
   private evicted: Omit<Past, 'totals'> = { lastMs: -Infinity, proof: undefined };
 
@@ -94,6 +95,7 @@ export class StreamLog {
   evict(stored: Stored): void {
     if (this.batches.at(0) !== stored) return;
     this.batches.shift();
+    this.hasEvicted = true;
     this.evicted = { lastMs: stored.publishedMs, proof: headerOf(stored) };
   }
 

@@ -166,8 +166,7 @@ export class Streams implements ProtocolExtension {
 
   /** Only a peer that joined late can get older messages. Those that it evicted would go again. */
   refill(stream: Stream, asker: Channel): boolean {
-    const isLate = stream.log.evictedMs < this.startMs;
-    return isLate && this.find(stream.key)?.source.refill(asker) === true;
+    return !stream.log.hasEvicted && this.find(stream.key)?.source.refill(asker) === true;
   }
 
   /** Sends what is due. This runs at the end of each turn in which a stream has changed. */

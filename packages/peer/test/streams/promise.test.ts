@@ -242,3 +242,10 @@ test('a peer whose history still waits gets the first messages of an author too'
   const cluster = new StreamCluster().line({}, { ...subscriber, settings: { wantsHistory: true } });
   expect(cluster.burst(1, ['1', '2']).wait(2_000).streamAt(2)).toEqual(['1', '2']);
 });
+
+test('a relay that restarts right after a message still fetches it for its neighbor', () => {
+  const cluster = new StreamCluster({ latencyMs: 50 }).line({}, {}, subscriber);
+  cluster.burst(1, ['1']).wait(3_000).peerAt(2).kill();
+  cluster.wait(200).burst(1, ['2']).wait(60).start(2, [1, 3]);
+  expect(cluster.wait(4_000).streamAt(3)).toEqual(['1', '2']);
+});

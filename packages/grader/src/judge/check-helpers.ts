@@ -2,33 +2,26 @@
  * What checks share: results, kinds of checks, and the nodes that they are about. Missing evidence
  * never accuses: where events were omitted, a failure or an invariant that held becomes `unknown`.
  */
+
 import type { NodeRole } from '@hearsay/common/address';
 import { formatSeconds } from '@hearsay/common/number-format';
-import type { LogEventName, NodeName, RunEvent } from '../history/run-event.js';
-import type { RunHistory, Timing } from '../history/run-history.js';
-import {
-  type Check,
-  type CheckParameters,
-  type CheckResult,
-  evidenceMax,
-  type Verdict,
-} from './check.js';
-import { availabilityIn } from './projections/availability.js';
+import type { LogEventName, RunEvent } from '../history/run-event.js';
+import type { Timing } from '../history/run-history.js';
+import { type Check, type CheckResult, evidenceMax, type Verdict } from './check.js';
 import { deadNodesOf } from './projections/deaths.js';
-import { type LoggedLine, logLinesIn } from './projections/log-lines.js';
-import { processesIn } from './projections/processes.js';
-import {
-  mayBeMissed,
-  unreadMessagesIn,
-  unreadReports,
-  unreadTo,
-} from './projections/unread-messages.js';
+import { mayBeMissed } from './projections/unread-messages.js';
+import { type Run, runOf } from './run.js';
 
 /** Names or sentences that a sentence lists before it says "and 4 more". */
 const listedMax = 3;
 
 export function passed(saw: string, ...evidence: readonly RunEvent[]): CheckResult {
   return { verdict: 'pass', saw, evidence };
+}
+
+/** Fails on any machine, since no delay can explain it. */
+export function forbidden(saw: string, ...evidence: readonly RunEvent[]): CheckResult {
+  return { ...failed(saw, ...evidence), isLoadIndependent: true };
 }
 
 export function failed(saw: string, ...evidence: readonly RunEvent[]): CheckResult {
@@ -69,31 +62,33 @@ export function onePassSuffices(
     : allMustPass(results, emptyMessage);
 }
 
-function mergeResults(
-  verdict: Verdict,
-  results: readonly Omit<CheckResult, 'verdict'>[],
-): CheckResult {
+/** Failures that no delay can explain speak for all. */
+function mergeResults(verdict: Verdict, all: readonly CheckViolation[]): CheckResult {
+  const certain = all.filter(({ isLoadIndependent }) => isLoadIndependent);
+  const results = certain.length > 0 ? certain : all;
   const sentences = [...new Set(results.map(({ saw }) => saw))];
   const more = sentences.length - listedMax;
   const saw = sentences.slice(0, listedMax).join('; ') + (more > 0 ? `; and ${more} more` : '');
-  // Take the first event of each result before the second of any.
-  const deepest = Math.max(0, ...results.map(({ evidence }) => evidence.length));
-  const evidence = Array.from({ length: Math.min(deepest, evidenceMax) }, (_, depth) =>
-    results.slice(0, evidenceMax).flatMap((one) => one.evidence[depth] ?? []),
-  );
-  return { verdict, saw, evidence: [...new Set(evidence.flat())].slice(0, evidenceMax) };
+  // A duplicate or an echo takes two events to show, so each result keeps at least two.
+  const each = Math.max(2, Math.floor(evidenceMax / results.length));
+  const events = results.slice(0, evidenceMax).flatMap(({ evidence }) => evidence.slice(0, each));
+  const evidence = [...new Set(events)].slice(0, evidenceMax);
+  return { verdict, saw, evidence, ...(certain.length > 0 && { isLoadIndependent: true }) };
 }
 
+type CheckHead = Omit<Check, 'holds' | 'judge'>;
+
 /** A check that something happens before its deadline. */
-export function eventualCheck(check: Omit<Check, 'holds'>): Check {
+export function eventualCheck(check: CheckHead & { judge(run: Run): CheckResult }): Check {
   return {
     ...check,
     holds: 'once',
     judge(history, parameters) {
-      const result = check.judge(history, parameters);
-      if (result.verdict === 'unknown') return peersExited(history) ?? result;
-      return result.verdict === 'fail' && history.omittedEvents > 0
-        ? downgradeToUnknown(result, history)
+      const run = runOf(history, parameters);
+      const result = check.judge(run);
+      if (result.verdict === 'unknown') return peersExited(run) ?? result;
+      return result.verdict === 'fail' && run.omittedEvents > 0
+        ? downgradeToUnknown(result, run)
         : result;
     },
   };
@@ -106,29 +101,26 @@ interface EachCheck<T> extends Omit<Check, 'holds' | 'takes' | 'judge'> {
   /** What is said if there are subjects, but no result. */
   readonly none?: string;
   /** Returns one result for all subjects, or the function that judges each. */
-  judge(
-    history: RunHistory,
-    parameters: CheckParameters,
-  ): CheckResult | ((subject: T) => CheckResult | readonly CheckResult[]);
+  judge(run: Run): CheckResult | ((subject: T) => CheckResult | readonly CheckResult[]);
 }
 
 /** Makes a kind of check that asks the same question about each of several subjects. */
 export function eachCheck<T>(
   about: string,
-  noSubject: (parameters: CheckParameters) => string,
-  subjectsOf: (history: RunHistory, parameters: CheckParameters) => readonly T[],
+  noSubject: (run: Run) => string,
+  subjectsOf: (run: Run) => readonly T[],
 ): (check: EachCheck<T>) => Check {
   return ({ takes, combine = allMustPass, none, judge, ...check }) =>
     eventualCheck({
       ...check,
       takes: { about, ...takes },
-      judge(history, parameters) {
-        const judged = judge(history, parameters);
+      judge(run) {
+        const judged = judge(run);
         if (typeof judged !== 'function') return judged;
-        const subjects = subjectsOf(history, parameters);
+        const subjects = subjectsOf(run);
         const results = subjects.flatMap((subject) => judged(subject));
         const noResult = subjects.length === 0 ? undefined : none;
-        return combine(results, noResult ?? noSubject(parameters));
+        return combine(results, noResult ?? noSubject(run));
       },
     });
 }
@@ -136,12 +128,12 @@ export function eachCheck<T>(
 export const livePeerCheck = eachCheck(
   'the peers (default: all)',
   () => 'no peer runs',
-  (...of) => checkedLiveNodes(...of, 'peer'),
+  (run) => run.live('peer'),
 );
 export const liveSeedCheck = eachCheck(
   'the seeds (default: all)',
   () => 'no seed runs',
-  (...of) => checkedLiveNodes(...of, 'seed'),
+  (run) => run.live('seed'),
 );
 export const deathCheck = eachCheck(
   'the dead nodes (default: all)',
@@ -154,13 +146,10 @@ export const deathCheck = eachCheck(
  * Fails a check that can no longer pass, because all peers but at most one have exited by
  * themselves.
  */
-function peersExited(history: RunHistory): CheckResult | undefined {
-  const availability = availabilityIn(history);
-  const peers = nodesWithRole(history, 'peer', 'no guests').filter((name) =>
-    availability.wasStarted(name),
-  );
-  const exited = peers.filter((name) => availability.currentDowntime(name)?.hasEnded);
-  const exits = processesIn(history).failures.filter(
+function peersExited(run: Run): CheckResult | undefined {
+  const peers = run.peers.filter((name) => run.availability.wasStarted(name));
+  const exited = peers.filter((name) => run.availability.currentDowntime(name)?.hasEnded);
+  const exits = run.processes.failures.filter(
     (event) => event.kind === 'ended' && exited.includes(event.node),
   );
   const haveAllExited =
@@ -190,33 +179,33 @@ export function invariantCheck({
   isConclusive = false,
   reads,
   ...check
-}: Omit<Check, 'holds' | 'judge'> & {
+}: CheckHead & {
   /** Whose messages from peers must be readable for a pass, which is a silence. */
   readonly reads?: NodeRole;
   /** Whether omitted events cannot excuse a violation. */
   readonly isConclusive?: boolean;
-  inspect(history: RunHistory, parameters: CheckParameters): Inspection;
+  inspect(run: Run): Inspection;
 }): Check {
   return {
     ...check,
     holds: 'always',
     judge(history, parameters) {
-      const { violations, passMessage, unknownMessage, missing } = inspect(history, parameters);
+      const run = runOf(history, parameters);
+      const { violations, passMessage, unknownMessage, missing } = inspect(run);
       if (violations.length > 0) {
         const violation = mergeResults('fail', violations);
-        return history.omittedEvents > 0 && !isConclusive
-          ? downgradeToUnknown(violation, history)
+        return run.omittedEvents > 0 && !isConclusive
+          ? downgradeToUnknown(violation, run)
           : violation;
       }
       if (passMessage === undefined) {
-        const isDecided =
-          missing !== undefined && history.isComplete && history.omittedEvents === 0;
+        const isDecided = missing !== undefined && run.isComplete && run.omittedEvents === 0;
         return isDecided ? omitted(missing) : unsure(unknownMessage);
       }
-      if (history.omittedEvents > 0) return downgradeToUnknown(passed(passMessage), history);
-      const unreadable = reads && mostlyUnread(history, reads);
+      if (run.omittedEvents > 0) return downgradeToUnknown(passed(passMessage), run);
+      const unreadable = reads && mostlyUnread(run, reads);
       if (unreadable !== undefined) return unreadable;
-      return history.isComplete ? passed(passMessage) : unsure(`so far: ${passMessage}`);
+      return run.isComplete ? passed(passMessage) : unsure(`so far: ${passMessage}`);
     },
   };
 }
@@ -226,77 +215,27 @@ export function omitted({ saw, evidence }: CheckViolation): CheckResult {
   return { ...failed(saw, ...evidence), isOmission: true };
 }
 
-function downgradeToUnknown(
-  { saw, evidence }: CheckResult,
-  { omittedEvents }: RunHistory,
-): CheckResult {
+function downgradeToUnknown({ saw, evidence }: CheckResult, { omittedEvents }: Run): CheckResult {
   return unsure(`${saw}, but ${omittedEvents} events were not recorded`, ...evidence);
 }
 
 /** The result if the lab could not read most of what the peers sent to others of a role. */
-export function mostlyUnread(history: RunHistory, to: NodeRole): CheckResult | undefined {
-  const senders = nodesWithRole(history, 'peer', 'no guests');
-  const receivers = nodesWithRole(history, to, 'with guests');
+export function mostlyUnread(run: Run, to: NodeRole): CheckResult | undefined {
+  const senders = run.peers;
+  const receivers = to === 'seed' ? run.allSeeds : run.allPeers;
   const unread =
-    to === 'seed'
-      ? unreadReports(history, senders)
-      : unreadTo(history, to, senders).filter(mayBeMissed);
-  const all = unreadMessagesIn(history).countBetween(senders, receivers);
+    to === 'seed' ? run.unreadReports(senders) : run.unreadTo(to, senders).filter(mayBeMissed);
+  const all = run.unread.countBetween(senders, receivers);
   if (unread.length * 2 <= all) return undefined;
   const what = `${unread.length} of ${all} messages from peers to ${to}s`;
   return unsure(`the lab could not read ${what}`, ...unread.slice(0, evidenceMax));
-}
-
-export const wireUnreadable = 'the messages between the peers cannot be read';
-
-/** The nodes with a role. Guests take part in the network, but are never judged. */
-export function nodesWithRole(
-  history: RunHistory,
-  role: NodeRole,
-  guests: 'with guests' | 'no guests',
-) {
-  const wanted = history.nodes.filter((node) => node.role === role);
-  return wanted
-    .filter(({ isGuest }) => !isGuest || guests === 'with guests')
-    .map(({ name }) => name);
-}
-
-/** The nodes that a check names, or all with this role that the lab has started. */
-export function checkedNodes(
-  history: RunHistory,
-  parameters: CheckParameters,
-  role: NodeRole,
-): NodeName[] {
-  const judged = nodesWithRole(history, role, 'no guests');
-  if (parameters.about !== undefined)
-    return judged.filter((name) => parameters.about?.includes(name));
-  const availability = availabilityIn(history);
-  return judged.filter((name) => availability.wasStarted(name));
-}
-
-/**
- * Like {@link checkedNodes}, but without nodes that are suspended or have exited, unless the check
- * names them. A process that runs and does not listen is included.
- */
-export function checkedLiveNodes(
-  history: RunHistory,
-  parameters: CheckParameters,
-  role: NodeRole,
-): NodeName[] {
-  const names = checkedNodes(history, parameters, role);
-  if (parameters.about !== undefined) return names;
-  const availability = availabilityIn(history);
-  return names.filter((name) => {
-    const downtime = availability.currentDowntime(name);
-    return downtime === undefined || (downtime.event.kind === 'started' && !downtime.hasEnded);
-  });
 }
 
 /**
  * The result if a kind of log line cannot be found; undefined if the adapter has a pattern for it.
  */
 export function logUnavailable(
-  { logs }: RunHistory,
+  { logs }: Run,
   role: NodeRole,
   eventName: LogEventName,
 ): CheckResult | undefined {
@@ -326,24 +265,12 @@ export function missingLine(
  * something may still do it.
  */
 export function notObservable(
-  history: RunHistory,
+  run: Run,
   role: NodeRole,
   eventName: LogEventName,
 ): CheckResult | undefined {
-  if (logUnavailable(history, role, eventName) === undefined) return undefined;
+  if (logUnavailable(run, role, eventName) === undefined) return undefined;
   return unsure('neither the messages nor the logs show this');
-}
-
-/** The log lines about an event that a node has written since its process started. */
-export function currentLines(
-  history: RunHistory,
-  node: NodeName,
-  eventName: LogEventName,
-): LoggedLine[] {
-  const sinceMs = availabilityIn(history).runStartMs(node, history.nowMs);
-  return logLinesIn(history)
-    .of(node, eventName)
-    .filter(({ atMs }) => atMs >= sinceMs);
 }
 
 /** Names as a sentence lists them: `peer 1, peer 2 and 4 more`. */
@@ -364,11 +291,8 @@ const timingToleranceShare = 0.2;
  * Fails if the program's own interval or count differs from the assignment's. The other checks then
  * use the program's value, or nothing could be judged.
  */
-export function timingMismatch(
-  history: RunHistory,
-  setting: keyof Timing,
-): CheckResult | undefined {
-  const [actual, wanted] = [history.timing[setting], history.expectedTiming[setting]];
+export function timingMismatch(run: Run, setting: keyof Timing): CheckResult | undefined {
+  const [actual, wanted] = [run.timing[setting], run.expectedTiming[setting]];
   const isTime = setting.endsWith('Ms');
   if (Math.abs(actual - wanted) <= (isTime ? timingToleranceShare * wanted : 0)) return undefined;
   const [actualText, expectedText] = isTime
@@ -376,3 +300,5 @@ export function timingMismatch(
     : [actual, wanted];
   return failed(`the program uses ${actualText}, the assignment asks for ${expectedText}`);
 }
+
+export const wireUnreadable = 'the messages between the peers cannot be read';

@@ -21,6 +21,10 @@ export interface CheckResult {
   readonly evidence: readonly RunEvent[];
   /** It failed because nothing was done, which confirms nothing wrong that another run saw. */
   readonly isOmission?: boolean;
+  /** No delay can explain this failure, so it also counts on an overloaded machine. */
+  readonly isLoadIndependent?: boolean;
+  /** It is `unknown` because the situation that the check tests cannot arise in this program. */
+  readonly isNotApplicable?: boolean;
 }
 
 /** More would hide the point. */

@@ -9,8 +9,8 @@ import { onPurpose } from '@hearsay/web/model/network-event';
 import type { RecordedEvent } from '@hearsay/web/read/events-file';
 import { type LoggedEvent, type RunEvent, type RunEventOf, roleOf } from '../history/run-event.js';
 import type { RunHistory } from '../history/run-history.js';
-import { neighborPeriodsIn } from '../judge/projections/neighbor-periods.js';
-import { peerListsIn, type SentPeerList } from '../judge/projections/peer-lists.js';
+import type { SentPeerList } from '../judge/projections/peer-lists.js';
+import { projectionsOf } from '../judge/projections/projections.js';
 import { eventTextOf, truncate } from './event-text.js';
 
 type Meaning = Omit<RecordedEvent, 'atMs' | 'place' | 'text'>;
@@ -73,7 +73,7 @@ class Translator {
   constructor(events: readonly RunEvent[]) {
     // Projections depend on the events alone.
     const history = { events } as RunHistory;
-    const lists = peerListsIn(history).all.filter(({ isAnswer }) => isAnswer);
+    const lists = projectionsOf(history).lists.all.filter(({ isAnswer }) => isAnswer);
     this.wholeLists = new Map(lists.map((list) => [list.event, list]));
     this.seedLines = events
       .filter((event) => event.kind === 'logged')
@@ -81,7 +81,7 @@ class Translator {
     const wire = events.filter((event) => event.kind === 'said');
     this.isGossipOnWire = wire.some(({ message }) => message.kind === 'gossip');
     for (const node of new Set(wire.flatMap(({ from, to }) => [from, to]).filter(isNode))) {
-      for (const [other, periods] of neighborPeriodsIn(history).allOf(node)) {
+      for (const [other, periods] of projectionsOf(history).neighbors.allOf(node)) {
         if (!isNode(other) || `${node}${other}`.includes('seed')) continue;
         this.linkedPairs.add(`${node} ${other}`).add(`${other} ${node}`);
         for (const { fromMs, toMs } of periods) {

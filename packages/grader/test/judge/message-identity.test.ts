@@ -1,7 +1,7 @@
 /** Which messages are the same: those with the same text, unless a peer has changed their time. */
 import { describe, expect, test } from 'vitest';
 import type { CheckName } from '../../src/judge/check-registry.js';
-import { restampingIn } from '../../src/judge/projections/restamping.js';
+import { projectionsOf } from '../../src/judge/projections/projections.js';
 import { chain, expectVerdict, HistoryBuilder } from './history-builder.js';
 
 describe('messages with whole seconds and no port', () => {
@@ -121,9 +121,9 @@ describe('a peer that changes the time of messages', () => {
   test('is found out once for all checks, since there can be many thousand copies', () => {
     const builder = new HistoryBuilder();
     forward(builder, withPort, 0.5);
-    const { changes } = restampingIn(builder.history);
+    const { changes } = projectionsOf(builder.history).restamping;
     expect(changes).toHaveLength(3);
-    expect(restampingIn(builder.history).changes).toBe(changes);
+    expect(projectionsOf(builder.history).restamping.changes).toBe(changes);
   });
 
   test('is shown both messages', () => {

@@ -4,16 +4,13 @@
 
 import { formatSeconds } from '@hearsay/common/number-format';
 import type { NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   type CheckViolation,
-  checkedNodes,
   deathCheck,
   failed,
   formatNames,
   invariantCheck,
-  nodesWithRole,
   notObservable,
   omitted,
   passed,
@@ -21,22 +18,17 @@ import {
   unsure,
 } from '../check-helpers.js';
 import { missingOr, missingReport } from '../inactivity.js';
-import { availabilityIn, type Downtime } from '../projections/availability.js';
-import { cutsIn } from '../projections/cuts.js';
+import type { Downtime } from '../projections/availability.js';
 import {
   type DeadNode,
   type DeadNodeReport,
   type DeathClaim,
-  deadNodeReportsIn,
   deadNodesOf,
   deathClaimsIn,
   earliestReportMs,
   isSuspicionJustified,
 } from '../projections/deaths.js';
-import { neighborPeriodsIn } from '../projections/neighbor-periods.js';
-import { peerListsIn } from '../projections/peer-lists.js';
-import { registrationsIn } from '../projections/registrations.js';
-import { unreadReports } from '../projections/unread-messages.js';
+import type { Run } from '../run.js';
 
 /** Connections may be seen to close this long before the process is seen to have exited. */
 const disconnectLeadMs = 1_000;
@@ -48,9 +40,9 @@ const reportingMsMax = 2_000;
 const reportsDead = deathCheck({
   rules: ['A11'],
   expected: 'A neighbor of a dead node reports it to a seed.',
-  judge: (history, parameters) => (death) => {
+  judge: (run) => (death) => {
     const { node, atMs } = death;
-    const report = deathClaimsIn(history, atMs).find(({ dead }) => dead === node);
+    const report = deathClaimsIn(run, atMs).find(({ dead }) => dead === node);
     if (report !== undefined) {
       const after = formatSeconds(report.event.atMs - atMs);
       const to = report.to ?? 'its seeds';
@@ -59,35 +51,35 @@ const reportsDead = deathCheck({
         report.event,
       );
     }
-    const unnamed = deadNodeReportsIn(history).all.find(
+    const unnamed = run.reports.all.find(
       ({ dead, event }) => dead === undefined && event.atMs >= atMs,
     );
-    if (unnamed !== undefined && deadNodesOf(history, parameters).length === 1) {
+    if (unnamed !== undefined && deadNodesOf(run).length === 1) {
       return passed('a dead node was reported by its IP, and only one is dead', unnamed.event);
     }
-    const neighbors = liveNeighbors(history, death);
-    const unread = unreadReports(history, nodesWithRole(history, 'peer', 'no guests'), atMs);
+    const neighbors = liveNeighbors(run, death);
+    const unread = run.unreadReports(run.peers, atMs);
     if (unread.length > 0)
       return unsure(`no report of ${node} was found, but not all messages can be read`, ...unread);
     if (neighbors.length === 0) {
       const question = `${node} had no live neighbor that was seen`;
-      return missingOr(missingReport(history, parameters), question);
+      return missingOr(missingReport(run), question);
     }
-    const forMs = formatSeconds(history.nowMs - atMs);
+    const forMs = formatSeconds(run.nowMs - atMs);
     const neighborText = `${formatNames(neighbors)} had ${node} as a neighbor`;
     const saw = `${neighborText}, but no peer reported its death within ${forMs}`;
-    if (history.wireComplete) return failed(saw);
-    return notObservable(history, 'peer', 'reported') ?? failed(saw);
+    if (run.wireComplete) return failed(saw);
+    return notObservable(run, 'peer', 'reported') ?? failed(saw);
   },
 });
 
 /** The live peers that had a node as a neighbor when it died. */
-function liveNeighbors(history: RunHistory, { node, atMs }: DeadNode): NodeName[] {
-  return nodesWithRole(history, 'peer', 'no guests').filter(
+function liveNeighbors(run: Run, { node, atMs }: DeadNode): NodeName[] {
+  return run.peers.filter(
     (peer) =>
       peer !== node &&
-      availabilityIn(history).wasUp(peer, atMs, history.nowMs) &&
-      neighborPeriodsIn(history)
+      run.wasUp(peer, atMs) &&
+      run.neighbors
         .of(peer, node)
         .some(({ fromMs, toMs }) => fromMs <= atMs && toMs >= atMs - disconnectLeadMs),
   );
@@ -97,15 +89,13 @@ const reportsToAllItsSeeds = deathCheck({
   rules: ['A11'],
   expected: 'A peer that reports a dead node reports it to every seed that it is registered with.',
   none: 'no peer has reported a dead node',
-  judge(history, parameters) {
-    const missing = missingReport(history, parameters);
+  judge(run) {
+    const missing = missingReport(run);
     if (missing !== undefined) return omitted(missing);
     return ({ node, atMs }) => {
-      const reports = deathClaimsIn(history, atMs).filter(({ dead }) => dead === node);
+      const reports = deathClaimsIn(run, atMs).filter(({ dead }) => dead === node);
       const reporters = new Map(reports.toReversed().map((report) => [report.by, report]));
-      return [...reporters.values()].flatMap(
-        (first) => judgeReporter(history, first, reports) ?? [],
-      );
+      return [...reporters.values()].flatMap((first) => judgeReporter(run, first, reports) ?? []);
     };
   },
 });
@@ -114,22 +104,21 @@ const reportsToAllItsSeeds = deathCheck({
  * Whether a peer reported a death to all its seeds. @param first its first report of this death.
  */
 function judgeReporter(
-  history: RunHistory,
+  run: Run,
   { by, dead, event }: DeathClaim,
   reports: readonly DeathClaim[],
 ): CheckResult | undefined {
-  const availability = availabilityIn(history);
   const untilMs = event.atMs + reportingMsMax;
-  if (!availability.wasUp(by, event.atMs, Math.min(untilMs, history.nowMs))) return undefined;
-  const all = registrationsIn(history).of(by, availability.runStartMs(by, event.atMs));
+  if (!run.wasUp(by, event.atMs, Math.min(untilMs, run.nowMs))) return undefined;
+  const all = run.registrations.of(by, run.availability.runStartMs(by, event.atMs));
   const before = all.filter((one) => one.isAnswered && one.event.atMs <= event.atMs);
   const stillOpen = before.filter(({ end }) => end === undefined || end.atMs > event.atMs);
   // Programs that close their connections to the seeds are still registered.
   const registered = (stillOpen.length > 0 ? stillOpen : before).map(({ seed }) => seed);
   const seeds = [...new Set(registered)].filter(
     (seed) =>
-      availability.wasUp(seed, event.atMs, Math.min(untilMs, history.nowMs)) &&
-      !cutsIn(history).separated(by, seed, event.atMs, untilMs),
+      run.wasUp(seed, event.atMs, Math.min(untilMs, run.nowMs)) &&
+      !run.cuts.separated(by, seed, event.atMs, untilMs),
   );
   if (seeds.length === 0) return unsure(`${by} was not registered with a live seed`, event);
   const own = reports.filter((report) => report.by === by);
@@ -139,7 +128,7 @@ function judgeReporter(
     `${formatNames(seeds.filter((seed) => !missing.includes(seed)))}`;
   const events = own.map((report) => report.event);
   if (missing.length === 0) return passed(saw, ...events);
-  const isSure = history.nowMs >= untilMs && unreadReports(history, [by], event.atMs).length === 0;
+  const isSure = run.nowMs >= untilMs && run.unreadReports([by], event.atMs).length === 0;
   return (isSure ? failed : unsure)(`${saw}, but not to ${formatNames(missing)}`, ...events);
 }
 
@@ -149,13 +138,13 @@ const reportsOnce = invariantCheck({
   reads: 'seed',
   takes: { about: 'the dead nodes (default: all)' },
   isLoadIndependent: true,
-  inspect(history, parameters) {
-    const reports = deathClaimsIn(history, parameters.sinceMs).filter(
-      ({ dead, to }) => to !== undefined && parameters.about?.includes(dead) !== false,
+  inspect(run) {
+    const reports = deathClaimsIn(run, run.sinceMs).filter(
+      ({ dead, to }) => to !== undefined && run.about?.includes(dead) !== false,
     );
     const byRoute = new Map<string, DeathClaim[]>();
     for (const report of reports) {
-      const death = deathBefore(history, report);
+      const death = deathBefore(run, report);
       if (death === undefined) continue;
       const route = `${report.by} ${report.to} ${report.dead} ${death.fromMs}`;
       byRoute.set(route, [...(byRoute.get(route) ?? []), report]);
@@ -168,7 +157,7 @@ const reportsOnce = invariantCheck({
     });
     const passMessage = reports.length > 0 ? 'no peer reported a death again and again' : undefined;
     const unknownMessage = 'no peer has reported a dead node';
-    const missing = missingReport(history, parameters);
+    const missing = missingReport(run);
     return { violations, passMessage, unknownMessage, missing };
   },
 });
@@ -177,18 +166,14 @@ const reportsOnce = invariantCheck({
  * The exit that a report is about. A suspended process can be found and lost again, and a seed that
  * has been away must be told again.
  */
-function deathBefore(
-  history: RunHistory,
-  { dead, by, to, event }: DeathClaim,
-): Downtime | undefined {
-  const availability = availabilityIn(history);
-  const death = availability
+function deathBefore(run: Run, { dead, by, to, event }: DeathClaim): Downtime | undefined {
+  const death = run.availability
     .downtimesIn(dead, event.atMs, event.atMs)
     .find(({ hasEnded, event: { kind } }) => hasEnded && kind !== 'started');
   if (death === undefined || to === undefined) return undefined;
   const couldHear =
-    availability.wasUp(to, death.fromMs, event.atMs) &&
-    !cutsIn(history).separated(by, to, death.fromMs, event.atMs);
+    run.wasUp(to, death.fromMs, event.atMs) &&
+    !run.cuts.separated(by, to, death.fromMs, event.atMs);
   return couldHear ? death : undefined;
 }
 
@@ -199,13 +184,11 @@ const reportsWellFormed = invariantCheck({
   reads: 'seed',
   takes: {},
   isLoadIndependent: true,
-  inspect(history, parameters) {
-    const judgedPeers = new Set(nodesWithRole(history, 'peer', 'no guests'));
-    const reports = deadNodeReportsIn(history).all.filter(({ reporter }) =>
-      judgedPeers.has(reporter),
-    );
+  inspect(run) {
+    const judgedPeers = new Set(run.peers);
+    const reports = run.reports.all.filter(({ reporter }) => judgedPeers.has(reporter));
     const violations = reports.flatMap((report): CheckViolation[] => {
-      const error = reportErrorOf(report, history);
+      const error = reportErrorOf(report, run);
       return error === undefined ? [] : [{ saw: error, evidence: [report.event] }];
     });
     return {
@@ -215,25 +198,22 @@ const reportsWellFormed = invariantCheck({
           ? 'every dead-node message has the dead node, the time and the reporter'
           : undefined,
       unknownMessage: 'no peer has sent a readable dead-node message',
-      missing: missingReport(history, parameters),
+      missing: missingReport(run),
     };
   },
 });
 
 /** The error in a report; undefined if it is correct. */
-function reportErrorOf(
-  { reporter, dead, message }: DeadNodeReport,
-  history: RunHistory,
-): string | undefined {
+function reportErrorOf({ reporter, dead, message }: DeadNodeReport, run: Run): string | undefined {
   // An address that no seed has listed is the ephemeral address of a connection.
-  if (dead?.includes(':') === true && !peerListsIn(history).listedPeers.has(dead)) {
+  if (dead?.includes(':') === true && !run.lists.listedPeers.has(dead)) {
     return `${reporter} reported ${dead}, an address that no seed has listed`;
   }
   const { by, lacks } = message;
   const subject = dead ?? 'a node';
   if (lacks !== undefined)
     return `the dead-node message of ${reporter} about ${subject} lacks ${lacks}`;
-  const isOther = by !== reporter && history.nodes.some(({ name }) => name === by);
+  const isOther = by !== reporter && run.nodes.some(({ name }) => name === by);
   return isOther ? `${reporter} reported ${subject} in the name of ${by}` : undefined;
 }
 
@@ -242,12 +222,12 @@ const threeMissesFirst = invariantCheck({
   expected: 'A node is reported dead after three missed liveness requests in a row, not earlier.',
   reads: 'seed',
   takes: { about: 'the dead nodes (default: all)' },
-  inspect(history, parameters) {
-    const earliestMs = earliestReportMs(history.timing);
-    const reports = deathClaimsIn(history, parameters.sinceMs).flatMap((report) => {
-      if (parameters.about?.includes(report.dead) === false) return [];
+  inspect(run) {
+    const earliestMs = earliestReportMs(run.timing);
+    const reports = deathClaimsIn(run, run.sinceMs).flatMap((report) => {
+      if (run.about?.includes(report.dead) === false) return [];
       const { atMs } = report.event;
-      const downtimes = availabilityIn(history).downtimesIn(report.dead, atMs, atMs);
+      const downtimes = run.availability.downtimesIn(report.dead, atMs, atMs);
       const death = downtimes.find(({ event }) => event.kind !== 'started');
       return death === undefined ? [] : [{ report, afterMs: atMs - death.fromMs, death }];
     });
@@ -258,7 +238,7 @@ const threeMissesFirst = invariantCheck({
         evidence: [report.event, death.event],
       }));
     const earliestReportAfterMs = Math.min(...reports.map(({ afterMs }) => afterMs));
-    const mismatch = timingMismatch(history, 'strikes');
+    const mismatch = timingMismatch(run, 'strikes');
     if (mismatch !== undefined && reports.length > 0) {
       const events = reports.map(({ report }) => report.event);
       violations.push({ saw: mismatch.saw, evidence: events });
@@ -270,7 +250,7 @@ const threeMissesFirst = invariantCheck({
           ? `the first report came ${formatSeconds(earliestReportAfterMs)} after the death`
           : undefined,
       unknownMessage: 'no peer has reported a dead node',
-      missing: missingReport(history, parameters),
+      missing: missingReport(run),
     };
   },
 });
@@ -280,16 +260,15 @@ const notReported = invariantCheck({
   expected: 'No live node is reported dead.',
   reads: 'seed',
   takes: { about: 'the live nodes (default: all peers)' },
-  inspect(history, parameters) {
-    const liveNodes = checkedNodes(history, parameters, 'peer');
-    const violations = deathClaimsIn(history, parameters.sinceMs)
+  inspect(run) {
+    const liveNodes = run.checked('peer');
+    const violations = deathClaimsIn(run, run.sinceMs)
       .filter(
         ({ dead, by, event }) =>
-          liveNodes.includes(dead) && !isSuspicionJustified(history, dead, event.atMs, by),
+          liveNodes.includes(dead) && !isSuspicionJustified(run, dead, event.atMs, by),
       )
       .map(({ dead, by, event }) => ({ saw: `${by} reported ${dead} as dead`, evidence: [event] }));
-    const canTell =
-      history.wireComplete || notObservable(history, 'peer', 'reported') === undefined;
+    const canTell = run.wireComplete || notObservable(run, 'peer', 'reported') === undefined;
     return {
       violations,
       passMessage:

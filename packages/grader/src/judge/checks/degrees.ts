@@ -21,17 +21,11 @@
  * with 30, in 80 % with 20, and seldom with ten. With 40 peers, fewer than 1 in 20 random graphs
  * were as unequal as any of 180 such networks, so none of them fails.
  */
+
 import { pluralize } from '@hearsay/common/pluralize';
 import { Random } from '@hearsay/common/random';
 import type { Check } from '../check.js';
-import {
-  checkedLiveNodes,
-  eventualCheck,
-  failed,
-  passed,
-  unsure,
-  wireUnreadable,
-} from '../check-helpers.js';
+import { eventualCheck, failed, passed, unsure, wireUnreadable } from '../check-helpers.js';
 import { missingNeighbors, missingOr } from '../inactivity.js';
 import { overlayGraphOf } from '../projections/overlay-graph.js';
 
@@ -106,10 +100,10 @@ const degreesUnequal = eventualCheck({
   rules: ['A6'],
   expected: 'A few peers have many neighbors and many have few: more so than in a random network.',
   takes: {},
-  judge(history, parameters) {
-    if (!history.wireComplete) return unsure(wireUnreadable);
-    const graph = overlayGraphOf(history);
-    const peers = checkedLiveNodes(history, parameters, 'peer');
+  judge(run) {
+    if (!run.wireComplete) return unsure(wireUnreadable);
+    const graph = overlayGraphOf(run);
+    const peers = run.live('peer');
     const neighbors = peers.map((peer) => {
       const all = [...(graph.get(peer) ?? [])].filter(([other]) => peers.includes(other));
       return all.map(([, event]) => event);
@@ -120,9 +114,9 @@ const degreesUnequal = eventualCheck({
     const degrees = neighbors.map((events) => events.length).sort((a, b) => b - a);
     const saw = `the peers have ${degrees.join(', ')} neighbors`;
     const youngestMs = Math.max(...neighbors.flat().map(({ atMs }) => atMs));
-    const isGrowing = degrees.at(-1) === 0 || history.nowMs < youngestMs + settledMs;
+    const isGrowing = degrees.at(-1) === 0 || run.nowMs < youngestMs + settledMs;
     if (isGrowing)
-      return missingOr(missingNeighbors(history), `${saw}, but the network is still growing`);
+      return missingOr(missingNeighbors(run), `${saw}, but the network is still growing`);
     const most = neighbors.find((events) => events.length === degrees[0]) ?? [];
     if (degrees[0] === degrees.at(-1)) return failed(`${saw}: all have equally many`, ...most);
     const asUnequal = shareAsUnequal(degrees);

@@ -3,24 +3,18 @@
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { FileMessageSummary, NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
-import type { Check, CheckParameters, CheckResult } from '../check.js';
+import type { Check, CheckResult } from '../check.js';
 import {
   allMustPass,
   type CheckViolation,
-  checkedNodes,
   eventualCheck,
   failed,
   formatNames,
   invariantCheck,
-  nodesWithRole,
   passed,
 } from '../check-helpers.js';
-import {
-  fileExchangesIn,
-  type ObservedFileRequest,
-  type SentFileMessage,
-} from '../projections/file-exchanges.js';
+import type { ObservedFileRequest, SentFileMessage } from '../projections/file-exchanges.js';
+import type { Run } from '../run.js';
 
 /**
  * The largest answer that may go to an unverified address. A larger one could be reflected at a
@@ -34,14 +28,10 @@ const unverifiedAnswerBytesMax = 1_200;
 const largeAnswerIntervalMs = 500;
 
 /** The guests' requests to the checked nodes. */
-function guestRequestsOf(
-  history: RunHistory,
-  parameters: CheckParameters,
-  what: FileMessageSummary['what'],
-): ObservedFileRequest[] {
-  const nodes = checkedNodes(history, parameters, 'peer');
-  const judgedPeers = new Set(nodesWithRole(history, 'peer', 'no guests'));
-  return fileExchangesIn(history).requests.filter(
+function guestRequestsOf(run: Run, what: FileMessageSummary['what']): ObservedFileRequest[] {
+  const nodes = run.checked('peer');
+  const judgedPeers = new Set(run.peers);
+  return run.files.requests.filter(
     ({ from, to, message, event }) =>
       message.what === what && !judgedPeers.has(from) && nodes.includes(to) && event.lost !== true,
   );
@@ -51,20 +41,15 @@ function guestRequestsOf(
 function answerCheck(
   what: FileMessageSummary['what'],
   check: Pick<Check, 'expected' | 'takes'>,
-  judge: (
-    request: ObservedFileRequest,
-    answer: SentFileMessage,
-    history: RunHistory,
-    parameters: CheckParameters,
-  ) => CheckResult,
+  judge: (request: ObservedFileRequest, answer: SentFileMessage, run: Run) => CheckResult,
 ): Check {
   return eventualCheck({
     ...check,
     rules: [],
-    judge(history, parameters) {
-      const results = guestRequestsOf(history, parameters, what).map((request): CheckResult => {
+    judge(run) {
+      const results = guestRequestsOf(run, what).map((request): CheckResult => {
         const [answer] = request.answers;
-        if (answer !== undefined) return judge(request, answer, history, parameters);
+        if (answer !== undefined) return judge(request, answer, run);
         return failed(`${request.to} did not answer \`${what}\``, request.event);
       });
       return allMustPass(results, `no guest has sent \`${what}\``);
@@ -93,7 +78,7 @@ const peersListed = answerCheck(
       count: 'the least number of peers in the answer (default: 1)',
     },
   },
-  ({ from, to }, { message: { peers = [] }, event }, _history, { count = 1 }) => {
+  ({ from, to }, { message: { peers = [] }, event }, { count = 1 }) => {
     if (peers.includes(from)) return failed(`${to} listed ${from} in its answer to ${from}`, event);
     const saw = `${to} listed ${formatNames(peers)}`;
     return new Set(peers).size >= count ? passed(saw, event) : failed(saw, event);
@@ -107,10 +92,10 @@ const holderFound = answerCheck(
       'A peer that is asked for a file names a node that has it, and asks other peers if necessary.',
     takes: { about: 'the peers that are asked (default: all)' },
   },
-  ({ to, message: { file = '' }, event }, answer, history) => {
+  ({ to, message: { file = '' }, event }, answer, run) => {
     const [provider = 'no node'] = answer.message.peers ?? [];
     const saw = `${to} said that ${provider} has ${file}`;
-    const isRight = fileExchangesIn(history).providersOf(file).includes(provider);
+    const isRight = run.files.providersOf(file).includes(provider);
     return isRight
       ? passed(saw, answer.event)
       : failed(`${saw}, but it does not`, answer.event, event);
@@ -122,9 +107,9 @@ const searchesPassedOn = eventualCheck({
   expected:
     'A peer that does not have the file forwards the search, unless it knows a node that has it.',
   takes: { about: 'the peers that are asked (default: all)' },
-  judge(history, parameters) {
-    const exchanges = fileExchangesIn(history);
-    const withoutFile = guestRequestsOf(history, parameters, 'search').filter(
+  judge(run) {
+    const exchanges = run.files;
+    const withoutFile = guestRequestsOf(run, 'search').filter(
       ({ to, message: { file = '' } }) => !exchanges.providersOf(file).includes(to),
     );
     const results = withoutFile.map(
@@ -146,10 +131,10 @@ const searchesPassedOn = eventualCheck({
  * A search without an ID is identified by its file, so each new search for the file may be
  * forwarded again.
  */
-function forwardsAllowed(history: RunHistory, { search, file }: FileMessageSummary): number {
+function forwardsAllowed(run: Run, { search, file }: FileMessageSummary): number {
   if (search !== undefined) return 1;
-  const judgedPeers = new Set(nodesWithRole(history, 'peer', 'no guests'));
-  const { requests, wanted } = fileExchangesIn(history);
+  const judgedPeers = new Set(run.peers);
+  const { requests, wanted } = run.files;
   const origins = requests.filter(
     ({ from, message }) =>
       message.what === 'search' && message.file === file && !judgedPeers.has(from),
@@ -164,10 +149,10 @@ const searchesPassOnce = invariantCheck({
   takes: { about: 'the peers that forward it (default: all)' },
   isLoadIndependent: true,
   isConclusive: true,
-  inspect(history, parameters) {
-    const nodes = checkedNodes(history, parameters, 'peer');
+  inspect(run) {
+    const nodes = run.checked('peer');
     const routes = new Map<string, SentFileMessage[]>();
-    for (const fileMessage of fileExchangesIn(history).requests) {
+    for (const fileMessage of run.files.requests) {
       const { from, to, message } = fileMessage;
       if (message.what !== 'search' || !nodes.includes(from)) continue;
       const route = JSON.stringify([from, to, message.search ?? message.file]);
@@ -175,8 +160,7 @@ const searchesPassOnce = invariantCheck({
     }
     const violations = [...routes.values()].flatMap((copies): CheckViolation[] => {
       const [first] = copies;
-      if (first === undefined || copies.length <= forwardsAllowed(history, first.message))
-        return [];
+      if (first === undefined || copies.length <= forwardsAllowed(run, first.message)) return [];
       const times = pluralize(copies.length, 'time');
       const { from, to, message } = first;
       const saw = `${from} forwarded a search for ${message.file} to ${to} ${times}`;
@@ -204,8 +188,8 @@ const onlySharedGiven = invariantCheck({
   takes: { about: 'the peers that are asked (default: all)' },
   isLoadIndependent: true,
   isConclusive: true,
-  inspect(history, parameters) {
-    const attempts = guestRequestsOf(history, parameters, 'getfile').filter(({ message }) =>
+  inspect(run) {
+    const attempts = guestRequestsOf(run, 'getfile').filter(({ message }) =>
       escapesFolder(message.file ?? ''),
     );
     const violations = attempts.flatMap(
@@ -227,13 +211,8 @@ const onlySharedGiven = invariantCheck({
 /**
  * Whether a requester had proven its address to a node by then, with a token that was sent there.
  */
-function hasProvenAddress(
-  history: RunHistory,
-  requester: NodeName,
-  node: NodeName,
-  atMs: number,
-): boolean {
-  return fileExchangesIn(history).requests.some(
+function hasProvenAddress(run: Run, requester: NodeName, node: NodeName, atMs: number): boolean {
+  return run.files.requests.some(
     ({ from, to, message, event }) =>
       from === requester && to === node && message.isKnown === true && event.atMs <= atMs,
   );
@@ -246,14 +225,14 @@ const largeAnswersRare = invariantCheck({
     'of more than 1,200 bytes a second, so ' +
     'that a forged sender address cannot flood a victim.',
   takes: { about: 'the peers that answer (default: all)' },
-  inspect(history, parameters) {
-    const nodes = checkedNodes(history, parameters, 'peer');
+  inspect(run) {
+    const nodes = run.checked('peer');
     const last = new Map<string, SentFileMessage>();
     const violations: CheckViolation[] = [];
-    for (const fileMessage of fileExchangesIn(history).answers) {
+    for (const fileMessage of run.files.answers) {
       const { from, to, message, event } = fileMessage;
       if (!nodes.includes(from) || message.datagramBytes <= unverifiedAnswerBytesMax) continue;
-      if (hasProvenAddress(history, to, from, event.atMs)) continue;
+      if (hasProvenAddress(run, to, from, event.atMs)) continue;
       const route = `${from} → ${to}`;
       const before = last.get(route);
       last.set(route, fileMessage);

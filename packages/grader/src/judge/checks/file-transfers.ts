@@ -1,29 +1,24 @@
 /** Requested files arrive complete and unchanged. */
+
 import { pluralize } from '@hearsay/common/pluralize';
 import type { RunEventOf } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
-import type { Check, CheckParameters } from '../check.js';
+import type { Check } from '../check.js';
 import { eachCheck, failed, passed, unsure } from '../check-helpers.js';
-import { fileExchangesIn } from '../projections/file-exchanges.js';
+import type { Run } from '../run.js';
 
 /** The largest file that fits one datagram as base64. */
 const datagramFileBytesMax = 48_000;
 
-function requestedFilesOf(
-  history: RunHistory,
-  { about }: CheckParameters,
-): RunEventOf<'wants-file'>[] {
-  return fileExchangesIn(history).wanted.filter(
-    ({ node }) => about === undefined || about.includes(node),
-  );
+function requestedFilesOf({ files, about }: Run): RunEventOf<'wants-file'>[] {
+  return files.wanted.filter(({ node }) => about === undefined || about.includes(node));
 }
 
 /**
  * Whether a missing large file may be the program's limit: classic programs have no blocks and
  * never send a file's size.
  */
-function mayLackBlockSupport(history: RunHistory, file: string): boolean {
-  const exchanges = fileExchangesIn(history);
+function mayLackBlockSupport(run: Run, file: string): boolean {
+  const exchanges = run.files;
   const isLarge = (exchanges.sizeOf(file) ?? 0) > datagramFileBytesMax;
   return isLarge && exchanges.answers.every(({ message }) => message.fileBytes === undefined);
 }
@@ -40,16 +35,16 @@ const fileArrives = requestedFileCheck({
   takes: {
     count: 'the largest number of answers in which a guest gets it (default: any)',
   },
-  judge(history, parameters) {
-    const { count = Number.POSITIVE_INFINITY } = parameters;
+  judge(run) {
+    const { count = Number.POSITIVE_INFINITY } = run;
     return (wanted) => {
       const { node, file, atMs } = wanted;
-      const received = fileExchangesIn(history).owned.findLast(
+      const received = run.files.owned.findLast(
         (one) => one.node === node && one.file === file && one.atMs >= atMs,
       );
       if (received === undefined) {
         const missing = `${file} did not arrive at ${node}`;
-        if (!mayLackBlockSupport(history, file)) return failed(missing, wanted);
+        if (!mayLackBlockSupport(run, file)) return failed(missing, wanted);
         return unsure(
           `${missing}; the program may only support files that fit one datagram`,
           wanted,
@@ -73,14 +68,14 @@ const fileArrives = requestedFileCheck({
 const fileHalfThere = requestedFileCheck({
   rules: [],
   expected: 'Half of a requested file has been sent. Use it with `wait-for`.',
-  judge(history) {
-    const { answers } = fileExchangesIn(history);
+  judge(run) {
+    const { answers } = run.files;
     return (wanted) => {
       const { node, file, atMs } = wanted;
       const sent = answers.filter(({ to, event }) => to === node && event.atMs >= atMs);
       const bytes = sent.reduce((sum, { message }) => sum + (message.contentsBytes ?? 0), 0);
       const saw = `${bytes} bytes of ${file} were sent to ${node}`;
-      const half = (fileExchangesIn(history).sizeOf(file) ?? Number.POSITIVE_INFINITY) / 2;
+      const half = (run.files.sizeOf(file) ?? Number.POSITIVE_INFINITY) / 2;
       const last = sent.at(-1)?.event ?? wanted;
       return bytes >= half ? passed(saw, last) : failed(saw, last);
     };

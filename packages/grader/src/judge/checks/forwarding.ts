@@ -3,39 +3,26 @@
  * certain cases count: neighbors that were there before and after, and messages that cannot have
  * arrived in another way.
  */
+
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
-import type { Check, CheckParameters } from '../check.js';
+import type { Check } from '../check.js';
 import {
   type CheckViolation,
-  checkedNodes,
   formatNames,
   type Inspection,
   invariantCheck,
-  nodesWithRole,
   wireUnreadable,
 } from '../check-helpers.js';
 import { missingGossip } from '../inactivity.js';
-import { availabilityIn } from '../projections/availability.js';
-import { cutsIn } from '../projections/cuts.js';
-import { dialsIn } from '../projections/dials.js';
-import { floodsIn } from '../projections/floods.js';
-import {
-  authorsOf,
-  mayBeCoAuthor,
-  messagesIndistinct,
-  wireShowsSenders,
-} from '../projections/message-delivery.js';
+import { authorsOf, mayBeCoAuthor, messagesIndistinct } from '../projections/message-delivery.js';
 import {
   isAmbiguous,
   type MessageCopy,
   type MessageTrace,
-  messageTracesIn,
   namesAuthor,
 } from '../projections/message-traces.js';
-import { neighborPeriodsIn } from '../projections/neighbor-periods.js';
-import { restampingIn } from '../projections/restamping.js';
+import type { Run } from '../run.js';
 
 /**
  * Both ends of a link must be there for one gossip interval before a missing message counts. The
@@ -57,28 +44,25 @@ interface Participants {
 
 /** Checks each message that was not part of a flood. */
 function inspectMessages(
-  history: RunHistory,
-  parameters: CheckParameters,
+  run: Run,
   violationsOf: (trace: MessageTrace, participants: Participants) => CheckViolation[],
 ): Inspection {
-  const unknownMessage = wireShowsSenders(history)
-    ? messagesIndistinct(history)?.saw
-    : wireUnreadable;
+  const unknownMessage = run.showsSenders ? messagesIndistinct(run)?.saw : wireUnreadable;
   if (unknownMessage !== undefined)
     return { violations: [], passMessage: undefined, unknownMessage };
-  const peers = checkedNodes(history, parameters, 'peer');
-  const started = new Set(nodesWithRole(history, 'peer', 'no guests'));
-  const all = new Set(nodesWithRole(history, 'peer', 'with guests'));
-  const traces = messageTracesIn(history).all.filter(
-    ({ first, copies }) => copies.length > 0 && !floodsIn(history).overlap(first.atMs, first.atMs),
+  const peers = run.checked('peer');
+  const started = new Set(run.peers);
+  const all = new Set(run.allPeers);
+  const traces = run.traces.all.filter(
+    ({ first, copies }) => copies.length > 0 && !run.floods.overlap(first.atMs, first.atMs),
   );
   const violations: CheckViolation[] = [];
   let inspectedCount = 0;
   for (const trace of traces) {
     const { id, arrivals, authors } = trace;
     // If several peers seem to have made a message that names its author, it was misread.
-    if (!isAmbiguous(id) && authorsOf(history, trace).length !== 1) continue;
-    const certainPeers = new Set(peers.filter((peer) => !mayBeCoAuthor(history, trace, peer)));
+    if (!isAmbiguous(id) && authorsOf(run, trace).length !== 1) continue;
+    const certainPeers = new Set(peers.filter((peer) => !mayBeCoAuthor(run, trace, peer)));
     violations.push(...violationsOf(trace, { checked: certainPeers, started, all }));
     if ([...certainPeers].some((peer) => arrivals.has(peer) && !authors.has(peer)))
       inspectedCount += 1;
@@ -91,7 +75,7 @@ function inspectMessages(
       traces.length > 0
         ? 'for no message is it certain which peers forwarded it and which made it'
         : 'no peer sent a message',
-    missing: missingGossip(history),
+    missing: missingGossip(run),
   };
 }
 
@@ -100,11 +84,11 @@ const forwardsToNeighbors = invariantCheck({
   expected: 'A peer forwards each new message to all its other neighbors.',
   reads: 'peer',
   takes: { about: 'the peers (default: all)' },
-  inspect: (history, parameters) =>
-    inspectMessages(history, parameters, (trace, participants) =>
+  inspect: (run) =>
+    inspectMessages(run, (trace, participants) =>
       [...trace.arrivals.values()]
         .filter(({ from, to }) => participants.checked.has(to) && participants.started.has(from))
-        .flatMap((arrival) => missingForwards(history, trace, arrival, participants)),
+        .flatMap((arrival) => missingForwards(run, trace, arrival, participants)),
     ),
 });
 
@@ -113,19 +97,17 @@ const forwardsToNeighbors = invariantCheck({
  * be malformed on purpose, and have a check of their own.
  */
 function missingForwards(
-  history: RunHistory,
+  run: Run,
   { id, authors, copies }: MessageTrace,
   arrival: MessageCopy,
   { all }: Participants,
 ): CheckViolation[] {
   const { from: sender, to: peer, atMs } = arrival;
-  const { gossipMs } = history.timing;
+  const { gossipMs } = run.timing;
   const untilMs = atMs + Math.min(forwardMsMax, Math.max(forwardMsMin, gossipMs));
-  const availability = availabilityIn(history);
-  const isJudged =
-    untilMs <= history.nowMs && !authors.has(peer) && availability.wasUp(peer, atMs, untilMs);
+  const isJudged = untilMs <= run.nowMs && !authors.has(peer) && run.wasUp(peer, atMs, untilMs);
   if (!isJudged) return [];
-  return [...neighborPeriodsIn(history).allOf(peer)].flatMap(([other, periods]) => {
+  return [...run.neighbors.allOf(peer)].flatMap(([other, periods]) => {
     if (other === sender || authors.has(other) || !all.has(other)) return [];
     const period = periods.find(
       ({ fromMs, lastMessage }) =>
@@ -135,9 +117,9 @@ function missingForwards(
     const wasSent = copies.some(({ from, to }) =>
       from === peer ? to === other : from === other && to === peer,
     );
-    const mayBeUnread = messageTracesIn(history).mayHaveArrivedUnread(id, other, untilMs);
+    const mayBeUnread = run.traces.mayHaveArrivedUnread(id, other, untilMs);
     if (period?.lastMessage === undefined || wasSent || mayBeUnread) return [];
-    if (!availability.wasUp(other, atMs, untilMs)) return [];
+    if (!run.wasUp(other, atMs, untilMs)) return [];
     const saw = `${peer} got a message from ${sender} and did not forward it to ${other}`;
     return [{ saw, evidence: [arrival, period.lastMessage] }];
   });
@@ -149,9 +131,9 @@ const notBackToSender = invariantCheck({
   reads: 'peer',
   takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
-  inspect: (history, parameters) =>
-    inspectMessages(history, parameters, (trace, { checked }) =>
-      [...checked].flatMap((peer) => sentBack(history, trace, peer) ?? []),
+  inspect: (run) =>
+    inspectMessages(run, (trace, { checked }) =>
+      [...checked].flatMap((peer) => sentBack(run, trace, peer) ?? []),
     ),
 });
 
@@ -160,11 +142,7 @@ const notBackToSender = invariantCheck({
  * first, in another order than the lab sees. One of them was first, so a peer that sends the
  * message to all of them has certainly sent it back.
  */
-function sentBack(
-  history: RunHistory,
-  trace: MessageTrace,
-  peer: NodeName,
-): CheckViolation | undefined {
+function sentBack(run: Run, trace: MessageTrace, peer: NodeName): CheckViolation | undefined {
   const { id, authors, uncertainAuthors, arrivals, copies } = trace;
   if (!arrivals.has(peer) || authors.has(peer) || uncertainAuthors.has(peer)) return undefined;
   const firstSent = copies.findIndex(({ from }) => from === peer);
@@ -175,7 +153,7 @@ function sentBack(
   const returned = copies.filter(
     (copy) =>
       copy.from === peer &&
-      !dialsIn(history).areParallel(copy.connection, sources.get(copy.to)?.connection ?? 0) &&
+      !run.dials.areParallel(copy.connection, sources.get(copy.to)?.connection ?? 0) &&
       sources.has(copy.to) &&
       isFirstForwarding(trace, copy, sources),
   );
@@ -183,10 +161,10 @@ function sentBack(
   const isCertain =
     back !== undefined &&
     // A restarted peer has forgotten which messages it had.
-    availabilityIn(history).wasUp(peer, before[0]?.atMs ?? 0, back.atMs) &&
+    run.wasUp(peer, before[0]?.atMs ?? 0, back.atMs) &&
     [...sources.keys()].every((source) => returned.some(({ to }) => to === source)) &&
-    before.every((copy) => isSenderKnown(history, trace, copy)) &&
-    !messageTracesIn(history).mayHaveArrivedUnread(id, peer, back.atMs);
+    before.every((copy) => isSenderKnown(run, trace, copy)) &&
+    !run.traces.mayHaveArrivedUnread(id, peer, back.atMs);
   if (!isCertain) return undefined;
   const from = formatNames([...sources.keys()]);
   const saw = `${peer} sent a message back to ${from}, where it came from`;
@@ -214,10 +192,10 @@ function isFirstForwarding(
  * Whether the receiver of a copy knew which neighbor to leave out: the connection was identified,
  * or the message names its author or its sender.
  */
-function isSenderKnown(history: RunHistory, trace: MessageTrace, copy: MessageCopy): boolean {
+function isSenderKnown(run: Run, trace: MessageTrace, copy: MessageCopy): boolean {
   return (
     (trace.authors.has(copy.from) && namesAuthor(trace.id)) ||
-    dialsIn(history).isSenderKnown(copy) ||
+    run.dials.isSenderKnown(copy) ||
     doTextsNameSenders(trace)
   );
 }
@@ -243,8 +221,8 @@ const oncePerLink = invariantCheck({
   reads: 'peer',
   takes: { about: 'the peers that send (default: all)' },
   isLoadIndependent: true,
-  inspect: (history, parameters) =>
-    inspectMessages(history, parameters, ({ copies }, participants) => {
+  inspect: (run) =>
+    inspectMessages(run, ({ copies }, participants) => {
       const latest = new Map<string, MessageCopy>();
       return copies.flatMap((copy): CheckViolation[] => {
         const { from, to, atMs, text } = copy;
@@ -256,10 +234,10 @@ const oncePerLink = invariantCheck({
         // After a restart or a cut the first copy may have been lost or forgotten.
         const isSame =
           earlier !== undefined &&
-          [from, to].every((node) => availabilityIn(history).wasUp(node, earlier.atMs, atMs)) &&
+          [from, to].every((node) => run.wasUp(node, earlier.atMs, atMs)) &&
           !earlier.lost &&
-          !dialsIn(history).areParallel(earlier.connection, copy.connection) &&
-          !cutsIn(history).separated(from, to, earlier.atMs, atMs);
+          !run.dials.areParallel(earlier.connection, copy.connection) &&
+          !run.cuts.separated(from, to, earlier.atMs, atMs);
         if (!isSame) return [];
         return [{ saw: `${from} sent the same message to ${to} twice`, evidence: [copy, earlier] }];
       });
@@ -272,13 +250,13 @@ const forwardsUnchanged = invariantCheck({
   reads: 'peer',
   takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
-  inspect(history, parameters) {
-    const peers = new Set(checkedNodes(history, parameters, 'peer'));
-    const changed = restampingIn(history).changes.filter(({ peer }) => peers.has(peer));
+  inspect(run) {
+    const peers = new Set(run.checked('peer'));
+    const changed = run.restamping.changes.filter(({ peer }) => peers.has(peer));
     const first = new Map(changed.toReversed().map((one) => [one.peer, one]));
     // Whether a peer forwards messages at all is another question.
-    const arrived = messageTracesIn(history).all.filter(({ arrivals }) => arrivals.size > 0);
-    const isReadable = wireShowsSenders(history);
+    const arrived = run.traces.all.filter(({ arrivals }) => arrivals.size > 0);
+    const isReadable = run.showsSenders;
     return {
       violations: [...first.values()].map(({ peer, received, sent }) => {
         const change = `it got "${received.text}" and sent "${sent.text}"`;
@@ -290,7 +268,7 @@ const forwardsUnchanged = invariantCheck({
           ? `no peer changed the time of any of ${pluralize(arrived.length, 'message')}`
           : undefined,
       unknownMessage: isReadable ? 'no peer sent a message' : wireUnreadable,
-      missing: missingGossip(history),
+      missing: missingGossip(run),
     };
   },
 });

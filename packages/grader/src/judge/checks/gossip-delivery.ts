@@ -6,36 +6,27 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
-import type { Check, CheckParameters, CheckResult } from '../check.js';
+import type { Check, CheckResult } from '../check.js';
 import {
   allMustPass,
-  checkedLiveNodes,
-  checkedNodes,
   eventualCheck,
   failed,
   formatNames,
   mostlyUnread,
-  nodesWithRole,
   notObservable,
   passed,
   unsure,
 } from '../check-helpers.js';
 import { missingGossip } from '../inactivity.js';
-import { availabilityIn } from '../projections/availability.js';
-import { cutsIn } from '../projections/cuts.js';
-import { floodsIn } from '../projections/floods.js';
-import { logLinesIn } from '../projections/log-lines.js';
 import {
   deliveryOf,
   type MessageDelivery,
   messagesIndistinct,
-  wireShowsSenders,
 } from '../projections/message-delivery.js';
-import { type MessageTrace, messageTracesIn } from '../projections/message-traces.js';
-import { neighborPeriodsIn } from '../projections/neighbor-periods.js';
+import type { MessageTrace } from '../projections/message-traces.js';
 import { componentsOf, overlayGraphOf } from '../projections/overlay-graph.js';
-import { mayBeMissed, unreadTo } from '../projections/unread-messages.js';
+import { mayBeMissed } from '../projections/unread-messages.js';
+import type { Run } from '../run.js';
 import { generatedMessages } from './gossip-generation.js';
 
 /** The time for a message to cross the network; some programs poll once a second. */
@@ -46,10 +37,10 @@ const joinMsMax = 5_000;
 const repairIntervals = 2;
 
 /** The result if deliveries cannot be observed. */
-function deliveryUnobservable(history: RunHistory): CheckResult | undefined {
-  return wireShowsSenders(history)
-    ? messagesIndistinct(history)
-    : (notObservable(history, 'peer', 'received') ?? notObservable(history, 'peer', 'made'));
+function deliveryUnobservable(run: Run): CheckResult | undefined {
+  return run.showsSenders
+    ? messagesIndistinct(run)
+    : (notObservable(run, 'peer', 'received') ?? notObservable(run, 'peer', 'made'));
 }
 
 const gossipReachesEveryone = eventualCheck({
@@ -59,33 +50,33 @@ const gossipReachesEveryone = eventualCheck({
     about: 'the peers whose messages must arrive, and that must get those of others (default: all)',
     count: 'the number of messages of each peer that must have arrived everywhere (default: 1)',
   },
-  judge(history, parameters) {
-    const unobservable = deliveryUnobservable(history);
+  judge(run) {
+    const unobservable = deliveryUnobservable(run);
     if (unobservable !== undefined) return unobservable;
-    const peers = checkedLiveNodes(history, parameters, 'peer');
-    const allPeers = checkedNodes(history, { ...parameters, about: undefined }, 'peer');
-    const judgedPeers = new Set(nodesWithRole(history, 'peer', 'no guests'));
-    const deliveries = messageTracesIn(history)
-      .since(parameters.sinceMs)
-      .filter(({ first }) => !floodsIn(history).overlap(first.atMs, first.atMs))
-      .map((trace) => deliveryOf(history, trace, allPeers))
+    const peers = run.live('peer');
+    const allPeers = run.peers.filter((peer) => run.availability.wasStarted(peer));
+    const judgedPeers = new Set(run.peers);
+    const deliveries = run.traces
+      .since(run.sinceMs)
+      .filter(({ first }) => !run.floods.overlap(first.atMs, first.atMs))
+      .map((trace) => deliveryOf(run, trace, allPeers))
       .filter(({ authors }) => authors.some((author) => judgedPeers.has(author)));
-    const disturbances = disturbanceTimes(history, allPeers);
+    const disturbances = disturbanceTimes(run, allPeers);
     const livePeers = allPeers.filter(
-      (peer) => availabilityIn(history).currentDowntime(peer) === undefined,
+      (peer) => run.availability.currentDowntime(peer) === undefined,
     );
     const results = peers.map((peer) => {
       if (!livePeers.some((other) => other !== peer))
         return unsure(`${peer} is the only live peer`);
       // This costs other points.
-      if (!availabilityIn(history).hasListened(peer)) return unsure(`${peer} never listened`);
-      const failure = judgeMissing(history, peer, deliveries, disturbances);
-      return failure ?? judgeArrivals(history, parameters, peer, deliveries);
+      if (!run.availability.hasListened(peer)) return unsure(`${peer} never listened`);
+      const failure = judgeMissing(run, peer, deliveries, disturbances);
+      return failure ?? judgeArrivals(run, peer, deliveries);
     });
     const result = allMustPass(results, 'no peer runs');
-    if (result.verdict !== 'fail' || missingGossip(history) !== undefined) return result;
+    if (result.verdict !== 'fail' || missingGossip(run) !== undefined) return result;
     // That peers have no way to each other costs other points.
-    const groups = componentsOf(overlayGraphOf(history)).length;
+    const groups = componentsOf(overlayGraphOf(run)).length;
     return groups > 1
       ? unsure(`${result.saw}; but the peers form ${groups} separate groups`, ...result.evidence)
       : result;
@@ -94,25 +85,24 @@ const gossipReachesEveryone = eventualCheck({
 
 /** Fails if a message from or to a peer is missing and no disturbance explains it. */
 function judgeMissing(
-  history: RunHistory,
+  run: Run,
   peer: NodeName,
   deliveries: readonly MessageDelivery[],
   disturbances: readonly number[],
 ): CheckResult | undefined {
-  const availability = availabilityIn(history);
   for (const { trace, authors, missingReceivers } of deliveries) {
     const madeMs = trace.first.atMs;
-    if (madeMs + deliveryMsMax > history.nowMs) break;
+    if (madeMs + deliveryMsMax > run.nowMs) break;
     const missing = authors.includes(peer)
       ? missingReceivers
       : missingReceivers.filter((one) => one === peer);
     const settled = missing.filter((one) =>
-      [one, ...authors].every((node) => availability.wasUp(node, madeMs - joinMsMax, madeMs)),
+      [one, ...authors].every((node) => run.wasUp(node, madeMs - joinMsMax, madeMs)),
     );
-    const repairMs = (history.timing.strikes + repairIntervals) * history.timing.livenessMs;
+    const repairMs = (run.timing.strikes + repairIntervals) * run.timing.livenessMs;
     const isCalm =
       !disturbances.some((atMs) => atMs >= madeMs - repairMs && atMs <= madeMs + deliveryMsMax) &&
-      !cutsIn(history).affected(undefined, madeMs - repairMs, madeMs + deliveryMsMax);
+      !run.cuts.affected(undefined, madeMs - repairMs, madeMs + deliveryMsMax);
     if (settled.length === 0 || !isCalm) continue;
     const what = `a message that ${formatNames(authors)} made at ${formatSeconds(madeMs)}`;
     return failed(`${what} did not reach ${formatNames(settled)}`, trace.first);
@@ -121,9 +111,9 @@ function judgeMissing(
 }
 
 /** When peers exited or returned: the others may have had no path for some time. */
-function disturbanceTimes(history: RunHistory, peers: readonly NodeName[]): number[] {
+function disturbanceTimes(run: Run, peers: readonly NodeName[]): number[] {
   const downtimes = peers.flatMap((peer) =>
-    availabilityIn(history).downtimesIn(peer, Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY),
+    run.availability.downtimesIn(peer, Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY),
   );
   return downtimes.flatMap(({ event, fromMs, toMs }) =>
     event.kind === 'started' ? [] : [fromMs, toMs],
@@ -134,11 +124,11 @@ function disturbanceTimes(history: RunHistory, peers: readonly NodeName[]): numb
  * Whether enough messages of a peer have reached all others, and one of the others has reached it.
  */
 function judgeArrivals(
-  history: RunHistory,
-  { count = 1, sinceMs }: CheckParameters,
+  run: Run,
   peer: NodeName,
   deliveries: readonly MessageDelivery[],
 ): CheckResult {
+  const { count = 1, sinceMs } = run;
   const own = deliveries.filter(
     ({ authors, expectedReceivers }) => authors.includes(peer) && expectedReceivers.length > 0,
   );
@@ -150,9 +140,9 @@ function judgeArrivals(
   const received = others.find(({ missingReceivers }) => !missingReceivers.includes(peer));
   const saw = `${pluralize(complete.length, 'message')} of ${peer} reached all peers`;
   const events = complete.map(({ trace }) => trace.first);
-  const { gossipCount } = history.timing;
+  const { gossipCount } = run.timing;
   const generatedCount = Math.max(
-    ...Object.values(generatedMessages(history, peer)).map((all) => all.length),
+    ...Object.values(generatedMessages(run, peer)).map((all) => all.length),
   );
   const isDone = gossipCount > 0 && generatedCount >= gossipCount;
   if (
@@ -165,7 +155,7 @@ function judgeArrivals(
   if (isDone && own.length === 0) {
     return unsure(`${peer} had made all its messages before ${formatSeconds(sinceMs)}`);
   }
-  const unread = unreadTo(history, 'peer', nodesWithRole(history, 'peer', 'no guests'));
+  const unread = run.unreadTo('peer', run.peers);
   if (own.some(({ unclearReceivers }) => unclearReceivers.length > 0) || unread.some(mayBeMissed))
     return unsure(`${saw}, but the lab could not read all messages`, ...unread);
   return failed(`${saw}, not ${count}`, ...events);
@@ -175,25 +165,23 @@ const textReachesEveryone = eventualCheck({
   rules: ['A8'],
   expected: 'A line that is typed at one peer reaches all others.',
   takes: { about: 'the peers that must get it (default: all)', text: 'the typed line' },
-  judge(history, parameters) {
-    const { text } = parameters;
+  judge(run) {
+    const { text } = run;
     if (text === undefined) return unsure('the scenario does not say which text');
-    const unobservable = deliveryUnobservable(history);
+    const unobservable = deliveryUnobservable(run);
     if (unobservable !== undefined) return unobservable;
-    const peers = checkedLiveNodes(history, parameters, 'peer');
+    const peers = run.live('peer');
     // Events have the text with escaped control characters.
     const searchText = escapeControlCharacters(text);
-    const found = messageTracesIn(history).all.filter(({ first, copies }) =>
+    const found = run.traces.all.filter(({ first, copies }) =>
       [first, ...copies].some((event) => 'text' in event && event.text.includes(searchText)),
     );
-    const unread = unreadTo(history, 'peer', nodesWithRole(history, 'peer', 'no guests'));
+    const unread = run.unreadTo('peer', run.peers);
     const mayHaveIt = unread.filter((one) => one.text.includes(searchText));
     if (found.length === 0 && mayHaveIt.length > 0)
       return unsure(`"${text}" was only in messages that the lab cannot read`, ...mayHaveIt);
     if (found.length === 0) return failed(`no message has the text "${text}"`);
-    const results = found.map((trace) =>
-      judgeDelivery(`"${text}"`, deliveryOf(history, trace, peers)),
-    );
+    const results = found.map((trace) => judgeDelivery(`"${text}"`, deliveryOf(run, trace, peers)));
     return allMustPass(results, 'no peer runs');
   },
 });
@@ -221,14 +209,14 @@ const guestMessagesArrive = eventualCheck({
   rules: ['A8'],
   expected: 'Messages arrive however TCP splits them: several in one segment, or one in two.',
   takes: { about: 'the peers that must get them (default: all)' },
-  judge(history, parameters) {
-    const unobservable = deliveryUnobservable(history);
+  judge(run) {
+    const unobservable = deliveryUnobservable(run);
     if (unobservable !== undefined) return unobservable;
-    const peers = checkedLiveNodes(history, parameters, 'peer');
-    const guests = new Set(history.nodes.filter(({ isGuest }) => isGuest).map(({ name }) => name));
-    const { guestMessages } = messageTracesIn(history);
+    const peers = run.live('peer');
+    const guests = new Set(run.nodes.filter(({ isGuest }) => isGuest).map(({ name }) => name));
+    const { guestMessages } = run.traces;
     const results = guestMessages
-      .filter(({ first }) => !floodsIn(history).overlap(first.atMs, first.atMs))
+      .filter(({ first }) => !run.floods.overlap(first.atMs, first.atMs))
       .map((trace) => {
         const { id, copies, first } = trace;
         // Several may be sent at the same time.
@@ -239,20 +227,20 @@ const guestMessagesArrive = eventualCheck({
           copies.some(({ from }) => guests.has(from)) ||
           // Some programs close the connection after the first half.
           peers.some((peer) =>
-            messageTracesIn(history).mayHaveArrivedUnread(id, peer, first.atMs + deliveryMsMax),
+            run.traces.mayHaveArrivedUnread(id, peer, first.atMs + deliveryMsMax),
           );
         if (!wasSent) return unsure(`${what} was never sent`, first);
-        const delivery = deliveryOf(history, trace, peers, (_, peer) =>
-          hasProcessed(history, trace, peer, guests),
+        const delivery = deliveryOf(run, trace, peers, (_, peer) =>
+          hasProcessed(run, trace, peer, guests),
         );
         const result = judgeDelivery(what, delivery);
         const isSure = delivery.missingReceivers.some((peer) =>
-          wouldShowReceipt(history, trace, peer, guests),
+          wouldShowReceipt(run, trace, peer, guests),
         );
         return result.verdict === 'fail' && !isSure ? unsure(result.saw, trace.first) : result;
       });
     const result = allMustPass(results, 'no guest has sent a message');
-    const unreadable = result.verdict === 'pass' ? mostlyUnread(history, 'peer') : undefined;
+    const unreadable = result.verdict === 'pass' ? mostlyUnread(run, 'peer') : undefined;
     return unreadable ?? result;
   },
 });
@@ -262,32 +250,31 @@ const guestMessagesArrive = eventualCheck({
  * peer. That the guest's bytes arrived proves nothing.
  */
 function hasProcessed(
-  history: RunHistory,
+  run: Run,
   { copies, receivedLines }: MessageTrace,
   peer: NodeName,
   guests: ReadonlySet<NodeName>,
 ): boolean {
   if (receivedLines.has(peer)) return true;
-  if (logsReceipts(history, peer)) return false;
+  if (logsReceipts(run, peer)) return false;
   return copies.some(({ from, to }) => from === peer || (to === peer && !guests.has(from)));
 }
 
 /** Whether a peer that understood a message would have shown it. */
 function wouldShowReceipt(
-  history: RunHistory,
+  run: Run,
   { first }: MessageTrace,
   peer: NodeName,
   guests: ReadonlySet<NodeName>,
 ): boolean {
-  const hasOther = [...neighborPeriodsIn(history).allOf(peer).keys()].some(
-    (other) =>
-      !guests.has(other) && neighborPeriodsIn(history).at(peer, other, first.atMs) !== undefined,
+  const hasOther = [...run.neighbors.allOf(peer).keys()].some(
+    (other) => !guests.has(other) && run.neighbors.at(peer, other, first.atMs) !== undefined,
   );
-  return hasOther || logsReceipts(history, peer);
+  return hasOther || logsReceipts(run, peer);
 }
 
-function logsReceipts(history: RunHistory, peer: NodeName): boolean {
-  return logLinesIn(history).of(peer, 'received').length > 0;
+function logsReceipts(run: Run, peer: NodeName): boolean {
+  return run.lines.of(peer, 'received').length > 0;
 }
 
 export const gossipDeliveryChecks = {

@@ -4,36 +4,24 @@ import { medianOf } from '@hearsay/common/averages';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName, RunEvent } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   type CheckViolation,
-  checkedNodes,
-  currentLines,
   failed,
+  forbidden,
   formatNames,
   invariantCheck,
   livePeerCheck,
-  nodesWithRole,
   notObservable,
   passed,
   timingMismatch,
   unsure,
 } from '../check-helpers.js';
 import { missingGossip, wasAlwaysAlone } from '../inactivity.js';
-import { availabilityIn } from '../projections/availability.js';
-import { dialsIn } from '../projections/dials.js';
-import { logLinesIn } from '../projections/log-lines.js';
-import {
-  authorsOf,
-  messagesIndistinct,
-  wireShowsSenders,
-} from '../projections/message-delivery.js';
-import { type MessageTrace, messageTracesIn } from '../projections/message-traces.js';
-import { neighborPeriodsIn } from '../projections/neighbor-periods.js';
-import { peerListsIn } from '../projections/peer-lists.js';
-import { processesIn } from '../projections/processes.js';
-import { mayBeMissed, unreadTo } from '../projections/unread-messages.js';
+import { authorsOf, messagesIndistinct } from '../projections/message-delivery.js';
+import type { MessageTrace } from '../projections/message-traces.js';
+import { mayBeMissed } from '../projections/unread-messages.js';
+import type { Run } from '../run.js';
 
 /**
  * How much the median interval may differ. Many programs sleep for the interval and then work; the
@@ -52,18 +40,16 @@ const firstSlackMs = 500;
 
 /** The messages that a peer has generated since its process started, in order of time. */
 export function generatedMessages(
-  history: RunHistory,
+  run: Run,
   peer: NodeName,
 ): { wire: RunEvent[]; lines: RunEvent[] } {
-  const sinceMs = availabilityIn(history).runStartMs(peer, history.nowMs);
+  const sinceMs = run.startMs(peer);
   const isOfThisRun = ({ atMs }: RunEvent): boolean => atMs >= sinceMs;
   const ids = new Map(
-    currentLines(history, peer, 'made').map((line, index) => [line.id ?? index, line]),
+    run.currentLines(peer, 'made').map((line, index) => [line.id ?? index, line]),
   );
   return {
-    wire: wireShowsSenders(history)
-      ? messageTracesIn(history).madeBy(peer).filter(isOfThisRun)
-      : [],
+    wire: run.showsSenders ? run.traces.madeBy(peer).filter(isOfThisRun) : [],
     lines: [...ids.values()],
   };
 }
@@ -71,22 +57,22 @@ export function generatedMessages(
 const gossipOnTime = livePeerCheck({
   rules: ['A7'],
   expected: 'Each peer generates a message of its own at each gossip interval.',
-  judge(history) {
-    const mismatch = timingMismatch(history, 'gossipMs');
+  judge(run) {
+    const mismatch = timingMismatch(run, 'gossipMs');
     if (mismatch !== undefined) return mismatch;
-    const indistinct = messagesIndistinct(history);
+    const indistinct = messagesIndistinct(run);
     if (indistinct !== undefined) return indistinct;
-    const { gossipMs, gossipCount } = history.timing;
+    const { gossipMs, gossipCount } = run.timing;
     const needed = gossipCount === 0 ? intervalMessages : Math.min(intervalMessages, gossipCount);
     if (needed < 2) return unsure('one message is not enough to judge the interval');
     return (peer) => {
-      const { wire, lines } = generatedMessages(history, peer);
+      const { wire, lines } = generatedMessages(run, peer);
       const made = (wire.length >= lines.length ? wire : lines).filter(
-        ({ atMs }) => processesIn(history).linesTypedAt(peer, atMs - typedMessageMs, atMs) === 0,
+        ({ atMs }) => run.processes.linesTypedAt(peer, atMs - typedMessageMs, atMs) === 0,
       );
       if (made.length < needed) {
         return tooFewMessages(
-          history,
+          run,
           peer,
           needed,
           `${peer} generated ${pluralize(made.length, 'message')}`,
@@ -113,29 +99,28 @@ function eventTime(events: readonly RunEvent[], index: number): number {
  * generate none, or none that can be seen.
  */
 function tooFewMessages(
-  history: RunHistory,
+  run: Run,
   peer: NodeName,
   needed: number,
   saw: string,
   made: readonly RunEvent[],
 ): CheckResult {
-  if (!wireShowsSenders(history))
-    return notObservable(history, 'peer', 'made') ?? failed(saw, ...made);
-  const unread = unreadTo(history, 'peer', [peer]).filter(mayBeMissed);
+  if (!run.showsSenders) return notObservable(run, 'peer', 'made') ?? failed(saw, ...made);
+  const unread = run.unreadTo('peer', [peer]).filter(mayBeMissed);
   if (unread.length > 0) {
     const count = pluralize(unread.length, 'message');
     return unsure(`${saw}, and sent ${count} that the lab cannot read`, ...unread);
   }
-  const neededMs = (needed + 1) * history.timing.gossipMs;
-  const sinceMs = history.nowMs - neededMs;
-  const hadNeighbor = [...neighborPeriodsIn(history).allOf(peer)].some(
+  const neededMs = (needed + 1) * run.timing.gossipMs;
+  const sinceMs = run.nowMs - neededMs;
+  const hadNeighbor = [...run.neighbors.allOf(peer)].some(
     ([other, periods]) =>
-      periods.some(({ fromMs, toMs }) => fromMs <= sinceMs && toMs > history.nowMs) &&
-      availabilityIn(history).wasUp(other, sinceMs, history.nowMs),
+      periods.some(({ fromMs, toMs }) => fromMs <= sinceMs && toMs > run.nowMs) &&
+      run.wasUp(other, sinceMs),
   );
   if (hadNeighbor) return failed(saw, ...made);
   // Where others gossip, a peer without a neighbor has another fault.
-  if (wasAlwaysAlone(history, peer, neededMs) && missingGossip(history) !== undefined)
+  if (wasAlwaysAlone(run, peer, neededMs) && missingGossip(run) !== undefined)
     return failed(`${saw}, and never had a neighbor`, ...made);
   return unsure(`${saw}, but has not had a neighbor for long enough`, ...made);
 }
@@ -144,33 +129,30 @@ const gossipCount = livePeerCheck({
   rules: ['A7'],
   expected: 'Each peer generates exactly as many messages as configured.',
   none: 'no peer has had a neighbor since it started',
-  judge(history) {
-    const mismatch = timingMismatch(history, 'gossipCount');
+  judge(run) {
+    const mismatch = timingMismatch(run, 'gossipCount');
     if (mismatch !== undefined) return mismatch;
-    const indistinct = messagesIndistinct(history);
+    const indistinct = messagesIndistinct(run);
     if (indistinct !== undefined) return indistinct;
-    const { gossipMs, gossipCount: wanted } = history.timing;
+    const { gossipMs, gossipCount: wanted } = run.timing;
     if (wanted === 0) return unsure('the peers have no limit for their messages');
     return (peer) => {
-      const { wire, lines } = generatedMessages(history, peer);
+      const { wire, lines } = generatedMessages(run, peer);
       const made = wire.length < wanted && lines.length > wire.length ? lines : wire;
       // Similar log lines may mean something else, so they cannot show too many where messages are
       // observed.
-      const linesMax = wireShowsSenders(history) ? wanted : Number.POSITIVE_INFINITY;
+      const linesMax = run.showsSenders ? wanted : Number.POSITIVE_INFINITY;
       const number = made === lines ? Math.min(lines.length, linesMax) : wire.length;
-      const typed = processesIn(history).linesTypedAt(
-        peer,
-        availabilityIn(history).runStartMs(peer, history.nowMs),
-      );
+      const typed = run.processes.linesTypedAt(peer, run.startMs(peer));
       const saw = `${peer} generated ${number} of ${pluralize(wanted, 'message')}`;
       const last = made.at(-1);
       if (number < wanted || last === undefined) {
         // Other peers run the same program and show it better.
-        if (mayHaveUnseenMessages(history, peer, wanted - number)) return [];
-        return tooFewMessages(history, peer, wanted, saw, made);
+        if (mayHaveUnseenMessages(run, peer, wanted - number)) return [];
+        return tooFewMessages(run, peer, wanted, saw, made);
       }
-      if (number > wanted + typed) return failed(`${saw}, which is too many`, last, ...made);
-      const silentMs = history.nowMs - last.atMs;
+      if (number > wanted + typed) return forbidden(`${saw}, which is too many`, last, ...made);
+      const silentMs = run.nowMs - last.atMs;
       if (silentMs >= quietIntervals * gossipMs) return passed(`${saw} and no more`, last);
       return unsure(`${saw}, and may generate more`, last);
     };
@@ -181,21 +163,20 @@ const gossipCount = livePeerCheck({
  * Whether a peer may have generated messages that could not be observed: the first peer of a
  * network has no neighbor, and many programs gossip all the same.
  */
-function mayHaveUnseenMessages(history: RunHistory, peer: NodeName, missing: number): boolean {
-  if (!wireShowsSenders(history)) return false;
-  const neighborPeriods = neighborPeriodsIn(history);
-  const [first] = nodesWithRole(history, 'peer', 'with guests')
-    .flatMap((other) => neighborPeriods.of(peer, other)[0] ?? [])
+function mayHaveUnseenMessages(run: Run, peer: NodeName, missing: number): boolean {
+  if (!run.showsSenders) return false;
+  const [first] = run.allPeers
+    .flatMap((other) => run.neighbors.of(peer, other)[0] ?? [])
     .sort((a, b) => a.fromMs - b.fromMs);
-  if (first === undefined || hasDialed(history, peer, first.fromMs)) return false;
-  const aloneMs = first.fromMs - availabilityIn(history).runStartMs(peer, history.nowMs);
-  return missing <= 1 + Math.floor(aloneMs / history.timing.gossipMs);
+  if (first === undefined || hasDialed(run, peer, first.fromMs)) return false;
+  const aloneMs = first.fromMs - run.startMs(peer);
+  return missing <= 1 + Math.floor(aloneMs / run.timing.gossipMs);
 }
 
 /** Whether a peer had dialed another by then. */
-function hasDialed(history: RunHistory, peer: NodeName, untilMs: number): boolean {
-  return nodesWithRole(history, 'peer', 'with guests').some((other) => {
-    const dial = dialsIn(history).firstFrom(peer, other);
+function hasDialed(run: Run, peer: NodeName, untilMs: number): boolean {
+  return run.allPeers.some((other) => {
+    const dial = run.dials.firstFrom(peer, other);
     return dial !== undefined && dial.atMs <= untilMs;
   });
 }
@@ -204,50 +185,42 @@ const gossipAfterConnecting = invariantCheck({
   rules: ['A7'],
   expected: 'A peer generates its first message after it has connected to a neighbor.',
   takes: { about: 'the peers (default: all)' },
-  inspect(history, parameters) {
-    const firsts = checkedNodes(history, parameters, 'peer').flatMap((peer) => {
-      const lines = logLinesIn(history).of(peer, 'made');
-      const [first] = [
-        ...messageTracesIn(history).madeBy(peer).slice(0, 1),
-        ...lines.slice(0, 1),
-      ].sort((a, b) => a.atMs - b.atMs);
+  inspect(run) {
+    const firsts = run.checked('peer').flatMap((peer) => {
+      const lines = run.lines.of(peer, 'made');
+      const [first] = [...run.traces.madeBy(peer).slice(0, 1), ...lines.slice(0, 1)].sort(
+        (a, b) => a.atMs - b.atMs,
+      );
       // Lines of an earlier run may be read late, and typed lines may be sent at any time.
       const isClear =
         first !== undefined &&
-        availabilityIn(history).runStartMs(peer, history.nowMs) <= first.atMs &&
-        processesIn(history).linesTypedAt(peer, Number.NEGATIVE_INFINITY, first.atMs) === 0;
+        run.startMs(peer) <= first.atMs &&
+        run.processes.linesTypedAt(peer, Number.NEGATIVE_INFINITY, first.atMs) === 0;
       return isClear ? [{ peer, first }] : [];
     });
     return {
-      violations: firsts.flatMap(
-        ({ peer, first }) => judgeFirstMessage(history, peer, first) ?? [],
-      ),
+      violations: firsts.flatMap(({ peer, first }) => judgeFirstMessage(run, peer, first) ?? []),
       passMessage:
         firsts.length > 0 ? 'every peer had a neighbor before its first message' : undefined,
       unknownMessage: 'no peer generated a message',
-      missing: missingGossip(history),
+      missing: missingGossip(run),
     };
   },
 });
 
-function judgeFirstMessage(
-  history: RunHistory,
-  peer: NodeName,
-  first: RunEvent,
-): CheckViolation | undefined {
-  if (!wireShowsSenders(history)) return judgeFirstLine(history, peer);
+function judgeFirstMessage(run: Run, peer: NodeName, first: RunEvent): CheckViolation | undefined {
+  if (!run.showsSenders) return judgeFirstLine(run, peer);
   // A peer whose seeds have listed no other peer need not wait.
-  const lists = peerListsIn(history).all.filter(
+  const lists = run.lists.all.filter(
     ({ requester, event }) => requester === peer && event.atMs <= first.atMs,
   );
   const knewNoPeers = lists.every(({ peers }) => peers.every((one) => one === peer));
   if (lists.length > 0 && knewNoPeers) return undefined;
-  const neighborPeriods = neighborPeriodsIn(history);
-  const others = nodesWithRole(history, 'peer', 'with guests');
+  const others = run.allPeers;
   const contacts = others
     .flatMap((other) => [
-      neighborPeriods.of(peer, other)[0]?.event,
-      neighborPeriods.of(other, peer)[0]?.event,
+      run.neighbors.of(peer, other)[0]?.event,
+      run.neighbors.of(other, peer)[0]?.event,
     ])
     .filter((event) => event !== undefined)
     .sort((a, b) => a.atMs - b.atMs);
@@ -259,7 +232,7 @@ function judgeFirstMessage(
     firstContact.message.kind === 'gossip'
   ) {
     // For programs without connect requests the first message makes the neighbor.
-    const request = neighborPeriods.firstConnectRequests.get(peer);
+    const request = run.neighbors.firstConnectRequests.get(peer);
     if (request === undefined || request.atMs <= firstContact.atMs) return undefined;
     return {
       saw: `${peer} sent gossip before its connect request`,
@@ -273,9 +246,9 @@ function judgeFirstMessage(
   return { saw, evidence: [first, firstContact] };
 }
 
-function judgeFirstLine(history: RunHistory, peer: NodeName): CheckViolation | undefined {
-  const [made] = logLinesIn(history).of(peer, 'made');
-  const [neighbor] = logLinesIn(history).of(peer, 'neighbor');
+function judgeFirstLine(run: Run, peer: NodeName): CheckViolation | undefined {
+  const [made] = run.lines.of(peer, 'made');
+  const [neighbor] = run.lines.of(peer, 'neighbor');
   if (made === undefined || neighbor === undefined || made.file !== neighbor.file) return undefined;
   if (made.line > neighbor.line) return undefined;
   const saw = `${peer} logged a message of its own before its first neighbor`;
@@ -288,11 +261,11 @@ const messagesDistinct = invariantCheck({
   reads: 'peer',
   takes: {},
   isLoadIndependent: true,
-  inspect(history) {
-    const peers = new Set(nodesWithRole(history, 'peer', 'no guests'));
+  inspect(run) {
+    const peers = new Set(run.peers);
     const authors = new Set<NodeName>();
-    const violations = messageTracesIn(history).all.flatMap((trace): CheckViolation[] => {
-      const events = authorsOf(history, trace)
+    const violations = run.traces.all.flatMap((trace): CheckViolation[] => {
+      const events = authorsOf(run, trace)
         .filter((author) => peers.has(author))
         .map(
           (author) => [author, trace.madeLines.get(author) ?? trace.authors.get(author)] as const,
@@ -312,7 +285,7 @@ const messagesDistinct = invariantCheck({
     const passMessage =
       authors.size > 1 ? `the messages of ${authors.size} peers are all different` : undefined;
     const unknownMessage = 'fewer than two peers generated messages';
-    return { violations, passMessage, unknownMessage, missing: missingGossip(history) };
+    return { violations, passMessage, unknownMessage, missing: missingGossip(run) };
   },
 });
 

@@ -1,12 +1,10 @@
 /** How peers treat peers that they know, and what they log about them (A5, A14). */
+
 import type { LogEventName, NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   allMustPass,
   type CheckViolation,
-  checkedLiveNodes,
-  checkedNodes,
   deathCheck,
   eventualCheck,
   failed,
@@ -16,22 +14,21 @@ import {
   passed,
   unsure,
 } from '../check-helpers.js';
-import { availabilityIn } from '../projections/availability.js';
 import { isSuspicionJustified } from '../projections/deaths.js';
-import { logLinesIn } from '../projections/log-lines.js';
 import { lastNeighborLine } from '../projections/overlay-graph.js';
+import type { Run } from '../run.js';
 
 const lossesLogged = deathCheck({
   rules: ['A14'],
   expected: 'All neighbors of a dead node log that they have lost it.',
   none: 'no peer has lost a neighbor',
-  judge(history, parameters) {
-    const unavailable = logUnavailable(history, 'peer', 'lost');
+  judge(run) {
+    const unavailable = logUnavailable(run, 'peer', 'lost');
     if (unavailable !== undefined) return unavailable;
-    const peers = checkedLiveNodes(history, { ...parameters, about: undefined }, 'peer');
+    const peers = run.peers.filter(run.isRunning);
     return ({ node }) =>
       peers.flatMap((peer): CheckResult[] => {
-        const line = lastNeighborLine(history, peer, node);
+        const line = lastNeighborLine(run, peer, node);
         if (line === undefined) return [];
         return line.event === 'lost'
           ? [passed(`${peer} logged that it lost ${node}`, line)]
@@ -44,24 +41,22 @@ const keepsNeighbors = invariantCheck({
   rules: ['A5'],
   expected: 'No peer loses a live neighbor that it can reach.',
   takes: { about: 'the peers (default: all)' },
-  inspect(history, parameters) {
-    const peers = checkedNodes(history, parameters, 'peer');
+  inspect(run) {
+    const peers = run.checked('peer');
     const violations = peers.flatMap((peer) =>
-      logLinesIn(history)
-        .of(peer, 'lost')
-        .flatMap((line): CheckViolation[] => {
-          const { about, atMs } = line;
-          const isExcused =
-            about === undefined ||
-            atMs < parameters.sinceMs ||
-            isSuspicionJustified(history, about, atMs, peer) ||
-            isSuspicionJustified(history, peer, atMs, about);
-          return isExcused
-            ? []
-            : [{ saw: `${peer} lost ${about}, which is alive`, evidence: [line] }];
-        }),
+      run.lines.of(peer, 'lost').flatMap((line): CheckViolation[] => {
+        const { about, atMs } = line;
+        const isExcused =
+          about === undefined ||
+          atMs < run.sinceMs ||
+          isSuspicionJustified(run, about, atMs, peer) ||
+          isSuspicionJustified(run, peer, atMs, about);
+        return isExcused
+          ? []
+          : [{ saw: `${peer} lost ${about}, which is alive`, evidence: [line] }];
+      }),
     );
-    const unobservable = notObservable(history, 'peer', 'lost');
+    const unobservable = notObservable(run, 'peer', 'lost');
     const passMessage =
       peers.length > 0 && unobservable === undefined ? 'no live neighbor was lost' : undefined;
     return { violations, passMessage, unknownMessage: unobservable?.saw ?? 'no peer runs' };
@@ -77,13 +72,13 @@ function neighborsLogCheck(
   statement: string,
   check: Pick<Check, 'expected' | 'takes'>,
 ): Check {
-  const judge = (history: RunHistory, peer: NodeName, node: NodeName): CheckResult[] => {
-    const sinceMs = availabilityIn(history).runStartMs(node, history.nowMs);
-    const neighborLine = logLinesIn(history)
+  const judge = (run: Run, peer: NodeName, node: NodeName): CheckResult[] => {
+    const sinceMs = run.startMs(node);
+    const neighborLine = run.lines
       .of(peer, 'neighbor')
       .find(({ about, atMs }) => about === node && atMs < sinceMs);
     if (neighborLine === undefined) return [];
-    const line = logLinesIn(history)
+    const line = run.lines
       .of(peer, eventName)
       .find(({ about, atMs }) => about === node && atMs >= sinceMs);
     if (line !== undefined) return [passed(`${peer} logged that ${node} ${statement}`, line)];
@@ -92,13 +87,13 @@ function neighborsLogCheck(
   return eventualCheck({
     ...check,
     rules: ['A14'],
-    judge(history, parameters) {
-      const unavailable = logUnavailable(history, 'peer', eventName);
+    judge(run) {
+      const unavailable = logUnavailable(run, 'peer', eventName);
       if (unavailable !== undefined) return unavailable;
-      if (parameters.about === undefined) return unsure('the scenario does not say which node');
-      const peers = checkedLiveNodes(history, { ...parameters, about: undefined }, 'peer');
-      const results = parameters.about.flatMap((node) =>
-        peers.flatMap((peer) => (peer === node ? [] : judge(history, peer, node))),
+      if (run.about === undefined) return unsure('the scenario does not say which node');
+      const peers = run.peers.filter(run.isRunning);
+      const results = run.about.flatMap((node) =>
+        peers.flatMap((peer) => (peer === node ? [] : judge(run, peer, node))),
       );
       return allMustPass(results, 'no peer has had it as a neighbor');
     },

@@ -3,13 +3,11 @@
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   eventualCheck,
   failed,
   livePeerCheck,
-  nodesWithRole,
   onePassSuffices,
   passed,
   timingMismatch,
@@ -17,16 +15,8 @@ import {
   wireUnreadable,
 } from '../check-helpers.js';
 import { missingLiveness, missingOr } from '../inactivity.js';
-import { availabilityIn } from '../projections/availability.js';
-import { cutsIn } from '../projections/cuts.js';
-import { dialsIn } from '../projections/dials.js';
-import { floodsIn } from '../projections/floods.js';
-import {
-  livenessRequestsIn,
-  type ObservedLivenessRequest,
-} from '../projections/liveness-requests.js';
-import { neighborPeriodsIn } from '../projections/neighbor-periods.js';
-import { unreadMessagesIn } from '../projections/unread-messages.js';
+import type { ObservedLivenessRequest } from '../projections/liveness-requests.js';
+import type { Run } from '../run.js';
 
 /** How late a request may be: a share of the interval, but at least this many milliseconds. */
 const delayToleranceShare = 0.25;
@@ -43,16 +33,16 @@ const asksNeighbors = livePeerCheck({
   expected: 'Each peer sends each neighbor one liveness request per interval.',
   takes: { about: 'the peers that ask (default: all)' },
   none: 'no two peers have been neighbors for two intervals',
-  judge(history) {
-    if (!history.wireComplete) return unsure(wireUnreadable);
-    const missing = missingLiveness(history);
+  judge(run) {
+    if (!run.wireComplete) return unsure(wireUnreadable);
+    const missing = missingLiveness(run);
     if (missing !== undefined) return failed(missing.saw);
-    const { senders } = livenessRequestsIn(history);
-    const hasSender = nodesWithRole(history, 'peer', 'no guests').some((peer) => senders.has(peer));
-    if (!hasSender && history.mayPing)
+    const { senders } = run.probes;
+    const hasSender = run.peers.some((peer) => senders.has(peer));
+    if (!hasSender && run.mayPing)
       return unsure('no peer sent a liveness request; the program may use `ping` instead');
-    const others = nodesWithRole(history, 'peer', 'with guests');
-    return (peer) => others.flatMap((other) => judgeSender(history, peer, other) ?? []);
+    const others = run.allPeers;
+    return (peer) => others.flatMap((other) => judgeSender(run, peer, other) ?? []);
   },
 });
 
@@ -61,46 +51,39 @@ const livenessInterval = eventualCheck({
   rules: ['A10'],
   expected: 'Peers send liveness requests at the interval of the assignment.',
   takes: {},
-  judge(history) {
-    const seconds = formatSeconds(history.timing.livenessMs);
-    return timingMismatch(history, 'livenessMs') ?? passed(`the interval is ${seconds}`);
+  judge(run) {
+    const seconds = formatSeconds(run.timing.livenessMs);
+    return timingMismatch(run, 'livenessMs') ?? passed(`the interval is ${seconds}`);
   },
 });
 
 /** How a peer asks a neighbor; undefined if they have not been neighbors for long enough. */
-function judgeSender(
-  history: RunHistory,
-  peer: NodeName,
-  other: NodeName,
-): CheckResult | undefined {
-  const { livenessMs } = history.timing;
-  const period = neighborPeriodsIn(history).at(peer, other, history.nowMs);
+function judgeSender(run: Run, peer: NodeName, other: NodeName): CheckResult | undefined {
+  const { livenessMs } = run.timing;
+  const period = run.neighbors.at(peer, other, run.nowMs);
   const slackMs = Math.max(delayToleranceMs, livenessMs * delayToleranceShare);
-  if (period === undefined || history.nowMs - period.fromMs < 2 * livenessMs + slackMs)
+  if (period === undefined || run.nowMs - period.fromMs < 2 * livenessMs + slackMs)
     return undefined;
   // Many programs connect before they listen themselves.
   const wasDown = (node: NodeName): boolean =>
-    availabilityIn(history)
-      .downtimesIn(node, period.fromMs, history.nowMs)
+    run.availability
+      .downtimesIn(node, period.fromMs, run.nowMs)
       .some(({ event, hasEnded }) => hasEnded || event.kind !== 'started');
   const areBothUp =
-    ![peer, other].some(wasDown) &&
-    !cutsIn(history).separated(peer, other, period.fromMs, history.nowMs);
+    ![peer, other].some(wasDown) && !run.cuts.separated(peer, other, period.fromMs, run.nowMs);
   if (!areBothUp) return undefined;
-  const requests = livenessRequestsIn(history)
-    .of(peer, other)
-    .filter(({ event }) => event.atMs >= period.fromMs);
+  const requests = run.probes.of(peer, other).filter(({ event }) => event.atMs >= period.fromMs);
   const events = requests.map(({ event }) => event);
-  const unread = unreadMessagesIn(history).between([peer], [other], period.fromMs);
+  const unread = run.unread.between([peer], [other], period.fromMs);
   if (requests.length === 0 && unread.length > 0)
     return unsure(`${peer} sent ${other} messages that the lab cannot read`, ...unread);
-  const silent = dialsIn(history).withoutWord(peer, other);
+  const silent = run.dials.withoutWord(peer, other);
   if (requests.length === 0 && silent.length > 1)
     return unsure(`${peer} connects to ${other} without a message; that may be its way`, ...silent);
   if (requests.length === 0)
     return failed(`${peer} never sent ${other} a liveness request`, period.event);
   const gapsMs = intervalsBetween(requests, livenessMs * duplicateShareMax);
-  const sinceLastMs = history.nowMs - (events.at(-1)?.atMs ?? 0);
+  const sinceLastMs = run.nowMs - (events.at(-1)?.atMs ?? 0);
   const longestMs = Math.max(sinceLastMs, ...gapsMs);
   if (longestMs > livenessMs + slackMs) {
     return failed(
@@ -136,20 +119,20 @@ const answersLiveness = livePeerCheck({
   takes: { about: 'the peers that answer (default: all)' },
   // Some programs only ask peers that they dialed, so the newest peer is never asked.
   combine: onePassSuffices,
-  judge(history) {
-    if (!history.wireComplete) return unsure(wireUnreadable);
-    return (peer) => judgeReceiver(history, peer);
+  judge(run) {
+    if (!run.wireComplete) return unsure(wireUnreadable);
+    return (peer) => judgeReceiver(run, peer);
   },
 });
 
-function judgeReceiver(history: RunHistory, peer: NodeName): CheckResult {
-  const { livenessMs, strikes } = history.timing;
+function judgeReceiver(run: Run, peer: NodeName): CheckResult {
+  const { livenessMs, strikes } = run.timing;
   const answerMs = Math.min(livenessMs, answerMsMax);
   let answered: ObservedLivenessRequest | undefined;
-  for (const sender of nodesWithRole(history, 'peer', 'with guests')) {
-    const due = livenessRequestsIn(history)
+  for (const sender of run.allPeers) {
+    const due = run.probes
       .of(sender, peer)
-      .filter(({ event: { atMs } }) => mustAnswer(history, sender, peer, atMs, atMs + answerMs));
+      .filter(({ event: { atMs } }) => mustAnswer(run, sender, peer, atMs, atMs + answerMs));
     // One missing answer may be lost with its connection; as many as there are strikes may not.
     const last = due.slice(-strikes);
     if (last.length === strikes && last.every(({ answer }) => answer === 'none')) {
@@ -159,22 +142,22 @@ function judgeReceiver(history: RunHistory, peer: NodeName): CheckResult {
     answered ??= due.find(({ answer }) => answer === 'given');
   }
   if (answered !== undefined) return passed(`${peer} answers`, answered.event);
-  return missingOr(missingLiveness(history), `${peer} has not been asked often enough`);
+  return missingOr(missingLiveness(run), `${peer} has not been asked often enough`);
 }
 
 function mustAnswer(
-  history: RunHistory,
+  run: Run,
   sender: NodeName,
   peer: NodeName,
   fromMs: number,
   toMs: number,
 ): boolean {
   return (
-    toMs <= history.nowMs &&
-    availabilityIn(history).wasUp(peer, fromMs, toMs) &&
-    availabilityIn(history).wasUp(sender, fromMs, toMs) &&
-    !cutsIn(history).separated(sender, peer, fromMs, toMs) &&
-    !floodsIn(history).overlap(fromMs, toMs)
+    toMs <= run.nowMs &&
+    run.wasUp(peer, fromMs, toMs) &&
+    run.wasUp(sender, fromMs, toMs) &&
+    !run.cuts.separated(sender, peer, fromMs, toMs) &&
+    !run.floods.overlap(fromMs, toMs)
   );
 }
 

@@ -1,6 +1,6 @@
 /** What seeds log, and what both sides log about dead nodes (A13, A14). */
+
 import type { NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   deathCheck,
@@ -9,43 +9,38 @@ import {
   liveSeedCheck,
   logUnavailable,
   missingLine,
-  nodesWithRole,
   onePassSuffices,
   passed,
   unsure,
 } from '../check-helpers.js';
 import { missingOr, missingRegistrations } from '../inactivity.js';
-import { availabilityIn } from '../projections/availability.js';
 import { type DeadNode, type DeathClaim, deathClaimsIn } from '../projections/deaths.js';
-import { type LoggedLine, logLinesIn } from '../projections/log-lines.js';
-import { neighborPeriodsIn } from '../projections/neighbor-periods.js';
+import type { LoggedLine } from '../projections/log-lines.js';
 import { overlayGraphOf } from '../projections/overlay-graph.js';
-import { registrationsIn } from '../projections/registrations.js';
+import type { Run } from '../run.js';
 
 /** The time until a line is written and the lab has read it. */
 const logDelayMs = 1_000;
 
 /** The log lines of a seed. If one process runs all seeds, they share a log. */
 function linesOfSeed(
-  history: RunHistory,
+  run: Run,
   seed: NodeName,
   eventName: 'registered' | 'dead-heard',
 ): readonly LoggedLine[] {
-  const lines = logLinesIn(history);
+  const lines = run.lines;
   if (lines.hasAny(seed)) return lines.of(seed, eventName);
-  return nodesWithRole(history, 'seed', 'no guests').flatMap((other) => lines.of(other, eventName));
+  return run.seeds.flatMap((other) => lines.of(other, eventName));
 }
 
 /** Whether a line is about a node, or about an address that belongs to no known node. */
-function mayBeAbout(history: RunHistory, { about }: LoggedLine, node: NodeName): boolean {
-  return about === node || !history.nodes.some(({ name }) => name === about);
+function mayBeAbout(run: Run, { about }: LoggedLine, node: NodeName): boolean {
+  return about === node || !run.nodes.some(({ name }) => name === about);
 }
 
 /** Whether any seed writes its log while it runs; some programs do so only when they end. */
-function hasSeedWritten(history: RunHistory): boolean {
-  return nodesWithRole(history, 'seed', 'no guests').some((seed) =>
-    logLinesIn(history).hasAny(seed),
-  );
+function hasSeedWritten(run: Run): boolean {
+  return run.seeds.some((seed) => run.lines.hasAny(seed));
 }
 
 /** How long before an event is seen on the wire its log line may have been read. */
@@ -58,8 +53,8 @@ function names(node: NodeName, atMs: number): (line: LoggedLine) => boolean {
 }
 
 /** Where no seed has written a known line, a line that is missing may come later. */
-function unlessSilent(history: RunHistory, seed: NodeName, missing: CheckResult): CheckResult {
-  if (missing.verdict !== 'fail' || hasSeedWritten(history)) return missing;
+function unlessSilent(run: Run, seed: NodeName, missing: CheckResult): CheckResult {
+  if (missing.verdict !== 'fail' || hasSeedWritten(run)) return missing;
   return unsure(`${seed} has logged nothing yet; it may write its log later`, ...missing.evidence);
 }
 
@@ -68,39 +63,33 @@ const registrationsLogged = liveSeedCheck({
   expected: 'Each seed logs every registration.',
   // With few peers a seed may have no registration.
   combine: onePassSuffices,
-  judge(history) {
-    const unavailable = logUnavailable(history, 'seed', 'registered');
+  judge(run) {
+    const unavailable = logUnavailable(run, 'seed', 'registered');
     if (unavailable !== undefined) return unavailable;
-    const peers = nodesWithRole(history, 'peer', 'no guests');
+    const peers = run.peers;
     return (seed) => {
-      const sinceMs = availabilityIn(history).runStartMs(seed, history.nowMs);
-      const due = [...registrationsIn(history).all].filter(
+      const sinceMs = run.startMs(seed);
+      const due = [...run.registrations.all].filter(
         (one) =>
           one.seed === seed &&
           peers.includes(one.peer) &&
           // A seed that hangs up without an answer may not have heard it.
           (one.isAnswered || one.end === undefined) &&
           one.event.atMs >= sinceMs &&
-          one.event.atMs + logDelayMs <= history.nowMs,
+          one.event.atMs + logDelayMs <= run.nowMs,
       );
       if (due.length === 0)
-        return missingOr(missingRegistrations(history), `no peer has registered with ${seed} yet`);
-      const lines = linesOfSeed(history, seed, 'registered');
-      const missing = due.find(
-        ({ peer }) => !lines.some((line) => mayBeAbout(history, line, peer)),
-      );
+        return missingOr(missingRegistrations(run), `no peer has registered with ${seed} yet`);
+      const lines = linesOfSeed(run, seed, 'registered');
+      const missing = due.find(({ peer }) => !lines.some((line) => mayBeAbout(run, line, peer)));
       if (missing === undefined) return passed(`${seed} logged its registrations`, ...lines);
       const saw = `${seed} did not log the registration of ${missing.peer}`;
       // Where no template knows a line, these may be the registrations of all peers.
       const isUsual = ({ peers = [] }: LoggedLine) =>
-        hasSeedWritten(history) &&
+        hasSeedWritten(run) &&
         due.some(({ peer }) => peer !== missing.peer && peers.includes(peer));
-      const possible = logLinesIn(history).possible(
-        seed,
-        names(missing.peer, missing.event.atMs),
-        isUsual,
-      );
-      return unlessSilent(history, seed, missingLine(saw, possible, missing.event));
+      const possible = run.lines.possible(seed, names(missing.peer, missing.event.atMs), isUsual);
+      return unlessSilent(run, seed, missingLine(saw, possible, missing.event));
     };
   },
 });
@@ -111,51 +100,43 @@ const deadMessagesLogged = deathCheck({
     'A dead-node message is logged by the peer that sends it and by the seed that receives it.',
   none: 'no peer has reported a dead node',
   // A program that reports no death loses the points for reports, not those for its log.
-  judge: (history) => (death) =>
-    deathClaimsIn(history, death.atMs)
-      .filter(({ dead, event }) => dead === death.node && event.atMs + logDelayMs <= history.nowMs)
-      .flatMap((claim) => [
-        judgeReporterLog(history, death, claim),
-        judgeSeedLog(history, death, claim),
-      ]),
+  judge: (run) => (death) =>
+    deathClaimsIn(run, death.atMs)
+      .filter(({ dead, event }) => dead === death.node && event.atMs + logDelayMs <= run.nowMs)
+      .flatMap((claim) => [judgeReporterLog(run, death, claim), judgeSeedLog(run, death, claim)]),
 });
 
 function judgeReporterLog(
-  history: RunHistory,
+  run: Run,
   { node, atMs }: DeadNode,
   { by, event }: DeathClaim,
 ): CheckResult {
-  const lines = logLinesIn(history).of(by, 'reported');
-  const line = lines.find((one) => one.atMs >= atMs && mayBeAbout(history, one, node));
+  const lines = run.lines.of(by, 'reported');
+  const line = lines.find((one) => one.atMs >= atMs && mayBeAbout(run, one, node));
   if (line !== undefined) return passed(`${by} logged its report of ${node}`, line);
-  const unavailable = logUnavailable(history, 'peer', 'reported');
+  const unavailable = logUnavailable(run, 'peer', 'reported');
   if (unavailable !== undefined) return unavailable;
   const saw = `${by} did not log its report of ${node}`;
-  const missing = missingDeathLine(history, by, node, event, saw);
-  if (missing.verdict !== 'fail' || logLinesIn(history).hasWrittenSince(by, event.atMs))
-    return missing;
+  const missing = missingDeathLine(run, by, node, event, saw);
+  if (missing.verdict !== 'fail' || run.lines.hasWrittenSince(by, event.atMs)) return missing;
   return unsure(`${by} has logged nothing since its report of ${node}`, event);
 }
 
-function judgeSeedLog(
-  history: RunHistory,
-  { node, atMs }: DeadNode,
-  { to, event }: DeathClaim,
-): CheckResult {
+function judgeSeedLog(run: Run, { node, atMs }: DeadNode, { to, event }: DeathClaim): CheckResult {
   if (to === undefined)
     return unsure(`it was not seen which seeds got the report of ${node}`, event);
-  const lines = linesOfSeed(history, to, 'dead-heard');
-  const line = lines.find((one) => one.atMs >= atMs && mayBeAbout(history, one, node));
+  const lines = linesOfSeed(run, to, 'dead-heard');
+  const line = lines.find((one) => one.atMs >= atMs && mayBeAbout(run, one, node));
   if (line !== undefined) return passed(`${to} logged the report of ${node}`, line);
-  const unavailable = logUnavailable(history, 'seed', 'dead-heard');
+  const unavailable = logUnavailable(run, 'seed', 'dead-heard');
   if (unavailable !== undefined) return unavailable;
   const saw = `${to} did not log the report of ${node}`;
-  return unlessSilent(history, to, missingDeathLine(history, to, node, event, saw));
+  return unlessSilent(run, to, missingDeathLine(run, to, node, event, saw));
 }
 
 /** Fails unless a line that no template knows may be the one. Lines about misses come earlier. */
 function missingDeathLine(
-  history: RunHistory,
+  run: Run,
   writer: NodeName,
   dead: NodeName,
   report: DeathClaim['event'],
@@ -163,7 +144,7 @@ function missingDeathLine(
 ): CheckResult {
   const isCandidate = names(dead, report.atMs);
   const isAboutDead = names(dead, Number.NEGATIVE_INFINITY);
-  const possible = logLinesIn(history).possible(
+  const possible = run.lines.possible(
     writer,
     isCandidate,
     (line) => isAboutDead(line) && !isCandidate(line),
@@ -175,10 +156,9 @@ function missingDeathLine(
  * When a peer last received a message from a neighbor. It may log the loss of its last neighbor
  * from then on, before the lab notices that the neighbor's process has exited.
  */
-function lastReceivedMs(history: RunHistory, peer: NodeName): number {
-  const neighborPeriods = neighborPeriodsIn(history);
-  const times = [...neighborPeriods.allOf(peer).keys()].map((other) => {
-    const period = neighborPeriods.of(other, peer).at(-1);
+function lastReceivedMs(run: Run, peer: NodeName): number {
+  const times = [...run.neighbors.allOf(peer).keys()].map((other) => {
+    const period = run.neighbors.of(other, peer).at(-1);
     return period?.lastMessage?.atMs ?? period?.fromMs ?? 0;
   });
   return Math.max(0, ...times);
@@ -189,15 +169,15 @@ const cutOffLogged = livePeerCheck({
   expected: 'A peer that has lost its last neighbor logs that it is cut off.',
   takes: { about: 'the peers that are cut off (default: all)' },
   none: 'no peer has lost all neighbors',
-  judge(history) {
-    const unavailable = logUnavailable(history, 'peer', 'cut-off');
+  judge(run) {
+    const unavailable = logUnavailable(run, 'peer', 'cut-off');
     if (unavailable !== undefined) return unavailable;
-    const graph = overlayGraphOf(history);
+    const graph = overlayGraphOf(run);
     return (peer) => {
-      const periods = [...neighborPeriodsIn(history).allOf(peer).values()].flat();
+      const periods = [...run.neighbors.allOf(peer).values()].flat();
       if (graph.get(peer)?.size !== 0 || periods.length === 0) return [];
-      const lines = logLinesIn(history).of(peer, 'cut-off');
-      const receivedMs = lastReceivedMs(history, peer);
+      const lines = run.lines.of(peer, 'cut-off');
+      const receivedMs = lastReceivedMs(run, peer);
       const line = lines.find(({ atMs }) => atMs >= receivedMs);
       if (line !== undefined) return [passed(`${peer} logged that it is cut off`, line)];
       const events = periods.map(({ event }) => event);

@@ -1,30 +1,22 @@
 /** Which peers the seeds list, and when they remove them (A2, A12). */
+
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   type CheckViolation,
-  checkedNodes,
   deathCheck,
   failed,
+  forbidden,
   formatNames,
   invariantCheck,
   livePeerCheck,
-  nodesWithRole,
   passed,
   unsure,
 } from '../check-helpers.js';
 import { missingOr, missingRegistrations } from '../inactivity.js';
-import { availabilityIn } from '../projections/availability.js';
-import { cutsIn } from '../projections/cuts.js';
-import { deadNodeReportsIn, isSuspicionJustified } from '../projections/deaths.js';
-import { listRequestsIn } from '../projections/list-requests.js';
-import { logLinesIn } from '../projections/log-lines.js';
-import { messageTracesIn } from '../projections/message-traces.js';
-import { peerListsIn } from '../projections/peer-lists.js';
-import { processesIn } from '../projections/processes.js';
-import { registrationsIn } from '../projections/registrations.js';
+import { isSuspicionJustified } from '../projections/deaths.js';
+import type { Run } from '../run.js';
 
 /** The time in which a seed may probe a reported node before it removes it. */
 const removalMs = 2_000;
@@ -35,19 +27,18 @@ const listed = livePeerCheck({
   rules: ['A2'],
   expected: 'Seeds list the peers that have registered with them.',
   needsSeedLists: true,
-  judge: (history) => (peer) => {
-    const availability = availabilityIn(history);
-    const registrations = registrationsIn(history)
-      .of(peer, availability.runStartMs(peer, history.nowMs))
+  judge: (run) => (peer) => {
+    const registrations = run.registrations
+      .of(peer, run.startMs(peer))
       // A seed that has started again since then has lost its list.
-      .filter(({ seed, event }) => availability.wasUp(seed, event.atMs, history.nowMs));
+      .filter(({ seed, event }) => run.wasUp(seed, event.atMs));
     const first = new Map(registrations.toReversed().map((one) => [one.seed, one]));
     if (first.size === 0) {
       const question = `${peer} is not registered with a live seed`;
-      return missingOr(missingRegistrations(history), question);
+      return missingOr(missingRegistrations(run), question);
     }
     const latest = [...first.values()].map(({ seed, event }) =>
-      peerListsIn(history).conclusiveFor(peer, seed, event.atMs).at(-1),
+      run.lists.conclusiveFor(peer, seed, event.atMs).at(-1),
     );
     const known = latest.filter((list) => list !== undefined);
     const listing = known.filter(({ peers }) => peers.includes(peer));
@@ -68,13 +59,12 @@ const removed = deathCheck({
   takes: { count: 'the least number of seeds that remove it (default: all that got a report)' },
   needsSeedLists: true,
   judge:
-    (history, { count }) =>
+    (run) =>
     ({ node, atMs }) => {
+      const { count } = run;
       // Only the seeds that got a report can be judged.
-      const seeds = nodesWithRole(history, 'seed', 'no guests').filter((seed) =>
-        availabilityIn(history).wasUp(seed, atMs, history.nowMs),
-      );
-      const seedResults = seeds.flatMap((seed) => judgeRemoval(history, node, seed, atMs) ?? []);
+      const seeds = run.seeds.filter((seed) => run.wasUp(seed, atMs));
+      const seedResults = seeds.flatMap((seed) => judgeRemoval(run, node, seed, atMs) ?? []);
       if (seedResults.length === 0) return unsure(`no seed got a report of ${node}`);
       if (count === undefined) return seedResults;
       const removals = seedResults.filter(({ verdict }) => verdict === 'pass');
@@ -87,24 +77,24 @@ const removed = deathCheck({
 
 /** Whether a seed has removed a dead node; undefined if it got no report. */
 function judgeRemoval(
-  history: RunHistory,
+  run: Run,
   node: NodeName,
   seed: NodeName,
   diedMs: number,
 ): CheckResult | undefined {
   // A guest may have told the seed, too: the node is dead.
-  const report = deadNodeReportsIn(history).all.find(
+  const report = run.reports.all.find(
     (one) =>
       one.seed === seed && one.dead === node && one.reporter !== node && one.event.atMs >= diedMs,
   );
-  const reportByIp = deadNodeReportsIn(history).all.find(
+  const reportByIp = run.reports.all.find(
     (one) => one.seed === seed && one.dead === undefined && one.event.atMs >= diedMs,
   );
   const reportEvent = report?.event ?? reportByIp?.event;
-  const line = logLinesIn(history)
+  const line = run.lines
     .of(seed, 'removed')
     .find(({ about, atMs }) => about === node && atMs >= diedMs);
-  const list = peerListsIn(history).conclusiveFor(node, seed, diedMs).at(-1);
+  const list = run.lists.conclusiveFor(node, seed, diedMs).at(-1);
   const isListed = list?.peers.includes(node);
   if (list !== undefined && !isListed && (reportEvent ?? line) !== undefined) {
     return passed(`${node} is not on the list of ${seed}`, list.event, ...(line ? [line] : []));
@@ -125,16 +115,16 @@ const livingStayListed = invariantCheck({
   expected: 'No live peer is removed from a list.',
   takes: { about: 'the peers (default: all)' },
   needsSeedLists: true,
-  inspect(history, parameters) {
-    const peers = checkedNodes(history, parameters, 'peer');
-    const seeds = nodesWithRole(history, 'seed', 'no guests');
+  inspect(run) {
+    const peers = run.checked('peer');
+    const seeds = run.seeds;
     const pairs = peers.flatMap((peer) => seeds.map((seed) => ({ peer, seed })));
     const violations = pairs.flatMap(({ peer, seed }) =>
-      wrongfulRemovals(history, peer, seed, parameters.sinceMs),
+      wrongfulRemovals(run, peer, seed, run.sinceMs),
     );
-    violations.push(...seeds.flatMap((seed) => silence(history, seed, parameters.sinceMs)));
-    const lists = peerListsIn(history).all.filter(
-      ({ seed, event }) => seeds.includes(seed) && event.atMs >= parameters.sinceMs,
+    violations.push(...seeds.flatMap((seed) => silence(run, seed, run.sinceMs)));
+    const lists = run.lists.all.filter(
+      ({ seed, event }) => seeds.includes(seed) && event.atMs >= run.sinceMs,
     );
     const kept = peers.filter((peer) =>
       lists.some((list) => list.requester !== peer && list.peers.includes(peer)),
@@ -143,61 +133,60 @@ const livingStayListed = invariantCheck({
       violations,
       passMessage: kept.length > 0 ? `${formatNames(kept)} stayed on the lists` : undefined,
       unknownMessage: 'no seed has sent a list since',
-      missing: missingRegistrations(history),
+      missing: missingRegistrations(run),
     };
   },
 });
 
 /** A seed that no longer answers has no live peer on a list that anyone can see. */
-function silence(history: RunHistory, seed: NodeName, sinceMs: number): CheckViolation[] {
-  const [request] = listRequestsIn(history)
-    .unansweredBy(seed, sinceMs, history.nowMs - listMs)
+function silence(run: Run, seed: NodeName, sinceMs: number): CheckViolation[] {
+  const [request] = run.listRequests
+    .unansweredBy(seed, sinceMs, run.nowMs - listMs)
     .filter(
       ({ from, atMs }) =>
-        hasToList(history, seed, from, atMs) &&
-        availabilityIn(history).wasUp(seed, atMs, history.nowMs) &&
-        !cutsIn(history).separated(from, seed, atMs, history.nowMs),
+        hasToList(run, seed, from, atMs) &&
+        run.wasUp(seed, atMs) &&
+        !run.cuts.separated(from, seed, atMs, run.nowMs),
     );
   if (request === undefined) return [];
   return [{ saw: `${seed} was asked for its list and sent none`, evidence: [request] }];
 }
 
 /** Whether a live peer was registered with a seed; the answer for an empty list may be empty. */
-function hasToList(history: RunHistory, seed: NodeName, asker: NodeName, atMs: number): boolean {
-  return [...registrationsIn(history).all].some(
+function hasToList(run: Run, seed: NodeName, asker: NodeName, atMs: number): boolean {
+  return [...run.registrations.all].some(
     ({ peer, seed: registeredWith, event, isAnswered }) =>
       registeredWith === seed &&
       isAnswered &&
       peer !== asker &&
       event.atMs < atMs &&
-      nodesWithRole(history, 'peer', 'no guests').includes(peer) &&
-      availabilityIn(history).wasUp(peer, event.atMs, history.nowMs),
+      run.peers.includes(peer) &&
+      run.wasUp(peer, event.atMs),
   );
 }
 
 function wrongfulRemovals(
-  history: RunHistory,
+  run: Run,
   peer: NodeName,
   seed: NodeName,
   sinceMs: number,
 ): CheckViolation[] {
   const isExcused = (atMs: number): boolean =>
-    isSuspicionJustified(history, peer, atMs, seed) ||
+    isSuspicionJustified(run, peer, atMs, seed) ||
     // A typed command may have made the peer leave.
-    processesIn(history).linesTypedAt(peer, Number.NEGATIVE_INFINITY, atMs) > 0 ||
-    deadNodeReportsIn(history).all.some(({ reporter, dead }) => reporter === peer && dead === peer);
-  const line = logLinesIn(history)
+    run.processes.linesTypedAt(peer, Number.NEGATIVE_INFINITY, atMs) > 0 ||
+    run.reports.all.some(({ reporter, dead }) => reporter === peer && dead === peer);
+  const line = run.lines
     .of(seed, 'removed')
     .find(({ about, atMs }) => about === peer && atMs >= sinceMs && !isExcused(atMs));
-  if (line !== undefined)
-    return [{ saw: `${seed} removed ${peer}, which is alive`, evidence: [line] }];
-  const lists = peerListsIn(history).conclusiveFor(peer, seed, Number.NEGATIVE_INFINITY);
+  if (line !== undefined) return [forbidden(`${seed} removed ${peer}, which is alive`, line)];
+  const lists = run.lists.conclusiveFor(peer, seed, Number.NEGATIVE_INFINITY);
   const index = lists.findIndex(
     ({ peers, event }, at) =>
       event.atMs >= sinceMs &&
       !peers.includes(peer) &&
       lists[at - 1]?.peers.includes(peer) === true &&
-      availabilityIn(history).wasUp(seed, lists[at - 1]?.event.atMs ?? 0, event.atMs) &&
+      run.wasUp(seed, lists[at - 1]?.event.atMs ?? 0, event.atMs) &&
       !isExcused(event.atMs),
   );
   const [before, after] = [lists[index - 1], lists[index]];
@@ -212,14 +201,12 @@ const seedsDoNotGossip = invariantCheck({
   takes: { about: 'the seeds (default: all)' },
   isLoadIndependent: true,
   isConclusive: true,
-  inspect(history, parameters) {
-    const { firstGossip } = messageTracesIn(history);
-    const violations = checkedNodes(history, parameters, 'seed').flatMap(
-      (seed): CheckViolation[] => {
-        const copy = firstGossip.get(seed);
-        return copy === undefined ? [] : [{ saw: `${seed} sent gossip`, evidence: [copy] }];
-      },
-    );
+  inspect(run) {
+    const { firstGossip } = run.traces;
+    const violations = run.checked('seed').flatMap((seed): CheckViolation[] => {
+      const copy = firstGossip.get(seed);
+      return copy === undefined ? [] : [{ saw: `${seed} sent gossip`, evidence: [copy] }];
+    });
     const passMessage = firstGossip.size > 0 ? 'only peers sent gossip' : undefined;
     return { violations, passMessage, unknownMessage: 'no node has sent gossip' };
   },

@@ -1,56 +1,46 @@
 /** How peers connect to each other (A5, A6). */
+
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   type CheckViolation,
-  checkedLiveNodes,
-  checkedNodes,
   eventualCheck,
   failed,
   formatNames,
   invariantCheck,
   livePeerCheck,
-  nodesWithRole,
   notObservable,
   passed,
   unsure,
   wireUnreadable,
 } from '../check-helpers.js';
 import { missingNeighbors } from '../inactivity.js';
-import { availabilityIn } from '../projections/availability.js';
-import { dialsIn } from '../projections/dials.js';
-import { logLinesIn } from '../projections/log-lines.js';
-import { neighborPeriodsIn } from '../projections/neighbor-periods.js';
 import { componentsOf, overlayGraphOf } from '../projections/overlay-graph.js';
-import { processesIn } from '../projections/processes.js';
-import { refusalsIn } from '../projections/refusals.js';
-import { mayBeMissed, unreadMessagesIn, unreadTo } from '../projections/unread-messages.js';
+import { mayBeMissed } from '../projections/unread-messages.js';
+import type { Run } from '../run.js';
 
 /** The limit of the editions of 2020 and 2024. */
 const neighborsMax = 4;
 
 /** A missing connection counts only if it could have been observed. */
-function missingNeighborResult(history: RunHistory, saw: string): CheckResult {
-  const peers = nodesWithRole(history, 'peer', 'no guests');
-  const unread = unreadTo(history, 'peer', peers).filter(mayBeMissed);
+function missingNeighborResult(run: Run, saw: string): CheckResult {
+  const peers = run.peers;
+  const unread = run.unreadTo('peer', peers).filter(mayBeMissed);
   if (unread.length > 0) {
     const count = pluralize(unread.length, 'message');
     return unsure(`${saw}, but the lab could not read ${count} between peers`, ...unread);
   }
-  if (history.wireComplete) return failed(saw);
-  return notObservable(history, 'peer', 'neighbor') ?? failed(saw);
+  if (run.wireComplete) return failed(saw);
+  return notObservable(run, 'peer', 'neighbor') ?? failed(saw);
 }
 
-function notListeningResult(history: RunHistory, peers: readonly NodeName[]): CheckResult {
+function notListeningResult(run: Run, peers: readonly NodeName[]): CheckResult {
   const silent = peers.filter(
-    (peer) => availabilityIn(history).currentDowntime(peer)?.event.kind === 'started',
+    (peer) => run.availability.currentDowntime(peer)?.event.kind === 'started',
   );
-  const [first] = silent.flatMap(
-    (peer) => availabilityIn(history).currentDowntime(peer)?.event ?? [],
-  );
-  const exits = processesIn(history).failures.filter(
+  const [first] = silent.flatMap((peer) => run.availability.currentDowntime(peer)?.event ?? []);
+  const exits = run.processes.failures.filter(
     (event) => event.kind === 'ended' && peers.includes(event.node),
   );
   if (first === undefined && exits.length > 0) {
@@ -65,16 +55,16 @@ const hasNeighbors = livePeerCheck({
   rules: ['A5'],
   expected: 'Each peer connects to other peers.',
   takes: { count: 'the least number of neighbors (default: 1)' },
-  judge(history, parameters) {
-    const { count = 1 } = parameters;
-    const graph = overlayGraphOf(history);
+  judge(run) {
+    const { count = 1 } = run;
+    const graph = overlayGraphOf(run);
     return (peer) => {
       const neighbors = graph.get(peer);
-      if (neighbors === undefined) return notListeningResult(history, [peer]);
+      if (neighbors === undefined) return notListeningResult(run, [peer]);
       if (graph.size === 1) return unsure(`${peer} is the only live peer`);
       const saw = `${peer} is connected to ${formatNames([...neighbors.keys()])}`;
       if (neighbors.size >= count) return passed(saw, ...neighbors.values());
-      return missingNeighborResult(history, count > 1 ? `${saw}, not to ${count} peers` : saw);
+      return missingNeighborResult(run, count > 1 ? `${saw}, not to ${count} peers` : saw);
     };
   },
 });
@@ -85,12 +75,12 @@ const noSelfNeighbor = invariantCheck({
   takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
   isConclusive: true,
-  inspect(history, parameters) {
-    const peers = checkedNodes(history, parameters, 'peer');
-    const lines = peers.flatMap((peer) => logLinesIn(history).of(peer, 'neighbor'));
+  inspect(run) {
+    const peers = run.checked('peer');
+    const lines = peers.flatMap((peer) => run.lines.of(peer, 'neighbor'));
     const violations = lines.flatMap((line): CheckViolation[] => {
       const { node, about } = line;
-      return about === node && areNeighborsReal(history, node)
+      return about === node && areNeighborsReal(run, node)
         ? [{ saw: `${node} logged itself as a neighbor`, evidence: [line] }]
         : [];
     });
@@ -108,16 +98,16 @@ const noSelfNeighbor = invariantCheck({
  * Whether the neighbors that a peer has logged are those that it had contact with. Some programs
  * log all peers that they know, and leave themselves out later.
  */
-function areNeighborsReal(history: RunHistory, peer: NodeName): boolean {
-  if (!history.wireComplete) return true;
-  const logged = logLinesIn(history).of(peer, 'neighbor');
+function areNeighborsReal(run: Run, peer: NodeName): boolean {
+  if (!run.wireComplete) return true;
+  const logged = run.lines.of(peer, 'neighbor');
   return logged.every(
     ({ about }) =>
       about === undefined ||
       about === peer ||
-      !history.nodes.some(({ name }) => name === about) ||
-      neighborPeriodsIn(history).of(peer, about).length > 0 ||
-      neighborPeriodsIn(history).of(about, peer).length > 0,
+      !run.nodes.some(({ name }) => name === about) ||
+      run.neighbors.of(peer, about).length > 0 ||
+      run.neighbors.of(about, peer).length > 0,
   );
 }
 
@@ -127,9 +117,9 @@ const refusalIsNoNeighbor = invariantCheck({
     'A peer that has refused a connection is not a neighbor: it gets no gossip and no liveness requests.',
   takes: { about: 'the peers that were refused (default: all)' },
   isLoadIndependent: true,
-  inspect(history, parameters) {
-    const refusals = refusalsIn(history);
-    const peers = checkedNodes(history, parameters, 'peer');
+  inspect(run) {
+    const refusals = run.refusals;
+    const peers = run.checked('peer');
     const refusedPeers = peers.filter((peer) => refusals.refused.has(peer));
     const violations = refusals.ignored
       .filter(({ requester }) => peers.includes(requester))
@@ -137,24 +127,21 @@ const refusalIsNoNeighbor = invariantCheck({
         const saw = `${refuser} refused ${requester}, which still treats it as a neighbor`;
         return { saw, evidence: [message, refusal] };
       });
-    const started = nodesWithRole(history, 'peer', 'no guests');
+    const started = run.peers;
     // What cannot be read may be a refusal.
-    const isNeverRefused =
-      !history.canRefuse && unreadMessagesIn(history).between(started, started).length === 0;
+    const isNeverRefused = !run.canRefuse && run.unread.between(started, started).length === 0;
     const passMessage = isNeverRefused
       ? 'the program has no message that refuses a connection'
       : `${formatNames(refusedPeers)} accepted the refusal`;
     const unread = refusedPeers.flatMap((peer) =>
-      refusals
-        .standing(peer)
-        .flatMap(({ from, atMs }) => unreadMessagesIn(history).between([peer], [from], atMs)),
+      refusals.standing(peer).flatMap(({ from, atMs }) => run.unread.between([peer], [from], atMs)),
     );
-    const isClear = history.wireComplete && !unread.some(mayBeMissed);
+    const isClear = run.wireComplete && !unread.some(mayBeMissed);
     return {
       violations,
       passMessage: isClear && (refusedPeers.length > 0 || isNeverRefused) ? passMessage : undefined,
       unknownMessage: isClear ? 'no peer refused a connection' : wireUnreadable,
-      missing: missingNeighbors(history),
+      missing: missingNeighbors(run),
     };
   },
 });
@@ -163,25 +150,25 @@ const overlayConnected = eventualCheck({
   rules: ['A6'],
   expected: 'All live peers are connected, directly or through others.',
   takes: { about: 'the peers that must be connected (default: all)' },
-  judge(history, parameters) {
-    const peers = checkedLiveNodes(history, parameters, 'peer');
-    const graph = overlayGraphOf(history);
+  judge(run) {
+    const peers = run.live('peer');
+    const graph = overlayGraphOf(run);
     if (peers.length < 2) return unsure('there are fewer than two live peers');
     const components = componentsOf(graph)
       .map((component) => component.filter((name) => peers.includes(name)))
       .filter((component) => component.length > 0);
     const missing = peers.filter((peer) => !graph.has(peer));
     if (missing.length > 0) {
-      const result = notListeningResult(history, missing);
+      const result = notListeningResult(run, missing);
       // A peer that never listened has no neighbor, which costs other points.
-      return missing.some((peer) => availabilityIn(history).hasListened(peer))
+      return missing.some((peer) => run.availability.hasListened(peer))
         ? result
         : { ...result, verdict: 'unknown' };
     }
     if (components.length > 1) {
       const saw = components.map((component) => `${formatNames(component)}`).join(' | ');
       return missingNeighborResult(
-        history,
+        run,
         `the peers form ${components.length} separate groups: ${saw}`,
       );
     }
@@ -199,11 +186,9 @@ const fewNeighbors = invariantCheck({
     count: 'the largest number that a peer may connect to (default: 4)',
   },
   isLoadIndependent: true,
-  inspect(history, parameters) {
-    const { count = neighborsMax } = parameters;
-    const most = checkedNodes(history, parameters, 'peer').map((peer) =>
-      mostNeighbors(history, peer),
-    );
+  inspect(run) {
+    const { count = neighborsMax } = run;
+    const most = run.checked('peer').map((peer) => mostNeighbors(run, peer));
     const violations = most
       .filter(({ neighbors }) => neighbors.length > count)
       .map(({ saw, evidence }) => ({ saw, evidence }));
@@ -211,9 +196,9 @@ const fewNeighbors = invariantCheck({
     const passMessage = `no peer chose more than ${pluralize(largest, 'neighbor')} at a time`;
     return {
       violations,
-      passMessage: history.wireComplete && largest > 0 ? passMessage : undefined,
-      unknownMessage: history.wireComplete ? 'no peer had a neighbor' : wireUnreadable,
-      missing: missingNeighbors(history),
+      passMessage: run.wireComplete && largest > 0 ? passMessage : undefined,
+      unknownMessage: run.wireComplete ? 'no peer had a neighbor' : wireUnreadable,
+      missing: missingNeighbors(run),
     };
   },
 });
@@ -223,13 +208,13 @@ const fewNeighbors = invariantCheck({
  * the choice, and not how many others may connect to a peer.
  */
 function mostNeighbors(
-  history: RunHistory,
+  run: Run,
   peer: NodeName,
 ): CheckViolation & { readonly neighbors: readonly NodeName[] } {
-  const others = new Set(nodesWithRole(history, 'peer', 'with guests'));
-  const periods = [...neighborPeriodsIn(history).allOf(peer)].flatMap(([other, all]) =>
+  const others = new Set(run.allPeers);
+  const periods = [...run.neighbors.allOf(peer)].flatMap(([other, all]) =>
     all.flatMap(({ fromMs, lastMessage }) =>
-      lastMessage !== undefined && others.has(other) && dialsIn(history).firstFrom(peer, other)
+      lastMessage !== undefined && others.has(other) && run.dials.firstFrom(peer, other)
         ? [{ other, fromMs, lastMessage }]
         : [],
     ),

@@ -1,10 +1,9 @@
 /** What peers do with the lists of their seeds (A4, A14). */
+
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import type { Check, CheckResult } from '../check.js';
 import {
-  currentLines,
   failed,
   livePeerCheck,
   logUnavailable,
@@ -14,12 +13,9 @@ import {
   unsure,
 } from '../check-helpers.js';
 import { missingNeighbors, missingOr, missingRegistrations } from '../inactivity.js';
-import { availabilityIn } from '../projections/availability.js';
-import { dialsIn } from '../projections/dials.js';
-import { type LoggedLine, logLinesIn } from '../projections/log-lines.js';
-import { peerListsIn, type SentPeerList } from '../projections/peer-lists.js';
-import { registrationsIn } from '../projections/registrations.js';
-import { unreadMessagesIn } from '../projections/unread-messages.js';
+import type { LoggedLine } from '../projections/log-lines.js';
+import type { SentPeerList } from '../projections/peer-lists.js';
+import type { Run } from '../run.js';
 
 /** The time in which a peer asks for a list and a seed sends it. */
 const listMs = 2_000;
@@ -27,23 +23,23 @@ const listMs = 2_000;
 const readingMs = 300;
 
 /** The lists that a peer got since its process started. */
-function listsSentTo(history: RunHistory, peer: NodeName): SentPeerList[] {
-  const sinceMs = availabilityIn(history).runStartMs(peer, history.nowMs);
-  const registrations = registrationsIn(history);
+function listsSentTo(run: Run, peer: NodeName): SentPeerList[] {
+  const sinceMs = run.startMs(peer);
+  const registrations = run.registrations;
   // A list that was sent after the peer had hung up did not arrive.
   const late = registrations
     .of(peer, sinceMs)
     .flatMap((one) => (registrations.hungUpEarly(one) && one.list ? [one.list] : []));
-  return peerListsIn(history).all.filter(
+  return run.lists.all.filter(
     ({ requester, event }) =>
       requester === peer && event.atMs >= sinceMs && !late.some((list) => list === event),
   );
 }
 
 /** The seeds whose list came so shortly before the peer hung up that it may not have read it. */
-function seedsLeftAtOnce(history: RunHistory, peer: NodeName): Set<NodeName> {
-  const sinceMs = availabilityIn(history).runStartMs(peer, history.nowMs);
-  const left = registrationsIn(history)
+function seedsLeftAtOnce(run: Run, peer: NodeName): Set<NodeName> {
+  const sinceMs = run.startMs(peer);
+  const left = run.registrations
     .of(peer, sinceMs)
     .filter(
       ({ list, end }) =>
@@ -75,23 +71,23 @@ const takesTheUnion = livePeerCheck({
     'A peer merges the lists of all its seeds: it knows peers that only one of them listed.',
   // A peer dials only a random few of the union, so not every peer shows it.
   combine: onePassSuffices,
-  judge: (history) => (peer) =>
-    judgeMissingList(history, peer) ?? judgeByLog(history, peer) ?? judgeByDials(history, peer),
+  judge: (run) => (peer) =>
+    judgeMissingList(run, peer) ?? judgeByLog(run, peer) ?? judgeByDials(run, peer),
 });
 
 /** Fails if a seed has confirmed a registration, and the peer has never asked for its list. */
-function judgeMissingList(history: RunHistory, peer: NodeName): CheckResult | undefined {
-  const sinceMs = availabilityIn(history).runStartMs(peer, history.nowMs);
-  const all = registrationsIn(history).of(peer, sinceMs);
+function judgeMissingList(run: Run, peer: NodeName): CheckResult | undefined {
+  const sinceMs = run.startMs(peer);
+  const all = run.registrations.of(peer, sinceMs);
   const missing = all.find(
     ({ seed, event, isAnswered, isListRequested }) =>
       isAnswered &&
       !isListRequested &&
-      event.atMs + listMs <= history.nowMs &&
-      availabilityIn(history).wasUp(seed, event.atMs, history.nowMs) &&
+      event.atMs + listMs <= run.nowMs &&
+      run.wasUp(seed, event.atMs) &&
       !all.some((other) => other.seed === seed && other.list !== undefined) &&
-      unreadMessagesIn(history).between([seed], [peer], sinceMs).length === 0 &&
-      unreadMessagesIn(history).between([peer], [seed], sinceMs).length === 0,
+      run.unread.between([seed], [peer], sinceMs).length === 0 &&
+      run.unread.between([peer], [seed], sinceMs).length === 0,
   );
   if (missing === undefined) return undefined;
   const { seed, event } = missing;
@@ -99,18 +95,16 @@ function judgeMissingList(history: RunHistory, peer: NodeName): CheckResult | un
 }
 
 /** Whether the union that a peer has logged has a peer from each of its seeds. */
-function judgeByLog(history: RunHistory, peer: NodeName): CheckResult | undefined {
-  const union = logLinesIn(history)
-    .of(peer, 'union')
-    .findLast(({ peers }) => peers !== undefined);
+function judgeByLog(run: Run, peer: NodeName): CheckResult | undefined {
+  const union = run.lines.of(peer, 'union').findLast(({ peers }) => peers !== undefined);
   if (union?.peers === undefined) return undefined;
-  const before = listsSentTo(history, peer).filter(
+  const before = listsSentTo(run, peer).filter(
     ({ event, isAnswer }) => isAnswer && event.atMs <= union.atMs,
   );
   // A seed may have removed peers since its earlier lists.
   const latest = new Map(before.map((list) => [list.seed, list]));
   const only = peersNamedOnlyBy([...latest.values()], peer);
-  for (const seed of seedsLeftAtOnce(history, peer)) {
+  for (const seed of seedsLeftAtOnce(run, peer)) {
     const isKnown = [...(only.get(seed) ?? [])].some((one) => union.peers?.includes(one));
     if (!isKnown) only.delete(seed);
   }
@@ -128,15 +122,15 @@ function judgeByLog(history: RunHistory, peer: NodeName): CheckResult | undefine
 }
 
 /** Whether a peer dialed peers that it can only know from different seeds. */
-function judgeByDials(history: RunHistory, peer: NodeName): CheckResult {
-  const only = peersNamedOnlyBy(listsSentTo(history, peer), peer);
+function judgeByDials(run: Run, peer: NodeName): CheckResult {
+  const only = peersNamedOnlyBy(listsSentTo(run, peer), peer);
   if (only.size < 2) {
     const question = `no two seeds of ${peer} listed peers that the others did not`;
-    return missingOr(missingRegistrations(history), question);
+    return missingOr(missingRegistrations(run), question);
   }
   const dials = [...only].flatMap(([seed, peers]) => {
     for (const other of peers) {
-      const dial = dialsIn(history).firstFrom(peer, other);
+      const dial = run.dials.firstFrom(peer, other);
       if (dial !== undefined) return [{ dial, other, seed }];
     }
     return [];
@@ -146,20 +140,20 @@ function judgeByDials(history: RunHistory, peer: NodeName): CheckResult {
   if (dials.length >= 2) return passed(`${peer} dialed ${saw.join(', and ')}`, ...events);
   const dialText = dials.length === 0 ? 'no peer that only one seed listed' : saw[0];
   // Lists from the lab's own seeds may not be what the program understands.
-  const areGuestSeeds = history.nodes.some(({ role, isGuest }) => role === 'seed' && isGuest);
+  const areGuestSeeds = run.nodes.some(({ role, isGuest }) => role === 'seed' && isGuest);
   const isIdle = dials.length === 0 && !areGuestSeeds;
-  const missing = isIdle ? missingNeighbors(history) : undefined;
+  const missing = isIdle ? missingNeighbors(run) : undefined;
   if (missing !== undefined) return failed(missing.saw);
   return unsure(`${peer} dialed ${dialText}; that may be chance`, ...events);
 }
 
 /** A line that no template knows and that has all peers of a list. */
 function possibleList(
-  history: RunHistory,
+  run: Run,
   peer: NodeName,
   lists: readonly SentPeerList[],
 ): LoggedLine | undefined {
-  return logLinesIn(history).possible(
+  return run.lines.possible(
     peer,
     ({ peers: written = [] }) =>
       lists.some(({ peers }) => peers.every((one) => one === peer || written.includes(one))),
@@ -171,19 +165,17 @@ const listsLogged = livePeerCheck({
   rules: ['A14'],
   expected: 'Each peer logs the list of each of its seeds.',
   none: 'no peer got a list',
-  judge: (history) => (peer) => {
-    const lines = currentLines(history, peer, 'list');
+  judge: (run) => (peer) => {
+    const lines = run.currentLines(peer, 'list');
     // Programs need not log an empty list.
-    const lists = listsSentTo(history, peer).filter(({ peers }) =>
-      peers.some((one) => one !== peer),
-    );
+    const lists = listsSentTo(run, peer).filter(({ peers }) => peers.some((one) => one !== peer));
     const seeds = new Map(lists.map(({ seed, event }) => [seed, event]));
     if (seeds.size === 0 && lines.length === 0)
-      return missingOr(missingRegistrations(history), `${peer} got no list`);
+      return missingOr(missingRegistrations(run), `${peer} got no list`);
     const seedCount = pluralize(seeds.size, 'seed');
     const saw = `${peer} got lists from ${seedCount} and logged ${lines.length}`;
     if (lines.length >= seeds.size) return passed(saw, ...lines);
-    const left = seedsLeftAtOnce(history, peer);
+    const left = seedsLeftAtOnce(run, peer);
     const certain = [...seeds.keys()].filter((seed) => !left.has(seed));
     if (certain.length > 0 && lines.length >= certain.length) return passed(saw, ...lines);
     // One line may have the peers of all lists.
@@ -192,11 +184,11 @@ const listsLogged = livePeerCheck({
       peers.every((one) => one === peer || written.has(one)),
     );
     if (areThere) return passed(`${peer} logged the peers of all its lists`, ...lines);
-    const unavailable = logUnavailable(history, 'peer', 'list');
+    const unavailable = logUnavailable(run, 'peer', 'list');
     if (unavailable !== undefined) return unavailable;
-    if (!logLinesIn(history).hasAny(peer))
+    if (!run.lines.hasAny(peer))
       return unsure(`${saw}; it may write its log later`, ...seeds.values());
-    return missingLine(saw, possibleList(history, peer, lists), ...seeds.values());
+    return missingLine(saw, possibleList(run, peer, lists), ...seeds.values());
   },
 });
 

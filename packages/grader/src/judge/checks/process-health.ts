@@ -1,13 +1,10 @@
 /** Programs start, keep running, and leave the processor to others. */
 
 import { formatSeconds } from '@hearsay/common/number-format';
-import type { NodeName, RunEventOf } from '../../history/run-event.js';
-import { spinningCpuShare } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
-import type { Check, CheckParameters, Rule } from '../check.js';
+import { type NodeName, type RunEventOf, spinningCpuShare } from '../../history/run-event.js';
+import type { Check, Rule } from '../check.js';
 import {
   type CheckViolation,
-  checkedNodes,
   eachCheck,
   failed,
   formatNames,
@@ -15,9 +12,7 @@ import {
   passed,
   unsure,
 } from '../check-helpers.js';
-import { availabilityIn } from '../projections/availability.js';
-import { floodsIn } from '../projections/floods.js';
-import { processesIn } from '../projections/processes.js';
+import type { Run } from '../run.js';
 
 /** Every scenario needs running programs. */
 const allRules: readonly Rule[] = Array.from({ length: 16 }, (_, index): Rule => `A${index + 1}`);
@@ -28,11 +23,8 @@ const busyMsMin = 2_900;
 /** Interpreters and compilers use much processor time at first. */
 const warmUpMs = 2_000;
 
-function checkedSeedsAndPeers(history: RunHistory, parameters: CheckParameters): NodeName[] {
-  return [
-    ...checkedNodes(history, parameters, 'seed'),
-    ...checkedNodes(history, parameters, 'peer'),
-  ];
+function checkedSeedsAndPeers(run: Run): NodeName[] {
+  return [...run.checked('seed'), ...run.checked('peer')];
 }
 
 const listens = eachCheck(
@@ -42,11 +34,10 @@ const listens = eachCheck(
 )({
   rules: allRules,
   expected: 'The programs start and listen on their ports.',
-  judge(history) {
-    const availability = availabilityIn(history);
+  judge(run) {
     return (node) => {
-      const downtime = availability.currentDowntime(node);
-      if (!availability.wasStarted(node)) return failed(`${node} was not started`);
+      const downtime = run.availability.currentDowntime(node);
+      if (!run.availability.wasStarted(node)) return failed(`${node} was not started`);
       if (downtime === undefined) return passed(`${node} listens`);
       // It may have been suspended or ended since it listened.
       if (downtime.event.kind !== 'started')
@@ -62,13 +53,13 @@ const keepsRunning = invariantCheck({
   expected: 'No program exits by itself or exceeds a resource limit.',
   takes: { about: 'the nodes (default: all)' },
   isConclusive: true,
-  inspect(history, parameters) {
-    const nodes = checkedSeedsAndPeers(history, parameters);
-    const violations = processesIn(history)
-      .failures.filter(
+  inspect(run) {
+    const nodes = checkedSeedsAndPeers(run);
+    const violations = run.processes.failures
+      .filter(
         ({ node, atMs }) =>
           nodes.includes(node) &&
-          processesIn(history).linesTypedAt(node, atMs - exitAfterCommandMs, atMs) === 0,
+          run.processes.linesTypedAt(node, atMs - exitAfterCommandMs, atMs) === 0,
       )
       .map((event): CheckViolation => {
         const what = event.kind === 'ended' ? `ended (${event.how})` : `used ${event.limit}`;
@@ -85,10 +76,8 @@ const staysCalm = invariantCheck({
   takes: { about: 'the nodes (default: all)' },
   isLoadIndependent: true,
   isConclusive: true,
-  inspect(history, parameters) {
-    const loads = checkedSeedsAndPeers(history, parameters).map((node) =>
-      loadsOf(history, node, parameters),
-    );
+  inspect(run) {
+    const loads = checkedSeedsAndPeers(run).map((node) => loadsOf(run, node));
     const measured = loads.filter((some) => totalMs(some) >= busyMsMin);
     const violations = measured.flatMap((some): CheckViolation[] => {
       const events = longestBusyPeriod(some);
@@ -113,14 +102,12 @@ function totalMs(loads: readonly LoadEvent[]): number {
 }
 
 /** The measurements of a node when there was little to do. */
-function loadsOf(history: RunHistory, node: NodeName, { sinceMs }: CheckParameters): LoadEvent[] {
-  return processesIn(history)
-    .loadsOf(node)
-    .filter(({ atMs, overMs }) => {
-      const fromMs = atMs - overMs;
-      const isWarm = fromMs >= availabilityIn(history).runStartMs(node, atMs) + warmUpMs;
-      return atMs >= sinceMs && isWarm && !floodsIn(history).overlap(fromMs, atMs);
-    });
+function loadsOf(run: Run, node: NodeName): LoadEvent[] {
+  return run.processes.loadsOf(node).filter(({ atMs, overMs }) => {
+    const fromMs = atMs - overMs;
+    const isWarm = fromMs >= run.availability.runStartMs(node, atMs) + warmUpMs;
+    return atMs >= run.sinceMs && isWarm && !run.floods.overlap(fromMs, atMs);
+  });
 }
 
 /** The longest sequence of busy measurements. */

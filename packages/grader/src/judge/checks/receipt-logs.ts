@@ -1,29 +1,25 @@
 /** What a peer logs when it receives a new message (A8, A14). */
+
 import { pluralize } from '@hearsay/common/pluralize';
 import type { MessageId, NodeName, RunEvent } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import { findAddress } from '../../program/adapters/partial-address.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   type CheckViolation,
-  checkedNodes,
-  currentLines,
   failed,
   invariantCheck,
   livePeerCheck,
   logUnavailable,
   missingLine,
-  nodesWithRole,
   onePassSuffices,
   passed,
   unsure,
 } from '../check-helpers.js';
 import { missingGossip, missingOr } from '../inactivity.js';
-import { availabilityIn } from '../projections/availability.js';
-import { floodsIn } from '../projections/floods.js';
-import { type LoggedLine, logLinesIn } from '../projections/log-lines.js';
-import { messagesIndistinct, wireShowsSenders } from '../projections/message-delivery.js';
-import { type MessageCopy, mayContain, messageTracesIn } from '../projections/message-traces.js';
+import type { LoggedLine } from '../projections/log-lines.js';
+import { messagesIndistinct } from '../projections/message-delivery.js';
+import { type MessageCopy, mayContain } from '../projections/message-traces.js';
+import type { Run } from '../run.js';
 
 /** The time until a line is written and the lab has read it. */
 const logDelayMs = 1_000;
@@ -50,17 +46,17 @@ function receiptCheck({
   judge,
   ...check
 }: Omit<Parameters<typeof livePeerCheck>[0], 'judge'> & {
-  judge(peer: NodeName, lines: readonly LoggedLine[], history: RunHistory): CheckResult;
+  judge(peer: NodeName, lines: readonly LoggedLine[], run: Run): CheckResult;
 }): Check {
   return livePeerCheck({
     ...check,
-    judge: (history) =>
-      logUnavailable(history, 'peer', 'received') ??
+    judge: (run) =>
+      logUnavailable(run, 'peer', 'received') ??
       ((peer) => {
-        const lines = currentLines(history, peer, 'received');
-        const result = judge(peer, lines, history);
+        const lines = run.currentLines(peer, 'received');
+        const result = judge(peer, lines, run);
         if (result.verdict === 'pass') return result;
-        const others = logsIn(lines).map((log) => judge(peer, log, history));
+        const others = logsIn(lines).map((log) => judge(peer, log, run));
         return others.find(({ verdict }) => verdict === 'pass') ?? result;
       }),
   });
@@ -69,17 +65,17 @@ function receiptCheck({
 const receiptsLogged = receiptCheck({
   rules: ['A14'],
   expected: 'Each peer logs every gossip message that it receives for the first time.',
-  judge(peer, lines, history) {
-    if (!wireShowsSenders(history)) {
+  judge(peer, lines, run) {
+    if (!run.showsSenders) {
       const saw = `${peer} logged ${pluralize(lines.length, 'message')}`;
       return unsure(`${saw}, but it is not known which it received`, ...lines);
     }
-    const indistinct = messagesIndistinct(history);
+    const indistinct = messagesIndistinct(run);
     if (indistinct !== undefined) return indistinct;
-    const traces = messageTracesIn(history);
+    const traces = run.traces;
     const written = new Set(lines.map(({ id }) => id && traces.identityOf(id)));
-    const due = firstReceipts(history, peer);
-    if (due.length === 0) return missingOr(missingGossip(history), `${peer} received no message`);
+    const due = firstReceipts(run, peer);
+    if (due.length === 0) return missingOr(missingGossip(run), `${peer} received no message`);
     const missing = due.filter(
       ({ message }) => message.kind === 'gossip' && !written.has(traces.identityOf(message.id)),
     );
@@ -88,9 +84,9 @@ const receiptsLogged = receiptCheck({
     // If no line has a message that was sent, the adapter misreads the lines.
     const haveNoMatch = lines.length > 0 && missing.length === due.length;
     if (haveNoMatch) return unsure(saw, ...missing);
-    const certain = missing.filter((copy) => isOverdue(history, copy));
+    const certain = missing.filter((copy) => isOverdue(run, copy));
     if (certain.length === 0) return unsure(`${saw}${noLineSince}`, ...missing);
-    const possible = certain.map((copy) => possibleReceipt(history, copy, written));
+    const possible = certain.map((copy) => possibleReceipt(run, copy, written));
     const areAllPossible = !possible.includes(undefined);
     return missingLine(saw, areAllPossible ? possible[0] : undefined, ...certain);
   },
@@ -98,13 +94,13 @@ const receiptsLogged = receiptCheck({
 
 /** A line that no template knows and that has the message. */
 function possibleReceipt(
-  history: RunHistory,
+  run: Run,
   { to, message, atMs }: MessageCopy,
   written: ReadonlySet<MessageId | undefined>,
 ): LoggedLine | undefined {
   if (message.kind !== 'gossip') return undefined;
   const known = [...written].flatMap((id) => id ?? []);
-  return logLinesIn(history).possible(
+  return run.lines.possible(
     to,
     (line) => line.atMs >= atMs && mayContain(line.text, message.id),
     ({ text }) => known.some((id) => mayContain(text, id)),
@@ -114,36 +110,36 @@ function possibleReceipt(
 const noLineSince = ', and no line since; it may write its log later';
 
 /** Whether the receiver of a message has since logged something else. */
-function isOverdue(history: RunHistory, { to, atMs }: MessageCopy): boolean {
-  return logLinesIn(history).hasWrittenSince(to, atMs + logDelayMs);
+function isOverdue(run: Run, { to, atMs }: MessageCopy): boolean {
+  return run.lines.hasWrittenSince(to, atMs + logDelayMs);
 }
 
 /** The result for a peer that has logged no receipt. */
-function judgeNoLines(history: RunHistory, peer: NodeName): CheckResult {
-  const due = wireShowsSenders(history) ? firstReceipts(history, peer) : [];
+function judgeNoLines(run: Run, peer: NodeName): CheckResult {
+  const due = run.showsSenders ? firstReceipts(run, peer) : [];
   const saw = `${peer} logged none of ${pluralize(due.length, 'message')}`;
-  const certain = due.filter((copy) => isOverdue(history, copy));
-  const possible = certain.map((copy) => possibleReceipt(history, copy, new Set()));
+  const certain = due.filter((copy) => isOverdue(run, copy));
+  const possible = certain.map((copy) => possibleReceipt(run, copy, new Set()));
   if (possible.includes(undefined)) return failed(saw, ...due);
   const [line, ...others] = possible.flatMap((one) => one ?? []);
   if (line !== undefined) return missingLine(saw, line, ...others);
-  return missingOr(missingGossip(history), `${peer} logged no message`);
+  return missingOr(missingGossip(run), `${peer} logged no message`);
 }
 
 /** The messages that a peer got from other peers, long enough ago to be logged. */
-function firstReceipts(history: RunHistory, peer: NodeName): MessageCopy[] {
-  const sinceMs = availabilityIn(history).runStartMs(peer, history.nowMs);
-  const peers = new Set(nodesWithRole(history, 'peer', 'no guests'));
-  return messageTracesIn(history).all.flatMap(({ authors, madeLines, arrivals }) => {
+function firstReceipts(run: Run, peer: NodeName): MessageCopy[] {
+  const sinceMs = run.startMs(peer);
+  const peers = new Set(run.peers);
+  return run.traces.all.flatMap(({ authors, madeLines, arrivals }) => {
     const arrival = arrivals.get(peer);
     if (arrival === undefined || authors.has(peer) || madeLines.has(peer)) return [];
     const { atMs, from } = arrival;
     const isDue =
       atMs >= sinceMs &&
-      atMs + logDelayMs <= history.nowMs &&
+      atMs + logDelayMs <= run.nowMs &&
       peers.has(from) &&
-      availabilityIn(history).wasUp(peer, atMs, atMs + logDelayMs) &&
-      !floodsIn(history).overlap(atMs, atMs);
+      run.wasUp(peer, atMs, atMs + logDelayMs) &&
+      !run.floods.overlap(atMs, atMs);
     return isDue ? [arrival] : [];
   });
 }
@@ -154,12 +150,12 @@ const receiptsLoggedOnce = invariantCheck({
   takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
   isConclusive: true,
-  inspect(history, parameters) {
+  inspect(run) {
     const messages = new Set<string>();
-    const violations = checkedNodes(history, parameters, 'peer').flatMap((peer) => {
-      const lines = logLinesIn(history).of(peer, 'received');
+    const violations = run.checked('peer').flatMap((peer) => {
+      const lines = run.lines.of(peer, 'received');
       for (const { id } of lines) if (id !== undefined) messages.add(`${peer} ${id}`);
-      const repeated = logsIn(lines).map((log) => repeatedReceipts(history, log));
+      const repeated = logsIn(lines).map((log) => repeatedReceipts(run, log));
       return repeated.toSorted((one, other) => one.length - other.length)[0] ?? [];
     });
     const passMessage = `${pluralize(messages.size, 'message')} logged once each`;
@@ -167,13 +163,13 @@ const receiptsLoggedOnce = invariantCheck({
       violations,
       passMessage: messages.size > 0 ? passMessage : undefined,
       unknownMessage: 'no log shows which messages were received',
-      missing: missingGossip(history),
+      missing: missingGossip(run),
     };
   },
 });
 
 /** The lines of one log about messages that it already has. */
-function repeatedReceipts(history: RunHistory, log: readonly LoggedLine[]): CheckViolation[] {
+function repeatedReceipts(run: Run, log: readonly LoggedLine[]): CheckViolation[] {
   const last = new Map<MessageId, LoggedLine>();
   return log.flatMap((line): CheckViolation[] => {
     const { node, id, atMs } = line;
@@ -181,19 +177,15 @@ function repeatedReceipts(history: RunHistory, log: readonly LoggedLine[]): Chec
     const earlier = last.get(id);
     last.set(id, line);
     // A restarted peer has forgotten its messages.
-    const runStartMs = availabilityIn(history).runStartMs(node, atMs);
+    const runStartMs = run.availability.runStartMs(node, atMs);
     const isSameRun = earlier !== undefined && earlier.atMs >= runStartMs;
-    if (!isSameRun || isFromEarlierRun(history, earlier, runStartMs)) return [];
+    if (!isSameRun || isFromEarlierRun(run, earlier, runStartMs)) return [];
     return [{ saw: `${node} logged the same message twice`, evidence: [line, earlier] }];
   });
 }
 
-function isFromEarlierRun(
-  history: RunHistory,
-  { node, atMs }: LoggedLine,
-  runStartMs: number,
-): boolean {
-  const downtimes = availabilityIn(history).downtimesIn(node, Number.NEGATIVE_INFINITY, runStartMs);
+function isFromEarlierRun(run: Run, { node, atMs }: LoggedLine, runStartMs: number): boolean {
+  const downtimes = run.availability.downtimesIn(node, Number.NEGATIVE_INFINITY, runStartMs);
   return downtimes.some(({ hasEnded }) => hasEnded) && atMs < runStartMs + lateLineMs;
 }
 
@@ -202,14 +194,14 @@ const receiptsNameSender = receiptCheck({
   expected: 'A peer logs the sender of each message that it receives.',
   isLoadIndependent: true,
   combine: onePassSuffices,
-  judge(peer, lines, history) {
-    if (lines.length === 0) return judgeNoLines(history, peer);
+  judge(peer, lines, run) {
+    if (lines.length === 0) return judgeNoLines(run, peer);
     const withoutSender = lines.filter(({ from }) => from === undefined);
     if (withoutSender.length > 0) {
       return failed(`${peer} does not log the sender of a message`, ...withoutSender);
     }
     const wrong = lines.flatMap((line) => {
-      const copy = wrongSender(history, line);
+      const copy = wrongSender(run, line);
       return copy === undefined ? [] : [{ line, copy }];
     });
     const [one] = wrong;
@@ -224,13 +216,10 @@ const receiptsNameSender = receiptCheck({
  * How a message really arrived, if the line names a node that never sent it, or a port that belongs
  * to no node because the sender did not use its own.
  */
-function wrongSender(history: RunHistory, { node, from, id }: LoggedLine): MessageCopy | undefined {
-  const isNode = history.nodes.some(({ name }) => name === from);
-  if (from === undefined || id === undefined || !wireShowsSenders(history)) return undefined;
-  const copies =
-    messageTracesIn(history)
-      .of(id)
-      ?.copies.filter(({ to }) => to === node) ?? [];
+function wrongSender(run: Run, { node, from, id }: LoggedLine): MessageCopy | undefined {
+  const isNode = run.nodes.some(({ name }) => name === from);
+  if (from === undefined || id === undefined || !run.showsSenders) return undefined;
+  const copies = run.traces.of(id)?.copies.filter(({ to }) => to === node) ?? [];
   if (isNode) return copies.some((copy) => copy.from === from) ? undefined : copies[0];
   // An IP alone, or the address of an old connection, may be correct.
   const isUnknownPort =
@@ -243,8 +232,8 @@ const receiptsHaveTime = receiptCheck({
   expected: 'A peer logs the local time of each message that it receives.',
   isLoadIndependent: true,
   combine: onePassSuffices,
-  judge(peer, lines, history) {
-    if (lines.length === 0) return judgeNoLines(history, peer);
+  judge(peer, lines, run) {
+    if (lines.length === 0) return judgeNoLines(run, peer);
     const withoutTime = lines.filter(({ time }) => time === undefined);
     if (withoutTime.length === 0) return passed(`${peer} logs the time of each message`, ...lines);
     const saw = `${peer} does not log the time of a message`;
@@ -259,23 +248,21 @@ const messagesInList = livePeerCheck({
   rules: ['A14'],
   expected: 'Each peer logs its message list: an entry for each message that it knows.',
   takes: { count: 'the least number of entries (default: 1)' },
-  judge:
-    (history, { count = 1 }) =>
-    (peer) => {
-      const entries = currentLines(history, peer, 'ml-entry');
-      const saw = `${peer} logged ${entries.length} entries of its message list`;
-      if (entries.length >= count) return passed(saw, ...entries);
-      const known = messageTracesIn(history).all.find(
-        ({ authors, arrivals, madeLines }) =>
-          authors.has(peer) || arrivals.has(peer) || madeLines.has(peer),
-      );
-      if (known === undefined)
-        return missingOr(missingGossip(history), `${peer} has sent and received no message`);
-      const unavailable = logUnavailable(history, 'peer', 'ml-entry');
-      if (unavailable !== undefined) return unavailable;
-      const isLive = logLinesIn(history).hasWrittenSince(peer, known.first.atMs + logDelayMs);
-      return isLive ? failed(saw, ...entries) : unsure(`${saw}${noLineSince}`, ...entries);
-    },
+  judge: (run) => (peer) => {
+    const entries = run.currentLines(peer, 'ml-entry');
+    const saw = `${peer} logged ${entries.length} entries of its message list`;
+    if (entries.length >= (run.count ?? 1)) return passed(saw, ...entries);
+    const known = run.traces.all.find(
+      ({ authors, arrivals, madeLines }) =>
+        authors.has(peer) || arrivals.has(peer) || madeLines.has(peer),
+    );
+    if (known === undefined)
+      return missingOr(missingGossip(run), `${peer} has sent and received no message`);
+    const unavailable = logUnavailable(run, 'peer', 'ml-entry');
+    if (unavailable !== undefined) return unavailable;
+    const isLive = run.lines.hasWrittenSince(peer, known.first.atMs + logDelayMs);
+    return isLive ? failed(saw, ...entries) : unsure(`${saw}${noLineSince}`, ...entries);
+  },
 });
 
 export const receiptChecks = {

@@ -1,28 +1,22 @@
 /** How peers choose their seeds and register with them (A3). */
+
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import type { Check } from '../check.js';
 import {
   type CheckViolation,
-  checkedNodes,
   eventualCheck,
   failed,
   formatNames,
   invariantCheck,
   livePeerCheck,
-  nodesWithRole,
   passed,
   unsure,
 } from '../check-helpers.js';
 import { missingOr, missingRegistrations } from '../inactivity.js';
-import { availabilityIn } from '../projections/availability.js';
-import { cutsIn } from '../projections/cuts.js';
-import { deadNodeReportsIn } from '../projections/deaths.js';
-import { dialsIn } from '../projections/dials.js';
-import { logLinesIn } from '../projections/log-lines.js';
-import { type Registration, registrationsIn } from '../projections/registrations.js';
-import { mayBeMissed, unreadTo } from '../projections/unread-messages.js';
+import type { Registration } from '../projections/registrations.js';
+import { mayBeMissed } from '../projections/unread-messages.js';
+import type { Run } from '../run.js';
 
 /**
  * The lab sees a closed connection before it sees why, such as an exited process. In the same time
@@ -43,24 +37,21 @@ const probabilityMin = 0.000_1;
  * The seeds with which a peer has registered since its process started, from the wire or the seeds'
  * logs.
  */
-function seedsOf(
-  history: RunHistory,
-  peer: NodeName,
-): Map<NodeName, CheckViolation['evidence'][number]> {
-  const sinceMs = availabilityIn(history).runStartMs(peer, history.nowMs);
-  const found = registrationsIn(history).of(peer, sinceMs);
+function seedsOf(run: Run, peer: NodeName): Map<NodeName, CheckViolation['evidence'][number]> {
+  const sinceMs = run.startMs(peer);
+  const found = run.registrations.of(peer, sinceMs);
   const seeds = new Map(found.map(({ seed, event }) => [seed, event] as const));
-  if (history.wireComplete) return seeds;
-  for (const seed of nodesWithRole(history, 'seed', 'with guests')) {
-    const lines = logLinesIn(history).of(seed, 'registered');
+  if (run.wireComplete) return seeds;
+  for (const seed of run.allSeeds) {
+    const lines = run.lines.of(seed, 'registered');
     const line = lines.find(({ about, atMs }) => about === peer && atMs >= sinceMs);
     if (line !== undefined && !seeds.has(seed)) seeds.set(seed, line);
   }
   return seeds;
 }
 
-function majorityOf(history: RunHistory): { readonly all: number; readonly needed: number } {
-  const all = nodesWithRole(history, 'seed', 'with guests').length;
+function majorityOf(run: Run): { readonly all: number; readonly needed: number } {
+  const all = run.allSeeds.length;
   return { all, needed: Math.floor(all / 2) + 1 };
 }
 
@@ -68,19 +59,19 @@ const registersWithMajority = livePeerCheck({
   rules: ['A3'],
   expected: 'Each peer registers with a majority of the seeds: at least ⌊n/2⌋ + 1 of n.',
   none: 'no peer runs',
-  judge(history) {
-    const { all, needed } = majorityOf(history);
+  judge(run) {
+    const { all, needed } = majorityOf(run);
     return (peer) => {
-      const seeds = seedsOf(history, peer);
+      const seeds = seedsOf(run, peer);
       const saw = `${peer} registered with ${seeds.size} of ${all} seeds`;
       if (seeds.size >= needed) return passed(saw, ...seeds.values());
-      const unread = unreadRegistrations(history, peer);
+      const unread = unreadRegistrations(run, peer);
       if (unread.length > 0) {
         const count = pluralize(unread.length, 'message');
         return unsure(`${saw}, and sent them ${count} that the lab cannot read`, ...unread);
       }
-      const isSure = history.wireComplete || seedsWriteRegistrations(history);
-      const dialed = seedsDialedBy(history, peer);
+      const isSure = run.wireComplete || seedsWriteRegistrations(run);
+      const dialed = seedsDialedBy(run, peer);
       const contrast = dialed > seeds.size ? `, though it connected to ${dialed}` : '';
       const sentence = `${saw}${contrast}; a majority is ${needed}`;
       return (isSure ? failed : unsure)(sentence, ...seeds.values());
@@ -89,26 +80,26 @@ const registersWithMajority = livePeerCheck({
 });
 
 /** Messages to other seeds that may have been registrations. */
-function unreadRegistrations(history: RunHistory, peer: NodeName) {
-  const seeds = seedsOf(history, peer);
-  const sinceMs = availabilityIn(history).runStartMs(peer, history.nowMs);
-  return unreadTo(history, 'seed', [peer], sinceMs).filter(
-    (message) => mayBeMissed(message) && !seeds.has(message.to),
-  );
+function unreadRegistrations(run: Run, peer: NodeName) {
+  const seeds = seedsOf(run, peer);
+  const sinceMs = run.startMs(peer);
+  return run
+    .unreadTo('seed', [peer], sinceMs)
+    .filter((message) => mayBeMissed(message) && !seeds.has(message.to));
 }
 
-function seedsDialedBy(history: RunHistory, peer: NodeName): number {
-  const sinceMs = availabilityIn(history).runStartMs(peer, history.nowMs);
-  return nodesWithRole(history, 'seed', 'with guests').filter((seed) => {
-    const dial = dialsIn(history).firstFrom(peer, seed);
+function seedsDialedBy(run: Run, peer: NodeName): number {
+  const sinceMs = run.startMs(peer);
+  return run.allSeeds.filter((seed) => {
+    const dial = run.dials.firstFrom(peer, seed);
     return dial !== undefined && dial.atMs >= sinceMs;
   }).length;
 }
 
 /** Whether every seed logs registrations, so that a missing line counts. */
-function seedsWriteRegistrations(history: RunHistory): boolean {
-  const lines = logLinesIn(history);
-  const seeds = nodesWithRole(history, 'seed', 'with guests');
+function seedsWriteRegistrations(run: Run): boolean {
+  const lines = run.lines;
+  const seeds = run.allSeeds;
   return seeds.every((seed) => lines.of(seed, 'registered').length > 0);
 }
 
@@ -116,16 +107,16 @@ const keepsSeedConnections = invariantCheck({
   rules: ['A3'],
   expected: 'A peer keeps its connections to the seeds open after it has registered.',
   takes: { about: 'the peers (default: all)' },
-  inspect(history, parameters) {
-    const peers = new Set(checkedNodes(history, parameters, 'peer'));
-    const all = [...registrationsIn(history).all].filter(({ peer }) => peers.has(peer));
+  inspect(run) {
+    const peers = new Set(run.checked('peer'));
+    const all = [...run.registrations.all].filter(({ peer }) => peers.has(peer));
     const answered = all.filter(({ isAnswered }) => isAnswered);
     const violations = all.flatMap((one) => {
-      const end = unjustifiedClose(history, one, one.peer);
-      if (end === undefined || keepsMajority(history, one.peer)) return [];
+      const end = unjustifiedClose(run, one, one.peer);
+      if (end === undefined || keepsMajority(run, one.peer)) return [];
       // If the seeds hang up, a peer can only register again and again.
-      if (hasBeenHungUpOn(history, one.peer)) return [];
-      if (registrationsIn(history).hungUpEarly(one)) return [leftEarly(one, end)];
+      if (hasBeenHungUpOn(run, one.peer)) return [];
+      if (run.registrations.hungUpEarly(one)) return [leftEarly(one, end)];
       return one.isAnswered ? [closedBy(one.peer, one.seed, end)] : [];
     });
     const connections = pluralize(answered.length, 'connection');
@@ -133,7 +124,7 @@ const keepsSeedConnections = invariantCheck({
       violations,
       passMessage: answered.length > 0 ? `no peer closed any of ${connections}` : undefined,
       unknownMessage: 'no seed has answered a registration',
-      missing: missingRegistrations(history),
+      missing: missingRegistrations(run),
     };
   },
 });
@@ -142,15 +133,15 @@ const seedsKeepConnections = invariantCheck({
   rules: ['A3'],
   expected: 'A seed keeps the connections of its registered peers open.',
   takes: { about: 'the seeds (default: all)' },
-  inspect(history, parameters) {
-    const seeds = new Set(checkedNodes(history, parameters, 'seed'));
-    const answered = [...registrationsIn(history).all].filter(
+  inspect(run) {
+    const seeds = new Set(run.checked('seed'));
+    const answered = [...run.registrations.all].filter(
       ({ seed, isAnswered }) => isAnswered && seeds.has(seed),
     );
     const connections = pluralize(answered.length, 'connection');
     return {
       violations: answered.flatMap((one) => {
-        const end = unjustifiedClose(history, one, one.seed);
+        const end = unjustifiedClose(run, one, one.seed);
         return end === undefined ? [] : [closedBy(one.seed, one.peer, end)];
       }),
       passMessage: answered.length > 0 ? `no seed closed any of ${connections}` : undefined,
@@ -171,65 +162,54 @@ function leftEarly({ peer, seed, event }: Registration, end: HangUp): CheckViola
 }
 
 /** Whether a peer has enough open connections, and may close those to other seeds. */
-function keepsMajority(history: RunHistory, peer: NodeName): boolean {
-  const all = registrationsIn(history).of(
-    peer,
-    availabilityIn(history).runStartMs(peer, history.nowMs),
-  );
+function keepsMajority(run: Run, peer: NodeName): boolean {
+  const all = run.registrations.of(peer, run.startMs(peer));
   const kept = all.filter(({ isAnswered, end }) => isAnswered && end === undefined);
-  return new Set(kept.map(({ seed }) => seed)).size >= majorityOf(history).needed;
+  return new Set(kept.map(({ seed }) => seed)).size >= majorityOf(run).needed;
 }
 
 /** Whether a seed has closed a connection that this peer wanted to keep. */
-function hasBeenHungUpOn(history: RunHistory, peer: NodeName): boolean {
-  return registrationsIn(history)
+function hasBeenHungUpOn(run: Run, peer: NodeName): boolean {
+  return run.registrations
     .of(peer, Number.NEGATIVE_INFINITY)
-    .some((one) => unjustifiedClose(history, one, one.seed) !== undefined);
+    .some((one) => unjustifiedClose(run, one, one.seed) !== undefined);
 }
 
 /** The closing of a registration's connection by one of its ends, if nothing excuses it. */
 function unjustifiedClose(
-  history: RunHistory,
+  run: Run,
   { peer, seed, end }: Registration,
   closer: NodeName,
 ): HangUp | undefined {
-  if (end?.from !== closer || history.nowMs < end.atMs + explanationMs) return undefined;
+  if (end?.from !== closer || run.nowMs < end.atMs + explanationMs) return undefined;
   const untilMs = end.atMs + explanationMs;
-  const availability = availabilityIn(history);
   const sinceMs = end.atMs - seedDownMs;
   // Many programs register before they listen, so a start is no excuse.
   const wasDown = (node: NodeName, fromMs: number): boolean =>
-    availability
+    run.availability
       .downtimesIn(node, fromMs, untilMs)
       .some(({ event, hasEnded }) => hasEnded || event.kind !== 'started');
   const isExcused =
     wasDown(peer, closer === peer ? end.atMs : sinceMs) ||
     wasDown(seed, sinceMs) ||
-    cutsIn(history).separated(peer, seed, sinceMs, untilMs) ||
+    run.cuts.separated(peer, seed, sinceMs, untilMs) ||
     // A seed hangs up on a peer that was reported dead; other checks ask whether it was.
-    (closer === seed && wasReported(history, peer, seed, untilMs));
-  const another = registrationsIn(history)
-    .of(peer, availability.runStartMs(peer, end.atMs))
-    .some(
-      (other) =>
-        other.seed === seed &&
-        // What a peer opens after a seed has hung up does not excuse the seed.
-        other.event.atMs <= (closer === seed ? end.atMs : untilMs) &&
-        (other.end === undefined || other.end.atMs > untilMs),
-    );
+    (closer === seed && wasReported(run, peer, seed, untilMs));
+  const another = run.registrations.of(peer, run.availability.runStartMs(peer, end.atMs)).some(
+    (other) =>
+      other.seed === seed &&
+      // What a peer opens after a seed has hung up does not excuse the seed.
+      other.event.atMs <= (closer === seed ? end.atMs : untilMs) &&
+      (other.end === undefined || other.end.atMs > untilMs),
+  );
   return isExcused || another ? undefined : end;
 }
 
-function wasReported(
-  history: RunHistory,
-  peer: NodeName,
-  seed: NodeName,
-  untilMs: number,
-): boolean {
-  const reports = deadNodeReportsIn(history).all.some(
+function wasReported(run: Run, peer: NodeName, seed: NodeName, untilMs: number): boolean {
+  const reports = run.reports.all.some(
     ({ dead, event }) => (dead === peer || dead === undefined) && event.atMs <= untilMs,
   );
-  const lines = logLinesIn(history).of(seed, 'removed');
+  const lines = run.lines.of(seed, 'removed');
   return reports || lines.some(({ about, atMs }) => about === peer && atMs <= untilMs);
 }
 
@@ -238,21 +218,21 @@ const choosesSeedsAtRandom = eventualCheck({
   expected: 'Each peer chooses its seeds at random, so that not all choose the same.',
   takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
-  judge(history, parameters) {
-    const { all, needed } = majorityOf(history);
-    const choices = checkedNodes(history, parameters, 'peer').flatMap((peer) => {
-      const seeds = seedsOf(history, peer);
+  judge(run) {
+    const { all, needed } = majorityOf(run);
+    const choices = run.checked('peer').flatMap((peer) => {
+      const seeds = seedsOf(run, peer);
       // A peer that registers with all seeds makes no choice, nor does one while a seed is down.
       // One that registers with too few has chosen once it stops.
       const latestMs = Math.max(...[...seeds.values()].map(({ atMs }) => atMs));
       const isDone =
-        seeds.size >= needed || (seeds.size > 0 && latestMs + choiceSettledMs < history.nowMs);
-      const isChoice = isDone && seeds.size < all && wereAllSeedsUp(history, peer, seeds);
+        seeds.size >= needed || (seeds.size > 0 && latestMs + choiceSettledMs < run.nowMs);
+      const isChoice = isDone && seeds.size < all && wereAllSeedsUp(run, peer, seeds);
       return isChoice ? [{ peer, seeds }] : [];
     });
     const [first, ...others] = choices;
     if (first === undefined)
-      return missingOr(missingRegistrations(history), 'no peer had a choice among the seeds');
+      return missingOr(missingRegistrations(run), 'no peer had a choice among the seeds');
     const different = others.find(({ seeds }) => differ(first.seeds, seeds));
     if (different !== undefined) {
       const saw = [first, different].map(
@@ -270,12 +250,10 @@ const choosesSeedsAtRandom = eventualCheck({
 
 type SeedChoice = ReadonlyMap<NodeName, { readonly atMs: number }>;
 
-function wereAllSeedsUp(history: RunHistory, peer: NodeName, seeds: SeedChoice): boolean {
+function wereAllSeedsUp(run: Run, peer: NodeName, seeds: SeedChoice): boolean {
   const times = [...seeds.values()].map(({ atMs }) => atMs);
-  const fromMs = availabilityIn(history).runStartMs(peer, Math.max(...times));
-  return nodesWithRole(history, 'seed', 'with guests').every((seed) =>
-    availabilityIn(history).wasUp(seed, fromMs, Math.max(...times)),
-  );
+  const fromMs = run.availability.runStartMs(peer, Math.max(...times));
+  return run.allSeeds.every((seed) => run.wasUp(seed, fromMs, Math.max(...times)));
 }
 
 /** Whether each has a seed that the other lacks; otherwise one of them may not be done yet. */

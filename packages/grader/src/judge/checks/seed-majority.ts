@@ -3,21 +3,13 @@
  * between seeds, so these checks read only the effect: the lists that seeds send while no majority
  * can have agreed.
  */
+
 import type { NodeName, RunEvent } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
-import type { Check, CheckParameters } from '../check.js';
-import {
-  type CheckViolation,
-  formatNames,
-  invariantCheck,
-  nodesWithRole,
-} from '../check-helpers.js';
-import { availabilityIn } from '../projections/availability.js';
-import { cutsIn } from '../projections/cuts.js';
-import { deadNodeReportsIn, deadNodesOf } from '../projections/deaths.js';
-import { logLinesIn } from '../projections/log-lines.js';
-import { peerListsIn, type SentPeerList } from '../projections/peer-lists.js';
-import { registrationsIn } from '../projections/registrations.js';
+import type { Check } from '../check.js';
+import { type CheckViolation, formatNames, invariantCheck } from '../check-helpers.js';
+import { deadNodesOf } from '../projections/deaths.js';
+import type { SentPeerList } from '../projections/peer-lists.js';
+import type { Run } from '../run.js';
 
 /** The time in which a seed changes its list. An earlier list does not show that it refused. */
 const decisionMs = 3_000;
@@ -30,8 +22,8 @@ interface Finding {
   readonly isRefused: boolean;
 }
 
-function seedsOf(history: RunHistory): NodeName[] {
-  return nodesWithRole(history, 'seed', 'no guests');
+function seedsOf(run: Run): NodeName[] {
+  return run.seeds;
 }
 
 /**
@@ -39,17 +31,17 @@ function seedsOf(history: RunHistory): NodeName[] {
  * majority. @param newcomer a peer that the voters must be able to reach.
  */
 function minorityOf(
-  history: RunHistory,
+  run: Run,
   fromMs: number,
   toMs: number,
   newcomer?: NodeName,
 ): string | undefined {
-  const seeds = seedsOf(history);
+  const seeds = seedsOf(run);
   const isAbsent = (seed: NodeName): boolean =>
-    availabilityIn(history)
+    run.availability
       .downtimesIn(seed, fromMs, toMs)
       .some((downtime) => downtime.fromMs <= fromMs && downtime.toMs > toMs) ||
-    (newcomer !== undefined && cutsIn(history).separatedThroughout(seed, newcomer, fromMs, toMs));
+    (newcomer !== undefined && run.cuts.separatedThroughout(seed, newcomer, fromMs, toMs));
   const voters = seeds.filter((seed) => !isAbsent(seed)).length;
   return 2 * voters > seeds.length ? undefined : `only ${voters} of ${seeds.length} seeds`;
 }
@@ -74,29 +66,23 @@ const newcomersNeedMajority = invariantCheck({
     'No seed lists a new peer for others unless a majority of the seeds runs and can reach it.',
   takes: { about: 'the new peers and guests (default: all)' },
   needsSeedLists: true,
-  inspect(history, parameters) {
-    const peers = nodesWithRole(history, 'peer', 'with guests').filter(
-      (peer) => parameters.about?.includes(peer) ?? true,
-    );
+  inspect(run) {
+    const peers = run.allPeers.filter((peer) => run.about?.includes(peer) ?? true);
     return combine(
-      peers.flatMap((peer) => inspectNewcomer(history, peer, parameters) ?? []),
+      peers.flatMap((peer) => inspectNewcomer(run, peer) ?? []),
       'without a majority, no seed listed',
       'no list shows what a seed without a majority does with a new peer',
     );
   },
 });
 
-function inspectNewcomer(
-  history: RunHistory,
-  peer: NodeName,
-  { sinceMs }: CheckParameters,
-): Finding | undefined {
-  const registrations = registrationsIn(history).of(peer, Number.NEGATIVE_INFINITY);
+function inspectNewcomer(run: Run, peer: NodeName): Finding | undefined {
+  const registrations = run.registrations.of(peer, Number.NEGATIVE_INFINITY);
   const first = registrations[0]?.event;
-  if (first === undefined || first.atMs < sinceMs) return undefined;
-  const minorityAt = ({ atMs }: RunEvent) => minorityOf(history, first.atMs, atMs, peer);
-  const lists = seedsOf(history)
-    .flatMap((seed) => peerListsIn(history).conclusiveFor(peer, seed, first.atMs))
+  if (first === undefined || first.atMs < run.sinceMs) return undefined;
+  const minorityAt = ({ atMs }: RunEvent) => minorityOf(run, first.atMs, atMs, peer);
+  const lists = seedsOf(run)
+    .flatMap((seed) => run.lists.conclusiveFor(peer, seed, first.atMs))
     .filter(({ event }) => minorityAt(event) !== undefined);
   const violations = lists
     .filter(({ peers }) => peers.includes(peer))
@@ -111,14 +97,14 @@ function inspectNewcomer(
         ({ seed, event }) => seed === list.seed && event.atMs + decisionMs <= list.event.atMs,
       ),
   );
-  return { peer, violations, isRefused: isRefused && isListable(history, peer) };
+  return { peer, violations, isRefused: isRefused && isListable(run, peer) };
 }
 
 /** Seeds that never list a guest may not understand its messages. */
-function isListable(history: RunHistory, peer: NodeName): boolean {
-  const guests = history.nodes.filter(({ isGuest }) => isGuest).map(({ name }) => name);
+function isListable(run: Run, peer: NodeName): boolean {
+  const guests = run.nodes.filter(({ isGuest }) => isGuest).map(({ name }) => name);
   if (!guests.includes(peer)) return true;
-  return peerListsIn(history).all.some(
+  return run.lists.all.some(
     ({ isAnswer, requester, peers }) =>
       isAnswer && peers.some((one) => one !== requester && guests.includes(one)),
   );
@@ -129,9 +115,9 @@ const removalsNeedMajority = invariantCheck({
   expected: 'No seed removes a dead peer unless a majority of the seeds runs.',
   takes: { about: 'the dead nodes (default: all)' },
   needsSeedLists: true,
-  inspect(history, parameters) {
-    const findings = deadNodesOf(history, parameters).map(({ node: peer, atMs }): Finding => {
-      const bySeed = seedsOf(history).map((seed) => inspectRemoval(history, peer, seed, atMs));
+  inspect(run) {
+    const findings = deadNodesOf(run).map(({ node: peer, atMs }): Finding => {
+      const bySeed = seedsOf(run).map((seed) => inspectRemoval(run, peer, seed, atMs));
       const violations = bySeed.flatMap((finding) => finding.violations);
       return { peer, violations, isRefused: bySeed.some(({ isRefused }) => isRefused) };
     });
@@ -145,21 +131,19 @@ const removalsNeedMajority = invariantCheck({
 
 /** Lists decide. A seed's log counts only if no list shows the outcome. */
 function inspectRemoval(
-  history: RunHistory,
+  run: Run,
   peer: NodeName,
   seed: NodeName,
   diedMs: number,
 ): Omit<Finding, 'peer'> {
-  const minorityAt = ({ atMs }: RunEvent) => minorityOf(history, diedMs, atMs);
+  const minorityAt = ({ atMs }: RunEvent) => minorityOf(run, diedMs, atMs);
   const counts = (event: RunEvent): boolean =>
     event.atMs >= diedMs && minorityAt(event) !== undefined;
   const removal = (event: RunEvent, ...more: RunEvent[]) => {
     const saw = `${seed} removed ${peer}, though ${minorityAt(event)} were running`;
     return { violations: [{ saw, evidence: [event, ...more] }], isRefused: false };
   };
-  const lists = peerListsIn(history)
-    .conclusiveFor(peer, seed, Number.NEGATIVE_INFINITY)
-    .filter(hasOthers);
+  const lists = run.lists.conclusiveFor(peer, seed, Number.NEGATIVE_INFINITY).filter(hasOthers);
   const last = lists.findLast(({ event }) => counts(event));
   const listing = lists.findLast(
     ({ peers, event }) => peers.includes(peer) && event.atMs <= (last?.event.atMs ?? diedMs),
@@ -167,14 +151,14 @@ function inspectRemoval(
   // An earlier list may have lost the peer while the seeds had a majority.
   const next = listing && lists[lists.indexOf(listing) + 1];
   if (listing && next && counts(next.event)) {
-    const hasKeptList = availabilityIn(history).wasUp(seed, listing.event.atMs, next.event.atMs);
+    const hasKeptList = run.wasUp(seed, listing.event.atMs, next.event.atMs);
     if (hasKeptList) return removal(next.event, listing.event);
   }
-  const lines = logLinesIn(history);
+  const lines = run.lines;
   const line = lines.of(seed, 'removed').find((one) => one.about === peer && counts(one));
   const listedMs = listing?.event.atMs ?? Number.NEGATIVE_INFINITY;
   if (line !== undefined && line.atMs > listedMs) return removal(line);
-  const isRefused = deadNodeReportsIn(history).all.some(
+  const isRefused = run.reports.all.some(
     ({ seed: to, dead, event }) =>
       to === seed && dead === peer && counts(event) && event.atMs + decisionMs <= listedMs,
   );

@@ -3,7 +3,6 @@
  * it had exited. Guests are always able to act.
  */
 import type { NodeName, RunEvent } from '../../history/run-event.js';
-import { type Projection, projectionOf } from './projection.js';
 
 /** A time during which a node could not act. */
 export interface Downtime {
@@ -16,7 +15,7 @@ export interface Downtime {
   hasEnded: boolean;
 }
 
-class Availability implements Projection {
+export class Availability {
   private readonly downtimes = new Map<NodeName, Downtime[]>();
   private readonly listened = new Set<NodeName>();
   private readonly starts = new Map<NodeName, number[]>();
@@ -63,10 +62,6 @@ class Availability implements Projection {
     return all.filter((downtime) => downtime.fromMs <= toMs && downtime.toMs > fromMs);
   }
 
-  wasUp(node: NodeName, fromMs: number, toMs: number): boolean {
-    return this.downtimesIn(node, fromMs, toMs).length === 0;
-  }
-
   /** When the process that ran at a time was started; 0 for guests. */
   runStartMs(node: NodeName, atMs: number): number {
     return this.starts.get(node)?.findLast((startMs) => startMs <= atMs) ?? 0;
@@ -78,5 +73,3 @@ class Availability implements Projection {
     return downtime;
   }
 }
-
-export const availabilityIn = projectionOf(Availability);

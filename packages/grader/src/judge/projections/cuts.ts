@@ -2,7 +2,6 @@
  * When the lab had cut the connection between two nodes. What is lost then is not the nodes' fault.
  */
 import type { NodeName, RunEvent } from '../../history/run-event.js';
-import { type Projection, projectionOf } from './projection.js';
 
 interface Cut {
   readonly between: readonly [NodeName, NodeName];
@@ -11,7 +10,7 @@ interface Cut {
   toMs: number;
 }
 
-class Cuts implements Projection {
+export class Cuts {
   private readonly all: Cut[] = [];
 
   apply(event: RunEvent): void {
@@ -50,5 +49,3 @@ function isBetween({ between }: Cut, one: NodeName, other: NodeName): boolean {
 function overlaps(cut: Cut, fromMs: number, toMs: number): boolean {
   return cut.fromMs <= toMs && cut.toMs > fromMs;
 }
-
-export const cutsIn = projectionOf(Cuts);

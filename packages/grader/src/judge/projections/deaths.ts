@@ -1,12 +1,9 @@
 /** Dead nodes, who reported them to which seed, and when a report about a live node is excused. */
+
 import type { NodeName, RunEvent, RunEventOf, WireMessage } from '../../history/run-event.js';
-import type { RunHistory, Timing } from '../../history/run-history.js';
-import type { CheckParameters } from '../check.js';
-import { availabilityIn, type Downtime } from './availability.js';
-import { cutsIn } from './cuts.js';
-import { logLinesIn } from './log-lines.js';
-import { type Projection, projectionOf } from './projection.js';
-import { registrationsIn } from './registrations.js';
+import type { Timing } from '../../history/run-history.js';
+import type { Run } from '../run.js';
+import type { Downtime } from './availability.js';
 
 /** A node that has ended or is suspended. */
 export interface DeadNode {
@@ -18,12 +15,12 @@ export interface DeadNode {
  * The dead nodes among those that a check is about, which are all peers by default. A guest that a
  * scenario names stays silent, and counts as dead from the moment at which the check begins.
  */
-export function deadNodesOf(history: RunHistory, { about, sinceMs }: CheckParameters): DeadNode[] {
-  const availability = availabilityIn(history);
-  return history.nodes.flatMap(({ name: node, role, isGuest }): DeadNode[] => {
+export function deadNodesOf(run: Run): DeadNode[] {
+  const { about, sinceMs } = run;
+  return run.nodes.flatMap(({ name: node, role, isGuest }): DeadNode[] => {
     const isChecked = about === undefined ? role === 'peer' && !isGuest : about.includes(node);
     if (!isChecked) return [];
-    const downtime = availability.currentDowntime(node);
+    const downtime = run.availability.currentDowntime(node);
     if (downtime !== undefined) {
       return downtime.event.kind === 'started' ? [] : [{ node, atMs: downtime.fromMs }];
     }
@@ -41,7 +38,7 @@ export interface DeadNodeReport {
   readonly event: RunEventOf<'said'>;
 }
 
-class DeadNodeReports implements Projection {
+export class DeadNodeReports {
   /** In order of time. */
   readonly all: DeadNodeReport[] = [];
 
@@ -51,8 +48,6 @@ class DeadNodeReports implements Projection {
     this.all.push({ reporter, seed, dead: message.dead, message, event });
   }
 }
-
-export const deadNodeReportsIn = projectionOf(DeadNodeReports);
 
 /** A peer's claim that a node is dead, seen on the wire or in the peer's log. */
 export interface DeathClaim {
@@ -67,17 +62,17 @@ export interface DeathClaim {
  * The claims of the peers under test since a time; guests may lie on purpose. The peers' logs count
  * only where the wire cannot be read.
  */
-export function deathClaimsIn(history: RunHistory, sinceMs: number): DeathClaim[] {
+export function deathClaimsIn(run: Run, sinceMs: number): DeathClaim[] {
   const ignoredReporters = new Set(
-    history.nodes.filter(({ isGuest, role }) => isGuest || role === 'seed').map(({ name }) => name),
+    run.nodes.filter(({ isGuest, role }) => isGuest || role === 'seed').map(({ name }) => name),
   );
-  const sent = deadNodeReportsIn(history).all.flatMap(({ reporter: by, seed: to, dead, event }) =>
+  const sent = run.reports.all.flatMap(({ reporter: by, seed: to, dead, event }) =>
     dead === undefined || dead === by || ignoredReporters.has(by) ? [] : [{ dead, by, to, event }],
   );
-  const logged = history.wireComplete
+  const logged = run.wireComplete
     ? []
-    : history.nodes.flatMap(({ name: by }) =>
-        logLinesIn(history)
+    : run.nodes.flatMap(({ name: by }) =>
+        run.lines
           .of(by, 'reported')
           .flatMap((event) =>
             event.about === undefined ? [] : [{ dead: event.about, by, to: undefined, event }],
@@ -115,19 +110,19 @@ export function latestReportMs({ strikes, livenessMs }: Timing): number {
  * known.
  */
 export function isSuspicionJustified(
-  history: RunHistory,
+  run: Run,
   node: NodeName,
   atMs: number,
   reporter?: NodeName,
 ): boolean {
-  const sinceMs = atMs - latestReportMs(history.timing);
-  const wasDown = availabilityIn(history)
+  const sinceMs = atMs - latestReportMs(run.timing);
+  const wasDown = run.availability
     .downtimesIn(node, sinceMs, atMs)
     .some(({ toMs, hasEnded, event }) => {
-      const durationMs = Math.min(toMs, atMs) - detectableSinceMs(history, node, event);
-      return hasEnded || durationMs >= earliestReportMs(history.timing);
+      const durationMs = Math.min(toMs, atMs) - detectableSinceMs(run, node, event);
+      return hasEnded || durationMs >= earliestReportMs(run.timing);
     });
-  const cuts = cutsIn(history);
+  const cuts = run.cuts;
   const wasCut =
     reporter === undefined
       ? cuts.affected(node, sinceMs, atMs)
@@ -136,12 +131,8 @@ export function isSuspicionJustified(
 }
 
 /** A node that is slow to start is only missed if it registers before it listens. */
-function detectableSinceMs(
-  history: RunHistory,
-  node: NodeName,
-  startEvent: Downtime['event'],
-): number {
-  if (startEvent.kind !== 'started' || !history.wireComplete) return startEvent.atMs;
-  const [first] = registrationsIn(history).of(node, startEvent.atMs);
+function detectableSinceMs(run: Run, node: NodeName, startEvent: Downtime['event']): number {
+  if (startEvent.kind !== 'started' || !run.wireComplete) return startEvent.atMs;
+  const [first] = run.registrations.of(node, startEvent.atMs);
   return first?.event.atMs ?? Number.POSITIVE_INFINITY;
 }

@@ -2,6 +2,7 @@
  * Which of two nodes dialed first, where a dialer said nothing, and whether a receiver can know the
  * sender of a message.
  */
+
 import {
   type NodeName,
   noConnection,
@@ -9,7 +10,6 @@ import {
   type RunEventOf,
 } from '../../history/run-event.js';
 import { PairMap } from './pair-map.js';
-import { type Projection, projectionOf } from './projection.js';
 
 /** Messages in which the sender names itself. */
 const identifyingMessages: ReadonlySet<string> = new Set([
@@ -18,7 +18,7 @@ const identifyingMessages: ReadonlySet<string> = new Set([
   'register',
 ]);
 
-class Dials implements Projection {
+export class Dials {
   private readonly firstDials = new PairMap<{ dial?: RunEventOf<'dialed'> }>(() => ({}));
   private readonly dialers = new Map<number, NodeName>();
   private readonly ended = new PairMap<RunEventOf<'hung-up'>[]>(() => []);
@@ -82,5 +82,3 @@ class Dials implements Projection {
 function sorted(one: NodeName, other: NodeName): [NodeName, NodeName] {
   return one < other ? [one, other] : [other, one];
 }
-
-export const dialsIn = projectionOf(Dials);

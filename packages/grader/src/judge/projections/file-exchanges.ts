@@ -7,7 +7,6 @@ import type {
   RunEvent,
   RunEventOf,
 } from '../../history/run-event.js';
-import { type Projection, projectionOf } from './projection.js';
 
 export interface SentFileMessage {
   readonly from: NodeName;
@@ -25,7 +24,7 @@ const requestKinds: ReadonlySet<FileMessageSummary['what']> = new Set([
   ...(['ping', 'getpeerlist', 'search', 'getfile'] as const),
 ]);
 
-class FileExchanges implements Projection {
+export class FileExchanges {
   readonly requests: ObservedFileRequest[] = [];
   readonly answers: SentFileMessage[] = [];
   /** Files that nodes were told to fetch. */
@@ -60,5 +59,3 @@ class FileExchanges implements Projection {
     return this.owned.find((one) => one.file === file && one.isRight)?.bytes;
   }
 }
-
-export const fileExchangesIn = projectionOf(FileExchanges);

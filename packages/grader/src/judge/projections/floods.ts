@@ -2,9 +2,9 @@
  * When the gossip rate exceeded what a network can be expected to carry. Lost or late messages are
  * no defect then: a program may use rate limits.
  */
+
 import type { RunEvent } from '../../history/run-event.js';
 import { PairMap } from './pair-map.js';
-import { type Projection, projectionOf } from './projection.js';
 
 /**
  * Messages per connection and second that count as a flood; 64 peers with one message a second send
@@ -20,7 +20,7 @@ interface Flood {
   toMs: number;
 }
 
-class Floods implements Projection {
+export class Floods {
   private readonly all: Flood[] = [];
   private readonly windows = new PairMap(() => ({ fromMs: Number.NEGATIVE_INFINITY, count: 0 }));
 
@@ -42,5 +42,3 @@ class Floods implements Projection {
     return this.all.some((flood) => flood.fromMs <= toMs && flood.toMs + aftermathMs >= fromMs);
   }
 }
-
-export const floodsIn = projectionOf(Floods);

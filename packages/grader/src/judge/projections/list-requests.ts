@@ -3,11 +3,10 @@
  * others only when they are asked for it, so only a kind of message counts that has got a list.
  */
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
-import { type Projection, projectionOf } from './projection.js';
 
 type Request = RunEventOf<'said'>;
 
-class ListRequests implements Projection {
+export class ListRequests {
   /** The last request on each connection. */
   private readonly unanswered = new Map<number, Request>();
   private readonly answeredKinds = new Set<string>();
@@ -40,5 +39,3 @@ class ListRequests implements Projection {
     );
   }
 }
-
-export const listRequestsIn = projectionOf(ListRequests);

@@ -2,9 +2,9 @@
  * Liveness requests and their answers. An answer counts for all earlier requests; so does an
  * unreadable message, which may have been the answer.
  */
+
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 import { PairMap } from './pair-map.js';
-import { type Projection, projectionOf } from './projection.js';
 
 /** A liveness request, or a call of `ping` instead. */
 export interface ObservedLivenessRequest {
@@ -12,7 +12,7 @@ export interface ObservedLivenessRequest {
   answer: 'none' | 'given' | 'unclear';
 }
 
-class LivenessRequests implements Projection {
+export class LivenessRequests {
   private readonly requests = new PairMap<ObservedLivenessRequest[]>(() => []);
 
   apply(event: RunEvent): void {
@@ -45,5 +45,3 @@ class LivenessRequests implements Projection {
     }
   }
 }
-
-export const livenessRequestsIn = projectionOf(LivenessRequests);

@@ -1,11 +1,11 @@
 /** The log lines of each node, by the event that a template of the adapter found in them. */
+
 import type { LogEventName, NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 import { PairMap } from './pair-map.js';
-import { type Projection, projectionOf } from './projection.js';
 
 export type LoggedLine = RunEventOf<'logged'>;
 
-class LogLines implements Projection {
+export class LogLines {
   private readonly lines = new PairMap<LoggedLine[]>(() => []);
   private readonly latestMs = new Map<NodeName, number>();
   private readonly unknownLines = new Map<NodeName, LoggedLine[]>();
@@ -62,5 +62,3 @@ class LogLines implements Projection {
 function wordingOf({ text }: LoggedLine): string {
   return text.replace(/[\d.:,]+/g, ' ');
 }
-
-export const logLinesIn = projectionOf(LogLines);

@@ -2,21 +2,11 @@
  * Which peers a message should have reached, and which it did not. It should reach each peer that
  * has been up and not cut off since the message was made.
  */
+
 import type { NodeName } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import type { CheckResult } from '../check.js';
-import { availabilityIn } from './availability.js';
-import { cutsIn } from './cuts.js';
-import { logLinesIn } from './log-lines.js';
-import {
-  isAmbiguous,
-  type MessageTrace,
-  mayContain,
-  messageTracesIn,
-  namesAuthor,
-} from './message-traces.js';
-import { restampingIn } from './restamping.js';
-import { unreadMessagesIn } from './unread-messages.js';
+import type { Run } from '../run.js';
+import { isAmbiguous, type MessageTrace, mayContain, namesAuthor } from './message-traces.js';
 
 export interface MessageDelivery {
   readonly trace: MessageTrace;
@@ -33,17 +23,12 @@ export interface MessageDelivery {
   readonly excused: readonly NodeName[];
 }
 
-/** Whether the messages on the wire can be read and show their senders. */
-export function wireShowsSenders(history: RunHistory): boolean {
-  return history.wireComplete && messageTracesIn(history).areSendersKnown;
-}
-
 /**
  * The result if peers change the time of messages that they forward, and the messages do not name
  * their authors. Then it is unclear which copies belong together.
  */
-export function messagesIndistinct(history: RunHistory): CheckResult | undefined {
-  const { changes, areNamed } = restampingIn(history);
+export function messagesIndistinct(run: Run): CheckResult | undefined {
+  const { changes, areNamed } = run.restamping;
   const [first] = changes;
   if (first === undefined || areNamed) return undefined;
   const saw = `${first.peer} changes the time of messages, so it is unclear which are the same`;
@@ -55,11 +40,8 @@ export function messagesIndistinct(history: RunHistory): CheckResult | undefined
  * ambiguous message: a second author may have received it before it sends its own. Then only the
  * logs tell.
  */
-export function authorsOf(
-  history: RunHistory,
-  { id, authors, madeLines }: MessageTrace,
-): NodeName[] {
-  const wireAuthors = wireShowsSenders(history) ? [...authors.keys()] : [];
+export function authorsOf(run: Run, { id, authors, madeLines }: MessageTrace): NodeName[] {
+  const wireAuthors = run.showsSenders ? [...authors.keys()] : [];
   const loggedAuthors = wireAuthors.length > 0 && namesAuthor(id) ? [] : madeLines.keys();
   return [...new Set([...wireAuthors, ...loggedAuthors])];
 }
@@ -72,36 +54,34 @@ const logDelayMs = 1_000;
  * all neighbors again, which is correct. Its log tells, or the sequence numbers of its other
  * messages.
  */
-export function mayBeCoAuthor(history: RunHistory, trace: MessageTrace, peer: NodeName): boolean {
+export function mayBeCoAuthor(run: Run, trace: MessageTrace, peer: NodeName): boolean {
   const { id, first, authors, madeLines, copies } = trace;
   if (!isAmbiguous(id) || authors.has(peer)) return false;
-  const hasRestarted = availabilityIn(history).runStartMs(peer, history.nowMs) > first.atMs;
+  const hasRestarted = run.startMs(peer) > first.atMs;
   if (madeLines.has(peer) || hasRestarted) return true;
   // Programs may buffer their logs, but a line for this message would come before the later ones.
   const writtenMs = (copies.at(-1)?.atMs ?? 0) + logDelayMs;
-  const lastLine = logLinesIn(history).of(peer, 'made').at(-1);
+  const lastLine = run.lines.of(peer, 'made').at(-1);
   const isSilent = lastLine !== undefined && lastLine.atMs >= writtenMs;
-  return !isSilent && !messageTracesIn(history).usedNumberElsewhere(id, peer);
+  return !isSilent && !run.traces.usedNumberElsewhere(id, peer);
 }
 
 /** @param hasReceived whether a peer has got the message. */
 export function deliveryOf(
-  history: RunHistory,
+  run: Run,
   trace: MessageTrace,
   peers: readonly NodeName[],
   hasReceived: (trace: MessageTrace, peer: NodeName) => boolean = hasArrived,
 ): MessageDelivery {
-  const authors = authorsOf(history, trace);
+  const authors = authorsOf(run, trace);
   const { atMs: madeMs } = trace.first;
   const others = peers.filter((peer) => !authors.includes(peer));
   const expectedReceivers = others.filter(
-    (peer) =>
-      availabilityIn(history).wasUp(peer, madeMs, history.nowMs) &&
-      !cutsIn(history).affected(peer, madeMs, history.nowMs),
+    (peer) => run.wasUp(peer, madeMs) && !run.cuts.affected(peer, madeMs, run.nowMs),
   );
   const receivers = others.filter((peer) => hasReceived(trace, peer));
   const absent = others.filter((peer) => !receivers.includes(peer));
-  const unclearReceivers = absent.filter((peer) => mayHaveUnread(history, trace, peer));
+  const unclearReceivers = absent.filter((peer) => mayHaveUnread(run, trace, peer));
   const missing = absent.filter((peer) => !unclearReceivers.includes(peer));
   return {
     trace,
@@ -118,11 +98,9 @@ export function deliveryOf(
  * Whether a peer may have got a message from another in a form that cannot be read. Guests only
  * send such messages on purpose.
  */
-function mayHaveUnread(history: RunHistory, { id, first }: MessageTrace, peer: NodeName): boolean {
-  const senders = history.nodes.flatMap(({ name, isGuest }) => (isGuest ? [] : [name]));
-  return unreadMessagesIn(history)
-    .between(senders, [peer], first.atMs)
-    .some(({ text }) => mayContain(text, id));
+function mayHaveUnread(run: Run, { id, first }: MessageTrace, peer: NodeName): boolean {
+  const senders = run.nodes.flatMap(({ name, isGuest }) => (isGuest ? [] : [name]));
+  return run.unread.between(senders, [peer], first.atMs).some(({ text }) => mayContain(text, id));
 }
 
 function hasArrived(

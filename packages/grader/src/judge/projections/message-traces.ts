@@ -5,11 +5,10 @@
  * the proxy records a message before it forwards it. If an unreadable message arrived earlier, it
  * may have contained this one; then the node is only in {@link MessageTrace.uncertainAuthors}.
  */
+
 import type { MessageId, NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import type { LoggedLine } from './log-lines.js';
-import { type Projection, projectionOf } from './projection.js';
-import { bodyOf, restampingIn } from './restamping.js';
+import { bodyOf } from './restamping.js';
 
 export type MessageCopy = RunEventOf<'said'>;
 
@@ -88,7 +87,7 @@ const unreadableMax = 32;
 /** How long after an unreadable message a node may still forward its content. */
 const unreadableMs = 10_000;
 
-class MessageTraces implements Projection {
+export class MessageTraces {
   /** In the order in which they were first seen. */
   readonly all: MessageTrace[] = [];
   /** In order of time. */
@@ -226,16 +225,9 @@ function setIfAbsent(lines: Map<NodeName, LoggedLine>, line: LoggedLine): void {
 }
 
 /** Traces for programs whose peers change the time of a message at each hop. */
-class TimelessTraces extends MessageTraces {
+export class TimelessTraces extends MessageTraces {
   override identityOf(id: MessageId): MessageId {
     const body = bodyOf(id);
     return body === undefined ? id : `${anyTime} ${body}`;
   }
-}
-
-const exactTracesIn = projectionOf(MessageTraces);
-const timelessTracesIn = projectionOf(TimelessTraces);
-
-export function messageTracesIn(history: RunHistory): MessageTraces {
-  return (restampingIn(history).areNamed ? timelessTracesIn : exactTracesIn)(history);
 }

@@ -6,9 +6,9 @@
  * connection ends the period only if it carried more than one message. A period is only certain up
  * to its last message.
  */
+
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 import { PairMap } from './pair-map.js';
-import { type Projection, projectionOf } from './projection.js';
 
 export interface NeighborPeriod {
   readonly fromMs: number;
@@ -26,7 +26,7 @@ interface ConnectionState {
   messageCount: number;
 }
 
-class NeighborPeriods implements Projection {
+export class NeighborPeriods {
   readonly firstConnectRequests = new Map<NodeName, RunEvent>();
   private readonly periods = new PairMap<NeighborPeriod[]>(() => []);
   private readonly connectionStates = new Map<number, ConnectionState>();
@@ -128,5 +128,3 @@ class NeighborPeriods implements Projection {
     if (last !== undefined) last.toMs = Math.min(last.toMs, atMs);
   }
 }
-
-export const neighborPeriodsIn = projectionOf(NeighborPeriods);

@@ -2,29 +2,26 @@
  * The graph of the live peers and their connections, from the wire or, if that cannot be read, from
  * their logs. Many programs only log new neighbors; then an edge lasts until a process exits.
  */
+
 import type { NodeName, RunEvent } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
-import { availabilityIn } from './availability.js';
-import { cutsIn } from './cuts.js';
-import { type LoggedLine, logLinesIn } from './log-lines.js';
-import { neighborPeriodsIn } from './neighbor-periods.js';
+import type { Run } from '../run.js';
+import type { LoggedLine } from './log-lines.js';
 
 /** Each peer's neighbors, with the event that shows each. */
 export type OverlayGraph = ReadonlyMap<NodeName, ReadonlyMap<NodeName, RunEvent>>;
 
 /** The current graph. It includes guests, since messages may go through them. */
-export function overlayGraphOf(history: RunHistory): OverlayGraph {
-  const availability = availabilityIn(history);
-  const livePeers = history.nodes.filter(
+export function overlayGraphOf(run: Run): OverlayGraph {
+  const livePeers = run.nodes.filter(
     ({ name, role }) =>
       role === 'peer' &&
-      availability.hasListened(name) &&
-      availability.currentDowntime(name) === undefined,
+      run.availability.hasListened(name) &&
+      run.availability.currentDowntime(name) === undefined,
   );
   const graph = new Map(livePeers.map(({ name }) => [name, new Map<NodeName, RunEvent>()]));
   for (const [one, neighbors] of graph) {
     for (const [other, others] of graph) {
-      const event = one < other ? edgeBetween(history, one, other) : undefined;
+      const event = one < other ? edgeBetween(run, one, other) : undefined;
       if (event === undefined) continue;
       neighbors.set(other, event);
       others.set(one, event);
@@ -33,32 +30,26 @@ export function overlayGraphOf(history: RunHistory): OverlayGraph {
   return graph;
 }
 
-function edgeBetween(history: RunHistory, one: NodeName, other: NodeName): RunEvent | undefined {
-  const period = neighborPeriodsIn(history).between(one, other, history.nowMs);
-  if (period !== undefined || history.wireComplete) return period?.event;
+function edgeBetween(run: Run, one: NodeName, other: NodeName): RunEvent | undefined {
+  const period = run.neighbors.between(one, other, run.nowMs);
+  if (period !== undefined || run.wireComplete) return period?.event;
   // The peers log the loss only after their strikes.
-  if (cutsIn(history).separated(one, other, history.nowMs, history.nowMs)) return undefined;
-  const availability = availabilityIn(history);
-  const sinceMs = Math.max(
-    ...[one, other].map((node) => availability.runStartMs(node, history.nowMs)),
+  if (run.cuts.separated(one, other, run.nowMs, run.nowMs)) return undefined;
+  const sinceMs = Math.max(...[one, other].map((node) => run.startMs(node)));
+  const last = [lastNeighborLine(run, one, other), lastNeighborLine(run, other, one)].filter(
+    (line) => line !== undefined && line.atMs >= sinceMs,
   );
-  const last = [
-    lastNeighborLine(history, one, other),
-    lastNeighborLine(history, other, one),
-  ].filter((line) => line !== undefined && line.atMs >= sinceMs);
   return last.some((line) => line?.event === 'lost') ? undefined : last[0];
 }
 
 /** What a node has logged last about a neighbor: that it has gained or lost it. */
 export function lastNeighborLine(
-  history: RunHistory,
+  run: Run,
   node: NodeName,
   other: NodeName,
 ): LoggedLine | undefined {
   const [made, lost] = (['neighbor', 'lost'] as const).map((eventName) =>
-    logLinesIn(history)
-      .of(node, eventName)
-      .findLast(({ about }) => about === other),
+    run.lines.of(node, eventName).findLast(({ about }) => about === other),
   );
   if (made === undefined || lost === undefined) return made ?? lost;
   return isBefore(made, lost) ? lost : made;

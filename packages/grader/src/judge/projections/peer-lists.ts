@@ -5,7 +5,6 @@
  * requester.
  */
 import type { NodeName, RunEvent } from '../../history/run-event.js';
-import { type Projection, projectionOf } from './projection.js';
 
 export interface SentPeerList {
   readonly seed: NodeName;
@@ -16,7 +15,7 @@ export interface SentPeerList {
   readonly isAnswer: boolean;
 }
 
-class PeerLists implements Projection {
+export class PeerLists {
   /** In order of time. */
   readonly all: SentPeerList[] = [];
   /** Every peer that was ever on a list. */
@@ -47,5 +46,3 @@ class PeerLists implements Projection {
     );
   }
 }
-
-export const peerListsIn = projectionOf(PeerLists);

@@ -1,8 +1,7 @@
 /** How the nodes' processes ended, what they used, and what the lab typed at their terminals. */
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
-import { type Projection, projectionOf } from './projection.js';
 
-class Processes implements Projection {
+export class Processes {
   /** Exits that the lab did not ask for, and exceeded limits, in order of time. */
   readonly failures: (RunEventOf<'ended'> | RunEventOf<'exceeded'>)[] = [];
   private readonly loads = new Map<NodeName, RunEventOf<'load'>[]>();
@@ -32,5 +31,3 @@ class Processes implements Projection {
     ).length;
   }
 }
-
-export const processesIn = projectionOf(Processes);

@@ -3,9 +3,9 @@
  * after either side has accepted the other, or after the refusing peer has sent such a message
  * itself.
  */
+
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 import { PairMap } from './pair-map.js';
-import { type Projection, projectionOf } from './projection.js';
 
 /** Messages that were in flight when the refusal arrived do not count. */
 const inFlightMs = 1_000;
@@ -23,7 +23,7 @@ interface ConnectState {
   refusal: RunEventOf<'said'> | undefined;
 }
 
-class Refusals implements Projection {
+export class Refusals {
   readonly ignored: IgnoredRefusal[] = [];
   /** All peers that were refused once. */
   readonly refused = new Set<NodeName>();
@@ -80,5 +80,3 @@ class Refusals implements Projection {
     state.refusal = undefined;
   }
 }
-
-export const refusalsIn = projectionOf(Refusals);

@@ -1,6 +1,5 @@
 /** The registrations of peers with seeds, by connection. */
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
-import { type Projection, projectionOf } from './projection.js';
 
 /** A connection over which a peer has registered. */
 export interface Registration {
@@ -21,7 +20,7 @@ export interface Registration {
 /** A peer that waits for a list for longer may give up. */
 const patienceMs = 2_000;
 
-class Registrations implements Projection {
+export class Registrations {
   private readonly byConnection = new Map<number, Registration>();
   /** Whether any peer got a list over a connection that it had not ended. */
   private areListsAwaited = false;
@@ -82,5 +81,3 @@ class Registrations implements Projection {
     return this.byConnection.values();
   }
 }
-
-export const registrationsIn = projectionOf(Registrations);

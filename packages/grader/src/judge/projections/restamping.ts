@@ -7,9 +7,9 @@
  * as its author, or has a text that was not typed there. Otherwise a node shows it by sending more
  * messages with one number to a neighbor than it can have made.
  */
+
 import type { MessageId, NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 import { PairMap } from './pair-map.js';
-import { type Projection, projectionOf } from './projection.js';
 
 type Copy = RunEventOf<'said'>;
 
@@ -39,7 +39,7 @@ function isText(body: string): boolean {
   return !body.includes(' ') && !/^[\d.:a-f]+$/.test(body);
 }
 
-class Restamping implements Projection {
+export class Restamping {
   /** Messages of others whose time a peer has changed. */
   private readonly named: ChangedTime[] = [];
   /** The same, where the message does not name its author; the number tells. */
@@ -125,5 +125,3 @@ class Restamping implements Projection {
 function bodyIn({ message }: Copy): string | undefined {
   return message.kind === 'gossip' ? bodyOf(message.id) : undefined;
 }
-
-export const restampingIn = projectionOf(Restamping);

@@ -2,11 +2,9 @@
  * Messages that the adapter's dialect does not know, or whose sender the lab does not know. What
  * was not seen may have been in one of them, so silence proves nothing where there are any.
  */
-import type { NodeRole } from '@hearsay/common/address';
+
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
-import type { RunHistory } from '../../history/run-history.js';
 import { PairMap } from './pair-map.js';
-import { type Projection, projectionOf } from './projection.js';
 
 export type UnreadMessage = RunEventOf<'said'>;
 
@@ -19,7 +17,7 @@ function portsIn(text: string): ReadonlySet<string> {
   return new Set(text.match(/(?<![\d.])\d{4,5}(?![\d.])/g));
 }
 
-class UnreadMessages implements Projection {
+export class UnreadMessages {
   /** Those of unknown senders, which appear as addresses. */
   readonly unassigned: UnreadMessage[] = [];
   private readonly messages = new PairMap<UnreadMessage[]>(() => []);
@@ -65,23 +63,6 @@ class UnreadMessages implements Projection {
   }
 }
 
-export const unreadMessagesIn = projectionOf(UnreadMessages);
-
-/** What some peers have, or may have, sent to all nodes of a role and the lab could not read. */
-export function unreadTo(
-  history: RunHistory,
-  to: NodeRole,
-  senders: readonly NodeName[],
-  sinceMs?: number,
-): UnreadMessage[] {
-  const receivers = history.nodes.filter(({ role }) => role === to).map(({ name }) => name);
-  const unread = unreadMessagesIn(history);
-  const unassigned = unread.unassigned.filter(
-    ({ to: receiver, atMs }) => receivers.includes(receiver) && atMs >= (sinceMs ?? 0),
-  );
-  return [...unread.between(senders, receivers, sinceMs), ...unassigned];
-}
-
 const smallTalkCharactersMax = 60;
 /** Words with at most one small number, such as `How many neighbors?` and `3`. */
 const smallTalk = /^[A-Za-z ,.!?']*\d{0,3}[A-Za-z ,.!?']*$/;
@@ -93,15 +74,4 @@ const smallTalk = /^[A-Za-z ,.!?']*\d{0,3}[A-Za-z ,.!?']*$/;
 export function mayBeMissed({ message, text }: UnreadMessage): boolean {
   const isSmallTalk = text.length <= smallTalkCharactersMax && smallTalk.test(text);
   return message.kind !== 'other' || !isSmallTalk;
-}
-
-/** The messages to seeds that may have been reports of dead nodes. */
-export function unreadReports(
-  history: RunHistory,
-  senders: readonly NodeName[],
-  sinceMs?: number,
-): UnreadMessage[] {
-  return unreadTo(history, 'seed', senders, sinceMs).filter(
-    (one) => mayBeMissed(one) && !unreadMessagesIn(history).isAboutSender(one),
-  );
 }

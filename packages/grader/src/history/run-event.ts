@@ -205,6 +205,8 @@ export interface CpuLoad {
    * just started do not count.
    */
   readonly waitedMs: number;
+  /** Average time that its busiest thread waited for each turn on a processor. */
+  readonly turnWaitMs?: number;
   /** Length of the period. */
   readonly overMs: number;
 }

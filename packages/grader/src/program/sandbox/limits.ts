@@ -79,6 +79,8 @@ const periodMs = 1_000;
  * program gets no more than the others, but it waits whenever it does not run. Linux counts both.
  */
 export class CpuLoadMeter {
+  /** The thread that ran longest in the last period. */
+  busiestThread: number | undefined;
   private sinceMs = performance.now();
   private usedSeconds = 0;
   private schedulingTimes: ReadonlyMap<number, SchedulingTimes> = new Map();
@@ -92,19 +94,25 @@ export class CpuLoadMeter {
     // The time of a process that exited without being waited for is lost.
     const usedMs = 1_000 * Math.max(0, usedSeconds - this.usedSeconds);
     const schedulingTimes = new Map(processes.flatMap(({ pid }) => [...readSchedulingTimes(pid)]));
-    const since = [...schedulingTimes].map(([thread, { ranMs, waitedMs }]) => {
+    const since = [...schedulingTimes].map(([thread, { ranMs, waitedMs, turns }]) => {
       const before = this.schedulingTimes.get(thread);
       return {
+        thread,
+        ranMs: ranMs - (before?.ranMs ?? 0),
+        turns: turns - (before?.turns ?? 0),
         waitedMs: waitedMs - (before?.waitedMs ?? waitedMs),
         wantedMs: ranMs + waitedMs - (before === undefined ? 0 : before.ranMs + before.waitedMs),
       };
     });
+    const [busiest] = since.toSorted((a, b) => b.ranMs - a.ranMs);
+    this.busiestThread = busiest?.thread;
     this.sinceMs = nowMs;
     this.usedSeconds = usedSeconds;
     this.schedulingTimes = schedulingTimes;
     return {
       share: Math.max(usedMs, ...since.map(({ wantedMs }) => wantedMs)) / overMs,
       waitedMs: Math.max(0, ...since.map(({ waitedMs }) => waitedMs)),
+      turnWaitMs: (busiest?.waitedMs ?? 0) / Math.max(1, busiest?.turns ?? 0),
       overMs,
     };
   }

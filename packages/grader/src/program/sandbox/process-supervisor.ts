@@ -13,7 +13,7 @@ import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';
 import { CpuLoadMeter, diskUsage, diskUsageIfSmall, exceededLimit, type Limits } from './limits.js';
-import { hasProcessTable, lowerPriority } from './process-table.js';
+import { hasProcessTable, lowerPriority, setSessionPriority } from './process-table.js';
 import { ProcessTracker } from './process-tracker.js';
 
 export interface SupervisedNode {
@@ -41,7 +41,8 @@ const emptyScansMax = 20;
 
 /**
  * After this many seconds without a pause, a node's priority is lowered, so that spinning programs
- * do not slow down the lab and the other nodes.
+ * do not slow down the lab and the other nodes. They are not paused instead: after SIGCONT, a socket
+ * call with a timeout fails with EINTR, which a correct program may take for a dead neighbor.
  */
 const busyReportsMax = 5;
 
@@ -61,6 +62,7 @@ class SupervisedEntry {
   readonly loadMeter = new CpuLoadMeter();
   /** How many of the latest reports in a row have shown it spinning. */
   busyReports = 0;
+  hasLowSession = false;
 
   constructor(
     /** PID of the first process, and also its process group and session. */
@@ -211,6 +213,7 @@ export class ProcessSupervisor {
     const nowMs = performance.now();
     for (const [node, entry] of this.entries) {
       this.reportLoad(entry);
+      this.adjustSession(entry);
       const limit = exceededLimit(entry.processes, entry.diskBytes, entry.supervised.limits);
       if (limit === undefined || entry.mustDie) continue;
       void this.end(node);
@@ -228,10 +231,16 @@ export class ProcessSupervisor {
     const load = hasProcessTable ? entry.loadMeter.measure(entry.processes) : undefined;
     if (load === undefined) return;
     entry.busyReports = load.share > spinningCpuShare ? entry.busyReports + 1 : 0;
-    // New threads start with normal priority.
-    if (entry.busyReports >= busyReportsMax)
-      for (const { pid } of entry.processes) lowerPriority(pid);
+    const { busiestThread } = entry.loadMeter;
+    if (entry.busyReports >= busyReportsMax && busiestThread) lowerPriority(busiestThread);
     entry.supervised.onLoad(load);
+  }
+
+  private adjustSession(entry: SupervisedEntry): void {
+    const isLow = entry.busyReports >= busyReportsMax;
+    const [newest] = entry.processes;
+    if (newest === undefined || isLow === entry.hasLowSession) return;
+    if (setSessionPriority(newest.pid, isLow)) entry.hasLowSession = isLow;
   }
 
   private async measureDisk(): Promise<void> {

@@ -1,5 +1,5 @@
 /** Reads the process table of Linux from /proc. Other systems have none. */
-import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { setPriority } from 'node:os';
 import { attempt } from '@hearsay/common/result';
 import * as entries from '@hearsay/runtime/process/process-entry';
@@ -23,6 +23,8 @@ export interface SchedulingTimes {
   readonly ranMs: number;
   /** Time it was ready to run, but waited for a processor. */
   readonly waitedMs: number;
+  /** How often it was given a processor. */
+  readonly turns: number;
 }
 
 /** Returns the times by thread ID; the map is empty if the system does not provide them. */
@@ -32,9 +34,8 @@ export function readSchedulingTimes(pid: number): Map<number, SchedulingTimes> {
     // The file is gone if the thread has exited.
     const text = attempt(() => readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'));
     if (text === undefined) continue;
-    // Both are in nanoseconds.
-    const [ranMs = 0, waitedMs = 0] = text.split(' ').map((count) => Number(count) / 1e6);
-    times.set(thread, { ranMs, waitedMs });
+    const [ranNs = 0, waitedNs = 0, turns = 0] = text.split(' ').map(Number);
+    times.set(thread, { ranMs: ranNs / 1e6, waitedMs: waitedNs / 1e6, turns });
   }
   return times;
 }
@@ -49,13 +50,28 @@ export function readEnvironment(pid: number): Buffer | undefined {
   return attempt(() => readFileSync(`/proc/${pid}/environ`));
 }
 
-/** A nice value; the process gets about a tenth of the processor time of others. */
-const lowPriority = 10;
+/** Nice values that leave a tenth of the processor time: programs start at 5, sessions at 0. */
+const lowThreadPriority = 15;
+const lowSessionPriority = 10;
 
-/** Applies to all threads, since Linux schedules each separately. */
-export function lowerPriority(pid: number): void {
-  // A thread may have exited in the meantime.
-  for (const thread of threadsOf(pid)) attempt(() => setPriority(thread, lowPriority));
+/** Lowers one thread, so that the other threads of its program still answer in time. */
+export function lowerPriority(thread: number): void {
+  // It may have exited in the meantime.
+  attempt(() => setPriority(thread, lowThreadPriority));
+}
+
+/**
+ * With autogroups (sched(7)), Linux shares the processors between sessions, and the priority of a
+ * thread counts only within its session. Returns false if it has to be tried again: Linux accepts
+ * ten changes a second from ordinary users.
+ */
+export function setSessionPriority(pid: number, isLow: boolean): boolean {
+  try {
+    writeFileSync(`/proc/${pid}/autogroup`, String(isLow ? lowSessionPriority : 0));
+    return true;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== 'EAGAIN';
+  }
 }
 
 /** Kept open, to be given up for a moment when there is no other. */

@@ -1,5 +1,5 @@
-import { mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { availableParallelism, getPriority } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { programEnvironment } from '../../../src/program/sandbox/environment.js';
@@ -206,6 +206,32 @@ test('a spinning program is recognized, however many others spin', async () => {
   expect(ofLooking).toBeLessThan(0.9);
   expect(ofIdle).toBeLessThan(0.05);
 });
+
+test('the spinning thread of a program gets a low priority, and its other threads do not', async () => {
+  const spins =
+    'import threading, time\n' +
+    'idle = threading.Thread(target=time.sleep, args=[99]); idle.start()\n' +
+    'print(idle.native_id, threading.get_native_id(), flush=True)\nwhile True: pass';
+  const { observed } = runner.start(python(spins));
+  await waitUntil(() => observed.lines.length > 0);
+  const [idle, spinning] = (observed.texts[0] ?? '').split(' ').map(Number);
+  await waitUntil(() => getPriority(spinning) === 15);
+  expect(getPriority(idle)).toBe(Math.min(19, getPriority() + 5));
+});
+
+test.runIf(existsSync('/proc/self/autogroup'))(
+  'the session of a program has a low priority only while the program spins',
+  async () => {
+    const spins = 'trap "exec sleep 99" USR1; echo $$; while :; do :; done';
+    const { observed } = runner.start(shell(spins));
+    await waitUntil(() => observed.lines.length > 0);
+    const pid = Number(observed.texts[0]);
+    const session = () => readFileSync(`/proc/${pid}/autogroup`, 'latin1');
+    await waitUntil(() => session().endsWith('nice 10\n'));
+    process.kill(pid, 'SIGUSR1');
+    await waitUntil(() => session().endsWith('nice 0\n'));
+  },
+);
 
 test('exceeding a limit ends the program, and the limit is reported', async () => {
   const manyProcesses = 'for i in 1 2 3 4 5 6 7 8 9; do sleep 99 & done; wait';

@@ -1,7 +1,6 @@
 /** What the lab saw of a program that it does not know yet, in a network of three seeds. */
 import type { Address, NodeRole } from '@hearsay/common/address';
-import type { NodeName } from '../history/run-event.js';
-import type { WirePiece } from '../run/proxy/proxy-connection.js';
+import type { NodeName, WirePiece } from '../history/run-event.js';
 
 /** In all texts, nodes have their own addresses, whatever the writer calls them. */
 export interface Observation {

@@ -76,6 +76,8 @@ export async function watchProgram(options: WatchOptions): Promise<Result<Observ
     codec: new MessageCodec(unknownDialect),
     random: new Random(1),
     onPiece: (piece) => {
+      // Unidentified dialers are named by their address.
+      if (piece.text === '' || `${piece.from} ${piece.to}`.includes(':')) return;
       const text = piece.text.slice(0, readCharactersMax);
       pieces.push({ ...piece, text, atMs: recorder.nowMs });
     },

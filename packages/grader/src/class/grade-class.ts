@@ -42,8 +42,6 @@ import { findSubmissions } from './uploads/find-submissions.js';
 export interface ClassOptions extends GradingOptions, Omit<PrepareOptions, 'scenarios'> {
   /** The part of the class to grade; by default all. */
   readonly part?: ClassPart | undefined;
-  /** Whether to run a student's submission again although it was graded before. */
-  readonly mustRunAgain: (student: string) => boolean;
   readonly progress: Pick<ClassProgress, keyof ClassProgress & `on${string}`>;
 }
 

@@ -30,6 +30,8 @@ export interface GradingOptions extends OverviewOptions, Omit<ScheduleOptions, '
   /** Whether failures are not confirmed by a second run. */
   readonly isDraft: boolean;
   readonly rng: number;
+  /** Whether to run a student's submission again although it was graded or recorded before. */
+  readonly mustRunAgain: (student: string) => boolean;
 }
 
 /** Increase it to recalculate the points of all graded submissions without running them again. */
@@ -48,7 +50,7 @@ export function runningFolderOf(out: string): string {
 /** Runs the scenarios and writes the report. Returns what to save, or why there is no grade. */
 export async function gradeSubmission(
   { student, folderName, reportFolder, runnable, saved: formerResult }: PreparedSubmission,
-  { out, setup: given, isDraft, ...options }: GradingOptions,
+  { out, setup: given, isDraft, mustRunAgain, ...options }: GradingOptions,
   onScenarioEnd: () => void,
   onRepeat: ScheduleCallbacks['onRepeat'],
 ): Promise<Result<SavedGrading, string>> {
@@ -71,6 +73,8 @@ export async function gradeSubmission(
         submission,
         folder,
         scenarios: setup.rubric.scenarios,
+        isRecorded: true,
+        earlier: mustRunAgain(student) ? undefined : reportFolder,
         scored: isDraft ? new Set() : scoredExpectations(setup.rubric),
         callbacks: {
           onRepeat: (job, ...repetition) => {

@@ -2,7 +2,15 @@
  * Records the events of a run in order. Times are relative to the creation of the recorder, by a
  * monotonic clock.
  */
-import type { LabEvent, LoggedEvent, RunEvent, WireEvent } from './run-event.js';
+import {
+  type LabEvent,
+  type LineSource,
+  type LoggedEvent,
+  noConnection,
+  type RunEvent,
+  type WireEvent,
+  type WirePiece,
+} from './run-event.js';
 import type { RunHistory } from './run-history.js';
 
 /**
@@ -24,7 +32,20 @@ const causedByPrograms: ReadonlySet<RunEvent['kind']> = new Set([
   'pinged',
 ]);
 
+/** A run whose nodes send and write more characters than this leaves no recording. */
+const inputCharactersMax = 16_000_000;
+/** The size of an input in a recording, without its text. */
+const inputCharacters = 100;
+
 export type UntimedEvent = LabEvent | WireEvent | LoggedEvent;
+
+/** Text that no template has read yet. An empty piece is the end of its stream. */
+type RawInput =
+  | ({ readonly kind: 'piece' } & WirePiece)
+  | { readonly kind: 'line'; readonly source: LineSource; readonly text: string };
+
+/** The events of a run can be computed from its inputs and an adapter. */
+export type RecordedInput = { readonly atMs: number } & (RawInput | LabEvent | WireEvent);
 
 /** The constant part of a history. */
 type HistoryFrame = Pick<
@@ -46,19 +67,32 @@ export class EventRecorder {
 
   /** Milliseconds since the epoch. */
   readonly beganWallMs = Date.now();
-  private readonly beganMs = performance.now();
+  /** They are kept only if this is set to a list. It becomes undefined if there are too many. */
+  inputs: RecordedInput[] | undefined;
+  private inputSize = 0;
 
-  constructor(private readonly frame: HistoryFrame) {}
+  constructor(
+    private readonly frame: HistoryFrame,
+    private readonly clock: () => number = stopwatch(),
+  ) {}
 
   get nowMs(): number {
-    return performance.now() - this.beganMs;
+    return this.clock();
   }
 
   /** Adds an event with the current time. */
   add(event: UntimedEvent): void {
+    const isFromPiece = event.kind === 'said' && event.connection !== noConnection;
+    if (event.kind !== 'logged' && !isFromPiece) this.addInput(event);
     if (causedByPrograms.has(event.kind) && this.events.length >= eventsMax)
       this.omittedEvents += 1;
     else this.events.push({ atMs: this.nowMs, ...event } as RunEvent);
+  }
+
+  addInput(input: RawInput | LabEvent | WireEvent): void {
+    this.inputs?.push({ atMs: this.nowMs, ...input });
+    this.inputSize += inputCharacters + ('text' in input ? input.text.length : 0);
+    if (this.inputSize > inputCharactersMax) this.inputs = undefined;
   }
 
   /** The first events, and all later ones that the lab caused. */
@@ -73,4 +107,9 @@ export class EventRecorder {
     const omittedEvents = this.omittedEvents + (hasSkippedOutput ? 1 : 0);
     return { ...this.frame, events, omittedEvents, wireComplete, nowMs, isComplete };
   }
+}
+
+function stopwatch(): () => number {
+  const beganMs = performance.now();
+  return () => performance.now() - beganMs;
 }

@@ -116,6 +116,16 @@ export interface FileMessageSummary {
   readonly fileBytes?: number | undefined;
 }
 
+/** Data that arrived in one piece, with the nodes' own addresses and one character per byte. */
+export interface WirePiece {
+  readonly connection: number;
+  readonly from: NodeName;
+  readonly to: NodeName;
+  /** Whether the sender opened the connection. */
+  readonly isFromDialer: boolean;
+  readonly text: string;
+}
+
 /** The connection number of datagrams. */
 export const noConnection = 0;
 
@@ -135,6 +145,8 @@ export type WireEvent = {
       readonly kind: 'said';
       readonly message: WireMessage;
       readonly text: string;
+      /** The nodes whose addresses are in a message that no template matches. */
+      readonly names?: readonly NodeName[];
       /** The datagram was not delivered. */
       readonly lost?: true;
       /** The datagram did not come from the sender's own port. */
@@ -164,6 +176,15 @@ export const logEvents = {
 } as const;
 
 export type LogEventName = keyof typeof logEvents;
+
+/** Where a line of output was found. */
+export interface LineSource {
+  /** This is undefined if several nodes write to the file. */
+  readonly node: NodeName | undefined;
+  readonly role: NodeRole;
+  readonly file: string;
+  readonly line: number;
+}
 
 /** A log line in which a template found an event, or `other` if no template knows the line. */
 export interface LoggedEvent {

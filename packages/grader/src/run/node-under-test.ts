@@ -303,9 +303,9 @@ export class NodeUnderTest {
     // An unfinished line may end in the middle of an address.
     if (!isComplete) return;
     const { logReader, recorder } = this.context;
-    for (const event of logReader.read({ node, role: this.spec.role, file, line }, text)) {
-      recorder.add(event);
-    }
+    const source = { node, role: this.spec.role, file, line };
+    recorder.addInput({ kind: 'line', source, text });
+    for (const event of logReader.read(source, text)) recorder.add(event);
   }
 
   private async handleExit(program: SandboxedProgram): Promise<void> {

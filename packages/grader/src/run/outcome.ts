@@ -34,6 +34,8 @@ export interface ScenarioReport {
   readonly factsLeftOut: number;
   /** Another run may show more: it reached its time limit, or the machine lacked something. */
   readonly wasCutShort?: boolean;
+  /** It was judged from the recording of an earlier run. */
+  readonly isReplayed?: boolean;
   readonly strain: HostLoad;
   readonly tookMs: number;
   /** Milliseconds since the epoch. */

@@ -28,6 +28,7 @@ import { labName } from './guests/guest-nodes.js';
 import { HostLoadMeter } from './host-load.js';
 import type { Outcome, ScenarioReport } from './outcome.js';
 import { quickTiming, shortenableIntervals } from './own-intervals.js';
+import { type RecordingTarget, saveRecording } from './recording.js';
 import type { NamedScenario } from './scenario/load-scenarios.js';
 import { firstGuest, nodeNamesOf } from './scenario/node-selection.js';
 import { linksOf, type Scenario } from './scenario/scenario.js';
@@ -48,6 +49,7 @@ export interface ScenarioRunOptions extends NamedScenario, ProgramRun {
   readonly signal: AbortSignal;
   /** Random seed of the lab. */
   readonly rng: number;
+  readonly recording?: RecordingTarget | undefined;
 }
 
 /**
@@ -82,7 +84,7 @@ export function timingOf(
 export async function runScenario(
   options: ScenarioRunOptions,
 ): Promise<Result<ScenarioReport, string>> {
-  const { id, scenario, adapter, folder, signal } = options;
+  const { id, scenario, adapter, folder, signal, recording } = options;
   const { title, about, network } = scenario;
   const incompatibility = incompatibilityOf(adapter, scenario);
   if (incompatibility !== undefined) return failure(incompatibility);
@@ -107,6 +109,7 @@ export async function runScenario(
     mayPing: options.mayPing,
     canRefuse: codec.has('refused'),
   });
+  if (recording !== undefined) recorder.inputs = [];
   const opened = await ScenarioNetwork.open({
     ...options,
     seeds,
@@ -118,7 +121,7 @@ export async function runScenario(
     files: network.files.map((file) => ({ ...file, at: nodeNamesOf(file.at, nodeCounts) })),
     timing,
     recorder,
-
+    onPiece: (piece) => recorder.addInput({ kind: 'piece', ...piece }),
     codec,
     random: new Random(options.rng),
   });
@@ -128,27 +131,33 @@ export async function runScenario(
   const meter = new HostLoadMeter();
   try {
     const played = await stepRunner.run();
-    const { machineFault, guests: guestNodes } = opened.value;
+    const { machineFault, guests: guestNodes, proxy } = opened.value;
     const results = withoutBlame(played, machineFault, guestNodes.problem);
-    const { events, beganWallMs, nowMs: tookMs } = recorder;
+    const { events, logs, ...history } = recorder.history(opened.value, true);
+    const { beganWallMs, nowMs: tookMs, inputs } = recorder;
     const strain = await meter.finish(events, timing);
-    const excerpt = recorder.excerpt(reportedEventsMax);
-    return success({
-      id,
-      title,
-      about,
-      ...results,
-      strain,
-      tookMs,
-      beganWallMs,
-      folder,
-      events: excerpt,
-      factsLeftOut: events.length - excerpt.length,
-    });
+    const excerpt = eventsForReport(recorder);
+    const report = { id, title, about, strain, tookMs, beganWallMs, folder, factsLeftOut: 0 };
+    // Another run may show more than one that was cut short, so that leaves no recording.
+    if (recording && inputs && !results.wasCutShort && !signal.aborted) {
+      await saveRecording(recording.file, {
+        ...{ content: recording.content, adapter, scenario, history, inputs },
+        directory: proxy.entries,
+        waits: stepRunner.waits,
+        guestProblem: guestNodes.problem,
+        report: { ...report, ...played },
+      });
+    }
+    return success({ ...report, ...results, ...excerpt });
   } finally {
     meter.stop();
     await opened.value.close();
   }
+}
+
+export function eventsForReport(recorder: EventRecorder) {
+  const events = recorder.excerpt(reportedEventsMax);
+  return { events, factsLeftOut: recorder.events.length - events.length };
 }
 
 /**

@@ -13,7 +13,7 @@ import { type Address, formatAddress, type NodeRole } from '@hearsay/common/addr
 import { Random } from '@hearsay/common/random';
 import { type Result, success } from '@hearsay/common/result';
 import type { EventRecorder } from '../history/event-recorder.js';
-import { type NodeName, roleOf, type WireEvent } from '../history/run-event.js';
+import { type NodeName, roleOf, type WireEvent, type WirePiece } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import { formatNames } from '../judge/check-helpers.js';
 import { classicProgram } from '../program/adapters/load-adapter.js';
@@ -33,7 +33,6 @@ import { GuestNodes, labName } from './guests/guest-nodes.js';
 import type { GuestBehavior } from './guests/guest-peer.js';
 import { type ScenarioFile, SharedFiles } from './guests/shared-files.js';
 import { type NodeSpec, NodeUnderTest, type RunContext } from './node-under-test.js';
-import type { WirePiece } from './proxy/proxy-connection.js';
 import { ProxyNetwork } from './proxy/proxy-network.js';
 import { type Step, StepError } from './scenario/scenario.js';
 import { KnownNodes, nodePlaceholders, proxyModeFor } from './startup-addresses.js';

@@ -9,7 +9,7 @@
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { EventRecorder } from '../history/event-recorder.js';
 import type { NodeName } from '../history/run-event.js';
-import type { Timing } from '../history/run-history.js';
+import type { RunHistory, Timing } from '../history/run-history.js';
 import type { Check, CheckParameters, CheckResult } from '../judge/check.js';
 import { type CheckName, checks } from '../judge/check-registry.js';
 import { defaultDeadline, durationMs } from '../program/adapters/duration.js';
@@ -29,22 +29,38 @@ const pollIntervalMs = 100;
 
 const allNodes: NodeSelection = [{ role: 'seed' }, { role: 'peer' }, { role: 'guest' }];
 
+/** The note about a `wait-for` step that timed out begins with these words. */
+export const continuedWithout = 'continued without';
+
 interface PendingExpectation {
-  readonly step: Step;
-  readonly check: Check;
+  /** The index of the step. */
+  readonly step: number;
+  readonly check: CheckName;
   readonly question: CheckParameters;
+  readonly fromMs: number;
   readonly deadlineMs: number;
+}
+
+/** When a check was asked. A replay asks it at the same times. */
+export interface Wait extends PendingExpectation {
+  readonly judgedMs: number;
+  /** When the scenario went on. */
+  readonly untilMs: number;
+  readonly hasPassed: boolean;
+  /** Whether it was asked only once, about the complete run. */
+  readonly isAtEnd: boolean;
 }
 
 export type StepResults = Pick<ScenarioReport, 'outcomes' | 'notes' | 'wasCutShort'>;
 
 export class StepRunner {
-  private readonly judgements = new Map<Step, CheckResult>();
+  readonly waits: Wait[] = [];
+  private readonly judgements = new Map<number, CheckResult>();
   private readonly permanentExpectations: PendingExpectation[] = [];
   private readonly notes: string[] = [];
   private readonly limitMs: number;
-  /** When the scenario ends at the latest. Building the program before it does not count. */
-  private readonly endMs: number;
+  /** When the scenario ends at the latest. The time to start its nodes does not count. */
+  private endMs: number;
   /** When the last action finished; deadlines count from there. */
   private lastActionMs: number;
   /** Why the scenario was aborted. */
@@ -101,7 +117,8 @@ export class StepRunner {
     const sinceMs = this.lastActionMs;
     const question = { about: about && this.names(about), sinceMs, count, text };
     const deadlineMs = sinceMs + durationMs(within, this.timing);
-    return { step, check: checks[name], question, deadlineMs };
+    const index = this.scenario.steps.indexOf(step);
+    return { step: index, check: name, question, fromMs: this.recorder.nowMs, deadlineMs };
   }
 
   private names(selection: NodeSelection): NodeName[] {
@@ -109,33 +126,40 @@ export class StepRunner {
   }
 
   private async waitForExpectations(group: readonly PendingExpectation[]): Promise<void> {
-    this.permanentExpectations.push(...group.filter(({ check }) => check.holds === 'always'));
-    let pending = group.filter(({ check }) => check.holds === 'once');
+    const isPermanent = (one: PendingExpectation) => checkOf(one).holds === 'always';
+    this.permanentExpectations.push(...group.filter(isPermanent));
+    let pending = group.filter((one) => !isPermanent(one));
+    const finished: Wait[] = [];
     while (pending.length > 0 && !this.isOver) {
       const due = pending.filter(({ deadlineMs }) => this.recorder.nowMs >= deadlineMs);
-      if (due.some(({ check }) => check.needsSeedLists)) await this.askSeeds();
+      if (due.some(needsSeedLists)) await this.askSeeds();
       const history = this.recorder.history(this.network);
       pending = pending.filter((one) => {
-        const judgement = one.check.judge(history, one.question);
+        const judgement = checkOf(one).judge(history, one.question);
         if (judgement.verdict !== 'pass' && !due.includes(one)) return true;
         this.judgements.set(one.step, judgement);
+        finished.push(waitOf(one, history, judgement));
         return false;
       });
       if (pending.length > 0) await this.pause(pollIntervalMs);
     }
+    this.waits.push(...finished.map((wait) => ({ ...wait, untilMs: this.recorder.nowMs })));
   }
 
   private async judgePermanentExpectations(): Promise<void> {
-    if (this.permanentExpectations.some(({ check }) => check.needsSeedLists)) await this.askSeeds();
+    if (this.permanentExpectations.some(needsSeedLists)) await this.askSeeds();
     const history = this.recorder.history(this.network, true);
-    for (const { step, check, question } of this.permanentExpectations) {
-      this.judgements.set(step, check.judge(history, question));
+    for (const one of this.permanentExpectations) {
+      const judgement = checkOf(one).judge(history, one.question);
+      this.judgements.set(one.step, judgement);
+      this.waits.push(waitOf(one, history, judgement));
     }
   }
 
   private outcomes(): Outcome[] {
     return this.scenario.steps.flatMap(
-      (step) => outcomeOf(step, this.judgements.get(step) ?? this.judgementIfNotReached()) ?? [],
+      (step, index) =>
+        outcomeOf(step, this.judgements.get(index) ?? this.judgementIfNotReached()) ?? [],
     );
   }
 
@@ -150,8 +174,10 @@ export class StepRunner {
   }
 
   private async runAction(step: Step): Promise<void> {
+    const beganMs = this.recorder.nowMs;
     try {
       await this.withinLimit(this.startAction(step));
+      if (step.start && !this.isOver) this.endMs += this.recorder.nowMs - beganMs;
     } catch (error) {
       if (!(error instanceof StepError)) throw error;
       this.notes.push(error.message);
@@ -205,8 +231,11 @@ export class StepRunner {
   }
 
   private async waitFor(step: Step, name: CheckName): Promise<void> {
-    const { check, question, deadlineMs } = this.expectationOf(step, name);
-    let judgement = check.judge(this.recorder.history(this.network), question);
+    const awaited = this.expectationOf(step, name);
+    const { question, deadlineMs } = awaited;
+    const check = checkOf(awaited);
+    let history = this.recorder.history(this.network);
+    let judgement = check.judge(history, question);
     let askedMs = this.recorder.nowMs;
     while (judgement.verdict !== 'pass' && this.recorder.nowMs < deadlineMs && !this.isOver) {
       await this.pause(pollIntervalMs);
@@ -215,10 +244,12 @@ export class StepRunner {
         askedMs = this.recorder.nowMs;
         await this.askSeeds();
       }
-      judgement = check.judge(this.recorder.history(this.network), question);
+      history = this.recorder.history(this.network);
+      judgement = check.judge(history, question);
     }
+    this.waits.push(waitOf(awaited, history, judgement));
     if (judgement.verdict !== 'pass') {
-      this.notes.push(`continued without \`${name}\`: ${judgement.saw}`);
+      this.notes.push(`${continuedWithout} \`${name}\`: ${judgement.saw}`);
     }
   }
 
@@ -238,4 +269,17 @@ export class StepRunner {
     const { signal } = this;
     await elapsed(Math.min(durationMs, leftMs), undefined, { signal }).catch(() => undefined);
   }
+}
+
+function checkOf({ check }: PendingExpectation): Check {
+  return checks[check];
+}
+
+function needsSeedLists(expectation: PendingExpectation): boolean {
+  return checkOf(expectation).needsSeedLists === true;
+}
+
+function waitOf(asked: PendingExpectation, history: RunHistory, { verdict }: CheckResult): Wait {
+  const { nowMs, isComplete: isAtEnd } = history;
+  return { ...asked, judgedMs: nowMs, untilMs: nowMs, hasPassed: verdict === 'pass', isAtEnd };
 }

@@ -12,10 +12,12 @@ import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { laterBuildsFolder, ProgramBuilds } from '../program/submission/build.js';
 import type { ProgramRun } from '../program/submission/node-folders.js';
 import { mayPing, readProject } from '../program/submission/project-text.js';
-import { removeFolder } from '../program/submission/submission-files.js';
+import { contentHash, removeFolder } from '../program/submission/submission-files.js';
 import { CapacityLimiter } from './capacity-limiter.js';
 import { outcomeOf, type ScenarioReport } from './outcome.js';
 import { atOwnIntervals, shortenableIntervals } from './own-intervals.js';
+import { recordingFile } from './recording.js';
+import { replayRun } from './replay.js';
 import { runScenario } from './run-scenario.js';
 import type { NamedScenario } from './scenario/load-scenarios.js';
 import { type Job, runSchedule, type ScheduleCallbacks } from './schedule.js';
@@ -36,6 +38,10 @@ export interface SuiteRun extends Omit<ProgramRun, 'builds' | 'supervisor'> {
    * collection would pause the lab for up to half a second, which changes when messages arrive.
    */
   readonly name?: string;
+  /** Whether each run leaves a recording. */
+  readonly isRecorded?: boolean;
+  /** The folder of an earlier suite. Its recordings replace new runs wherever that is sound. */
+  readonly earlier?: string | undefined;
 }
 
 export interface ScheduleOptions {
@@ -93,7 +99,7 @@ export async function runSuites(
 
 /** Creates a job for each scenario. If the build fails, their reports say so. */
 async function createJobs(
-  { adapter, submission, scenarios, folder, rng, scored, name }: SuiteRun,
+  { adapter, submission, scenarios, folder, rng, scored, name, isRecorded, earlier }: SuiteRun,
   processWeight: number,
   supervisor: ProcessSupervisor,
   signal: AbortSignal,
@@ -111,6 +117,9 @@ async function createJobs(
   await buildUnchanged().catch(() => {}); // Each scenario reports the error.
   // Read once, before anything runs: a large project keeps the lab busy for half a second.
   const canPing = mayPing(readProject(submission));
+  const content = isRecorded ? await contentHash(submission) : '';
+  const kept = (report: ScenarioReport) =>
+    name === undefined ? report : { ...report, events: [] };
   let isFirstConfirmation = true;
   return scenarios.map(({ id, scenario }): Job => {
     const weight = scenario.network.seeds + scenario.network.peers;
@@ -118,10 +127,15 @@ async function createJobs(
       id: name === undefined ? id : `${name}/${id}`,
       weight: weight * processWeight,
       run: async (attempt) => {
-        const runFolder = join(folder, id + '-again'.repeat(attempt - 1));
+        const runName = id + '-again'.repeat(attempt - 1);
+        const runFolder = join(folder, runName);
         const isConfirmation = attempt > 1 && scored !== undefined;
         const named = { id, scenario };
+        const played = isConfirmation ? atOwnIntervals(adapter, scenario) : { adapter, scenario };
         try {
+          const replayed =
+            earlier && (await replayRun(earlier, folder, runName, { ...played, content }));
+          if (replayed) return kept(replayed);
           if (isConfirmation && isFirstConfirmation) await builds?.forgetFailures();
           isFirstConfirmation &&= !isConfirmation;
           const built = await buildUnchanged();
@@ -130,7 +144,8 @@ async function createJobs(
           const run = () =>
             runScenario({
               id,
-              ...(isConfirmation ? atOwnIntervals(adapter, scenario) : { adapter, scenario }),
+              ...played,
+              recording: isRecorded ? { file: recordingFile(folder, runName), content } : undefined,
               submission,
               mayPing: canPing,
               builds,
@@ -141,7 +156,7 @@ async function createJobs(
             });
           const report = await (hasLongIntervals(adapter) ? limiter.run(weight, run) : run());
           if (!report.ok) return reportWithoutRun(named, 'unknown', report.error, runFolder);
-          return name === undefined ? report.value : { ...report.value, events: [] };
+          return kept(report.value);
         } catch (error) {
           // For example a full disk, which is not the program's fault. Other scenarios may still
           // work.

@@ -4,6 +4,7 @@
  */
 
 import { readdirSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { basename, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
@@ -34,6 +35,8 @@ const truthSchema = z.strictObject({
   defects: z.array(
     z.strictObject({ what: text, loses: z.array(text).min(1).describe('items of the rubric') }),
   ),
+  doubtful: z.array(text).default([]).describe('items on which two teachers could differ'),
+  'never-arises': z.array(text).default([]).describe('items whose situation cannot occur'),
 });
 
 export interface KnownSubmission extends z.output<typeof truthSchema> {
@@ -48,6 +51,10 @@ export interface SubmissionResult extends Pick<KnownSubmission, 'name' | 'langua
   readonly possible: number;
   /** Items that it lost although they are right. */
   readonly accused: readonly string[];
+  readonly accusedPoints: number;
+  /** Items that it earned although they are wrong, or their situation cannot occur. */
+  readonly undeserved: readonly string[];
+  readonly undeservedPoints: number;
   /** Defects that did not cost all of their items. */
   readonly missed: readonly string[];
   readonly open: readonly string[];
@@ -73,11 +80,13 @@ export function loadKnownSubmissions(folder: string): Checked<KnownSubmission[]>
     const { value, problemAt } = truth.value;
     const rubric = loadRubric(join(projectFolder, `rubrics/${value.edition}.yaml`));
     if (!rubric.ok) return rubric;
-    const unknown = value.defects.flatMap(({ loses }, index) =>
-      unknownItemFixes(loses, rubric.value).map((fix) =>
-        problemAt(['defects', index, 'loses'], fix),
-      ),
-    );
+    const unknownIn = (ids: readonly string[], ...path: (string | number)[]) =>
+      unknownItemFixes(ids, rubric.value).map((fix) => problemAt(path, fix));
+    const unknown = [
+      ...value.defects.flatMap(({ loses }, index) => unknownIn(loses, 'defects', index, 'loses')),
+      ...unknownIn(value.doubtful, 'doubtful'),
+      ...unknownIn(value['never-arises'], 'never-arises'),
+    ];
     if (unknown.length > 0) return failure(unknown);
     const name = basename(file, '.yaml');
     const defects = value.defects.map(({ what, loses }) => ({
@@ -99,7 +108,18 @@ export async function runSubmissionSelftest(
     if (!adapter?.ok) return [];
     const { scenarios } = countedPart(rubric);
     const [folder, scored] = [join(options.folder, name), scoredExpectations(rubric)];
-    return [{ name, submission, folder, scenarios, rng, scored, adapter: adapter.value }];
+    return [
+      {
+        name,
+        submission,
+        folder,
+        scenarios,
+        rng,
+        scored,
+        adapter: adapter.value,
+        isRecorded: true,
+      },
+    ];
   });
   const reports = await runSuites(suites, options);
   return submissions.map((submission) => {
@@ -126,6 +146,7 @@ async function draftAdapters({
     for (const { name, folder: submission } of waiting) {
       const own = { name, submission, folder: join(folder, name, 'adapt'), onStep: () => {} };
       const draft = await adaptSubmission({ ...own, supervisor, signal });
+      if (draft.ok) await writeFile(join(folder, name, 'adapter.yaml'), draft.value.yaml);
       const adapter = draft.ok ? readDraft(name, draft.value.yaml) : draft;
       adapters.set(name, adapter);
       onAdapted(name, adapter.ok ? undefined : adapter.error);
@@ -141,15 +162,22 @@ function readDraft(name: string, yaml: string): Result<Adapter, string> {
   return adapter.ok ? adapter : failure(adapter.error.map(formatProblem).join('\n'));
 }
 
-function resultOf(
-  { name, language, defects, rubric }: KnownSubmission,
+/** Compares a grade with the truth. */
+export function resultOf(
+  { name, language, defects, rubric, ...truth }: KnownSubmission,
   reports: readonly ScenarioReport[],
   problem: string | undefined,
 ): SubmissionResult {
   const grade = gradeOf(name, countedPart(rubric), reports);
   const { earned, possible, open: openPoints } = grade;
   const lost = itemsWith(grade, 'fail');
-  const promised = new Set(defects.flatMap(({ loses }) => loses));
+  const promised = defects.flatMap(({ loses }) => loses);
+  const doubtful = titlesOf(truth.doubtful, rubric);
+  const unearned = [...promised, ...titlesOf(truth['never-arises'], rubric)];
+  const accused = lost.filter((item) => !promised.includes(item) && !doubtful.includes(item));
+  const undeserved = itemsWith(grade, 'pass').filter((item) => unearned.includes(item));
+  const pointsOf = (titles: readonly string[]) =>
+    sumOf(grade.items, ({ item, points }) => (titles.includes(item) ? points : 0));
   return {
     name,
     language,
@@ -158,7 +186,10 @@ function resultOf(
     possible,
     openPoints,
     reports,
-    accused: lost.filter((item) => !promised.has(item)),
+    accused,
+    accusedPoints: pointsOf(accused),
+    undeserved,
+    undeservedPoints: pointsOf(undeserved),
     missed: defects
       .filter(({ loses }) => !loses.every((item) => lost.includes(item)))
       .map(({ what }) => what),
@@ -167,19 +198,28 @@ function resultOf(
   };
 }
 
-const foundShareMin = 0.95;
-const openShareMax = 0.1;
+/** The goals, as shares. Programs that were written here have to be graded better than others. */
+export const fairnessGoals = {
+  samples: { drafted: 1, found: 0.95, open: 0.1, undeserved: 0.03 },
+  strangers: { drafted: 7 / 8, found: 0.75, open: 0.2, undeserved: 0.03 },
+};
 
 /** Sums up the results, and says whether the grader has reached its goals of fairness. */
-export function fairnessOf(results: readonly SubmissionResult[]) {
+export function fairnessOf(results: readonly SubmissionResult[], goals = fairnessGoals.samples) {
   const defects = sumOf(results, (one) => one.defects.length);
   const found = defects - sumOf(results, (one) => one.missed.length);
   const accusations = sumOf(results, (one) => one.accused.length);
   const possible = sumOf(results, (one) => one.possible);
   const openPoints = sumOf(results, (one) => one.openPoints);
+  const undeserved = sumOf(results, (one) => one.undeservedPoints);
+  const drafted = results.filter(({ problem }) => problem === undefined).length;
   const isFair =
-    accusations === 0 && found >= foundShareMin * defects && openPoints <= openShareMax * possible;
-  return { accusations, defects, found, possible, openPoints, isFair };
+    accusations === 0 &&
+    drafted >= goals.drafted * results.length &&
+    found >= goals.found * defects &&
+    openPoints <= goals.open * possible &&
+    undeserved <= goals.undeserved * possible;
+  return { drafted, accusations, undeserved, defects, found, possible, openPoints, isFair };
 }
 
 /** Each submission with what the grader got wrong. */
@@ -200,11 +240,13 @@ export function submissionLines(
   results: readonly SubmissionResult[],
   style: TerminalStyle,
 ): string[] {
-  const { accusations, found, defects, openPoints, possible } = fairnessOf(results);
-  const mistakes = results.flatMap(({ name, problem, accused, missed, open, reports }) => {
+  const { drafted, accusations, undeserved, found, defects, openPoints, possible } =
+    fairnessOf(results);
+  const mistakes = results.flatMap(({ name, problem, accused, missed, open, reports, ...one }) => {
     const all = [
       ...(problem === undefined ? [] : [`  no adapter: ${printable(problem)}`]),
       ...accused.map((item) => `  falsely accused: ${item}`),
+      ...one.undeserved.map((item) => `  not deserved: ${item}`),
       ...missed.map((what) => `  not found: ${what}`),
       ...open.map((item) => `  open: ${item}`),
     ];
@@ -214,7 +256,9 @@ export function submissionLines(
   return [
     ...mistakes,
     '',
+    `programs with a draft: ${drafted} of ${results.length}`,
     `false accusations: ${accusations}`,
+    `undeserved points: ${undeserved} of ${possible}`,
     `defects found: ${found} of ${defects}`,
     `open points: ${openPoints} of ${possible}`,
   ];

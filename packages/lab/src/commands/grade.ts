@@ -1,6 +1,8 @@
 /** `lab grade`: grades one submission by a rubric. */
 
+import { existsSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
+import { file, unset } from '@hearsay/common/options/builders';
 import {
   durationText,
   estimateConfirmationMs,
@@ -14,10 +16,12 @@ import { asDraft, gradeAndWrite, loadGradingSetup } from '@hearsay/grader/report
 import { writeJobSummary } from '@hearsay/grader/report/job-summary';
 import { pointsTable } from '@hearsay/grader/report/points-table';
 import { failureLines, scenarioLines } from '@hearsay/grader/report/scenario-lines';
+import { recordingsFolder } from '@hearsay/grader/run/recording';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { runSuite } from '@hearsay/grader/run/suite-run';
 import { formatProblem } from '@hearsay/grader/yaml/problem';
 import { jsonOption } from '@hearsay/runtime/cli/command';
+import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import {
   adapterOption,
   correctionsOption,
@@ -35,6 +39,7 @@ const program = {
   examples: {
     'lab grade ../submission': 'it has its own adapter.yaml',
     'lab grade ../submission --adapter my.yaml': 'with an adapter of yours',
+    'lab grade ../submission --from runs/latest': 'after a correction',
     'lab grade ../submission --rubric rubrics/2024.yaml': 'by another edition of the assignment',
   },
   args: { usage: 'PATH', help: "the submission's folder" },
@@ -43,6 +48,9 @@ const program = {
     rubric: rubricOption,
     corrections: correctionsOption('corrections.yaml, if it exists'),
     quick: quickOption,
+    from: file('--from DIR', unset('none'), {
+      help: 'folder of an earlier grading, whose recordings are judged again where that is sound',
+    }),
     runs: runsOption,
     processesMax: processesOption,
     rng: rngOption,
@@ -62,6 +70,7 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
   cli.note(fullSetup.warnings.map(formatProblem));
   const setup = quick ? asDraft(fullSetup) : fullSetup;
   const { rubric } = setup;
+  const earlier = values.from && earlierGrading(values.from);
   const folder = createRunFolder(values.runs, name, Date.now());
   const signal = cli.catchInterrupt();
   const run = () => {
@@ -69,7 +78,7 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
     const duration = quick
       ? `takes about ${formatRoughly(firstMs)}, without confirming failures`
       : durationText(firstMs, estimateConfirmationMs(adapter, rubric));
-    cli.print([duration]);
+    cli.print([earlier ? 'judging the recordings, and running only what needs it' : duration]);
     return runSuite({
       adapter,
       submission,
@@ -78,6 +87,8 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
       processesMax,
       rng,
       scenarios: rubric.scenarios,
+      isRecorded: true,
+      earlier,
       scored: quick ? new Set() : scoredExpectations(rubric),
       callbacks: {
         onFinish: (report) => cli.print(scenarioLines(report, cli.style)),
@@ -90,6 +101,9 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
   };
   const isFit = adapterMisfit(submission, adapter) === undefined;
   const reports = isFit ? await run() : [];
+  const replayed = reports.filter(({ isReplayed }) => isReplayed).length;
+  if (earlier)
+    cli.print([`${replayed} of ${reports.length} scenarios were judged from recordings`]);
   // After Ctrl-C the finished scenarios are graded, if there are any, and all else stays open.
   if (isFit && reports.length === 0) return 2;
   const { grade, view, page } = gradeAndWrite(name, setup, opened, reports, folder);
@@ -104,3 +118,11 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
   if (!page.ok) return 2;
   return view.score === undefined ? 1 : 0;
 });
+
+/** Follows the link `latest` before this grading takes it over. */
+function earlierGrading(folder: string): string {
+  if (existsSync(recordingsFolder(folder))) return realpathSync(folder);
+  throw new UsageError(
+    `${folder} has no recordings: name the folder of an earlier report, or leave out --from`,
+  );
+}

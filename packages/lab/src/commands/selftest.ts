@@ -1,5 +1,5 @@
 /** `lab selftest`: checks the grader itself. */
-import { join, relative } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { count, file, flag, unset, type Values } from '@hearsay/common/options/builders';
 import { loadRubric } from '@hearsay/grader/grade/rubric';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
@@ -13,6 +13,7 @@ import {
   selftestTable,
 } from '@hearsay/grader/selftest/selftest';
 import {
+  fairnessGoals,
   fairnessOf,
   loadKnownSubmissions,
   runSubmissionSelftest,
@@ -50,6 +51,9 @@ const program = {
     submissions: flag('--submissions', {
       help: 'grade the programs in packages/lab/submissions, with adapters that the lab drafts',
     }),
+    programs: file('--programs DIR', unset('none'), {
+      help: 'like --submissions, for a folder of other programs with their known defects',
+    }),
     only: file('--only NAME', unset('all'), {
       help: 'name of one variation in mutants.yaml, or of one submission',
     }),
@@ -67,7 +71,7 @@ const program = {
 
 /** Exits with 0 if all results are as expected, and with 1 if not. */
 export const selftestCommand = labCommand(program, async (values, cli) => {
-  if (values.submissions) return gradeSubmissions(values, cli);
+  if (values.submissions || values.programs !== undefined) return gradeSubmissions(values, cli);
   const { reference, only, repeat } = values;
   const rubric = loaded(loadRubric(values.rubric));
   const allVariations = loaded(loadVariations(join(reference, 'mutants.yaml'), rubric));
@@ -117,7 +121,9 @@ function chosenBy<T extends { name: string }>(only: string | undefined, all: rea
 }
 
 async function gradeSubmissions(values: Values<typeof program.options>, cli: Cli): Promise<number> {
-  const known = loaded(loadKnownSubmissions(join(projectFolder, 'packages/lab/submissions')));
+  const programs = resolve(values.programs ?? join(projectFolder, 'packages/lab/submissions'));
+  const known = loaded(loadKnownSubmissions(programs));
+  const goals = fairnessGoals[values.programs === undefined ? 'samples' : 'strangers'];
   const signal = cli.catchInterrupt();
   const results = await runSubmissionSelftest({
     submissions: chosenBy(values.only, known),
@@ -135,5 +141,5 @@ async function gradeSubmissions(values: Values<typeof program.options>, cli: Cli
   if (signal.aborted) return interruptedCode;
   cli.print([...submissionTable(results), ...submissionLines(results, cli.style)]);
   cli.printJson(results.map(({ reports: _, ...result }) => result));
-  return fairnessOf(results).isFair ? 0 : 1;
+  return fairnessOf(results, goals).isFair ? 0 : 1;
 }

@@ -6,7 +6,7 @@
 
 import type { NodeRole } from '@hearsay/common/address';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import type { LogEventName, LoggedEvent, NodeName } from '../../history/run-event.js';
+import type { LineSource, LogEventName, LoggedEvent, NodeName } from '../../history/run-event.js';
 import type { RunHistory } from '../../history/run-history.js';
 import { type Adapter, isLogPerNode } from './adapter.js';
 import { type MessageCodec, messageIdOf } from './message-codec.js';
@@ -24,14 +24,6 @@ export interface NodeNameLookup {
   /** A text with the nodes' own addresses in place of those at which its writer knows them. */
   withOwnAddresses(text: string): string;
   nodesIn(text: string): NodeName[];
-}
-
-export interface LineSource {
-  /** This is undefined if several nodes write to the file. */
-  readonly node: NodeName | undefined;
-  readonly role: NodeRole;
-  readonly file: string;
-  readonly line: number;
 }
 
 type EventTemplates = ReadonlyMap<LogEventName, readonly Template[]>;

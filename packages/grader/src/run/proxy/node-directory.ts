@@ -9,12 +9,22 @@ import { type Address, formatEndpoint, isWildcardIp } from '@hearsay/common/addr
 import type { NodeName, WireMessage } from '../../history/run-event.js';
 import { changeTexts } from '../../program/adapters/envelope.js';
 import type { ParsedMessage } from '../../program/adapters/message-codec.js';
+import { type CompleteMessage, excerptOf } from '../../program/adapters/message-splitter.js';
 import type { AddressPart } from '../../program/adapters/message-writer.js';
 import {
   applyChanges,
   findAddresses,
   type PartialAddress,
 } from '../../program/adapters/partial-address.js';
+
+/** The contents of a directory, as a recording stores them. */
+export interface DirectoryEntries {
+  readonly ownIps: readonly [NodeName, string][];
+  readonly addresses: readonly [NodeName, Address][];
+  readonly namesByPort: readonly [number, NodeName][];
+  readonly dialersByPort: readonly [number, NodeName][];
+  readonly machineIps: readonly string[];
+}
 
 export class NodeDirectory {
   /** An address is undefined until a program that chooses its own port has announced it. */
@@ -32,6 +42,25 @@ export class NodeDirectory {
   /** @param ownIps the IPs of the nodes that have one of their own. */
   constructor(readonly ownIps: ReadonlyMap<NodeName, string>) {
     this.namesByIp = new Map([...ownIps].map(([name, ip]) => [ip, name]));
+  }
+
+  static from(entries: DirectoryEntries): NodeDirectory {
+    const directory = new NodeDirectory(new Map(entries.ownIps));
+    for (const [name, address] of entries.addresses) directory.addresses.set(name, address);
+    for (const [port, name] of entries.namesByPort) directory.namesByPort.set(port, name);
+    for (const [port, name] of entries.dialersByPort) directory.addSocket(port, name);
+    for (const ip of entries.machineIps) directory.machineIps.add(ip);
+    return directory;
+  }
+
+  get entries(): DirectoryEntries {
+    return {
+      ownIps: [...this.ownIps],
+      addresses: [...this.addresses].filter((one): one is [NodeName, Address] => !!one[1]),
+      namesByPort: [...this.namesByPort],
+      dialersByPort: [...this.dialersByPort],
+      machineIps: [...this.machineIps],
+    };
   }
 
   /**
@@ -98,6 +127,14 @@ export class NodeDirectory {
   nameOf({ ip, port }: PartialAddress): NodeName | undefined {
     if (port === undefined) return this.namesByIp.get(ip);
     return this.isLocalIp(ip) ? this.namesByPort.get(port) : undefined;
+  }
+
+  /** The event of a message, without its sender and its receiver. */
+  describe({ text, parsed }: CompleteMessage) {
+    // The data was read as Latin-1, which preserves all bytes.
+    const shown = excerptOf(Buffer.from(text, 'latin1').toString('utf8'));
+    const names = parsed.kind === 'other' ? { names: this.nodesIn(text) } : {};
+    return { kind: 'said', message: this.withNames(parsed), text: shown, ...names } as const;
   }
 
   /** Replaces addresses with node names. Unknown addresses are kept. */

@@ -13,7 +13,7 @@ import { type Address, formatEndpoint } from '@hearsay/common/address';
 import { type NodeName, roleOf, type WireEvent } from '../../history/run-event.js';
 import { changeTexts } from '../../program/adapters/envelope.js';
 import type { ParsedMessage } from '../../program/adapters/message-codec.js';
-import { type CompleteMessage, excerptOf } from '../../program/adapters/message-splitter.js';
+import type { CompleteMessage } from '../../program/adapters/message-splitter.js';
 import type { PartialAddress } from '../../program/adapters/partial-address.js';
 import type { ProxyNetwork } from './proxy-network.js';
 import {
@@ -23,16 +23,6 @@ import {
   type Translated,
 } from './proxy-stream.js';
 
-/** Data that arrived in one piece, with the nodes' own addresses and one character per byte. */
-export interface WirePiece {
-  readonly connection: number;
-  readonly from: NodeName;
-  readonly to: NodeName;
-  /** Whether the sender opened the connection. */
-  readonly isFromDialer: boolean;
-  readonly text: string;
-}
-
 /** Events that wait until the dialer is identified. */
 type UnattributedReport = (from: NodeName) => void;
 
@@ -40,7 +30,7 @@ type UnattributedReport = (from: NodeName) => void;
  * At most so many events wait for the name of the dialer, since a node that only listens never
  * identifies itself.
  */
-const unattributedMax = 16;
+const unattributedMax = 32;
 
 /**
  * Delay before the end of a stream is forwarded after both sides have ended. On a busy machine, the
@@ -181,6 +171,7 @@ export class ProxyConnection {
         return this.translateFor(isFromDialer, piece, text);
       },
       onEnd: () => {
+        if (splitter !== undefined) this.reportPiece(isFromDialer, '');
         for (const message of splitter?.finish() ?? []) this.handleMessage(isFromDialer, message);
         if (this.hasEnded || this.isClosed) return;
         this.hasEnded = true;
@@ -196,10 +187,11 @@ export class ProxyConnection {
   }
 
   private reportPiece(isFromDialer: boolean, text: string): void {
-    const { connectionId: connection, dialer, proxy } = this;
-    if (dialer === undefined) return;
-    const [from, to] = this.inOrder(isFromDialer, dialer);
-    proxy.options.onPiece?.({ connection, from, to, isFromDialer, text });
+    const { connectionId: connection, proxy } = this;
+    this.whenIdentified((dialer) => {
+      const [from, to] = this.inOrder(isFromDialer, dialer);
+      proxy.options.onPiece?.({ connection, from, to, isFromDialer, text });
+    });
   }
 
   private inOrder(isFromDialer: boolean, dialer: NodeName): [NodeName, NodeName] {
@@ -207,12 +199,10 @@ export class ProxyConnection {
   }
 
   private handleMessage(isFromDialer: boolean, complete: CompleteMessage): void {
-    const { text, parsed } = complete;
-    if (isFromDialer) this.identifyDialer(parsed);
+    if (isFromDialer) this.identifyDialer(complete.parsed);
     const from = isFromDialer ? this.dialer : this.target;
     if (from !== undefined) this.proxy.onMessage(from, complete);
-    const message = this.proxy.withNames(parsed);
-    this.report(isFromDialer, { kind: 'said', message, text: excerptOf(decodeUtf8(text)) });
+    this.report(isFromDialer, this.proxy.describe(complete));
     if (isFromDialer) this.flushReports();
   }
 
@@ -292,11 +282,6 @@ export class ProxyConnection {
 type WireEventDetails<Event = WireEvent> = Event extends WireEvent
   ? Omit<Event, 'connection' | 'from' | 'to'>
   : never;
-
-/** The data was read as Latin-1, which preserves all bytes. */
-function decodeUtf8(text: string): string {
-  return Buffer.from(text, 'latin1').toString('utf8');
-}
 
 /**
  * Serialized objects contain addresses that only the program itself can read. A few bytes do not.

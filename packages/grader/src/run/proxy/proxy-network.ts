@@ -18,13 +18,13 @@ import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Random } from '@hearsay/common/random';
 import { openFilesMax } from '@hearsay/runtime/sockets/connection-limits';
 import type { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
-import type { NodeName, WireEvent } from '../../history/run-event.js';
+import type { NodeName, WireEvent, WirePiece } from '../../history/run-event.js';
 import type { Direction, MessageCodec } from '../../program/adapters/message-codec.js';
 import { type CompleteMessage, MessageSplitter } from '../../program/adapters/message-splitter.js';
 import { DatagramProxy } from './datagram-proxy.js';
 import { type LinkChange, LinkConditions } from './link-conditions.js';
 import { NodeDirectory } from './node-directory.js';
-import { ProxyConnection, type WirePiece } from './proxy-connection.js';
+import { ProxyConnection } from './proxy-connection.js';
 import { ProxyEndpoint } from './proxy-endpoint.js';
 import { resetConnection } from './proxy-stream.js';
 

@@ -7,7 +7,7 @@
 import type { NodeRole } from '@hearsay/common/address';
 import { medianOf } from '@hearsay/common/averages';
 import type { MessageKind } from '../program/adapters/dialect.js';
-import type { Mark } from './marks.js';
+import type { Mark } from '../values/marks.js';
 import { type Observation, roleOf } from './observation.js';
 import {
   type Framing,

@@ -1,6 +1,6 @@
 /** Divides a log line into its wording and the things that it is about. */
 import type { NodeName } from '../history/run-event.js';
-import { type Mark, marksIn } from './marks.js';
+import { type Mark, marksIn } from '../values/marks.js';
 import type { Observation, ObservedLine } from './observation.js';
 
 export type LinePart =

@@ -1,8 +1,8 @@
 /** Writes the template of a message from its examples: the wording, with fields for its values. */
 import type { NodeName } from '../history/run-event.js';
+import type { Mark } from '../values/marks.js';
 import { isRelayed, type LearnedKind, type MessageGroup, sendingTimeIn } from './learn-messages.js';
 import type { KnownGossip } from './line-parts.js';
-import type { Mark } from './marks.js';
 import type { ObservedMessage } from './observed-messages.js';
 
 /** What a mark says about its message. */

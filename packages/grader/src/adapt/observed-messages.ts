@@ -5,7 +5,7 @@ import { type Dialect, dialectSchema } from '../program/adapters/dialect.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
 import { MessageSplitter } from '../program/adapters/message-splitter.js';
 import { findAddresses } from '../program/adapters/partial-address.js';
-import { type Mark, marksIn } from './marks.js';
+import { type Mark, marksIn } from '../values/marks.js';
 import { type Observation, roleOf, type TimedPiece } from './observation.js';
 import { tellerApart } from './tell-apart.js';
 

@@ -2,8 +2,9 @@
  * Some programs pass gossip on in a different wording than its author's, such as with one more
  * field for the node that forwards it. Both then count as one wording: what differs is left open.
  */
+
+import type { Mark } from '../values/marks.js';
 import type { MessageGroup } from './learn-messages.js';
-import type { Mark } from './marks.js';
 import type { ObservedMessage } from './observed-messages.js';
 
 /** Characters of the values that identify a message; fewer could be the same by chance. */

@@ -4,7 +4,7 @@
  */
 import type { Address } from '@hearsay/common/address';
 import type { NodeName } from '../history/run-event.js';
-import type { Mark } from './marks.js';
+import type { Mark } from '../values/marks.js';
 
 export interface MarkedText {
   readonly text: string;

@@ -1,7 +1,7 @@
 /** Messages that arrived in one piece, also in a flood of them. */
 import { expect, test } from 'vitest';
-import { marksIn } from '../../src/adapt/marks.js';
 import { tellerApart } from '../../src/adapt/tell-apart.js';
+import { marksIn } from '../../src/values/marks.js';
 
 const nodes = new Map([['peer 1', { ip: '127.0.0.1', port: 16_216 }]]);
 const wallMs = new Date(2026, 1, 2, 11, 42, 54).getTime();

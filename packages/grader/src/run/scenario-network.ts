@@ -6,10 +6,11 @@
  */
 
 import { randomInt } from 'node:crypto';
+import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { RunPorts } from '@hearsay/cluster/ports/run-ports';
-import { type Address, formatAddress, type NodeRole } from '@hearsay/common/address';
+import { type Address, formatAddress, isWildcardIp, type NodeRole } from '@hearsay/common/address';
 import { Random } from '@hearsay/common/random';
 import { type Result, success } from '@hearsay/common/result';
 import type { EventRecorder } from '../history/event-recorder.js';
@@ -345,6 +346,9 @@ export class ScenarioNetwork {
       onListening: async (at) => {
         const [first] = at ?? [];
         if (chooses && first !== undefined) this.proxy.add(name, first);
+        // A program may listen at an IP of its own choice, such as that of the machine's name.
+        for (const address of at?.filter(({ ip }) => isIPv4(ip) && !isWildcardIp(ip)) ?? [])
+          for (const one of names) this.proxy.learnAddress(one, address);
         for (const one of names) await this.proxy.setListening(one, at !== undefined);
         this.updatePing();
         if (adapter.folder !== 'shared' || role !== 'seed' || at === undefined) return;

@@ -3,7 +3,7 @@
  *
  * A length is accepted only if it leads exactly to the end of the data, or to another length.
  */
-import { changePickled, isPickled, splitPickles, unpickle } from './pickle.js';
+import { changePickled, findPickles, isPickled, unpickle } from './pickle.js';
 
 export interface EnvelopedMessage {
   /** The message as it was sent, with its length or its terminator. */
@@ -16,6 +16,8 @@ export interface EnvelopedMessage {
 const envelopesMax = 4_096;
 /** This is enough for a list of a thousand peers. A larger number is probably no length. */
 const frameBytesMax = 65_536;
+/** So many bytes without a word before a pickled object are its length in an unknown framing. */
+const headerBytesMax = 16;
 
 /** A way to put a message's length before it. */
 interface Framing {
@@ -56,10 +58,25 @@ const framings: readonly Framing[] = [
 
 /** Returns undefined if the data has no envelope. Texts hold one character per byte. */
 export function unwrapMessages(piece: string): EnvelopedMessage[] | undefined {
-  return framesIn(piece)?.frames.map(({ header, content }) => ({
-    raw: header + content,
-    text: unpickle(content) ?? content,
+  return framesIn(piece)?.frames.map(({ header, content, end = '' }) => ({
+    raw: header + content + end,
+    text: isPickled(content) ? textOfPickle(content) : content,
   }));
+}
+
+/** Of an object that is more than plain data, only its texts and numbers are shown. */
+function textOfPickle(content: string): string {
+  return unpickle(content) ?? JSON.stringify(textsIn(content));
+}
+
+/** The texts that {@link changeTexts} would change. */
+export function textsIn(piece: string): string[] {
+  const texts: string[] = [];
+  changeTexts(piece, (text) => {
+    texts.push(text);
+    return text;
+  });
+  return texts;
 }
 
 /** Whether a message has a length, but has not arrived as a whole. */
@@ -79,10 +96,10 @@ export function isPartialFrame(piece: string): boolean {
 export function changeTexts(piece: string, change: (text: string) => string): string {
   const found = framesIn(piece);
   if (found === undefined) return change(piece);
-  const changed = found.frames.map(({ header, content }) => {
+  const changed = found.frames.map(({ header, content, end = '' }) => {
     const text = isPickled(content) ? changePickled(content, change) : change(content);
-    if (text === undefined || text === content) return header + content;
-    return (found.framing?.write(text.length, header) ?? '') + text;
+    const framing = text.length === content.length ? undefined : found.framing;
+    return (framing?.write(text.length, header) ?? header) + text + end;
   });
   return changed.join('');
 }
@@ -90,19 +107,31 @@ export function changeTexts(piece: string, change: (text: string) => string): st
 interface Frame {
   readonly header: string;
   readonly content: string;
+  /** The line end of a text between pickled objects. */
+  readonly end?: string;
 }
 
 /** Pickled objects show their own ends, so they may have no framing. */
 function framesIn(piece: string): { framing?: Framing; frames: Frame[] } | undefined {
-  const objects = splitPickles(piece);
-  if (objects !== undefined) {
-    return { frames: objects.map((content) => ({ header: '', content })) };
-  }
   for (const framing of framings) {
     const frames = splitByLength(piece, framing);
     if (frames !== undefined) return { framing, frames };
   }
-  return undefined;
+  const objects = findPickles(piece);
+  if (objects.length === 0) return undefined;
+  const frames = objects.flatMap(({ start, end }, index) => {
+    const before = piece.slice(objects[index - 1]?.end ?? 0, start);
+    const header = before.length <= headerBytesMax && !/[a-z]{2}/i.test(before) ? before : '';
+    return [...linesOf(before.slice(header.length)), { header, content: piece.slice(start, end) }];
+  });
+  return { frames: [...frames, ...linesOf(piece.slice(objects.at(-1)?.end))] };
+}
+
+function linesOf(text: string): Frame[] {
+  return (text.match(/[^\n]*\n|[^\n]+/g) ?? []).map((line) => {
+    const content = line.replace(/\r?\n$/, '');
+    return { header: '', content, end: line.slice(content.length) };
+  });
 }
 
 function splitByLength(piece: string, { read }: Framing): Frame[] | undefined {

@@ -1,6 +1,6 @@
 /**
- * Reads Python objects serialized with `pickle`: lists, tuples, texts and numbers, as JSON. No code
- * is ever executed; anything but plain data is rejected.
+ * Reads and changes Python objects serialized with `pickle`. No code is ever executed. Only plain
+ * data is read as JSON, but the texts and numbers of any object can be changed.
  */
 
 /** Start of `pickle.dumps` output in Python 3, for each protocol version. */
@@ -44,7 +44,13 @@ const argumentBytes: Readonly<Record<string, number>> = {
   '\x8c': 1,
   X: 4,
   '\x8a': 1,
+  C: 1,
+  B: 4,
+  r: 4,
+  j: 4,
 };
+/** The operations without an argument, and `c`, which two lines follow. */
+const bareOperations = /[.()\]}N0-2Ra-elstu\x81\x85-\x89\x8f-\x94]/;
 
 interface Operation {
   readonly code: string;
@@ -60,9 +66,11 @@ function* operationsIn(bytes: Buffer, start: number): Generator<Operation> {
     const code = bytes.toString('latin1', at, at + 1);
     const size = argumentBytes[code] ?? 0;
     const next = at + 1 + size;
-    if (next > bytes.length) return;
+    if (next > bytes.length || (size === 0 && !bareOperations.test(code))) return;
     const hasLength = isText(code) || code === '\x8a';
-    const to = hasLength ? next + bytes.readUIntLE(at + 1, size) : next;
+    let to = hasLength ? next + bytes.readUIntLE(at + 1, size) : next;
+    if (code === 'c') to = bytes.indexOf('\n', bytes.indexOf('\n', next) + 1) + 1;
+    if (to <= at) return;
     yield { code, argument: bytes.subarray(hasLength ? next : at + 1, to), to };
     if (code === '.') return;
     at = to;
@@ -70,45 +78,45 @@ function* operationsIn(bytes: Buffer, start: number): Generator<Operation> {
 }
 
 function isText(code: string): boolean {
-  return code === '\x8c' || code === 'X';
+  return '\x8cXCB'.includes(code);
 }
 
-/** The objects that follow one another in a text; undefined if there is anything else. */
-export function splitPickles(text: string): string[] | undefined {
+/** The positions of the objects in a text. A line end after an object belongs to it. */
+export function findPickles(text: string): { start: number; end: number }[] {
+  const found: { start: number; end: number }[] = [];
   const bytes = Buffer.from(text, 'latin1');
-  const objects: string[] = [];
-  for (let at = 0; at < text.length; ) {
-    if (!protocolHeaders.includes(text.slice(at, at + 2))) return undefined;
-    const last = [...operationsIn(bytes, at)].at(-1);
-    if (last?.code !== '.') return undefined;
-    objects.push(text.slice(at, last.to));
-    at = last.to;
+  for (let start = text.indexOf('\x80'); start >= 0; ) {
+    let end = start + 1;
+    if (protocolHeaders.includes(text.slice(start, start + 2))) {
+      const last = [...operationsIn(bytes, start)].at(-1);
+      if (last?.code !== '.') break;
+      end = last.to + (/^\r?\n/.exec(text.slice(last.to, last.to + 2))?.[0].length ?? 0);
+      found.push({ start, end });
+    }
+    start = text.indexOf('\x80', end);
   }
-  return objects.length === 0 ? undefined : objects;
+  return found;
 }
 
 /**
- * Changes the texts and numbers of an object, and keeps everything else, such as whether a
- * sequence is a tuple. Undefined if it contains more than plain data.
+ * Changes the texts and numbers of an object, and keeps everything else, such as whether a sequence
+ * is a tuple. Values of the same size leave its length as it is, which an unknown header may state.
  */
-export function changePickled(text: string, change: (text: string) => string): string | undefined {
-  if (unpickle(text) === undefined) return undefined;
-  const bytes = Buffer.from(text, 'latin1');
-  let isChanged = false;
-  let result = text.slice(0, 2);
+export function changePickled(text: string, change: (text: string) => string): string {
+  const parts = [text.slice(0, 2)];
   let at = 2;
-  for (const { code, argument, to } of operationsIn(bytes, 0)) {
+  for (const { code, argument, to } of operationsIn(Buffer.from(text, 'latin1'), 0)) {
     const before = isText(code)
       ? argument.toString('latin1')
       : numberOf(code, argument)?.toString();
     const after = before === undefined ? undefined : change(before);
-    isChanged ||= after !== before;
-    // Frames only help to read ahead; their lengths would be wrong now.
-    if (after !== undefined && after !== before) result += operationFor(code, after);
-    else if (code !== '\x95') result += text.slice(at, to);
+    const isSame = after === undefined || after === before;
+    parts.push(isSame ? text.slice(at, to) : operationFor(code, after));
     at = to;
   }
-  return isChanged ? result : text;
+  // Frames only help to read ahead, so they are left out if their lengths are wrong now.
+  const kept = parts.join('').length === at ? parts : parts.filter((part) => part[0] !== '\x95');
+  return kept.join('') + text.slice(at);
 }
 
 /** The number that an operation pushes; undefined if it pushes none, or one of over eight bytes. */
@@ -129,10 +137,13 @@ function operationFor(code: string, value: string): string {
     bytes.writeDoubleBE(Number(value));
     return `G${bytes.toString('latin1')}`;
   }
-  if (isText(code)) {
-    bytes.writeUInt32LE(value.length);
-    return `X${bytes.toString('latin1', 0, 4)}${value}`;
+  const number = isText(code) ? value.length : Number(value);
+  const size = argumentBytes[code] ?? 0;
+  if (code !== '\x8a' && number >= 0 && number < Math.min(256 ** size, 2 ** 31)) {
+    bytes.writeUIntLE(number, 0, size);
+    return code + bytes.toString('latin1', 0, size) + (isText(code) ? value : '');
   }
+  if (isText(code)) return operationFor(code === 'C' ? 'B' : 'X', value);
   bytes.writeBigInt64LE(BigInt(value));
   return `\x8a\x08${bytes.toString('latin1')}`;
 }
@@ -179,6 +190,7 @@ class Unpickler {
       case '\x87':
         return push(stack.splice(-(code.charCodeAt(0) - 0x84)) as Value[]);
       case 't':
+      case '\x91':
         return push(this.marked());
       case '\x94':
         return memo.push(this.top()) > 0;

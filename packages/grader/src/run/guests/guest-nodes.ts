@@ -65,9 +65,10 @@ export class GuestNodes {
     this.client = new ListClient(writer, ports.addressOf(labName));
   }
 
-  /** Why a guest could not answer a program; what the program did then is not its fault. */
+  /** How a guest or the proxy has disturbed the run; what a program did then is not its fault. */
   get problem(): string | undefined {
-    return this.guests.find(({ problem }) => problem !== undefined)?.problem;
+    const guest = this.guests.find(({ problem }) => problem !== undefined);
+    return guest?.problem ?? this.options.proxy.disturbance;
   }
 
   private get guests(): GuestClient[] {

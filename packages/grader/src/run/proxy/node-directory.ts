@@ -7,7 +7,7 @@ import { networkInterfaces } from 'node:os';
 import { labIp } from '@hearsay/cluster/ports/run-ports';
 import { type Address, formatEndpoint, isWildcardIp } from '@hearsay/common/address';
 import type { NodeName, WireMessage } from '../../history/run-event.js';
-import { changeTexts } from '../../program/adapters/envelope.js';
+import { changeTexts, textsIn } from '../../program/adapters/envelope.js';
 import type { ParsedMessage } from '../../program/adapters/message-codec.js';
 import { type CompleteMessage, excerptOf } from '../../program/adapters/message-splitter.js';
 import type { AddressPart } from '../../program/adapters/message-writer.js';
@@ -24,6 +24,7 @@ export interface DirectoryEntries {
   readonly namesByPort: readonly [number, NodeName][];
   readonly dialersByPort: readonly [number, NodeName][];
   readonly machineIps: readonly string[];
+  readonly isSealed?: boolean;
 }
 
 export class NodeDirectory {
@@ -39,6 +40,11 @@ export class NodeDirectory {
     Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)),
   );
 
+  /** Without a network interface but loopback, every IP that a program can reach is local. */
+  protected isSealed = Object.values(networkInterfaces()).every((all = []) =>
+    all.every(({ internal }) => internal),
+  );
+
   /** @param ownIps the IPs of the nodes that have one of their own. */
   constructor(readonly ownIps: ReadonlyMap<NodeName, string>) {
     this.namesByIp = new Map([...ownIps].map(([name, ip]) => [ip, name]));
@@ -50,6 +56,7 @@ export class NodeDirectory {
     for (const [port, name] of entries.namesByPort) directory.namesByPort.set(port, name);
     for (const [port, name] of entries.dialersByPort) directory.addSocket(port, name);
     for (const ip of entries.machineIps) directory.machineIps.add(ip);
+    directory.isSealed = entries.isSealed ?? false;
     return directory;
   }
 
@@ -60,6 +67,7 @@ export class NodeDirectory {
       namesByPort: [...this.namesByPort],
       dialersByPort: [...this.dialersByPort],
       machineIps: [...this.machineIps],
+      isSealed: this.isSealed,
     };
   }
 
@@ -70,9 +78,9 @@ export class NodeDirectory {
    * registration.
    */
   add(name: NodeName, address: Address | undefined): void {
-    // A node that listens on all IPs is reached at the lab's.
+    // A node that listens on all IPs is reached at the one it has announced, or at the lab's.
     const isEverywhere = address !== undefined && isWildcardIp(address.ip);
-    const ip = this.ownIps.get(name) ?? labIp;
+    const ip = this.addressOf(name)?.ip ?? this.ownIps.get(name) ?? labIp;
     this.addresses.set(name, isEverywhere ? { ip, port: address.port } : address);
     if (address !== undefined) this.namesByPort.set(address.port, name);
   }
@@ -86,6 +94,20 @@ export class NodeDirectory {
     const known = this.addressOf(name)?.port ?? port;
     if (port === undefined || port !== known || !this.isLocalIp(ip)) return;
     if ((this.namesByPort.get(port) ?? name) === name) this.add(name, { ip, port });
+  }
+
+  /**
+   * Learns a node's address from a message that no template knows: the only address in it that
+   * belongs to no other node, or the only number that can be a chosen port.
+   */
+  learnAddressFrom(name: NodeName, text: string): void {
+    const readable = textsIn(text).join(' ');
+    const found = findAddresses(readable).filter(({ port }) => port !== undefined);
+    const numbers = readable.match(/(?<![\w.])\d{5}(?![\w.])/g) ?? [];
+    const ip = this.addressOf(name)?.ip ?? labIp;
+    const all = found.length > 0 ? found : numbers.map((port) => ({ ip, port: Number(port) }));
+    const [own, other] = all.filter((address) => (this.nameOf(address) ?? name) === name);
+    if (own !== undefined && other === undefined) this.learnAddress(name, own);
   }
 
   get firstWithoutAddress(): NodeName | undefined {
@@ -120,7 +142,8 @@ export class NodeDirectory {
   }
 
   nodesIn(text: string): NodeName[] {
-    return [...new Set(this.mentionsIn(text).map(({ node }) => node))];
+    const mentions = textsIn(text).flatMap((one) => this.mentionsIn(one));
+    return [...new Set(mentions.map(({ node }) => node))];
   }
 
   /** The node that has this address, as its own or as one of its endpoints. */
@@ -171,7 +194,7 @@ export class NodeDirectory {
 
   private isLocalIp(ip: string): boolean {
     const isLoopback = ip.startsWith('127.') || ip === '::1';
-    return isLoopback || isWildcardIp(ip) || this.machineIps.has(ip);
+    return this.isSealed || isLoopback || isWildcardIp(ip) || this.machineIps.has(ip);
   }
 }
 
@@ -193,7 +216,14 @@ export interface AddressMention extends AddressPart {
  * Finds ports that are not part of a longer number or an IP. Hashes and keys are matched as a
  * whole, since they may contain any digits.
  */
-const numberPattern = /(?<![\w.])[\da-f]{8,}(?!\w)|(?<![\d.])\d{4,5}(?![\d]|\.\d)/g;
+const numberPattern = new RegExp(
+  [
+    // Without a terminator, the time or the IP that begins the next message touches the port.
+    /(?<=[:,] ?)\d{5}(?=1[7-9]\d{8}|20\d\d-\d\d-|\d\d[:.-]\d\d[:.-]\d\d|127\.0\.)/.source,
+    /(?<![\w.])[\da-f]{8,}(?!\w)|(?<![\d.])\d{4,5}(?![\d]|\.\d)/.source,
+  ].join('|'),
+  'g',
+);
 
 /** Finds the IPs and ports of nodes in a text, in the order of their positions. */
 export function findMentions(

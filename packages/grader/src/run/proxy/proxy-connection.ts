@@ -6,12 +6,12 @@
  * reset; if one side ends or resets its stream, so does the lab on the other side.
  */
 
-import { connect, type Socket } from 'node:net';
+import { connect, isIPv4, type Socket } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { labIp } from '@hearsay/cluster/ports/run-ports';
 import { type Address, formatEndpoint } from '@hearsay/common/address';
 import { type NodeName, roleOf, type WireEvent } from '../../history/run-event.js';
-import { changeTexts } from '../../program/adapters/envelope.js';
+import { textsIn } from '../../program/adapters/envelope.js';
 import type { ParsedMessage } from '../../program/adapters/message-codec.js';
 import type { CompleteMessage } from '../../program/adapters/message-splitter.js';
 import type { PartialAddress } from '../../program/adapters/partial-address.js';
@@ -67,10 +67,10 @@ export class ProxyConnection {
   /** Connects to the target and starts forwarding. */
   async connect(): Promise<void> {
     const { dialerSocket, proxy } = this;
-    // Some programs identify nodes by the IP that a connection comes from.
-    const localIp = this.dialer === undefined ? undefined : proxy.ownIps.get(this.dialer);
     const handler = this.streamHandlerFor(true);
+    const { remotePort } = dialerSocket;
     const early = await readFirstPiece(dialerSocket);
+    if (early !== undefined) this.identifyByValues(early.toString('latin1'));
     const canSendEarly =
       early !== undefined && proxy.conditions.hasNoFaults && !handler.isPartial(early);
     const translatedEarly = canSendEarly ? await this.translateEarly(early) : undefined;
@@ -84,16 +84,23 @@ export class ProxyConnection {
         this.whenIdentified((from) => proxy.addSocket(port ?? 0, from));
       if (!isFirst || this.isClosed) return;
       this.report(true, { kind: 'dialed' });
-      if (isSentEarly) void handler.transform(early);
+      if (!isSentEarly) return;
+      // The first piece of a connection is shown to the lab, but never held back.
+      handler.holdMs(early);
+      void handler.transform(early);
     };
-    if (this.dialer !== undefined) await proxy.untilNoticed(this.dialer);
-    const address = proxy.addressOf(this.target);
-    const dial = async () =>
+    const { dialer, target } = this;
+    if (dialer !== undefined) await proxy.assumeListening(dialer);
+    const address = proxy.addressOf(target);
+    // Some programs identify a node by the IP or the port that its connection comes from.
+    const dialFrom = async (port?: number) =>
       address &&
-      connectTo(address, localIp, (socket) => {
+      connectTo(address, { ip: proxy.ownIps.get(dialer ?? '') ?? labIp, port }, (socket) => {
         onConnect(socket);
         if (translatedEarly !== undefined) socket.write(translatedEarly);
       });
+    const isBound = dialer !== undefined && remotePort === (proxy.addressOf(dialer)?.port ?? 0);
+    const dial = () => (isBound ? proxy.withEndpointPort(target, dialer, dialFrom) : dialFrom());
     const socket = await (isSentEarly ? dialUntilHeard(dial, dialerSocket) : dial());
     if (this.isClosed || socket === undefined) {
       resetConnection(socket);
@@ -113,7 +120,7 @@ export class ProxyConnection {
   private translateEarly(piece: Buffer): Translated {
     const splitter = this.proxy.splitterFor({ from: 'peer', to: roleOf(this.target) });
     if (splitter === undefined) return piece;
-    const text = this.proxy.withOwnAddresses(piece.toString('latin1'));
+    const text = this.ownText(true, piece);
     // Only this message may tell which port the dialer has chosen.
     for (const { parsed } of splitter.split(text)) this.identifyDialer(parsed);
     return this.translateFor(true, piece, text);
@@ -161,9 +168,13 @@ export class ProxyConnection {
         this.dialer === undefined
           ? 0
           : proxy.conditions.delayMs(...this.inOrder(isFromDialer, this.dialer)),
+      holdMs: (piece) => proxy.holdMs?.(from, to, this.ownText(isFromDialer, piece)) ?? 0,
       transform: (piece) => {
         if (splitter === undefined) return piece;
-        const text = proxy.withOwnAddresses(piece.toString('latin1'));
+        if (isFromDialer) this.identifyByValues(piece.toString('latin1'));
+        const writer = isFromDialer ? this.dialer : this.target;
+        if (writer !== undefined) proxy.watchAddresses(writer, piece.toString('latin1'));
+        const text = this.ownText(isFromDialer, piece);
         this.reportPiece(isFromDialer, text);
         const messages = splitter.split(text);
         for (const message of messages) this.handleMessage(isFromDialer, message);
@@ -186,11 +197,22 @@ export class ProxyConnection {
     };
   }
 
+  /** A piece with the own addresses of the nodes that its reader is told of. */
+  private ownText(isFromDialer: boolean, piece: Buffer): string {
+    const { proxy } = this;
+    const [from, to] = this.inOrder(isFromDialer, this.dialer ?? this.dialerFallbackName);
+    return proxy.withAddresses(piece.toString('latin1'), (node) =>
+      proxy.addressOf(proxy.substitute?.(from, to, node) ?? node),
+    );
+  }
+
   private reportPiece(isFromDialer: boolean, text: string): void {
     const { connectionId: connection, proxy } = this;
     this.whenIdentified((dialer) => {
       const [from, to] = this.inOrder(isFromDialer, dialer);
-      proxy.options.onPiece?.({ connection, from, to, isFromDialer, text });
+      const piece = { connection, from, to, isFromDialer, text };
+      proxy.options.onPiece?.(piece);
+      proxy.onPiece(piece);
     });
   }
 
@@ -204,6 +226,22 @@ export class ProxyConnection {
     if (from !== undefined) this.proxy.onMessage(from, complete);
     this.report(isFromDialer, this.proxy.describe(complete));
     if (isFromDialer) this.flushReports();
+  }
+
+  /**
+   * Identifies the dialer of a seed without a template. The first message of a run that a seed
+   * gets from a peer is a registration, and so is each later one that differs only in its digits.
+   */
+  private identifyByValues(piece: string): void {
+    const { proxy } = this;
+    const isToSeed = roleOf(this.target) === 'seed' && roleOf(this.dialer ?? '') === 'peer';
+    if (!isToSeed || proxy.options.isOpaque || proxy.options.hasSharedEndpoints) return;
+    const [peer, other] = proxy.nodesIn(piece).filter((node) => roleOf(node) === 'peer');
+    const shape = textsIn(piece).join(' ').replace(/\d+/g, '');
+    if ((this.dialer ?? peer) !== undefined) proxy.registrationShape ??= shape;
+    if (shape !== proxy.registrationShape || other !== undefined) return;
+    this.dialer ??= peer;
+    if (this.dialer !== undefined) proxy.learnAddressFrom(this.dialer, piece);
   }
 
   /**
@@ -230,12 +268,8 @@ export class ProxyConnection {
   private translateFor(isFromDialer: boolean, piece: Buffer, text: string): Translated {
     const { proxy } = this;
     if (proxy.options.hasSharedEndpoints) return piece;
-    const mentioned = new Set<NodeName>();
-    changeTexts(text, (one) => {
-      for (const node of proxy.nodesIn(one)) mentioned.add(node);
-      return one;
-    });
-    if (mentioned.size === 0) return Buffer.from(text, 'latin1');
+    const mentioned = proxy.nodesIn(text);
+    if (mentioned.length === 0) return Buffer.from(text, 'latin1');
     const reader = isFromDialer ? this.target : this.dialer;
     const translate = async (): Promise<Buffer> => {
       const addresses = new Map<NodeName, Address>();
@@ -356,12 +390,14 @@ function wasClosedUnheard(socket: Socket): boolean {
 /** Undefined if the connection fails. `onConnect` is called before anything else can be sent. */
 async function connectTo(
   { ip, port }: Address,
-  localIp: string | undefined,
+  from: PartialAddress,
   onConnect: (socket: Socket) => void,
 ): Promise<Socket | undefined> {
-  const source = localIp === undefined ? {} : { localAddress: localIp };
   // Some programs announce one IP of the machine and listen on another.
   for (const host of new Set([ip, labIp])) {
+    const isUsual =
+      from.port === undefined && from.ip === labIp && (host === labIp || !isIPv4(host));
+    const source = isUsual ? {} : { localAddress: from.ip, localPort: from.port ?? 0 };
     const socket = connect({ host, port, allowHalfOpen: true, noDelay: true, ...source });
     const isConnected = await new Promise((resolve) => {
       socket.once('connect', () => {

@@ -23,12 +23,14 @@ export class ProxyEndpoint {
   private shouldListen = false;
 
   /**
+   * @param boundIp is the IP at which it listens, which may be all IPs.
    * @param takePort returns an unused port, if any is left.
    * @param onConnection receives paused sockets.
    * @param onDatagram is undefined if the nodes use no UDP.
    */
   constructor(
     private readonly ip: string,
+    private readonly boundIp: string,
     private readonly takePort: () => number | undefined,
     private readonly onConnection: (socket: Socket) => void,
     private readonly onDatagram?: (source: Address, bytes: Uint8Array) => void,
@@ -63,9 +65,9 @@ export class ProxyEndpoint {
 
   /** Does nothing if the port is in use. The first time, it also binds the UDP port. */
   private async listen(port: number): Promise<void> {
-    const { ip, onConnection, onDatagram } = this;
+    const { ip, boundIp, onConnection, onDatagram } = this;
     const needsDatagrams = onDatagram !== undefined && this.datagrams === undefined;
-    const listening = await listen([{ ip, port }], needsDatagrams ? 'same' : undefined);
+    const listening = await listen([{ ip: boundIp, port }], needsDatagrams ? 'same' : undefined);
     if (!listening.ok) return;
     const { server, datagrams } = listening.value;
     this.address = { ip, port };

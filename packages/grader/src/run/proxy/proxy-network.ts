@@ -11,16 +11,17 @@
  */
 
 import type { Socket } from 'node:net';
-import { setTimeout as elapsed } from 'node:timers/promises';
 import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Address } from '@hearsay/common/address';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Random } from '@hearsay/common/random';
 import { openFilesMax } from '@hearsay/runtime/sockets/connection-limits';
 import type { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
-import type { NodeName, WireEvent, WirePiece } from '../../history/run-event.js';
+import { type NodeName, roleOf, type WireEvent, type WirePiece } from '../../history/run-event.js';
+import { textsIn } from '../../program/adapters/envelope.js';
 import type { Direction, MessageCodec } from '../../program/adapters/message-codec.js';
 import { type CompleteMessage, MessageSplitter } from '../../program/adapters/message-splitter.js';
+import { findAddresses } from '../../program/adapters/partial-address.js';
 import { DatagramProxy } from './datagram-proxy.js';
 import { type LinkChange, LinkConditions } from './link-conditions.js';
 import { NodeDirectory } from './node-directory.js';
@@ -30,7 +31,6 @@ import { resetConnection } from './proxy-stream.js';
 
 /** The lab notices a new listening socket within this time, since it looks twice a second. */
 const noticeMs = 600;
-const noticePollMs = 5;
 
 /** `client` is undefined if several nodes share one config file. */
 interface EndpointEntry {
@@ -86,8 +86,16 @@ export class ProxyNetwork extends NodeDirectory {
   private readonly connections = new Set<ProxyConnection>();
 
   readonly notListening = new Set<NodeName>();
-  /** When nodes that are not known to listen first connected to others. */
-  private readonly firstDialsMs = new Map<NodeName, number>();
+  /** Whether the lab still assumes that a node listens, since it has begun to dial. */
+  private readonly isAssumed = new Map<NodeName, boolean>();
+  /** Nodes that only the seeds can connect to. */
+  readonly hiddenFromPeers = new Set<NodeName>();
+  /** The node that was told each port of an endpoint; undefined if several were. */
+  private readonly clientsByPort = new Map<number, NodeName | undefined>();
+  /** How the lab may have changed what the programs did, as a sentence. */
+  disturbance: string | undefined;
+  /** The first message that a peer sent to a seed, without its digits. */
+  registrationShape: string | undefined;
   private connectionCount = 0;
   /** Whether all traffic could be read and translated so far. */
   wireComplete: boolean;
@@ -95,6 +103,12 @@ export class ProxyNetwork extends NodeDirectory {
   private readonly datagramProxy: DatagramProxy | undefined;
   /** It is called with each message, by the name of its sender. */
   onMessage: (from: NodeName, message: CompleteMessage) => void = () => undefined;
+  /** It is called with all data, like that of the options. */
+  onPiece: (piece: WirePiece) => void = () => undefined;
+  /** The node that a reader is told of in place of the one that the writer has named. */
+  substitute: ((writer: NodeName, reader: NodeName, named: NodeName) => NodeName) | undefined;
+  /** How long a piece is held back, to be written together with the next such piece. */
+  holdMs: ((from: NodeName, to: NodeName, text: string) => number) | undefined;
 
   constructor(readonly options: ProxyOptions) {
     super(options.ports.ips);
@@ -151,13 +165,15 @@ export class ProxyNetwork extends NodeDirectory {
 
   /** Finds or creates the endpoint at which a client knows the target, without opening it. */
   private entryFor(asking: NodeName | undefined, target: NodeName): EndpointEntry {
-    const { hasSharedEndpoints, ports } = this.options;
+    const { hasSharedEndpoints, hasDatagrams, ports } = this.options;
     const client = hasSharedEndpoints ? undefined : asking;
     const key = `${client ?? ''} → ${target}`;
     const known = this.endpoints.get(key);
     if (known !== undefined) return known;
     const endpoint = new ProxyEndpoint(
       ports.ipOf(target),
+      // Some programs dial a port of their config file at an IP that is written in their source.
+      this.isSealed && !hasDatagrams ? '0.0.0.0' : ports.ipOf(target),
       () => ports.takePort(target),
       (socket) => this.accept(client, target, socket),
       this.datagramProxy &&
@@ -175,8 +191,39 @@ export class ProxyNetwork extends NodeDirectory {
     const entry = this.entryFor(client, target);
     await this.update(entry);
     const { address } = entry.endpoint;
-    if (address !== undefined) this.namesByPort.set(address.port, target);
+    if (address !== undefined) {
+      this.namesByPort.set(address.port, target);
+      this.clientsByPort.set(address.port, entry.client);
+    }
     return entry.endpoint;
+  }
+
+  /** Lends the port at which a client knows the target, so that a connection can come from it. */
+  async withEndpointPort<T>(
+    client: NodeName,
+    target: NodeName,
+    use: (port?: number) => Promise<T>,
+  ) {
+    const endpoint = await this.openEndpoint(client, target);
+    await endpoint.setListening(false);
+    const result = await use(endpoint.address?.port);
+    await this.openEndpoint(client, target);
+    return result;
+  }
+
+  /** Notices an address that a node can only know because the lab has failed to translate it. */
+  watchAddresses(writer: NodeName, piece: string): void {
+    if (this.options.hasSharedEndpoints || this.options.isBypassed) return;
+    for (const { ip, port } of findAddresses(textsIn(piece).join(' '))) {
+      const node = port === undefined ? undefined : this.nameOf({ ip, port });
+      // Guests split their messages on purpose.
+      if (port === undefined || node === undefined || node.startsWith('guest')) continue;
+      const holder = this.clientsByPort.has(port) ? this.clientsByPort.get(port) : node;
+      // Seeds may share a process or a folder.
+      if (holder === undefined || [holder, writer].every((one) => roleOf(one) === 'seed')) continue;
+      if (holder !== writer)
+        this.disturbance ??= `${writer} got an address of ${node} that the lab did not translate`;
+    }
   }
 
   /**
@@ -186,7 +233,7 @@ export class ProxyNetwork extends NodeDirectory {
   async setListening(name: NodeName, isListening: boolean): Promise<void> {
     if (isListening) this.notListening.delete(name);
     else this.notListening.add(name);
-    this.firstDialsMs.delete(name);
+    this.isAssumed.delete(name);
     if (!isListening) this.datagramProxy?.forget(name);
     for (const connection of isListening ? [] : this.connections) {
       if (connection.target === name) connection.resetTarget();
@@ -194,21 +241,25 @@ export class ProxyNetwork extends NodeDirectory {
     await this.updateEndpoints(name);
   }
 
-  /** Refuses connections to a node that only dials. */
+  /** Refuses connections to a node that dials, but does not listen. */
   async neverListens(name: NodeName): Promise<void> {
-    await this.setListening(name, false);
-    this.firstDialsMs.set(name, Number.NEGATIVE_INFINITY);
+    this.notListening.add(name);
+    this.isAssumed.set(name, false);
+    await this.updateEndpoints(name);
   }
 
   /**
    * Resolves when a node that has just started can be called back. It may listen already, but the
-   * lab needs some time to notice, and refuses connections until then.
+   * lab needs some time to notice, and accepts connections for it until then.
    */
-  async untilNoticed(name: NodeName): Promise<void> {
-    const firstMs = this.firstDialsMs.get(name) ?? performance.now();
-    if (this.notListening.has(name)) this.firstDialsMs.set(name, firstMs);
-    while (this.notListening.has(name) && performance.now() < firstMs + noticeMs)
-      await elapsed(noticePollMs);
+  async assumeListening(name: NodeName): Promise<void> {
+    if (!this.notListening.has(name)) return;
+    if (!this.isAssumed.has(name)) {
+      this.isAssumed.set(name, true);
+      const refuse = () => this.isAssumed.get(name) && this.neverListens(name);
+      setTimeout(refuse, noticeMs).unref();
+    }
+    await this.updateEndpoints(name);
   }
 
   /** Changes the links between two groups. A cut resets their connections and refuses new ones. */
@@ -235,6 +286,7 @@ export class ProxyNetwork extends NodeDirectory {
   /** Closes all endpoints and connections. The caller releases the ports. */
   async close(): Promise<void> {
     this.datagramProxy?.close();
+    this.isAssumed.clear();
     const closed = [...this.endpoints.values()].map(({ endpoint }) => endpoint.destroy());
     for (const connection of [...this.connections]) connection.reset();
     await Promise.all(closed);
@@ -251,7 +303,9 @@ export class ProxyNetwork extends NodeDirectory {
   /** Opens or closes an endpoint according to the current faults. */
   private update({ client, target, endpoint }: EndpointEntry): Promise<void> {
     const isCut = client !== undefined && this.conditions.isCut(client, target);
-    return endpoint.setListening(!isCut && !this.notListening.has(target));
+    const isHidden = this.hiddenFromPeers.has(target) && roleOf(client ?? '') === 'peer';
+    const isUp = this.isAssumed.get(target) || !this.notListening.has(target);
+    return endpoint.setListening(isUp && !isCut && !isHidden);
   }
 
   private accept(client: NodeName | undefined, target: NodeName, socket: Socket): void {

@@ -19,6 +19,8 @@ export interface StreamHandler {
   transform(piece: Buffer): Translated;
   /** Whether the piece seems to end in the middle of a message. */
   isPartial(piece: Buffer): boolean;
+  /** How long the piece may wait for the next one that is held back; 0 if it is not held back. */
+  holdMs(piece: Buffer): number;
   /** Current delay of the link. */
   delayMs(): number;
   /** The source has ended its stream, or has reset the connection. */
@@ -31,6 +33,7 @@ export class ProxyStream {
   private forwarded: Promise<void> = Promise.resolve();
   private waitingBytes = 0;
   private partialPiece: Buffer | undefined;
+  private heldPiece: Buffer | undefined;
   private timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -65,6 +68,22 @@ export class ProxyStream {
     clearTimeout(this.timer);
     this.partialPiece = undefined;
     if (piece === undefined) return;
+    const holdMs = this.handler.holdMs(piece);
+    if (holdMs === 0) this.forward(piece);
+    else if (this.heldPiece !== undefined) this.release(piece);
+    else {
+      this.heldPiece = piece;
+      setTimeout(() => this.release(), holdMs).unref();
+    }
+  }
+
+  /** Forwards the piece that was held back, in one write with these. */
+  private release(...more: Buffer[]): void {
+    if (this.heldPiece !== undefined) this.forward(Buffer.concat([this.heldPiece, ...more]));
+    this.heldPiece = undefined;
+  }
+
+  private forward(piece: Buffer): void {
     this.waitingBytes += piece.length;
     this.enqueue(this.handler.transform(piece), piece.length);
     if (this.waitingBytes > waitingBytesMax) this.source.pause();
@@ -72,6 +91,7 @@ export class ProxyStream {
 
   private finish(how: 'end' | 'reset'): void {
     this.flush();
+    this.release();
     this.handler.onEnd();
     this.enqueue(how, 0);
   }

@@ -60,7 +60,7 @@ test('messages are separated by length prefixes, in digits or bytes', () => {
     const found = unwrapMessages(parts.join(''));
     expect(found?.map(({ raw }) => raw)).toEqual(parts);
     expect(found?.map(({ text }) => text)).toEqual([texts[0], gossip, '["127.0.0.1",10001]']);
-    expect(unwrapMessages(`${parts.join('')}.`)).toBeUndefined();
+    expect(unwrapMessages(`${parts.slice(0, 2).join('')}.`)).toBeUndefined();
   }
   for (const bare of [...texts.slice(0, 2), '', '5', '12 peers', '\n']) {
     expect(unwrapMessages(bare), bare).toBeUndefined();
@@ -100,6 +100,27 @@ test('texts are changed inside their envelopes, whose lengths stay right', () =>
 test('pickled objects that follow one another are separate messages', () => {
   const found = unwrapMessages(pickles.pair + pickles.text);
   expect(found?.map(({ text }) => text)).toEqual(['["127.0.0.1",10001]', gossip]);
+});
+
+const nextPort = (text: string) => text.replace('10001', '20001');
+
+test.each([
+  ['a line end', (object: string) => `${object}\n${object}\r\n`],
+  ['lines of text', (object: string) => `hello\n${object}\nbye`],
+  ['a length of eight bytes', (object: string) => `\0\0\0\0\0\0\0\x1d${object}`],
+])('a pickled object keeps its length when it is changed next to %s', (_, surround) => {
+  const changed = pickles.pair.replace("M\x11'", 'M!N');
+  expect(changeTexts(surround(pickles.pair), nextPort)).toBe(surround(changed));
+});
+
+test('texts between pickled objects are separate messages', () => {
+  const found = unwrapMessages(`hello\n${pickles.pair}\nbye\n`);
+  expect(found?.map(({ text }) => text)).toEqual(['hello', '["127.0.0.1",10001]', 'bye']);
+});
+
+test('the values of a pickled instance of a class are shown and changed', () => {
+  const instance = "\x80\x03c__main__\nPeer\nq\0)\x81q\x01}q\x02X\x04\0\0\0portq\x03M\x11'sb.";
+  expect(unwrapMessages(changeTexts(instance, nextPort))?.[0]?.text).toBe('["port","20001"]');
 });
 
 test('large whole numbers in pickled objects are read and changed', () => {

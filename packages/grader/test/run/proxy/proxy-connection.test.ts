@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ProxyHarness, waitUntil } from './proxy-harness.js';
@@ -311,6 +311,51 @@ test('a registration that comes together with the connection is translated too',
   const connections = harness.accepted.get('seed 1') ?? [];
   await waitUntil('the seed hears', () => connections[0]?.receivedText.length === atSeed.length);
   expect(connections[0]?.receivedText).toBe(atSeed);
+});
+
+test('a registration that no template knows identifies its sender, but a report does not', async () => {
+  for (const [words, peer] of [
+    ['JOIN', 'peer 1'],
+    ['GONE', 'peer 1'],
+    ['JOIN', 'peer 2'],
+  ] as const) {
+    const [one, seed] = await harness.connect(undefined, 'seed 1');
+    one.send(`${words} ${await harness.knownPort(peer, peer)}`);
+    await waitUntil('the seed hears', () => seed.receivedText !== '');
+  }
+  const unknown = expect.stringMatching(/^127/);
+  expect(sentEvents().map(({ from }) => from)).toEqual(['peer 1', unknown, 'peer 2']);
+});
+
+test('a chosen port is learned from a registration that no template knows', async () => {
+  const port = harness.ports.takePort('peer 3');
+  harness.proxy.add('peer 3', undefined);
+  const [three, seed] = await harness.connect('peer 3', 'seed 1');
+  three.send(`JOIN ${port}`);
+  await waitUntil('the seed hears', () => seed.receivedText !== '');
+  expect(seed.receivedText).toBe(`JOIN ${await harness.knownPort('seed 1', 'peer 3')}`);
+});
+
+test('a node that dials from its own port is seen at the port by which the target knows it', async () => {
+  const own = harness.ports.addressOf('peer 3');
+  harness.proxy.add('peer 3', own);
+  const { ip: host, port } = await harness.proxy.endpointFor('peer 3', 'seed 1');
+  const socket = connect({ host, port, localAddress: own.ip, localPort: own.port });
+  socket.on('error', () => {});
+  await waitUntil('the seed accepts', () => harness.accepted.get('seed 1')?.length === 1);
+  const seen = harness.accepted.get('seed 1')?.[0]?.socket.remotePort;
+  expect(seen).toBe(await harness.knownPort('seed 1', 'peer 3'));
+  socket.destroy();
+});
+
+test('an address that a node was never told counts as a disturbance by the lab', async () => {
+  const [one, two] = await harness.connect('peer 1', 'peer 2');
+  one.send(`I know 127.0.0.1:${await harness.knownPort('peer 1', 'peer 2')}\n`);
+  await waitUntil('it is heard', () => two.pieces.length === 1);
+  expect(harness.proxy.disturbance).toBeUndefined();
+  one.send(`I know 127.0.0.1:${await harness.knownPort('seed 1', 'peer 2')}\n`);
+  await waitUntil('it is heard', () => two.pieces.length === 2);
+  expect(harness.proxy.disturbance).toMatch(/^peer 1 got an address of peer 2 that the lab/);
 });
 
 test('a node that announces a wrong port is still reachable at its own', async () => {

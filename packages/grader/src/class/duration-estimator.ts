@@ -4,59 +4,41 @@
  */
 import { sumOf } from '../grade/grade.js';
 import { countedPart, type Rubric } from '../grade/rubric.js';
-import { checks } from '../judge/check-registry.js';
 import type { Adapter } from '../program/adapters/adapter.js';
-import { defaultDeadline, durationMs } from '../program/adapters/duration.js';
+import { hasLongIntervals, processLimitFor, startIntervalMs } from '../run/capacity-limiter.js';
 import { atOwnIntervals } from '../run/own-intervals.js';
-import { timingOf } from '../run/run-scenario.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
-import type { Scenario } from '../run/scenario/scenario.js';
-import { processLimitFor } from '../run/suite-run.js';
+import { estimateScenarioMs } from '../run/scenario-duration.js';
 
-/** Milliseconds that a program needs to start, measured with Python and Node on a busy machine. */
-const startMs = 250;
-/** Expectations are usually met in about half of their time limit. */
-const metShare = 0.5;
-
-/** Milliseconds that the scenarios of a rubric will take with a program, without repetitions. */
+/**
+ * Milliseconds that the scenarios of a rubric will take with a program, without repetitions.
+ *
+ * @param areFailing estimates their repetitions instead, which wait for each deadline.
+ */
 export function estimateDurationMs(
   adapter: Adapter,
   scenarios: readonly NamedScenario[],
-  processesMax: number = processLimitFor(adapter),
+  processesMax?: number,
+  areFailing = false,
 ): number {
   const parts = scenarios.map(({ scenario }) => {
-    const { seeds, peers } = scenario.network;
-    return { ms: estimateScenarioMs(adapter, scenario, metShare), nodes: seeds + peers };
+    const run = areFailing ? atOwnIntervals(adapter, scenario) : { adapter, scenario };
+    const ms = estimateScenarioMs(run.adapter, run.scenario, areFailing);
+    return { ms, nodes: scenario.network.seeds + scenario.network.peers };
   });
   const work = sumOf(parts, ({ ms, nodes }) => ms * nodes);
-  return Math.max(work / processesMax, ...parts.map(({ ms }) => ms));
+  const startsMs = hasLongIntervals(adapter, areFailing) ? parts.length * startIntervalMs : 0;
+  const limit = processesMax ?? processLimitFor(adapter, areFailing);
+  return startsMs + Math.max(work / limit, ...parts.map(({ ms }) => ms));
 }
 
 /** Milliseconds that it takes to confirm failures in all scenarios that can cost points. */
-export function estimateConfirmationMs(adapter: Adapter, rubric: Rubric): number {
-  const runs = countedPart(rubric).scenarios.map((one) => atOwnIntervals(adapter, one.scenario));
-  return sumOf(runs, (run) => estimateScenarioMs(run.adapter, run.scenario, 1));
-}
-
-/** @param awaitedShare the share of its deadline after which an expectation is decided. */
-function estimateScenarioMs(adapter: Adapter, scenario: Scenario, awaitedShare: number): number {
-  const { timing } = timingOf(adapter, scenario);
-  const { seeds, peers } = scenario.network;
-  let ms = (seeds + peers) * (startMs + adapter['starts-apart']);
-  // Consecutive expectations are awaited together.
-  let groupMs = 0;
-  for (const { wait, expect, 'wait-for': condition, within = defaultDeadline } of scenario.steps) {
-    const deadlineMs = durationMs(within, timing);
-    if (expect !== undefined) {
-      const isAwaited = checks[expect].holds === 'once';
-      groupMs = Math.max(groupMs, isAwaited ? deadlineMs * awaitedShare : 0);
-      continue;
-    }
-    ms += groupMs + (wait === undefined ? 0 : durationMs(wait, timing));
-    ms += condition === undefined ? 0 : deadlineMs * metShare;
-    groupMs = 0;
-  }
-  return ms + groupMs;
+export function estimateConfirmationMs(
+  adapter: Adapter,
+  rubric: Rubric,
+  processesMax?: number,
+): number {
+  return estimateDurationMs(adapter, countedPart(rubric).scenarios, processesMax, true);
 }
 
 /** Corrects estimates by measured durations. */

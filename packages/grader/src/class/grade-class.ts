@@ -84,7 +84,7 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
   const left = pending.map(estimateOf);
   writeAll();
   const confirmationMs = sumOf(isDraft ? [] : pending, ({ runnable }) =>
-    estimateConfirmationMs(runnable.value.adapter, setup.rubric),
+    estimateConfirmationMs(runnable.value.adapter, setup.rubric, processesMax),
   );
   const leftMs = estimator.remainingMs(left);
   progress.onAllPrepared({ submissions, pending, leftMs, longestMs: leftMs + confirmationMs });

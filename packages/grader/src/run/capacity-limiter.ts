@@ -1,89 +1,89 @@
 /**
- * Starts scenarios one after the other while the machine has capacity. Most programs are idle, so
- * many scenarios can run at once; some spin or take much memory. This shows only while they run, so
- * the first scenario runs alone for a while.
+ * Decides how many programs the machine can run at once. At their own intervals most programs are
+ * idle, but some start slowly, spin or take much memory. This shows only while they run, so such
+ * scenarios start one after the other, as long as those that are running leave room.
  */
 import { availableParallelism, freemem } from 'node:os';
+import type { Adapter } from '../program/adapters/adapter.js';
+import type { Usage } from '../program/sandbox/process-supervisor.js';
+import { shortenableIntervals } from './own-intervals.js';
+import { sharesFiles } from './startup-addresses.js';
 
-/** With more spinning programs on one processor, each would wait too long for it. */
-const busyProgramsPerCpu = 3;
+/**
+ * Processes per processor for quick networks. With more, timers of the lab itself are late
+ * (measured).
+ */
+const quickProcessesPerCpu = 14;
+/** More programs can run at the assignment's intervals, since they are mostly idle. */
+const slowProcessesPerCpu = 150;
+/**
+ * Fewer nodes run at once if they share files. They answer quickly, so the lab spends its time on
+ * starting processes, and many at once would make it late.
+ */
+const sharingProcessesPerCpu = 6;
+/** A network with shorter intervals counts as quick. */
+const quickIntervalMs = 2_000;
+
+/** No scenario starts while the nodes want more than so many times the machine's processors. */
+const demandMax = 2;
 /** Some programs take more memory the longer they run. */
 const memoryShareMax = 0.7;
-/** After this time, a program has started and connected, and its needs are visible. */
-const settleTimeMs = 10_000;
-/** The time between two checks, and so between two starts, each of which is a burst of work. */
-const pollIntervalMs = 1_000;
+/** The time between two starts, each of which is a burst of work. */
+export const startIntervalMs = 2_000 / availableParallelism();
 
-interface RunningJob {
-  /** Number of programs. */
-  readonly weight: number;
-  readonly startedMs: number;
+/** @param isUnchanged whether the program runs at its own intervals in any case. */
+export function processLimitFor(adapter: Adapter, isUnchanged = false): number {
+  const slow = hasLongIntervals(adapter, isUnchanged);
+  const perCpu = slow ? slowProcessesPerCpu : quickProcessesPerCpu;
+  return availableParallelism() * (sharesFiles(adapter) ? sharingProcessesPerCpu : perCpu);
+}
+
+/** Programs that share files have no intervals. */
+export function hasLongIntervals(adapter: Adapter, isUnchanged: boolean): boolean {
+  const isShortened = !isUnchanged && shortenableIntervals(adapter).liveness;
+  return !sharesFiles(adapter) && !isShortened && adapter.timing.liveness > quickIntervalMs;
 }
 
 export class CapacityLimiter {
-  private readonly runningJobs = new Set<RunningJob>();
+  /** The nodes of the running scenarios, including those that have not started yet. */
+  private plannedNodes = 0;
   private queue: Promise<void> = Promise.resolve();
-  /** Largest observed share of spinning programs; undefined before the first measurement. */
-  private busyShare: number | undefined;
-  /** Free memory before the first job. */
+  /** Free memory before the first scenario. */
   private freeBytes = 0;
-  /** Average memory of a program, measured while all jobs have settled. */
-  private programBytes = 0;
 
-  /**
-   * @param countBusyPrograms returns the number of spinning programs.
-   * @param signal when aborted, waiting jobs start immediately, so that they can finish.
-   */
+  /** @param signal when aborted, waiting scenarios start immediately, so that they can finish. */
   constructor(
-    private readonly countBusyPrograms: () => number,
+    private readonly usage: () => Usage,
     private readonly signal: AbortSignal,
     private readonly freeMemoryBytes: () => number = freemem,
   ) {}
 
-  /** Runs the task as soon as there is capacity; immediately if no other job is running. */
-  async run<T>(weight: number, task: () => Promise<T>): Promise<T> {
-    const admitted = this.queue.then(() => this.waitForCapacity(weight));
-    this.queue = admitted.then(() => {});
-    const job = await admitted;
+  /** Runs the task as soon as there is capacity; immediately if no other is running. */
+  async run<T>(nodes: number, task: () => Promise<T>): Promise<T> {
+    this.queue = this.queue.then(() => this.waitForCapacity(nodes));
+    await this.queue;
     try {
       return await task();
     } finally {
-      this.runningJobs.delete(job);
+      this.plannedNodes -= nodes;
     }
   }
 
-  private async waitForCapacity(weight: number): Promise<RunningJob> {
-    while (this.runningJobs.size > 0 && !this.signal.aborted) {
-      await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
-      if (this.hasCapacity(weight)) break;
+  private async waitForCapacity(nodes: number): Promise<void> {
+    while (this.plannedNodes > 0 && !this.signal.aborted) {
+      await new Promise((resolve) => setTimeout(resolve, startIntervalMs));
+      if (this.hasCapacity(nodes)) break;
     }
-    if (this.runningJobs.size === 0) this.freeBytes = this.freeMemoryBytes();
-    const job = { weight, startedMs: performance.now() };
-    this.runningJobs.add(job);
-    return job;
+    if (this.plannedNodes === 0) this.freeBytes = this.freeMemoryBytes();
+    this.plannedNodes += nodes;
   }
 
-  private hasCapacity(weight: number): boolean {
-    if (this.runningJobs.size === 0) return true;
-    const settledSinceMs = performance.now() - settleTimeMs;
-    const all = [...this.runningJobs];
-    if (all.every(({ startedMs }) => startedMs <= settledSinceMs)) {
-      this.programBytes = (this.freeBytes - this.freeMemoryBytes()) / totalWeight(all);
-    }
-    if (all.some(({ startedMs }) => startedMs <= settledSinceMs)) {
-      const share = this.countBusyPrograms() / totalWeight(all);
-      // Some programs spin only at times, so the maximum counts.
-      this.busyShare = Math.max(this.busyShare ?? 0, share);
-    }
-    if (this.busyShare === undefined) return false;
-    const programs = totalWeight(all) + weight;
+  private hasCapacity(moreNodes: number): boolean {
+    const { nodes, processors } = this.usage();
+    const nodeBytes = (this.freeBytes - this.freeMemoryBytes()) / Math.max(1, nodes);
     return (
-      programs * this.programBytes <= memoryShareMax * this.freeBytes &&
-      programs * this.busyShare <= busyProgramsPerCpu * availableParallelism()
+      (this.plannedNodes + moreNodes) * nodeBytes <= memoryShareMax * this.freeBytes &&
+      processors <= demandMax * availableParallelism()
     );
   }
-}
-
-function totalWeight(jobs: readonly RunningJob[]): number {
-  return jobs.reduce((sum, { weight }) => sum + weight, 0);
 }

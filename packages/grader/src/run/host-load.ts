@@ -1,7 +1,7 @@
 /**
- * Measures how much the machine delayed the lab and the programs. A late program is at fault only
- * if the lab was on time and few processes were waiting for a processor. A busy processor alone
- * does no harm: some programs spin, and the system still schedules the others.
+ * Measures how much the machine delayed one run: its proxy and its own nodes. The delay is compared
+ * with the deadlines of that run. What else keeps the machine busy does not matter, and neither
+ * does a busy processor as such: some programs spin, and the system still schedules the others.
  */
 
 import { readFileSync } from 'node:fs';
@@ -9,42 +9,37 @@ import { availableParallelism, loadavg } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setImmediate as turn } from 'node:timers/promises';
 import { attempt } from '@hearsay/common/result';
-import { type RunEvent, spinningCpuShare } from '../history/run-event.js';
+import { type CpuLoad, type RunEvent, spinningCpuShare } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 
 export interface HostLoad {
   /** Longest delay of a timer in the lab, in milliseconds. */
   readonly lagMs: number;
-  /** Average number of processes that want each processor: with 3, each waits for two others. */
+  /** The machine's load average for each processor. No verdict depends on it. */
   readonly busy: number;
   /**
    * Longest time that a non-spinning program waited for a processor within a second, as a share of
    * its shortest deadline.
    */
   readonly heldUp: number;
+  /** Longest time by which the machine may have delayed one answer of a node. */
+  readonly delayMs?: number;
+  /** The shortest deadline of the run. */
+  readonly deadlineMs?: number;
 }
 
 const lagResolutionMs = 20;
-const pollIntervalMs = 200;
-/** If the lab is late by more than this, a program may miss a deadline because of it. */
-const overloadedLagMs = 400;
-/** At a higher load, a process waits about 40 ms for each turn, and a message needs several. */
-const overloadedBusy = 12;
-
-/**
- * Above this, a program may have missed a deadline, so the scenario is repeated alone. If it is
- * late again, its own nodes are slowing each other down.
- */
-const heldUpMax = 0.25;
-
+/** For reports that do not have a deadline: that of shortened intervals. */
+const shortestDeadlineMs = 400;
 /** A program gets this long to answer or to forward, whatever its intervals are. */
 const responseTimeMs = 2_000;
+/** A node needs about so many turns on a processor to answer, even if another thread spins. */
+const turnsPerAnswer = 5;
+/** Above this, a second run is worth its time. */
+const heldUpMax = 0.25;
 
 export class HostLoadMeter {
   private readonly eventLoopDelay = monitorEventLoopDelay({ resolution: lagResolutionMs });
-  private readonly timer = setInterval(() => this.sample(), pollIntervalMs).unref();
-  private samples = 0;
-  private busySum = 0;
 
   constructor() {
     this.eventLoopDelay.enable();
@@ -55,28 +50,30 @@ export class HostLoadMeter {
     // After the event loop was blocked, all timers are due at once, and that of the histogram may
     // come last.
     await turn();
-    if (this.samples === 0) this.sample();
     this.stop();
-    // The histogram contains whole intervals, in nanoseconds.
-    const lagMs = Math.max(0, Math.round(this.eventLoopDelay.max / 1e6 - lagResolutionMs));
-    // A spinning node causes the load instead of suffering from it.
-    const waitsMs = events.flatMap((event) =>
-      event.kind === 'load' && event.share < spinningCpuShare ? [event.waitedMs] : [],
-    );
-    const heldUp =
-      waitsMs.reduce((a, b) => Math.max(a, b), 0) / Math.min(gossipMs, livenessMs, responseTimeMs);
-    return { lagMs, busy: this.busySum / this.samples, heldUp };
+    const loads = events.filter((event) => event.kind === 'load');
+    const longest = (msOf: (load: CpuLoad) => number) =>
+      loads.reduce((ms, load) => Math.max(ms, msOf(load)), 0);
+    const deadlineMs = Math.min(gossipMs, livenessMs, responseTimeMs);
+    return {
+      // The histogram contains whole intervals, in nanoseconds.
+      lagMs: Math.max(0, Math.round(this.eventLoopDelay.max / 1e6 - lagResolutionMs)),
+      busy: (loadavg()[0] ?? 0) / availableParallelism(),
+      heldUp: longest((load) => (load.share < spinningCpuShare ? load.waitedMs : 0)) / deadlineMs,
+      delayMs: Math.round(longest(answerDelayMs)),
+      deadlineMs,
+    };
   }
 
   stop(): void {
     this.eventLoopDelay.disable();
-    clearInterval(this.timer);
   }
+}
 
-  private sample(): void {
-    this.samples += 1;
-    this.busySum += runnablePerCpu();
-  }
+/** The total wait would also grow with the work that a program makes for itself. */
+function answerDelayMs({ share, waitedMs, turnWaitMs = 0 }: CpuLoad): number {
+  const delayMs = turnsPerAnswer * turnWaitMs;
+  return share < spinningCpuShare ? Math.min(waitedMs, delayMs) : delayMs;
 }
 
 /** Runnable threads per processor, without the one that asks. */
@@ -88,9 +85,9 @@ export function runnablePerCpu(): number {
   return Math.max(0, Number.parseInt(running, 10) - 1) / processors;
 }
 
-/** Whether the load can explain a late program. */
-export function isOverloaded({ lagMs, busy }: HostLoad): boolean {
-  return lagMs > overloadedLagMs || busy > overloadedBusy;
+/** Whether the load can explain a missed deadline. */
+export function isOverloaded({ lagMs, delayMs = 0, deadlineMs }: HostLoad): boolean {
+  return Math.max(lagMs, delayMs) > (deadlineMs ?? shortestDeadlineMs);
 }
 
 /** Whether other scenarios may have delayed a program. */

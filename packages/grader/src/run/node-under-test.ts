@@ -30,14 +30,15 @@ import type { OutputLine } from '../program/sandbox/output-recorder.js';
 import { SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
 import type { NodeFolders, ProgramRun } from '../program/submission/node-folders.js';
 import type { SharedFiles } from './guests/shared-files.js';
-import { runnablePerCpu } from './host-load.js';
 import { sharesFiles } from './startup-addresses.js';
 
 /** Share of the start timeout to wait if the system does not show which ports are open. */
 const assumedStartShare = 0.2;
 
 /** On a busy machine, the start timeout is extended by at most this factor. */
-const startTimeoutFactorMax = 3;
+const startTimeoutFactorMax = 6;
+/** A shorter wait for a processor is not worth an extension. */
+const extensionMsMin = 200;
 
 /** What all nodes of a run share. */
 export interface RunContext extends ProgramRun {
@@ -74,6 +75,8 @@ export class NodeUnderTest {
   /** The limit that the program was killed for. */
   private exceededLimit: string | undefined;
   private startCount = 0;
+  /** How long the current process has waited for a processor. */
+  private waitedMs = 0;
   /** Whether some of its output or of its logs was not read. */
   hasSkippedOutput = false;
   /** Whether the lab ended the current process. */
@@ -183,15 +186,17 @@ export class NodeUnderTest {
     this.logFollower = undefined;
   }
 
-  /** Extends the timeout in proportion to the processes waiting for a processor. */
+  /** The time in which the program waits for a processor does not count towards the timeout. */
   private async waitUntilReady(program: SandboxedProgram): Promise<Readiness> {
     const { 'starts-within': withinMs, transport: gossipTransport } = this.context.adapter;
     // Seeds always accept TCP connections, whatever peers use among themselves.
     const transport = this.spec.role === 'seed' ? 'tcp' : gossipTransport;
-    const ready = await waitUntilListening(program, this.spec.ports, withinMs, transport);
-    const extraFactor = Math.min(runnablePerCpu(), startTimeoutFactorMax) - 1;
-    if (ready.kind !== 'silent' || extraFactor <= 0) return ready;
-    return waitUntilListening(program, this.spec.ports, withinMs * extraFactor, transport);
+    for (let [grantedMs, moreMs] = [0, withinMs]; ; ) {
+      const ready = await waitUntilListening(program, this.spec.ports, moreMs, transport);
+      grantedMs += moreMs;
+      moreMs = Math.min(withinMs + this.waitedMs, withinMs * startTimeoutFactorMax) - grantedMs;
+      if (ready.kind !== 'silent' || moreMs < extensionMsMin) return ready;
+    }
   }
 
   /** Describes the exit if the lab did not cause it. */
@@ -247,6 +252,7 @@ export class NodeUnderTest {
     this.followLogs(invocation, folder);
     this.startCount += 1;
     this.hasListened = false;
+    this.waitedMs = 0;
     this.crashMessage = new CrashMessage();
     this.exceededLimit = undefined;
     this.memoryKillsBefore = memoryKills();
@@ -266,7 +272,11 @@ export class NodeUnderTest {
         this.crashMessage.addLine(line.text);
         if (logsToStdout) this.readLine(node, output, line);
       },
-      onLoad: (load) => recorder.add({ kind: 'load', node, ...load }),
+      isUp: () => this.hasListened,
+      onLoad: (load) => {
+        this.waitedMs += load.waitedMs;
+        recorder.add({ kind: 'load', node, ...load });
+      },
       onLimitExceeded: (limit) => {
         this.exceededLimit = limit;
         recorder.add({ kind: 'exceeded', node, limit });

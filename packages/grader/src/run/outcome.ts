@@ -44,6 +44,9 @@ export interface ScenarioReport {
   readonly folder: string;
 }
 
+/** The beginning of a note about a fault of the machine or of a guest. */
+export const noBlame = 'no failure counts';
+
 /** Undefined for steps without an expectation. */
 export function outcomeOf(
   step: Step,

@@ -26,7 +26,7 @@ import { type Placeholder, usesPlaceholder } from '../program/adapters/placehold
 import type { ProgramRun } from '../program/submission/node-folders.js';
 import { labName } from './guests/guest-nodes.js';
 import { HostLoadMeter } from './host-load.js';
-import type { Outcome, ScenarioReport } from './outcome.js';
+import { noBlame, type Outcome, type ScenarioReport } from './outcome.js';
 import { quickTiming, shortenableIntervals } from './own-intervals.js';
 import { type RecordingTarget, saveRecording } from './recording.js';
 import type { NamedScenario } from './scenario/load-scenarios.js';
@@ -176,7 +176,7 @@ export function withoutBlame(
     const isOpen = outcome.verdict === 'fail' || (outcome.verdict === 'pass' && isSilence);
     return isOpen ? { ...outcome, verdict: 'unknown' } : outcome;
   });
-  const notes = [...results.notes, `no failure counts: ${fault}`];
+  const notes = [...results.notes, `${noBlame}: ${fault}`];
   return { ...results, outcomes, notes, ...(machineFault !== undefined && { wasCutShort: true }) };
 }
 

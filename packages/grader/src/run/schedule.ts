@@ -1,19 +1,24 @@
 /**
- * Runs scenarios in parallel, as many as the machine can handle, and repeats some of them alone.
- * For a grade, a failure that costs points counts only if a second run confirms it. Without a
- * rubric, only failures that the load of the machine may have caused are repeated. If a failure is
- * still uncertain after that, its verdict is `unknown`.
+ * Runs scenarios in parallel, as many as the machine can handle, and repeats some of them. For a
+ * grade, a failure that costs points counts only if a second run confirms it. Without a rubric,
+ * only failures that the load of the machine may have caused are repeated. A repetition starts as
+ * soon as there is room; it has the machine to itself only if other runs have disturbed the last
+ * one. If a failure is still uncertain after that, its verdict is `unknown`.
  */
 import type { Check } from '../judge/check.js';
 import { checks } from '../judge/check-registry.js';
-import { type HostLoad, isOverloaded, mayHaveDelayedPrograms } from './host-load.js';
-import type { Outcome, ScenarioReport } from './outcome.js';
+import { isOverloaded, mayHaveDelayedPrograms } from './host-load.js';
+import { noBlame, type Outcome, type ScenarioReport } from './outcome.js';
 
 export interface Job {
   /** Unique. */
   readonly id: string;
   /** What it takes of the machine, such as a number of processes. */
   readonly weight: number;
+  /** The weight of a repetition, if it is another. */
+  readonly repetitionWeight?: number;
+  /** How long it is expected to take. Long jobs start first, so that none is left at the end. */
+  readonly lengthMs?: number;
   /**
    * Never rejects; errors are part of the report.
    *
@@ -31,14 +36,21 @@ export interface ScheduleCallbacks {
   onRepeat?(job: Job, doubts: readonly string[], left: number): void;
 }
 
-/** A scenario that will be repeated. */
-interface Repetition {
+/** A run that is waiting or running. */
+interface Turn {
   readonly job: Job;
+  readonly weight: number;
+  /** The earlier runs of its job. */
   readonly runs: readonly ScenarioReport[];
   readonly doubts: readonly string[];
-  /** The final report if there is no repetition, because the lab was interrupted. */
-  readonly unrepeated: ScenarioReport;
+  /** See {@link startFailureOf}. */
+  readonly startFailure?: string | undefined;
+  /** The final report if this repetition does not take place, because the lab was interrupted. */
+  readonly unrepeated?: ScenarioReport;
 }
+
+/** The weight of a run that needs the machine to itself. */
+const alone = Number.POSITIVE_INFINITY;
 
 /**
  * Returns the reports by job ID.
@@ -55,91 +67,92 @@ export async function runSchedule(
   scored?: ReadonlySet<string>,
 ): Promise<ReadonlyMap<string, ScenarioReport>> {
   const reports = new Map<string, ScenarioReport>();
-  const repetitions: Repetition[] = [];
-  const waiting = [...jobs].sort((a, b) => b.weight - a.weight);
-  const running = new Set<Promise<void>>();
-  let weight = 0;
-  // A single job has had the machine to itself, so repeating it would not help.
+  const workOf = ({ weight, lengthMs = 1 }: Job): number => weight * lengthMs;
+  const waiting = jobs
+    .toSorted((a, b) => workOf(b) - workOf(a))
+    .map((job): Turn => ({ job, weight: job.weight, runs: [], doubts: [] }));
+  const running = new Map<Turn, Promise<void>>();
+  const confirmedStartFailures = new Set<string | undefined>();
+  // A single job has had the machine to itself, so repeating it would rarely help.
   const wasBusy = jobs.length > 1 ? mayHaveDelayedPrograms : isOverloaded;
 
   const finish = (job: Job, report: ScenarioReport): void => {
     reports.set(job.id, report);
     callbacks.onFinish?.(report, job);
   };
-  const run = async (job: Job, earlier: readonly ScenarioReport[] = []): Promise<void> => {
-    const report = await job.run(earlier.length + 1);
-    const isFirst = earlier.length === 0;
+  const run = async ({ job, weight, runs, doubts: oldDoubts, startFailure }: Turn) => {
+    const [first] = runs;
+    if (first && confirmedStartFailures.has(startFailure)) return finish(job, first);
+    const left = waiting.filter((turn) => turn.runs.length > 0).length;
+    if (first) callbacks.onRepeat?.(job, oldDoubts, left);
+    const report = await job.run(runs.length + 1);
+    if (startFailure && startFailureOf(report)) confirmedStartFailures.add(startFailure);
     // Without another run, an uncertain failure stays uncertain.
-    const judged = withUncertainFailures(report, isFirst ? wasBusy : isOverloaded);
-    const last = isFirst ? report : judged;
-    const doubts = scored === undefined ? [] : doubtsIn(earlier, last, scored);
-    const isDoubtful = scored === undefined ? isFirst && judged !== report : doubts.length > 0;
-    const isCombined = scored !== undefined && (isDoubtful || !isFirst);
-    const final = isCombined ? combineRuns(earlier, last) : judged;
-    if (isDoubtful && !signal.aborted) {
-      // The events of many scenarios would fill the memory.
-      const kept = startFailureOf(last) === undefined ? { ...last, events: [] } : last;
-      const unrepeated = { ...final, events: kept.events };
-      repetitions.push({ job, runs: [...earlier, kept], doubts, unrepeated });
-      callbacks.onRetry?.(report, job, doubts);
-    } else finish(job, final);
+    const judged = withUncertainFailures(report);
+    const last = first ? judged : report;
+    // A repetition that the load has spoiled is worth another, which runs alone.
+    const isSpoiled = first !== undefined && weight !== alone && wasDisturbed(report);
+    const doubts = scored ? doubtsIn(runs, last, scored, isSpoiled) : [];
+    const isDoubtful = scored
+      ? doubts.length > 0
+      : !first && wasBusy(report.strain) && report.outcomes.some(dependsOnTiming);
+    const final = scored && (isDoubtful || first) ? combineRuns(runs, last) : judged;
+    if (!isDoubtful || signal.aborted) return finish(job, final);
+    const failedStart = scored && !first ? startFailureOf(last) : undefined;
+    // The events of many scenarios would fill the memory.
+    const kept = failedStart === undefined ? { ...last, events: [] } : last;
+    const turn: Turn = {
+      job,
+      doubts,
+      weight: !scored || isSpoiled ? alone : (job.repetitionWeight ?? job.weight),
+      runs: [...runs, kept],
+      startFailure: failedStart,
+      unrepeated: { ...final, events: kept.events },
+    };
+    if (turn.weight === alone) waiting.push(turn);
+    else waiting.unshift(turn);
+    callbacks.onRetry?.(report, job, doubts);
+  };
+  const hasRoomFor = ({ weight, startFailure }: Turn): boolean => {
+    const others = [...running.keys()];
+    if (startFailure && others.some((turn) => turn.startFailure === startFailure)) return false;
+    return (
+      others.length === 0 || others.reduce((sum, one) => sum + one.weight, weight) <= weightMax
+    );
   };
 
   while ((waiting.length > 0 || running.size > 0) && !signal.aborted) {
-    const next = waiting.findIndex((job) => running.size === 0 || weight + job.weight <= weightMax);
-    const [job] = next < 0 ? [] : waiting.splice(next, 1);
-    if (job === undefined) {
-      await Promise.race(running);
+    const next = waiting.findIndex(hasRoomFor);
+    const [turn] = next < 0 ? [] : waiting.splice(next, 1);
+    if (turn === undefined) {
+      await Promise.race(running.values());
       continue;
     }
-    weight += job.weight;
-    const done: Promise<void> = run(job).finally(() => {
-      weight -= job.weight;
-      running.delete(done);
-    });
-    running.add(done);
+    const done = run(turn).finally(() => running.delete(turn));
+    running.set(turn, done);
   }
-  await Promise.all(running);
-  const confirmedStartFailures = new Set<string>();
-  // A repetition may add another one.
-  for (const [index, { job, runs, doubts, unrepeated }] of repetitions.entries()) {
-    if (signal.aborted) {
-      finish(job, unrepeated);
-      continue;
-    }
-    const [first] = runs;
-    const startFailure = scored && first && startFailureOf(first);
-    if (startFailure !== undefined && confirmedStartFailures.has(startFailure)) {
-      finish(job, first as ScenarioReport);
-      continue;
-    }
-    callbacks.onRepeat?.(job, doubts, repetitions.length - index - 1);
-    await run(job, runs);
-    const again = reports.get(job.id);
-    if (startFailure !== undefined && again !== undefined && startFailureOf(again) !== undefined) {
-      confirmedStartFailures.add(startFailure);
-    }
-  }
+  await Promise.all(running.values());
+  for (const { job, unrepeated } of waiting) if (unrepeated) finish(job, unrepeated);
   return reports;
 }
 
-function dependsOnTiming({ verdict, check, isUnseen = false }: Outcome): boolean {
-  const { isLoadIndependent = false }: Check = checks[check];
-  return verdict === 'fail' && (isUnseen || !isLoadIndependent);
+/** Whether other runs may have taken the processors, the memory or a port that this one needed. */
+function wasDisturbed({ strain, wasCutShort = false, notes }: ScenarioReport): boolean {
+  return isOverloaded(strain) || (wasCutShort && notes.some((note) => note.startsWith(noBlame)));
 }
 
-/**
- * Changes failures that the load may have caused to `unknown`; otherwise returns the same report.
- */
-function withUncertainFailures(
-  report: ScenarioReport,
-  wasBusy: (strain: HostLoad) => boolean,
-): ScenarioReport {
-  if (!wasBusy(report.strain) || !report.outcomes.some(dependsOnTiming)) return report;
-  const { lagMs, busy } = report.strain;
-  const waiting = Math.round(busy);
-  const line = `${waiting} ${waiting === 1 ? 'process' : 'processes'} per processor`;
-  const explanation = `the machine was too busy to tell (${line}, the lab up to ${lagMs} ms late)`;
+function dependsOnTiming({ verdict, check, isUnseen, isLoadIndependent }: Outcome): boolean {
+  const ofCheck: Check = checks[check];
+  return verdict === 'fail' && (isUnseen || !(isLoadIndependent || ofCheck.isLoadIndependent));
+}
+
+const tooBusy = 'the machine was too busy to tell';
+
+/** Changes failures that the load may have caused to `unknown`. */
+function withUncertainFailures(report: ScenarioReport): ScenarioReport {
+  if (!isOverloaded(report.strain)) return report;
+  const { lagMs, delayMs = 0 } = report.strain;
+  const explanation = `${tooBusy} (it delayed the run by up to ${Math.max(lagMs, delayMs)} ms)`;
   const outcomes = report.outcomes.map(
     (outcome): Outcome =>
       dependsOnTiming(outcome)
@@ -149,27 +162,29 @@ function withUncertainFailures(
   return { ...report, outcomes };
 }
 
-/** The third run decides if one of the first two ended early. */
+/** The third run decides if one of the first two ended early or was disturbed. */
 const runsMax = 3;
 
 /**
  * The expectations that another run has to decide.
  *
  * @param scored expectations that cost points, as `scenario/expectation`.
+ * @param isSpoiled whether other runs have disturbed the last one.
  */
 export function doubtsIn(
   earlier: readonly ScenarioReport[],
   last: ScenarioReport,
   scored: ReadonlySet<string>,
+  isSpoiled = false,
 ): string[] {
   const runs = [...earlier, last];
   if (runs.length === runsMax) return [];
-  return last.outcomes.flatMap(({ name }, index) => {
+  return last.outcomes.flatMap(({ name, saw }, index) => {
     const verdicts = verdictsOf(runs, index);
-    const hasFailed = verdicts.includes('fail');
-    const isSettled =
-      verdicts.includes('pass') || isConfirmed(runs, index) || (runs.length > 1 && !hasFailed);
-    const isOpen = verdicts.at(-1) === 'fail' || last.wasCutShort === true;
+    const isHopeless = runs.length > 1 && !verdicts.includes('fail') && !isSpoiled;
+    const isSettled = verdicts.includes('pass') || isConfirmed(runs, index) || isHopeless;
+    const isOpen =
+      verdicts.at(-1) === 'fail' || last.wasCutShort || (isSpoiled && saw.includes(tooBusy));
     return scored.has(`${last.id}/${name}`) && !isSettled && isOpen ? name : [];
   });
 }
@@ -198,28 +213,30 @@ export function combineRuns(
   const runs = [...earlier, last];
   const outcomes = last.outcomes.map((outcome, index) => combinedOutcome(runs, outcome, index));
   const notes = outcomes.flatMap(({ name, verdict }, index) => {
-    const place = verdictsOf(runs, index).indexOf('fail');
-    const saw = runs[place]?.outcomes[index]?.saw;
-    if (verdict === 'fail' || saw === undefined) return [];
-    return `\`${name}\` costs no points: ${unconfirmedText(saw, place, runs.length)}`;
+    const all = runs.flatMap((run) => run.outcomes[index] ?? []);
+    if (verdict === 'fail' || all.every((one) => one.verdict !== 'fail')) return [];
+    return `\`${name}\` costs no points: ${unconfirmedText(all)}`;
   });
   return { ...last, outcomes, notes: [...last.notes, ...notes] };
 }
 
-function unconfirmedText(saw: string, place: number, runCount: number): string {
-  if (runCount === 1) return `${saw}; the lab was stopped before it could confirm this`;
-  return place === 0
-    ? `the first run saw "${saw}", but this was not confirmed when the scenario was repeated ` +
-        "alone, at the program's own intervals"
-    : `a repetition saw "${saw}", but the first run did not`;
+/** Says what each run saw. */
+function unconfirmedText(all: readonly Outcome[]): string {
+  if (all.length === 1) return `${all[0]?.saw}; the lab was stopped before it could confirm this`;
+  const names = ['the first run', "a repetition at the program's own intervals", 'a third run'];
+  const textOf = ({ verdict, saw }: Outcome): string =>
+    ({ pass: 'passed', fail: `saw "${saw}"`, unknown: `could not decide: "${saw}"` })[verdict];
+  return all.map((outcome, place) => `${names[place]} ${textOf(outcome)}`).join('; ');
 }
 
 function combinedOutcome(runs: readonly ScenarioReport[], last: Outcome, index: number): Outcome {
   if (last.verdict === 'pass') return last;
-  const passed = runs.map((run) => run.outcomes[index]).find((one) => one?.verdict === 'pass');
+  const lastWith = (verdict: Outcome['verdict']) =>
+    runs.map((run) => run.outcomes[index]).findLast((one) => one?.verdict === verdict);
+  const passed = lastWith('pass');
   // Its evidence is in the folder of another run.
   if (passed !== undefined) return { ...passed, evidence: [] };
-  return isConfirmed(runs, index) ? last : { ...last, verdict: 'unknown' };
+  return (isConfirmed(runs, index) && lastWith('fail')) || { ...last, verdict: 'unknown' };
 }
 
 /** Whether two runs saw the same kind of failure: something wrong, or that nothing was done. */

@@ -4,31 +4,29 @@
  */
 
 import { setMaxListeners } from 'node:events';
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { CheckResult, Verdict } from '../judge/check.js';
-import type { Adapter } from '../program/adapters/adapter.js';
 import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { laterBuildsFolder, ProgramBuilds } from '../program/submission/build.js';
 import type { ProgramRun } from '../program/submission/node-folders.js';
 import { mayPing, readProject } from '../program/submission/project-text.js';
 import { contentHash, removeFolder } from '../program/submission/submission-files.js';
-import { CapacityLimiter } from './capacity-limiter.js';
+import { CapacityLimiter, hasLongIntervals, processLimitFor } from './capacity-limiter.js';
 import { outcomeOf, type ScenarioReport } from './outcome.js';
-import { atOwnIntervals, shortenableIntervals } from './own-intervals.js';
+import { atOwnIntervals } from './own-intervals.js';
 import { recordingFile } from './recording.js';
 import { replayRun } from './replay.js';
 import { runScenario } from './run-scenario.js';
 import type { NamedScenario } from './scenario/load-scenarios.js';
+import { estimateScenarioMs } from './scenario-duration.js';
 import { type Job, runSchedule, type ScheduleCallbacks } from './schedule.js';
-import { sharesFiles } from './startup-addresses.js';
 
 /** Each scenario gets a subfolder of `folder`. */
 export interface SuiteRun extends Omit<ProgramRun, 'builds' | 'supervisor'> {
   readonly scenarios: readonly NamedScenario[];
   readonly rng: number;
   /**
-   * Expectations that cost points, as `scenario/expectation`. A failure of these is repeated alone,
+   * Expectations that cost points, as `scenario/expectation`. A failure of these is repeated
    * with the unchanged program. Undefined: only failures on a busy machine are repeated.
    */
   readonly scored?: ReadonlySet<string>;
@@ -52,20 +50,8 @@ export interface ScheduleOptions {
   readonly signal: AbortSignal;
 }
 
-/**
- * Processes per processor for quick networks. With more, timers of the lab itself are late
- * (measured).
- */
-const quickProcessesPerCpu = 14;
-/** More programs can run at the assignment's intervals, since they are mostly idle. */
-const slowProcessesPerCpu = 60;
-/**
- * Fewer nodes run at once if they share files. They answer quickly, so the lab spends its time on
- * starting processes, and many at once would make it late.
- */
-const sharingProcessesPerCpu = 6;
-/** A network with shorter intervals counts as quick. */
-const quickIntervalMs = 2_000;
+/** The weight of a job is its share of the machine, in millionths, so that sums are exact. */
+const wholeMachine = 1_000_000;
 
 /** Returns the reports of finished scenarios, in their original order. */
 export async function runSuite(options: SuiteRun & ScheduleOptions): Promise<ScenarioReport[]> {
@@ -78,18 +64,15 @@ export async function runSuites(
   { processesMax, callbacks, signal }: ScheduleOptions,
 ): Promise<ScenarioReport[][]> {
   const supervisor = new ProcessSupervisor();
-  const limitOf = ({ adapter }: SuiteRun): number => processesMax ?? processLimitFor(adapter);
-  const weightMax = Math.max(...suites.map(limitOf));
+  const limiter = new CapacityLimiter(() => supervisor.usage, signal);
   const isScored = suites.some(({ scored }) => scored !== undefined);
   const scored = isScored ? new Set(suites.flatMap((one) => [...(one.scored ?? [])])) : undefined;
   try {
     const jobs: Job[][] = [];
     for (const suite of suites) {
-      // A process weighs more if the machine can run fewer of its kind.
-      const processWeight = weightMax / limitOf(suite);
-      jobs.push(await createJobs(suite, processWeight, supervisor, signal));
+      jobs.push(await createJobs(suite, processesMax, supervisor, limiter, signal));
     }
-    const reports = await runSchedule(jobs.flat(), weightMax, callbacks, signal, scored);
+    const reports = await runSchedule(jobs.flat(), wholeMachine, callbacks, signal, scored);
     return jobs.map((own) => own.flatMap(({ id }) => reports.get(id) ?? []));
   } finally {
     await supervisor.close();
@@ -100,13 +83,13 @@ export async function runSuites(
 /** Creates a job for each scenario. If the build fails, their reports say so. */
 async function createJobs(
   { adapter, submission, scenarios, folder, rng, scored, name, isRecorded, earlier }: SuiteRun,
-  processWeight: number,
+  processesMax: number | undefined,
   supervisor: ProcessSupervisor,
+  limiter: CapacityLimiter,
   signal: AbortSignal,
 ): Promise<Job[]> {
   // One listener per scenario; Node warns above ten.
   setMaxListeners(0, signal);
-  const limiter = new CapacityLimiter(() => supervisor.busyNodeCount, signal);
   const { build, limits } = adapter;
   const builds =
     build === undefined
@@ -122,10 +105,14 @@ async function createJobs(
     name === undefined ? report : { ...report, events: [] };
   let isFirstConfirmation = true;
   return scenarios.map(({ id, scenario }): Job => {
-    const weight = scenario.network.seeds + scenario.network.peers;
+    const nodes = scenario.network.seeds + scenario.network.peers;
+    const weightOf = (isUnchanged: boolean): number =>
+      Math.floor((wholeMachine * nodes) / (processesMax ?? processLimitFor(adapter, isUnchanged)));
     return {
       id: name === undefined ? id : `${name}/${id}`,
-      weight: weight * processWeight,
+      weight: weightOf(false),
+      repetitionWeight: weightOf(true),
+      lengthMs: estimateScenarioMs(adapter, scenario),
       run: async (attempt) => {
         const runName = id + '-again'.repeat(attempt - 1);
         const runFolder = join(folder, runName);
@@ -154,7 +141,8 @@ async function createJobs(
               folder: runFolder,
               rng: rng + attempt,
             });
-          const report = await (hasLongIntervals(adapter) ? limiter.run(weight, run) : run());
+          const isSlow = hasLongIntervals(adapter, isConfirmation);
+          const report = await (isSlow ? limiter.run(nodes, run) : run());
           if (!report.ok) return reportWithoutRun(named, 'unknown', report.error, runFolder);
           return kept(report.value);
         } catch (error) {
@@ -189,17 +177,4 @@ function reportWithoutRun(
     tookMs: 0,
     beganWallMs: Date.now(),
   };
-}
-
-/** The number of such programs that the machine can run at once. */
-export function processLimitFor(adapter: Adapter): number {
-  const processors = availableParallelism();
-  if (sharesFiles(adapter)) return processors * sharingProcessesPerCpu;
-  return processors * (hasLongIntervals(adapter) ? slowProcessesPerCpu : quickProcessesPerCpu);
-}
-
-/** Programs that share files have no intervals. */
-function hasLongIntervals(adapter: Adapter): boolean {
-  if (sharesFiles(adapter)) return false;
-  return !shortenableIntervals(adapter).liveness && adapter.timing.liveness > quickIntervalMs;
 }

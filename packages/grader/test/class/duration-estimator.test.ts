@@ -6,6 +6,7 @@ import {
   estimateDurationMs,
 } from '../../src/class/duration-estimator.js';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
+import { startIntervalMs } from '../../src/run/capacity-limiter.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
 
 const run = 'p {gossip-seconds} {gossip-count} {liveness-seconds}';
@@ -35,10 +36,10 @@ const rubric = {
   ],
 };
 
-test('confirming takes the intervals of the program, one scenario after the other, without advice', () => {
+test('confirming takes the intervals of the program, without advice', () => {
   const startsMs = 4 * 250;
   expect(estimateDurationMs(adapter, rubric.scenarios, 100)).toBe(startsMs + 2.5 * 800);
-  expect(estimateConfirmationMs(adapter, rubric)).toBe(startsMs + 3 * 13_000);
+  expect(estimateConfirmationMs(adapter, rubric)).toBe(startIntervalMs + startsMs + 3 * 13_000);
 });
 
 test('a duration is a range', () => {

@@ -69,7 +69,7 @@ test('a program that fails only at replaced intervals keeps its points, and the 
   const { reports, repeated } = await grade({ seed, adapter });
   expect([verdictsIn(reports), repeated]).toEqual([['pass'], ['trial']]);
   expect(reports[0]?.notes.join()).toMatch(
-    /`keeps-running` costs no points: the first run saw ".*too short", but .* not confirmed/,
+    /`keeps-running` costs no points: the first run saw ".*too short"; a repetition .* passed/,
   );
 });
 
@@ -94,7 +94,7 @@ test('a port that is in use is the fault of the machine, however often it happen
   const seed = listen.replace('PORT', String(port));
   const { reports, repeated } = await grade({ seed });
   other.close();
-  expect([verdictsIn(reports), repeated]).toEqual([['unknown'], ['trial']]);
+  expect([verdictsIn(reports), repeated]).toEqual([['unknown'], ['trial', 'trial']]);
   expect(reports[0]?.notes).toContain('no failure counts: seed 1 ended because a port was in use');
 });
 

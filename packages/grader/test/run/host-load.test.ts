@@ -1,7 +1,7 @@
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { assignmentTiming } from '../../src/history/run-history.js';
-import { HostLoadMeter, mayHaveDelayedPrograms } from '../../src/run/host-load.js';
+import { HostLoadMeter, isOverloaded, mayHaveDelayedPrograms } from '../../src/run/host-load.js';
 
 const loadEvent = { kind: 'load', node: 'peer 1', overMs: 1_000 } as const;
 
@@ -23,4 +23,17 @@ test('waiting for a processor counts as a delay, except for spinning programs', 
   expect(held.heldUp).toBe(1.5);
   expect(mayHaveDelayedPrograms(held)).toBe(true);
   expect((await new HostLoadMeter().finish([spinning], timing)).heldUp).toBe(0);
+});
+
+test.each([
+  ['waits long for each turn', { share: 0.7, waitedMs: 600, turnWaitMs: 100 }, [true, false]],
+  ['waits once', { share: 0.1, waitedMs: 100, turnWaitMs: 100 }, [false, false]],
+  ['works much, in quick turns', { share: 0.8, waitedMs: 600, turnWaitMs: 5 }, [false, false]],
+  ['spins among few others', { share: 1, waitedMs: 900, turnWaitMs: 30 }, [false, false]],
+  ['spins among hundreds', { share: 1, waitedMs: 990, turnWaitMs: 500 }, [true, true]],
+])('the delay of a node that %s is compared with its deadlines', async (_, load, overloaded) => {
+  const events = [{ ...loadEvent, atMs: 1_000, ...load }];
+  const quick = { ...assignmentTiming, gossipMs: 400, livenessMs: 800 };
+  const strains = [quick, assignmentTiming].map((one) => new HostLoadMeter().finish(events, one));
+  expect((await Promise.all(strains)).map(isOverloaded)).toEqual(overloaded);
 });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../src/judge/check.js';
 import type { Outcome, ScenarioReport } from '../../src/run/outcome.js';
-import { type Job, runSchedule } from '../../src/run/schedule.js';
+import { combineRuns, type Job, runSchedule } from '../../src/run/schedule.js';
 
 const idleHost = { lagMs: 10, busy: 0.3, heldUp: 0.05 };
 const busyHost = { lagMs: 900, busy: 1, heldUp: 0.05 };
@@ -132,7 +132,6 @@ test('failures on an idle machine count, and so do passes on a busy one', async 
 });
 
 test('a late start may be due to the load, whatever the expectation is', async () => {
-  const late = report('a', 'fail', busyHost);
   const outcomes = late.outcomes.map((one) => ({ ...one, isUnseen: true }) as const);
   const unseen = {
     ...late,
@@ -164,17 +163,19 @@ test('after an interruption, no further job starts', async () => {
 test('after an interruption, failures that were not repeated yet are reported as open', async () => {
   const abortController = new AbortController();
   const jobs = ['a', 'b'].map((id) => job(id, 1, [report(id, 'fail'), report(id, 'unknown')]));
+  // The repetitions do not fit side by side.
+  for (const one of jobs) Object.assign(one, { repetitionWeight: 9 });
   const scored = new Set(['a/listed', 'b/listed']);
   const done = runSchedule(jobs, 9, {}, abortController.signal, scored);
   await nextTurn();
   for (const one of jobs) one.end();
   await nextTurn();
   abortController.abort();
-  jobs[0]?.end();
+  jobs[1]?.end();
   const reports = await done;
-  expect(jobs.map(({ runs }) => runs)).toEqual([2, 1]);
-  expect(reports.get('b')?.outcomes[0]?.verdict).toBe('unknown');
-  expect(reports.get('b')?.notes.join()).toContain('stopped before it could confirm this');
+  expect(jobs.map(({ runs }) => runs)).toEqual([1, 2]);
+  expect(reports.get('a')?.outcomes[0]?.verdict).toBe('unknown');
+  expect(reports.get('a')?.notes.join()).toContain('stopped before it could confirm this');
 });
 
 /** The verdict of a scored expectation after these runs, and how many there were. */
@@ -191,16 +192,22 @@ async function confirmed(runs: readonly ScenarioReport[], scored = ['a/listed'])
 
 const [failed, passed] = [report('a', 'fail'), report('a', 'pass')];
 const outOfTime = { ...report('a', 'unknown'), wasCutShort: true };
+const lacksPort = { ...outOfTime, notes: ['no failure counts: a port was in use'] };
+const late = report('a', 'fail', busyHost);
+const slow = { ...busyHost, busy: 30, heldUp: 0.4, deadlineMs: 2_000 };
+const forbidden = {
+  ...late,
+  outcomes: late.outcomes.map((one) => ({ ...one, isLoadIndependent: true })),
+};
 
 test.each([
   ['fails twice', [failed, failed], 'fail', 2],
   ['fails once', [failed, passed], 'pass', 2],
-  [
-    'fails, then may be late on a busy machine',
-    [failed, report('a', 'fail', busyHost)],
-    'unknown',
-    2,
-  ],
+  ['fails, then may be late twice', [failed, late, late], 'unknown', 3],
+  ['fails, may be late, and fails alone', [failed, late, failed], 'fail', 3],
+  ['fails, then does what no delay explains', [failed, forbidden], 'fail', 2],
+  ['fails with a delay far below its deadlines', [failed, report('a', 'fail', slow)], 'fail', 2],
+  ['lacks a port twice, and passes alone', [lacksPort, lacksPort, passed], 'pass', 3],
   ['reaches the time limit once', [outOfTime, passed], 'pass', 2],
   ['reaches the time limit, then fails twice', [outOfTime, failed, failed], 'fail', 3],
   ['always reaches the time limit', [outOfTime, outOfTime], 'unknown', 2],
@@ -214,4 +221,45 @@ test.each([
 
 test('a failed piece of advice is not repeated', async () => {
   expect(await confirmed([failed], ['a/other'])).toEqual(['fail', 1]);
+});
+
+test('advice that fails while its nodes wait a little is not put down to the load', async () => {
+  const waited = report('a', 'fail', { ...idleHost, heldUp: 0.5 });
+  const jobs = [job('a', 1, [waited]), job('b', 1, [passed])];
+  const done = runSchedule(jobs, 9, {}, neverAborted, new Set());
+  await nextTurn();
+  for (const one of jobs) one.end();
+  expect((await done).get('a')?.outcomes[0]?.verdict).toBe('fail');
+});
+
+test('a repetition runs beside other jobs, and alone only after the load has spoiled one', async () => {
+  const [doubtful, other] = [job('a', 1, [failed, late, failed]), job('b', 1, [passed])];
+  const done = runSchedule([doubtful, other], 9, {}, neverAborted, new Set(['a/listed']));
+  const runsAfterEndOf = async (ending: typeof other) => {
+    ending.end();
+    await nextTurn();
+    return doubtful.runs;
+  };
+  expect(await runsAfterEndOf(doubtful)).toBe(2);
+  expect(await runsAfterEndOf(doubtful)).toBe(2);
+  expect(await runsAfterEndOf(other)).toBe(3);
+  doubtful.end();
+  await done;
+});
+
+test('the longest job starts first', async () => {
+  const jobs = [1, 50, 7].map((lengthMs) =>
+    Object.assign(job(`${lengthMs}`, 9, [passed]), { lengthMs }),
+  );
+  void runSchedule(jobs, 9, {}, neverAborted);
+  await nextTurn();
+  expect(jobs.map(({ runs }) => runs)).toEqual([0, 1, 0]);
+});
+
+test('the note on an unconfirmed failure says what each run saw', () => {
+  const { notes } = combineRuns([failed], report('a', 'unknown'));
+  expect(notes).toEqual([
+    '`listed` costs no points: the first run saw "what was seen"; a repetition at the ' +
+      `program's own intervals could not decide: "what was seen"`,
+  ]);
 });

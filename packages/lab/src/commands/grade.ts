@@ -77,7 +77,7 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
     const firstMs = estimateDurationMs(adapter, rubric.scenarios, processesMax);
     const duration = quick
       ? `takes about ${formatRoughly(firstMs)}, without confirming failures`
-      : durationText(firstMs, estimateConfirmationMs(adapter, rubric));
+      : durationText(firstMs, estimateConfirmationMs(adapter, rubric, processesMax));
     cli.print([earlier ? 'judging the recordings, and running only what needs it' : duration]);
     return runSuite({
       adapter,
@@ -93,9 +93,9 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
       callbacks: {
         onFinish: (report) => cli.print(scenarioLines(report, cli.style)),
         onRetry: ({ id }, _, doubts) =>
-          cli.print([`${id}: not confirmed yet: ${doubts.join(', ')}; it will be repeated alone`]),
+          cli.print([`${id}: not confirmed yet: ${doubts.join(', ')}; it will be repeated`]),
         onRepeat: ({ id }, doubts, left) =>
-          cli.print([`confirming ${doubts.join(', ')} of ${id}, alone; ${left} more to confirm`]),
+          cli.print([`confirming ${doubts.join(', ')} of ${id}; ${left} more to confirm`]),
       },
     });
   };

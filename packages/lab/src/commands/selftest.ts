@@ -3,8 +3,8 @@ import { join, relative, resolve } from 'node:path';
 import { count, file, flag, unset, type Values } from '@hearsay/common/options/builders';
 import { loadRubric } from '@hearsay/grader/grade/rubric';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
+import { processLimitFor } from '@hearsay/grader/run/capacity-limiter';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
-import { processLimitFor } from '@hearsay/grader/run/suite-run';
 import {
   loadVariations,
   runSelftest,

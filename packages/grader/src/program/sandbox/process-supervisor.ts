@@ -24,6 +24,15 @@ export interface SupervisedNode {
   onLimitExceeded(limit: string): void;
   /** It is called about once a second, if the system provides the data. */
   onLoad(load: CpuLoad): void;
+  /** Whether it has started up. A compiler, or a program that is loading, does not spin. */
+  isUp(): boolean;
+}
+
+/** What the running nodes take of the machine. */
+export interface Usage {
+  readonly nodes: number;
+  /** The processors that they want. */
+  readonly processors: number;
 }
 
 /** Scans are frequent enough to catch a program that allocates a gigabyte per second. */
@@ -41,10 +50,12 @@ const emptyScansMax = 20;
 
 /**
  * After this many seconds without a pause, a node's priority is lowered, so that spinning programs
- * do not slow down the lab and the other nodes. They are not paused instead: after SIGCONT, a socket
+ * do not slow down the lab and the other nodes. Pausing them would do harm: after SIGCONT, a socket
  * call with a timeout fails with EINTR, which a correct program may take for a dead neighbor.
  */
-const busyReportsMax = 5;
+const busyReportsMax = 3;
+/** The share of a processor that a node takes from others once its priority is low. */
+const loweredShare = 0.15;
 
 /** What the supervisor knows about the processes of one node. */
 class SupervisedEntry {
@@ -63,6 +74,8 @@ class SupervisedEntry {
   /** How many of the latest reports in a row have shown it spinning. */
   busyReports = 0;
   hasLowSession = false;
+  /** Its latest share of a processor. */
+  share = 0;
 
   constructor(
     /** PID of the first process, and also its process group and session. */
@@ -115,9 +128,11 @@ export class ProcessSupervisor {
     return (this.entries.get(node)?.processes ?? []).map(({ pid }) => pid);
   }
 
-  /** Number of nodes that are spinning. */
-  get busyNodeCount(): number {
-    return [...this.entries.values()].filter(({ busyReports }) => busyReports > 0).length;
+  get usage(): Usage {
+    const shares = [...this.entries.values()].map(({ busyReports, share }) =>
+      busyReports >= busyReportsMax ? loweredShare : share,
+    );
+    return { nodes: shares.length, processors: shares.reduce((sum, share) => sum + share, 0) };
   }
 
   signal(node: number, signal: NodeJS.Signals): void {
@@ -230,7 +245,9 @@ export class ProcessSupervisor {
   private reportLoad(entry: SupervisedEntry): void {
     const load = hasProcessTable ? entry.loadMeter.measure(entry.processes) : undefined;
     if (load === undefined) return;
-    entry.busyReports = load.share > spinningCpuShare ? entry.busyReports + 1 : 0;
+    entry.share = load.share;
+    const isSpinning = load.share > spinningCpuShare && entry.supervised.isUp();
+    entry.busyReports = isSpinning ? entry.busyReports + 1 : 0;
     const { busiestThread } = entry.loadMeter;
     if (entry.busyReports >= busyReportsMax && busiestThread) lowerPriority(busiestThread);
     entry.supervised.onLoad(load);

@@ -71,6 +71,7 @@ export class SandboxedProgram extends RunningProcess {
       ...options,
       onLimitExceeded: (limit: string) => this.reportExceededLimit(limit),
       onLoad: (load: CpuLoad) => callbacks.onLoad?.(load),
+      isUp: () => callbacks.isUp?.() ?? false,
     };
     this.node = supervisor.start(supervised, (markerVariables) =>
       this.start(pipe.ends.writeFd, markerVariables),

@@ -84,6 +84,7 @@ export class ProgramRunner {
       this.supervisor,
       {
         onLine: (line) => observed.lines.push(line),
+        isUp: () => observed.lines.length > 0,
         onLoad: (load) => observed.loads.push(load),
         onLimitExceeded: (limit) => observed.exceededLimits.push(limit),
       },

@@ -21,6 +21,7 @@ function result(more: Partial<SubmissionResult>): SubmissionResult {
     ...{ name: 'one', language: 'Python', earned: 90, possible: 100, openPoints: 10 },
     defects: [{ what: 'It makes eleven messages.', loses: ['It makes ten'] }],
     ...{ accused: [], missed: [], open: [], reports: [] },
+    ...{ accusedPoints: 0, undeserved: [], undeservedPoints: 0 },
     ...more,
   };
 }
@@ -30,4 +31,6 @@ test('a grader is fair without any false accusation, with nearly all defects and
   expect(fairnessOf([result({ accused: ['It answers'] })]).isFair).toBe(false);
   expect(fairnessOf([result({ missed: ['It makes eleven messages.'] })]).isFair).toBe(false);
   expect(fairnessOf([result({ openPoints: 11 })]).isFair).toBe(false);
+  expect(fairnessOf([result({ undeservedPoints: 4 })]).isFair).toBe(false);
+  expect(fairnessOf([result({ problem: 'It does not start.' })]).isFair).toBe(false);
 });

@@ -52,7 +52,7 @@ test('why a program of the self-test has no adapter is told as it was said', asy
   const about = { edition: 2025, language: 'C', about: 'It ends.', defects: [], rubric, folder };
   const [names, problems] = [['broken', 'incomplete'], new Map<string, string | undefined>()];
   const results = await runSubmissionSelftest({
-    submissions: names.map((name) => ({ ...about, name })),
+    submissions: names.map((name) => ({ ...about, name, doubtful: [], 'never-arises': [] })),
     ...{ folder, processesMax: 1, rng: 1, callbacks: {}, signal: new AbortController().signal },
     onAdapted: (name, problem) => problems.set(name, problem),
   });

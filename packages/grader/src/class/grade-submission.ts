@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { lstat, mkdir, readdir, rename, rm, rmdir, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { durationOf } from '../grade/grade.js';
 import { scoredExpectations, withoutIds } from '../grade/rubric.js';
 import type { GradedProgram } from '../grade/start-problem.js';
 import { adapterMisfit } from '../program/submission/program-folder.js';
@@ -94,7 +95,8 @@ export async function gradeSubmission(
     if (options.signal.aborted) return failure('it was interrupted');
     await removeFolder(join(folder, 'build'));
     await saveReports(reports, folder);
-    const tookMs = performance.now() - beganMs;
+    // Estimates for other submissions rest on this time, so recordings count with their length.
+    const tookMs = Math.max(performance.now() - beganMs, durationOf(reports));
     const { grade, page } = gradeAndWrite(student, setup, runnable.value, reports, folder);
     if (!page.ok) return page;
     const graded = {

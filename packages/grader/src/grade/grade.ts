@@ -117,14 +117,14 @@ export function roundPoints(points: number): number {
   return Math.round(points * 100) / 100;
 }
 
-/**
- * Milliseconds from the beginning of the first scenario to the end of the last. Scenarios can
- * overlap.
- */
+/** Milliseconds in which a scenario was running. Scenarios can overlap, or be days apart. */
 export function durationOf(reports: readonly ScenarioReport[]): number {
-  if (reports.length === 0) return 0;
-  const began = Math.min(...reports.map(({ beganWallMs }) => beganWallMs));
-  return Math.max(...reports.map(({ beganWallMs, tookMs }) => beganWallMs + tookMs)) - began;
+  let [totalMs, endMs] = [0, Number.NEGATIVE_INFINITY];
+  for (const { beganWallMs, tookMs } of reports.toSorted((a, b) => a.beganWallMs - b.beganWallMs)) {
+    totalMs += Math.max(0, beganWallMs + tookMs - Math.max(beganWallMs, endMs));
+    endMs = Math.max(endMs, beganWallMs + tookMs);
+  }
+  return totalMs;
 }
 
 /** What a scenario shows for the points; `advice` if no points depend on what it found. */

@@ -72,8 +72,10 @@ function changeSince(recording: Recording, now: ReplayOptions): string | undefin
     return 'the scenario has changed';
   if (differs(({ adapter }) => startKeysOf(adapter))) return 'the program starts differently';
   if (differs(({ adapter }) => usedInRun(adapter, recording))) return 'the lab speaks differently';
-  const hasEndedEarly = recording.report.outcomes.some(({ isUnseen }) => isUnseen);
-  return hasEndedEarly && differs(({ adapter }) => adapter) ? 'the run ended early' : undefined;
+  const unseen = recording.report.outcomes.find(({ isUnseen }) => isUnseen);
+  // The machine may have lacked a module or a compiler that it has now.
+  if (unseen?.verdict === 'fail') return 'the program did not start';
+  return unseen && differs(({ adapter }) => adapter) ? 'the run ended early' : undefined;
 }
 
 /** JSON leaves out the keys whose value is undefined. */

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { create } from 'tar';
 import { expect, test } from 'vitest';
 import { prepareSubmission } from '../../src/class/prepared-submission.js';
+import { loadReports } from '../../src/class/saved-grading.js';
 import { findSubmissions } from '../../src/class/uploads/find-submissions.js';
 import { createNodeFolder } from '../../src/program/submission/node-folders.js';
 import { referenceFolder } from '../selftest/reference/reference-network.js';
@@ -59,6 +60,28 @@ test(
     const again = await fixture.grade({ setup, mustRunAgain: (student) => student === 'Aaron' });
     expect(fixture.gradedStudents).toEqual(['Aaron']);
     expect(again.get('Aaron')?.earned).toBe(4);
+  },
+  timeoutMs,
+);
+
+test(
+  'after a corrected adapter, a submission is judged from its recording unless it must run again',
+  async () => {
+    const fixture = new ClassFixture();
+    const adapter = join(fixture.addSubmission('Ann'), 'adapter.yaml');
+    const staffAdapter = join(fixture.submissions, 'Ann.yaml');
+    const lastRun = async () => (await loadReports(join(fixture.out, 'reports/Ann')))[0];
+    await fixture.grade();
+    const first = await lastRun();
+
+    writeFileSync(staffAdapter, readFileSync(adapter, 'utf8').replace('Made gossip', 'Made'));
+    expect((await fixture.grade()).get('Ann')?.earned).toBe(10);
+    expect(fixture.gradedStudents).toEqual(['Ann']);
+    expect(await lastRun()).toMatchObject({ isReplayed: true, beganWallMs: first?.beganWallMs });
+    expect(existsSync(join(fixture.out, 'reports/Ann/register/peer-1'))).toBe(true);
+
+    await fixture.grade({ mustRunAgain: () => true });
+    expect((await lastRun())?.beganWallMs).toBeGreaterThan(first?.beganWallMs ?? Infinity);
   },
   timeoutMs,
 );

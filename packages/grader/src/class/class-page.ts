@@ -7,14 +7,15 @@
 import { medianOf } from '@hearsay/common/averages';
 import { html, Markup } from '@hearsay/common/html';
 import { pluralize } from '@hearsay/common/pluralize';
-import { formatPoints, hasGrade, type Points } from '../grade/grade.js';
+import { formatPoints, hasGrade, type Points, sumOf } from '../grade/grade.js';
 import type { RubricItem } from '../grade/rubric.js';
-import { pageOf } from '../report/page.js';
+import { pageOf, totalOf } from '../report/page.js';
 import { style } from '../report/page-style.js';
 import type { ClassRow, RowItem } from './marks-table.js';
 
 /** Bars of the histogram of points. */
 const barCount = 10;
+const costlyItemsMax = 8;
 
 const classStyle = new Markup(`
 .fall { display: flex; gap: 4px; align-items: flex-end; height: 180px; margin: 20px 0 4px; }
@@ -57,17 +58,26 @@ export function classPage(
   const openCount = graded.filter(({ open }) => open > 0).length;
   const possible = rows[0]?.possible ?? 0;
   const median = medianOf(graded.map(({ earned }) => earned)) ?? 0;
+  const meanOf = (key: 'earned' | 'open') =>
+    Math.round((10 * sumOf(graded, (row) => row[key])) / graded.length) / 10;
+  const total =
+    openCount > 0
+      ? [totalOf({ earned: meanOf('earned'), open: meanOf('open'), possible }), ', on average']
+      : html`<b>${formatPoints(median)}</b> of ${formatPoints(possible)}, the median`;
   const body = [
     html`<header><div><p class="soft">${rubric}</p><h1>${title}</h1></div>
-${
-  graded.length > 0 &&
-  html`<p class="total"><b>${formatPoints(median)}</b> of ${formatPoints(possible)}, the median</p>`
-}</header>
+${graded.length > 0 && html`<p class="total">${total}</p>`}</header>
 <p class="sums"
 ><span><b>${graded.length}</b> of ${pluralize(rows.length, 'submission')} graded</span>
-${openCount > 0 && html`<span class="unknown"><b>${openCount}</b> with open points</span>`}</p>`,
+${
+  openCount > 0 &&
+  html`<span class="unknown"><b>${openCount}</b> with open points: decide them with
+<code>hearsay lab review</code></span>`
+}</p>`,
     graded.length > 0 && [
-      html`<h2>Distribution of points</h2>${pointsHistogram(graded, possible)}`,
+      html`<h2>Distribution of points</h2>
+${openCount > 0 && html`<p class="soft">Open points are not counted yet.</p>`}
+${pointsHistogram(graded, possible)}`,
       html`<h2>Items that cost the most</h2>
 <p class="soft">Points that were lost, on average. Hatched
 parts are open: staff decides.</p>${lostPointsList(graded, ids)}`,
@@ -98,7 +108,7 @@ function pointsHistogram(rows: readonly ClassRow[], possible: number): Markup {
   })}</ol>`;
 }
 
-/** The items, sorted by the average number of points lost. */
+/** The items, sorted by the average number of points lost. All but the first are folded. */
 function lostPointsList(
   rows: readonly ClassRow[],
   ids: ReadonlyMap<string, string | undefined>,
@@ -109,7 +119,7 @@ function lostPointsList(
     return { item, points, earned: sum('earned'), lost: sum('lost'), open: sum('open') };
   });
   const sorted = items.toSorted((a, b) => b.lost - a.lost || b.open - a.open);
-  return html`<ol class="costs">${sorted.map(({ item, points, earned, lost, open }) => {
+  const lines = sorted.map(({ item, points, earned, lost, open }) => {
     const average = formatPoints(lost / rows.length);
     const id = ids.get(item);
     const name = [
@@ -118,7 +128,14 @@ function lostPointsList(
     ];
     return html`<li><span>${name}</span><span class="strip">${barOf({ earned, lost, open })}</span
 ><span class="soft" title="on average">${average} of ${formatPoints(points)} lost</span></li>`;
-  })}</ol>`;
+  });
+  const costly = sorted.filter(({ lost, open }) => lost + open > 0).length;
+  const count = Math.min(costly, costlyItemsMax);
+  return html`<ol class="costs">${lines.slice(0, count)}</ol>${
+    count < lines.length &&
+    html`<details class="fold"><summary>${pluralize(lines.length - count, 'other item')}</summary>
+<ol class="costs">${lines.slice(count)}</ol></details>`
+  }`;
 }
 
 /** A part for lost, open and earned points each, as wide as they are. */
@@ -136,8 +153,12 @@ function barOf({ lost, open, earned }: Points, title?: string): (Markup | false)
 function rowBlock({ student, items, earned, open, page, note }: ClassRow): Markup {
   const name = page === undefined ? student : html`<a href="${page}">${student}</a>`;
   const isDecided = items.some(({ isCorrected }) => isCorrected);
-
-  return html`<tr><td>${name}${note !== undefined && html`<p class="soft">${note}</p>`}</td>
+  const reasons = [...new Set(items.flatMap(({ openBecause }) => openBecause ?? []))];
+  return html`<tr><td>${name}${note !== undefined && html`<p class="soft">${note}</p>`}${
+    reasons.length > 0 &&
+    html`<details class="fold"><summary>Why points are open</summary>
+${reasons.map((reason) => html`<p>${reason}</p>`)}</details>`
+  }</td>
 <td class="number">${hasGrade({ items }) ? formatPoints(earned) : '–'}${
     open > 0 && html`<p class="soft">${formatPoints(open)} open</p>`
   }</td>

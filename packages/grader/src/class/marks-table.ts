@@ -7,7 +7,9 @@
 import { escapeName } from '@hearsay/common/control-characters';
 import { stringify } from 'csv-stringify/sync';
 import { formatPoints, type Grade, hasGrade, type Points, roundPoints } from '../grade/grade.js';
+import { truncate } from '../report/event-text.js';
 import { gradeView } from '../report/grade-view.js';
+import { sawCharactersMax } from '../report/page-scenario.js';
 
 /** The whole file. The columns are the rubric's items with their points. */
 export function marksTable(rows: readonly ClassRow[]): string {
@@ -34,6 +36,8 @@ export interface RowItem extends Points {
   readonly points: number;
   /** Whether staff has decided it. */
   readonly isCorrected: boolean;
+  /** Why it is open, with the advice for staff. */
+  readonly openBecause?: string;
 }
 
 /** The marks of one submission. */
@@ -58,7 +62,11 @@ export function rowOf(grade: Grade): ClassRow {
   const why = score === undefined && 'not graded: no item could be judged; the report says why';
   const note = grade.notGraded?.join(' · ') ?? why;
   const items = scored.map(({ earned, lost, open, item, points, correction }) => {
-    return { earned, lost, open, item, points, isCorrected: correction !== undefined };
+    const { outcomes = [] } = grade.items.find((one) => one.item === item) ?? {};
+    const unknown =
+      open > 0 && !grade.notGraded && outcomes.find(({ verdict }) => verdict === 'unknown');
+    const reason = unknown && { openBecause: truncate(unknown.saw, sawCharactersMax) };
+    return { earned, lost, open, item, points, isCorrected: correction !== undefined, ...reason };
   });
   return { student: submission, earned, open, possible, items, ...(note && { note }) };
 }

@@ -163,11 +163,14 @@ function rowLine(
   { student, earned, open, possible, note, items }: ClassRow,
   { colors }: TerminalStyle,
 ): string {
-  const points = `${formatPoints(earned).padStart(5)} of ${formatPoints(possible)}`;
+  // While points are open, `7 of 100` would read as a final mark.
+  const unit = open > 0 ? 'earned' : `of ${formatPoints(possible)}`;
+  const points = `${formatPoints(earned).padStart(5)} ${unit}`;
+  const lost = `${formatPoints(possible - earned - open)} lost`;
   const isGraded = hasGrade({ items });
   const marks = isGraded ? points : 'no grade'.padStart(points.length);
   const rest = [
-    ...(open > 0 && isGraded ? [colors.yellow(`${formatPoints(open)} open`)] : []),
+    ...(open > 0 && isGraded ? [lost, colors.yellow(`${formatPoints(open)} open`)] : []),
     ...(note === undefined ? [] : [colors.yellow(escapeControlCharacters(note))]),
   ];
   return [`${marks}  ${colors.bold(escapeControlCharacters(student))}`, ...rest].join(' · ');

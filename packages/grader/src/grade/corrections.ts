@@ -165,16 +165,30 @@ function worthOf(items: readonly RubricItem[]): number {
   return Number(items.reduce((sum, { points }) => sum + points, 0).toPrecision(15));
 }
 
-/** Suggests the item that begins with these words, or else the one with the most similar name. */
+/**
+ * Suggests the item that a check of this name belongs to, or that begins with these words, or that
+ * has the most of them, or else the one with the most similar name.
+ */
 function unknownItemFix(given: string, items: readonly RubricItem[]): string {
-  const wanted = normalizeName(given);
+  const wanted = normalizeName(given).toLowerCase();
   const namesOf = (item: RubricItem) =>
-    [stableName(item), item.item, ...(item.formerly ?? [])].map(normalizeName);
-  const names = items.flatMap(namesOf);
-  const name =
-    names.find((one) => one.toLowerCase().startsWith(wanted.toLowerCase())) ??
-    closest(wanted, names);
-  const found = items.find((item) => namesOf(item).includes(name) && item.id !== undefined);
-  const guess = found === undefined ? `\`${name}\`` : `\`${found.id}\` (${found.item})`;
+    [stableName(item), item.item, ...(item.formerly ?? [])].map((name) =>
+      normalizeName(name).toLowerCase(),
+    );
+  // The beginning of a word is the same in all its forms.
+  const stemsOf = (name: string) => name.match(/(?<!\p{L})\p{L}{4}/gu) ?? [];
+  const sharedBy = (item: RubricItem) => {
+    const stems = new Set(namesOf(item).flatMap(stemsOf));
+    return stemsOf(wanted).filter((stem) => stems.has(stem)).length;
+  };
+  const most = Math.max(...items.map(sharedBy));
+  const similar = items.filter((item) => sharedBy(item) === most);
+  const nearest = closest(wanted, similar.flatMap(namesOf));
+  const found =
+    items.find(({ shownBy }) => shownBy.some((one) => `/${one}`.endsWith(`/${wanted}`))) ??
+    items.find((item) => namesOf(item).some((name) => name.startsWith(wanted))) ??
+    (similar.find((item) => namesOf(item).includes(nearest)) as RubricItem);
+  const title = normalizeName(found.item);
+  const guess = found.id === undefined ? `\`${title}\`` : `\`${found.id}\` (${title})`;
   return `the rubric has no such item: is it ${guess}?`;
 }

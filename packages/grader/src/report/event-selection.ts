@@ -49,35 +49,6 @@ export function selectEvents(
   return { events: chosen.sort((a, b) => a.atMs - b.atMs), leftOut };
 }
 
-/** Lines of an outline, besides those that verdicts rest on. */
-const outlineMax = 16;
-/** Actions that the lab takes on many nodes or connections at once. */
-const bulkActions: readonly RunEvent['kind'][] = ['started', 'cut', 'healed'];
-
-/** A scenario in a few events. */
-interface Outline {
-  readonly events: readonly RunEvent[];
-  /** For each event that stands for several of its kind: how many others there were. */
-  readonly repeats: ReadonlyMap<RunEvent, number>;
-}
-
-/** The lab's actions, their effects, and the events that verdicts rest on. */
-export function outlineOf(report: ScenarioReport): Outline {
-  const repeats = new Map<RunEvent, number>();
-  let last: RunEvent | undefined;
-  const events = eventsDuringScenario(report).filter((event) => {
-    if (rankOf(event) > 0) return true;
-    const isRepeated = bulkActions.includes(event.kind) && last?.kind === event.kind;
-    if (isRepeated && last !== undefined) repeats.set(last, (repeats.get(last) ?? 0) + 1);
-    else last = event;
-    return !isRepeated;
-  });
-  return {
-    events: selectEvents({ ...report, events }, outlineMax, rankOfLabActions).events,
-    repeats,
-  };
-}
-
 /** The rank of the lab's actions and of reported deaths. */
 const rankOfLabActions = 1;
 /** The rank of the events by which the network forms. */

@@ -1,6 +1,7 @@
 /**
  * What a reader is told about a grade: each item's verdict, points, note and explanation, after the
  * decisions of staff. Every format is written from this view, so all formats say the same.
+ * Students read it, so it has no advice for staff.
  */
 
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
@@ -17,6 +18,7 @@ import {
 import type { Verdict } from '../judge/check.js';
 import { explanationOf } from './event-text.js';
 import { type PlayedProgram, Replay } from './page-replay.js';
+import { forStudent } from './student-text.js';
 
 /** One item. Its title, notes and explanations have their control characters escaped. */
 export interface ItemView extends GradedItem, Points {
@@ -24,7 +26,7 @@ export interface ItemView extends GradedItem, Points {
   /** That of staff, if there is one. An item that has lost some of its points has failed. */
   readonly verdict: Verdict;
   /** The verdict for people: `part` if staff has given a part of the points. */
-  readonly label: Verdict | 'part';
+  readonly label: Verdict | 'part' | 'inapplicable';
   /** `3 of 5`, `5 open` or `advice`. */
   readonly pointsText: string;
   /** The reason that staff has given, as a sentence on one line. */
@@ -37,6 +39,9 @@ export interface ItemView extends GradedItem, Points {
   readonly fullExplanation: string;
 }
 
+/** The sums of a grade; the rest is lost. */
+export type Totals = Pick<Grade, 'earned' | 'open' | 'possible'>;
+
 /** The whole grade. */
 export interface GradeView extends Grade, Points {
   readonly items: readonly ItemView[];
@@ -44,30 +49,44 @@ export interface GradeView extends Grade, Points {
   readonly scored: readonly ItemView[];
   /** This is undefined if there is no grade. */
   readonly score: number | undefined;
-  /** `7 of 10 points` or `no grade`. */
+  /** {@link pointsText}, or `no grade`. */
   readonly scoreText: string;
   readonly notGraded: readonly string[];
+  /** The same lines with the advice for staff. */
+  readonly notGradedForStaff: readonly string[];
   readonly costs: PointCosts;
   readonly replay: Replay;
 }
 
 /** @param program how the submission was run, to say what was done before a failure. */
-export function gradeView(grade: Grade, program?: PlayedProgram): GradeView {
+export function gradeView(given: Grade, program?: PlayedProgram): GradeView {
+  const grade = forStudent(given);
   const replay = new Replay(program, grade.reports);
   const items = grade.items.map((item) => itemView(item, replay));
   const score = hasGrade({ items }) ? grade.earned : undefined;
-  const scoreText = `${formatPoints(grade.earned)} of ${formatPoints(grade.possible)} points`;
   return {
     ...grade,
     items,
     scored: items.filter(({ points }) => points > 0),
     lost: items.reduce((sum, { lost }) => sum + lost, 0),
     score,
-    scoreText: score === undefined ? 'no grade' : scoreText,
+    scoreText: score === undefined ? 'no grade' : pointsText(grade),
     notGraded: (grade.notGraded ?? []).map(escapeControlCharacters),
+    notGradedForStaff: (given.notGraded ?? []).map(escapeControlCharacters),
     costs: new PointCosts(items),
     replay,
   };
+}
+
+/**
+ * `7 of 10 points`. While points are open, that would read as a final mark, so the text is `7
+ * points earned, 1 lost, 2 open`.
+ */
+export function pointsText({ earned, open, possible }: Totals): string {
+  const unit = (points: number) => `${formatPoints(points)} ${points === 1 ? 'point' : 'points'}`;
+  if (open === 0) return `${formatPoints(earned)} of ${unit(possible)}`;
+  const lost = formatPoints(possible - earned - open);
+  return `${unit(earned)} earned, ${lost} lost, ${formatPoints(open)} open`;
 }
 
 /** The sentence about open points; none if there are none. */
@@ -91,17 +110,20 @@ function itemView(item: GradedItem, replay: Replay): ItemView {
     const texts = shown.map((one) => explanationOf(one, replay.doneBefore(one, one.scenario)));
     return [staffNote ?? openNotes(open), texts, uncheckedNote ?? []].flat().join('\n\n');
   };
+  const unmet = outcomes.filter((one) => one.verdict !== 'pass');
+  const isInapplicable =
+    verdict === 'unknown' && unmet.length > 0 && unmet.every((one) => one.isNotApplicable);
   return {
     ...item,
     title: escapeControlCharacters(item.item),
     verdict,
-    label: earned > 0 && earned < points ? 'part' : verdict,
+    label: earned > 0 && earned < points ? 'part' : isInapplicable ? 'inapplicable' : verdict,
     open,
     lost: Math.max(0, points - earned - open),
     pointsText: points === 0 ? 'advice' : open > 0 ? `${formatPoints(open)} open` : share,
     staffNote,
     uncheckedNote,
-    explanation: explain(outcomes.filter((one) => one.verdict !== 'pass')),
+    explanation: explain(unmet),
     fullExplanation: explain(outcomes),
   };
 }

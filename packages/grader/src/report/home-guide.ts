@@ -89,13 +89,18 @@ export function homeGuideFor(
   const { network } = scenario;
   if (network['guest-seeds']) return failure('it plays the seeds itself');
   if (network.classic !== undefined) return failure('one node is a program of the lab');
-  const labStep = played.find(({ step }) => labActions.some((action) => step[action]));
+  // Messages can be glued together without a guest.
+  const isGlued = played.some(({ step }) => step.send === 'glued');
+  const typed = isGlued ? played.filter(({ step }) => step.invite === undefined) : played;
+  const labStep = typed.find(
+    ({ step }) => step.send !== 'glued' && labActions.some((action) => step[action]),
+  );
   if (labStep !== undefined) return failure(labReasonOf(labStep.step));
-  const terminals = new Set(played.flatMap(({ nodes }) => nodes)).size;
+  const terminals = new Set(typed.flatMap(({ nodes }) => nodes)).size;
   if (terminals > terminalsMax) return failure(`it starts ${terminals} nodes`);
   const home = new HomeNetwork(network, adapter, timing);
   const guide = trySetup(() => {
-    const steps = [...home.preparations(), ...played.flatMap(stepsOf(home))];
+    const steps = [...home.preparations(), ...typed.flatMap(stepsOf(home))];
     return { changes: home.changes(), steps, logs: home.logs() };
   });
   return guide.ok ? guide : failure(guide.error.fix);
@@ -132,6 +137,10 @@ function stepsOf(home: HomeNetwork): (played: PlayedStep) => HomeStep[] {
     }
     if (say !== undefined) return nodes.map((node) => typed(node, say));
     if (fetch !== undefined) return nodes.map((node) => typed(node, home.fetchLine(fetch)));
+    if (step.send === 'glued') {
+      const where = 'when the gossip begins, let messages pile up at peer 1';
+      return [{ where, lines: home.pileUpLines('peer 1'), answers: [] }];
+    }
     const signal = step.kill ? '-9' : step.stop ? '-STOP' : '-CONT';
     const lines = nodes.map((node) => home.signalLine(node, signal));
     return [{ where: `${later}in another terminal`, lines, answers: [] }];
@@ -245,6 +254,12 @@ class HomeNetwork {
     const { port } = this.addressOf(name);
     const socket = isPeer && transport === 'udp' ? `-iUDP:${port}` : `-iTCP:${port} -sTCP:LISTEN`;
     return `kill ${signal} $(lsof -t ${socket})`;
+  }
+
+  /** Suspends a peer for two gossip intervals. Its next read then returns several messages. */
+  pileUpLines(name: NodeName): string[] {
+    const sleep = `sleep ${Math.ceil((2 * this.timing.gossipMs) / 1_000) + 1}`;
+    return [this.signalLine(name, '-STOP'), sleep, this.signalLine(name, '-CONT')];
   }
 
   fetchLine(file: string): string {

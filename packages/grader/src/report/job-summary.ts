@@ -10,7 +10,13 @@ import { type GradeView, type ItemView, openNotes } from './grade-view.js';
 /** A summary has room for 1 MiB. */
 const lineCharactersMax = 500;
 
-const words = { pass: 'met', part: 'partly met', fail: '**not met**', unknown: '*open*' } as const;
+const words = {
+  pass: 'met',
+  part: 'partly met',
+  fail: '**not met**',
+  unknown: '*open*',
+  inapplicable: 'not applicable',
+} as const;
 
 /** The Markdown text: the points of each item, then the explanations. */
 export function jobSummary(view: GradeView): string {

@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { html, type Markup } from '@hearsay/common/html';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import type { RunEvent } from '../history/run-event.js';
 import { formatNames } from '../judge/check-helpers.js';
 import type { Adapter } from '../program/adapters/adapter.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
@@ -51,10 +52,10 @@ export class Replay {
     const guide = homeGuideFor(played, scenario, adapter, timing);
     const isInProject = existsSync(join(projectFolder, `scenarios/${id}.yaml`));
     if (!guide.ok && !isInProject) return undefined;
-    return html`<details class="fold"><summary>Reproduce this on your computer (${id})</summary>
+    return html`<details class="fold"><summary>Reproduce this on your computer</summary>
 ${
   guide.ok
-    ? [guideBlock(guide.value, adapter), logsBlock(guide.value, outcomes)]
+    ? [guideBlock(guide.value, adapter), logsBlock(guide.value, outcomes), wireBlock(outcomes)]
     : html`<p>Only the lab can repeat this, since ${guide.error}.</p>`
 }
 ${isInProject && labBlock(id)}
@@ -123,6 +124,17 @@ function logsBlock({ logs }: HomeGuide, outcomes: readonly Outcome[]): Markup {
     return [index > 0 && ', ', place];
   });
   return html`<p>Then read the logs of your program: ${places}.</p>`;
+}
+
+/** How to see evidence that is a message, which no log of the program has to show. */
+function wireBlock(outcomes: readonly Outcome[]): Markup | false {
+  const isMessage = (event: RunEvent) => event.kind === 'said' && !event.from.startsWith('guest');
+  return (
+    outcomes.some(({ evidence }) => evidence.some(isMessage)) &&
+    html`<p>The lab saw this in the messages, which your logs may not show. Let your program print
+each message that it sends, with its receiver, or watch all messages with this command:</p>
+${linesBlock(['sudo tcpdump -i lo -A -q -l portrange 5001-5299'])}`
+  );
 }
 
 /** What the lab is, and the command with which a student lets it play the scenario. */

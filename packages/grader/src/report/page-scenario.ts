@@ -1,4 +1,4 @@
-/** Shows a scenario on the report's page: its expectations, its diagram and its outline. */
+/** Shows a scenario on the report's page: its expectations and its diagram. */
 import { basename } from 'node:path';
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
@@ -13,8 +13,9 @@ import {
   verdictOfAll,
   wasNeverChecked,
 } from '../run/outcome.js';
-import { evidenceOf, outlineOf } from './event-selection.js';
 import { eventTextOf, truncate } from './event-text.js';
+import type { ItemView } from './grade-view.js';
+import type { Replay } from './page-replay.js';
 import { diagramLegend, drawDiagram, sequenceDiagramOf } from './sequence-diagram.js';
 
 /** The page beside the report that shows the network through time. */
@@ -25,59 +26,72 @@ function networkLink(parts: Readonly<Record<string, string>>): string {
   return `${networkPageName}#${new URLSearchParams(parts)}`;
 }
 
-/**
- * @param costs of a graded submission, whose items show the expectations in full; here they are
- * only named, except for failures that no item shows.
- * @param isOnly whether the page has no other scenario; then this one is open.
- */
-export function scenarioBlock(
-  report: ScenarioReport,
-  costs: PointCosts | undefined,
-  isOnly = false,
-): Markup {
-  const { id, title, about, outcomes, notes, tookMs, folder, strain, events } = report;
-  const verdict = costs?.verdictOf(report) ?? verdictOfAll(outcomes);
-  const free = outcomes.filter((one) => one.verdict === 'fail' && costs?.isFree(id, one));
-  const isOpen: Content = (isOnly || verdict !== 'pass' || free.length > 0) && html` open`;
+/** A scenario that ran without a rubric. @param isOnly whether the page has no other scenario. */
+export function scenarioBlock(report: ScenarioReport, isOnly: boolean): Markup {
+  const { id, outcomes } = report;
+  const verdict = verdictOfAll(outcomes);
   const unchecked = outcomes.filter((outcome) => wasNeverChecked(report, outcome));
-  const shown =
-    costs === undefined
-      ? outcomes.filter((outcome) => !unchecked.includes(outcome))
-      : free.filter((outcome) => costs.itemsShowing(id, outcome).length === 0);
-  const blockOf = (outcome: Outcome) => outcomeBlock(outcome, id, { isFree: costs !== undefined });
-  const diagram = sequenceDiagramOf(report);
-  const outline = outlineOf(report);
+  const shown = outcomes.filter((outcome) => !unchecked.includes(outcome));
+  const blockOf = (outcome: Outcome) => outcomeBlock(outcome, id, { origin: outcome.name });
+  return scenarioFrame(report, verdict, isOnly || verdict !== 'pass', [
+    unchecked.length > 0 &&
+      html`<p>Not checked: ${unchecked.map(({ name }) => name).join(', ')}.</p>`,
+    unmetOf(shown).map(blockOf),
+    diagramOf(report),
+    metBlock(shown, blockOf),
+  ]);
+}
+
+/**
+ * A scenario of a graded submission. The items show its expectations, so it has only the failures
+ * that no item shows. Only a failure is worth a diagram.
+ */
+export function gradedScenarioBlock(
+  report: ScenarioReport,
+  costs: PointCosts,
+  replay: Replay,
+): Markup {
+  const { id, outcomes } = report;
+  const failed = outcomes.filter(({ verdict }) => verdict === 'fail');
+  const unshown = failed.filter((outcome) => costs.itemsShowing(id, outcome).length === 0);
+  const notes = report.notes.filter((note) => !outcomes.some(({ saw }) => saw === note));
+  return scenarioFrame({ ...report, notes }, costs.verdictOf(report), false, [
+    unshown.map((outcome) => outcomeBlock(outcome, id, { isFree: true })),
+    failed.length > 0 && [diagramOf(report), replay.homeBlock(failed, id)],
+  ]);
+}
+
+function scenarioFrame(
+  { id, title, about, notes, tookMs, folder, strain, events }: ScenarioReport,
+  verdict: PointsVerdict,
+  isOpen: boolean,
+  content: Content,
+): Markup {
   const busy = `The machine was busy: timers fired up to ${formatSeconds(strain.lagMs)} late.`;
-  return html`<details class="${verdict}"${isOpen}>
+  return html`<details class="${verdict}"${isOpen && html` open`}>
 <summary>${verdictBadge(verdict)}<h3>${title}</h3><span
 class="soft">${formatSeconds(tookMs)}</span></summary>
 <div class="body" id="${id}">
 ${about !== undefined && html`<p class="soft">${oneLine(about)}</p>`}
 ${notes.map((note) => html`<p class="soft">Note: ${note}</p>`)}
 ${isOverloaded(strain) && html`<p class="soft">${busy}</p>`}
-${costs === undefined && unchecked.length > 0 && html`<p>Not checked: ${namesOf(unchecked)}.</p>`}
-${free.length > 0 && html`<p>Not met, but this costs no points: ${namesOf(free)}.</p>`}
-${unmetOf(shown).map(blockOf)}
-${diagram.lanes.length > 0 && [drawDiagram(diagram), diagramLegend(diagram)]}
-${
-  diagram.lanesLeftOut > 0 &&
-  html`<p
-class="soft">${diagram.lanesLeftOut} more nodes took part.</p>`
-}
-${eventList(outline.events, ({ atMs }) => networkLink({ run: id, t: secondsAfter(atMs) }), {
-  marked: evidenceOf(report),
-  repeats: outline.repeats,
-})}
-${metBlock(shown, blockOf)}
-${costs !== undefined && html`<p class="soft">This scenario checks: ${namesOf(outcomes)}.</p>`}
+${content}
 ${
   events.length > 0 &&
   html`<p class="soft"><a href="${networkLink({ run: id })}">Replay this scenario</a>.
-All logs of this scenario are in <a
-href="./${encodeURIComponent(basename(folder))}/">${basename(folder)}</a>.</p>`
+Its logs are in <a href="./${encodeURIComponent(basename(folder))}/">${basename(folder)}</a>.</p>`
 }
 </div></details>
 `;
+}
+
+function diagramOf(report: ScenarioReport): Content {
+  const diagram = sequenceDiagramOf(report);
+  const { lanes, lanesLeftOut } = diagram;
+  return [
+    lanes.length > 0 && [drawDiagram(diagram), diagramLegend(diagram)],
+    lanesLeftOut > 0 && html`<p class="soft">${lanesLeftOut} more nodes took part.</p>`,
+  ];
 }
 
 /** The failed expectations, then the open ones. */
@@ -97,15 +111,6 @@ export function metBlock<T extends Outcome>(
   return html`<details class="fold"><summary>${title}</summary>${blocks}</details>`;
 }
 
-/** Rounded up, so that the event has happened at this moment. */
-function secondsAfter(atMs: number): string {
-  return String(Math.ceil(atMs) / 1_000);
-}
-
-function namesOf(outcomes: readonly Outcome[]): string {
-  return outcomes.map(({ name }) => name).join(', ');
-}
-
 function oneLine(text: string): string {
   return text.trim().replace(/\s+/g, ' ');
 }
@@ -119,7 +124,8 @@ const verdictWords = {
   unknown: 'open',
   advice: 'advice',
   part: 'partly met',
-} as const satisfies Readonly<Record<PointsVerdict | 'part', string>>;
+  inapplicable: 'not applicable',
+} as const satisfies Readonly<Record<PointsVerdict | ItemView['label'], string>>;
 
 /** A verdict as a small coloured label. */
 export function verdictBadge(tone: PointsVerdict, word: keyof typeof verdictWords = tone): Markup {
@@ -128,8 +134,8 @@ export function verdictBadge(tone: PointsVerdict, word: keyof typeof verdictWord
 
 /** What an expectation on the page is shown with. */
 interface OutcomeContext {
-  /** Whether its scenario is shown elsewhere on the page, and needs a link. */
-  readonly isApart?: boolean;
+  /** Where it comes from: its name, or a link to its scenario. */
+  readonly origin?: Content;
   /** What the lab had done before. */
   readonly done?: string | undefined;
   /** Whether it is not met or open without a cost in points. */
@@ -140,43 +146,29 @@ interface OutcomeContext {
 export function outcomeBlock(
   outcome: Outcome,
   scenario: string,
-  { isApart = false, done, isFree = false }: OutcomeContext = {},
+  { origin, done, isFree = false }: OutcomeContext = {},
 ): Markup {
-  const { verdict, expected, saw, evidence, rule, name } = outcome;
-  const shown = rule === undefined ? '' : ` · ${describeRule(rule)}`;
-  const link = isApart && html` · <a href="#${scenario}">see what happened in ${scenario}</a>`;
-  const linkOf = (_: RunEvent, index: number) =>
+  const { verdict, expected, saw, evidence, rule, name, isNotApplicable } = outcome;
+  const linkOf = (index: number) =>
     networkLink({ run: scenario, verdict: name, evidence: String(index + 1) });
-  const cost = isFree && ' · costs no points';
+  const facts = [isFree && 'costs no points', rule && describeRule(rule), origin];
   return html`<div class="outcome ${isFree ? 'advice' : verdict}"><dl>
 ${done !== undefined && html`<dt>done</dt><dd>${done}</dd>`}
 <dt>expected</dt><dd>${expected}</dd>
 <dt>saw</dt><dd class="saw">${truncate(saw, sawCharactersMax)}</dd>
 ${evidence.length > 0 && html`<dt>evidence</dt><dd>${eventList(evidence, linkOf)}</dd>`}
-<dt></dt><dd class="soft"><b>${verdictWords[verdict]}</b>${cost}${shown} · ${name}${link}</dd>
+<dt></dt><dd class="soft"><b>${verdictWords[isNotApplicable ? 'inapplicable' : verdict]}</b
+>${facts.map((fact) => fact && [' · ', fact])}</dd>
 </dl></div>`;
 }
 
-/** Events as lines, each with its time as a link to its moment. */
-function eventList(
-  events: readonly RunEvent[],
-  linkOf: (event: RunEvent, index: number) => string,
-  /** The events to highlight, and the number of similar ones that each stands for. */
-  {
-    marked,
-    repeats,
-  }: { marked?: ReadonlySet<RunEvent>; repeats?: ReadonlyMap<RunEvent, number> } = {},
-): Markup {
+/** Events as lines. @param linkOf where the time of an event leads. */
+export function eventList(events: readonly RunEvent[], linkOf?: (index: number) => string): Markup {
   return html`<ol class="log">${events.map((event, index) => {
     const { time, description, text, subject } = eventTextOf(event);
-    const mark = marked?.has(event) === true && html` class="marked"`;
-    const count = repeats?.get(event);
-    const link = html`<a href="${linkOf(event, index)}">${time}</a>`;
-    return html`<li${mark}><time>${link}</time>${
+    return html`<li><time>${linkOf ? html`<a href="${linkOf(index)}">${time}</a>` : time}</time>${
       text === undefined ? description : html`<i>${description}:</i> ${text}`
-    }${subject !== undefined && html` <i>(${subject.replace(/ (?=\d)/g, '\u00a0')})</i>`}${
-      count !== undefined && html` <i>and ${count} more like that</i>`
-    }</li>`;
+    }${subject !== undefined && html` <i>(${subject.replace(/ (?=\d)/g, '\u00a0')})</i>`}</li>`;
   })}</ol>`;
 }
 

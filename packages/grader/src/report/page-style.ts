@@ -12,7 +12,7 @@ export const style: Markup = new Markup(`
 * { box-sizing: border-box; }
 body { margin: 0; background: var(--paper); color: var(--ink); overflow-wrap: break-word;
   font: 16px/1.55 system-ui, -apple-system, "Segoe UI", Roboto, "Noto Sans", sans-serif; }
-main { max-width: 900px; margin: 0 auto; padding: 40px 24px 80px; }
+main { max-width: 900px; margin: 0 auto; padding: 28px 24px 80px; }
 h1, h2, h3, p, ol, ul, dl, dd { margin: 0; padding: 0; }
 h1 { font-size: 30px; line-height: 1.2; font-weight: 650; letter-spacing: -.015em;
   overflow-wrap: anywhere; }
@@ -32,7 +32,8 @@ header { display: flex; justify-content: space-between; align-items: flex-end; g
 header > div { flex: 1 1 300px; }
 .total { flex: none; font-variant-numeric: tabular-nums; color: var(--soft); }
 .total b { font-size: 54px; line-height: 1; font-weight: 650; letter-spacing: -.03em;
-  color: var(--ink); }
+  color: var(--tone, var(--ink)); }
+.total b + b { margin-left: 14px; }
 .bar { display: flex; gap: 3px; height: 14px; margin: 20px 0 10px; }
 .bar a { background: var(--tone); border-radius: 3px; min-width: 3px; }
 .bar a:hover { opacity: .75; }
@@ -40,6 +41,15 @@ header > div { flex: 1 1 300px; }
   var(--tint) 3px 6px); }
 .sums { display: flex; flex-wrap: wrap; gap: 2px 22px; }
 .sums b { color: var(--tone); font-weight: 650; }
+.first { display: grid; grid-template-columns: 1fr 1fr; gap: 12px; margin-top: 16px;
+  font-size: 15px; line-height: 1.4; overflow-wrap: anywhere; }
+.first section { background: var(--sheet); border: 1px solid var(--line); border-radius: 10px;
+  padding: 12px 16px; }
+.first .advice { grid-column: 1 / -1; --tone: var(--peer); }
+.first h2 { font-size: 16px; margin: 0 0 6px; }
+.first h2, .first b { color: var(--tone); }
+.first li { margin-bottom: 6px; }
+.first a:not(:hover) { text-decoration: none; }
 
 details { background: var(--sheet); border: 1px solid var(--line); border-radius: 10px;
   margin-top: 8px; }
@@ -51,6 +61,7 @@ summary::before { content: ""; flex: none; width: 8px; height: 10px; background:
   clip-path: polygon(0 0, 100% 50%, 0 100%); }
 [open] > summary::before { transform: rotate(90deg); }
 summary h3 { font-size: 16px; font-weight: 500; flex: 1; min-width: 0; }
+summary small { display: block; font-size: 14px; font-weight: 400; color: var(--soft); }
 summary > :last-child { font-variant-numeric: tabular-nums; white-space: nowrap; color: var(--soft);
   font-size: 14px; }
 .fail > summary .points, .unknown > summary .points { color: var(--tone); font-weight: 600; }
@@ -70,10 +81,6 @@ dd { overflow-wrap: anywhere; }
 .log li { padding-left: 58px; text-indent: -58px; }
 .log time { display: inline-block; width: 58px; text-indent: 0; color: var(--soft); }
 .log i { font-style: normal; color: var(--soft); unicode-bidi: isolate; }
-.log .marked { position: relative; }
-.log .marked::before { content: ""; position: absolute; left: -12px; top: 0; bottom: 0; width: 3px;
-  background: var(--open); }
-.log .marked time { color: var(--open); }
 .outcome .soft b { color: var(--tone); font-weight: 600; }
 .fold { background: none; border-radius: 7px; }
 .fold + .fold { margin-top: 6px; }
@@ -133,6 +140,9 @@ text.end { fill: var(--fail); stroke: none; }
   summary h3 + * { margin-left: auto; }
   .body { padding: 0 12px 12px; }
   dl { display: block; }
+  .first { grid-template-columns: 1fr; }
+  .total { flex: initial; }
+  .total b { font-size: 36px; }
   dt:not(:first-child) { margin-top: 8px; }
   dt:empty { display: none; }
   .boxes li { display: block; }

@@ -1,6 +1,6 @@
 /**
- * Writes a report as one HTML page: the points, then what is not met or open with its evidence,
- * then what is met, then a diagram of each scenario. The page loads nothing from other servers and
+ * Writes a report as one HTML page: the points and a summary on one screen, then the items and the
+ * scenarios, with their evidence folded away. The page loads nothing from other servers and
  * its Content-Security-Policy forbids scripts, so that no text of a submission can run even if it
  * became markup.
  */
@@ -8,12 +8,22 @@
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import { durationOf, formatPoints, type ItemOutcome, type PointsVerdict } from '../grade/grade.js';
+import { durationOf, formatPoints, type ItemOutcome } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
 import { countOf, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
-import type { GradeView, ItemView } from './grade-view.js';
-import { metBlock, outcomeBlock, scenarioBlock, unmetOf, verdictBadge } from './page-scenario.js';
+import { truncate } from './event-text.js';
+import type { GradeView, ItemView, Totals } from './grade-view.js';
+import {
+  gradedScenarioBlock,
+  metBlock,
+  outcomeBlock,
+  sawCharactersMax,
+  scenarioBlock,
+  unmetOf,
+  verdictBadge,
+} from './page-scenario.js';
 import { style } from './page-style.js';
+import { summaryOf } from './page-summary.js';
 import { pointsOfRun } from './scenario-lines.js';
 
 const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
@@ -27,15 +37,20 @@ network.html in the same folder as this page.</p>`;
 /** The sections of a page, in their order. */
 const sections = {
   fail: html`<h2>Not met</h2>`,
+  part: html`<h2>Partly met</h2>`,
   unknown: html`<h2>Open</h2><p class="soft">The lab could not tell whether these are met.</p>`,
+  inapplicable: html`<h2>Not applicable</h2>
+<p class="soft">The situation that these are about never arose, so staff decides.</p>`,
   advice: html`<h2>Advice</h2><p class="soft">These improvements do not affect your points.</p>`,
   pass: html`<h2>Met</h2>`,
-} as const satisfies Readonly<Record<PointsVerdict, Markup>>;
+} as const;
+
+type Section = keyof typeof sections;
 
 /** Sorts items or scenarios into the sections, and leaves out the sections that stay empty. */
 function sectionsOf<T>(
   all: readonly T[],
-  sectionOf: (one: T) => PointsVerdict,
+  sectionOf: (one: T) => Section,
   blockOf: (one: T) => Markup,
 ): Content {
   return Object.entries(sections).map(([section, heading]) => {
@@ -46,12 +61,15 @@ function sectionsOf<T>(
 
 /** The page of a graded submission. */
 export function gradePage(view: GradeView): string {
-  const { submission, rubric, earned, lost, open, items, scored, reports, notGraded } = view;
+  const { submission, rubric, open, items, scored, reports, notGraded } = view;
   const idOf = (item: ItemView): string => `item-${items.indexOf(item) + 1}`;
-  const blockOf = (item: ItemView): Markup => itemBlock(item, idOf(item), view);
+  const linkOf = (item: ItemView): Markup => html`<a href="#${idOf(item)}">${item.title}</a>`;
+  const shownAt = new Map<string, string>();
+  const blockOf = (item: ItemView): Markup => itemBlock(item, idOf(item), view, shownAt);
   return pageOf(submission, [
     html`<header><div><p class="soft">${rubric}</p><h1>${submission}</h1></div>
-<p class="total">${totalOf(view)}</p></header>`,
+<p class="total">${view.score === undefined ? html`<b>no grade</b> yet` : totalOf(view)}</p>
+</header>`,
     barOf(
       scored.map((item) => ({
         verdict: item.verdict,
@@ -61,35 +79,41 @@ export function gradePage(view: GradeView): string {
         title: `${item.title}: ${item.pointsText}`,
       })),
     ),
-    html`<p class="sums"><span class="pass"><b>${formatPoints(earned)}</b> earned</span>
-<span class="fail"><b>${formatPoints(lost)}</b> lost</span>
-${open > 0 && html`<span class="unknown"><b>${formatPoints(open)}</b> open: staff decides</span>`}
-${runTimeText(reports)}</p>`,
-    notGraded.length > 0 &&
-      html`<ol class="log">${notGraded.map((line) => html`<li>${line}</li>`)}</ol>`,
+    html`<p class="sums">${
+      open > 0 && html`<span class="unknown"><b>Open points are not lost:</b> staff decides.</span>`
+    }${runTimeText(reports)}</p>`,
+    notGraded.length > 0
+      ? html`<ol class="log">${notGraded.map((line) => html`<li>${line}</li>`)}</ol>`
+      : summaryOf(view, linkOf),
     sectionsOf(
       items.toSorted((a, b) => b.lost + b.open - (a.lost + a.open)),
-      toneOf,
+      sectionOf,
       blockOf,
     ),
     html`<h2>What happened</h2>${readingNotes}`,
-    reports.map((report) => scenarioBlock(report, view.costs)),
+    reports.map((report) => gradedScenarioBlock(report, view.costs, view.replay)),
   ]);
 }
 
-function totalOf({ score, possible }: GradeView): Markup {
-  if (score === undefined) return html`<b>no grade</b> yet`;
-  return html`<b>${formatPoints(score)}</b> of ${formatPoints(possible)} points`;
+/** Points in large type. Open points are as large as earned ones, which are no mark yet. */
+export function totalOf({ earned, open, possible }: Totals): Markup {
+  const earnedText = html`<b>${formatPoints(earned)}</b>`;
+  if (open === 0) return html`${earnedText} of ${formatPoints(possible)} points`;
+  return html`${earnedText} earned <b class="fail">${formatPoints(possible - earned - open)}</b>
+lost <b class="unknown">${formatPoints(open)}</b> open`;
 }
 
 /** The page of scenarios that were run without a rubric. */
 export function runPage(name: string, reports: readonly ScenarioReport[]): string {
   const all = reports.flatMap(({ outcomes }) => outcomes);
   const count = (wanted: Verdict): number => countOf(all, wanted);
+  const total =
+    count('unknown') > 0
+      ? html`<b>${count('pass')}</b> met <b class="unknown">${count('unknown')}</b> open`
+      : html`<b>${count('pass')}</b> of ${pluralize(all.length, 'expectation')} met`;
   return pageOf(name, [
     html`<header><div><p class="soft">Scenarios</p><h1>${name}</h1></div>
-<p class="total"><b>${count('pass')}</b> of ${pluralize(all.length, 'expectation')} met</p>
-</header>`,
+<p class="total">${total}</p></header>`,
     barOf(
       reports.map(({ id, title, outcomes }) => ({
         verdict: verdictOfAll(outcomes),
@@ -106,7 +130,7 @@ ${runTimeText(reports)}</p>`,
     sectionsOf(
       reports,
       ({ outcomes }) => verdictOfAll(outcomes),
-      (report) => scenarioBlock(report, undefined, reports.length === 1),
+      (report) => scenarioBlock(report, reports.length === 1),
     ),
     html`<h2>How to read this page</h2>${readingNotes}`,
   ]);
@@ -163,35 +187,45 @@ function runTimeText(reports: readonly ScenarioReport[]): Markup {
   return html`<span class="soft">${time}${text}</span>`;
 }
 
-function toneOf({ points, verdict }: ItemView): PointsVerdict {
-  return points === 0 && verdict !== 'pass' ? 'advice' : verdict;
+function sectionOf({ points, label }: ItemView): Section {
+  return points === 0 && label !== 'pass' ? 'advice' : label;
 }
 
-function itemBlock(item: ItemView, id: string, { replay, costs }: GradeView): Markup {
-  const { title, label, pointsText, staffNote, uncheckedNote, outcomes } = item;
-  const tone = toneOf(item);
-  const unmet = unmetOf(outcomes);
-  const blockOf = (outcome: ItemOutcome): Markup => {
-    const { scenario } = outcome;
-    const done = replay.doneBefore(outcome, scenario);
-    const isFree = costs.isFree(scenario, outcome);
-    return outcomeBlock(outcome, scenario, { isApart: true, done, isFree });
+/** @param shownAt the ID of the item that shows a finding; later items only link to it. */
+function itemBlock(
+  item: ItemView,
+  id: string,
+  { replay, costs }: GradeView,
+  shownAt: Map<string, string>,
+): Markup {
+  const { title, label, verdict, pointsText, staffNote, uncheckedNote, outcomes } = item;
+  const tone = sectionOf(item) === 'advice' ? 'advice' : verdict;
+  const unmetBlock = (outcome: ItemOutcome): Content => {
+    const { scenario, saw, evidence } = outcome;
+    const finding = JSON.stringify([outcome.verdict, saw, evidence]);
+    const place = shownAt.get(finding);
+    if (place === undefined) shownAt.set(finding, id);
+    else if (place === id) return undefined;
+    else return html`<p class="outcome">${outcome.expected} <a href="#${place}">See above.</a></p>`;
+    const hasFailed = outcome.verdict === 'fail';
+    return outcomeBlock(outcome, scenario, {
+      origin: html`<a href="#${scenario}">${hasFailed ? 'reproduce' : 'see'} ${scenario}</a>`,
+      done: replay.doneBefore(outcome, scenario),
+      isFree: costs.isFree(scenario, outcome),
+    });
   };
-  const scenarios = [...new Set(unmet.map(({ scenario }) => scenario))];
-  return html`<details class="${tone}"${item.explanation !== '' && html` open`}>
-<summary>${verdictBadge(tone, label)}<h3>${title}</h3>
+  const metLine = ({ expected, saw }: ItemOutcome): Markup =>
+    html`<p class="outcome">${expected} <span
+class="soft">${truncate(saw, sawCharactersMax)}</span></p>`;
+  const note = staffNote && html`<small>${staffNote}</small>`;
+  return html`<details class="${tone}">
+<summary>${verdictBadge(tone, label)}<h3>${title}${note}</h3>
 <span class="points">${pointsText}</span></summary>
 <div class="body" id="${id}">
-${staffNote && html`<p class="outcome">${staffNote}</p>`}
-${unmet.map(blockOf)}
-${scenarios.map((scenario) =>
-  replay.homeBlock(
-    unmet.filter((outcome) => outcome.scenario === scenario),
-    scenario,
-  ),
-)}
+${unmetOf(outcomes).map(unmetBlock)}
 ${uncheckedNote && html`<p class="outcome">${uncheckedNote}</p>`}
-${metBlock(outcomes, blockOf)}
+${metBlock(outcomes, metLine)}
+${item.id && html`<p class="soft">The id of this item is <code>${item.id}</code>.</p>`}
 </div></details>
 `;
 }

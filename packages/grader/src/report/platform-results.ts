@@ -4,7 +4,7 @@
  */
 
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
-import { durationOf, formatPoints, roundPoints, sumOf } from '../grade/grade.js';
+import { durationOf, roundPoints, sumOf } from '../grade/grade.js';
 import { verdictOfAll } from '../run/outcome.js';
 import type { GradeView, ItemView } from './grade-view.js';
 
@@ -21,8 +21,7 @@ const visibleText = { output_format: 'text', visibility: 'visible' } as const;
 export function gradescopeResults(view: GradeView) {
   const { rubric, score, scoreText, open, items, reports, notGraded } = view;
   const openNote =
-    `${formatPoints(open)} more points are open: the evidence was not sufficient, and staff ` +
-    'decides about them.';
+    'Open points are not lost: the evidence was not sufficient, and staff decides about them.';
   const lines =
     score === undefined
       ? noGradeLines(notGraded)
@@ -46,9 +45,10 @@ function noGradeLines(notGraded: readonly string[]): string[] {
 }
 
 /** One box in the student's list. */
-function testOf({ title, verdict, earned, points, fullExplanation }: ItemView) {
+function testOf({ title, verdict, label, earned, points, fullExplanation }: ItemView) {
   const isOpen = verdict === 'unknown';
-  const mark = isOpen ? 'OPEN: ' : points === 0 ? 'Advice: ' : '';
+  const openMark = label === 'inapplicable' ? 'OPEN, not applicable: ' : 'OPEN: ';
+  const mark = isOpen ? openMark : points === 0 ? 'Advice: ' : '';
   return {
     name: `${mark}${title}`,
     score: roundPoints(earned),

@@ -15,7 +15,7 @@ import { colorize, verdictLabels } from './scenario-lines.js';
 const pointsWidth = 27;
 const itemWidthMin = 24;
 
-const words = { ...verdictLabels, part: 'PART' };
+const words = { ...verdictLabels, part: 'PART', inapplicable: 'N/A' };
 
 type Row = GradeView['items'][number] | 'total';
 
@@ -25,14 +25,15 @@ export function pointsTable(
   page: string,
   { columns, colors }: TerminalStyle,
 ): string[] {
-  const { items, submission, rubric, score, open, possible, notGraded } = view;
+  const { items, submission, rubric, score, scoreText, open, possible, notGradedForStaff } = view;
   const column = (title: keyof Points): Variant<Row> => {
     const sum = title === 'open' || score !== undefined ? formatPoints(view[title]) : '-';
     const cellOf = (points: number) => (points === 0 ? '' : formatPoints(points));
     return [title, (row) => (row === 'total' ? sum : cellOf(row[title])), 'right'];
   };
+  const total = open > 0 && score !== undefined ? scoreText : `of ${formatPoints(possible)} points`;
   const labelOf = (row: Row) => {
-    if (row === 'total') return `of ${formatPoints(possible)} points`;
+    if (row === 'total') return total;
     return row.points === 0 ? `${row.item} (advice)` : row.item;
   };
   const room = Math.max(itemWidthMin, columns - pointsWidth);
@@ -63,7 +64,7 @@ export function pointsTable(
         ? []
         : [...wrapped(item), ...wrap(printable(staffNote), columns, '  ')],
     ),
-    ...[...notGraded, ...openNotes(open).map((note) => note + remedy)]
+    ...[...notGradedForStaff, ...openNotes(open).map((note) => note + remedy)]
       .flatMap(wrapped)
       .map(colors.yellow),
     `report: ${page}`,

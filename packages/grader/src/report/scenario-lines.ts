@@ -21,6 +21,7 @@ import {
   wasNeverChecked,
 } from '../run/outcome.js';
 import { formatEvent, truncate } from './event-text.js';
+import { pointsText } from './grade-view.js';
 
 /** A verdict in four letters. */
 export const verdictLabels: Readonly<Record<Verdict, string>> = {
@@ -146,7 +147,8 @@ export function summaryLines(
 /** `21 of 24 points`; nothing if each expectation is worth one point, as that repeats the count. */
 export function pointsOfRun(outcomes: readonly Outcome[]): string[] {
   if (outcomes.every(({ points }) => points === 1)) return [];
-  const earned = sumOf(outcomes, ({ verdict, points }) => (verdict === 'pass' ? points : 0));
+  const sum = (wanted: Verdict) =>
+    sumOf(outcomes, ({ verdict, points }) => (verdict === wanted ? points : 0));
   const possible = sumOf(outcomes, ({ points }) => points);
-  return [`${earned} of ${pluralize(possible, 'point')}`];
+  return [pointsText({ earned: sum('pass'), open: sum('unknown'), possible })];
 }

@@ -254,3 +254,12 @@ test('the page of the class says that the number beside an item is what students
   };
   expect(classPage('class', 'rubric', [withLost(3), withLost(0)])).toContain('>1.5 of 4 lost<');
 });
+
+test('the page of the class gives no median while points are open, and says why they are', () => {
+  const saw = 'the adapter has no pattern for this log line';
+  const page = classPage('class', 'rubric', [rowOf(sampleGrade(saw))]);
+  expect(page).toMatch(/<b>10<\/b> earned .*>6.3<\/b>\slost .*>5<\/b> open, on average/);
+  expect(page).toContain(`Why points are open</summary>\n<p>${saw}</p>`);
+  // Two of the six items cost nothing.
+  expect(page).toContain('<summary>2 other items</summary>');
+});

@@ -113,6 +113,15 @@ test.each([0, 2])('%d points for the split title count, and staff is asked for i
   expect(decided(rubric, both)).toEqual({ points: both });
 });
 
+test.each([
+  ['has-neighbors', 'connects-to-peers'],
+  ['gossip/gossip-count', 'gossips-on-time'],
+  ['union', 'takes-the-union'],
+  ['connected-graph', 'overlay-connected'],
+])('`%s`, a check or words of an item, is answered with the id %s', (typed, id) => {
+  expect(decided(rubric, { [typed]: 1 }).errors).toEqual([expect.stringContaining(`it \`${id}\``)]);
+});
+
 test('a mistyped title or id is answered with the id', () => {
   const former = ['It takes the onion of their lists', 'It takes the union'];
   for (const typed of [...former, 'A peer takes the union', 'take-the-union']) {

@@ -3,7 +3,7 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { RunEvent } from '../../src/history/run-event.js';
-import { outlineOf, selectEvents } from '../../src/report/event-selection.js';
+import { selectEvents } from '../../src/report/event-selection.js';
 import { formatEvent } from '../../src/report/event-text.js';
 import { eventsOfRun, hostileTexts, outcome, report } from './sample-reports.js';
 
@@ -66,17 +66,6 @@ test('of very many events an even sample is shown, and all that verdicts rest on
   const times = selection.events.map(({ atMs }) => atMs);
   expect(times).toEqual([...times].sort((a, b) => a - b));
   expect(times.at(-1)).toBeGreaterThan(14_000);
-});
-
-test('an outline shows an action on many nodes once, with their number', () => {
-  const outline = outlineOf(report('death', { events: eventsOfRun({ killed: 'peer 2' }) }));
-  const lines = outline.events.map(formatEvent);
-  expect(lines.slice(0, 2)).toEqual([
-    '0.0 s  the lab started seed 1',
-    '5.0 s  the lab killed peer 2',
-  ]);
-  expect(outline.repeats.get(outline.events[0] as RunEvent)).toBe(7);
-  expect(lines[2]).toContain('Dead Node:');
 });
 
 test('processes that end after a scenario are not part of it', () => {

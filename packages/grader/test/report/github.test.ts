@@ -47,7 +47,7 @@ function partsOf(markdown: string): string[] {
 
 test('the summary of a job has the points, and what was expected and seen', () => {
   const lines = jobSummary(gradeView(sampleGrade())).split('\n');
-  expect(lines[0]).toBe('## team-07-gossip: 10 of 21.3 points');
+  expect(lines[0]).toBe('## team-07-gossip: 10 points earned, 6.3 lost, 5 open');
   expect(lines).toContain('5 points are open: staff decides about them.');
   expect(lines).toContain(
     '| 0 of 4.2 | **not met** | The seeds remove a peer that was reported dead |',

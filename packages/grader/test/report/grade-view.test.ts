@@ -109,15 +109,19 @@ describe.each([
   test('the table of points has them', () => {
     const lines = pointsTable(view, 'page', terminalStyleOf({}, {}));
     expect(lines).toContain(row);
+    expect(lines[4]).toMatch(
+      status === 'error' ? /1 point earned, 0 lost, 4 open$/ : /of 5 points$/,
+    );
     const openLine = `${note} In corrections.yaml, name \`the-item\`.`;
     expect(lines.slice(5, -1)).toEqual(status === 'error' ? [openLine] : ['The item', `  ${note}`]);
   });
 
   test('the page shows them without a click', () => {
-    const [, item = ''] = gradePage(gradeView(grade)).split('<details');
-    expect(item).toMatch(/^ class="\w+" open>/);
-    expect(item).toContain(`>${word}</span><h3>The item</h3>\n<span class="points">${share}<`);
-    expect(item.includes(byStaff)).toBe(note === byStaff);
+    const [summary = ''] =
+      /<summary>(?:(?!<summary>).)*<h3>The item.*?<\/summary>/s.exec(gradePage(view)) ?? [];
+    expect(summary).toContain(`>${word}</span><h3>The item<`);
+    expect(summary).toContain(`<span class="points">${share}<`);
+    expect(summary.includes(byStaff)).toBe(note === byStaff);
   });
 
   test('the JUnit file and the marks agree', () => {

@@ -171,12 +171,27 @@ test('at home the logs have the names that the program gives them there', () => 
 });
 
 test.each([
-  ['glued', 'it plays a guest among the peers'],
+  ['halved', 'it plays a guest among the peers'],
   ['split', 'it interferes with the connections between the nodes'],
   ['union', 'it plays the seeds itself'],
   ['degrees', 'it starts 43 nodes'],
 ])('the scenario %s takes the lab, since %s', (id, why) => {
   expect(linesOf(scenarioNamed(id), reference)).toEqual([why]);
+});
+
+test('two messages arrive in one read if a peer is suspended for two gossip intervals', () => {
+  const adapter = adapterAt('adapters/asks-for-its-port.yaml');
+  const scenario = scenarioNamed('glued');
+  const { gossipMs } = timingOf(adapter, scenario).timing;
+  expect(
+    linesOf(scenario, adapter)
+      .slice(-3)
+      .map((line) => line.split(': ')[1]),
+  ).toEqual([
+    'kill -STOP $(lsof -t -iTCP:5101 -sTCP:LISTEN)',
+    `sleep ${Math.ceil(gossipMs / 500) + 1}`,
+    'kill -CONT $(lsof -t -iTCP:5101 -sTCP:LISTEN)',
+  ]);
 });
 
 test('any text is one word of a command line', () => {

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { gradeOf } from '../../src/grade/grade.js';
+import { type Grade, gradeOf } from '../../src/grade/grade.js';
 import type { RunEvent } from '../../src/history/run-event.js';
 import type { Check, Rule } from '../../src/judge/check.js';
 import { checks } from '../../src/judge/check-registry.js';
@@ -67,26 +67,13 @@ test('every link of the page has a target, and all ids are different', () => {
   expect(links.filter((id) => !ids.includes(id))).toEqual([]);
 });
 
-test('items with lost or open points are expanded and show their evidence', () => {
+test('the evidence of all items is folded away, and shown once', () => {
   const page = gradePage(gradeView(sampleGrade()));
-  const [requirements = ''] = page.split('<h2>What happened</h2>');
-  const items = [...requirements.matchAll(/<details class="(?!fold)(\w+)"( open)?>/g)];
-  expect(items.map(([, verdict, open]) => [verdict, open !== undefined])).toEqual([
-    ...[
-      ['fail', true],
-      ['fail', true],
-    ],
-    ...[
-      ['unknown', true],
-      ['unknown', true],
-      ['advice', true],
-    ],
-    ...[
-      ['pass', false],
-      ['pass', false],
-    ],
-  ]);
-  expect(page).toContain('seed-2/seedlog.txt:42:</i> Dead Node:127.0.0.1:6001');
+  expect(page).not.toContain(' open>');
+  // An item and a piece of advice have this failure.
+  expect(page.split('<dd class="saw">seed 3 still lists peer 1')).toHaveLength(2);
+  expect(page).toContain('reported dead. <a href="#item-4">See above.</a>');
+  expect(page.split('seed-3/seedlog.txt:43:</i> Dead Node:127.0.0.1:6001')).toHaveLength(2);
 });
 
 /** The headings of a page and the verdicts of its expectations, as a reader meets them. */
@@ -96,25 +83,58 @@ function outlineOf(page: string): string[] {
   return [...page.matchAll(parts)].map((match) => match.slice(1).join(''));
 }
 
-test('a grade shows the points, the largest loss, what is open, and only then what is met', () => {
+const textOf = (markup = ''): string =>
+  markup
+    .replace(/<[^>]*>/g, ' ')
+    .replace(/\s+/g, ' ')
+    .trim();
+
+test('a grade shows a summary, the largest loss, what is open, and only then what is met', () => {
   const outline = outlineOf(gradePage(gradeView(sampleGrade())));
   expect(outline.slice(0, outline.indexOf('What happened'))).toEqual([
-    'total',
+    ...['total', 'What works', 'What does not work', 'What to try'],
     ...['Not met', 'The seeds remove a peer that was reported dead', 'not met'],
     ...['A neighbor is dead after three unanswered requests, not before', 'not met'],
     ...['Open', 'Each message is logged when it comes first', 'open'],
-    ...['A peer that only pauses is not reported', 'met'],
-    ...['Advice', 'Few peers have many neighbors', 'not met'],
-    ...['Met', 'Each peer makes ten messages, and they reach everybody', 'met', 'met'],
-    ...['A peer that dies is reported to the seeds', 'met'],
+    'A peer that only pauses is not reported',
+    ...['Advice', 'Few peers have many neighbors'],
+    ...['Met', 'Each peer makes ten messages, and they reach everybody'],
+    'A peer that dies is reported to the seeds',
   ]);
 });
 
-test('an item shows its failed expectation first, and folds those that are met', () => {
+test('the summary names what works, each loss with its reason, and what to try', () => {
+  const [, works, fails, tries] = gradePage(gradeView(sampleGrade())).split('<section');
+  expect(textOf(works)).toContain('they reach everybody A peer that dies is reported');
+  expect(textOf(fails)).toContain(
+    '−4.2 The seeds remove a peer that was reported dead seed 3 still lists peer 1',
+  );
+  expect(textOf(tries)).toMatch(/What to try Check that the seed stores .* Count the unanswered/);
+});
+
+test('the headline shows open points as large as earned ones, and a mark only without them', () => {
+  const totalOf = (grade: Grade) =>
+    textOf(/<p class="total">.*?<\/p>/s.exec(gradePage(gradeView(grade)))?.[0]);
+  expect(totalOf(sampleGrade())).toBe('10 earned 6.3 lost 5 open');
+  expect(totalOf(gradeWithoutLoss())).toBe('4 of 4 points');
+});
+
+test('an item shows its id and its failed expectation, and folds those that are met', () => {
   const shownBy = ['killed-peer/reports-dead', 'killed-peer/removed'];
-  const rubric = { title: 'A', scenarios: [], items: [{ item: 'Both', points: 1, shownBy }] };
-  const outline = outlineOf(gradePage(gradeView(gradeOf('Ann', rubric, sampleReports()))));
-  expect(outline.slice(1, 6)).toEqual(['Not met', 'Both', 'not met', 'fold', 'met']);
+  const items = [{ id: 'both', item: 'Both', points: 1, shownBy }];
+  const rubric = { title: 'A', scenarios: [], items };
+  const page = gradePage(gradeView(gradeOf('Ann', rubric, sampleReports())));
+  expect(outlineOf(page).slice(4, 8)).toEqual(['Not met', 'Both', 'not met', 'fold']);
+  expect(page).toContain('The id of this item is <code>both</code>.');
+});
+
+test('an item whose situation never arose is not applicable, and its points stay open', () => {
+  const outcomes = [outcome('removed', { verdict: 'unknown', isNotApplicable: true })];
+  const items = [{ item: 'Removes', points: 3, shownBy: ['one/removed'] }];
+  const rubric = { title: 'A', scenarios: [], items };
+  const page = gradePage(gradeView(gradeOf('Ann', rubric, [report('one', { outcomes })])));
+  expect(outlineOf(page).slice(3, 6)).toEqual(['Not applicable', 'Removes', 'not applicable']);
+  expect(page).toContain('<span class="points">3 open<');
 });
 
 test('a run shows failed and open scenarios first, and their reasons before their diagrams', () => {
@@ -134,16 +154,18 @@ test('a run shows the points of the expectations that are met', () => {
     outcome('removed', { points: 2, verdict: 'fail' }),
     outcome('not-reported', { points: 4, verdict: 'unknown' }),
   ];
-  expect(runPage('one', [report('one', { outcomes })])).toContain('3 of 9 points');
+  expect(runPage('one', [report('one', { outcomes })])).toContain(
+    '3 points earned, 2 lost, 4 open',
+  );
 });
 
 test('a scenario whose points are all earned is met, and its other failure costs nothing', () => {
   const [, happened = ''] = gradePage(gradeView(gradeWithoutLoss())).split(
     '<h2>What happened</h2>',
   );
-  expect(happened).toContain('<details class="pass" open>');
+  expect(happened).toContain('<details class="pass">');
   expect(happened).toContain('<span class="sign pass">met</span>');
-  expect(happened).toContain('Not met, but this costs no points: three-misses-first, removed.');
+  expect(happened).toContain('>not met</b\n> · costs no points');
   expect(happened).toContain('seed 3 still lists peer 1');
   expect(happened).not.toMatch(/class="[^"]*\bfail\b/);
 });
@@ -157,12 +179,12 @@ test('a scenario on which no points depend is advice, whatever it found', () => 
 
 test('a lost point says what was done, and how to reproduce it', () => {
   const page = gradePage(gradeView(sampleGrade(), samplePlayed()));
-  const item = page.split('<details class="fail" open>')[1] ?? '';
+  const [, item = ''] = page.split('<details class="fail">');
   expect(item).toContain('<dt>done</dt><dd>3 seeds and 5 peers were started; peer 1 was killed');
-  expect(item).toContain('<summary>Reproduce this on your computer (killed-peer)</summary>');
-  expect(item).toContain('<pre>kill -9 $(lsof -t -iTCP:5101 -sTCP:LISTEN)</pre>');
-  const passed = page.split('<h2>Met</h2>')[1];
-  expect(passed).not.toContain('Reproduce this');
+  expect(item).toContain('<a href="#killed-peer">reproduce killed-peer</a>');
+  const [, scenario = ''] = page.split('id="killed-peer"');
+  expect(scenario).toContain('<pre>kill -9 $(lsof -t -iTCP:5101 -sTCP:LISTEN)</pre>');
+  expect(page.split('<summary>Reproduce this on your computer</summary>')).toHaveLength(2);
 });
 
 test('an item with a part of its points is partly met, and its bar has that part in green', () => {
@@ -173,7 +195,8 @@ test('an item with a part of its points is partly met, and its bar has that part
   expect(page).toContain(
     'flex:4.2 1 0;background:linear-gradient(90deg,var(--pass) 50%,var(--fail) 50%)',
   );
-  expect(page).toContain(`<span class="sign fail">partly met</span><h3>${item}</h3>`);
+  expect(page).toContain(`<span class="sign fail">partly met</span><h3>${item}<small>`);
+  expect(outlineOf(page).join('|')).toContain(`|Partly met|${item}|`);
   expect(page.match(/linear-gradient\(90deg/g)).toHaveLength(1);
 });
 
@@ -200,15 +223,13 @@ test('the legend explains refused connections where the diagram has some, and on
 
 test('how to reproduce a failure names the logs to look into, and explains the lab', () => {
   const page = gradePage(gradeView(sampleGrade(), samplePlayed()));
-  const [, item = ''] = page.split('<h3>A neighbor is dead after three');
-  const [, home = ''] = item.split(
-    '<summary>Reproduce this on your computer (killed-peer)</summary>',
-  );
+  const [, home = ''] = page.split('<summary>Reproduce this on your computer</summary>');
   const text = (home.split('</details>')[0] ?? '').replace(/\s+/g, ' ');
   expect(text).toContain(
     'Then read the logs of your program: ' +
       '<code>seedlog.txt</code> (seed 1, seed 2 and seed 3), <code>peerlog_5102.txt</code> (peer 2).',
   );
+  expect(text).toMatch(/saw this in the messages.*<pre>sudo tcpdump -i lo /);
   expect(text).toContain('The lab is the test program that graded yours.');
   expect(text).toContain('If you lack the lab or that file, ask the teaching staff');
 });

@@ -46,7 +46,9 @@ test('Gradescope gets the points of each item, and reads which of them are open'
   expect(sum(tests.map(({ score }) => score))).toBe(results.score);
   expect(sum(tests.map(({ max_score }) => max_score))).toBeCloseTo(21.3);
   expect(results.execution_time).toBe(14);
-  expect(results.output).toContain('5 more points are open');
+  expect(results.output).toMatch(
+    /^10 points earned, 6.3 lost, 5 open .*\nOpen points are not lost/,
+  );
   const open = tests.filter(({ tags }) => tags.includes('open'));
   expect(open.map(({ name, score, max_score }) => [name, score, max_score])).toEqual([
     ['OPEN: Each message is logged when it comes first', 0, 3],

@@ -77,7 +77,7 @@ test('the table of points has what is earned, lost and open of each item, and th
     expect.arrayContaining([
       ['FAIL', '2.1', 'A neighbor is dead after three unanswered requests, not before'],
       ['OPEN', '3', 'Each message is logged when it comes first'],
-      ['', '10', '6.3', '5', 'of 21.3 points'],
+      ['', '10', '6.3', '5', '10 points earned, 6.3 lost, 5 open'],
     ]),
   );
   expect(lines.at(-1)).toBe(`report: ${page}`);

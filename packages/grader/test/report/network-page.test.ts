@@ -67,8 +67,8 @@ test('each link of the report to evidence leads to that very event in the page',
       /"network\.html#([^"]*evidence[^"]*)"/g,
     ),
   ];
-  const pieces = grade.items.flatMap(({ outcomes }) =>
-    outcomes.flatMap(({ evidence }) => evidence),
+  const pieces = grade.reports.flatMap(({ outcomes }) =>
+    outcomes.flatMap(({ verdict, evidence }) => (verdict === 'pass' ? [] : evidence)),
   );
   expect([links.length, pieces.length > 5]).toEqual([pieces.length, true]);
   for (const [, link = ''] of links) {

@@ -12,7 +12,7 @@ import { filesIn, subfoldersOf } from '../program/submission/program-folder.js';
 import { readProject } from '../program/submission/project-text.js';
 import { isSystemName } from '../program/submission/submission-files.js';
 import { type AdaptOptions, adaptSubmission } from './adapt-submission.js';
-import { guessStarts } from './project-files.js';
+import { guessRuns } from './project-files.js';
 
 export interface ClassDraft {
   readonly student: string;
@@ -39,8 +39,8 @@ export function isClassFolder(folder: string): boolean {
   if (platformNames.size > 1 || (labels.length > 0 && labels.every(({ id }) => id !== '')))
     return true;
   const isProgram = (path: string): boolean => {
-    const { seed, peer } = guessStarts(readProject(path)).runs;
-    return seed.length > 0 && peer.length > 0;
+    const files = readProject(path);
+    return guessRuns(files, 'seed').length > 0 && guessRuns(files, 'peer').length > 0;
   };
   const subfolders = subfoldersOf(folder);
   const archives = archivesIn(folder) + subfolders.filter((path) => archivesIn(path) > 0).length;

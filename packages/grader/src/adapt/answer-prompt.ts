@@ -1,4 +1,5 @@
-/** Answers what a program asks before it begins, as its adapter will. */
+/** What a program wants to be told, by the words of its prompt or the name of its argument. */
+import type { NodeRole } from '@hearsay/common/address';
 
 /** As in an adapter. */
 export interface PromptedAnswer {
@@ -8,32 +9,65 @@ export interface PromptedAnswer {
 
 const promptCharactersMax = 60;
 
-/** The likeliest first. */
-const answersByWord: readonly (readonly [asked: RegExp, type: string])[] = [
-  [/ip\s*:\s*port|address.*port/i, '{ip}:{port}'],
-  [/(?:number|how many|count).*seeds/i, '{seeds-count}'],
-  [/port/i, '{port}'],
-  [/\bip\b|host|address/i, '{ip}'],
-  [/config|file/i, '{config-file}'],
-  [/name/i, '{port}'],
-  [/y\/n|\(y\)|yes/i, 'y'],
+/** The first rule that matches decides. */
+const valuesByWords: readonly (readonly [words: RegExp, value: string])[] = [
+  [/\b(?:ip|host|address)\W*:\W*port/, '{ip}:{port}'],
+  [/\b(?:ip|host|address)\b.*(?:and|&) port/, '{ip} {port}'],
+  [/\b(?:number of|how many|num|no\W* of|total) seed|seeds? count/, '{seeds-count}'],
+  [/\bmax.*(?:peer|conn|neighb|degree)|(?:number of|how many).*(?:connect|neighb)/, '4'],
+  [/\b(?:number of|how many|num) (?:peer|node)/, '1'],
+  [/(?:\b|seed|peer|self|my|own|listen)port/, '{port}'],
+  [/\b(?:index|idx|id|i|which seed)\b|(?:seed|peer|node) (?:number|num|no)\b/, '{number}'],
+  [/(?:\b|self|my|own)ip\b|host|addr/, '{ip}'],
+  [/\b(?:log|out)\w* ?(?:file|path)/, 'output{port}.txt'],
+  [/conf|cfg|file|\bcsv/, '{config-file}'],
+  [/name/, 'node{number}'],
+  [/y\/n|\(y\)|\byes/, 'y'],
+  [/(?:press|hit) (?:enter|return|any key) to (?:start|begin|cont|conn|join|reg)/, ''],
 ];
 
-/**
- * Whether the program's last words are a question: they end without a line end, or with a colon.
- */
+/** The value for a name such as `<SEED_PORT>` or `selfIp`, or for a question. */
+export function valueFor(name: string): string | undefined {
+  const words = name.replace(/([a-z])([A-Z])/g, '$1 $2').replace(/[_-]/g, ' ');
+  return valuesByWords.find(([pattern]) => pattern.test(words.toLowerCase()))?.[1];
+}
+
+export function lastLineOf(said: string): string {
+  return said.trim().split('\n').at(-1)?.trim() ?? '';
+}
+
+/** Whether the program's last words have no line end, end with a colon, or ask for input. */
 export function isQuestion(said: string): boolean {
-  const lines = said.split('\n');
-  const last = lines.at(-1) ?? '';
-  if (last.trim() !== '') return true;
-  return /[:?>]\s*$/.test(lines.findLast((line) => line.trim() !== '') ?? '');
+  if (!/\n\s*$/.test(said)) return true;
+  return /[:?>=]$|^\W*(?:please |kindly )?(?:enter|type|give|input|choose|select|press)\b/i.test(
+    lastLineOf(said),
+  );
+}
+
+/** Whether a question is still part of the start, although the program listens already. */
+export function isLateQuestion(said: string): boolean {
+  const value = valueFor(lastLineOf(said));
+  const isMenu = /exit|quit|stop|command|choice|message|kill/i.test(lastLineOf(said));
+  return !isMenu && value !== undefined && value !== 'y' && isQuestion(said);
 }
 
 /** @param given answers so far; a port is what most programs want first. */
-export function answerFor(said: string, given: readonly PromptedAnswer[]): PromptedAnswer {
-  const question = said.split('\n').findLast((line) => line.trim() !== '') ?? '';
-  const after = question.trim().slice(-promptCharactersMax);
-  const known = answersByWord.find(([asked]) => asked.test(question));
-  if (known !== undefined) return { after, type: known[1] };
-  return { after, type: given.some(({ type }) => type === '{port}') ? '{ip}' : '{port}' };
+export function answerFor(
+  said: string,
+  role: NodeRole,
+  given: readonly PromptedAnswer[],
+): PromptedAnswer {
+  const question = lastLineOf(said);
+  const usual = given.some(({ type }) => type === '{port}') ? '{ip}' : '{port}';
+  // Examples and defaults in parentheses may name other things than the question does.
+  const asked = /:\s*port/i.test(question) ? question : question.replace(/\(.*?\)/g, '');
+  const type = valueFor(asked) ?? roleChoice(said, role) ?? valueFor(question) ?? usual;
+  return { after: question.slice(-promptCharactersMax), type };
+}
+
+/** The answer to a menu such as `1. Seed  2. Peer`, or to `seed or peer?`. */
+function roleChoice(said: string, role: NodeRole): string | undefined {
+  if (!/seed/i.test(said) || !/peer/i.test(said)) return undefined;
+  const keyed = new RegExp(String.raw`\b(\d|[sp])\b\W+(?:[a-z]{1,6} ){0,3}?${role}`, 'i');
+  return keyed.exec(said)?.[1] ?? role;
 }

@@ -99,11 +99,11 @@ function withoutDefaults({
   ...settings
 }: Omit<StartKeys, 'name' | 'peer'>): Record<string, unknown> {
   if (config === undefined) return settings;
-  const { file, line, first, 'last-newline': hasEnd } = config;
+  const { file, templates, line = '{ip}:{port}', 'last-newline': hasEnd = true } = config;
   const changed = {
     ...(file !== 'config.txt' && { file }),
     ...(line !== '{ip}:{port}' && { line }),
-    ...(first !== undefined && { first }),
+    ...(templates !== undefined && { templates }),
     ...(!hasEnd && { 'last-newline': false }),
   };
   return { config: changed, ...settings };

@@ -1,377 +1,334 @@
 /**
- * What the files of a submission say about starting it: the commands of its README, its source
- * files, and its list of seeds. Running it shows which of these guesses are right.
+ * What the files of a submission say about building and starting it. Running it shows which of
+ * these guesses are right.
  */
-import { basename, dirname, extname } from 'node:path';
+import { basename, dirname, extname, join, relative } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
-import { isDescription, type ProjectFiles } from '../program/submission/project-text.js';
-
-/** How a program might be built and started. */
-export interface StartGuesses {
-  /** Commands that compile it, the likeliest first; empty if nothing must be compiled. */
-  readonly builds: readonly string[];
-  /** Command lines with placeholders, the likeliest first. */
-  readonly runs: Readonly<Record<NodeRole, readonly string[]>>;
-}
+import type { ProjectFiles } from '../program/submission/project-text.js';
+import { valueFor } from './answer-prompt.js';
+import { commandsDescribedIn, isLauncher, withPlaceholders } from './described-commands.js';
 
 interface Language {
-  readonly name: 'python' | 'node' | 'java' | 'c' | 'c++' | 'go';
+  readonly files: RegExp;
   /** What a file contains that can be started. */
   readonly entry: RegExp;
-  /** How it reads its arguments. */
-  readonly argument: RegExp;
+  /** The command that starts a file, without arguments. */
+  readonly program: (file: string, files: ProjectFiles) => string;
+  /** Commands that compile these main files, the likeliest first. */
+  readonly builds?: (mains: readonly string[], files: ProjectFiles) => string[];
 }
 
-const native = { entry: /\bmain\s*\(/, argument: /\bargv\s*\[\s*[1-9]/ };
-const script = {
-  python: { entry: /__main__|^(?!def|class|import|from|@|#|\s)\w.*\(/m, argument: /sys\.argv/ },
-  node: { entry: /listen\(|connect\(|process\.argv/, argument: /process\.argv/ },
-};
-const languages: Readonly<Record<string, Language>> = {
-  '.py': { name: 'python', ...script.python },
-  '.js': { name: 'node', ...script.node },
-  '.mjs': { name: 'node', ...script.node },
-  '.cjs': { name: 'node', ...script.node },
-  '.java': { name: 'java', entry: /static\s+void\s+main/, argument: /\bargs\s*\[/ },
-  '.c': { name: 'c', ...native },
-  '.cpp': { name: 'c++', ...native },
-  '.cc': { name: 'c++', ...native },
-  '.cxx': { name: 'c++', ...native },
-  '.go': { name: 'go', entry: /func\s+main\(/, argument: /os\.Args|flag\./ },
-};
+const compiled = (file: string): string => quoted(`./${programName(file)}.bin`);
 
-const languageOf = (file: string): Language | undefined => languages[extname(file).toLowerCase()];
+const languages: readonly Language[] = [
+  {
+    files: /\.py$/i,
+    entry: /__main__|^(?!(?:def|class|import|from)\b)\w.*\(|^(?:try|while .*):/m,
+    program: (file, files) =>
+      /^from \.\w* import/m.test(files.get(file) ?? '')
+        ? `python3 -m ${file.slice(0, -3).replaceAll('/', '.')}`
+        : `python3 ${quoted(file)}`,
+  },
+  {
+    files: /\.[cm]?js$/i,
+    entry: /listen\(|connect\(|process\.argv/,
+    program: (file) => `node ${quoted(file)}`,
+  },
+  { files: /\.java$/i, entry: /static\s+void\s+main/, program: javaProgram, builds: javaBuilds },
+  { files: /\.(?:c|cc|cpp|cxx)$/i, entry: /\bmain\s*\(/, program: compiled, builds: cBuilds },
+  { files: /\.go$/i, entry: /func\s+main\(/, program: compiled, builds: goBuilds },
+  { files: /\.rs$/i, entry: /fn\s+main\(/, program: compiled, builds: rustBuilds },
+];
+
+const languageOf = (file: string) => languages.find(({ files }) => files.test(file));
 
 export const isSource = (file: string): boolean => languageOf(file) !== undefined;
 
-const roleNames = {
-  seed: /seed|server|tracker|bootstrap/i,
-  peer: /peer|client|node|gossip|main/i,
-} as const;
-
 /** Seeds are looked for first, so `seed_node` is no peer. */
-function roleOf(text: string): NodeRole | undefined {
-  if (roleNames.seed.test(text)) return 'seed';
-  return roleNames.peer.test(text) ? 'peer' : undefined;
+function roleOf(name: string): NodeRole | undefined {
+  if (/seed|server|tracker|bootstrap/i.test(name) && !/peer/i.test(name)) return 'seed';
+  return /peer|client|node|gossip|main/i.test(name) ? 'peer' : undefined;
 }
 
-export function guessStarts(files: ProjectFiles): StartGuesses {
-  const described = commandsDescribedIn(files);
-  const isBuild = (command: string): boolean => buildPattern.test(command);
-  const mains = { seed: mainFilesIn(files, 'seed'), peer: mainFilesIn(files, 'peer') };
-  const ownBuild = described.filter(
-    (command) => isBuild(command) && !/^(?:g\+\+|\w*c|clang\+*)$/.test(command),
-  );
-  const sources = sourcesByProgram(ownBuild);
-  const runsOf = (role: NodeRole): string[] => {
-    const told = described
-      .filter((command) => !isBuild(command) && roleOfCommand(command, sources) === role)
-      .map(withPlaceholders)
-      .toSorted((a, b) => singleNodeLikeness(b) - singleNodeLikeness(a));
-    const [main = ''] = mains[role];
-    // The lab may compile the program under another name.
-    const renamed = isNative(main)
-      ? told.map((command) => command.replace(/^\.\/\S+/, `./${nativeName(main)}`))
-      : [];
-    const usual = mains[role].flatMap((file) => runsOfFile(file, files));
-    const inFolders = mains[role].flatMap((file) => runsInFolderOf(file, files));
-    return [...new Set([...told, ...renamed, ...usual, ...inFolders])];
-  };
-  const builds = [
-    ...(ownBuild.length > 0 ? [inShell(ownBuild)] : []),
-    ...([...files.keys()].some((file) => /^makefile$/i.test(file)) ? ['make'] : []),
-    ...(usualBuild(files, mains) ?? []),
-  ];
-  return { builds: [...new Set(builds)], runs: { seed: runsOf('seed'), peer: runsOf('peer') } };
-}
-
-/** A script may start a whole network, above all if it is told no port. */
-function singleNodeLikeness(command: string): number {
-  return Number(command.includes('{port}')) * 2 + Number(!/\.sh\b/.test(command));
-}
-
-const programs = [
-  ...['python3?', 'java', 'javac', 'node', 'go', 'sh', 'bash', String.raw`\.\/[\w./-]+`],
-  ...['make', 'cmake', 'gcc', String.raw`g\+\+`, String.raw`clang\+*`],
-].join('|');
-const beforeCommand = String.raw`(?:^[ \t>$*\d.-]*|\`|:\s+|&&\s*|;\s+)`;
-const commandPattern = new RegExp(
-  String.raw`${beforeCommand}((?:[A-Z_]+=\S+ )*(?:${programs})(?=[ \`\n]|$)[^\`\n&;]*)`,
-  'gm',
-);
-const buildPattern =
-  /^(?:javac|make|g\+\+|gcc|clang\+*|cmake|go build)(?= |$)|^\.\/\S+ (?:build|compile)\b|^(?:sh |bash |\.\/)\S*(?:build|compile)\w*\.sh/;
-
-/** Commands in the README and in comments of the sources, as their authors type them. */
-function commandsDescribedIn(files: ProjectFiles): string[] {
-  const isNote = (file: string) =>
-    /readme|instruction|usage|how.?to|run/i.test(basename(file)) || /\.md$/i.test(file);
-  const notes = [...files].filter(([file]) => isNote(file) && !isSource(file));
-  const comments = [...files]
-    .filter(([file]) => isSource(file))
-    .map(([, text]) =>
-      [...text.matchAll(/usage:?\s*([^"\n]*)/gi)].map(([, rest]) => rest).join('\n'),
-    );
-  const texts = [
-    ...notes.filter(([file]) => !/\.sh$/.test(file)).map(([, text]) => text),
-    ...comments,
-  ];
-  return texts.flatMap((text) =>
-    [...text.matchAll(commandPattern)].map(([, command = '']) =>
-      command
-        .replace(/ {2,}.*| [#(].*| ?[“”].*|["'`)]+[,;)]*$/g, '')
-        .replace(/[.,;]+$/, '')
-        .trim(),
-    ),
-  );
-}
-
-/** `g++ seed.cpp -o s` says what `./s` is. */
-function sourcesByProgram(builds: readonly string[]): ReadonlyMap<string, string> {
-  return new Map(
-    builds.flatMap((build) => {
-      const [source] = /[\w./-]+\.(?:c|cc|cpp|cxx|go)\b/.exec(build) ?? [];
-      const [, program] = / -o ?(\S+)/.exec(build) ?? [];
-      return source && program ? [[basename(program), source] as const] : [];
-    }),
-  );
-}
-
-/** `gossip.py seed 5001` says its role by a word; otherwise the file or class tells it. */
-function roleOfCommand(
-  command: string,
-  sources: ReadonlyMap<string, string>,
-): NodeRole | undefined {
-  const words = command.replace(/^(?:[A-Z_]+=\S+ )+/, '').split(/\s+/);
-  const told = words.find((word) => /^-*(?:seed|peer)$/i.test(word));
-  if (told !== undefined) return roleOf(told);
-  const isInterpreter = /^(?:python3?|java|node|sh|bash|go)$/.test(words[0] ?? '');
-  const named = words.slice(isInterpreter ? 1 : 0).filter((word) => !word.startsWith('-'));
-  const program = basename((words.includes('-cp') ? named[1] : named[0]) ?? '');
-  return roleOf(basename(sources.get(program) ?? program));
-}
-
-const argumentPatterns: readonly (readonly [pattern: RegExp, placeholder: string])[] = [
-  [/^(?:localhost|\d+(?:\.\d+){3}):\d{4,5}$|ip:port/i, '{ip}:{port}'],
-  [/^\d{4,5}$|port/i, '{port}'],
-  [/^\d+(?:\.\d+){3}$|^localhost$|\bip\b|ip$|host|addr/i, '{ip}'],
-  [/^[[<{(].*(?:config|file)/i, '{config-file}'],
-];
-
-/** `python seed.py 5001` as `python3 seed.py {port}`. */
-function withPlaceholders(command: string): string {
-  const words = command
-    .replace(/^python /, 'python3 ')
-    .replace(/^(?=[A-Z_]+=)/, 'env ')
-    .split(/\s+/);
-  let isOption = false;
-  return words
-    .flatMap((word, index) => {
-      const [, name, value] = /^([A-Z_]+=)(.+)$/.exec(word) ?? [];
-      if (name !== undefined && value !== undefined) return [`${name}${placeholderFor(value)}`];
-      if (index === 0 || /^--?[a-z]/i.test(word) || /\.[a-z]\w*$|^\.\//i.test(word)) {
-        isOption = word.startsWith('-');
-        return [word];
-      }
-      const filled = placeholderFor(word);
-      // An option in brackets that no placeholder fits is left out.
-      const isLeftOut = filled === word && /^[[<].*[\]>]$|^\.{3}$|^…$/.test(word) && !isOption;
-      isOption = false;
-      return isLeftOut ? [] : [filled];
-    })
-    .join(' ');
-}
-
-function placeholderFor(word: string): string {
-  const bare = word.replace(/^[[<{(]+|[\]>})]+$/g, '');
-  const known = argumentPatterns.find(([pattern]) => pattern.test(bare) || pattern.test(word));
-  return known?.[1] ?? word;
-}
-
-function inShell(commands: readonly string[]): string {
-  const [only] = commands;
-  const isPlain = commands.length === 1 && only !== undefined && !/[*&|;<>$"']/.test(only);
-  return isPlain ? only : `sh -c '${commands.join(' && ').replaceAll("'", `'\\''`)}'`;
+/** The words by which one program is told its role, such as `seed` or `--peer`. */
+function roleWordIn(text: string, role: NodeRole): string | undefined {
+  const wordFor = (one: string) => new RegExp(`["']((?:--?)?${one})["']`, 'i').exec(text)?.[1];
+  return wordFor('seed') && wordFor('peer') && wordFor(role);
 }
 
 const mainFilesMax = 3;
+const rankRatioMax = 5;
+const sideFilePattern = /test|util|helper|plot|visual|sample|malicious|attack|\blogg|\bold|copy/i;
 
 /** Files that may be started as a seed or a peer, the likeliest first. */
-function mainFilesIn(files: ProjectFiles, role: NodeRole): string[] {
+export function mainFilesIn(files: ProjectFiles, role: NodeRole): string[] {
   const likeness = ([file, text]: [string, string]): number => {
-    const language = languageOf(file);
-    if (language === undefined || !language.entry.test(text)) return 0;
-    if (/test|util|helper/i.test(basename(file))) return 0;
-    const name = programName(file);
-    if (name.toLowerCase().includes(role)) return 3;
+    if (!languageOf(file)?.entry.test(text) || isLauncher(file, text)) return 0;
+    const name = programName(file).toLowerCase();
     const named = roleOf(name);
-    if (named === role) return 2;
-    return named === undefined && new RegExp(role, 'i').test(text) ? 1 : 0;
+    const signs = [
+      name === role,
+      name.includes(role),
+      named === role,
+      roleWordIn(text, role) !== undefined,
+      (named === undefined || name === 'main') && text.toLowerCase().includes(role),
+    ];
+    const rank = signs.includes(true) ? signs.length - signs.indexOf(true) : 0;
+    return sideFilePattern.test(file) ? rank / 10 : rank;
   };
-  return [...files]
-    .map((file) => ({ path: file[0], likeness: likeness(file) }))
-    .filter(({ likeness: likely }) => likely > 0)
-    .toSorted((a, b) => b.likeness - a.likeness)
+  const ranked = [...files].map((file) => ({ path: file[0], rank: likeness(file) }));
+  const best = Math.max(...ranked.map(({ rank }) => rank));
+  return ranked
+    .filter(({ rank }) => rank > 0 && rank * rankRatioMax >= best)
+    .toSorted((a, b) => b.rank - a.rank)
     .slice(0, mainFilesMax)
     .map(({ path }) => path);
 }
 
-/** Command lines for a source file: as it declares its options, then as most programs are. */
-function runsOfFile(file: string, files: ProjectFiles): string[] {
-  const text = files.get(file) ?? '';
-  const language = languageOf(file);
-  const program = programFor(file, files, language?.name);
-  const options = [
-    ...text.matchAll(/add_argument\(\s*(?:['"]-\w['"]\s*,\s*)?['"]([\w-]+)['"]([^\n]*)/g),
+const buildPattern =
+  /^(?:javac|g\+\+|gcc|clang\+*|go build) |^\.\/\S+ (?:build|compile)\b|^(?:sh |bash |\.\/)\S*(?:build|compile)\w*\.sh/;
+
+/** The commands of the authors, without those that run a launcher. */
+function safeCommandsIn(files: ProjectFiles): string[] {
+  const launchers = [...files].filter(([file, text]) => isLauncher(file, text));
+  const names = new Set(launchers.map(([file]) => basename(file)));
+  return [...new Set(commandsDescribedIn(files))].filter(
+    (command) => !command.split(/[\s/]/).some((word) => names.has(word)),
+  );
+}
+
+/** Commands that compile the program, the likeliest first. Undefined stands for no build. */
+export function guessBuilds(files: ProjectFiles): (string | undefined)[] {
+  const mains = (['seed', 'peer'] as const).flatMap((role) => mainFilesIn(files, role)[0] ?? []);
+  const usual = languageOf(mains[0] ?? '')?.builds?.([...new Set(mains)], files);
+  const own = safeCommandsIn(files).filter(
+    (one) => buildPattern.test(one) && !/\$[(<@^]/.test(one),
+  );
+  const foldersWith = (name: RegExp): string[] =>
+    [...files.keys()].filter((file) => name.test(basename(file))).map(dirname);
+  const described = [
+    ...foldersWith(/^makefile$/i).map((at) => (at === '.' ? 'make' : `make -C ${quoted(at)}`)),
+    ...(own.length > 0 ? [inShell(own)] : []),
+    ...foldersWith(/^CMakeLists\.txt$/)
+      .slice(0, 1)
+      .map((at) => inShell([`cmake -S ${quoted(at)} -B built`, 'cmake --build built'])),
   ];
-  const variables = [...text.matchAll(/(?:environ(?:\.get)?\W{1,2}|process\.env\W)["']?(\w+)/g)]
-    .map(([, name = '']) => name)
-    .filter((name) => /port$/i.test(name));
-  const declared = options.flatMap(([, name = '', rest = '']) => {
-    const value = placeholderFor(name.replace(/^-+/, ''));
-    const isKnown = value.startsWith('{') && !/store_(?:true|false)/.test(rest);
-    if (!isKnown) return [];
-    return name.startsWith('-') ? [`${name} ${value}`] : [value];
+  return [...new Set(usual === undefined ? [undefined, ...described] : [...described, ...usual])];
+}
+
+/** What a build has made, and where the program must run to find its files. */
+export interface BuiltFiles {
+  readonly executables?: readonly string[];
+  /** The folders from which the program finds its list of seeds. */
+  readonly homes?: readonly string[];
+}
+
+const usualArguments = [
+  ...['{port}', '{ip} {port}', '{port} {ip}', '{ip} {port} {config-file}', '{port} {config-file}'],
+  ...['{number}', '{number} {port}', '{ip}:{port}', '{config-file}', '--port {port}'],
+];
+
+/** Command lines with placeholders, the likeliest first. */
+export function guessRuns(files: ProjectFiles, role: NodeRole, built: BuiltFiles = {}): string[] {
+  const { executables = [], homes = [] } = built;
+  const mains = mainFilesIn(files, role);
+  const commands = safeCommandsIn(files);
+  const told = commands
+    .filter((command) => !buildPattern.test(command))
+    .flatMap((command) => parseCommand(command, commands))
+    .filter((command) => command.role === role && !sideFilePattern.test(command.file))
+    .toSorted((a, b) => Number(b.rest.includes('{port}')) - Number(a.rest.includes('{port}')));
+  const exists = (file: string): boolean =>
+    Boolean(files.get(join(file))) || executables.includes(join(file));
+  const asTold = told.filter(
+    ({ file }) => exists(file) || /\.jar$|^\w+(?:\.[A-Z]\w*)?$/.test(file),
+  );
+  const made = executables.filter((file) => (roleOf(basename(file)) ?? role) === role);
+  const runs = mains.flatMap((main, index) => {
+    const language = languageOf(main) as Language;
+    const own = language.program(main, files);
+    const isMade = language.program === compiled && executables.length > 0;
+    const paths = (made.length > 0 ? made : executables).map((file) => quoted(`./${file}`));
+    const programs = isMade && !paths.includes(own) ? paths.slice(0, index === 0 ? 2 : 0) : [own];
+    const lists = [...told.map(({ rest }) => rest), ...argumentsIn(files.get(main) ?? '', role)];
+    return programs.flatMap((program) => lists.map((list) => ({ main, program, list })));
   });
-  const usual = language?.argument.test(text)
-    ? [`${program} {port}`, `${program} {ip} {port}`, `${program} {port} {ip}`, program]
-    : [program];
+  const lines = [
+    ...asTold.map(({ file, program, rest }) => ({ main: file, program, list: rest })),
+    ...runs,
+  ].map(({ main, program, list }) => {
+    const [, variables, rest] = /^((?:[A-Z_]+=\S+ ?)*)(.*)$/s.exec(list) ?? [];
+    const line = `${variables ? `env ${variables.trim()} ` : ''}${program} ${rest}`.trim();
+    const folder = dirname(/^\.\/(\S+)$/.exec(program)?.[1] ?? main);
+    const near = homes.filter((home) => [folder, dirname(main), '.'].includes(home));
+    const own = near.find((home) => home !== '.' && !near.includes('.'));
+    return [own ?? (near.length > 0 ? '.' : (homes[0] ?? '.')), folder].map((at) => from(at, line));
+  });
+  return [...new Set([0, 1].flatMap((choice) => lines.map((line) => line[choice] ?? '')))];
+}
+
+/** Runs a command line in a subfolder. */
+function from(folder: string, line: string): string {
+  if (folder === '.') return line;
+  const moved = (path: string): string => relative(folder, path) || '.';
+  const command = line
+    .replace(/(?<=^|[ '])\.\/([\w./-]+)/, (_, path) => moved(path).replace(/^(?!\.)/, './'))
+    .replace(/(?<=(?:python3|node) )(?:'([^']+)'|([^-\s]\S*))/, (_, a, b) => quoted(moved(a ?? b)))
+    .replace(/(?<=-cp )\S+/, (paths) => quoted(paths.split(':').map(moved).join(':')));
+  return inShell([`cd ${quoted(folder)}`, `exec ${command}`]);
+}
+
+/** Splits a described command into its program and its arguments, and tells its role. */
+function parseCommand(command: string, all: readonly string[]) {
+  const parts =
+    /^((?:[A-Z_]+=\S+ )*)((?:(?:python3|node|sh|bash|java|go run|cargo run)(?: -(?:cp|classpath) \S+| --?[\w-]*)* )?(\S+))(.*)$/.exec(
+      command,
+    );
+  const [, variables = '', program = '', file = '', rest = ''] = parts ?? [];
+  const words = rest.split(' ').filter((word) => word !== '' && word !== '--');
+  // `g++ seed.cpp -o s` says what `./s` is.
+  const build = all.find((one) => one.split(/ -o ?/)[1]?.split(' ')[0] === basename(file));
+  const source = /[\w-]+\.(?:c|cc|cpp|cxx|go)\b/.exec(build ?? '')?.[0];
+  const word = words.find((one) => /^(?:-*|--\w+=)(?:seed|peer)$/i.test(one));
+  const role = roleOf(word ?? source ?? programName(file)) ?? roleOf(file);
+  const filled = [variables.split(' ').filter(Boolean), words].flatMap(withPlaceholders);
+  // These compile at each start, so only their arguments are of use.
+  const isSlow = /^(?:go|cargo) /.test(program);
+  return /^(?:make|go(?! run))\b/.test(command)
+    ? []
+    : [{ role, program, file: isSlow ? '?' : file, rest: filled.join(' ') }];
+}
+
+const optionPattern =
+  /(?:add_argument|\.option)\(\s*(?:['"]-\w['"]\s*,\s*)?['"]([\w-]+)['"]([^)]*)|flag\.\w+\((?:&[\w.]+, *)?"([\w-]+)"/g;
+const positionPattern = /(\w+)\s*:?=[^=\n;]*?\b(?:argv|[aA]rgs)\[(\d)\]/g;
+const variablePattern = /(?:environ(?:\.get)?|[gG]etenv|process\.env|env::var)\W{1,2}(\w*PORT)\b/g;
+
+/** Argument lists for a source file: as it declares or names them, then as most programs do. */
+function argumentsIn(text: string, role: NodeRole): string[] {
+  const word = roleWordIn(text, role);
+  const options = [...text.matchAll(optionPattern)].flatMap(([, long, rest = '', flag]) => {
+    const name = long ?? `-${flag}`;
+    const isRole = /^-*(?:role|mode|type|node.type)$/.test(name);
+    const value = isRole ? role : /^-*seeds$/.test(name) ? '{seeds}' : valueFor(name);
+    const isNeeded = !name.startsWith('-') || /required\s*=\s*True/.test(rest);
+    const isUseful = isRole || /^\{(?:port|ip|number|seeds)\}$/.test(value ?? '');
+    const isOfOther = name.includes(role === 'seed' ? 'peer-' : 'seed-');
+    if (/store_/.test(rest) || !(isNeeded || (isUseful && !isOfOther))) return [];
+    return [`${name.startsWith('-') ? `${name} ` : ''}${value ?? '{number}'}`];
+  });
+  const positions: string[] = [];
+  for (const [, name = '', at] of text.matchAll(positionPattern))
+    positions[Number(at)] ??= /role|mode|type/i.test(name) ? '' : (valueFor(name) ?? '{number}');
+  const readsArguments = /\bargv\s*\[|sys\.argv|process\.argv|\bargs\s*\[|os\.Args|env::args/;
+  const lists = [
+    ...[positions.filter(Boolean).join(' ')].filter(Boolean),
+    ...(readsArguments.test(text) ? [...usualArguments.slice(0, 3), '', ...usualArguments] : ['']),
+  ];
   return [
-    ...(declared.length > 0 ? [[program, ...declared].join(' ')] : []),
-    ...variables.map((name) => `env ${name}={port} ${program}`),
-    ...usual,
+    ...(options.length > 0 ? [[...new Set(options)].join(' ')] : []),
+    ...(word === undefined ? [] : [...options.slice(0, 1), ...lists].map((l) => `${word} ${l}`)),
+    ...[...text.matchAll(variablePattern)].map(([, name]) => `${name}={port}`),
+    ...lists,
   ];
 }
 
-/** For a program that finds its files only from the folder where its source lies. */
-function runsInFolderOf(file: string, files: ProjectFiles): string[] {
-  const folder = dirname(file);
-  const usesParent = [...files].some(([name, text]) => isSource(name) && /["'`]\.\.\//.test(text));
-  if (folder === '.' || !usesParent) return [];
-  const toProject = '../'.repeat(folder.split('/').length);
-  return runsOfFile(file, files).map((run) => {
-    const command = run.replace(/^\.\//, toProject).replace(`${folder}/`, '');
-    return `sh -c 'cd ${folder} && exec ${command}'`;
-  });
+export function quoted(word: string): string {
+  return /^[\w./:*{}-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Where Java finds the compiled program and its libraries, which may lie beside the sources. */
-function classPath(files: ProjectFiles): string {
-  return files.has('pom.xml')
-    ? 'target/classes:target/dependency/*'
-    : ['classes', ...jarPaths(files)].join(':');
-}
-
-function jarPaths(files: ProjectFiles): string[] {
-  const folders = [...files.keys()].filter((file) => file.endsWith('.jar')).map(dirname);
-  return [...new Set(folders)].map((folder) => `${folder}/*`);
-}
-
-function programFor(
-  file: string,
-  files: ProjectFiles,
-  language: Language['name'] | undefined,
-): string {
-  const path = /^[\w./-]+$/.test(file) ? file : `'${file.replaceAll("'", `'\\''`)}'`;
-  if (language === 'python') return `python3 ${path}`;
-  if (language === 'node') return `node ${path}`;
-  if (language !== 'java') return `./${nativeName(file)}`;
-  const [, inside] = /^\s*package\s+([\w.]+)\s*;/m.exec(files.get(file) ?? '') ?? [];
-  const name = basename(file, '.java');
-  return `java -cp ${classPath(files)} ${inside === undefined ? name : `${inside}.${name}`}`;
-}
-
-function isNative(file: string): boolean {
-  return ['c', 'c++', 'go'].includes(languageOf(file)?.name ?? '');
+function inShell(commands: readonly string[]): string {
+  const line = commands.join(' && ');
+  return /[*&|;<>$"]/.test(line) ? `sh -c ${quoted(line)}` : line;
 }
 
 /** A file called `main` is named by its folder, as in `cmd/seed/main.go`. */
 function programName(file: string): string {
-  const name = basename(file, extname(file));
-  const folder = dirname(file);
-  return name.toLowerCase() === 'main' && folder !== '.' ? basename(folder) : name;
+  const name = basename(file, isSource(file) ? extname(file) : '');
+  const folder = basename(dirname(file).replace(/(?:^|\/)src$/, '')) || '.';
+  return /^(?:_*main_*|index)$/i.test(name) && folder !== '.' ? folder : name;
 }
 
-/** The name of a compiled program; a folder of the same name may exist. */
-function nativeName(file: string): string {
-  return `${programName(file)}.bin`;
+function foldersOf(files: ProjectFiles, name: RegExp): string[] {
+  return [...new Set([...files.keys()].filter((file) => name.test(file)).map(dirname))];
 }
 
-function usualBuild(
-  files: ProjectFiles,
-  mains: Readonly<Record<NodeRole, readonly string[]>>,
-): string[] | undefined {
-  const starts = [...new Set([...mains.seed.slice(0, 1), ...mains.peer.slice(0, 1)])];
-  const language = languageOf(starts[0] ?? '')?.name;
-  if (language === 'java') {
-    if (files.has('pom.xml')) return ['mvn -q compile dependency:copy-dependencies'];
-    const folders = new Set(
-      [...files.keys()].filter((file) => file.endsWith('.java')).map(dirname),
-    );
-    const sources = [...folders].map((folder) => `${folder}/*.java`).join(' ');
-    const jars = jarPaths(files).join(':');
-    const libraries = jars === '' ? '' : ` -cp "${jars}"`;
-    return [`sh -c 'javac -encoding UTF-8${libraries} -d classes ${sources}'`];
-  }
-  if (language !== 'c' && language !== 'c++' && language !== 'go') return undefined;
-  const compilers = { c: 'gcc -pthread', 'c++': 'g++ -pthread', go: 'go build' };
-  // Files without a `main` belong to both programs.
-  const shared = [...files].flatMap(([file, text]) => {
-    const own = languageOf(file);
-    return own?.name === language && !own.entry.test(text) ? [file] : [];
+function javaProgram(file: string, files: ProjectFiles): string {
+  const [, inside] = /^\s*package\s+([\w.]+)\s*;/m.exec(files.get(file) ?? '') ?? [];
+  const paths = [
+    // The list of seeds may be a resource, which the lab writes after the build.
+    ...foldersOf(files, /\/resources\/[^/]+$/),
+    ...(files.has('pom.xml')
+      ? ['target/classes', 'target/dependency/*']
+      : ['classes', ...foldersOf(files, /\.jar$/).map((folder) => `${folder}/*`)]),
+  ];
+  const name = `${inside === undefined ? '' : `${inside}.`}${basename(file, '.java')}`;
+  return `java -cp ${quoted(paths.join(':'))} ${name}`;
+}
+
+function javaBuilds(_: readonly string[], files: ProjectFiles): string[] {
+  const folders = foldersOf(files, /^(?!.*\btest\/).*\.java$/);
+  const sources = folders.map((folder) => `${quoted(folder)}/*.java`).join(' ');
+  const jars = foldersOf(files, /\.jar$/).map((folder) => `${folder}/*`);
+  const javac = `javac -encoding UTF-8${jars.length === 0 ? '' : ` -cp "${jars.join(':')}"`}`;
+  if (!files.has('pom.xml')) return [inShell([`${javac} -d classes ${sources}`])];
+  const withoutMaven = inShell([`${javac} -d target/classes ${sources}`]);
+  return ['mvn -q compile dependency:copy-dependencies', withoutMaven];
+}
+
+/** The files without a `main`, which belong to each program of their language. */
+function sharedWith(main: string, files: ProjectFiles): string[] {
+  const language = languageOf(main);
+  const isIncluded = (file: string): boolean =>
+    [...files.values()].some((text) => text.includes(`#include "${basename(file)}"`));
+  return [...files]
+    .filter(([file, text]) => languageOf(file) === language && !language?.entry.test(text))
+    .flatMap(([file]) => (isIncluded(file) || /test/i.test(file) ? [] : file));
+}
+
+const librariesByHeader = { 'openssl/': '-lssl -lcrypto', 'json/json.h': '-ljsoncpp' };
+
+function cBuilds(mains: readonly string[], files: ProjectFiles): string[] {
+  const libraries = Object.entries(librariesByHeader)
+    .filter(([header]) => [...files.values()].some((text) => text.includes(`<${header}`)))
+    .map(([, flags]) => flags);
+  const headers = foldersOf(files, /\/.*\.h(?:pp)?$/).map((folder) => `-I${quoted(folder)}`);
+  // The compilers of other systems include more headers by themselves.
+  const compilers = mains.every((main) => main.endsWith('.c'))
+    ? ['gcc -pthread']
+    : ['g++ -pthread', 'g++ -pthread -std=c++20 -fpermissive -include bits/stdc++.h'];
+  return compilers.map((compiler) => {
+    const commands = mains.map((main) => {
+      const sources = [main, ...sharedWith(main, files)].map(quoted);
+      const math = main.endsWith('.c') ? ['-lm'] : [];
+      const output = ['-o', compiled(main).replace('./', '')];
+      return [compiler, ...headers, ...sources, ...output, ...libraries, ...math].join(' ');
+    });
+    return inShell(commands);
   });
-  const commands = starts.map((file) => {
-    // A module finds the packages that belong to a program.
-    const isPackage = files.has('go.mod') && dirname(file) !== '.';
-    const sources = isPackage ? `./${dirname(file)}` : [file, ...shared].join(' ');
-    const libraries = /openssl\//.test(files.get(file) ?? '') ? ' -lcrypto' : '';
-    return language === 'go'
-      ? `go build -o ${nativeName(file)} ${sources}`
-      : `${compilers[language]} ${sources} -o ${nativeName(file)}${libraries}`;
+}
+
+function goBuilds(mains: readonly string[], files: ProjectFiles): string[] {
+  const commands = mains.map((main) => {
+    const module = foldersOf(files, /(?:^|\/)go\.mod$/).find((at) => main.startsWith(`${at}/`));
+    const own = sharedWith(main, files).filter((file) => dirname(file) === dirname(main));
+    const [output, ...sources] = [`${programName(main)}.bin`, main, ...own].map((file) =>
+      quoted(relative(module ?? '.', file)),
+    );
+    const command = `go build -o ${output} ${sources.join(' ')}`;
+    return module === undefined ? command : `(cd ${quoted(module)} && ${command})`;
   });
   return [inShell(commands)];
 }
 
-/** The file that lists the seeds, as the adapter describes it. */
-export interface SeedListGuess {
-  readonly file: string;
-  readonly line: string;
-  readonly first?: string;
-  readonly 'last-newline': boolean;
-}
-
-const seedLinePattern = /^\s*(localhost|\d+(?:\.\d+){3})(\s*[:,; ]\s*)\d{2,5}\s*[,;]?\s*$/;
-
-export function guessSeedList(files: ProjectFiles): SeedListGuess | undefined {
-  const lists = [...files].flatMap(([file, text]) => {
-    const lines = text.split(/\r?\n/);
-    const sample = lines.map((line) => seedLinePattern.exec(line)).find((match) => match !== null);
-    const isLog = /log|output/i.test(basename(file)) || isSource(file);
-    return sample === undefined || sample === null || isLog ? [] : [{ file, lines, sample }];
-  });
-  const [list] = lists
-    .filter(({ file }) => !isDescription(file))
-    .toSorted((a, b) => Number(/config|seed/i.test(b.file)) - Number(/config|seed/i.test(a.file)));
-  if (list === undefined) {
-    const sources = [...files].filter(([file]) => isSource(file));
-    const named = sources.flatMap(
-      ([, text]) => /["']([\w./-]*(?:config|seeds?)[\w-]*\.(?:txt|csv))["']/i.exec(text)?.[1] ?? [],
-    );
-    const [file] = named;
-    // A README may show what is in the file.
-    const [, , joint = file?.endsWith('.csv') ? ',' : ':'] = lists[0]?.sample ?? [];
-    return file === undefined
-      ? undefined
-      : { file, line: `{ip}${joint}{port}`, 'last-newline': true };
-  }
-  const { file, lines, sample } = list;
-  const [, , joint = ':'] = sample;
-  const [first = ''] = lines;
-  const hasTitle = first.trim() !== '' && !/\d/.test(first);
-  return {
-    file,
-    line: `{ip}${joint}{port}`,
-    ...(hasTitle && { first }),
-    'last-newline': lines.at(-1) === '',
-  };
+function rustBuilds(mains: readonly string[], files: ProjectFiles): string[] {
+  const crates = foldersOf(files, /(?:^|\/)Cargo\.toml$/);
+  // Each node gets a copy of the build, so only the programs are kept.
+  const cargo = (crates.includes('.') ? ['.'] : crates).map(
+    (at) => `cargo build --manifest-path ${quoted(`${at}/Cargo.toml`)} --target-dir target`,
+  );
+  if (cargo.length > 0) return [inShell([...cargo, 'rm -r target/debug/*/'])];
+  return [
+    inShell(mains.map((main) => `rustc --edition 2021 ${quoted(main)} -o ${compiled(main)}`)),
+  ];
 }

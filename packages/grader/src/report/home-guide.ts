@@ -22,7 +22,7 @@ import {
   trySetup,
   usesPlaceholder,
 } from '../program/adapters/placeholders.js';
-import { seedListLines } from '../program/submission/node-folders.js';
+import { rosterValues, seedListLines } from '../program/submission/node-folders.js';
 import { nodeNamesOf } from '../run/scenario/node-selection.js';
 import { linksOf, type Scenario, type Step } from '../run/scenario/scenario.js';
 import { KnownNodes, nodePlaceholders } from '../run/startup-addresses.js';
@@ -285,17 +285,27 @@ class HomeNetwork {
     return {
       ...folderValues,
       ...nodePlaceholders(address, this.timing, this.network.seeds, neighbors),
+      ...rosterValues(name, this.seeds),
       advertised: formatAddress(address),
       shared: sharedFolderOf(name),
       'config-file': this.adapter.config.file,
     };
   }
 
+  private get seeds(): Address[] {
+    return nodeNamesOf([{ role: 'seed' }], this.network).map((name) => this.addressOf(name));
+  }
+
   /** Writes the file that lists the seeds. */
   private seedListCommands(): string[] {
     const { config } = this.adapter;
-    const seeds = nodeNamesOf([{ role: 'seed' }], this.network).map((name) => this.addressOf(name));
+    const { seeds } = this;
     if (seeds.length === 0) return [];
+    const listed = seeds.map(formatAddress).join(', ');
+    if (config.templates !== undefined)
+      return config.templates.map(
+        (name) => `# List these seeds in ${JSON.stringify(name)}: ${listed}`,
+      );
     const words = seedListLines(config, seeds).map(shellWord);
     const name = shellWord(fillPlaceholders(config.file, folderValues));
     if (config['last-newline']) return [`printf '%s\\n' ${words.join(' ')} > ${name}`];

@@ -107,7 +107,7 @@ export class NodeUnderTest {
 
   /** Builds the program with the values of this node. `start` reports errors. */
   async build(): Promise<void> {
-    await this.context.nodeFolders.build(await this.spec.values());
+    await this.context.nodeFolders.build({ ...this.spec, values: await this.spec.values() });
   }
 
   /** Resolves when the program listens. The error says why it does not. */

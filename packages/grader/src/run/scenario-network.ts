@@ -26,7 +26,6 @@ import {
   type PlaceholderValues,
   setupFailure,
   trySetup,
-  usesPlaceholder,
 } from '../program/adapters/placeholders.js';
 import { FakePing } from '../program/sandbox/fake-ping.js';
 import { NodeFolders, type ProgramRun } from '../program/submission/node-folders.js';
@@ -36,7 +35,7 @@ import { type ScenarioFile, SharedFiles } from './guests/shared-files.js';
 import { type NodeSpec, NodeUnderTest, type RunContext } from './node-under-test.js';
 import { ProxyNetwork } from './proxy/proxy-network.js';
 import { type Step, StepError } from './scenario/scenario.js';
-import { KnownNodes, nodePlaceholders, proxyModeFor } from './startup-addresses.js';
+import { isToldItsRow, KnownNodes, nodePlaceholders, proxyModeFor } from './startup-addresses.js';
 
 export interface ScenarioNetworkOptions extends ProgramRun {
   readonly recorder: EventRecorder;
@@ -391,8 +390,7 @@ export class ScenarioNetwork {
     const areAll = !adapter.relayed || (isCommon && role === 'seed');
     const own = areAll ? seeds : ownNodes;
     // A seed that is not told its port takes the first address that is free, so its own is first.
-    const isToldPort = usesPlaceholder(adapter, 'port', adapter.seed && [adapter.seed]);
-    const isInOrder = role === 'peer' || isToldPort;
+    const isInOrder = role === 'peer' || isToldItsRow(adapter);
     const listed = isInOrder ? seeds : [...new Set([...ownNodes, ...seeds])];
     const addresses = listed.map(async (seed) =>
       own.includes(seed)

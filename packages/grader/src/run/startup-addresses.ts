@@ -27,6 +27,12 @@ export function sharesFiles(adapter: Adapter): boolean {
   return usesPlaceholder(adapter, 'shared');
 }
 
+/** Whether a seed is told its port or its number, by which it finds its row in the list. */
+export function isToldItsRow(adapter: Adapter): boolean {
+  const told = ['port', 'number', 'index'] as const;
+  return told.some((one) => usesPlaceholder(adapter, one, adapter.seed && [adapter.seed]));
+}
+
 /** The nodes whose addresses each node is given at its start, if there are no seeds. */
 export class KnownNodes {
   private readonly known = new Map<NodeName, readonly NodeName[]>();

@@ -29,6 +29,11 @@ export const placeholders = {
   shared: "the folder of the node's shared files",
   file: "the file's name, in `fetching`",
   'config-file': 'path of the config file',
+  number: "the node's number among the seeds or the peers, from 1",
+  index: 'the same number, from 0',
+  seeds:
+    'the seeds, as `IP:port,IP:port`. As the whole text of `replace.with`, the seeds in the ' +
+    'notation of `replace.find`',
   'seeds-count': 'number of seeds',
   'gossip-seconds': 'the gossip interval',
   'gossip-count': 'number of messages to generate',
@@ -118,6 +123,13 @@ export const adapterSchema = z.strictObject({
   config: z
     .strictObject({
       file: text.default('config.txt').describe('name of the config file, which lists the seeds'),
+      templates: z
+        .array(text)
+        .optional()
+        .describe(
+          "the submission's own config files, in which the lab changes only the seeds' " +
+            'addresses and the number of rows. The next three keys then have no effect',
+        ),
       line: text.default('{ip}:{port}').describe("format of each seed's line"),
       first: z.string().optional().describe('a header line for the config file'),
       'last-newline': z

@@ -45,6 +45,8 @@ export function programEnvironment(
     ...(Object.fromEntries(inherited) as Record<string, string>),
     ...lineBuffering,
     PYTHONUNBUFFERED: '1',
+    // A plot must not open a window, which would block its program.
+    MPLBACKEND: 'Agg',
     ...overrides,
   };
   const path = [...pathFolders, variables.PATH ?? '/usr/local/bin:/usr/bin:/bin'];

@@ -7,6 +7,7 @@
 import { readFile, realpath, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
+import type { Address } from '@hearsay/common/address';
 import { type Result, success } from '@hearsay/common/result';
 import type { Adapter } from '../adapters/adapter.js';
 import {
@@ -20,6 +21,7 @@ import {
 import { machineFaultIn, memoryKills } from '../sandbox/machine-fault.js';
 import type { ProcessSupervisor } from '../sandbox/process-supervisor.js';
 import { runOneShotCommand } from '../sandbox/sandboxed-program.js';
+import { withSeeds } from './seed-list.js';
 import { copySubmission, isInside } from './submission-files.js';
 
 /** The subfolder of a run with all builds but the first. They are not needed after the run. */
@@ -112,7 +114,9 @@ export async function replaceAll(
 ): Promise<void> {
   for (const { in: name, find, with: template } of replace) {
     const path = join(folder, name);
-    const replacement = fillPlaceholders(template, values, name);
+    const filled = fillPlaceholders(template, values, name);
+    const listed = template === '{seeds}' && withSeeds(find, filled.split(',').map(addressIn));
+    const replacement = listed || filled;
     if (!(await resolvesInside(folder, path))) throw outsideFolderError(name);
     // Latin-1 maps every byte to a character, so the rest of the file is unchanged.
     const text = await readFile(path, 'latin1').catch(() => undefined);
@@ -126,6 +130,11 @@ export async function replaceAll(
     }
     await writeFile(path, pieces.join(to), 'latin1');
   }
+}
+
+function addressIn(text: string): Address {
+  const colon = text.lastIndexOf(':');
+  return { ip: text.slice(0, colon), port: Number(text.slice(colon + 1)) };
 }
 
 /** Splits a text at a separator whose line ends may also be those of Windows. */

@@ -4,9 +4,10 @@
  * seeds. Programs that need no copy get an empty folder with that file.
  */
 
-import { mkdir, realpath, truncate, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, realpath, truncate, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { Address } from '@hearsay/common/address';
+import { type Address, formatAddress } from '@hearsay/common/address';
+import { unicodeEncodingOf } from '@hearsay/runtime/files/text-file';
 import type { NodeName } from '../../history/run-event.js';
 import { type Adapter, programConfigsOf } from '../adapters/adapter.js';
 import {
@@ -15,11 +16,13 @@ import {
   type PlaceholderValues,
   SetupError,
   trySetup,
+  usesPlaceholder,
 } from '../adapters/placeholders.js';
 import { matchingFiles } from '../sandbox/log-follower.js';
 import type { ProcessSupervisor } from '../sandbox/process-supervisor.js';
 import { runOneShotCommand } from '../sandbox/sandboxed-program.js';
 import { outsideFolderError, type ProgramBuilds, replaceAll, resolvesInside } from './build.js';
+import { withSeeds } from './seed-list.js';
 import { copySubmission, isInside } from './submission-files.js';
 
 /** A submission, and where it runs. */
@@ -55,14 +58,21 @@ export class NodeFolders {
   /**
    * Builds the program before a node starts, since that may take long. `prepare` reports errors.
    */
-  async build(values: PlaceholderValues): Promise<void> {
-    await this.run.builds?.folderFor(this.run.adapter.replace, this.commonValues(values));
+  async build(request: NodeFolderRequest): Promise<void> {
+    const values = this.commonValues(await this.valuesOf(request));
+    await this.run.builds?.folderFor(this.run.adapter.replace, values);
+  }
+
+  private async valuesOf({ name, values, seeds }: NodeFolderRequest): Promise<PlaceholderValues> {
+    const listed = usesPlaceholder(this.run.adapter, 'seeds') ? await seeds() : [];
+    return { ...values, ...rosterValues(name, listed) };
   }
 
   /** Nodes that share a folder run the same copy, so it must not contain the values of one node. */
   private commonValues(values: PlaceholderValues): PlaceholderValues {
     if (this.run.adapter.folder === 'own') return values;
-    const { ip, port, neighbors, 'neighbor-ports': neighborPorts, advertised, ...common } = values;
+    const { ip, port, neighbors, 'neighbor-ports': neighborPorts, advertised, ...rest } = values;
+    const { number, index, seeds, ...common } = rest;
     return common;
   }
 
@@ -89,7 +99,8 @@ export class NodeFolders {
    * restarted program finds its old files. In a shared folder, each call writes the list of seeds
    * anew, so that a node finds the one that was written for it. Throws a `SetupError`.
    */
-  async prepare(request: NodeFolderRequest): Promise<PlaceholderValues> {
+  async prepare(asked: NodeFolderRequest): Promise<PlaceholderValues> {
+    const request = { ...asked, values: await this.valuesOf(asked) };
     const name = this.folderNameFor(request.name);
     const creation = this.createdFolders.get(name) ?? this.create(name, request);
     this.createdFolders.set(name, creation);
@@ -123,6 +134,13 @@ export class NodeFolders {
     if (problem !== undefined) throw new SetupError(`\`prepare\` failed: ${problem}`);
     return located;
   }
+}
+
+/** The values that say which node of the network a program is, and who its seeds are. */
+export function rosterValues(name: NodeName, seeds: readonly Address[]): PlaceholderValues {
+  const number = Number(/\d+$/.exec(name)?.[0] ?? 1);
+  const listed = seeds.length > 0 && { seeds: seeds.map(formatAddress).join(',') };
+  return { number: `${number}`, index: `${number - 1}`, ...listed };
 }
 
 export interface NodeFolderOptions {
@@ -189,11 +207,31 @@ async function writeSeedList(
   seeds: readonly Address[],
   { folder, 'config-file': path }: FolderValues,
 ): Promise<void> {
+  if (config.templates !== undefined) {
+    for (const name of config.templates) await fillTemplate(folder, name, seeds);
+    return;
+  }
   const lines = seedListLines(config, seeds, 'config');
   if (!isInside(folder, path)) throw outsideFolderError(path);
   await mkdir(dirname(path), { recursive: true });
   if (!(await resolvesInside(folder, path))) throw outsideFolderError(path);
   await writeFile(path, lines.join('\n') + (config['last-newline'] ? '\n' : ''));
+}
+
+/** Changes the addresses in a config file of the submission, and keeps its encoding. */
+async function fillTemplate(folder: string, name: string, seeds: readonly Address[]) {
+  const path = join(folder, name);
+  if (!(await resolvesInside(folder, path))) throw outsideFolderError(name);
+  const bytes = await readFile(path).catch(() => Buffer.alloc(0));
+  const unicode = bytes.length % 2 === 0 ? unicodeEncodingOf(bytes) : 'utf-8';
+  const encoding = unicode === 'utf-8' ? 'latin1' : 'utf16le';
+  const inOrder = (all: Buffer): Buffer => (unicode === 'utf-16be' ? all.swap16() : all);
+  const text = withSeeds(inOrder(bytes).toString(encoding), seeds);
+  if (text === undefined) {
+    const problem = `${name} lists no seed's address: name another file, or use \`config.line\``;
+    throw new SetupError(problem, '`config.templates`');
+  }
+  await writeFile(path, inOrder(Buffer.from(text, encoding)));
 }
 
 /** The lines of the file that lists the seeds. Throws a `SetupError` that names `place`. */

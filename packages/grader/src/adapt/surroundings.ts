@@ -1,0 +1,153 @@
+/**
+ * What a program expects of its authors' machines: its list of seeds, its addresses, its paths and
+ * its folders. Each becomes a key of the adapter, so that staff sees all that the lab changes.
+ */
+import { basename, dirname, join } from 'node:path';
+import type { Adapter } from '../program/adapters/adapter.js';
+import { isDescription, type ProjectFiles } from '../program/submission/project-text.js';
+import { seedPartsIn, withSeeds } from '../program/submission/seed-list.js';
+import { isLauncher } from './described-commands.js';
+import { isSource, quoted } from './project-files.js';
+
+export type Replacement = Adapter['replace'][number];
+export type SeedListGuess = Partial<Adapter['config']> & { readonly file: string };
+
+/** The code of the nodes, without the lines that are comments. */
+export function codeIn(files: ProjectFiles): [file: string, code: string][] {
+  return [...files]
+    .filter(
+      ([file, text]) => (isSource(file) || /\.h(?:pp)?$/.test(file)) && !isLauncher(file, text),
+    )
+    .map(([file, text]) => [file, text.replace(/^[ \t]*(?:#(?!define)|\/\/).*/gm, '')]);
+}
+
+function literalsIn(code: string): string[] {
+  return [...new Set([...code.matchAll(/(["'`])([^"'`\n]{1,200})\1/g)].map((one) => one[2] ?? ''))];
+}
+
+const lastName = (path: string): string => path.split(/[\\/]/).at(-1)?.toLowerCase() ?? '';
+const portsIn = (text: string): string[] =>
+  seedPartsIn(text).flatMap(({ kind, text: port }) => (kind === 'port' ? port : []));
+const listNamePattern = /conf|cfg|setting|^seeds?(?:.?(?:list|nodes?|info|addr\w*))?\.\w+$/i;
+const notListPattern =
+  /\.(?:log|sh|bat|xml|lock|sum|mod|h|hpp|ipynb)$|^(?:log|out)|logs?[._\d]|output|\d{4}|makefile|compose|package|tsconfig|requirements/i;
+
+/** The file that lists the seeds, as the adapter describes it. */
+export function guessSeedList(files: ProjectFiles): SeedListGuess | undefined {
+  const code = codeIn(files).map(([, text]) => text);
+  const literals = code.flatMap(literalsIn);
+  const isNamed = (file: string): boolean => literals.map(lastName).includes(lastName(file));
+  const rankOf = (file: string): number =>
+    2 * Number(isNamed(file)) +
+    3 * Number(listNamePattern.test(basename(file))) +
+    Number(/seed/i.test(basename(file))) / 2 -
+    Number(/peer/i.test(basename(file)));
+  const lists = [...files]
+    .filter(([file]) => !isSource(file) && !isDescription(file))
+    .filter(
+      ([file, text]) => !notListPattern.test(basename(file)) && withSeeds(text, []) !== undefined,
+    )
+    .filter(([file, text]) => rankOf(file) > 0 || /^[\d\s.:,]+$/.test(text))
+    .toSorted(([a], [b]) => rankOf(b) - rankOf(a));
+  const named = literals.find(
+    (text) => /^[\w./-]+\.(?:txt|csv|cfg|conf)$/.test(text) && listNamePattern.test(basename(text)),
+  );
+  const [file, text = ''] = lists[0] ?? [];
+  if (file !== undefined && (named === undefined || listNamePattern.test(basename(file)))) {
+    // The seeds and the peers may each have a copy of the list.
+    const isCopy = ([other, own]: [string, string]): boolean =>
+      basename(other) === basename(file) || `${portsIn(own)}` === `${portsIn(text)}`;
+    const templates = lists.filter(isCopy).map(([path]) => path);
+    const [, joint, end] = /^[\d.]+([:, ])\d+(?:\n[\d.]+\1\d+)*(\n?)$/.exec(text) ?? [];
+    if (joint === undefined || templates.length > 1) return { file, templates };
+    return { file, line: `{ip}${joint}{port}`, 'last-newline': end !== '' };
+  }
+  if (named === undefined) return undefined;
+  // The file is missing or empty, so the README or the code that reads it tells its form.
+  const notes = [...files].filter(([path]) => isDescription(path)).map(([, note]) => note);
+  const shown = /^\s*(?:localhost|\d+(?:\.\d+){3})([:,; ])\d{2,5}\s*$/m.exec(notes.join('\n'));
+  const reader = code.find((one) => one.includes(named)) ?? '';
+  const split = /[sS]plit\((?:\w+, )?["']([:,; ])["']/.exec(reader.slice(reader.indexOf(named)));
+  const joint = (shown ?? split)?.[1] ?? (named.endsWith('.csv') ? ',' : ':');
+  const existing = [...files.keys()].find((path) => lastName(path) === lastName(named));
+  return { file: existing ?? join(named).replace(/^(?:\.*\/)+/, ''), line: `{ip}${joint}{port}` };
+}
+
+/** The folders from which a path in the code leads to the list of seeds. */
+export function homesOf(files: ProjectFiles, list: SeedListGuess | undefined): string[] {
+  const lists = list?.templates ?? [list?.file];
+  const paths = codeIn(files).flatMap(([, code]) => literalsIn(code));
+  const named = paths.filter((path) => lastName(path) === lastName(list?.file ?? '/'));
+  const folders = new Set(['.', ...[...files.keys()].map(dirname)]);
+  return [...folders].filter((folder) => named.some((path) => lists.includes(join(folder, path))));
+}
+
+/** Code that works only on its authors' machines, and what does the same on any machine. */
+const portableCode: readonly (readonly [code: RegExp, portable: string])[] = [
+  // A list of seeds, with IP addresses or as ports alone.
+  [
+    /\bseed\w*(?:\[\d*\])?\s*(?::[^=\n]+)?=[^=\n;(]{0,40}?[[{](?:[^[\]{}]|[[{][^[\]{}]*[\]}])*[\]}]/gi,
+    '{seeds}',
+  ],
+  [/\bsocket\.gethostname\(\)/g, "'{ip}'"],
+  [/\bInetAddress\.getLocalHost\(\)/g, 'InetAddress.getByName("{ip}")'],
+  [/(?<![\w.])gethostname\((\w+), *(sizeof\(\w+\)|\w+)\)/g, '(snprintf($1, $2, "{ip}"), 0)'],
+  [/(?<=["'])(?!127\.0\.0\.1\b|0\.|255\.)\d{1,3}(?:\.\d{1,3}){3}(?=["':])/g, '{ip}'],
+];
+
+/** The changes that let the program run on this machine, in the order in which they apply. */
+export function portableChanges(files: ProjectFiles, list?: SeedListGuess): Replacement[] {
+  const hasHome = homesOf(files, list).length > 0;
+  return codeIn(files).flatMap(([file, code]) => {
+    let rest = code;
+    const changes = portableCode.flatMap(([pattern, portable]) =>
+      // One IP address may be the beginning of another.
+      [...new Set(rest.match(pattern))]
+        .toSorted((a, b) => b.length - a.length)
+        .filter((find) => files.get(file)?.includes(find))
+        .filter((find) => portable !== '{seeds}' || portsIn(find).length > 1)
+        .map((find) => {
+          rest = rest.replaceAll(find, '');
+          const filled = portable.includes('$') ? find.replace(pattern, portable) : portable;
+          return { in: file, find, with: filled };
+        }),
+    );
+    // The path of the list may be absolute, or be spelled as only Windows accepts it.
+    const paths = literalsIn(code).filter(
+      (path) =>
+        lastName(path) === lastName(list?.file ?? '/') &&
+        (/^[a-z]:|^\/\w+\/|\w\\/i.test(path) || (!hasHome && /^[\w.][\w ./-]*$/.test(path))) &&
+        path !== basename(list?.file ?? '') &&
+        !/\s\S+\s\S+$/.test(basename(path.replaceAll('\\', '/'))),
+    );
+    return [...changes, ...paths.map((find) => ({ in: file, find, with: list?.file ?? find }))];
+  });
+}
+
+/** Gives each node its own IP address in place of 127.0.0.1. */
+export function loopbackChanges(files: ProjectFiles): Replacement[] {
+  return codeIn(files)
+    .filter(([, code]) => literalsIn(code).includes('127.0.0.1'))
+    .map(([file]) => ({ in: file, find: '127.0.0.1', with: '{ip}' }));
+}
+
+/** The folders that the code writes into, and neither brings along nor creates. */
+export function missingFolders(files: ProjectFiles): string[] {
+  const code = codeIn(files);
+  if (code.some(([, text]) => /mkdir|makedirs|create_?dir/i.test(text))) return [];
+  const folders = code
+    .flatMap(([, text]) => literalsIn(text))
+    .map((path) => /^(?:\.\/)?((?:\w[\w-]*\/)+)[^/\s]*$/.exec(path)?.[1] ?? '')
+    .filter(
+      (folder) =>
+        /log(?!rus)|out|result|data|bin\//i.test(folder) && !/^(?:log|database)\/$/.test(folder),
+    )
+    .filter((folder) => ![...files.keys()].some((file) => file.startsWith(folder)));
+  return [...new Set(folders)].map((folder) => folder.slice(0, -1));
+}
+
+/** Adds folders to the adapter's `prepare` command. */
+export function withFolders(prepare: string | undefined, folders: readonly string[]) {
+  if (folders.length === 0) return {};
+  return { prepare: [prepare ?? 'mkdir -p', ...folders.map(quoted)].join(' ') };
+}

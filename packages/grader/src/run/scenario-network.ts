@@ -67,6 +67,9 @@ const randomSeedMax = 2 ** 31 - 1;
 const seedSettleMs = 3_000;
 const unhurriedLivenessMs = 5_000;
 
+/** The time in which a peer that listens gets its lists. */
+const probeMs = 3_000;
+
 type NodeNameList = readonly NodeName[];
 
 export class ScenarioNetwork {
@@ -83,6 +86,9 @@ export class ScenarioNetwork {
   /** Resolves when peers may join. */
   private seedsSettled: Promise<void> = Promise.resolve();
   private isClosing = false;
+  /** The real nodes that play the guest seeds and their guests, until they are started. */
+  private standIns: NodeName[] = [];
+  private readonly context: RunContext;
 
   private constructor(
     private readonly options: ScenarioNetworkOptions,
@@ -111,8 +117,16 @@ export class ScenarioNetwork {
       paths: [this.fakePing.folder],
     });
     const context = contextFor(options);
+    this.context = context;
     const programs = adapter['one-process-for-all-seeds'] ? [seeds] : seeds.map((name) => [name]);
-    if (adapter.seed !== undefined && !guestSeeds) {
+    const canSubstitute = adapter.relayed && !proxy.options.hasSharedEndpoints;
+    if (guestSeeds && writer.isImitating && canSubstitute) {
+      const guests = options.guests.slice(0, seeds.length);
+      this.standIns = [...seeds, ...guests];
+      for (const name of guests) this.addNode(context, [name]);
+      proxy.substitute = listOneGuest;
+    }
+    if (adapter.seed !== undefined && (!guestSeeds || this.standIns.length > 0)) {
       for (const names of programs) this.addNode(context, names);
     }
     const classic =
@@ -150,14 +164,14 @@ export class ScenarioNetwork {
 
   private async prepare(): Promise<void> {
     const { ports, proxy } = this;
-    const { seeds, peers, guests, adapter, guestSeeds } = this.options;
-    for (const name of [...seeds, ...guests, labName]) proxy.add(name, ports.addressOf(name));
-    for (const name of peers) {
-      proxy.add(name, adapter['chooses-ports'] ? undefined : ports.addressOf(name));
+    const { seeds, peers, guests, guestSeeds } = this.options;
+    for (const name of [...seeds, ...peers, ...guests, labName]) {
+      const chooses = this.nodes.get(name)?.spec.ports.length === 0;
+      proxy.add(name, chooses ? undefined : ports.addressOf(name));
     }
-    for (const name of [...seeds, ...peers]) await proxy.setListening(name, false);
+    for (const name of [...seeds, ...this.nodes.keys()]) await proxy.setListening(name, false);
     await proxy.neverListens(labName);
-    if (guestSeeds) await this.guests.openSeeds(seeds);
+    if (guestSeeds && this.standIns.length === 0) await this.guests.openSeeds(seeds);
     if (this.options.builds !== undefined)
       await Promise.all([...new Set(this.nodes.values())].map((node) => node.build()));
   }
@@ -183,7 +197,7 @@ export class ScenarioNetwork {
    * @param knownNodes the nodes they join through, if there are no seeds.
    */
   async start(names: NodeNameList, knownNodes: NodeNameList = []): Promise<void> {
-    const all = this.nodesNamed(names);
+    const all = this.nodesNamed([...this.standIns.splice(0), ...names]);
     this.knownNodes.add(names, knownNodes);
     const seeds = all.filter(({ spec }) => spec.role === 'seed');
     const problems = new Map<NodeUnderTest, string>();
@@ -228,7 +242,8 @@ export class ScenarioNetwork {
 
   /** The number of peers that are running and listening. */
   private get listeningPeers(): number {
-    return this.options.peers.filter((name) => this.nodes.get(name)?.isListening).length;
+    const peers = [...this.nodes.values()].filter(({ spec }) => spec.role === 'peer');
+    return peers.filter(({ isListening }) => isListening).length;
   }
 
   async signal(names: NodeNameList, action: 'kill' | 'suspend' | 'resume'): Promise<void> {
@@ -295,13 +310,31 @@ export class ScenarioNetwork {
     await this.seedsSettled;
     const living = [...this.nodes].filter(([, node]) => node.isRunning).map(([name]) => name);
     const namesOf = (role: NodeRole) => living.filter((name) => roleOf(name) === role);
-    return this.guests.invite(names, behavior, namesOf('seed'), namesOf('peer'));
+    const played = names.filter((name) => !this.nodes.has(name));
+    return this.guests.invite(played, behavior, namesOf('seed'), namesOf('peer'));
   }
 
   /** Requests the lists of the running seeds, so that they are recorded. */
   async askSeeds(names = this.options.seeds): Promise<void> {
     const seeds = this.options.seeds.filter((name) => names.includes(name));
-    await this.guests.askSeeds(seeds.filter((name) => this.nodes.get(name)?.isRunning));
+    const running = seeds.filter((name) => this.nodes.get(name)?.isRunning);
+    if (running.length === 0 || this.nodes.has(labName)) return;
+    if (!(await this.guests.askSeeds(running)) && this.guests.isImitating) await this.startProbe();
+  }
+
+  /**
+   * Lets a real peer fetch the lists in place of the lab's client. It stays in the network, since
+   * its neighbors would otherwise report it as dead.
+   */
+  private async startProbe(): Promise<void> {
+    if (this.isClosing) return;
+    this.guests.dismissClient();
+    await this.proxy.setListening(labName, false);
+    if (this.options.adapter['chooses-ports']) this.proxy.add(labName, undefined);
+    this.addNode(this.context, [labName]);
+    const started = await this.nodes.get(labName)?.start();
+    if (started?.ok) await elapsed(probeMs, undefined, { ref: false });
+    else throw new StepError('lab', `no seed answered the lab, and ${started?.error}`);
   }
 
   async close(): Promise<void> {
@@ -399,6 +432,12 @@ export class ScenarioNetwork {
     );
     return Promise.all(addresses);
   }
+}
+
+/** Makes real seeds differ like guest seeds: each tells the peers only of its own guest. */
+function listOneGuest(writer: NodeName, reader: NodeName, named: NodeName): NodeName {
+  const isListed = roleOf(writer) === 'seed' && roleOf(named) === 'peer' && named !== reader;
+  return isListed && reader.startsWith('peer') ? writer.replace('seed', 'guest') : named;
 }
 
 /**

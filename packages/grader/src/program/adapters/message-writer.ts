@@ -11,7 +11,7 @@ import type { Adapter } from './adapter.js';
 import type { MessageKind, SingleKind } from './dialect.js';
 import { changeTexts, unwrapMessage } from './envelope.js';
 import type { MessageCodec } from './message-codec.js';
-import { applyChanges, findAddresses, type PartialAddress } from './partial-address.js';
+import { applyChanges, type PartialAddress } from './partial-address.js';
 import type { FieldName, Fields } from './template.js';
 
 /** What a message says; what a program's format lacks is left out. */
@@ -29,6 +29,11 @@ export interface MessageValues {
 
 export class MessageWriter {
   private readonly examples: Partial<Record<MessageKind, string>>;
+  /**
+   * Whether the templates may say less than the messages, as in a draft. The lab then prefers the
+   * program's own nodes and their messages to those that it writes.
+   */
+  readonly isImitating: boolean;
 
   /** @param examples raw messages, with one character per byte. */
   constructor(
@@ -36,12 +41,28 @@ export class MessageWriter {
     examples: Adapter['examples'],
   ) {
     this.examples = { ...examples };
+    this.isImitating = Object.keys(examples).length > 0 || !codec.has('register');
   }
 
   /** Remembers the first message of each kind that a node of the program has sent. */
   learn(kind: MessageKind, raw: string): void {
-    const isUseful = kind !== 'list' || portsOf(raw) === listedPeers;
-    if (isUseful) this.examples[kind] ??= raw;
+    this.examples[kind] ??= raw;
+  }
+
+  hasExample(kind: MessageKind): boolean {
+    return this.examples[kind] !== undefined;
+  }
+
+  /** Why {@link write} returns undefined, with the remedy if there is one. */
+  obstacleTo(kind: MessageKind): string {
+    const example = this.examples[kind];
+    const problem = `the lab does not know how this program says \`${kind}\``;
+    if (kind === 'list' || !this.codec.has(kind))
+      return `${problem}: give the adapter a complete template for it`;
+    if (example === undefined) return `${problem}: add a real one to the adapter's \`examples\``;
+    return kind === 'gossip' && digestPattern.test(example)
+      ? "the lab cannot compute the digest in this program's gossip messages"
+      : `${problem}: the example in the adapter does not match its template`;
   }
 
   /** The bytes to send; undefined if it is not known how the program says this. */
@@ -50,9 +71,7 @@ export class MessageWriter {
     const { peers = [], asker, time = formatTimestamp(Date.now()) } = values;
     const listed = asker && codec.dialect['list-ends-with-asker'] ? [...peers, asker] : peers;
     const example = this.examples[kind];
-    if (example !== undefined) {
-      return kind === 'list' ? repeatList(example, listed) : this.repeat(kind, example, values);
-    }
+    if (example !== undefined && kind !== 'list') return this.repeat(kind, example, values);
     const text =
       kind === 'list' ? codec.writeList(listed) : codec.write(kind, fieldsOf({ ...values, time }));
     return text === undefined ? undefined : text + codec.terminatorFor(text);
@@ -164,7 +183,7 @@ function timeLike(example: string, now: Date): string {
   const two = (value: number): string => String(value).padStart(2, '0');
   const [hours, minutes, seconds] = [now.getHours(), now.getMinutes(), now.getSeconds()].map(two);
   const timeOfDay = example.replace(
-    /\d\d?([:.-])\d\d([:.-])\d\d(?=[.,]\d+|\D*$)/,
+    /\d\d?([:.-])\d\d([:.-])\d\d(?=[.,]\d+|\D*(?: \d{4})?$)/,
     (_, one, other) => `${hours}${one}${minutes}${other}${seconds}`,
   );
   const day = two(now.getDate());
@@ -176,67 +195,4 @@ function timeLike(example: string, now: Date): string {
     .replace(/(?<!\d)\d\d([-/.])\d\d([-/.])\d{4}/, (_, one, other) =>
       [day, one, month, other, now.getFullYear()].join(''),
     );
-}
-
-/** The lab lists one peer besides the one that asks, if that is known and belongs on the list. */
-const listedPeers = 2;
-
-function portsOf(example: string): number {
-  let count = 0;
-  changeTexts(example, (text) => {
-    count += addressPartsIn(text).filter(({ part }) => part === 'port').length;
-    return text;
-  });
-  return count;
-}
-
-/**
- * Repeats a list with other peers. This works only for as many peers as the example has, or one
- * less.
- */
-function repeatList(given: string, peers: readonly PartialAddress[]): string | undefined {
-  const example = portsOf(given) > peers.length ? withoutLastItem(given) : given;
-  if (portsOf(example) !== peers.length) return undefined;
-  let next = 0;
-  return changeTexts(example, (text) => {
-    const changes = addressPartsIn(text).flatMap(({ part, start, end }) => {
-      const peer = peers[next];
-      // The port ends an address.
-      if (part === 'port') next += 1;
-      const after = part === 'ip' ? peer?.ip : peer?.port;
-      return after === undefined ? [] : [{ start, end, text: String(after) }];
-    });
-    return applyChanges(text, changes);
-  });
-}
-
-/** All that stands from the end of one address to the end of the next belongs to one item. */
-function withoutLastItem(example: string): string {
-  return changeTexts(example, (text) => {
-    const [before, last] = addressPartsIn(text)
-      .filter(({ part }) => part === 'port')
-      .slice(-2);
-    return before === undefined || last === undefined
-      ? text
-      : text.slice(0, before.end) + text.slice(last.end);
-  });
-}
-
-/** The position of an address's IP or port in a text. */
-export interface AddressPart {
-  readonly part: 'ip' | 'port';
-  readonly start: number;
-  readonly end: number;
-}
-
-/** In a pickled object, an IP and its port stand alone. */
-function addressPartsIn(text: string): AddressPart[] {
-  if (/^\d{4,5}$/.test(text)) return [{ part: 'port', start: 0, end: text.length }];
-  return findAddresses(text).flatMap(({ host, hostAt, portAt, end }): AddressPart[] => {
-    const ip = { part: 'ip', start: hostAt, end: hostAt + host.length } as const;
-    if (portAt === undefined) return host === text ? [ip] : [];
-    return host === 'localhost'
-      ? [{ part: 'port', start: portAt, end }]
-      : [ip, { part: 'port', start: portAt, end }];
-  });
 }

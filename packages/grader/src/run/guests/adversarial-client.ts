@@ -4,7 +4,7 @@
  */
 
 import type { Socket } from 'node:net';
-import type { Address, NodeRole } from '@hearsay/common/address';
+import type { Address } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
 import type { NodeName } from '../../history/run-event.js';
 import type { FileRequestKind, provocations } from '../scenario/scenario.js';
@@ -55,15 +55,13 @@ export class AdversarialClient {
       case 'flood':
         return this.flood(request.count);
       case 'garbage':
-        return this.dialEach(request, 'peer', (socket) => socket.end(this.garbage()));
+        return this.dialEach(request, (socket) => socket.end(this.garbage()));
       case 'silence':
-        return this.dialEach(request, 'peer', () => {});
+        return this.dialEach(request, () => {});
       case 'dead-report':
         return this.reportDead(request);
       case 'hang-up':
-        return this.dialEach(request, 'seed', (socket) =>
-          socket.end(this.guest.textFor('register'), 'latin1'),
-        );
+        await Promise.all(request.to.map((name) => this.hangUp(name, request.count)));
     }
   }
 
@@ -83,16 +81,21 @@ export class AdversarialClient {
   }
 
   /** Opens `count` connections to each receiver, one after the other. */
-  private async dialEach(
-    { count, to }: SendRequest,
-    role: NodeRole,
-    use: (socket: Socket) => void,
-  ): Promise<void> {
+  private async dialEach({ count, to }: SendRequest, use: (socket: Socket) => void): Promise<void> {
     for (const name of to) {
       await this.repeat(count, async () => {
-        const socket = await this.guest.dial(await this.addressOf(name), role);
+        const socket = await this.guest.dial(await this.addressOf(name), 'peer');
         if (socket !== undefined) use(socket);
       });
+    }
+  }
+
+  /** Like a peer that restarts, the guest closes its connections before it registers again. */
+  private async hangUp(seed: NodeName, count: number): Promise<void> {
+    const { guest } = this;
+    for (let done = 0; done <= count; done += 1) {
+      for (const socket of guest.registrations.get(seed) ?? []) socket.end();
+      if (done < count) await guest.register(seed, await this.addressOf(seed));
     }
   }
 
@@ -100,10 +103,11 @@ export class AdversarialClient {
     const { guest } = this;
     const accused = await Promise.all(about.map(this.addressOf));
     const texts = accused.flatMap((dead) =>
-      Array.from({ length: count }, () => guest.textFor('dead-node', { dead })),
+      Array.from({ length: count }, () => guest.reportOf(dead)),
     );
     for (const name of to) {
-      const keptSocket = guest.keepsConnections ? guest.registrations.get(name) : undefined;
+      const open = guest.registrations.get(name)?.findLast(({ writable }) => writable);
+      const keptSocket = guest.keepsConnections ? open : undefined;
       for (const text of texts) {
         const socket = keptSocket ?? (await guest.dial(await this.addressOf(name), 'seed'));
         if (socket !== undefined) guest.send(socket, text);

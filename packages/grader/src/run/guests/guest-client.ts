@@ -11,6 +11,7 @@ import type { Direction, MessageCodec } from '../../program/adapters/message-cod
 import { type CompleteMessage, MessageSplitter } from '../../program/adapters/message-splitter.js';
 import type { MessageValues, MessageWriter } from '../../program/adapters/message-writer.js';
 import { StepError } from '../scenario/scenario.js';
+import type { Utterance } from './openings.js';
 
 /** A guest gives up a connection that is not accepted within this time. */
 const connectTimeoutMs = 3_000;
@@ -18,6 +19,19 @@ const connectTimeoutMs = 3_000;
 const socketsMax = 512;
 /** The pause between two halves is longer than any program needs to read the first. */
 const halvesDelayMs = 400;
+/** How long the lab waits for an answer. */
+const answerTimeoutMs = 5_000;
+/** The pause after a message that has no answer, so that a program reads it alone. */
+const pauseMs = 200;
+const pollIntervalMs = 20;
+
+/** Returns false if the condition is not met in time. */
+export async function waitFor(condition: () => boolean, withinMs = answerTimeoutMs) {
+  const deadlineMs = performance.now() + withinMs;
+  while (!condition() && performance.now() < deadlineMs)
+    await elapsed(pollIntervalMs, undefined, { ref: false });
+  return condition();
+}
 
 export abstract class GuestClient {
   protected readonly role: NodeRole = 'peer';
@@ -67,6 +81,27 @@ export abstract class GuestClient {
     });
   }
 
+  /** A conversation of one message, which is written from its template or its example. */
+  utter(kind: MessageKind, isAnswered: boolean): Utterance[] {
+    return [{ connection: 1, text: this.textFor(kind), isAnswered }];
+  }
+
+  /** Says its part of a conversation, and returns the connections that were accepted. */
+  async converse(at: Address, role: NodeRole, utterances: readonly Utterance[]): Promise<Socket[]> {
+    const sockets = new Map<number, Socket>();
+    for (const [index, { connection, text, isAnswered }] of utterances.entries()) {
+      const socket = sockets.get(connection) ?? (await this.dial(at, role));
+      if (socket === undefined) break;
+      sockets.set(connection, socket);
+      const { bytesRead } = socket;
+      if (text === '') socket.end();
+      else this.send(socket, text);
+      if (isAnswered) await waitFor(() => socket.bytesRead > bytesRead || socket.destroyed);
+      else if (index < utterances.length - 1) await elapsed(pauseMs);
+    }
+    return [...sockets.values()];
+  }
+
   /** Sends a message as the program's own nodes would say it. */
   say(socket: Socket, kind: MessageKind, values: Partial<MessageValues> = {}): void {
     this.send(socket, this.textFor(kind, values));
@@ -76,8 +111,7 @@ export abstract class GuestClient {
   textFor(kind: MessageKind, values: Partial<MessageValues> = {}): string {
     const text = this.writer.write(kind, { sender: this.address, ...values });
     if (text !== undefined) return text;
-    const fix = `add a real one to the adapter's \`examples.${kind}\``;
-    throw new StepError('lab', `the lab does not know how this program says \`${kind}\`: ${fix}`);
+    throw new StepError('lab', this.writer.obstacleTo(kind));
   }
 
   /** Sends messages in one write. */

@@ -4,13 +4,13 @@
  */
 
 import type { Socket } from 'node:net';
-import { setTimeout as elapsed } from 'node:timers/promises';
 import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Address } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
 import { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
 import type { EventRecorder } from '../../history/event-recorder.js';
 import type { MessageId, NodeName, RunEvent } from '../../history/run-event.js';
+import type { Timing } from '../../history/run-history.js';
 import { type CompleteMessage, excerptOf } from '../../program/adapters/message-splitter.js';
 import type { MessageWriter } from '../../program/adapters/message-writer.js';
 import type { PartialAddress } from '../../program/adapters/partial-address.js';
@@ -22,8 +22,10 @@ import {
   type SendRequest,
 } from './adversarial-client.js';
 import { FileGuest } from './file-guest.js';
-import { GuestClient } from './guest-client.js';
+import { GossipGlue } from './gossip-glue.js';
+import { GuestClient, waitFor } from './guest-client.js';
 import { type GuestBehavior, GuestPeer, gossipIdOf } from './guest-peer.js';
+import { Openings } from './openings.js';
 import type { SharedFiles } from './shared-files.js';
 
 export interface GuestNodesOptions {
@@ -33,13 +35,15 @@ export interface GuestNodesOptions {
   readonly recorder: EventRecorder;
   readonly random: Random;
   readonly files: SharedFiles;
+  readonly timing: Timing;
 }
 
 /** Name of the lab's own client. */
 export const labName = 'lab';
-/** How long the lab waits for a guest to find a neighbor, and for a seed to send its list. */
-const answerTimeoutMs = 5_000;
-const pollIntervalMs = 20;
+/** Gossip intervals to wait for the gossip of real peers, some of which begin late. */
+const gossipWaits = 9;
+/** Gossip intervals for which the first of two glued messages waits for the second. */
+const holdIntervals = 2.5;
 
 /** These messages go to the neighbors of the guest. */
 const needsNeighbor = new Set<AdversarialMessage>(['gossip', 'glued', 'halved', 'flood']);
@@ -51,16 +55,30 @@ export class GuestNodes {
 
   /** Guests whose ordinary messages were taken up. */
   private readonly heardGuests = new Set<NodeName>();
-  /** The gossip messages that the proxy has seen. */
-  private readonly gossipIds = new Set<MessageId | undefined>();
+  /** The gossip messages that the proxy has seen, with their first senders. */
+  private readonly gossipIds = new Map<MessageId, NodeName>();
+  /** Whether a peer of the program has passed a message on. */
+  private isGossipForwarded = false;
+  /** This is undefined if the templates suffice. */
+  private readonly openings: Openings | undefined;
   private readonly client: ListClient;
+  /** The seeds that have named a peer since the client last asked, in whatever format. */
+  private readonly listingSeeds = new Set<NodeName>();
 
   constructor(private readonly options: GuestNodesOptions) {
     const { writer, proxy, ports } = options;
     proxy.onMessage = (from, { parsed, raw }) => {
       const isGuest = from === labName || from.startsWith('guest');
       if (!isGuest && parsed.kind !== 'other') writer.learn(parsed.kind, raw);
-      if (parsed.kind === 'gossip') this.gossipIds.add(parsed.id);
+      if (parsed.kind !== 'gossip') return;
+      if (!this.gossipIds.has(parsed.id)) this.gossipIds.set(parsed.id, from);
+      else if (!isGuest && this.gossipIds.get(parsed.id) !== from) this.isGossipForwarded = true;
+    };
+    if (writer.isImitating) this.openings = new Openings(proxy);
+    proxy.onPiece = (piece) => {
+      this.openings?.record(piece);
+      const named = piece.to === labName ? proxy.nodesIn(piece.text) : [];
+      if (named.some((node) => node.startsWith('peer'))) this.listingSeeds.add(piece.from);
     };
     this.client = new ListClient(writer, ports.addressOf(labName));
   }
@@ -69,6 +87,10 @@ export class GuestNodes {
   get problem(): string | undefined {
     const guest = this.guests.find(({ problem }) => problem !== undefined);
     return guest?.problem ?? this.options.proxy.disturbance;
+  }
+
+  get isImitating(): boolean {
+    return this.options.writer.isImitating;
   }
 
   private get guests(): GuestClient[] {
@@ -98,11 +120,10 @@ export class GuestNodes {
     const { proxy } = this.options;
     for (const name of names) {
       const { guest: peer } = await this.getOrCreate(name, behavior);
-      for (const seed of seeds) await peer.register(seed, await proxy.endpointFor(name, seed));
-      if (behavior === 'registering') continue;
-      await this.assertAnswered(peer, seeds);
-      if (behavior === 'refusing') continue;
-      for (const other of peers) await peer.requestConnection(await proxy.endpointFor(name, other));
+      const at = (other: NodeName) => proxy.endpointFor(name, other);
+      await Promise.all(seeds.map(async (seed) => peer.register(seed, await at(seed))));
+      if (behavior === 'registering' || behavior === 'refusing') continue;
+      await Promise.all(peers.map(async (other) => peer.requestConnection(await at(other))));
       // Some peers answer late or never; messages sent next should reach all that accept.
       await waitFor(() => peer.neighborCount >= peers.length);
     }
@@ -117,20 +138,27 @@ export class GuestNodes {
       }
       const adversary = this.peers.get(name);
       if (adversary === undefined) throw new StepError('lab', `${name} was not invited`);
+      if (what === 'glued' && this.isImitating) return this.glueRealGossip();
       if (needsNeighbor.has(what)) await this.assertHeard(name, adversary.guest);
       await adversary.send(what, request);
     }
   }
 
-  /**
-   * If no seed answers, they may not know the guest's format, and then nothing can be judged. Some
-   * seeds send nothing if their list is empty.
-   */
-  private async assertAnswered(peer: GuestPeer, seeds: readonly NodeName[]): Promise<void> {
-    await waitFor(() => peer.answerCount >= seeds.length);
-    if (seeds.length === 0 || peer.answerCount > 0) return;
-    const text = excerptOf(peer.textFor('register'));
-    throw new StepError('lab', `no seed answered the lab's guest: ${text}`);
+  /** Waits until the peers take up ordinary gossip, and then glues two of its messages. */
+  private async glueRealGossip(): Promise<void> {
+    const { proxy, recorder, timing } = this.options;
+    const isReceipt = (event: RunEvent) =>
+      event.kind === 'logged' &&
+      event.event !== 'made' &&
+      (this.gossipIds.get(event.id ?? '') ?? event.node) !== event.node;
+    const isTakenUp = () => this.isGossipForwarded || recorder.events.some(isReceipt);
+    if (!(await waitFor(isTakenUp, gossipWaits * timing.gossipMs)))
+      throw new StepError('lab', 'the lab saw no peer log or forward an ordinary gossip message');
+    const glue = new GossipGlue(proxy, recorder, this.gossipIds);
+    const holdMs = holdIntervals * timing.gossipMs;
+    proxy.holdMs = (from, to, text) => (glue.takes(from, to, text) ? holdMs : 0);
+    if (!(await waitFor(() => glue.isDone, holdMs)))
+      throw new StepError('lab', 'no peer generated two more gossip messages for the lab to glue');
   }
 
   /**
@@ -167,7 +195,7 @@ export class GuestNodes {
     // The limit ends the search in a format that has no number.
     for (let skipsLeft = this.gossipIds.size; ; skipsLeft -= 1) {
       const text = peer.nextGossip();
-      if (skipsLeft === 0 || !this.gossipIds.has(this.recordedIdOf(text))) return text;
+      if (skipsLeft === 0 || !this.gossipIds.has(this.recordedIdOf(text) ?? '')) return text;
     }
   }
 
@@ -197,19 +225,36 @@ export class GuestNodes {
   }
 
   /**
-   * Asks seeds for their lists, which the proxy records. Throws if it is not known how the program
-   * asks.
+   * Asks seeds for their lists, which the proxy records. Returns false if none sends one, and
+   * throws if it is not known how the program asks.
    */
-  async askSeeds(seeds: readonly NodeName[]): Promise<void> {
+  async askSeeds(seeds: readonly NodeName[]): Promise<boolean> {
+    const { client, openings } = this;
     const { writer, proxy } = this.options;
-    const before = this.client.listsReceived;
-    for (const seed of seeds) {
-      const at = await proxy.endpointFor(labName, seed);
-      const socket = await this.client.dial(at, 'seed');
-      const kind = writer.codec.has('list-request') ? 'list-request' : 'register';
-      if (socket !== undefined) this.client.say(socket, kind);
+    // Some seeds send their list only if they can connect to the peer that asks.
+    if (openings !== undefined && !proxy.hiddenFromPeers.has(labName)) {
+      proxy.hiddenFromPeers.add(labName);
+      await client.listen(client.address);
+      await proxy.setListening(labName, true);
     }
-    await waitFor(() => this.client.listsReceived >= before + seeds.length);
+    client.listsReceived = 0;
+    this.listingSeeds.clear();
+    const asked = seeds.map(async (seed) => {
+      const at = await proxy.endpointFor(labName, seed);
+      const kind = writer.codec.has('list-request') ? 'list-request' : 'register';
+      const opening = openings?.listRequest(client.address, at) ?? client.utter(kind, false);
+      return client.converse(at, 'seed', opening);
+    });
+    await Promise.all(asked);
+    const listCount = () => Math.max(client.listsReceived, this.listingSeeds.size);
+    await waitFor(() => listCount() >= seeds.length);
+    return listCount() > 0;
+  }
+
+  /** Frees the address of the lab's client for a real peer. */
+  dismissClient(): void {
+    this.client.close();
+    this.options.proxy.hiddenFromPeers.delete(labName);
   }
 
   close(): void {
@@ -220,7 +265,8 @@ export class GuestNodes {
     const { writer, proxy, recorder, random } = this.options;
     const existing = this.peers.get(name);
     if (existing !== undefined) return existing;
-    const peer = new GuestPeer(writer, await proxy.advertisedAddressOf(name), behavior);
+    const address = await proxy.advertisedAddressOf(name);
+    const peer = new GuestPeer(writer, address, behavior, this.openings);
     const addressOf = (other: NodeName) => proxy.endpointFor(name, other);
     const adversary = new AdversarialClient(peer, random, addressOf, () => {
       const text = this.unusedGossipOf(peer);
@@ -238,12 +284,6 @@ export class GuestNodes {
     await proxy.setListening(name, true);
     recorder.add({ kind: 'listening', node: name });
   }
-}
-
-async function waitFor(condition: () => boolean): Promise<boolean> {
-  const deadlineMs = performance.now() + answerTimeoutMs;
-  while (!condition() && performance.now() < deadlineMs) await elapsed(pollIntervalMs);
-  return condition();
 }
 
 /**
@@ -280,7 +320,9 @@ export class GuestSeed extends GuestClient {
 class ListClient extends GuestClient {
   listsReceived = 0;
 
-  protected handleMessage({ parsed }: CompleteMessage): void {
+  protected handleMessage({ parsed }: CompleteMessage, socket: Socket): void {
     if (parsed.kind === 'list') this.listsReceived += 1;
+    // A seed that probes it must not wait for an answer.
+    if (socket.localPort === this.address.port) socket.end();
   }
 }

@@ -8,6 +8,7 @@
 
 import type { Socket } from 'node:net';
 import { type Address, formatAddress } from '@hearsay/common/address';
+import { formatTimestamp } from '@hearsay/common/protocol/message';
 import type { MessageId, NodeName } from '../../history/run-event.js';
 import { unwrapMessage } from '../../program/adapters/envelope.js';
 import type { MessageCodec } from '../../program/adapters/message-codec.js';
@@ -16,6 +17,7 @@ import type { MessageWriter } from '../../program/adapters/message-writer.js';
 import { findAddresses, type PartialAddress } from '../../program/adapters/partial-address.js';
 import type { manners } from '../scenario/scenario.js';
 import { GuestClient } from './guest-client.js';
+import type { Openings } from './openings.js';
 
 export type GuestBehavior = keyof typeof manners;
 
@@ -31,12 +33,11 @@ export function gossipIdOf(codec: MessageCodec, text: string): MessageId | undef
 }
 
 export class GuestPeer extends GuestClient {
-  /** Connections over which it registered. */
-  readonly registrations = new Map<NodeName, Socket>();
-  private readonly answered = new Set<Socket>();
+  /** The connections over which it registered with each seed. */
+  readonly registrations = new Map<NodeName, Socket[]>();
   private readonly neighbors = new Map<string, GuestNeighbor>();
-  /** The peers that it has asked, by the connection. An answer may come on another one. */
-  private readonly requested = new Map<Socket, Address>();
+  /** The peers that it has asked, by their ports. An answer may come on another connection. */
+  private readonly requested = new Map<number | undefined, Address>();
   private readonly seenMessages = new Set<MessageId>();
   private gossipCount = 0;
 
@@ -44,33 +45,47 @@ export class GuestPeer extends GuestClient {
     writer: MessageWriter,
     address: Address,
     private readonly behavior: GuestBehavior,
+    private readonly openings?: Openings,
   ) {
     super(writer, address);
   }
 
-  /** Registers with a seed, if that accepts the connection. */
+  /** Registers with a seed, if that accepts the connection. Not every seed answers. */
   async register(seed: NodeName, at: Address): Promise<void> {
-    const socket = await this.dial(at, 'seed');
-    if (socket === undefined) return;
-    this.registrations.set(seed, socket);
-    this.say(socket, 'register');
+    const opening =
+      this.openings?.repeat('seed', this.address, at) ??
+      this.utter('register', this.behavior !== 'registering');
+    this.registrations.set(seed, await this.converse(at, 'seed', opening));
   }
 
   /** Asks a peer to become a neighbor, if that accepts the connection. */
   async requestConnection(at: Address): Promise<void> {
     if (this.neighbors.has(formatAddress(at))) return;
-    const socket = await this.dial(at, 'peer');
+    const hasRequest = this.codec.has('connect');
+    const opening =
+      this.openings?.repeat('peer', this.address, at) ??
+      (hasRequest ? this.utter('connect', false) : []);
+    this.requested.set(at.port, at);
+    const [socket] =
+      opening.length > 0 ? await this.converse(at, 'peer', opening) : [await this.dial(at, 'peer')];
     if (socket === undefined) return;
-    this.requested.set(socket, at);
-    if (this.codec.has('connect')) this.say(socket, 'connect');
     if (this.codec.dialect.connections === 'one-way') socket.end();
     // Some formats have no request or no answer; then connecting is enough.
-    if (!this.codec.has('connect') || !this.codec.has('accepted')) this.addNeighbor(socket);
+    if (!hasRequest || !this.codec.has('accepted')) this.addAsked(at, socket);
   }
 
-  /** The number of seeds that have answered its registration. */
-  get answerCount(): number {
-    return [...this.registrations.values()].filter((socket) => this.answered.has(socket)).length;
+  /**
+   * A dead-node message. If no peer of the program was seen to send one, the guest tries the format
+   * of the assignment: a seed that understands it passes, and one that does not is not blamed.
+   */
+  reportOf(dead: Address): string {
+    if (!this.writer.isImitating || this.writer.hasExample('dead-node'))
+      return this.textFor('dead-node', { dead });
+    this.problem ??= 'the lab has seen no dead-node message of this program, and had to guess one';
+    const time = formatTimestamp(Date.now());
+    const guess = `Dead Node:${formatAddress(dead)}:${time}:${this.address.ip}`;
+    const written = this.writer.write('dead-node', { sender: this.address, dead });
+    return written ?? guess + this.codec.terminator;
   }
 
   /** Writes its next gossip message, which it will not forward if it comes back. */
@@ -124,10 +139,6 @@ export class GuestPeer extends GuestClient {
 
   protected handleMessage({ parsed, raw }: CompleteMessage, socket: Socket): void {
     switch (parsed.kind) {
-      case 'list':
-      case 'registered':
-        this.answered.add(socket);
-        return;
       case 'connect':
         return this.answerRequest(parsed.peer, socket);
       case 'accepted':
@@ -171,12 +182,15 @@ export class GuestPeer extends GuestClient {
   }
 
   /** @param raw the answer; it names its sender if it comes on a connection of its own. */
-  private addNeighbor(socket: Socket, raw = ''): void {
+  private addNeighbor(socket: Socket, raw: string): void {
     const named = findAddresses(raw).map(({ port }) => port);
-    const address =
-      this.requested.get(socket) ??
-      [...this.requested.values()].find(({ port }) => named.includes(port));
-    if (address === undefined) return;
+    const [address] = [socket.remotePort, ...named].flatMap(
+      (port) => this.requested.get(port) ?? [],
+    );
+    if (address !== undefined) this.addAsked(address, socket);
+  }
+
+  private addAsked(address: Address, socket: Socket): void {
     if (!this.keepsConnections) socket.end();
     this.keepNeighbor(address, socket);
   }

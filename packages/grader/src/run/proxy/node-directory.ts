@@ -10,7 +10,6 @@ import type { NodeName, WireMessage } from '../../history/run-event.js';
 import { changeTexts, textsIn } from '../../program/adapters/envelope.js';
 import type { ParsedMessage } from '../../program/adapters/message-codec.js';
 import { type CompleteMessage, excerptOf } from '../../program/adapters/message-splitter.js';
-import type { AddressPart } from '../../program/adapters/message-writer.js';
 import {
   applyChanges,
   findAddresses,
@@ -208,7 +207,10 @@ function missingFieldOf({ time, peer, saysMore }: Extract<ParsedMessage, { kind:
 }
 
 /** The position of a node's IP or port in a text. */
-export interface AddressMention extends AddressPart {
+export interface AddressMention {
+  readonly part: 'ip' | 'port';
+  readonly start: number;
+  readonly end: number;
   readonly node: NodeName;
 }
 

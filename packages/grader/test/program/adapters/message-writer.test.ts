@@ -89,29 +89,11 @@ test('gossip with its own digest is not repeated, since a second one would count
   expect(writer.write('gossip', { sender, number: 1 })).toBeUndefined();
 });
 
-test('a list has the peer that the lab names and the one that asks', () => {
-  const list = '{"peers":[["127.0.0.1",20001],["127.0.0.1",20002]]}\n';
-  const writer = writerFor({ list: '{"peers":[["{peers}]]}' }, { list });
-  const peers = [{ ip: '127.0.0.1', port: 30_002 }];
-  expect(writer.write('list', { sender, peers, asker: { ip: '127.0.0.1', port: 30_003 } })).toBe(
-    '{"peers":[["127.0.0.1",30002],["127.0.0.1",30003]]}\n',
-  );
-});
-
 test.each([
-  ['{"peers":["127.0.0.1:20001","127.0.0.1:20002"]}\n', '{"peers":["127.0.0.1:30002"]}\n'],
-  ["Peers: [('127.0.0.1', 20001), ('127.0.0.1', 20002)]", "Peers: [('127.0.0.1', 30002)]"],
-  ['127.0.0.1:20001;127.0.0.1:20002;', '127.0.0.1:30002;'],
-])('without the one that asks, %j becomes %j', (list, expected) => {
-  const peers = [{ ip: '127.0.0.1', port: 30_002 }];
-  expect(writerFor({}, { list }).write('list', { sender, peers })).toBe(expected);
-});
-
-test('a pickled list has the IPs of its peers, too', () => {
-  const pair = (port: string) => `\x8c\t127.0.0.1\x94M${port}\x86\x94`;
-  const list = `\x80\x04]\x94(${pair('\x21\x4e')}${pair('\x22\x4e')}e.`;
-  const peers = [{ ip: '127.0.2.5', port: 30_002 }];
-  const asker = { ip: '127.0.2.6', port: 30_003 };
-  const text = writerFor({}, { list }).write('list', { sender, peers, asker }) ?? '';
-  expect(unwrapMessages(text)?.[0]?.text).toBe('[["127.0.2.5",30002],["127.0.2.6",30003]]');
+  [{}, {}, "add a real one to the adapter's `examples`"],
+  [{}, { connect: 'Hello' }, 'the example in the adapter does not match its template'],
+  [{ connect: [] }, {}, 'give the adapter a complete template for it'],
+])('with %j and the examples %j, the remedy is: %s', (dialect, examples, remedy) => {
+  const problem = 'the lab does not know how this program says `connect`';
+  expect(writerFor(dialect, examples).obstacleTo('connect')).toBe(`${problem}: ${remedy}`);
 });

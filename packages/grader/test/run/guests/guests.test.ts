@@ -166,9 +166,8 @@ async function invite(...answers: readonly string[]): Promise<void> {
   await guests.invite(['guest 1'], 'good', seeds, []);
 }
 
-test('a guest is registered if any seed answers, since an empty list may be no answer', async () => {
-  await invite('127.0.0.1:6001', '\n');
-  await expect(invite('\n', '\n')).rejects.toThrow(/^no seed answered the lab's guest: 127/);
+test('a guest goes on although no seed answers its registration', async () => {
+  await expect(invite('', '')).resolves.toBeUndefined();
 });
 
 test('a guest skips the numbers of messages that a peer with its IP has sent in the same second', async () => {

@@ -1,0 +1,43 @@
+/**
+ * Glues two gossip messages that a peer of the program has generated: the proxy holds back the
+ * first on all links of that peer, and writes it together with the next. Unlike imitated messages,
+ * these are certain to be valid and new.
+ */
+
+import type { EventRecorder } from '../../history/event-recorder.js';
+import type { MessageId, NodeName } from '../../history/run-event.js';
+import type { ProxyNetwork } from '../proxy/proxy-network.js';
+
+export class GossipGlue {
+  /** The messages to glue, and the link on which the first was seen. */
+  private readonly ids: MessageId[] = [];
+  private link: { readonly from: NodeName; readonly to: NodeName } | undefined;
+
+  /** @param seenIds the messages that the proxy has forwarded. */
+  constructor(
+    private readonly proxy: ProxyNetwork,
+    private readonly recorder: EventRecorder,
+    private readonly seenIds: ReadonlyMap<MessageId, unknown>,
+  ) {}
+
+  get isDone(): boolean {
+    return this.ids.length === 2;
+  }
+
+  /** Whether a piece is one of the two messages, which it chooses as they come. */
+  takes(from: NodeName, to: NodeName, text: string): boolean {
+    const { proxy, ids } = this;
+    const [message, more] = proxy.splitterFor({ from: 'peer', to: 'peer' })?.split(text) ?? [];
+    if (message?.parsed.kind !== 'gossip' || more !== undefined) return false;
+    const { id, author } = message.parsed;
+    if (ids.includes(id)) return from === this.link?.from;
+    // Some programs put a new time into a message that they forward.
+    const isOwn = ((author && proxy.nameOf(author)) ?? from) === from && !this.seenIds.has(id);
+    if (this.isDone || !isOwn || !from.startsWith('peer')) return false;
+    this.link ??= { from, to };
+    if (from !== this.link.from || to !== this.link.to) return false;
+    ids.push(id);
+    this.recorder.add({ kind: 'offered', node: from, id, text: message.text });
+    return true;
+  }
+}

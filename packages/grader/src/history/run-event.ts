@@ -186,6 +186,9 @@ export interface LineSource {
   readonly line: number;
 }
 
+/** Only so many lines that no template knows become events. */
+export const unknownLinesMax = 20_000;
+
 /** A log line in which a template found an event, or `other` if no template knows the line. */
 export interface LoggedEvent {
   readonly kind: 'logged';
@@ -199,6 +202,10 @@ export interface LoggedEvent {
   readonly id?: MessageId;
   /** The sender of a `received` message. The proxy can resolve a socket that the line names. */
   readonly from?: NodeName;
+  /** Of `other`: the line with the nodes' own addresses, as in messages, if that differs. */
+  readonly ownText?: string;
+  /** Of `other`: the nodes whose ports or sockets stand in that text. */
+  readonly ports?: Readonly<Record<string, NodeName>>;
   /** The time stated in the line. */
   readonly time?: string;
   readonly file: string;

@@ -43,12 +43,14 @@ export interface RunHistory {
   readonly isComplete: boolean;
   /**
    * Events that the adapter has templates for; the absence of any other proves nothing. `never`:
-   * events that the program does not log, according to its adapter.
+   * events that the program does not log, according to its adapter. `complete`: roles of which the
+   * lab reads all that they write.
    */
   readonly logs: {
     readonly seed: ReadonlySet<LogEventName>;
     readonly peer: ReadonlySet<LogEventName>;
     readonly never: ReadonlySet<LogEventName>;
+    readonly complete?: ReadonlySet<NodeRole>;
   };
   /**
    * Whether the proxy sees all messages between peers. If their lists cannot be parsed, peers may

@@ -4,7 +4,7 @@
  */
 
 import type { NodeRole } from '@hearsay/common/address';
-import type { LogEventName, NodeName } from '../history/run-event.js';
+import type { NodeName } from '../history/run-event.js';
 import type { HistoryNode, RunHistory } from '../history/run-history.js';
 import type { CheckParameters } from './check.js';
 import type { LoggedLine } from './projections/log-lines.js';
@@ -91,7 +91,7 @@ function sightOf({ nodes, nowMs, wireComplete, availability, lines, traces, unre
         (one) => mayBeMissed(one) && !unread.isAboutSender(one),
       ),
     /** The log lines about an event that a node has written since its process started. */
-    currentLines(node: NodeName, eventName: LogEventName): LoggedLine[] {
+    currentLines(node: NodeName, eventName: LoggedLine['event']): LoggedLine[] {
       const sinceMs = availability.runStartMs(node, nowMs);
       return lines.of(node, eventName).filter(({ atMs }) => atMs >= sinceMs);
     },

@@ -26,7 +26,6 @@ export function loadDraft(talk: Talk) {
     nameOf: ({ port }: PartialAddress) => names.get(port ?? 0),
     nameOfSocket: () => undefined,
     withOwnAddresses: (text) => text,
-    nodesIn: () => [],
   });
   return {
     yaml,

@@ -122,7 +122,6 @@ function acceptsLog(text: string): boolean {
     nameOf: ({ port }) => (port === 6001 ? 'peer 1' : undefined),
     nameOfSocket: () => undefined,
     withOwnAddresses: translate,
-    nodesIn: () => [],
   });
   let isAccepted = false;
   const read = (line: Buffer) => {

@@ -1,19 +1,9 @@
-/** What peers do with the lists of their seeds (A4, A14). */
+/** What peers do with the lists of their seeds (A4). */
 
-import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
-import {
-  failed,
-  livePeerCheck,
-  logUnavailable,
-  missingLine,
-  onePassSuffices,
-  passed,
-  unsure,
-} from '../check-helpers.js';
+import { failed, livePeerCheck, onePassSuffices, passed, unsure } from '../check-helpers.js';
 import { missingNeighbors, missingOr, missingRegistrations } from '../inactivity.js';
-import type { LoggedLine } from '../projections/log-lines.js';
 import type { SentPeerList } from '../projections/peer-lists.js';
 import type { Run } from '../run.js';
 
@@ -23,7 +13,7 @@ const listMs = 2_000;
 const readingMs = 300;
 
 /** The lists that a peer got since its process started. */
-function listsSentTo(run: Run, peer: NodeName): SentPeerList[] {
+export function listsSentTo(run: Run, peer: NodeName): SentPeerList[] {
   const sinceMs = run.startMs(peer);
   const registrations = run.registrations;
   // A list that was sent after the peer had hung up did not arrive.
@@ -37,7 +27,7 @@ function listsSentTo(run: Run, peer: NodeName): SentPeerList[] {
 }
 
 /** The seeds whose list came so shortly before the peer hung up that it may not have read it. */
-function seedsLeftAtOnce(run: Run, peer: NodeName): Set<NodeName> {
+export function seedsLeftAtOnce(run: Run, peer: NodeName): Set<NodeName> {
   const sinceMs = run.startMs(peer);
   const left = run.registrations
     .of(peer, sinceMs)
@@ -147,52 +137,6 @@ function judgeByDials(run: Run, peer: NodeName): CheckResult {
   return unsure(`${peer} dialed ${dialText}; that may be chance`, ...events);
 }
 
-/** A line that no template knows and that has all peers of a list. */
-function possibleList(
-  run: Run,
-  peer: NodeName,
-  lists: readonly SentPeerList[],
-): LoggedLine | undefined {
-  return run.lines.possible(
-    peer,
-    ({ peers: written = [] }) =>
-      lists.some(({ peers }) => peers.every((one) => one === peer || written.includes(one))),
-    () => false,
-  );
-}
-
-const listsLogged = livePeerCheck({
-  rules: ['A14'],
-  expected: 'Each peer logs the list of each of its seeds.',
-  none: 'no peer got a list',
-  judge: (run) => (peer) => {
-    const lines = run.currentLines(peer, 'list');
-    // Programs need not log an empty list.
-    const lists = listsSentTo(run, peer).filter(({ peers }) => peers.some((one) => one !== peer));
-    const seeds = new Map(lists.map(({ seed, event }) => [seed, event]));
-    if (seeds.size === 0 && lines.length === 0)
-      return missingOr(missingRegistrations(run), `${peer} got no list`);
-    const seedCount = pluralize(seeds.size, 'seed');
-    const saw = `${peer} got lists from ${seedCount} and logged ${lines.length}`;
-    if (lines.length >= seeds.size) return passed(saw, ...lines);
-    const left = seedsLeftAtOnce(run, peer);
-    const certain = [...seeds.keys()].filter((seed) => !left.has(seed));
-    if (certain.length > 0 && lines.length >= certain.length) return passed(saw, ...lines);
-    // One line may have the peers of all lists.
-    const written = new Set(lines.flatMap((line) => line.peers ?? []));
-    const areThere = lists.every(({ peers }) =>
-      peers.every((one) => one === peer || written.has(one)),
-    );
-    if (areThere) return passed(`${peer} logged the peers of all its lists`, ...lines);
-    const unavailable = logUnavailable(run, 'peer', 'list');
-    if (unavailable !== undefined) return unavailable;
-    if (!run.lines.hasAny(peer))
-      return unsure(`${saw}; it may write its log later`, ...seeds.values());
-    return missingLine(saw, possibleList(run, peer, lists), ...seeds.values());
-  },
-});
-
 export const peerListChecks = {
   'takes-the-union': takesTheUnion,
-  'lists-logged': listsLogged,
 } as const satisfies Record<string, Check>;

@@ -1,5 +1,9 @@
-/** What a peer logs when it receives a new message (A8, A14). */
+/**
+ * What a peer logs when it receives a new message (A8, A14). The lines are those of the adapter's
+ * template, or else those that have the values of the messages.
+ */
 
+import { groupBy } from '@hearsay/common/group-by';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { MessageId, NodeName, RunEvent } from '../../history/run-event.js';
 import { findAddress } from '../../program/adapters/partial-address.js';
@@ -16,9 +20,12 @@ import {
   unsure,
 } from '../check-helpers.js';
 import { missingGossip, missingOr } from '../inactivity.js';
-import type { LoggedLine } from '../projections/log-lines.js';
+import { isByValue, noLineFound } from '../missing-lines.js';
+import { type LoggedLine, wordsIn } from '../projections/log-lines.js';
+import { type Receipt, receiptLogsOf } from '../projections/logged-receipts.js';
 import { messagesIndistinct } from '../projections/message-delivery.js';
 import { type MessageCopy, mayContain } from '../projections/message-traces.js';
+import { tokensOf } from '../projections/text-tokens.js';
 import type { Run } from '../run.js';
 
 /** The time until a line is written and the lab has read it. */
@@ -27,18 +34,28 @@ const logDelayMs = 1_000;
 const lateLineMs = 2_000;
 /** One sender may be misread, if its port has just been reused. */
 const wrongSendersMin = 2;
+/** Fewer messages show no habit of a peer. */
+const messagesMin = 2;
 /** A time of day anywhere in a line. */
 const clockPattern = /\b\d{1,2}:\d{2}:\d{2}\b/;
 
 /**
- * The lines of each log that has at least half of the messages. What a program prints may be less,
- * or more often, than what it writes into its file; the log that suits it best counts.
+ * A peer's logs that have at least half of the messages. What a program prints may be less, or more
+ * often, than what it writes into its file; the log that suits it best counts.
+ *
+ * @param lines those that a template has found.
  */
-function logsIn(lines: readonly LoggedLine[]): LoggedLine[][] {
-  const files = [...new Set(lines.map(({ file }) => file))];
-  const logs = files.map((name) => lines.filter(({ file }) => file === name));
+function logsOf(run: Run, peer: NodeName, lines: readonly LoggedLine[]): Receipt[][] {
+  const logs = isByValue(run, 'peer', 'received')
+    ? receiptLogsOf(run, peer)
+    : [...groupBy(lines, ({ file }) => file).values()];
   const countIn = (some: readonly LoggedLine[]): number => new Set(some.map(({ id }) => id)).size;
-  return logs.filter((log) => countIn(log) * 2 >= countIn(lines));
+  return logs.filter((log) => countIn(log) * 2 >= countIn(logs.flat()));
+}
+
+/** Without a template single lines may be misread, so only a habit is a fault. */
+function isFault(run: Run, faulty: readonly unknown[], occasions: number): boolean {
+  return faulty.length > (isByValue(run, 'peer', 'received') ? occasions / 3 : 0);
 }
 
 /** Checks the lines that each peer has logged about received messages. */
@@ -46,18 +63,22 @@ function receiptCheck({
   judge,
   ...check
 }: Omit<Parameters<typeof livePeerCheck>[0], 'judge'> & {
-  judge(peer: NodeName, lines: readonly LoggedLine[], run: Run): CheckResult;
+  judge(peer: NodeName, lines: readonly Receipt[], run: Run): CheckResult;
 }): Check {
   return livePeerCheck({
     ...check,
+    none: 'no peer received enough messages',
     judge: (run) =>
-      logUnavailable(run, 'peer', 'received') ??
+      (isByValue(run, 'peer', 'received') ? undefined : logUnavailable(run, 'peer', 'received')) ??
       ((peer) => {
         const lines = run.currentLines(peer, 'received');
-        const result = judge(peer, lines, run);
-        if (result.verdict === 'pass') return result;
-        const others = logsIn(lines).map((log) => judge(peer, log, run));
-        return others.find(({ verdict }) => verdict === 'pass') ?? result;
+        const logs = logsOf(run, peer, lines);
+        // The lines of a template may be spread over several files.
+        const all = lines.length > 0 ? [...logs, lines] : logs;
+        if (all.length === 0) return judgeNoLines(run, peer);
+        const results = all.map((log) => judge(peer, log, run));
+        const [unknown] = results.filter(({ verdict }) => verdict === 'unknown');
+        return results.find(({ verdict }) => verdict === 'pass') ?? unknown ?? results.slice(-1);
       }),
   });
 }
@@ -80,12 +101,11 @@ const receiptsLogged = receiptCheck({
       ({ message }) => message.kind === 'gossip' && !written.has(traces.identityOf(message.id)),
     );
     const saw = `${peer} logged ${due.length - missing.length} of ${due.length} messages`;
-    if (missing.length === 0) return passed(saw, ...lines);
+    if (!isFault(run, missing, due.length)) return passed(saw, ...lines);
     // If no line has a message that was sent, the adapter misreads the lines.
-    const haveNoMatch = lines.length > 0 && missing.length === due.length;
-    if (haveNoMatch) return unsure(saw, ...missing);
-    const certain = missing.filter((copy) => isOverdue(run, copy));
-    if (certain.length === 0) return unsure(`${saw}${noLineSince}`, ...missing);
+    if (missing.length === due.length) return unsure(saw, ...missing);
+    const certain = missing.filter((copy) => isOverdue(run, copy, lines));
+    if (!isFault(run, certain, due.length)) return unsure(`${saw}${noLineSince}`, ...missing);
     const possible = certain.map((copy) => possibleReceipt(run, copy, written));
     const areAllPossible = !possible.includes(undefined);
     return missingLine(saw, areAllPossible ? possible[0] : undefined, ...certain);
@@ -110,20 +130,39 @@ function possibleReceipt(
 const noLineSince = ', and no line since; it may write its log later';
 
 /** Whether the receiver of a message has since logged something else. */
-function isOverdue(run: Run, { to, atMs }: MessageCopy): boolean {
-  return run.lines.hasWrittenSince(to, atMs + logDelayMs);
+function isOverdue(run: Run, { to, atMs }: MessageCopy, log: readonly Receipt[] = []): boolean {
+  const dueMs = atMs + logDelayMs;
+  return run.lines.hasWrittenSince(to, dueMs) || log.some((line) => line.atMs >= dueMs);
 }
 
 /** The result for a peer that has logged no receipt. */
-function judgeNoLines(run: Run, peer: NodeName): CheckResult {
+function judgeNoLines(run: Run, peer: NodeName): CheckResult | [] {
   const due = run.showsSenders ? firstReceipts(run, peer) : [];
   const saw = `${peer} logged none of ${pluralize(due.length, 'message')}`;
+  if (isByValue(run, 'peer', 'received') && run.traces.all.length > 0) {
+    if (due.length < messagesMin) return [];
+    const possible = run.lines.unknownOf(peer).find((line) => mayBeReceipt(line, due));
+    return noLineFound(run, 'peer', saw, possible, ...due);
+  }
   const certain = due.filter((copy) => isOverdue(run, copy));
   const possible = certain.map((copy) => possibleReceipt(run, copy, new Set()));
   if (possible.includes(undefined)) return failed(saw, ...due);
   const [line, ...others] = possible.flatMap((one) => one ?? []);
   if (line !== undefined) return missingLine(saw, line, ...others);
   return missingOr(missingGossip(run), `${peer} logged no message`);
+}
+
+/** Whether a line may tell of a message in another form, such as its hash. */
+function mayBeReceipt(line: LoggedLine, due: readonly MessageCopy[]): boolean {
+  const isAnnounced = /(?:rec[ei]|recv|got|new).*(?:gossip|message|msg)|gossip.*from/i;
+  return (
+    due.some(({ atMs }) => line.atMs >= atMs && line.atMs < atMs + logDelayMs) &&
+    (hasHash(line) || isAnnounced.test(wordsIn(line)))
+  );
+}
+
+function hasHash(line: LoggedLine): boolean {
+  return tokensOf(line).some(({ kind }) => kind === 'hash');
 }
 
 /** The messages that a peer got from other peers, long enough ago to be logged. */
@@ -153,10 +192,11 @@ const receiptsLoggedOnce = invariantCheck({
   inspect(run) {
     const messages = new Set<string>();
     const violations = run.checked('peer').flatMap((peer) => {
-      const lines = run.lines.of(peer, 'received');
-      for (const { id } of lines) if (id !== undefined) messages.add(`${peer} ${id}`);
-      const repeated = logsIn(lines).map((log) => repeatedReceipts(run, log));
-      return repeated.toSorted((one, other) => one.length - other.length)[0] ?? [];
+      // A habit shows only in the whole log.
+      if (isByValue(run, 'peer', 'received') && !run.isComplete) return [];
+      const logs = logsOf(run, peer, run.lines.of(peer, 'received'));
+      for (const { id } of logs.flat()) if (id !== undefined) messages.add(`${peer} ${id}`);
+      return fewestRepeats(run, peer, logs);
     });
     const passMessage = `${pluralize(messages.size, 'message')} logged once each`;
     return {
@@ -167,6 +207,19 @@ const receiptsLoggedOnce = invariantCheck({
     };
   },
 });
+
+function fewestRepeats(run: Run, peer: NodeName, logs: readonly Receipt[][]): CheckViolation[] {
+  const all = logs.map((log) => repeatedReceipts(run, log));
+  const fewest = all.toSorted((one, other) => one.length - other.length)[0] ?? [];
+  return isFault(run, fewest, Math.max(3, duplicatesAt(run, peer).length)) ? fewest : [];
+}
+
+/** The copies that reached a peer after the first. */
+function duplicatesAt(run: Run, peer: NodeName): MessageCopy[] {
+  return run.traces.all.flatMap(({ copies, authors }) =>
+    authors.has(peer) ? [] : copies.filter(({ to, lost }) => to === peer && !lost).slice(1),
+  );
+}
 
 /** The lines of one log about messages that it already has. */
 function repeatedReceipts(run: Run, log: readonly LoggedLine[]): CheckViolation[] {
@@ -195,9 +248,8 @@ const receiptsNameSender = receiptCheck({
   isLoadIndependent: true,
   combine: onePassSuffices,
   judge(peer, lines, run) {
-    if (lines.length === 0) return judgeNoLines(run, peer);
     const withoutSender = lines.filter(({ from }) => from === undefined);
-    if (withoutSender.length > 0) {
+    if (isFault(run, withoutSender, lines.length)) {
       return failed(`${peer} does not log the sender of a message`, ...withoutSender);
     }
     const wrong = lines.flatMap((line) => {
@@ -233,22 +285,26 @@ const receiptsHaveTime = receiptCheck({
   isLoadIndependent: true,
   combine: onePassSuffices,
   judge(peer, lines, run) {
-    if (lines.length === 0) return judgeNoLines(run, peer);
     const withoutTime = lines.filter(({ time }) => time === undefined);
-    if (withoutTime.length === 0) return passed(`${peer} logs the time of each message`, ...lines);
-    const saw = `${peer} does not log the time of a message`;
-    const mayHaveTime = withoutTime.some(({ text }) => clockPattern.test(text));
+    if (!isFault(run, withoutTime, lines.length))
+      return passed(`${peer} logs the time of each message`, ...lines);
+    const mayHaveTime = withoutTime.some(
+      (line) => line.mayHaveTime ?? clockPattern.test(line.text),
+    );
     return mayHaveTime
-      ? unsure('the adapter does not say where the time is in the line', ...withoutTime)
-      : failed(saw, ...withoutTime);
+      ? unsure(`the lab cannot tell whether the lines of ${peer} have a local time`, ...withoutTime)
+      : failed(`${peer} does not log the time of a message`, ...withoutTime);
   },
 });
 
 const messagesInList = livePeerCheck({
   rules: ['A14'],
-  expected: 'Each peer logs its message list: an entry for each message that it knows.',
+  expected: 'Each peer keeps a message list: it logs its entries, or it recognizes duplicates.',
+  none: 'no peer received a duplicate or logged a hash, so no message list showed',
   takes: { count: 'the least number of entries (default: 1)' },
   judge: (run) => (peer) => {
+    if (isByValue(run, 'peer', 'ml-entry') && run.traces.all.length > 0)
+      return judgeList(run, peer);
     const entries = run.currentLines(peer, 'ml-entry');
     const saw = `${peer} logged ${entries.length} entries of its message list`;
     if (entries.length >= (run.count ?? 1)) return passed(saw, ...entries);
@@ -264,6 +320,16 @@ const messagesInList = livePeerCheck({
     return isLive ? failed(saw, ...entries) : unsure(`${saw}${noLineSince}`, ...entries);
   },
 });
+
+function judgeList(run: Run, peer: NodeName): CheckResult | [] {
+  const hashes = run.currentLines(peer, 'other').filter(hasHash);
+  if (hashes.length >= (run.count ?? messagesMin)) return passed(`${peer} logs hashes`, ...hashes);
+  const duplicates = duplicatesAt(run, peer);
+  const logs = logsOf(run, peer, run.currentLines(peer, 'received'));
+  const isShown = duplicates.length >= messagesMin && logs.length > 0;
+  if (!isShown || fewestRepeats(run, peer, logs).length > 0) return [];
+  return passed(`${peer} ignored ${pluralize(duplicates.length, 'duplicate')}`, ...duplicates);
+}
 
 export const receiptChecks = {
   'receipts-logged': receiptsLogged,

@@ -1,37 +1,48 @@
 /** The log lines of each node, by the event that a template of the adapter found in them. */
 
-import type { LogEventName, NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
+import {
+  type LoggedEvent,
+  type NodeName,
+  type RunEvent,
+  type RunEventOf,
+  unknownLinesMax,
+} from '../../history/run-event.js';
 import { PairMap } from './pair-map.js';
+import { tokensOf, wordingOf } from './text-tokens.js';
 
 export type LoggedLine = RunEventOf<'logged'>;
 
 export class LogLines {
   private readonly lines = new PairMap<LoggedLine[]>(() => []);
   private readonly latestMs = new Map<NodeName, number>();
-  private readonly unknownLines = new Map<NodeName, LoggedLine[]>();
+  private unknownCount = 0;
 
   apply(event: RunEvent): void {
     if (event.kind !== 'logged') return;
-    if (event.event === 'other') {
-      const unknown = this.unknownLines.get(event.node);
-      if (unknown === undefined) this.unknownLines.set(event.node, [event]);
-      else unknown.push(event);
-      return;
-    }
     this.lines.getOrCreate(event.node, event.event).push(event);
-    this.latestMs.set(event.node, event.atMs);
+    if (event.event === 'other') this.unknownCount += 1;
+    else this.latestMs.set(event.node, event.atMs);
+  }
+
+  /** Whether the history has all lines that no template knows. */
+  get areAllKept(): boolean {
+    return this.unknownCount < unknownLinesMax;
   }
 
   /**
-   * Whether a node has written a line since a time. If not, a missing line proves nothing: some
-   * programs write their log in blocks, or only when they end.
+   * Whether a node has written a known line since a time. If not, a missing line proves nothing:
+   * some programs write their log in blocks, or only when they end.
    */
   hasWrittenSince(node: NodeName, ms: number): boolean {
     return (this.latestMs.get(node) ?? Number.NEGATIVE_INFINITY) >= ms;
   }
 
-  of(node: NodeName, eventName: LogEventName): readonly LoggedLine[] {
+  of(node: NodeName, eventName: LoggedEvent['event']): readonly LoggedLine[] {
     return this.lines.get(node, eventName) ?? [];
+  }
+
+  unknownOf(node: NodeName): readonly LoggedLine[] {
+    return this.of(node, 'other');
   }
 
   /**
@@ -45,20 +56,18 @@ export class LogLines {
     isCandidate: (line: LoggedLine) => boolean,
     isUsual: (line: LoggedLine) => boolean,
   ): LoggedLine | undefined {
-    const unknown = this.unknownLines.get(node) ?? [];
-    const candidates = unknown.filter(isCandidate);
+    const candidates = this.unknownOf(node).filter(isCandidate);
     if (candidates.length === 0) return undefined;
-    const usual = new Set(unknown.filter(isUsual).map(wordingOf));
-    return candidates.find((line) => !usual.has(wordingOf(line)));
+    const usual = new Set(this.unknownOf(node).filter(isUsual).map(wordsIn));
+    return candidates.find((line) => !usual.has(wordsIn(line)));
   }
 
   /** Whether any line of this node was recognized. */
   hasAny(node: NodeName): boolean {
-    return this.lines.allFrom(node).size > 0;
+    return this.latestMs.has(node);
   }
 }
 
-/** Without numbers, and so without addresses and times. */
-function wordingOf({ text }: LoggedLine): string {
-  return text.replace(/[\d.:,]+/g, ' ');
+export function wordsIn(line: LoggedLine): string {
+  return wordingOf(tokensOf(line));
 }

@@ -63,6 +63,13 @@ const program = z.strictObject({
   log: texts
     .default(['stdout'])
     .describe('`stdout`, or the names of log files, with `*` as a wildcard'),
+  'log-is-complete': z
+    .boolean()
+    .optional()
+    .describe(
+      'whether `log` names all places that the program writes to. If so, a missing line loses ' +
+        'points even without a template',
+    ),
 });
 
 const lineTemplates = z.union([z.literal('never'), texts]);

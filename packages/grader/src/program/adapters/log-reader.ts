@@ -1,12 +1,13 @@
 /**
  * Finds events in the log lines of a program, using the templates of its adapter. A line may
  * contain several. Addresses and sockets are replaced by node names. A line that no template knows
- * is an event too: it may say what seems to be missing.
+ * is an event too, which the judge reads by its values.
  */
 
 import type { NodeRole } from '@hearsay/common/address';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import type { LineSource, LogEventName, LoggedEvent, NodeName } from '../../history/run-event.js';
+import { unknownLinesMax } from '../../history/run-event.js';
 import type { RunHistory } from '../../history/run-history.js';
 import { type Adapter, isLogPerNode } from './adapter.js';
 import { type MessageCodec, messageIdOf } from './message-codec.js';
@@ -15,15 +16,12 @@ import { compileChecked, type Fields, type Template } from './template.js';
 
 /** An event keeps this much of its line, which is enough for a list of thirty peers. */
 const textCharactersMax = 1_000;
-/** Only so many lines that no template knows become events. */
-const unknownLinesMax = 20_000;
 
 export interface NodeNameLookup {
   nameOf(address: PartialAddress): NodeName | undefined;
-  nameOfSocket(port: number, ip: string): NodeName | undefined;
+  nameOfSocket(port: number, ip?: string): NodeName | undefined;
   /** A text with the nodes' own addresses in place of those at which its writer knows them. */
   withOwnAddresses(text: string): string;
-  nodesIn(text: string): NodeName[];
 }
 
 type EventTemplates = ReadonlyMap<LogEventName, readonly Template[]>;
@@ -59,17 +57,23 @@ export class LogReader {
         break;
       }
     }
-    return events.length === 0 ? this.readUnknown(source, text) : events;
+    return events.length === 0 ? this.readUnknown(source, text, ownText) : events;
   }
 
-  /** Lines without a number name neither a node nor a message. */
-  private readUnknown(source: LineSource, text: string): LoggedEvent[] {
-    const { node, file, line } = source;
-    if (node === undefined || !/\d/.test(text) || this.unknownLines >= unknownLinesMax) return [];
+  private readUnknown({ node, file, line }: LineSource, raw: string, own: string): LoggedEvent[] {
+    if (node === undefined || !/\w/.test(raw) || this.unknownLines >= unknownLinesMax) return [];
     this.unknownLines += 1;
-    const shown = escapeControlCharacters(text.slice(0, textCharactersMax));
-    const peers = this.nodeNames.nodesIn(text);
-    return [{ kind: 'logged', node, event: 'other', peers, file, line, text: shown }];
+    const [text, ownText] = [shorten(raw), shorten(own)];
+    const ports: Record<string, NodeName> = {};
+    for (const [digits] of ownText.matchAll(/(?<![\d.])\d{4,5}(?!\.?\d)/g)) {
+      const port = Number(digits);
+      const name =
+        this.nodeNames.nameOf({ ip: '127.0.0.1', port }) ?? this.nodeNames.nameOfSocket(port);
+      if (name !== undefined) ports[digits] = name;
+    }
+    const values = { ports, peers: [...new Set(Object.values(ports))] };
+    const texts = { text, ...(ownText !== text && { ownText }) };
+    return [{ kind: 'logged', node, event: 'other', file, line, ...texts, ...values }];
   }
 
   private createEvent(
@@ -82,14 +86,13 @@ export class LogReader {
     const { peers, clock } = fields;
     const from = fields.from ?? addressText(fields['from-ip'], fields['from-port']);
     const id = this.idOf(fields);
-    const shown = text.slice(0, textCharactersMax);
     return {
       kind: 'logged',
       node,
       event,
       file,
       line,
-      text: escapeControlCharacters(shown),
+      text: shorten(text),
       ...(about === undefined ? {} : { about: this.nameIn(about) }),
       ...(peers === undefined ? {} : { peers: this.namesIn(peers) }),
       ...(id === undefined ? {} : { id }),
@@ -134,6 +137,10 @@ export class LogReader {
   }
 }
 
+function shorten(text: string): string {
+  return escapeControlCharacters(text.slice(0, textCharactersMax));
+}
+
 function addressText(ip: string | undefined, port: string | undefined): string | undefined {
   if (port === undefined) return ip;
   return `${ip ?? 'localhost'}:${port}`;
@@ -155,13 +162,19 @@ export function knownLogEvents({ lines, folder, ...programs }: Adapter): RunHist
   const never = all
     .filter(([, texts]) => texts === 'never')
     .map(([event]) => event as LogEventName);
+  // In a shared log, lines count only if they name their writer.
+  const isPerNode = (role: NodeRole): boolean =>
+    folder === 'own' || (programs[role]?.log ?? []).every(isLogPerNode);
   const found = (role: NodeRole): Set<LogEventName> => {
-    // In a shared log, lines count only if they name their writer.
-    const nameTheirWriter = folder === 'own' || (programs[role]?.log ?? []).every(isLogPerNode);
     const known = [...compileEventTemplates(lines[role])].filter(
-      ([, templates]) => nameTheirWriter || templates.some(({ fields }) => fields.has('node')),
+      ([, templates]) => isPerNode(role) || templates.some(({ fields }) => fields.has('node')),
     );
     return new Set(known.map(([event]) => event));
   };
-  return { seed: found('seed'), peer: found('peer'), never: new Set(never) };
+  const complete = new Set(
+    (['seed', 'peer'] as const).filter(
+      (role) => programs[role]?.['log-is-complete'] && isPerNode(role),
+    ),
+  );
+  return { seed: found('seed'), peer: found('peer'), never: new Set(never), complete };
 }

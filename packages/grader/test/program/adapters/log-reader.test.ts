@@ -128,6 +128,7 @@ test('a line that no template knows is kept with the nodes that it names', () =>
       node: 'peer 1',
       event: 'other',
       peers: ['peer 2'],
+      ports: { 6002: 'peer 2' },
       file: 'log.txt',
       line: 3,
       text: 'New friend 127.0.0.1:6002',

@@ -107,7 +107,7 @@ export default defineConfig({
         include: [
           'packages/{runtime,cluster,grader,lab}/test/**/*.test.ts',
           'packages/simulator/test/conformance/**/*.test.ts',
-          'test/{prepare,browser/pages}.test.ts',
+          'test/{prepare,browser/pages,browser/review}.test.ts',
         ],
         exclude: [...tools, ...programs],
         testTimeout: 30_000,

@@ -37,7 +37,11 @@ const bundles = [
   }),
   // Runs in the browser, and is part of every saved page.
   {
-    entryPoints: [sourceOf('web/page/main'), join(root, 'packages/web/src/page/style.css')],
+    entryPoints: [
+      sourceOf('web/page/main'),
+      sourceOf('web/page/review'),
+      join(root, 'packages/web/src/page/style.css'),
+    ],
     outdir: join(dist, 'page'),
     platform: 'browser',
     target: 'es2023',

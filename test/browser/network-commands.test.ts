@@ -140,6 +140,7 @@ describe.skipIf(!hasBrowser)('the page of real processes', () => {
     );
     await lab('grade', mine, '--rubric', rubric, '--runs-dir', runs, '--quick');
     const report = await open(pathToFileURL(join(runs, 'latest/report.html')).href);
+    await report.locator('.first').getByRole('link', { name: 'Seeds check reports' }).click();
     const evidence = report.locator('.outcome .log li', { hasText: 'Removed' }).first();
     const [, time, file, number, text = ''] =
       /^([\d.]+) s(\S+):(\d+): (.*) \(peer/.exec((await evidence.textContent()) ?? '') ?? [];

@@ -10,6 +10,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   check: async () => (await import('./commands/check.js')).checkCommand,
   grade: async () => (await import('./commands/grade.js')).gradeCommand,
   'grade-all': async () => (await import('./commands/grade-all.js')).gradeAllCommand,
+  review: async () => (await import('./commands/review.js')).reviewCommand,
   gradescope: async () => (await import('./commands/gradescope.js')).gradescopeCommand,
   merge: async () => (await import('./commands/merge.js')).mergeCommand,
   selftest: async () => (await import('./commands/selftest.js')).selftestCommand,

@@ -23,12 +23,11 @@ export function isSavedPage(start: string): boolean {
 export function pageDocument({ title, runs, packedRuns }: PageData): PageDocument {
   // A run may also have its recording.
   const infos = runs.map(({ id, title, verdicts }) => ({ id, title, verdicts }));
-  const read = (name: string) => readFileSync(new URL(name, pageFolder), 'utf8');
-  const script = read('main.js');
+  const script = pageFile('main.js');
   const style =
     `:root { ${cssVariables(lightColors)} }\n` +
     `@media (prefers-color-scheme: dark) { :root { ${cssVariables(darkColors)} } }\n` +
-    read('style.css');
+    pageFile('style.css');
   const policy = [
     "default-src 'none'",
     `script-src ${hashOf(script)}`,
@@ -57,6 +56,12 @@ export function pageDocument({ title, runs, packedRuns }: PageData): PageDocumen
   return { html, policy };
 }
 
-function hashOf(text: string): string {
+/** A script or a style sheet that was built for the browser. */
+export function pageFile(name: string): string {
+  return readFileSync(new URL(name, pageFolder), 'utf8');
+}
+
+/** How a content security policy allows this script or style sheet. */
+export function hashOf(text: string): string {
   return `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
 }

@@ -41,25 +41,15 @@ const querySchema = z.object({
 /** Throws a {@link UsageError} if it cannot listen. */
 export async function serve(
   folder: OpenedFolder,
-  { webHost: ip, webPort: port }: Values<typeof webOptions>,
+  place: Values<typeof webOptions>,
   warn: (line: string) => void,
 ): Promise<WebServer> {
   const { html, policy } = pageDocument(folder);
   // An open page may still have the cursor of an earlier server at this address.
   const serverId = randomUUID();
-  const server = createServer((request, response) => {
-    response.setHeader('Content-Security-Policy', `${policy}; frame-ancestors 'none'`);
-    response.setHeader('X-Content-Type-Options', 'nosniff');
-    response.setHeader('Cross-Origin-Resource-Policy', 'same-origin');
-    response.setHeader('Cache-Control', 'no-store');
-    answer(request, response).catch((error) => send(response, 500, 'text/plain', `${error}\n`));
-  });
-
   async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const refuse = (status: number, text: string) =>
       send(response, status, 'text/plain', `${text}\n`);
-    if (!isOwnHost(request.headers.host, ip))
-      return refuse(403, 'Open this page by its IP address, or as localhost.');
     if (request.method !== 'GET' && request.method !== 'HEAD')
       return refuse(405, 'This page is read-only.');
     const [, path, search] = /^([^?]*)\??(.*)$/.exec(request.url ?? '') ?? [];
@@ -80,12 +70,40 @@ export async function serve(
     json({ ...overview, cursor: serverId + overview.cursor });
   }
 
-  const listen = (port: number) =>
-    once(server.listen(port, ip), 'listening').then(() => undefined, codeOf);
-  let code = await listen(port ?? defaultWebPort);
-  if (code === 'EADDRINUSE' && port === undefined) code = await listen(0);
-  if (code !== undefined) throw new UsageError(listenErrorText(code, ip, port));
+  const server = await listen(policy, place, answer);
+  const ip = place.webHost;
   if (!isLoopbackIp(ip)) warn(`every machine that reaches ${ip} can read these logs`);
+  return server;
+}
+
+/**
+ * Starts the server of a page with this content security policy. `answer` gets only requests for a
+ * name of this machine. Throws a {@link UsageError} if it cannot listen.
+ */
+export async function listen(
+  policy: string,
+  { webHost: ip, webPort: port }: Values<typeof webOptions>,
+  answer: (request: IncomingMessage, response: ServerResponse) => Promise<void>,
+): Promise<WebServer> {
+  const server = createServer((request, response) => {
+    response.setHeader('Content-Security-Policy', `${policy}; frame-ancestors 'none'`);
+    response.setHeader('X-Content-Type-Options', 'nosniff');
+    response.setHeader('Cross-Origin-Resource-Policy', 'same-origin');
+    response.setHeader('Cache-Control', 'no-store');
+    if (!isOwnHost(request.headers.host, ip))
+      return send(
+        response,
+        403,
+        'text/plain',
+        'Open this page by its IP address, or as localhost.\n',
+      );
+    answer(request, response).catch((error) => send(response, 500, 'text/plain', `${error}\n`));
+  });
+  const bind = (port: number) =>
+    once(server.listen(port, ip), 'listening').then(() => undefined, codeOf);
+  let code = await bind(port ?? defaultWebPort);
+  if (code === 'EADDRINUSE' && port === undefined) code = await bind(0);
+  if (code !== undefined) throw new UsageError(listenErrorText(code, ip, port));
   const shownIp = isWildcardIp(ip) ? '127.0.0.1' : ip;
   return {
     url: `http://${formatEndpoint(shownIp, (server.address() as AddressInfo).port)}/`,
@@ -111,6 +129,6 @@ function isOwnHost(header: string | undefined, ip: string): boolean {
   return !isLoopbackIp(ip) && name === hostname().toLowerCase();
 }
 
-function send(response: ServerResponse, status: number, type: string, body: string): void {
+export function send(response: ServerResponse, status: number, type: string, body: string): void {
   response.writeHead(status, { 'Content-Type': `${type}; charset=utf-8` }).end(body);
 }

@@ -26,6 +26,7 @@ const savedSchema = z.object({
   adapter: file,
   rubric: file,
   corrections: file,
+  submissions: file,
 });
 
 /** The options of the last time for those that are not given. */
@@ -43,14 +44,24 @@ export function withLastSettings(given: ClassSettings, folder: string): ClassSet
 }
 
 /** Saves the options for the next time. Throws if the file cannot be written. */
-export function saveSettings(settings: ClassSettings, folder: string): void {
+export function saveSettings(settings: ClassSettings, folder: string, submissions: string): void {
   const files = names.flatMap((name) => {
     const path = settings[name];
     // Relative, so that the folders can be moved together.
     return path === undefined ? [] : [[name, relative(folder, resolve(path))]];
   });
-  const saved = { version: formatVersion, ...Object.fromEntries(files) };
+  const saved = {
+    version: formatVersion,
+    ...Object.fromEntries(files),
+    submissions: relative(folder, submissions),
+  };
   replaceFile(join(folder, settingsFile), `${JSON.stringify(saved, undefined, 2)}\n`);
+}
+
+/** The folder with the submissions that were last graded into this one, if that is known. */
+export function lastClassFolder(folder: string): string | undefined {
+  const { submissions } = readLast(folder);
+  return submissions && (relative('', resolve(folder, submissions)) || '.');
 }
 
 /** A line with the options that `used` has and `given` has not, as they are typed. */
@@ -62,7 +73,7 @@ export function lastSettingsLines(given: ClassSettings, used: ClassSettings): st
   return options.length === 0 ? [] : [`as the last time: ${options.join(' ')}`];
 }
 
-function readLast(folder: string): Partial<ClassSettings> {
+function readLast(folder: string): Partial<z.output<typeof savedSchema>> {
   // The file is missing the first time, and it may be damaged.
   const text = () => readFileSync(join(folder, settingsFile), 'utf8');
   return attempt(() => savedSchema.parse(JSON.parse(text()))) ?? {};

@@ -63,14 +63,17 @@ export interface RunHashes {
   readonly earlierRunHashes: readonly string[];
 }
 
+/** The results saved in a folder, for any run. The file may be missing or incomplete. */
+export function readSavedGrading(folder: string): SavedGrading | undefined {
+  return attempt(() => JSON.parse(readFileSync(join(folder, gradingFile), 'utf8')));
+}
+
 /** The results saved in a folder; undefined if there are none for this run. */
 export function loadSavedGrading(
   folder: string,
   { runHash, earlierRunHashes }: RunHashes,
 ): SavedGrading | undefined {
-  // The file may be missing or incomplete.
-  const text = () => readFileSync(join(folder, gradingFile), 'utf8');
-  const saved = attempt(() => JSON.parse(text()) as SavedGrading);
+  const saved = readSavedGrading(folder);
   const isOfThisRun = saved && [runHash, ...earlierRunHashes].includes(saved.runHash);
   return isOfThisRun ? { ...saved, runHash } : undefined;
 }

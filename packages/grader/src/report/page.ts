@@ -26,7 +26,8 @@ import { style } from './page-style.js';
 import { summaryOf } from './page-summary.js';
 import { pointsOfRun } from './scenario-lines.js';
 
-const policy = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
+const noScripts =
+  "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
 const readingNotes = html`<p class="soft">The lab, which is the test program, started your seeds and
 peers again for each scenario. It relayed all their connections, so the addresses in the logs differ
@@ -137,7 +138,12 @@ ${runTimeText(reports)}</p>`,
 }
 
 /** A whole page. @param styles its style sheet (default: that of the reports). */
-export function pageOf(title: string, body: Content, styles: Content = style): string {
+export function pageOf(
+  title: string,
+  body: Content,
+  styles: Content = style,
+  policy = noScripts,
+): string {
   const page = html`<!doctype html>
 <html lang="en"><head><meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${policy}">

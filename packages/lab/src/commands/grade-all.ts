@@ -52,6 +52,19 @@ export const moodleOption = file('--moodle FILE', unset('none'), {
 
 const asLastTime = (otherwise: string) => `that of the last time, or ${otherwise}`;
 
+/** The files that a class is graded by. */
+export const classOptions = {
+  rubric: option(
+    '--rubric FILE',
+    unset(asLastTime(rubricOption.fallbackText)),
+    rubricOption.parse,
+    {
+      help: rubricOption.help,
+    },
+  ),
+  corrections: correctionsOption(asLastTime('corrections.yaml, if it exists')),
+};
+
 const program = {
   name: 'lab grade-all',
   summary:
@@ -69,15 +82,7 @@ const program = {
       asLastTime('none'),
       'adapter for submissions without their own adapter.yaml',
     ),
-    rubric: option(
-      '--rubric FILE',
-      unset(asLastTime(rubricOption.fallbackText)),
-      rubricOption.parse,
-      {
-        help: rubricOption.help,
-      },
-    ),
-    corrections: correctionsOption(asLastTime('corrections.yaml, if it exists')),
+    ...classOptions,
     quick: quickOption,
     out: file('--out DIR', unset('runs/class-<name of the folder>'), {
       help: 'folder for marks, reports and progress',
@@ -145,7 +150,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     }
     cli.atEnd(lock.value);
     keepFirstMarks(out);
-    saveSettings(files, out);
+    saveSettings(files, out, folder);
 
     const rows = await gradeClass({
       folder,

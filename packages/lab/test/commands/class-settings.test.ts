@@ -1,7 +1,7 @@
 /** `lab grade-all` needs the files of a class named only once. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { saveSettings, withLastSettings } from '@hearsay/grader/class/class-settings';
+import { lastClassFolder, saveSettings, withLastSettings } from '@hearsay/grader/class/class-settings';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { afterEach, expect, test, vi } from 'vitest';
 import { folderWith } from '../../../grader/test/class/temporary-folder.js';
@@ -55,11 +55,12 @@ test('the files are still found when the folders are moved together, and others 
   const folder = folderWith({});
   mkdirSync(join(folder, 'course/out'), { recursive: true });
   const given = { ...none, rubric: join(folder, 'course/ours.yaml') };
-  saveSettings(given, join(folder, 'course/out'));
+  saveSettings(given, join(folder, 'course/out'), join(folder, 'course/class'));
   renameSync(join(folder, 'course'), join(folder, 'moved'));
   const out = join(folder, 'moved/out');
   const expected = relative('', join(folder, 'moved/ours.yaml'));
   expect(withLastSettings(none, out)).toEqual({ ...none, rubric: expected });
+  expect(lastClassFolder(out)).toBe(relative('', join(folder, 'moved/class')));
   const other = { ...none, rubric: 'other.yaml' };
   expect(withLastSettings(other, out)).toEqual(other);
 });

@@ -1,0 +1,168 @@
+/**
+ * Changes decisions in the text of a file of corrections. It replaces only the characters of these
+ * decisions, so the comments, the order and the quoting of all other lines stay as they are.
+ */
+
+import { isMap, isScalar, Lexer, type Pair, type ParsedNode, stringify, type YAMLMap } from 'yaml';
+import type { Correction } from '../../grade/grade.js';
+import { isNamed, type RubricItem, stableName, wasNamed } from '../../grade/rubric.js';
+import { findStudent, type NamedSubmission } from '../../grade/student-lookup.js';
+import { parseSyntax } from '../../yaml/syntax-correction.js';
+import { keepKeysAsText, normalizeWhitespace } from '../../yaml/unquoted-text.js';
+
+/** A new decision about an item of a student; without `after`, the decision is withdrawn. */
+export interface CorrectionChange {
+  readonly student: string;
+  readonly item: RubricItem;
+  readonly after: Correction | undefined;
+}
+
+type Entry = Pair<ParsedNode, ParsedNode | null>;
+type Splice = readonly [from: number, to: number, text: string];
+type Tree = readonly (readonly [key: string, value: Tree | string | number])[];
+
+/** The names of the students in a text, as staff wrote them. */
+export function namesIn(source: string): string[] {
+  return entriesOf(rootOf(normalizeWhitespace(source))).map(keyOf);
+}
+
+/** The changed text. It may be wrong if the text has anchors, so the caller must check it. */
+export function editCorrections(
+  source: string,
+  changes: readonly CorrectionChange[],
+  students: readonly NamedSubmission[],
+): string {
+  // This keeps all positions.
+  const text = normalizeWhitespace(source);
+  const root = rootOf(text);
+  const owners = entriesOf(root).map((entry) => findStudent(keyOf(entry), students));
+  const splices = [...new Set(changes.map(({ student }) => student))].flatMap((student) => {
+    const blocks = entriesOf(root).filter((_, index) => owners[index] === student);
+    const own = changes.filter((change) => change.student === student);
+    return studentSplices(text, root, blocks, own);
+  });
+  const [lineEnd = '\n'] = /\r\n|\r|\n/.exec(source) ?? [];
+  // From the end, so that the positions before each splice stay valid.
+  return splices
+    .sort(([a], [b]) => a - b)
+    .reduceRight(
+      (whole, [from, to, piece]) =>
+        whole.slice(0, from) + piece.replaceAll('\n', lineEnd) + whole.slice(to),
+      source,
+    );
+}
+
+/** @param blocks the entries of the student, who may be listed under several names. */
+function studentSplices(
+  text: string,
+  root: ParsedNode | null,
+  blocks: readonly Entry[],
+  changes: readonly CorrectionChange[],
+): Splice[] {
+  const entries = blocks.flatMap(({ value }) => entriesOf(value));
+  const found = changes.map((change) => ({
+    ...change,
+    entry:
+      entries.find((entry) => isNamed(change.item, keyOf(entry))) ??
+      entries.find((entry) => wasNamed(change.item, keyOf(entry))),
+  }));
+  const added = found.flatMap(({ item, after, entry }): Tree => {
+    return after && !entry ? [[stableName(item), Object.entries(after)]] : [];
+  });
+  const withdrawn = found.flatMap(({ after, entry }) => (!after && entry ? entry : []));
+  const [first] = blocks;
+  const student = changes[0]?.student ?? '';
+  const insert = () =>
+    first
+      ? insertion(text, first.value, added, lineEndAfter(text, endOf(first)))
+      : insertion(text, root, [[student, added]], text.length);
+  return [
+    ...(added.length > 0 ? [insert()] : []),
+    ...found.flatMap(({ after, entry }) => (after && entry ? update(text, entry, after) : [])),
+    ...blocks.flatMap((block) => {
+      const gone = entriesOf(block.value).filter((entry) => withdrawn.includes(entry));
+      const isLeftEmpty = gone.length > 0 && gone.length === entriesOf(block.value).length;
+      if (isLeftEmpty && (block !== first || added.length === 0))
+        return [removal(text, root, block)];
+      return gone.map((entry) => removal(text, block.value, entry));
+    }),
+  ];
+}
+
+/** Replaces the values that differ. */
+function update(text: string, { value: map }: Entry, after: Correction): Splice[] {
+  return entriesOf(map).flatMap((field): Splice[] => {
+    const wanted = after[keyOf(field) as keyof Correction];
+    if (!isScalar(field.value) || field.value.value === wanted) return [];
+    const [from, end] = field.value.range;
+    return [[from, from + text.slice(from, end).trimEnd().length, JSON.stringify(wanted)]];
+  });
+}
+
+/** Adds entries to a map in its own style. @param at where the lines of a block end. */
+function insertion(text: string, map: ParsedNode | null, tree: Tree, at: number): Splice {
+  const start = map?.range[0] ?? 0;
+  if (isFlow(map)) return [start + 1, start + 1, `${flowText(tree)}, `];
+  const indent = isMap(map) ? start - lineStartBefore(text, start) : 0;
+  const lines = blockLines(tree, ' '.repeat(indent));
+  const isAtLineStart = at === lineStartBefore(text, at);
+  return [at, at, lines.map((line) => (isAtLineStart ? `${line}\n` : `\n${line}`)).join('')];
+}
+
+function blockLines(tree: Tree, indent: string): string[] {
+  return tree.flatMap(([key, value]) => {
+    const plain = stringify(key, { lineWidth: 0 }).trimEnd();
+    const start = `${indent}${plain === key ? key : JSON.stringify(key)}:`;
+    if (typeof value !== 'object') return `${start} ${JSON.stringify(value)}`;
+    return [start, ...blockLines(value, `${indent}  `)];
+  });
+}
+
+function flowText(tree: Tree): string {
+  const textOf = (value: Tree[number][1]) =>
+    typeof value === 'object' ? `{${flowText(value)}}` : JSON.stringify(value);
+  return tree.map(([key, value]) => `${JSON.stringify(key)}: ${textOf(value)}`).join(', ');
+}
+
+/** Removes an entry of a map, and keeps the comments in its lines. */
+function removal(text: string, map: ParsedNode | null, entry: Entry): Splice {
+  const [start, end] = [entry.key.range[0], endOf(entry)];
+  if (isFlow(map)) return [start, end + (/^\s*, ?/.exec(text.slice(end))?.[0].length ?? 0), ''];
+  const [from, to] = [lineStartBefore(text, start), lineEndAfter(text, end)];
+  const comments = [...new Lexer().lex(text.slice(from, to))].filter((one) => one.startsWith('#'));
+  const indent = text.slice(from, start);
+  return [from, to, comments.map((comment) => `${indent}${comment.trimEnd()}\n`).join('')];
+}
+
+function rootOf(text: string): ParsedNode | null {
+  const { document } = parseSyntax(text);
+  keepKeysAsText(document);
+  return document.contents as ParsedNode | null;
+}
+
+function entriesOf(node: ParsedNode | null): Entry[] {
+  return isMap(node) ? (node as YAMLMap.Parsed).items : [];
+}
+
+function isFlow(node: ParsedNode | null): boolean {
+  return isMap(node) && node.flow === true;
+}
+
+function keyOf({ key }: Entry): string {
+  return String(key);
+}
+
+/** Where the last value of an entry ends. The range of a block would include later comments. */
+function endOf({ key, value }: Entry): number {
+  const last = isFlow(value) ? undefined : entriesOf(value).at(-1);
+  return last ? endOf(last) : (value ?? key).range[1];
+}
+
+function lineStartBefore(text: string, position: number): number {
+  return text.slice(0, position).lastIndexOf('\n') + 1;
+}
+
+/** The start of the next line. A text of several lines ends with its line end already. */
+function lineEndAfter(text: string, end: number): number {
+  return text.indexOf('\n', end - 1) + 1 || text.length;
+}

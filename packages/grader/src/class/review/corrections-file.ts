@@ -1,0 +1,123 @@
+/**
+ * The file of corrections during a review. Staff may edit it meanwhile, so it is read for each
+ * request. A changed copy replaces it only if the lab reads exactly the wanted decisions from it.
+ */
+
+import {
+  chmodSync,
+  existsSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { failure, type Result, success } from '@hearsay/common/result';
+import { decodeText, unicodeEncodingOf } from '@hearsay/runtime/files/text-file';
+import {
+  type CorrectableSubmissions,
+  type Corrections,
+  loadCorrections,
+} from '../../grade/corrections.js';
+import type { Correction } from '../../grade/grade.js';
+import type { Rubric } from '../../grade/rubric.js';
+import { type NamedSubmission, normalizeName } from '../../grade/student-lookup.js';
+import { formatProblem } from '../../yaml/problem.js';
+import { parseFileName } from '../uploads/student-names.js';
+import { type CorrectionChange, editCorrections, namesIn } from './corrections-edit.js';
+
+/** A change, with the decision that the user saw when making it. */
+export interface ReviewedChange extends CorrectionChange {
+  readonly before: Correction | undefined;
+}
+
+export class CorrectionsFile {
+  constructor(
+    readonly path: string,
+    private readonly rubric: Rubric,
+    private readonly students: readonly string[],
+    private readonly firstMarks: NonNullable<CorrectableSubmissions['firstMarks']> = [],
+  ) {}
+
+  /** The decisions; none if the file does not exist yet. The error has a line for each problem. */
+  read(path = this.path): Result<Corrections, string> {
+    if (!existsSync(path)) return success(new Map());
+    const submissions = this.submissionsIn(decodeText(bytesOf(path)).text);
+    const correctable = { submissions, areAll: false, firstMarks: this.firstMarks };
+    const loaded = loadCorrections(path, this.rubric, correctable);
+    if (!loaded.ok) return failure(loaded.error.map(formatProblem).join('\n'));
+    return success(loaded.value.corrections);
+  }
+
+  /** Makes all changes or none. Returns why it made none. Throws if the file cannot be written. */
+  write(changes: readonly ReviewedChange[]): string | undefined {
+    const bytes = bytesOf(this.path);
+    const current = this.read();
+    if (!current.ok) return current.error;
+    const wanted = flatten(current.value);
+    const edited = `${this.path} was changed meanwhile. The page now shows it: decide again.`;
+    for (const { student, item, before, after } of changes) {
+      const key = keyOf(student, item.item);
+      if (!isDeepStrictEqual(wanted.get(key), before)) return edited;
+      if (after === undefined) wanted.delete(key);
+      else wanted.set(key, after);
+    }
+    const { text } = decodeText(bytes);
+    const changed = editCorrections(text, changes, this.submissionsIn(text));
+    // A link stays a link.
+    const target = existsSync(this.path) ? realpathSync(this.path) : this.path;
+    const copy = `${target}.${process.pid}.new`;
+    try {
+      writeFileSync(copy, encodedLike(bytes, changed), { flush: true });
+      if (existsSync(target)) chmodSync(copy, statSync(target).mode);
+      const written = this.read(copy);
+      if (!written.ok || !isDeepStrictEqual(flatten(written.value), wanted))
+        return `The page cannot make this change without changing others. Edit ${this.path}.`;
+      if (!bytesOf(this.path).equals(bytes)) return edited;
+      renameSync(copy, target);
+      return undefined;
+    } finally {
+      rmSync(copy, { force: true });
+    }
+  }
+
+  /** Staff may call a student by the name of a submitted file. */
+  private submissionsIn(text: string): NamedSubmission[] {
+    const names = namesIn(text).map(
+      (name) => [name, normalizeName(parseFileName(name).student)] as const,
+    );
+    return this.students.map((student) => {
+      const own = normalizeName(student);
+      return { student, aliases: names.flatMap(([name, owner]) => (owner === own ? name : [])) };
+    });
+  }
+}
+
+function bytesOf(path: string): Buffer {
+  return existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
+}
+
+function keyOf(student: string, title: string): string {
+  return JSON.stringify([student, title]);
+}
+
+function flatten(corrections: Corrections): Map<string, Correction> {
+  return new Map(
+    [...corrections].flatMap(([student, decided]) =>
+      [...decided].map(([title, one]) => [keyOf(student, title), one] as const),
+    ),
+  );
+}
+
+/** The text in the encoding of the original, with a byte order mark if that has one. */
+function encodedLike(original: Buffer, text: string): Buffer {
+  const encoding = unicodeEncodingOf(original);
+  const hasMark = new TextDecoder(encoding, { ignoreBOM: true }).decode(original)[0] === '\ufeff';
+  const bytes = Buffer.from(
+    hasMark ? `\ufeff${text}` : text,
+    encoding === 'utf-8' ? 'utf8' : 'utf16le',
+  );
+  return encoding === 'utf-16be' ? bytes.swap16() : bytes;
+}

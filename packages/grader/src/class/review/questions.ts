@@ -1,0 +1,127 @@
+/**
+ * Finds what staff has to decide in the results of a class: the open items, and those whose verdict
+ * is doubtful. It reads only the folder of the results, as any version of the lab wrote it.
+ */
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
+import { parse } from 'csv-parse/sync';
+import { type GradedItem, gradeOf, type ItemOutcome } from '../../grade/grade.js';
+import { isNamed, type Rubric, wasNamed } from '../../grade/rubric.js';
+import { normalizeName } from '../../grade/student-lookup.js';
+import { truncate } from '../../report/event-text.js';
+import type { ScenarioReport } from '../../run/outcome.js';
+import { classFiles } from '../class-overview.js';
+import { loadReports, readSavedGrading } from '../saved-grading.js';
+
+/** An item of one student that staff should decide. */
+export interface Question {
+  readonly student: string;
+  /** With the lab's own verdict, before any correction. */
+  readonly item: GradedItem;
+  /** Why staff is asked, in words that other students' questions can share. */
+  readonly cause: string;
+  /** What the outcomes of the item do not say: why they are doubtful, or why there are none. */
+  readonly doubts: readonly string[];
+  /** The folder of the student's report, if there is one. */
+  readonly folder: string | undefined;
+}
+
+export interface ClassQuestions {
+  readonly students: readonly string[];
+  readonly questions: readonly Question[];
+  /** Whether there are draft grades. */
+  readonly isDraft: boolean;
+}
+
+/** @param out the folder of the results. */
+export async function readQuestions(
+  out: string,
+  rubric: Rubric,
+): Promise<Result<ClassQuestions, string>> {
+  const table = join(out, classFiles.table);
+  const marks = attempt<Record<string, string>[]>(() =>
+    parse(readFileSync(table), { bom: true, columns: true }),
+  );
+  if (marks?.[0]?.student === undefined)
+    return failure(`${table} is damaged or has no student: grade the class again`);
+  const titles = Object.keys(marks[0]).flatMap((one) => /^(.*) \([\d.]+\)$/s.exec(one)?.[1] ?? []);
+  const strange = titles.find(
+    (title) => !rubric.items.some((item) => isNamed(item, title) || wasNamed(item, title)),
+  );
+  if (strange !== undefined) {
+    const fix = 'name the rubric of this class with --rubric, or grade it again';
+    return failure(`the rubric "${rubric.title}" lacks the item "${strange}": ${fix}`);
+  }
+  const stored = storedGradings(join(out, 'reports'));
+  const students: string[] = [];
+  const questions: Question[] = [];
+  let isDraft = false;
+  for (const { student: listed = '', note = '' } of marks) {
+    const found = stored.get(normalizeName(listed));
+    const { student = listed, items = [], note: whyUngraded } = found?.row ?? {};
+    const reports = found ? await loadReports(found.folder).catch(() => undefined) : [];
+    if (reports === undefined) {
+      return failure(`${found?.folder} is damaged: grade this student again with --again`);
+    }
+    const isUnjudged = items.every(({ open, isCorrected }) => open > 0 || isCorrected);
+    const why = found === undefined ? note : isUnjudged && whyUngraded;
+    const grade = gradeOf(student, rubric, reports, undefined, why ? [why] : []);
+    for (const item of grade.items.filter(({ points }) => points > 0)) {
+      const doubts = why ? [why] : item.outcomes.flatMap((one) => doubtsOf(one, reports));
+      const cause = why ? `No grade: ${generalized(why)}` : causeOf(item, doubts, found?.isDraft);
+      if (cause) questions.push({ student, item, cause, doubts, folder: found?.folder });
+    }
+    students.push(student);
+    isDraft ||= found?.isDraft === true;
+  }
+  return success({ students, questions, isDraft });
+}
+
+/** The saved grades by the names of their students. */
+function storedGradings(reports: string) {
+  const folders = existsSync(reports) ? readdirSync(reports) : [];
+  return new Map(
+    folders.flatMap((name) => {
+      const folder = join(reports, name);
+      const graded = readSavedGrading(folder)?.graded;
+      return graded ? [[normalizeName(graded.row.student), { ...graded, folder }] as const] : [];
+    }),
+  );
+}
+
+/** A note that begins with the name of an expectation is about a failure that did not count. */
+function doubtsOf({ scenario, name, doubt }: ItemOutcome, reports: readonly ScenarioReport[]) {
+  const { notes = [] } = reports.find(({ id }) => id === scenario) ?? {};
+  const unconfirmed = notes.filter((note) => note.startsWith(`\`${name}\` costs no points`));
+  return doubt === undefined ? unconfirmed : [doubt];
+}
+
+/** Undefined if the verdict needs no decision. */
+function causeOf({ verdict, outcomes }: GradedItem, doubts: readonly string[], isDraft = false) {
+  const first = outcomes.find((outcome) => outcome.verdict === verdict);
+  const saw = generalized(first?.saw ?? 'the scenario did not run');
+  if (verdict === 'unknown') return `${first?.isNotApplicable ? 'Not applicable' : 'Open'}: ${saw}`;
+  if (verdict === 'fail' && isDraft) return `Failed in a draft grade: ${saw}`;
+  const [doubt] = doubts;
+  const word = verdict === 'pass' ? 'Passed' : 'Failed';
+  return (
+    doubt && `${word}, but doubtful: ${generalized(doubt.replace(/^`\S+` costs no points: /, ''))}`
+  );
+}
+
+const causeCharactersMax = 110;
+
+/** The clause of a sentence that names its cause, without what differs between students. */
+function generalized(sentence: string): string {
+  const clauses = sentence
+    .replace(/^not graded: /, '')
+    .replace(/"[^"]*"|“[^”]*”/g, '"…"')
+    .replace(/ \([^()]*\)/g, '')
+    .replace(/\b(peer|seed|guest) \d+(?:(?:,| and) \1 \d+)*(?: and \d+ more)?/g, 'a $1')
+    .replace(/\d+(?:[.:]\d+)*/g, 'N')
+    .split(/; | · |\n/);
+  const cause = clauses.find((clause) => /too busy|the adapter/.test(clause)) ?? clauses[0] ?? '';
+  return truncate(cause.split(': ')[0] ?? '', causeCharactersMax);
+}

@@ -1,0 +1,111 @@
+/**
+ * The page of `lab review`: the questions with their evidence, grouped by cause, and a panel that
+ * decides the selected one. Its script is web/src/page/review.ts, which also fills in the decisions.
+ */
+
+import { relative } from 'node:path';
+import { html, Markup } from '@hearsay/common/html';
+import { pluralize } from '@hearsay/common/pluralize';
+import { formatPoints, type ItemOutcome } from '../../grade/grade.js';
+import { stableName } from '../../grade/rubric.js';
+import { truncate } from '../../report/event-text.js';
+import { pageOf } from '../../report/page.js';
+import { eventList, sawCharactersMax } from '../../report/page-scenario.js';
+import { style } from '../../report/page-style.js';
+import type { Question } from './questions.js';
+
+/** What the page says besides the questions. */
+export interface ReviewTexts {
+  /** The name of the class. */
+  readonly title: string;
+  /** The command that updates the marks. */
+  readonly command: string;
+}
+
+const reviewStyle = new Markup(`
+main { padding-bottom: 240px; }
+h2 { font-size: 17px; margin-top: 32px; overflow-wrap: anywhere; }
+details { scroll-margin: 80px 0 200px; }
+details[open] { outline: 2px solid var(--peer); }
+summary h3 { overflow-wrap: anywhere; }
+header + p { margin: 12px 0 4px; }
+aside { position: fixed; inset: auto 0 0; padding: 10px max(14px, 50vw - 426px);
+  background: var(--sheet); border-top: 2px solid var(--line); font-size: 14px; }
+form, aside div { display: flex; flex-wrap: wrap; gap: 6px 8px; margin: 6px 0;
+  align-items: center; }
+input, button { font: inherit; color: inherit; padding: 3px 10px; border-radius: 6px;
+  border: 1px solid var(--soft); background: var(--paper); }
+button { cursor: pointer; }
+form button { color: var(--tone); background: var(--tint); border-color: var(--tone); }
+form button:first-child { width: 84px; }
+[name=points] { width: 70px; }
+[name=because] { flex: 1 1 200px; }
+kbd { font: 600 12px ui-monospace, monospace; }
+#status { white-space: pre-wrap; color: var(--tone); }
+`);
+
+const panel = html`<aside aria-label="Decision"><b id="selected"></b>
+<form id="give" class="pass"><button><kbd>g</kbd> Give</button>
+<input name="points" type="number" min="0" step="any" required aria-label="Points to give">
+<input name="because" required aria-label="Reason for giving the points">
+<button name="group"><kbd>G</kbd> Whole group</button></form>
+<form id="take" class="fail"><button><kbd>t</kbd> Take</button>
+<input name="because" required aria-label="Reason for taking the points">
+<button name="group"><kbd>T</kbd> Whole group</button></form>
+<div><button id="undo"><kbd>u</kbd> Undo</button>
+<button id="withdraw"><kbd>w</kbd> Withdraw the decision</button>
+<span class="soft"><kbd>j</kbd> next · <kbd>k</kbd> previous · <kbd>e</kbd>, <kbd>r</kbd> edit
+the reasons, which the student reads</span></div><p id="status" role="status"></p></aside>`;
+
+/** The whole page. Each question is known by its index. */
+export function reviewPage(
+  questions: readonly Question[],
+  { title, command }: ReviewTexts,
+  active: { readonly script: string; readonly policy: string },
+): string {
+  const groups = new Map<string, Markup[]>();
+  for (const [index, question] of questions.entries()) {
+    const group = groups.get(question.cause) ?? [];
+    groups.set(question.cause, group);
+    group.push(questionBlock(question, index));
+  }
+  const body = [
+    html`<header><div><p class="soft">Review</p><h1>${title}</h1></div>
+<p class="total"><b id="left"></b> of ${pluralize(questions.length, 'item')} left</p></header>
+<p class="soft">Each decision is saved at once. Afterwards, update the marks and reports with:</p>
+<pre>${command}</pre><noscript>This page needs JavaScript.</noscript>`,
+    [...groups]
+      .sort(([, a], [, b]) => b.length - a.length)
+      .map(
+        ([cause, blocks]) => html`<section><h2>${cause}</h2>
+<p class="soft">${pluralize(blocks.length, 'item')}</p>${blocks}</section>`,
+      ),
+    panel,
+    html`<script>${new Markup(active.script)}</script>`,
+  ];
+  return pageOf(`Review of ${title}`, body, [style, reviewStyle], active.policy);
+}
+
+function questionBlock({ student, item, doubts, folder }: Question, index: number): Markup {
+  const doubtful = item.outcomes.filter((one) => one.verdict !== 'pass' || one.doubt !== undefined);
+  const shown = doubtful.length > 0 ? doubtful : item.outcomes;
+  const unmet = ['Staff reviewed this item and found it not met.', shown[0]?.expected ?? []];
+  const state = { pass: 'met', fail: 'not met', unknown: 'open' }[item.verdict];
+  return html`<details data-index="${index}" data-points="${item.points}" data-state="${state}"
+ data-give="Staff reviewed this item and found it met." data-take="${unmet.flat().join(' ')}">
+<summary><span class="sign"></span><h3><span><b><bdi>${student}</bdi></b> · ${item.item}</span
+><small></small></h3><span>${formatPoints(item.points)}</span></summary><div class="body">
+${doubts.map((doubt) => html`<p class="outcome">${truncate(doubt, sawCharactersMax)}</p>`)}
+${shown.map(evidenceBlock)}
+<p class="soft">Item <code>${stableName(item)}</code>${
+    folder && html` · report and logs in <code>${relative('', folder)}</code>`
+  }</p></div></details>
+`;
+}
+
+function evidenceBlock({ scenario, expected, saw, evidence }: ItemOutcome): Markup {
+  return html`<dl class="outcome"><dt>expected</dt>
+<dd>${expected} <span class="soft">(${scenario})</span></dd>
+<dt>saw</dt><dd class="saw">${truncate(saw, sawCharactersMax)}</dd>
+${evidence.length > 0 && html`<dt>evidence</dt><dd>${eventList(evidence)}</dd>`}</dl>`;
+}

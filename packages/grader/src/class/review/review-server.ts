@@ -1,0 +1,77 @@
+/**
+ * Serves the review page on loopback and writes its decisions. Other users and programs of the
+ * machine can reach loopback too, so each request needs the random token in the page's address. A
+ * change must also come from the page's own origin.
+ */
+
+import { randomBytes, timingSafeEqual } from 'node:crypto';
+import { json } from 'node:stream/consumers';
+import { hashOf, pageFile } from '@hearsay/web/page-document';
+import type { ReviewAnswer } from '@hearsay/web/review-messages';
+import { listen, send, type WebServer } from '@hearsay/web/server';
+import { z } from 'zod';
+import type { CorrectionsFile } from './corrections-file.js';
+import type { Question } from './questions.js';
+import { type ReviewTexts, reviewPage } from './review-page.js';
+
+const decision = z.object({ points: z.number().min(0), because: z.string().min(1) }).optional();
+const changesSchema = z.array(z.object({ index: z.int(), before: decision, after: decision }));
+
+/** Throws a `UsageError` if it cannot listen. The address of the result contains the token. */
+export async function serveReview(
+  questions: readonly Question[],
+  file: CorrectionsFile,
+  texts: ReviewTexts,
+  webPort: number | undefined,
+): Promise<WebServer> {
+  const script = pageFile('review.js');
+  const policy =
+    `default-src 'none'; script-src ${hashOf(script)}; style-src 'unsafe-inline'; img-src data:; ` +
+    "connect-src 'self'; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'";
+  const page = reviewPage(questions, texts, { script, policy });
+  const path = Buffer.from(`/?token=${randomBytes(16).toString('hex')}`);
+  const server = await listen(
+    policy,
+    { webHost: '127.0.0.1', webPort },
+    async (request, response) => {
+      const refuse = (status: number, text: string) =>
+        send(response, status, 'text/plain', `${text}\n`);
+      const { method, headers, url = '' } = request;
+      const asked = Buffer.from(url);
+      if (asked.length !== path.length || !timingSafeEqual(asked, path))
+        return refuse(403, 'Open the whole address that `lab review` has printed.');
+      if (method === 'GET') return send(response, 200, 'text/html', page);
+      if (method !== 'POST' || headers.origin !== `http://${headers.host}`)
+        return refuse(403, 'Only the review page may change corrections.');
+      const changes = changesSchema.safeParse(await json(request).catch(() => undefined)).data;
+      if (changes === undefined || changes.some(({ index }) => questions[index] === undefined))
+        return refuse(400, 'This is not a list of decisions.');
+      send(response, 200, 'application/json', JSON.stringify(decide(changes, questions, file)));
+    },
+  );
+  return { ...server, url: new URL(String(path), server.url).href };
+}
+
+/** Writes the changes, and answers with what the file says then. */
+function decide(
+  changes: z.output<typeof changesSchema>,
+  questions: readonly Question[],
+  file: CorrectionsFile,
+): ReviewAnswer {
+  const wanted = changes.map(({ index, before, after }) => {
+    return { ...(questions[index] as Question), before, after };
+  });
+  const excess = wanted.find(({ item, after }) => after && after.points > item.points)?.item;
+  if (excess) return { problem: `"${excess.item}" is worth ${excess.points} points at most.` };
+  try {
+    const problem = wanted.length > 0 ? file.write(wanted) : undefined;
+    const read = file.read();
+    if (!read.ok) return { problem: read.error };
+    const decisions = questions.map(
+      ({ student, item }) => read.value.get(student)?.get(item.item) ?? null,
+    );
+    return { decisions, problem };
+  } catch (error) {
+    return { problem: `${file.path} cannot be changed: ${(error as Error).message}` };
+  }
+}

@@ -1,0 +1,79 @@
+/** `lab review`: lets staff decide the open and doubtful items of a class in the browser. */
+
+import { existsSync } from 'node:fs';
+import { basename, join, relative, resolve } from 'node:path';
+import { classFiles } from '@hearsay/grader/class/class-overview';
+import {
+  lastClassFolder,
+  readFirstMarks,
+  withLastSettings,
+} from '@hearsay/grader/class/class-settings';
+import { CorrectionsFile } from '@hearsay/grader/class/review/corrections-file';
+import { readQuestions } from '@hearsay/grader/class/review/questions';
+import { serveReview } from '@hearsay/grader/class/review/review-server';
+import { defaultCorrectionsFile } from '@hearsay/grader/grade/corrections';
+import { loadRubric } from '@hearsay/grader/grade/rubric';
+import { shellWord } from '@hearsay/runtime/cli/shell-word';
+import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
+import { typedCommand } from '@hearsay/runtime/process/typed-command';
+import { webOptions } from '@hearsay/web/web-options';
+import { classFolder, classOptions } from './grade-all.js';
+import { rubricOption } from './grading.js';
+import { labCommand, loaded } from './lab-command.js';
+
+const program = {
+  name: 'lab review',
+  summary: 'Shows the open and doubtful items of a class in the browser, and saves your decisions.',
+  examples: {
+    'lab review ../class': 'after `lab grade-all ../class`',
+    'lab review results': 'after `lab grade-all ../class --out results`',
+  },
+  args: { usage: 'CLASS', help: 'the folder with the submissions, or that with their results' },
+  options: { ...classOptions, webPort: webOptions.webPort },
+};
+
+export const reviewCommand = labCommand(program, async (values, cli) => {
+  const [given = ''] = cli.args;
+  const usual = classFolder(basename(resolve(given)));
+  // Staff may keep a copy of the marks beside the submissions.
+  const isResult =
+    existsSync(join(given, classFiles.table)) &&
+    ['reports', 'submissions', classFiles.page].some((name) => existsSync(join(given, name)));
+  const out = isResult ? given : usual;
+  if (!existsSync(join(out, classFiles.table))) {
+    const fix = `run ${typedCommand('lab grade-all')} first, or name the folder that --out named`;
+    throw new UsageError(`${given} has no results, and neither has ${usual}: ${fix}`);
+  }
+  if (existsSync(join(out, 'shard.json'))) {
+    throw new UsageError(`${out} is a part of a class: run ${typedCommand('lab merge')} first`);
+  }
+  const files = withLastSettings({ ...values, adapter: undefined }, out);
+  const rubric = loaded(loadRubric(files.rubric ?? rubricOption.fallback));
+  const { students, questions, isDraft } = orThrow(await readQuestions(out, rubric));
+  const path = files.corrections ?? defaultCorrectionsFile;
+  const file = new CorrectionsFile(path, rubric, students, readFirstMarks(out));
+  orThrow(file.read());
+  if (questions.length === 0) {
+    cli.print(['no item is open or doubtful']);
+    return 0;
+  }
+  const submissions = isResult ? lastClassFolder(out) : given;
+  const isUsual = submissions && relative(out, classFolder(basename(resolve(submissions)))) === '';
+  const words = [
+    submissions ?? 'FOLDER-OF-SUBMISSIONS',
+    ...(isUsual ? [] : ['--out', out]),
+    ...(values.rubric ? ['--rubric', values.rubric] : []),
+    ...(values.corrections ? ['--corrections', values.corrections] : []),
+    ...(isDraft ? ['--quick'] : []),
+  ];
+  const command = `${typedCommand('lab grade-all')} ${words.map(shellWord).join(' ')}`;
+  const title = basename(resolve(submissions ?? out));
+  const server = await serveReview(questions, file, { title, command }, values.webPort);
+  cli.catchInterrupt();
+  cli.tell(`open this address; your decisions are saved in ${path}; Ctrl-C ends`);
+  cli.print([server.url]);
+  await cli.untilInterrupt();
+  server.close();
+  cli.tell(`to update the marks and reports: ${command}`);
+  return 0;
+});

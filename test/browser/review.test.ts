@@ -1,0 +1,104 @@
+/** Staff decide a class in the page of `lab review`, in Chromium. */
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CorrectionsFile } from '@hearsay/grader/class/review/corrections-file';
+import { readQuestions } from '@hearsay/grader/class/review/questions';
+import { serveReview } from '@hearsay/grader/class/review/review-server';
+import axe from 'axe-core';
+import type { BrowserContextOptions } from 'playwright-core';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { parse } from 'yaml';
+import { hostileName, sampleRubric, writeSampleResults } from '../../packages/grader/test/class/sample-results.js';
+import { Command, copyOf, patiently, readLines, releases, run } from '../released/harness.js';
+import { hasBrowser } from './browser.js';
+import { textOf, useBrowser } from './network-page.js';
+
+describe.skipIf(!hasBrowser)('the review page', { timeout: 120_000 }, () => {
+  const { folder, open } = useBrowser();
+
+  async function openSample(corrections: string, options: BrowserContextOptions = {}) {
+    const out = mkdtempSync(join(folder, 'class-'));
+    await writeSampleResults(out);
+    const read = await readQuestions(out, sampleRubric);
+    if (!read.ok) throw new Error(read.error);
+    const file = new CorrectionsFile(join(out, 'corrections.yaml'), sampleRubric, read.value.students);
+    writeFileSync(file.path, corrections);
+    const texts = { title: 'Networks', command: 'hearsay lab grade-all ../class' };
+    const server = await serveReview(read.value.questions, file, texts, 0);
+    onTestFinished(server.close);
+    const page = await open(server.url, options);
+    await page.locator('details[open]').waitFor();
+    return { page, server, path: file.path, text: () => readFileSync(file.path, 'utf8') };
+  }
+
+  const byStaff = '# Ours\nAnn:\n  lists: { points: 1, because: Seen. } # twice\n';
+
+  test('keys decide an item or a group, and undo restores the file', async () => {
+    const { page, text } = await openSample(byStaff);
+    await textOf(page, '#selected').toBe(`${hostileName} · Seeds list their peers`);
+    await textOf(page, '[open] .log').toContain('</script><script>alert(1)</script>');
+    await page.keyboard.press('G');
+    await textOf(page, '#left').toBe('4');
+    await page.keyboard.press('t');
+    await textOf(page, '#selected').toBe('Wu Li · Seeds remove dead peers');
+    await page.keyboard.press('e');
+    await page.keyboard.type('Good: task #2');
+    await page.locator('[name=points]').fill('1.5');
+    await page.keyboard.press('Enter');
+    await textOf(page, '#left').toBe('2');
+    const because = 'Staff reviewed this item and found it met.';
+    expect(parse(text())).toEqual({
+      Ann: { lists: { points: 1, because: 'Seen.' } },
+      [hostileName]: { lists: { points: 5, because }, removes: { points: 3, because } },
+      'Wu Li': {
+        lists: { points: 0, because: 'Staff reviewed this item and found it not met.' },
+        removes: { points: 1.5, because: 'Good: task #2' },
+      },
+    });
+    await page.keyboard.type('uuu');
+    await textOf(page, '#left').toBe('6');
+    expect(text()).toBe(byStaff);
+    await page.keyboard.type('kw');
+    await textOf(page, '#left').toBe('7');
+    expect(text()).toBe('# Ours\n# twice\n');
+  });
+
+  test('a decision that was typed into the file meanwhile is shown, not replaced', async () => {
+    const { page, server, path, text } = await openSample('');
+    writeFileSync(path, byStaff);
+    await page.getByRole('button', { name: 'Take' }).click();
+    await textOf(page, '#status').toContain('was changed meanwhile');
+    await textOf(page, '[open] .sign').toBe('1 of 5');
+    expect(text()).toBe(byStaff);
+    server.close();
+    await page.keyboard.press('t');
+    await textOf(page, '#status').toContain('Is `lab review` still running?');
+  });
+
+  test.each(['light', 'dark'] as const)('is accessible in %s colors', async (colorScheme) => {
+    const { page } = await openSample(byStaff, { colorScheme, bypassCSP: true });
+    await page.evaluate(axe.source);
+    const { violations } = await page.evaluate<axe.AxeResults>('axe.run()');
+    expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
+  });
+
+  test.each(releases)('decides a class that %s graded, and says how to update its marks', async (release) => {
+    const course = copyOf(release, 'course');
+    const review = new Command('lab review class --rubric ours.yaml --web-port 0', course);
+    await expect.poll(() => review.lines, patiently).toHaveLength(1);
+    const page = await open(review.lines[0] ?? '');
+    await textOf(page, '#selected').toBe('Okafor Ada · It registers with a majority of the seeds');
+    await page.keyboard.type('Tg');
+    await textOf(page, '#left').toBe('0');
+    const [, command = ''] = (await page.locator('pre').innerText()).split('hearsay ');
+    expect(command).toBe('lab grade-all class --rubric ours.yaml');
+    await run(command, course);
+    expect(readLines(course, 'runs/class-class/marks.csv').slice(1)).toEqual([
+      'Garcia Maria,7,2,1,10,0,1,',
+      'Kim Jun,2.5,2,0,4.5,0,2,',
+      expect.stringMatching(/^Okafor Ada,0,0,0,0,0,3,/),
+    ]);
+    expect(await review.end('SIGINT')).toBe(0);
+    expect(review.stderr).toContain(command);
+  });
+});

@@ -8,7 +8,11 @@ import axe from 'axe-core';
 import type { BrowserContextOptions } from 'playwright-core';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
-import { hostileName, sampleRubric, writeSampleResults } from '../../packages/grader/test/class/sample-results.js';
+import {
+  hostileName,
+  sampleRubric,
+  writeSampleResults,
+} from '../../packages/grader/test/class/sample-results.js';
 import { Command, copyOf, patiently, readLines, releases, run } from '../released/harness.js';
 import { hasBrowser } from './browser.js';
 import { textOf, useBrowser } from './network-page.js';
@@ -21,7 +25,11 @@ describe.skipIf(!hasBrowser)('the review page', { timeout: 120_000 }, () => {
     await writeSampleResults(out);
     const read = await readQuestions(out, sampleRubric);
     if (!read.ok) throw new Error(read.error);
-    const file = new CorrectionsFile(join(out, 'corrections.yaml'), sampleRubric, read.value.students);
+    const file = new CorrectionsFile(
+      join(out, 'corrections.yaml'),
+      sampleRubric,
+      read.value.students,
+    );
     writeFileSync(file.path, corrections);
     const texts = { title: 'Networks', command: 'hearsay lab grade-all ../class' };
     const server = await serveReview(read.value.questions, file, texts, 0);
@@ -82,23 +90,28 @@ describe.skipIf(!hasBrowser)('the review page', { timeout: 120_000 }, () => {
     expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
   });
 
-  test.each(releases)('decides a class that %s graded, and says how to update its marks', async (release) => {
-    const course = copyOf(release, 'course');
-    const review = new Command('lab review class --rubric ours.yaml --web-port 0', course);
-    await expect.poll(() => review.lines, patiently).toHaveLength(1);
-    const page = await open(review.lines[0] ?? '');
-    await textOf(page, '#selected').toBe('Okafor Ada · It registers with a majority of the seeds');
-    await page.keyboard.type('Tg');
-    await textOf(page, '#left').toBe('0');
-    const [, command = ''] = (await page.locator('pre').innerText()).split('hearsay ');
-    expect(command).toBe('lab grade-all class --rubric ours.yaml');
-    await run(command, course);
-    expect(readLines(course, 'runs/class-class/marks.csv').slice(1)).toEqual([
-      'Garcia Maria,7,2,1,10,0,1,',
-      'Kim Jun,2.5,2,0,4.5,0,2,',
-      expect.stringMatching(/^Okafor Ada,0,0,0,0,0,3,/),
-    ]);
-    expect(await review.end('SIGINT')).toBe(0);
-    expect(review.stderr).toContain(command);
-  });
+  test.each(releases)(
+    'decides a class that %s graded, and says how to update its marks',
+    async (release) => {
+      const course = copyOf(release, 'course');
+      const review = new Command('lab review class --rubric ours.yaml --web-port 0', course);
+      await expect.poll(() => review.lines, patiently).toHaveLength(1);
+      const page = await open(review.lines[0] ?? '');
+      await textOf(page, '#selected').toBe(
+        'Okafor Ada · It registers with a majority of the seeds',
+      );
+      await page.keyboard.type('Tg');
+      await textOf(page, '#left').toBe('0');
+      const [, command = ''] = `${await page.locator('pre').textContent()}`.split('hearsay ');
+      expect(command).toBe('lab grade-all class --rubric ours.yaml');
+      await run(command, course);
+      expect(readLines(course, 'runs/class-class/marks.csv').slice(1)).toEqual([
+        'Garcia Maria,7,2,1,10,0,1,',
+        'Kim Jun,2.5,2,0,4.5,0,2,',
+        expect.stringMatching(/^Okafor Ada,0,0,0,0,0,3,/),
+      ]);
+      expect(await review.end('SIGINT')).toBe(0);
+      expect(review.stderr).toContain(command);
+    },
+  );
 });

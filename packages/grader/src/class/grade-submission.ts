@@ -36,9 +36,9 @@ export interface GradingOptions extends OverviewOptions, Omit<ScheduleOptions, '
 }
 
 /** Increase it to recalculate the points of all graded submissions without running them again. */
-const gradingVersion = 6;
+const gradingVersion = 7;
 /** Versions with the same points as today, whose reports were only worded differently. */
-const samePointsVersions = [5, gradingVersion];
+const samePointsVersions = [5, 6, gradingVersion];
 
 /**
  * The folder in which submissions run. A folder that is left there shows that the lab ended during

@@ -56,10 +56,13 @@ export interface ClassRow {
   readonly note?: string;
 }
 
+/** The note of a program that has started, but whose items are all open. */
+export const allOpenNote = 'not graded: no item could be judged; the report says why';
+
 /** The row of a grade. */
 export function rowOf(grade: Grade): ClassRow {
   const { submission, scored, score, earned, open, possible } = gradeView(grade);
-  const why = score === undefined && 'not graded: no item could be judged; the report says why';
+  const why = score === undefined && allOpenNote;
   const note = grade.notGraded?.join(' · ') ?? why;
   const items = scored.map(({ earned, lost, open, item, points, correction }) => {
     const { outcomes = [] } = grade.items.find((one) => one.item === item) ?? {};

@@ -59,7 +59,9 @@ async function startServer(name = 'corrections.yaml') {
     const own = { host: hostname, port, path: `/${search}`, method: 'POST', headers: { origin } };
     const all = { ...own, ...options };
     const response = await new Promise<IncomingMessage>((resolve, reject) =>
-      request(all, resolve).on('error', reject).end(all.method === 'POST' ? body : undefined),
+      request(all, resolve)
+        .on('error', reject)
+        .end(all.method === 'POST' ? body : undefined),
     );
     return { status: response.statusCode, body: await text(response) };
   };

@@ -23,7 +23,15 @@ const busy = (saw: string): Partial<Outcome> => ({
   verdict: 'unknown',
   saw: `${saw}; the machine was too busy to tell (${saw.length} processes per processor)`,
   evidence: [
-    { atMs: 6_000, kind: 'logged', node: 'seed 1', event: 'other', file: 'seed-1/log.txt', line: 7, text: hostileText },
+    {
+      atMs: 6_000,
+      kind: 'logged',
+      node: 'seed 1',
+      event: 'other',
+      file: 'seed-1/log.txt',
+      line: 7,
+      text: hostileText,
+    },
   ],
 });
 const failed = { verdict: 'fail', saw: 'seed 3 still lists peer 1' } as const;
@@ -45,7 +53,9 @@ const students: Readonly<Record<string, SampleStudent>> = {
 /** Writes the results. The last student, Wu Li, has no report. */
 export async function writeSampleResults(out: string): Promise<void> {
   const rows: ClassRow[] = [];
-  for (const [student, { listed, removed, notes = [], isDraft = false }] of Object.entries(students)) {
+  for (const [student, { listed, removed, notes = [], isDraft = false }] of Object.entries(
+    students,
+  )) {
     const outcomes = [outcome('listed', listed), outcome('removed', removed)];
     const reports = [report('one', { outcomes, notes, events: [] })];
     const row = rowOf(gradeOf(student, sampleRubric, reports));

@@ -1,7 +1,11 @@
 /** `lab grade-all` needs the files of a class named only once. */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { lastClassFolder, saveSettings, withLastSettings } from '@hearsay/grader/class/class-settings';
+import {
+  lastClassFolder,
+  saveSettings,
+  withLastSettings,
+} from '@hearsay/grader/class/class-settings';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { afterEach, expect, test, vi } from 'vitest';
 import { folderWith } from '../../../grader/test/class/temporary-folder.js';

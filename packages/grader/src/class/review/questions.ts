@@ -13,6 +13,7 @@ import { normalizeName } from '../../grade/student-lookup.js';
 import { truncate } from '../../report/event-text.js';
 import type { ScenarioReport } from '../../run/outcome.js';
 import { classFiles } from '../class-overview.js';
+import { allOpenNote } from '../marks-table.js';
 import { loadReports, readSavedGrading } from '../saved-grading.js';
 
 /** An item of one student that staff should decide. */
@@ -66,7 +67,8 @@ export async function readQuestions(
       return failure(`${found?.folder} is damaged: grade this student again with --again`);
     }
     const isUnjudged = items.every(({ open, isCorrected }) => open > 0 || isCorrected);
-    const why = found === undefined ? note : isUnjudged && whyUngraded;
+    const why =
+      found === undefined ? note : isUnjudged && whyUngraded !== allOpenNote && whyUngraded;
     const grade = gradeOf(student, rubric, reports, undefined, why ? [why] : []);
     for (const item of grade.items.filter(({ points }) => points > 0)) {
       const doubts = why ? [why] : item.outcomes.flatMap((one) => doubtsOf(one, reports));
@@ -92,10 +94,9 @@ function storedGradings(reports: string) {
 }
 
 /** A note that begins with the name of an expectation is about a failure that did not count. */
-function doubtsOf({ scenario, name, doubt }: ItemOutcome, reports: readonly ScenarioReport[]) {
+function doubtsOf({ scenario, name }: ItemOutcome, reports: readonly ScenarioReport[]) {
   const { notes = [] } = reports.find(({ id }) => id === scenario) ?? {};
-  const unconfirmed = notes.filter((note) => note.startsWith(`\`${name}\` costs no points`));
-  return doubt === undefined ? unconfirmed : [doubt];
+  return notes.filter((note) => note.startsWith(`\`${name}\` costs no points`));
 }
 
 /** Undefined if the verdict needs no decision. */

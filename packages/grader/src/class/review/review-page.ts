@@ -87,7 +87,7 @@ export function reviewPage(
 }
 
 function questionBlock({ student, item, doubts, folder }: Question, index: number): Markup {
-  const doubtful = item.outcomes.filter((one) => one.verdict !== 'pass' || one.doubt !== undefined);
+  const doubtful = item.outcomes.filter(({ verdict }) => verdict !== 'pass');
   const shown = doubtful.length > 0 ? doubtful : item.outcomes;
   const unmet = ['Staff reviewed this item and found it not met.', shown[0]?.expected ?? []];
   const state = { pass: 'met', fail: 'not met', unknown: 'open' }[item.verdict];

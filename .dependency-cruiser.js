@@ -19,7 +19,8 @@ export const layers = {
   'web/src': 'axis-ticks colors model read page *',
   'cluster/src': '* ports state processes start',
   'studies/src': 'statistics *',
-  'grader/src': '* history yaml program judge run grade report class adapt selftest',
+  'grader/src':
+    '* history yaml program judge run grade report class adapt selftest isolated-process',
   'grader/src/class': 'marks-table start-check uploads saved-grading platforms *',
   'grader/src/judge': '* projections check-helpers inactivity checks check-registry',
   'grader/src/program': 'adapters sandbox submission',

@@ -117,7 +117,14 @@ export default defineConfig({
         resolve: {
           alias: [{ find: /^@hearsay\/([a-z]+)\/(.+)$/, replacement: `${packages}$1/src/$2.ts` }],
         },
-        test: { name: 'mocked', include: mocking, testTimeout: 60_000, hookTimeout: 60_000 },
+        test: {
+          name: 'mocked',
+          include: mocking,
+          // A process in a namespace would not have the mocks.
+          env: { HEARSAY_NO_NAMESPACES: '1' },
+          testTimeout: 60_000,
+          hookTimeout: 60_000,
+        },
       },
       project('tidy', {
         include: ['test/{tidy,pure-core,judge-hash,documents,documents-*}.test.ts'],

@@ -30,6 +30,7 @@ const bundles = [
     hearsay: 'lab/hearsay-command',
     lab: 'lab/main',
     worker: 'simulator/threads/worker',
+    'isolated-process': 'grader/isolated-process',
     'peer-control': 'peer/cli/control-main',
     'peer-get': 'peer/cli/get',
     'peer-search': 'peer/cli/search',
@@ -63,6 +64,8 @@ const replacements = {
     "import { fileURLToPath } from 'node:url';\n" +
     "export const projectFolder = fileURLToPath(new URL('../../', import.meta.url));",
   [sourceOf('web/page-folder')]: "export const pageFolder = new URL('../page/', import.meta.url);",
+  [sourceOf('grader/program/sandbox/isolated-entry')]:
+    "export const isolatedEntry = new URL('./isolated-process.js', import.meta.url);",
   [sourceOf('grader/class/judge-hash')]:
     `export const judgeHash = '${judgeHashOf(join(root, 'packages/grader/src/judge'))}';`,
 };

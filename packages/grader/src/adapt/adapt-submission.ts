@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { claimPorts } from '@hearsay/cluster/ports/run-ports';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { adapterSchema } from '../program/adapters/adapter.js';
+import { isolated } from '../program/sandbox/namespace.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { codeFolder } from '../program/submission/program-folder.js';
 import { readProject } from '../program/submission/project-text.js';
@@ -35,7 +36,7 @@ export async function adaptSubmission(options: AdaptOptions): Promise<Result<Dra
   await mkdir(folder, { recursive: true });
   const files = readProject(submission);
   const { ip, ports, release } = await claimPorts(startPorts);
-  const start = await findStart({
+  const start = await isolated('findStart', findStart, {
     ...options,
     submission,
     folder: join(folder, 'starts'),
@@ -49,7 +50,7 @@ export async function adaptSubmission(options: AdaptOptions): Promise<Result<Dra
     const adapter = adapterSchema.safeParse(keys);
     if (!adapter.success) return failure(adapter.error.message);
     const watched = { ...options, submission, adapter: adapter.data };
-    return watchProgram({ ...watched, folder: join(folder, name) });
+    return isolated('watchProgram', watchProgram, { ...watched, folder: join(folder, name) });
   };
   const observation = await watch(start.value, 'watched');
   if (!observation.ok) return observation;

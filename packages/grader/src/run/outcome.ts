@@ -20,6 +20,14 @@ export interface Outcome extends CheckResult {
   readonly isUnseen?: boolean;
 }
 
+/** What protected the machine from the programs, as a sentence. */
+export const protectionTexts = {
+  namespace: 'The programs ran with resource limits, and without access to any outside network.',
+  limits: "The programs ran with resource limits, but with access to the machine's network.",
+};
+
+type Protection = keyof typeof protectionTexts;
+
 export interface ScenarioReport {
   /** File name without its extension; used in rubrics. */
   readonly id: string;
@@ -36,6 +44,8 @@ export interface ScenarioReport {
   readonly wasCutShort?: boolean;
   /** It was judged from the recording of an earlier run. */
   readonly isReplayed?: boolean;
+  /** Undefined if no program ran, and in reports of earlier versions. */
+  readonly protection?: Protection;
   readonly strain: HostLoad;
   readonly tookMs: number;
   /** Milliseconds since the epoch. */

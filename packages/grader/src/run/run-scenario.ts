@@ -137,7 +137,9 @@ export async function runScenario(
     const { beganWallMs, nowMs: tookMs, inputs } = recorder;
     const strain = await meter.finish(events, timing);
     const excerpt = eventsForReport(recorder);
-    const report = { id, title, about, strain, tookMs, beganWallMs, folder, factsLeftOut: 0 };
+    const protection = options.supervisor.runOutside ? 'namespace' : 'limits';
+    const facts = { strain, protection, tookMs, beganWallMs, factsLeftOut: 0 } as const;
+    const report = { id, title, about, folder, ...facts };
     // Another run may show more than one that was cut short, so that leaves no recording.
     if (recording && inputs && !results.wasCutShort && !signal.aborted) {
       await saveRecording(recording.file, {

@@ -137,8 +137,10 @@ export async function runSchedule(
 }
 
 /** Whether other runs may have taken the processors, the memory or a port that this one needed. */
-function wasDisturbed({ strain, wasCutShort = false, notes }: ScenarioReport): boolean {
-  return isOverloaded(strain) || (wasCutShort && notes.some((note) => note.startsWith(noBlame)));
+function wasDisturbed({ strain, wasCutShort = false, notes, protection }: ScenarioReport): boolean {
+  const isFault = (note: string): boolean =>
+    note.startsWith(noBlame) && !(protection === 'namespace' && note.includes('port was in use'));
+  return isOverloaded(strain) || (wasCutShort && notes.some(isFault));
 }
 
 function dependsOnTiming({ verdict, check, isUnseen, isLoadIndependent }: Outcome): boolean {

@@ -6,6 +6,7 @@
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
 import type { CheckResult, Verdict } from '../judge/check.js';
+import { isolated } from '../program/sandbox/namespace.js';
 import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { laterBuildsFolder, ProgramBuilds } from '../program/submission/build.js';
 import type { ProgramRun } from '../program/submission/node-folders.js';
@@ -129,7 +130,7 @@ async function createJobs(
           if (built?.ok === false)
             return reportWithoutRun(named, 'fail', built.error.fix, runFolder);
           const run = () =>
-            runScenario({
+            isolated('runScenario', runScenario, {
               id,
               ...played,
               recording: isRecorded ? { file: recordingFile(folder, runName), content } : undefined,

@@ -35,7 +35,7 @@ const projectFiles = [
   'dist/THIRD-PARTY-LICENSES.txt',
   'packages/runtime/bin/launch.cjs',
   'packages/lab/former-scenario-texts.json',
-  ...['lab.js', 'ping.sh', 'watchdog.sh'].map((name) => `packages/lab/bin/${name}`),
+  ...['lab.js', 'namespace.sh', 'ping.sh', 'watchdog.sh'].map((name) => `packages/lab/bin/${name}`),
 ];
 /** The classic program for graphs is also the reference solution for them. */
 const classicFiles = ['classic.yaml', 'node.py'].map(
@@ -73,9 +73,9 @@ export function scenariosWithClassic({ scenarios }: Rubric): string[] {
   return scenarios.filter(({ scenario }) => scenario.network.classic?.length).map(({ id }) => id);
 }
 
-/** The bundled modules that `lab grade` loads: `lab` itself, and all imports of that command. */
+/** The modules that `lab grade` loads: the entry points, and the imports of that command. */
 function gradingModules(): string[] {
-  const names = new Set(['lab.js']);
+  const names = new Set(['lab.js', 'isolated-process.js']);
   for (const name of names) {
     const code = readFileSync(join(projectFolder, 'dist/tools', name), 'utf8');
     for (const [, call, imported = ''] of code.matchAll(

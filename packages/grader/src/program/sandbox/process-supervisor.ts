@@ -15,6 +15,7 @@ import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';
 import { CpuLoadMeter, diskUsage, diskUsageIfSmall, exceededLimit, type Limits } from './limits.js';
 import { hasProcessTable, lowerPriority, setSessionPriority } from './process-table.js';
 import { ProcessTracker } from './process-tracker.js';
+import type { OneShotCommand } from './sandboxed-program.js';
 
 export interface SupervisedNode {
   /** Data written below it counts towards the disk limit. */
@@ -95,11 +96,29 @@ export class ProcessSupervisor {
   private readonly tracker = new ProcessTracker();
   private readonly watchdog = new Watchdog(this.tracker.marker);
   private readonly entries = new Map<number, SupervisedEntry>();
+  /** Processes of the lab that supervise nodes themselves, by process group. */
+  private readonly adopted = new Map<number, { usage: Usage }>();
   private nodeCount = 0;
   private timer: NodeJS.Timeout | undefined;
   private nextScanMs = 0;
   private lastScanMs = 0;
   private lastDiskCheckMs = 0;
+
+  /** @param runOutside is given in a namespace, and runs a command with the machine's network. */
+  constructor(readonly runOutside?: (command: OneShotCommand) => Promise<string | undefined>) {}
+
+  /** Includes another process of the lab in `usage`, and kills its group if this one dies. */
+  adopt(group: number): { usage: Usage; release(): void } {
+    const release = (): void => {
+      this.adopted.delete(group);
+      this.watchdog.remove(group);
+    };
+    const entry = { usage: { nodes: 0, processors: 1 }, release };
+    this.adopted.set(group, entry);
+    this.watchdog.add(group);
+    this.watchdog.start();
+    return entry;
+  }
 
   /**
    * Starts a node. `spawnFirst` starts its first process, as a session leader and with the given
@@ -109,7 +128,7 @@ export class ProcessSupervisor {
     supervised: SupervisedNode,
     spawnFirst: (markerVariables: Record<string, string>) => number | undefined,
   ): number {
-    this.watchdog.start([...this.entries.values()].map(({ leaderPid }) => leaderPid));
+    this.watchdog.start();
     this.nodeCount += 1;
     const node = this.nodeCount;
     const folderBytes = diskUsageIfSmall(supervised.folder);
@@ -129,10 +148,15 @@ export class ProcessSupervisor {
   }
 
   get usage(): Usage {
-    const shares = [...this.entries.values()].map(({ busyReports, share }) =>
-      busyReports >= busyReportsMax ? loweredShare : share,
-    );
-    return { nodes: shares.length, processors: shares.reduce((sum, share) => sum + share, 0) };
+    let [nodes, processors] = [this.entries.size, 0];
+    for (const { busyReports, share } of this.entries.values()) {
+      processors += busyReports >= busyReportsMax ? loweredShare : share;
+    }
+    for (const { usage } of this.adopted.values()) {
+      nodes += usage.nodes;
+      processors += usage.processors;
+    }
+    return { nodes, processors };
   }
 
   signal(node: number, signal: NodeJS.Signals): void {
@@ -284,12 +308,13 @@ const script = join(projectFolder, 'packages/lab/bin/watchdog.sh');
  */
 class Watchdog {
   private child: ChildProcess | undefined;
+  private readonly groups = new Set<number>();
 
   /** @param marker text in the environment of all processes to kill. */
   constructor(private readonly marker: string) {}
 
-  /** Call it before each node starts, with the process groups of those that are running. */
-  start(groups: readonly number[]): void {
+  /** Call it before each node starts. */
+  start(): void {
     if (this.child !== undefined) return;
     const child = spawn('/bin/sh', [script, this.marker], {
       stdio: ['pipe', 'ignore', 'ignore'],
@@ -306,16 +331,18 @@ class Watchdog {
     // It must not keep the lab running.
     child.unref();
     (child.stdin as unknown as { unref?: () => void } | null)?.unref?.();
-    for (const group of groups) this.add(group);
+    for (const group of this.groups) this.add(group);
   }
 
   /** Adds a process group. */
   add(group: number): void {
+    this.groups.add(group);
     this.child?.stdin?.write(`+ ${group}\n`);
   }
 
   /** Removes a process group, whose number may be reused. */
   remove(group: number): void {
+    this.groups.delete(group);
     this.child?.stdin?.write(`- ${group}\n`);
   }
 

@@ -219,8 +219,11 @@ const commandTimeoutMs = 120_000;
 /** The first lines of output contain the cause of an error. */
 const linesMax = 12;
 
+export type OneShotCommand = Omit<SandboxedProgramOptions, 'answers' | 'environment'>;
+
 /**
- * Runs a command to completion, such as a compiler or a key generator.
+ * Runs a command to completion, such as a compiler or a key generator. It may download modules, so
+ * it does not run in a namespace.
  *
  * Returns the output if the command failed, otherwise undefined. Throws if the machine lacks
  * resources.
@@ -228,10 +231,11 @@ const linesMax = 12;
  * @param signal kills the command.
  */
 export async function runOneShotCommand(
-  command: Omit<SandboxedProgramOptions, 'answers' | 'environment'>,
+  command: OneShotCommand,
   supervisor: ProcessSupervisor,
   signal?: AbortSignal,
 ): Promise<string | undefined> {
+  if (supervisor.runOutside !== undefined) return supervisor.runOutside(command);
   const lines: string[] = [];
   const program = new SandboxedProgram(
     { ...command, answers: [], environment: programEnvironment() },

@@ -31,7 +31,7 @@ export interface ProgramRun {
   /** The folder of the submission. */
   readonly submission: string;
   /** This is undefined if there is nothing to build. */
-  readonly builds?: ProgramBuilds | undefined;
+  readonly builds?: Pick<ProgramBuilds, 'folderFor'> | undefined;
   /** A new folder, in which the programs run and leave their logs. */
   readonly folder: string;
   readonly supervisor: ProcessSupervisor;

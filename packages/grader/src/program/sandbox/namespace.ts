@@ -1,0 +1,118 @@
+/**
+ * Runs a task in Linux namespaces of its own, where the machine allows that. Its programs then
+ * reach no outside network, may use any address and port, and cannot signal other processes. The
+ * proxy has to be in the same network, so the whole task runs in a child process. Builds stay
+ * outside: they download modules, and all scenarios of a suite share them.
+ */
+import { spawn, spawnSync } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { isolatedEntry } from './isolated-entry.js';
+import type { ProcessSupervisor } from './process-supervisor.js';
+import { type OneShotCommand, runOneShotCommand } from './sandboxed-program.js';
+import {
+  type LabMessage,
+  resultOf,
+  type Settled,
+  settle,
+  type TaskMessage,
+  type TaskName,
+} from './task-messages.js';
+
+/** The other options of a task are plain data or callbacks, and its result is plain data. */
+interface TaskOptions {
+  readonly supervisor: ProcessSupervisor;
+  readonly signal: AbortSignal;
+  readonly builds?: { folderFor(...values: never[]): unknown } | undefined;
+}
+
+const script = join(projectFolder, 'packages/lab/bin/namespace.sh');
+const probeTimeoutMs = 10_000;
+
+/** The flags of `unshare` that work, by PATH; undefined if there are none. */
+const knownFlags = new Map<string | undefined, string[] | undefined>();
+
+function workingFlags(): string[] | undefined {
+  const { PATH, HEARSAY_NO_NAMESPACES } = process.env;
+  if (process.platform !== 'linux' || HEARSAY_NO_NAMESPACES) return undefined;
+  // In a user namespace, root would lose its access to the files of other users.
+  const network = process.getuid?.() === 0 ? ['--net'] : ['--user', '--map-root-user', '--net'];
+  // Some containers allow a network namespace, but no new /proc.
+  const choices = [[...network, '--pid', '--fork', '--mount-proc'], network];
+  const works = (flags: string[]): boolean =>
+    spawnSync('unshare', wordsFor(flags, 'true'), { timeout: probeTimeoutMs }).status === 0;
+  if (!knownFlags.has(PATH)) knownFlags.set(PATH, choices.find(works));
+  return knownFlags.get(PATH);
+}
+
+function wordsFor(flags: readonly string[], ...command: string[]): string[] {
+  return [...flags, '/bin/sh', script, String(randomInt(2 ** 30)), ...command];
+}
+
+/** Calls a task: by its name in namespaces if that is possible, and otherwise in this process. */
+export async function isolated<Options extends TaskOptions, Value>(
+  name: TaskName,
+  task: (options: Options) => Promise<Value>,
+  options: NoInfer<Options>,
+): Promise<Value> {
+  const flags = workingFlags();
+  if (flags === undefined) return task(options);
+  return resultOf(await runInChild(flags, name, options)) as Value;
+}
+
+/** Resolves when the child has exited. */
+async function runInChild(
+  flags: readonly string[],
+  task: TaskName,
+  { supervisor, signal, builds, ...others }: TaskOptions,
+): Promise<Settled> {
+  const ended = new AbortController();
+  const entries = Object.entries({
+    ...others,
+    ...(builds && { folderFor: builds.folderFor.bind(builds) }),
+    runOutside: (command: OneShotCommand) => runOneShotCommand(command, supervisor, ended.signal),
+  });
+  const calls = new Map(entries.filter(([, value]) => typeof value === 'function'));
+  const data = Object.fromEntries(entries.filter(([name]) => !calls.has(name)));
+  // In a session of its own, the child does not get the terminal's Ctrl-C, but is told of it.
+  const child = spawn('unshare', wordsFor(flags, process.execPath, fileURLToPath(isolatedEntry)), {
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+    serialization: 'advanced',
+    detached: true,
+  });
+  const exited = once(child, 'exit');
+  if (child.pid === undefined) await exited; // Throws the error of the system.
+  const printed = text(child.stderr as NodeJS.ReadableStream);
+  const adopted = supervisor.adopt(child.pid as number);
+  // Sending fails if the child has died, which is reported below.
+  const send = (message: LabMessage): void => void child.send(message, () => {});
+  const abort = (): void => {
+    send({ kind: 'abort' });
+    ended.abort();
+  };
+  let result: Settled | undefined;
+  child.on('message', async (message: TaskMessage) => {
+    if (message.kind === 'usage') adopted.usage = message.usage;
+    else if (message.kind === 'call') {
+      const call = calls.get(message.name) as (...values: unknown[]) => unknown;
+      send({ kind: 'reply', id: message.id, settled: await settle(() => call(...message.values)) });
+    } else {
+      result = message.settled;
+      if (child.connected) child.disconnect();
+    }
+  });
+  send({ kind: 'start', task, data, calls: [...calls.keys()] });
+  signal.addEventListener('abort', abort);
+  if (signal.aborted) abort();
+  const [code, signalName] = await exited;
+  signal.removeEventListener('abort', abort);
+  ended.abort();
+  adopted.release();
+  if (result !== undefined) return result;
+  const how = `${signalName ?? `exit code ${code}`}) ${await printed}`.trim();
+  return { error: { message: `the lab's process in the namespace ended early (${how}` } };
+}

@@ -14,8 +14,6 @@ import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
-  eventsOfRun,
-  outcome,
   report,
   sampleGrade,
   samplePlayed,
@@ -35,21 +33,9 @@ const names = ['Garcia Maria', 'محمد بن موسى الخوارزمي', long
 const rows = names.map((name) => ({ ...rowOf(sampleGrade(name)), page: 'report.html' }));
 const failed = { ...rowOf(sampleGrade('Wu Li')), note: 'could not be graded: no seed was found' };
 
-/** Nodes that end late, or soon after each other. */
-const restless = report('restless', {
-  outcomes: [outcome('removed', { verdict: 'fail' })],
-  events: [
-    ...eventsOfRun({ killed: 'peer 2', stopped: 'peer 2' }),
-    { atMs: 6_000, kind: 'started', node: 'peer 2' },
-    { atMs: 6_900, kind: 'ended', node: 'peer 2', asked: true, how: 'SIGKILL' },
-    { atMs: 14_100, kind: 'ended', node: 'peer 3', asked: false, how: 'exit code 1' },
-  ],
-});
-
 const [name = '', ...oddNames] = names;
 const pages: readonly (readonly [title: string, markup: string])[] = [
   ['lab run', runPage('killed-peer', sampleReports())],
-  ['lab run, with many ends', runPage('restless', [restless])],
   ['lab grade', gradePage(gradeView(sampleGrade(name), samplePlayed()))],
   ['lab grade-all', classPage('Peer-to-peer 2025', 'Assignment of 2025', [...rows, failed])],
 ];

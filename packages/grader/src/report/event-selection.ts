@@ -23,24 +23,15 @@ function eventsDuringScenario({ events, tookMs }: ScenarioReport): readonly RunE
   return events.filter(({ atMs }) => atMs <= tookMs);
 }
 
-/**
- * The most important events.
- *
- * @param eventsMax number of events besides those that verdicts rest on.
- * @param rankMax leaves out events of a higher {@link rankOf}.
- */
-export function selectEvents(
-  report: ScenarioReport,
-  eventsMax: number,
-  rankMax: number = rankOfGossip,
-): EventSelection {
+/** The most important events. @param eventsMax their number, besides the evidence. */
+export function selectEvents(report: ScenarioReport, eventsMax: number): EventSelection {
   const evidence = evidenceOf(report);
   const others = eventsDuringScenario(report).filter((event) => !evidence.has(event));
   const byRank = Array.from({ length: rankOfGossip + 1 }, (): RunEvent[] => []);
   for (const event of others) byRank[rankOf(event)]?.push(event);
   const chosen = [...evidence];
   let room = eventsMax;
-  for (const group of byRank.slice(0, rankMax + 1)) {
+  for (const group of byRank) {
     const some = sampleEvenly(group, room);
     room -= some.length;
     for (const event of some) chosen.push(event);
@@ -52,7 +43,7 @@ export function selectEvents(
 /** The rank of the lab's actions and of reported deaths. */
 const rankOfLabActions = 1;
 /** The rank of the events by which the network forms. */
-export const rankOfConnections = 2;
+const rankOfConnections = 2;
 /** The rank of what happens all the time. */
 const rankOfGossip = 5;
 

@@ -50,7 +50,7 @@ export function networkEventsOf(events: readonly RunEvent[]): TranslatedEvent[] 
 }
 
 /** The lab itself is no node, and neither is an address that belongs to none. */
-export function isNode(name: string): boolean {
+function isNode(name: string): boolean {
   return /^(seed|peer|guest) \d+$/.test(name);
 }
 

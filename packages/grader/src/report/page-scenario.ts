@@ -1,4 +1,4 @@
-/** Shows a scenario on the report's page: its expectations and its diagram. */
+/** Shows a scenario on the report's page: its expectations, with their evidence. */
 import { basename } from 'node:path';
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
@@ -16,7 +16,6 @@ import {
 import { eventTextOf, truncate } from './event-text.js';
 import type { ItemView } from './grade-view.js';
 import type { Replay } from './page-replay.js';
-import { diagramLegend, drawDiagram, sequenceDiagramOf } from './sequence-diagram.js';
 
 /** The page beside the report that shows the network through time. */
 export const networkPageName = 'network.html';
@@ -37,14 +36,13 @@ export function scenarioBlock(report: ScenarioReport, isOnly: boolean): Markup {
     unchecked.length > 0 &&
       html`<p>Not checked: ${unchecked.map(({ name }) => name).join(', ')}.</p>`,
     unmetOf(shown).map(blockOf),
-    diagramOf(report),
     metBlock(shown, blockOf),
   ]);
 }
 
 /**
  * A scenario of a graded submission. The items show its expectations, so it has only the failures
- * that no item shows. Only a failure is worth a diagram.
+ * that no item shows.
  */
 export function gradedScenarioBlock(
   report: ScenarioReport,
@@ -57,7 +55,7 @@ export function gradedScenarioBlock(
   const notes = report.notes.filter((note) => !outcomes.some(({ saw }) => saw === note));
   return scenarioFrame({ ...report, notes }, costs.verdictOf(report), false, [
     unshown.map((outcome) => outcomeBlock(outcome, id, { isFree: true })),
-    failed.length > 0 && [diagramOf(report), replay.homeBlock(failed, id)],
+    failed.length > 0 && replay.homeBlock(failed, id),
   ]);
 }
 
@@ -83,15 +81,6 @@ Its logs are in <a href="./${encodeURIComponent(basename(folder))}/">${basename(
 }
 </div></details>
 `;
-}
-
-function diagramOf(report: ScenarioReport): Content {
-  const diagram = sequenceDiagramOf(report);
-  const { lanes, lanesLeftOut } = diagram;
-  return [
-    lanes.length > 0 && [drawDiagram(diagram), diagramLegend(diagram)],
-    lanesLeftOut > 0 && html`<p class="soft">${lanesLeftOut} more nodes took part.</p>`,
-  ];
 }
 
 /** The failed expectations, then the open ones. */

@@ -97,41 +97,6 @@ pre { margin: 0; padding: 5px 10px; white-space: pre-wrap; overflow-wrap: anywhe
   margin-bottom: 5px; }
 .boxes span { color: var(--soft); padding-top: 4px; }
 
-.scene { display: flex; margin: 10px 0 2px; }
-.scene .names { flex: none; }
-.scene .plot { min-width: 0; overflow: visible; }
-svg text { font: 12px system-ui, sans-serif; fill: var(--soft); }
-svg .tick, svg .fate { font-size: 11px; }
-.grid { stroke: var(--line); }
-.ground { stroke: var(--line); stroke-dasharray: 1 4; }
-.seed { --lane: var(--seed); }
-.peer { --lane: var(--peer); }
-.guest { --lane: var(--soft); }
-.talk { fill: var(--lane); opacity: .2; }
-.life { fill: var(--lane); }
-.pause { fill: var(--sheet); stroke: var(--lane); stroke-dasharray: 2 2; }
-.cut { fill: var(--open); opacity: .12; }
-.end { stroke: var(--fail); stroke-width: 2; fill: none; stroke-linecap: round; }
-text.end { fill: var(--fail); stroke: none; }
-.stroke { --tone: var(--soft); }
-.stroke line { stroke: var(--tone); opacity: .35; }
-.stroke circle { fill: var(--tone); }
-.joining { --tone: var(--peer); }
-.refusal { --tone: var(--refusal); }
-.stroke.refusal line { stroke-dasharray: 4 3; opacity: .7; }
-.death { --tone: var(--fail); }
-.more { --tone: var(--soft); }
-.stroke.shown line { opacity: 1; stroke-width: 1.5; }
-.stroke.shown circle { stroke: var(--open); stroke-width: 2.5; fill: var(--sheet); }
-.legend { display: flex; flex-wrap: wrap; gap: 2px 18px; color: var(--soft); font-size: 13px;
-  margin: 6px 0 14px; }
-.legend span::before { content: ""; display: inline-block; width: 8px; height: 8px;
-  margin-right: 6px; border-radius: 50%; background: var(--tone); }
-.legend .hill::before { border-radius: 8px 8px 0 0; width: 14px; background: var(--peer);
-  opacity: .35; }
-.legend .gap::before { border-radius: 0; width: 14px; background: var(--open); opacity: .2; }
-.legend .shown::before { background: none; border: 2.5px solid var(--open); }
-
 @media (max-width: 560px) {
   main { padding: 24px 14px 60px; }
   h1 { font-size: 25px; }
@@ -152,7 +117,7 @@ text.end { fill: var(--fail); stroke: none; }
   body { font-size: 11pt; }
   main { max-width: none; padding: 0; }
   h2, h2 + .soft, summary { break-after: avoid; }
-  .scene, .legend, .outcome, li, tr { break-inside: avoid; }
+  .outcome, li, tr { break-inside: avoid; }
   summary::before { display: none; }
   details::details-content { content-visibility: visible; display: block; height: auto; }
   * { print-color-adjust: exact; -webkit-print-color-adjust: exact; }

@@ -31,9 +31,8 @@ const noScripts =
 
 const readingNotes = html`<p class="soft">The lab, which is the test program, started your seeds and
 peers again for each scenario. It relayed all their connections, so the addresses in the logs differ
-from node to node. A name in brackets says which node an address belongs to. In the diagrams, time
-runs from left to right. Click a time to see the network at that moment; this needs the file
-network.html in the same folder as this page.</p>`;
+from node to node. A name in brackets says which node an address belongs to. Click a time to see
+the network at that moment; this needs the file network.html in the same folder as this page.</p>`;
 
 /** The sections of a page, in their order. */
 const sections = {

@@ -3,13 +3,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Grade, gradeOf } from '../../src/grade/grade.js';
-import type { RunEvent } from '../../src/history/run-event.js';
 import type { Check, Rule } from '../../src/judge/check.js';
 import { checks } from '../../src/judge/check-registry.js';
 import { gradeView } from '../../src/report/grade-view.js';
 import { gradePage, runPage } from '../../src/report/page.js';
 import { describeRule } from '../../src/report/page-scenario.js';
-import { sequenceDiagramOf } from '../../src/report/sequence-diagram.js';
 import { structureOf } from './markup.js';
 import {
   eventsOfRun,
@@ -78,8 +76,7 @@ test('the evidence of all items is folded away, and shown once', () => {
 
 /** The headings of a page and the verdicts of its expectations, as a reader meets them. */
 function outlineOf(page: string): string[] {
-  const parts =
-    /<p class="(total)"|<h[23]>([^<]*)|<dd class="soft"><b>([^<]*)|class="(scene|fold)"/g;
+  const parts = /<p class="(total)"|<h[23]>([^<]*)|<dd class="soft"><b>([^<]*)|class="(fold)"/g;
   return [...page.matchAll(parts)].map((match) => match.slice(1).join(''));
 }
 
@@ -137,13 +134,13 @@ test('an item whose situation never arose is not applicable, and its points stay
   expect(page).toContain('<span class="points">3 open<');
 });
 
-test('a run shows failed and open scenarios first, and their reasons before their diagrams', () => {
+test('a run shows failed and open scenarios first, and folds what they meet', () => {
   const reports = sampleReports().map((one) => ({ ...one, title: one.id }));
   expect(outlineOf(runPage('three', reports))).toEqual([
     'total',
-    ...['Not met', 'killed-peer', 'not met', 'not met', 'scene', 'fold', 'met'],
-    ...['Open', 'stopped-peer', 'open', 'scene', 'fold', 'met'],
-    ...['Met', 'gossip', 'scene', 'met', 'met'],
+    ...['Not met', 'killed-peer', 'not met', 'not met', 'fold', 'met'],
+    ...['Open', 'stopped-peer', 'open', 'fold', 'met'],
+    ...['Met', 'gossip', 'met', 'met'],
     'How to read this page',
   ]);
 });
@@ -206,19 +203,6 @@ test('the number of a rule comes with what the rule is about', () => {
   );
   const rules = Object.values(checks).flatMap((check: Check): readonly Rule[] => check.rules);
   expect(rules.filter((rule) => !describeRule(rule).includes(': '))).toEqual([]);
-});
-
-test('the legend explains refused connections where the diagram has some, and only there', () => {
-  const legend = '<span class="dot refusal">refused or failed connection</span>';
-  const refused: RunEvent = {
-    ...{ atMs: 2_000, kind: 'said', connection: 3, from: 'peer 1', to: 'peer 2' },
-    ...{ message: { kind: 'refused' }, text: 'No' },
-  };
-  const pageWith = (events: readonly RunEvent[]): string =>
-    runPage('one', [report('one', { events })]);
-  expect(pageWith([...eventsOfRun({}), refused])).toContain(legend);
-  expect(pageWith([...eventsOfRun({}), refused])).toContain('<g class="stroke refusal">');
-  expect(pageWith(eventsOfRun({}))).not.toContain(legend);
 });
 
 test('how to reproduce a failure names the logs to look into, and explains the lab', () => {
@@ -299,36 +283,4 @@ test('very many events do not make a large page', () => {
   expect(events.length).toBeGreaterThan(20_000);
   const page = runPage('flood', [report('flood', { events })]);
   expect(page.length).toBeLessThan(60_000);
-});
-
-test('the diagram has a lane for each node, with the times when it ran, was suspended or sent nothing', () => {
-  const events: RunEvent[] = [
-    ...eventsOfRun({ killed: 'peer 2', stopped: 'peer 3' }),
-    { atMs: 9_000, kind: 'started', node: 'peer 2' },
-    { atMs: 14_300, kind: 'ended', node: 'seed 1', asked: true, how: 'SIGTERM' },
-  ];
-  const { lanes } = sequenceDiagramOf(report('death', { events }));
-  expect(lanes.map(({ name }) => name).join()).toBe(
-    'seed 1,seed 2,seed 3,peer 1,peer 2,peer 3,peer 4,peer 5',
-  );
-  expect(lanes[0]?.runs).toEqual([{ fromMs: 0, toMs: 14_200, end: undefined }]);
-  expect(lanes[4]?.runs).toEqual([
-    { fromMs: 360, toMs: 5_000, end: 'killed' },
-    { fromMs: 9_000, toMs: 14_200, end: undefined },
-  ]);
-  expect(lanes[5]?.pauses).toEqual([{ fromMs: 4_000, toMs: 8_000 }]);
-  const stepOf = (ms: number): number => Math.floor((60 * ms) / 14_200);
-  expect(lanes[5]?.messageCounts[stepOf(6_000)]).toBe(0);
-  expect(lanes[5]?.messageCounts[stepOf(10_000)]).toBeGreaterThan(0);
-});
-
-test('the diagram always contains the events that verdicts rest on', () => {
-  const events = eventsOfRun({ gossipMs: 10 });
-  const evidence = events.filter(({ kind }) => kind === 'said').slice(5_000, 5_008);
-  const outcomes = [outcome('once-per-link', { verdict: 'fail', evidence })];
-  const { drawnEvents } = sequenceDiagramOf(report('gossip', { events, outcomes }));
-  expect(drawnEvents.filter(({ isEvidence }) => isEvidence).map(({ event }) => event)).toEqual(
-    evidence,
-  );
-  expect(drawnEvents.length).toBeLessThan(100);
 });

@@ -1,5 +1,4 @@
 /** Draws the whole time: the density of gossip, marks of events above it, and the moment. */
-import { axisTicks } from '../axis-ticks.js';
 import { notableMarks } from '../model/narration.js';
 import type { Network } from '../model/network.js';
 import type { EventKind } from '../model/network-event.js';
@@ -118,4 +117,12 @@ export function timelinePicture(network: Network, atMs: number, size: Size): Tim
   const timeAt = (x: number) =>
     startMs + Math.round(((x - margin) * (endMs - startMs)) / (width - 2 * margin));
   return { ...size, shapes, places, timeAt };
+}
+
+/** The times on the axis: from 0 on, in steps of 1, 2 or 5 times a power of ten. */
+function axisTicks(durationMs: number, stepMinMs: number): number[] {
+  const power = 10 ** Math.floor(Math.log10(stepMinMs));
+  const stepMs =
+    [1, 2, 5, 10].map((one) => one * power).find((one) => one >= stepMinMs) ?? stepMinMs;
+  return Array.from({ length: Math.floor(durationMs / stepMs) + 1 }, (_, index) => index * stepMs);
 }

@@ -5,16 +5,18 @@
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { pluralize } from '@hearsay/common/pluralize';
 import { Document, stringify, visit } from 'yaml';
-import { dialectSchema, messageKinds } from '../program/adapters/dialect.js';
+import { dialectSchema, type MessageKind, messageKinds } from '../program/adapters/dialect.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
 import { marksIn } from '../values/marks.js';
 import type { StartKeys } from './find-start.js';
 import { learnLog } from './learn-lines.js';
-import { type LearnedKind, type LearnedMessages, learnMessages } from './learn-messages.js';
+import { type LearnedMessages, learnMessages } from './learn-messages.js';
 import { folderMark } from './lines-written.js';
 import { measureTiming } from './measure-timing.js';
-import { exampleFor, templateOf } from './message-template.js';
+import { type MessageFits, messageFitsOf } from './message-fit.js';
+import { exampleFor, literal, templatesOf } from './message-template.js';
 import type { Observation } from './observation.js';
+import type { Framing } from './observed-messages.js';
 
 export interface Draft {
   readonly yaml: string;
@@ -22,26 +24,12 @@ export interface Draft {
   readonly notUnderstood: readonly string[];
   /** Whether the death of a peer was reported. */
   readonly knowsDeath: boolean;
+  /** How the templates of each message fared on the run from which they were learned. */
+  readonly messageFits: MessageFits;
 }
 
 const classic = dialectSchema.parse(undefined);
 
-const messageNames = {
-  register: 'registration',
-  registered: 'confirmation of a registration',
-  'list-request': 'request for the list',
-  list: 'list of peers',
-  connect: 'connection request',
-  accepted: 'accepted connection',
-  refused: 'refused connection',
-  'liveness-request': 'liveness request',
-  'liveness-reply': 'liveness reply',
-  gossip: 'gossip message',
-  'dead-node': 'dead-node message',
-} as const satisfies Record<LearnedKind, string>;
-
-/** Without these, most scenarios cannot be judged. */
-const necessaryKinds = ['register', 'list', 'connect', 'gossip', 'dead-node'] as const;
 const unknownMax = 12;
 const exampleCharactersMax = 100;
 
@@ -53,14 +41,11 @@ export function draftAdapter(start: StartKeys, observation: Observation): Draft 
   };
   const dialect = draftDialect(messages, observation, logs.peer.gossipTexts);
   const notUnderstood = [
-    ...necessaryKinds
-      .filter((kind) => !messages.groups.has(kind))
-      .map((kind) => `no ${messageNames[kind]} was recognized`),
-    ...messages.unknown
-      .filter(({ messages: all }) => all.length > 2)
-      .map(({ from, to, messages: all }) => {
-        const [first] = all;
-        return `${pluralize(all.length, 'message')} ${from} → ${to}: ${first?.text}`;
+    ...Object.values(dialect.fits).flatMap((fit) => (fit.state === 'doubtful' ? fit.line : [])),
+    ...messages.wordings
+      .filter(({ kind, messages: all }) => kind === undefined && all.length > 2)
+      .map(({ route, messages: all }) => {
+        return `${pluralize(all.length, 'message')} ${route.replace(' ', ' → ')}: ${all[0].text}`;
       }),
     ...(['seed', 'peer'] as const).flatMap((role) =>
       logs[role].unknown.map(
@@ -85,7 +70,7 @@ export function draftAdapter(start: StartKeys, observation: Observation): Draft 
     ...notUnderstood.slice(0, unknownMax).map((text) => `#   ${shorten(text)}`),
   ];
   const knowsDeath = messages.groups.has('dead-node');
-  return { yaml: `${lines.join('\n')}\n`, notUnderstood, knowsDeath };
+  return { yaml: `${lines.join('\n')}\n`, notUnderstood, knowsDeath, messageFits: dialect.fits };
 }
 
 function logOf({ files }: ReturnType<typeof learnLog>): { log?: string | readonly string[] } {
@@ -128,6 +113,7 @@ function entries(values: Readonly<Record<string, unknown>>): string[] {
 interface DialectDraft {
   readonly templates: Readonly<Record<string, unknown>>;
   readonly examples: Readonly<Record<string, string>>;
+  readonly fits: MessageFits;
 }
 
 function draftDialect(
@@ -136,45 +122,38 @@ function draftDialect(
   loggedGossip: readonly string[],
 ): DialectDraft {
   const { groups, framing } = messages;
-  const learned = messageKinds.flatMap((kind) => {
-    const group = groups.get(kind);
-    if (group === undefined) return [];
-    const template = templateOf(kind, group, observation.killed);
-    return { kind, template, example: exampleFor(kind, group).raw };
-  });
-  const isClassic = (kind: LearnedKind, template: string): boolean =>
-    [classic[kind]].flat().includes(template);
-  const texts: Record<string, string | readonly string[]> = Object.fromEntries(
-    learned
-      .filter(({ kind, template }) => !isClassic(kind, template))
-      .map(({ kind, template }) => [kind, template]),
-  );
-  const forms = formsInLogs(messages, observation, loggedGossip, texts.gossip);
-  if (forms.length > 0) {
-    const sent = learned.find(({ kind }) => kind === 'gossip')?.template;
-    texts.gossip = withSameFields([...(sent === undefined ? [] : [sent]), ...forms]);
+  const texts = new Map([...groups].map(([kind, group]) => [kind, templatesOf(kind, group)]));
+  const sent = texts.get('gossip');
+  if (sent !== undefined)
+    texts.set('gossip', withSameFields([...sent, ...formsInLogs(observation, loggedGossip, sent)]));
+  for (const [kind, own] of texts) {
+    if (own.every((text) => [classic[kind]].flat().includes(text))) texts.delete(kind);
   }
   // The lab must not wait for answers that the program never gives, or give them itself.
-  const isUsual = (kind: 'connect' | 'accepted'): boolean => texts[kind] === undefined;
-  const speaksAsClassic = groups.has('connect') && isUsual('connect') && isUsual('accepted');
-  const answers = speaksAsClassic ? (['accepted'] as const) : (['accepted', 'refused'] as const);
+  const speaksAsClassic = groups.has('connect') && !texts.has('connect') && !texts.has('accepted');
   // A program that says all else as an object does not report a death in the classic words.
-  const isObject = (kind: LearnedKind): boolean => /^[[{]/.test([texts[kind]].flat()[0] ?? '');
-  const report = isObject('register') && isObject('gossip') ? (['dead-node'] as const) : [];
-  const absent = (['connect', ...answers, ...report] as const).filter(
-    (kind) => groups.has('gossip') && !groups.has(kind),
-  );
-  const ends = Object.entries(framing).filter(
-    ([key, value]) => value !== classic[key as keyof typeof framing],
-  );
-  return {
-    templates: {
-      ...texts,
-      ...Object.fromEntries(absent.map((kind) => [kind, []])),
-      ...Object.fromEntries(ends),
-    },
-    examples: Object.fromEntries(learned.map(({ kind, example }) => [kind, example])),
+  const isObject = (kind: MessageKind): boolean => /^[[{]\W/.test(texts.get(kind)?.[0] ?? '');
+  const isNeverSent = {
+    ...{ connect: true, accepted: true, refused: !speaksAsClassic },
+    'dead-node': isObject('register') && isObject('gossip'),
   };
+  for (const kind of ['connect', 'accepted', 'refused', 'dead-node'] as const) {
+    if (isNeverSent[kind] && sent !== undefined && !groups.has(kind)) texts.set(kind, []);
+  }
+  const templates = () => ({
+    ...Object.fromEntries([...texts].map(([kind, own]) => [kind, own.length === 1 ? own[0] : own])),
+    ...Object.fromEntries(
+      Object.entries(framing).filter(([key, value]) => value !== classic[key as keyof Framing]),
+    ),
+  });
+  const fits = messageFitsOf(templates(), messages);
+  // Graded runs read these messages by their values. A list always has a template.
+  for (const kind of messageKinds.filter((one) => fits[one].state === 'doubtful')) {
+    if (kind === 'list') texts.delete(kind);
+    else texts.set(kind, []);
+  }
+  const examples = [...groups].map(([kind, group]) => [kind, exampleFor(kind, group).raw]);
+  return { templates: templates(), examples: Object.fromEntries(examples), fits };
 }
 
 /** A message is known by its fields, so it needs the same ones wherever it stands. */
@@ -191,13 +170,11 @@ function withSameFields(templates: readonly string[]): string[] {
 
 /** Messages may stand in logs without their envelope, or written in another way. */
 function formsInLogs(
-  { groups }: LearnedMessages,
   { nodes, beganWallMs, tookMs }: Observation,
   logged: readonly string[],
-  gossip: string | readonly string[] | undefined,
+  gossip: readonly string[],
 ): string[] {
-  if (!groups.has('gossip')) return [];
-  const codec = new MessageCodec(dialectSchema.parse(gossip === undefined ? {} : { gossip }));
+  const codec = new MessageCodec(dialectSchema.parse({ gossip }));
   const forms = logged
     .filter((text) => codec.gossipId(text) === undefined)
     .map((text) => {
@@ -205,7 +182,7 @@ function formsInLogs(
       const marks = marksIn(text, { nodes, wallMs: beganWallMs + tookMs / 2 });
       return marks
         .map(({ kind, text: words }) => {
-          if (kind === 'words') return words;
+          if (kind === 'words') return literal(words);
           const isNew = kind !== 'hash' && !used.has(kind);
           used.add(kind);
           return isNew ? `{${kind}}` : '{*}';

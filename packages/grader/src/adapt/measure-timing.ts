@@ -1,10 +1,13 @@
 /** Measures the intervals of a program; those of the assignment need no line in its adapter. */
 
-import { medianOf } from '@hearsay/common/averages';
+import { medianOf, quantileOf } from '@hearsay/common/averages';
+import { groupBy } from '@hearsay/common/group-by';
 import { assignmentTiming } from '../history/run-history.js';
+import { pausesOf } from '../values/kinds.js';
 import type { LearnedMessages } from './learn-messages.js';
 import { gossipReader } from './message-template.js';
 import type { Observation } from './observation.js';
+import type { ObservedMessage } from './observed-messages.js';
 
 /** Keys of an adapter's `timing`. */
 export interface MeasuredTiming {
@@ -13,52 +16,63 @@ export interface MeasuredTiming {
   liveness?: string;
 }
 
-/** A busy machine delays messages by less. */
+/** Programs sleep for the interval and then work. */
 const toleranceShare = 0.15;
-/** Gaps after which a node has made its last message. */
-const silentGaps = 3;
+/** Intervals after which a node has made its last message. */
+const silentIntervals = 2.5;
+/** Copies for several neighbors follow each other faster. */
+const burstMs = 100;
 
 export function measureTiming(
   { groups }: LearnedMessages,
-  { killed, killedAtMs }: Observation,
+  { killed }: Observation,
 ): MeasuredTiming {
-  const timing: MeasuredTiming = {};
-  const gossip = groups.get('gossip');
-  const read = gossip === undefined ? undefined : gossipReader(gossip);
-  const madeAtMs = new Map<string, number[]>();
-  const keys = new Set<string>();
-  for (const message of gossip?.messages ?? []) {
-    const one = read?.(message);
-    if (one === undefined || keys.has(one.key)) continue;
-    keys.add(one.key);
-    if (one.author === killed) continue;
-    madeAtMs.set(one.author, [...(madeAtMs.get(one.author) ?? []), message.atMs]);
-  }
-  const gossipMs = medianOf([...madeAtMs.values()].flatMap(gaps)) ?? 0;
-  if (differs(gossipMs, assignmentTiming.gossipMs)) timing.gossip = durationText(gossipMs);
-  // After the death of a hub, others may have no neighbor left to send anything to.
-  const counts = [...madeAtMs.values()]
-    .filter(
-      (times) =>
-        times.length > 1 && killedAtMs - (times.at(-1) ?? killedAtMs) > silentGaps * gossipMs,
-    )
-    .map(({ length }) => length);
-  const [count = 0] = new Set(counts).size === 1 ? counts : [];
-  if (count > 0 && count !== assignmentTiming.gossipCount) timing['gossip-count'] = count;
+  const gossip = groups.get('gossip') ?? { messages: [] };
+  const read = gossipReader(gossip);
+  const copies = groupBy(gossip.messages, (one) => read(one)?.key ?? one.text);
+  // A peer that puts its own time into another's message has not made it.
+  const made = [...copies.values()]
+    .flatMap((some) => some.slice(0, 1))
+    .filter((one) => (read(one)?.author ?? one.from) === one.from);
+  const gossipMs = intervalOf(made);
+  const requests = groups.get('liveness-request')?.messages ?? [];
+  const livenessMs = intervalOf(requests.filter(({ to }) => to !== killed));
 
-  const requests = new Map<string, number[]>();
-  for (const { from, to, atMs } of groups.get('liveness-request')?.messages ?? []) {
-    if (atMs > killedAtMs) continue;
-    const link = `${from} ${to}`;
-    requests.set(link, [...(requests.get(link) ?? []), atMs]);
-  }
-  const livenessMs = medianOf([...requests.values()].flatMap(gaps)) ?? 0;
-  if (differs(livenessMs, assignmentTiming.livenessMs)) timing.liveness = durationText(livenessMs);
-  return timing;
+  // A peer has finished if it stays silent although it still reaches a neighbor.
+  const counts = [...groupBy(made, ({ from }) => from)].map(([peer, own]) => {
+    const quietMs = (own.at(-1)?.atMs ?? 0) + silentIntervals * gossipMs;
+    const isOver = requests.some(
+      (one) => one.from === peer && one.to !== killed && one.atMs > quietMs,
+    );
+    return { isOver, count: 1 + pausesBetween(own.map((one) => ({ ...one, to: '' }))).length };
+  });
+  // The first peers make some messages before they have a neighbor.
+  const most = Math.max(0, ...counts.map(({ count }) => count));
+  const isCertain = counts.filter(({ count, isOver }) => isOver && count === most).length > 1;
+  return {
+    ...(differs(gossipMs, assignmentTiming.gossipMs) && { gossip: durationText(gossipMs) }),
+    ...(isCertain && most !== assignmentTiming.gossipCount && { 'gossip-count': most }),
+    ...(differs(livenessMs, assignmentTiming.livenessMs) && { liveness: durationText(livenessMs) }),
+  };
 }
 
-function gaps(times: readonly number[]): number[] {
-  return times.slice(1).map((time, index) => time - (times[index] ?? time));
+function pausesBetween(messages: readonly ObservedMessage[]): number[] {
+  return pausesOf(messages).filter((ms) => ms > burstMs);
+}
+
+/**
+ * Load makes pauses longer, so the shorter ones count. It may also delay a message on its way and
+ * so shorten the next pause; the message's own time does not have that fault.
+ */
+function intervalOf(messages: readonly ObservedMessage[]): number {
+  const timed = messages.map((one) => {
+    const [, seconds, fraction = ''] = /(?<!\d)(1\d{9})\.?(\d+)/.exec(one.text) ?? [];
+    return { ...one, atMs: 1_000 * Number(`${seconds}.${fraction}`) };
+  });
+  const pauses = pausesBetween(timed.every(({ atMs }) => atMs > 0) ? timed : messages);
+  const median = medianOf(pauses) ?? 0;
+  const usual = pauses.filter((ms) => ms > median / 2);
+  return quantileOf(usual, 0.25) ?? 0;
 }
 
 function differs(measuredMs: number, expectedMs: number): boolean {

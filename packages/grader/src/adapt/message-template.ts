@@ -1,155 +1,103 @@
-/** Writes the template of a message from its examples: the wording, with fields for its values. */
-import type { NodeName } from '../history/run-event.js';
+/** Writes the templates of a message from its examples: the wording, with fields for its values. */
+import { groupBy } from '@hearsay/common/group-by';
+import type { MessageKind } from '../program/adapters/dialect.js';
+import { fieldNamer, fieldsIn } from '../values/fields.js';
 import type { Mark } from '../values/marks.js';
-import { isRelayed, type LearnedKind, type MessageGroup, sendingTimeIn } from './learn-messages.js';
+import { isTypeCode, wordingKey } from '../values/wordings.js';
+import type { MessageGroup } from './learn-messages.js';
 import type { KnownGossip } from './line-parts.js';
 import type { ObservedMessage } from './observed-messages.js';
 
-/** What a mark says about its message. */
-type Subject = 'sender' | 'receiver' | 'killed' | 'author' | 'other';
+/** Rarer forms are left to the reading by values. */
+const formsMax = 4;
+const namedField = /(\{[a-z][a-z-]*\})/;
 
-/** The names of the fields with the IP and port of each subject. */
-const addressFields: Readonly<Partial<Record<LearnedKind, Partial<Record<Subject, string>>>>> = {
-  register: { sender: '' },
-  'list-request': { sender: '' },
-  connect: { sender: '' },
-  'liveness-request': { sender: '' },
-  'liveness-reply': { sender: '', receiver: 'asker-' },
-  gossip: { author: '' },
-  'dead-node': { killed: 'dead-', sender: '' },
-};
-const kindsWithTime: ReadonlySet<LearnedKind> = new Set([
-  ...(['liveness-request', 'liveness-reply', 'gossip', 'dead-node'] as const),
-]);
+/** One template for each form of the message, the most frequent first. */
+export function templatesOf(kind: MessageKind, { messages }: MessageGroup): string[] {
+  if (kind === 'list') return [listTemplate(messages)];
+  const namer = fieldNamer(kind, messages);
+  const wordings = [...groupBy(messages, wordingKey).values()].sort((a, b) => b.length - a.length);
+  const templates = wordings.flatMap((some) =>
+    some.slice(0, 1).map((message) => {
+      const fields = namer(message).map((field) => field && `{${field}}`);
+      return textOf(message.marks, fields);
+    }),
+  );
+  // Gossip may have random words, and a field more when it is passed on.
+  const formOf = (text: string): string =>
+    kind === 'gossip' ? `${text.split(namedField).filter((_, at) => at % 2 === 1)}` : text;
+  return [...groupBy(templates, formOf).values()].slice(0, formsMax).map(merged);
+}
 
-/** Between an IP and its port; a key such as `from_port` may be longer. */
-const betweenMax = 14;
-
-export function templateOf(kind: LearnedKind, group: MessageGroup, killed: NodeName): string {
-  const [first] = group.messages as readonly [ObservedMessage, ...ObservedMessage[]];
-  if (kind === 'list') return listTemplate(group);
-  const { marks } = first;
-  const sendingTime = sendingTimeIn(group);
-  const subjects = marks.map((_, place) => subjectOf(kind, group, place, killed));
-  const used = new Set<string>();
-  const once = (field: string | undefined): string => {
-    if (field === undefined || used.has(field)) return '{*}';
-    used.add(field);
-    return `{${field}}`;
-  };
-  const prefixes = addressFields[kind] ?? {};
-  const aloneIps = ipsAlone(kind);
-  const pieces = marks.map((mark, place): string => {
-    switch (mark.kind) {
-      case 'words':
-        return literal(mark.text);
-      case 'port': {
-        const prefix = prefixes[subjects[place] ?? 'other'];
-        return once(prefix === undefined ? undefined : `${prefix}port`);
-      }
-      case 'ip': {
-        const port = portBehind(marks, place);
-        if (port === undefined) return once(aloneIps.find((field) => !used.has(field)));
-        const prefix = prefixes[subjects[port] ?? 'other'];
-        return once(prefix === undefined ? undefined : `${prefix}ip`);
-      }
-      case 'time':
-      case 'clock':
-        return kindsWithTime.has(kind) && place !== sendingTime && !used.has('time')
-          ? once(mark.kind === 'clock' ? 'clock' : 'time')
-          : '{*}';
-      case 'number':
-        return once(kind === 'gossip' ? 'number' : undefined);
-      default:
-        return '{*}';
-    }
+/** Values without a field are left open, and so are blanks that fill a message to a length. */
+function textOf(marks: readonly Mark[], fields: readonly (string | undefined)[] = []): string {
+  const pieces = marks.map(({ kind, text }, place) => {
+    const isWording = kind === 'words' || isTypeCode(marks, place);
+    return fields[place] ?? (isWording ? literal(text).replace(/ {3,}$/, '{*}') : '{*}');
   });
   return pieces.join('').replace(/(?:\{\*\})+/g, '{*}');
 }
 
-/** A word in braces would be taken for a field. */
+const days = 'Mon|Tues?|Wed(?:nes)?|Thu(?:rs)?|Fri|Sat(?:ur)?|Sun';
+const months = 'Jan|Feb|Ma[ry]|Apr|Ju[nl]|Aug|Sep|Oct|Nov|Dec';
+const changing = new RegExp(
+  String.raw`\{(?:\*|[a-z][a-z-]*)\}|\b(?:${days})(?:day)?\b|` +
+    String.raw`\b(?:${months})(?:r?uary|ch|il|e|y|ust|(?:t?em|o)ber)?\b`,
+  'g',
+);
+
+/** A word in braces would be taken for a field, and the day of grading is another one. */
 export function literal(text: string): string {
-  return text.replace(/\{(?:\*|[a-z][a-z-]*)\}/g, '{*}');
+  return text.replace(changing, '{*}');
 }
 
-/** Who is meant by IPs without a port, in the order of the assignment. */
-function ipsAlone(kind: LearnedKind): readonly string[] {
-  if (kind === 'liveness-reply') return ['asker-ip', 'ip'];
-  return kind === 'dead-node' ? ['dead-ip', 'ip'] : ['ip'];
+/** Between two fields, only the words stay with which all templates begin and end there. */
+function merged(templates: readonly string[]): string {
+  const rows = templates.map((text) => text.split(namedField));
+  const gaps = (rows[0] ?? []).map((first, at) => {
+    const texts = [...new Set(rows.map((row) => row[at] ?? ''))];
+    if (texts.length === 1) return first;
+    const words = texts.map((text): string[] => text.match(/\{\*\}|\w+|./gs) ?? []);
+    const start = commonStart(words);
+    const end = commonStart(words.map((one) => one.slice(start.length).reverse())).reverse();
+    return [...start, '{*}', ...end].join('');
+  });
+  return gaps.join('').replace(/(?:\{\*\})+/g, '{*}');
 }
 
-function portBehind(marks: readonly Mark[], place: number): number | undefined {
-  const [words, port] = marks.slice(place + 1);
-  const isNear =
-    words?.kind === 'words' &&
-    (words.text.length <= betweenMax || /^\W+\w*port\W+$/i.test(words.text));
-  return isNear && port?.kind === 'port' ? place + 2 : undefined;
-}
-
-function subjectOf(
-  kind: LearnedKind,
-  group: MessageGroup,
-  place: number,
-  killed: NodeName,
-): Subject {
-  const all = group.messages.map((message) => ({ message, node: message.marks[place]?.node }));
-  const isAlways = (which: (message: ObservedMessage) => NodeName): boolean =>
-    all.every(({ message, node }) => node === which(message));
-  if (all[0]?.node === undefined) return 'other';
-  if (kind === 'dead-node' && all.some(({ node }) => node === killed)) return 'killed';
-  const isSenders = isAlways(({ from }) => from);
-  if (kind === 'gossip') {
-    if (!isSenders) return 'author';
-    // Where nothing is passed on, every address is the author's.
-    const ports = all[0].message.marks.flatMap((mark, at) => (mark.kind === 'port' ? [at] : []));
-    return place === ports.at(-1) && !isRelayed(group) ? 'author' : 'sender';
-  }
-  if (isSenders) return 'sender';
-  return isAlways(({ to }) => to) ? 'receiver' : 'other';
+function commonStart([first = [], ...others]: readonly string[][]): string[] {
+  const differs = first.findIndex((word, at) => others.some((other) => other[at] !== word));
+  return differs < 0 ? first : first.slice(0, differs);
 }
 
 /** What stands around the addresses of a list is the same, however long it is. */
-function listTemplate({ messages }: MessageGroup): string {
-  const shortest = [...messages].sort((a, b) => a.marks.length - b.marks.length)[0];
-  const marks = shortest?.marks ?? [];
+function listTemplate(messages: readonly ObservedMessage[]): string {
   const isPort = ({ kind }: Mark): boolean => kind === 'port';
+  const lists = messages.map(({ marks }) => marks).filter((marks) => marks.some(isPort));
+  const [marks = []] = lists.sort((a, b) => a.length - b.length);
   // An IP alone may be the asker's, and no part of the list.
   const port = marks.findIndex(isPort);
-  const from = marks[port - 2]?.kind === 'ip' ? port - 2 : port;
-  const to = marks.findLastIndex(isPort);
-  const textOf = (some: readonly Mark[]): string =>
-    some.map(({ kind, text }) => (kind === 'words' ? literal(text) : '{*}')).join('');
+  const before = textOf(marks.slice(0, marks[port - 2]?.kind === 'ip' ? port - 2 : port));
   // Values behind an address belong to each item, and the field must not end at the first.
-  const rest = marks.slice(to + 1);
+  const rest = marks.slice(marks.findLastIndex(isPort) + 1);
   const hasValues = rest.some(({ kind }) => kind !== 'words');
-  const before = textOf(marks.slice(0, from));
   // An empty list has its brackets, but no item with quotes and keys.
   const bracket = before.lastIndexOf('[');
   return bracket < 0
-    ? `${before}{peers}${hasValues ? '' : textOf(rest)}`
+    ? `${before}{peers}${hasValues ? '' : textOf(rest).trimEnd()}`
     : `${before.slice(0, bracket).replace(/\[$/, '')}{peers}`;
 }
 
-/** The place of the author's port, if the message has one. */
-function authorPlace(group: MessageGroup): number | undefined {
-  const [first] = group.messages;
-  const places = (first?.marks ?? []).flatMap(({ kind }, place) => (kind === 'port' ? place : []));
-  return places.find((place) => subjectOf('gossip', group, place, '') === 'author');
-}
-
 /** Reads the values that identify a gossip message. */
-export function gossipReader(
-  group: MessageGroup,
-): (message: ObservedMessage) => KnownGossip | undefined {
-  const sendingTime = sendingTimeIn(group);
-  const place = authorPlace(group);
-  return ({ marks, text, from }) => {
-    const time = marks.find(
-      ({ kind }, at) => (kind === 'time' || kind === 'clock') && at !== sendingTime,
-    )?.text;
-    const number = marks.find(({ kind }) => kind === 'number')?.text;
-    if (time === undefined || number === undefined) return undefined;
-    const named = place === undefined ? undefined : marks[place]?.node;
+export function gossipReader({
+  messages,
+}: MessageGroup): (message: ObservedMessage) => KnownGossip | undefined {
+  const namer = fieldNamer('gossip', messages);
+  return (message) => {
+    const { marks, text, from } = message;
+    const { clock, time = clock, number = '' } = fieldsIn(message, namer);
+    if (time === undefined) return undefined;
+    const named = marks[namer(message).indexOf('port')]?.node;
     // A message without a port belongs to the first node that sends it.
     return { key: `${time} ${number} ${named}`, author: named ?? from, text, time, number };
   };
@@ -159,7 +107,7 @@ export function gossipReader(
  * The message that the lab repeats when it plays a node: one that its author has sent itself, and a
  * list with two peers.
  */
-export function exampleFor(kind: LearnedKind, { messages }: MessageGroup): ObservedMessage {
+export function exampleFor(kind: MessageKind, { messages }: MessageGroup): ObservedMessage {
   const [first] = messages as readonly [ObservedMessage, ...ObservedMessage[]];
   const namesSender = ({ from, marks }: ObservedMessage): boolean =>
     marks.every(({ node }) => node === undefined || node === from);

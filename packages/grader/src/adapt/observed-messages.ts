@@ -108,11 +108,22 @@ export function messagesIn(
   });
   const tellApart = tellerApart(messages, nodes);
   return messages.flatMap((message) => {
-    const texts = tellApart(message.text);
+    const texts = repetitionsIn(message).flatMap((text) => tellApart(text));
     if (texts.length === 1) return message;
     return texts.map((text) => ({
       ...message,
       ...{ text, raw: text, marks: marksAt(text, message.atMs) },
     }));
   });
+}
+
+/** A peer may send several reports at once, so that none ever arrives alone. */
+function repetitionsIn({ from, text, marks: [first] }: ObservedMessage): string[] {
+  const isLead =
+    roleOf(from) === 'peer' && first?.kind === 'words' && /[a-z].{5}/i.test(first.text);
+  if (!isLead) return [text];
+  return text
+    .split(first.text)
+    .slice(1)
+    .map((rest) => first.text + rest);
 }

@@ -2,6 +2,8 @@
  * Records the events of a run in order. Times are relative to the creation of the recorder, by a
  * monotonic clock.
  */
+
+import { type Directory, ValueReader } from '../values/value-reader.js';
 import {
   type LabEvent,
   type LineSource,
@@ -61,7 +63,8 @@ interface Observed extends Pick<RunHistory, 'wireComplete'> {
 
 export class EventRecorder {
   /** In order of time. */
-  readonly events: RunEvent[] = [];
+  events: RunEvent[] = [];
+  private values: ValueReader | undefined;
   /** Events beyond the limit. */
   private omittedEvents = 0;
 
@@ -78,6 +81,11 @@ export class EventRecorder {
 
   get nowMs(): number {
     return this.clock();
+  }
+
+  /** From now on, each history also has the kinds and IDs that the values of messages show. */
+  readValuesWith(directory: Directory): void {
+    this.values = new ValueReader(this.frame.nodes, directory);
   }
 
   /** Adds an event with the current time. */
@@ -102,8 +110,9 @@ export class EventRecorder {
 
   /** @param isComplete whether the run has ended. */
   history({ wireComplete, hasSkippedOutput }: Observed, isComplete = false): RunHistory {
+    // Projections are cached for each array, and must start again if an old event has changed.
+    if (this.values?.update(this.events)) this.events = [...this.events];
     const { events, nowMs } = this;
-
     const omittedEvents = this.omittedEvents + (hasSkippedOutput ? 1 : 0);
     return { ...this.frame, events, omittedEvents, wireComplete, nowMs, isComplete };
   }

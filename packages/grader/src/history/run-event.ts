@@ -91,7 +91,9 @@ export type WireMessage =
       readonly lacks: 'its time' | 'its reporter' | undefined;
     }
   | FileMessageSummary
-  /** No template matches. */
+  /** Its values show that it is none of these, such as a question for a peer's degree. */
+  | { readonly kind: 'chatter' }
+  /** No template matches, and its values do not show what it is. */
   | { readonly kind: 'other' };
 
 /** A message between nodes that share files (`common/src/protocol/file-message`). */
@@ -145,8 +147,8 @@ export type WireEvent = {
       readonly kind: 'said';
       readonly message: WireMessage;
       readonly text: string;
-      /** The nodes whose addresses are in a message that no template matches. */
-      readonly names?: readonly NodeName[];
+      /** No template matches, and the kind comes from the values of the message. */
+      readonly byValue?: true;
       /** The datagram was not delivered. */
       readonly lost?: true;
       /** The datagram did not come from the sender's own port. */

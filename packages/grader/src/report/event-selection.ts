@@ -79,6 +79,7 @@ const messageRanks = {
   list: 3,
   accepted: 3,
   files: 4,
+  chatter: 4,
   other: 4,
   gossip: rankOfGossip,
   'liveness-request': rankOfGossip,

@@ -180,6 +180,7 @@ class Playback {
     this.logReader = new LogReader(adapter, this.codec, this.directory);
     const known = { logs: knownLogEvents(adapter), canRefuse: this.codec.has('refused') };
     this.recorder = new EventRecorder({ ...recording.history, ...known }, () => this.nowMs);
+    this.recorder.readValuesWith(this.directory);
   }
 
   historyAt(atMs: number, isComplete: boolean): RunHistory {

@@ -127,6 +127,7 @@ export async function runScenario(
   });
   if (!opened.ok) return failure(opened.error);
 
+  recorder.readValuesWith(opened.value.proxy);
   const stepRunner = new StepRunner(scenario, timing, nodeCounts, recorder, opened.value, signal);
   const meter = new HostLoadMeter();
   try {

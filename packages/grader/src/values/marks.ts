@@ -16,19 +16,25 @@ export interface Mark {
 /** What the lab knows about the run. */
 export interface KnownValues {
   readonly nodes: ReadonlyMap<NodeName, Address>;
-  /** Milliseconds since the epoch, when the text was written or soon after. */
-  readonly wallMs: number;
+  /** Milliseconds since the epoch, when the text was written or soon after, if that is known. */
+  readonly wallMs?: number;
 }
 
 const timeOfDay =
   String.raw`\d\d?(?:(?<joint>[:.-])\d\d\k<joint>|->\d\d[:.])\d\d` +
   String.raw`(?:[.,]\d{1,9})?(?: ?[AaPp][Mm])?`;
 const date = String.raw`(?:\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4})`;
+/** As C's `asctime` and Java's `Date` write it. */
+const namedDate =
+  String.raw`(?:[A-Z][a-z]{2},? )?(?:Jan|Feb|Ma[ry]|Apr|Ju[nl]|Aug|Sep|Oct|Nov|Dec) [ \d]\d ` +
+  String.raw`\d\d:\d\d:\d\d(?: [A-Z]{3,4}(?= \d{4}))?(?: 20\d\d(?!\d))?`;
+const uuid = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}`;
 const valuePattern = new RegExp(
   [
+    `(?<named>${namedDate})`,
     String.raw`(?<![\w.])(?<clock>(?:${date}[T ,_-]{1,2})?${timeOfDay})(?![\d.]*\d)`,
     String.raw`(?<![\w.])(?<ip>localhost|\d{1,3}(?:\.\d{1,3}){3})(?![\w.]*\w\.?\d)`,
-    String.raw`(?<!\w)(?<hash>(?=[\da-f]*\d)(?=[\da-f]*[a-f])[\da-f]{8,128})(?!\w)`,
+    String.raw`(?<!\w)(?<hash>${uuid}|(?=[\da-f]*\d)(?=[\da-f]*[a-f])[\da-f]{8,128})(?!\w)`,
     String.raw`(?<![\d.])(?<number>(?:(?<=[\s[(])-)?\d+(?:\.\d+)?)(?!\.?\d)`,
   ].join('|'),
   'g',
@@ -38,6 +44,10 @@ const secondsPerQuarter = 900;
 /** Programs and the lab may read the clock a little apart. */
 const secondsApartMax = 120;
 const dayMs = 86_400_000;
+
+export function isTime({ kind }: Mark): boolean {
+  return kind === 'time' || kind === 'clock';
+}
 
 export function marksIn(text: string, known: KnownValues): Mark[] {
   const ports = new Map([...known.nodes].map(([node, { port }]) => [String(port), node]));
@@ -59,8 +69,9 @@ function marksFor(
   text: string,
   groups: Readonly<Record<string, string | undefined>>,
   ports: ReadonlyMap<string, NodeName>,
-  wallMs: number,
+  wallMs: number | undefined,
 ): Mark[] {
+  if (groups.named !== undefined) return [{ kind: 'clock', text }];
   if (groups.hash !== undefined) return [{ kind: 'hash', text }];
   if (groups.ip !== undefined) return [{ kind: 'ip', text }];
   if (groups.clock !== undefined) return isNow(text, wallMs) ? [{ kind: 'clock', text }] : [];
@@ -80,7 +91,8 @@ function marksFor(
 }
 
 /** The program's time zone may differ by quarters of an hour. */
-function isNow(clock: string, wallMs: number): boolean {
+function isNow(clock: string, wallMs: number | undefined): boolean {
+  if (wallMs === undefined) return true;
   const [, minutes, seconds] =
     /\d(?:[:.-]|->)(\d\d)[:.-](\d\d)(?:[.,]\d+)?(?: ?[AaPp][Mm])?$/.exec(clock) ?? [];
   const read = Number(minutes) * 60 + Number(seconds);
@@ -90,7 +102,8 @@ function isNow(clock: string, wallMs: number): boolean {
 }
 
 /** In seconds, or in thousandths, millionths or billionths of them. */
-function isEpoch(number: string, wallMs: number): boolean {
+function isEpoch(number: string, wallMs: number | undefined): boolean {
+  if (wallMs === undefined) return /^(?:1[5-9]|2\d)\d{8}(?:\d{3}){0,3}(?:\.|$)/.test(number);
   const value = Number(number);
   return [1e-3, 1, 1e3, 1e6].some((perMs) => Math.abs(value / perMs - wallMs) < dayMs);
 }

@@ -125,7 +125,8 @@ export class MessageCodec {
         if (fields !== undefined) return toParsedMessage(kind, fields, template.isOpen);
       }
     }
-    const isToSeed = isPossibleIn.register(direction);
+    // A registration with words of its own is not any address that a peer sends to a seed.
+    const isToSeed = isPossibleIn.register(direction) && !this.dialect.register.some(hasWords);
     const peers = isToSeed || direction.from === 'seed' ? this.readList(text) : undefined;
     if (peers === undefined) return { kind: 'other' };
     if (!isToSeed) return { kind: 'list', peers };
@@ -258,9 +259,14 @@ export class MessageCodec {
     );
     // Quoted words are keys or titles, and short numbers belong to a peer, such as its neighbors.
     const others = between.replace(/"[\w -]*"|'[\w -]*'|(?<!\d)\d{1,4}(?!\d)/g, '');
-    const isList = found.length > 0 ? !/[^\s\p{P}\p{S}]/u.test(others) : !/\w/.test(between);
+    const isPlain = !hasWords(this.dialect.list) && !/[^\s\p{P}\p{S}]/u.test(others);
+    const isList = found.length > 0 ? isPlain : !/\w/.test(between);
     return isList ? found.map(({ ip, port }) => ({ ip, port })) : undefined;
   }
+}
+
+function hasWords(template: string): boolean {
+  return /[A-Za-z]/.test(template.replace(/\{[a-z-]+\}/g, ''));
 }
 
 /** The literal texts that templates begin with, if they are long enough to identify a message. */
@@ -274,7 +280,7 @@ function prefixesOf(templates: readonly string[]): string[] {
  *
  * @param saysMore whether the message has more fields, which its template skips.
  */
-function toParsedMessage(kind: SingleKind, fields: Fields, saysMore: boolean) {
+export function toParsedMessage(kind: SingleKind, fields: Fields, saysMore: boolean) {
   const peer = localAddressOr(fields.ip, fields.port);
   const time = fields.time ?? fields.clock;
   switch (kind) {

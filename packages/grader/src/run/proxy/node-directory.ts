@@ -155,8 +155,7 @@ export class NodeDirectory {
   describe({ text, parsed }: CompleteMessage) {
     // The data was read as Latin-1, which preserves all bytes.
     const shown = excerptOf(Buffer.from(text, 'latin1').toString('utf8'));
-    const names = parsed.kind === 'other' ? { names: this.nodesIn(text) } : {};
-    return { kind: 'said', message: this.withNames(parsed), text: shown, ...names } as const;
+    return { kind: 'said', message: this.withNames(parsed), text: shown } as const;
   }
 
   /** Replaces addresses with node names. Unknown addresses are kept. */

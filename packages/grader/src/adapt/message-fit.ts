@@ -1,0 +1,95 @@
+/** Tests the drafted templates on the messages from which they were learned. */
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { roleOf } from '../history/run-event.js';
+import {
+  type Dialect,
+  dialectSchema,
+  type MessageKind,
+  messageKinds,
+} from '../program/adapters/dialect.js';
+import { MessageCodec } from '../program/adapters/message-codec.js';
+import { MessageSplitter } from '../program/adapters/message-splitter.js';
+import type { Wording } from '../values/wordings.js';
+import type { LearnedMessages } from './learn-messages.js';
+import type { ObservedMessage } from './observed-messages.js';
+
+/**
+ * `absent`: the program sent no such message. `doubtful`: the sentence says what a person should
+ * look at, and the draft has no template for this kind.
+ */
+export type MessageFit =
+  | { readonly state: 'fine' | 'absent' }
+  | { readonly state: 'doubtful'; readonly line: string };
+
+export type MessageFits = Readonly<Record<MessageKind, MessageFit>>;
+
+/** Without these, most scenarios cannot be judged. */
+const necessaryRoutes: Partial<Record<MessageKind, Wording['route']>> = {
+  register: 'peer seed',
+  list: 'seed peer',
+  gossip: 'peer peer',
+  'dead-node': 'peer seed',
+};
+
+/** The messages of each wording that are read. */
+const sampleMax = 50;
+/** A few messages may have been cut off. */
+const missedShareMax = 0.2;
+const quotedCharactersMax = 120;
+
+/** @param templates the drafted keys of the dialect. */
+export function messageFitsOf(templates: object, learned: LearnedMessages): MessageFits {
+  // A template that takes the messages of others must not make their templates doubtful, too.
+  const first = doubtsAbout(dialectSchema.parse(templates), learned);
+  const greedy = messageKinds.filter((kind) => kind !== 'list' && first(kind).isGreedy);
+  const dropped = Object.fromEntries(greedy.map((kind) => [kind, []]));
+  const second = doubtsAbout(dialectSchema.parse({ ...templates, ...dropped }), learned);
+  const fitOf = (kind: MessageKind): MessageFit => {
+    const { line } = (greedy.includes(kind) ? first : second)(kind);
+    if (line !== undefined) return { state: 'doubtful', line };
+    return { state: learned.groups.has(kind) ? 'fine' : 'absent' };
+  };
+  return Object.fromEntries(messageKinds.map((kind) => [kind, fitOf(kind)])) as MessageFits;
+}
+
+function doubtsAbout(dialect: Dialect, { wordings, groups }: LearnedMessages) {
+  const codec = new MessageCodec(dialect);
+  // Seeds talk to each other in any words, and no check reads that.
+  const known = wordings.filter(({ kind, route }) => kind !== undefined && route !== 'seed seed');
+  const readings = known.flatMap(({ kind, messages }) =>
+    messages.slice(0, sampleMax).map((one) => ({ ...one, kind, read: kindsIn(one, codec) })),
+  );
+  return (kind: MessageKind): { line?: string; isGreedy?: true } => {
+    const templates = [dialect[kind]].flat();
+    const subject = `The \`${kind}\` template ${templates.map(quoted).join(' or ')}`;
+    if (templates.some((text) => text.includes('{*}') && !/\w/.test(text)))
+      return { line: `${subject} matches almost any message.`, isGreedy: true };
+    const taken = readings.find((one) => one.kind !== kind && one.read.includes(kind));
+    if (taken !== undefined)
+      return {
+        line: `${subject} also matches another message: ${quoted(taken.text)}`,
+        isGreedy: true,
+      };
+    const own = readings.filter((one) => one.kind === kind);
+    const missed = own.filter(({ read }) => read.join() !== kind);
+    if (missed[0] && missed.length > missedShareMax * own.length)
+      return { line: `${subject} does not match this message: ${quoted(missed[0].text)}` };
+    const unknown = wordings.find((one) => !one.kind && one.route === necessaryRoutes[kind]);
+    if (groups.has(kind) || unknown === undefined) return {};
+    const { from, to, text } = unknown.messages[0];
+    return {
+      line: `No \`${kind}\` message was found, but ${from} sent ${to} this: ${quoted(text)}`,
+    };
+  };
+}
+
+/** What a graded run would find in a message. */
+function kindsIn({ from, to, raw }: ObservedMessage, codec: MessageCodec): string[] {
+  const splitter = new MessageSplitter(codec, { from: roleOf(from), to: roleOf(to) });
+  return [...splitter.split(raw), ...splitter.finish()].map(({ parsed }) => parsed.kind);
+}
+
+function quoted(text: string): string {
+  const end = text.length > quotedCharactersMax ? '…' : '';
+  return `\`${escapeControlCharacters(text.slice(0, quotedCharactersMax))}${end}\``;
+}

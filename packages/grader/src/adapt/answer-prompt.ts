@@ -17,7 +17,10 @@ const valuesByWords: readonly (readonly [words: RegExp, value: string])[] = [
   [/\bmax.*(?:peer|conn|neighb|degree)|(?:number of|how many).*(?:connect|neighb)/, '4'],
   [/\b(?:number of|how many|num) (?:peer|node)/, '1'],
   [/(?:\b|seed|peer|self|my|own|listen)port/, '{port}'],
-  [/(?<!host |ip )\b(?:index|idx|id|i|which seed)\b|(?:seed|peer|node) (?:number|num|no)\b/, '{number}'],
+  [
+    /(?<!host |ip )\b(?:index|idx|id|i|which seed)\b|(?:seed|peer|node) (?:number|num|no)\b/,
+    '{number}',
+  ],
   [/(?:\b|self|my|own)ip\b|host|addr/, '{ip}'],
   [/\b(?:log|out)\w* ?(?:file|path)/, 'output{port}.txt'],
   [/conf|cfg|file|\bcsv/, '{config-file}'],

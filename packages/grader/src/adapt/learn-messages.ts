@@ -23,7 +23,9 @@ export interface LearnedMessages {
   readonly wordings: readonly Wording<ObservedMessage>[];
 }
 
-export function learnMessages(observation: Observation): LearnedMessages {
+export function learnMessages(
+  observation: Omit<Observation, 'lines' | 'tookMs' | 'choosesPorts' | 'pings'>,
+): LearnedMessages {
   const { killed, killedAtMs, pieces } = observation;
   const framing = learnFraming(pieces);
   const wordings = wordingsOf(messagesIn(observation, framing));

@@ -9,6 +9,7 @@ import type { KnownGossip } from './line-parts.js';
 import type { ObservedMessage } from './observed-messages.js';
 
 /** Rarer forms are left to the reading by values. */
+const coveredShare = 0.92;
 const formsMax = 4;
 const namedField = /(\{[a-z][a-z-]*\})/;
 
@@ -17,23 +18,26 @@ export function templatesOf(kind: MessageKind, { messages }: MessageGroup): stri
   if (kind === 'list') return [listTemplate(messages)];
   const namer = fieldNamer(kind, messages);
   const wordings = [...groupBy(messages, wordingKey).values()].sort((a, b) => b.length - a.length);
-  const templates = wordings.flatMap((some) =>
-    some.slice(0, 1).map((message) => {
-      const fields = namer(message).map((field) => field && `{${field}}`);
-      return textOf(message.marks, fields);
-    }),
-  );
-  // Gossip may have random words, and a field more when it is passed on.
-  const formOf = (text: string): string =>
-    kind === 'gossip' ? `${text.split(namedField).filter((_, at) => at % 2 === 1)}` : text;
-  return [...groupBy(templates, formOf).values()].slice(0, formsMax).map(merged);
+  let covered = 0;
+  const templates = wordings.flatMap((some) => {
+    const [message] = covered < coveredShare * messages.length ? some : [];
+    covered += some.length;
+    return message === undefined ? [] : textOf(message.marks, namer(message));
+  });
+  const fieldsOf = (text: string) => text.split(namedField).filter((_, at) => at % 2 === 1);
+  // A message is known by its fields, so it needs the same ones in each form.
+  const [usual = []] = groupBy(templates, (text) => `${fieldsOf(text).sort()}`).values();
+  if (kind !== 'gossip') return [...new Set(templates)].slice(0, formsMax);
+  // Gossip may have random words, and a value more when it is passed on.
+  return [...groupBy(usual, (text) => `${fieldsOf(text)}`).values()].map(merged);
 }
 
 /** Values without a field are left open, and so are blanks that fill a message to a length. */
 function textOf(marks: readonly Mark[], fields: readonly (string | undefined)[] = []): string {
   const pieces = marks.map(({ kind, text }, place) => {
     const isWording = kind === 'words' || isTypeCode(marks, place);
-    return fields[place] ?? (isWording ? literal(text).replace(/ {3,}$/, '{*}') : '{*}');
+    if (fields[place] !== undefined) return `{${fields[place]}}`;
+    return isWording ? literal(text).replace(/ {3,}$/, '{*}') : '{*}';
   });
   return pieces.join('').replace(/(?:\{\*\})+/g, '{*}');
 }

@@ -81,7 +81,7 @@ const silentDialect = {
 
 /** With the end or the length of each message learned, and glued ones told apart. */
 export function messagesIn(
-  { pieces, nodes, beganWallMs }: Observation,
+  { pieces, nodes, beganWallMs }: Pick<Observation, 'pieces' | 'nodes' | 'beganWallMs'>,
   framing: Framing,
 ): ObservedMessage[] {
   const codec = new MessageCodec(dialectSchema.parse({ ...silentDialect, ...framing }));

@@ -17,6 +17,7 @@ import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js
 import { ProgramBuilds } from '../program/submission/build.js';
 import { StepError } from '../run/scenario/scenario.js';
 import { ScenarioNetwork } from '../run/scenario-network.js';
+import { learnMessages } from './learn-messages.js';
 import { linesWritten } from './lines-written.js';
 import type { Observation, TimedPiece } from './observation.js';
 
@@ -110,7 +111,10 @@ export async function watchProgram(options: WatchOptions): Promise<Result<Observ
       );
     const untilMs = killedAtMs + afterDeathMs;
     while (recorder.nowMs < untilMs && !isReported() && !signal.aborted) await wait(pollMs, signal);
-    await wait(settleMs, signal);
+    // Some programs begin to gossip late, and report a death at once.
+    const seen = { nodes, killed, killedAtMs, pieces, beganWallMs: recorder.beganWallMs };
+    const leftMs = learnMessages(seen).groups.has('gossip') ? 0 : untilMs - recorder.nowMs;
+    await wait(Math.max(settleMs, leftMs), signal);
   } catch (error) {
     if (error instanceof StepError) return failure(error.message);
     throw error;

@@ -165,17 +165,21 @@ function frameOf(wording: Wording): string {
     ?.slice(0, 2)} ${values}`;
 }
 
-/** Peers also pass on news of a death, and may ask their neighbors in the same second. */
+const otherThanGossip = /live|(?<![a-z])p[io]ng|heart|dead|death|suspect|degree|vote/i;
+
+/** Peers also pass on news of a death. */
 function mayBeGossip(wording: Wording): boolean {
   const { marks, text } = wording.messages[0];
-  const isOther = /live|(?<![a-z])p[io]ng|heart|dead|death|suspect|degree|vote/i.test(
-    leadOf(wording),
-  );
-  return marks.some(isAnchor) && !isEcho(wording) && (!isOther || /gossip/i.test(text));
+  const isOther = otherThanGossip.test(leadOf(wording)) && !/gossip/i.test(text);
+  return marks.some(isAnchor) && !isEcho(wording) && !isOther;
 }
 
 function isPassedOn(wording: Wording): boolean {
-  return wording.relays >= wording.messages.length / 10 && mayBeGossip(wording);
+  const { marks, text } = wording.messages[0];
+  // Liveness requests that several peers send in the same second look the same, too.
+  const mayBeChance = otherThanGossip.test(text) && !marks.some(({ kind }) => kind === 'number');
+  const isTelling = !mayBeChance || /gossip/i.test(text);
+  return wording.relays >= wording.messages.length / 10 && isTelling && mayBeGossip(wording);
 }
 
 function asProbe(wording: Wording, { all }: Context): number {
@@ -232,7 +236,7 @@ function asAcceptance(wording: Wording, { of }: Context): number {
   const [request] = of('connect');
   const share = shareAfter(wording, of('connect'), 'follows');
   const answered = (share * wording.messages.length) / (request?.messages.length ?? 1);
-  if (share < 0.8) return 0;
+  if (share < 0.8 || wording.relays > 0) return 0;
   if (says(wording, 'yes')) return 1 + answered;
   // The other requests may have been refused.
   return answered >= 0.4 && !says(wording, 'chatter') ? answered : 0;

@@ -47,7 +47,7 @@ const anyTime = '0000000000.5';
  * there. An ID has `_` for each space.
  */
 export function mayContain(text: string, id: MessageId): boolean {
-  const [time = id, ...others] = id.split(' ');
+  const [time = id, ...others] = id.replace(/~\d+/, '').split(' ');
   const needed = time === anyTime ? others : [time];
   const contains = (part: string): boolean =>
     text.includes(part) || text.includes(part.replaceAll('_', ' '));

@@ -130,12 +130,11 @@ test('a template of log lines takes no line about something else', () => {
 test('a list may have a line for each peer', () => {
   const list = (peers: readonly Address[]): string =>
     peers.map(({ ip, port }) => `IP: ${ip}, Port: ${port}`).join('\n');
-  const { writer, textOf, yaml } = loadDraft(talkIn({ ...plain, list }));
+  const { textOf, yaml } = loadDraft(talkIn({ ...plain, list }));
   expect(yaml).toContain('list-joint: "\\n"\n');
   const [asker, peer] = [30_001, 30_002].map((port) => ({ ip: '127.0.0.1', port }));
-  const text = writer.write('list', { sender: peer as Address, peers: [peer as Address], asker });
-  expect(text).toBe('IP: 127.0.0.1, Port: 30002\nIP: 127.0.0.1, Port: 30001\n');
-  const { parsed } = textOf({ from: 'seed 1', to: 'peer 3', text: text ?? '' });
+  const text = `${list([peer, asker] as Address[])}\n`;
+  const { parsed } = textOf({ from: 'seed 1', to: 'peer 3', text });
   expect(parsed).toEqual({ kind: 'list', peers: [peer, asker] });
 });
 
@@ -269,18 +268,18 @@ test('a peer that shows seeds all the time that it lives does not register again
   expect(dialect.list).toEqual(loadDraft(talk).adapter.dialect.list);
 });
 
-test('a seed that adds a peer only after its answer is played so, and the IP of the asker is no peer', () => {
+test('a seed that adds a peer only after its answer is known for that, and the IP of the asker is no peer', () => {
   const talk = talkIn(plain);
   const pieces = talk.pieces.map((piece, index) => {
     if (talk.kinds[index] !== 'list') return piece;
     const others = piece.text.trim().split(',').slice(0, -1);
     return { ...piece, text: `Success#127.0.0.1#[${others.map((one) => `'${one}'`)}]\n` };
   });
-  const { adapter, writer, textOf } = loadDraft({ ...talk, pieces });
+  const { adapter, textOf } = loadDraft({ ...talk, pieces });
   expect(adapter.dialect.list).toBe('Success#{*}#{peers}');
-  const sender = { ip: '127.0.0.1', port: 30_001 };
+  expect(adapter.dialect['list-ends-with-asker']).toBe(false);
   const peers = [{ ip: '127.0.0.1', port: 30_002 }];
-  const text = writer.write('list', { sender, peers, asker: sender }) ?? '';
+  const text = "Success#127.0.0.1#['127.0.0.1:30002']\n";
   expect(textOf({ from: 'seed 1', to: 'peer 3', text }).parsed).toMatchObject({ peers });
 });
 

@@ -77,29 +77,6 @@ export class MessageWriter {
     return text === undefined ? undefined : text + codec.terminatorFor(text);
   }
 
-  /**
-   * A gossip message as another node passes it on. Some programs put the address of the one that
-   * sends it before the message of the author.
-   */
-  passOn(raw: string, neighbor: Address | undefined, sender: Address): string {
-    if (neighbor === undefined) return raw;
-    const text = unwrapMessage(raw);
-    const author = this.codec
-      .locate('gossip', withoutEnd(text))
-      ?.find(({ field }) => field === 'port');
-    let isAuthor = false;
-    return changeTexts(raw, (one) =>
-      one.replace(portPattern(neighbor.port), (port: string, at: number) => {
-        const isFirst = author?.start === at || (one !== text && !isAuthor);
-        if (author !== undefined && isFirst) {
-          isAuthor = true;
-          return port;
-        }
-        return String(sender.port);
-      }),
-    );
-  }
-
   /** Repeats an example with other values. Undefined if no template shows where they stand. */
   private repeat(kind: SingleKind, example: string, values: MessageValues): string | undefined {
     const text = withoutEnd(unwrapMessage(example));

@@ -14,7 +14,7 @@ import { unwrapMessage } from '../../program/adapters/envelope.js';
 import type { MessageCodec } from '../../program/adapters/message-codec.js';
 import type { CompleteMessage } from '../../program/adapters/message-splitter.js';
 import type { MessageWriter } from '../../program/adapters/message-writer.js';
-import { findAddresses, type PartialAddress } from '../../program/adapters/partial-address.js';
+import type { PartialAddress } from '../../program/adapters/partial-address.js';
 import type { manners } from '../scenario/scenario.js';
 import { GuestClient } from './guest-client.js';
 import type { Openings } from './openings.js';
@@ -183,7 +183,10 @@ export class GuestPeer extends GuestClient {
 
   /** @param raw the answer; it names its sender if it comes on a connection of its own. */
   private addNeighbor(socket: Socket, raw: string): void {
-    const named = findAddresses(raw).map(({ port }) => port);
+    const named =
+      unwrapMessage(raw)
+        .match(/\d{4,5}/g)
+        ?.map(Number) ?? [];
     const [address] = [socket.remotePort, ...named].flatMap(
       (port) => this.requested.get(port) ?? [],
     );
@@ -201,10 +204,10 @@ export class GuestPeer extends GuestClient {
   }
 
   private forward(id: MessageId, socket: Socket, raw: string): void {
-    if (this.seenMessages.has(id)) return;
+    // The peers would take a message that a drafted template has cut wrongly for a new one.
+    if (this.seenMessages.has(id) || this.writer.isImitating) return;
     this.seenMessages.add(id);
     const sender = [...this.neighbors.values()].find((neighbor) => neighbor.socket === socket);
-    const text = this.writer.passOn(raw, sender?.address, this.address);
-    void this.sendToNeighbors([text], sender);
+    void this.sendToNeighbors([raw], sender);
   }
 }

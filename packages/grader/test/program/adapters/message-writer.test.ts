@@ -62,15 +62,6 @@ describe('a repeated message', () => {
     expect(unwrapMessages(text)?.[0]?.text).toBe('["CONNECT","127.0.0.1",30001]');
     expect(text).toMatch(/\x87\x94?\.$/);
   });
-
-  test('is passed on with the address of the one that passes it on', () => {
-    const writer = writerFor({ gossip: '{*}>{time}:{ip}:{port}:{number}' });
-    const raw = '127.0.0.1:20001>1770000000:127.0.0.1:20001:7\n';
-    const neighbor = { ip: '127.0.0.1', port: 20_001 };
-    expect(writer.passOn(raw, neighbor, sender)).toBe(
-      '127.0.0.1:30001>1770000000:127.0.0.1:20001:7\n',
-    );
-  });
 });
 
 test('without an example, the first real message is repeated; before it, the template is filled in', () => {

@@ -108,6 +108,19 @@ test.each([
   await vi.waitFor(() => expect(received.join('')).toBe([...greeting, 'hello'].join('')));
 });
 
+test('a guest is accepted by an answer that names its sender on a connection of its own', async () => {
+  const { port } = await startPeer();
+  const address = { ip: '127.0.0.1', port: await freePort() };
+  const dialect = { accepted: 'yes|{*}', connections: 'one-way' };
+  const guest = new GuestPeer(createWriter(dialect), address, 'good');
+  await guest.listen(address);
+  cleanups.push(() => guest.close());
+  await guest.requestConnection({ ip: '127.0.0.1', port });
+  expect(guest.neighborCount).toBe(0);
+  connect(address.port, address.ip).end(`yes|127.0.0.1|${port}`);
+  await vi.waitFor(() => expect(guest.neighborCount).toBe(1));
+});
+
 test('a guest seed that does not know how the program lists peers says so', async () => {
   const dialect = { list: '/Peers: (?<peers>.*)/' };
   const address = { ip: '127.0.0.1', port: await freePort() };

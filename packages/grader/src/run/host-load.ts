@@ -28,7 +28,7 @@ export interface HostLoad {
   readonly deadlineMs?: number;
 }
 
-const lagResolutionMs = 20;
+const lagResolutionMs = 50;
 /** For reports that do not have a deadline: that of shortened intervals. */
 const shortestDeadlineMs = 400;
 /** A program gets this long to answer or to forward, whatever its intervals are. */

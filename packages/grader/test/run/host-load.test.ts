@@ -7,9 +7,9 @@ const loadEvent = { kind: 'load', node: 'peer 1', overMs: 1_000 } as const;
 
 test('a blocked event loop is detected', async () => {
   const meter = new HostLoadMeter();
-  await elapsed(100);
+  await elapsed(120);
   const over = elapsed(10);
-  // The load is measured every 20 ms, so this timer is due before the next measurement.
+  // The load is measured every 50 ms, so this timer is due before the next measurement.
   for (const untilMs = performance.now() + 500; performance.now() < untilMs; );
   await over;
   expect((await meter.finish([], assignmentTiming)).lagMs).toBeGreaterThan(400);

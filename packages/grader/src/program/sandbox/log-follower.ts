@@ -16,6 +16,7 @@ import {
   OutputSplitter,
   repeatsReportedMax,
 } from './output-recorder.js';
+import { nextPoll } from './shared-timer.js';
 
 export interface LogFileLine extends OutputLine {
   /** The path is relative to the program's folder. */
@@ -92,14 +93,16 @@ class FollowedFile {
 export class LogFollower {
   private readonly limiter = new OutputLimiter();
   private readonly files = new Map<string, FollowedFile>();
-  private readonly timer = setInterval(() => this.poll(), pollMs);
+  private isFinished = false;
 
   /** @param names relative to `folder`. */
   constructor(
     private readonly folder: string,
     private readonly names: readonly string[],
     private readonly onLine: (line: LogFileLine) => void,
-  ) {}
+  ) {
+    void this.keepPolling();
+  }
 
   /** If there are any, a missing log line proves nothing. */
   get skippedBytes(): number {
@@ -116,10 +119,14 @@ export class LogFollower {
 
   /** Reads the files to their ends and closes them. */
   finish(): void {
-    clearInterval(this.timer);
+    this.isFinished = true;
     this.poll();
     for (const file of this.files.values()) file.finish();
     this.files.clear();
+  }
+
+  private async keepPolling(): Promise<void> {
+    for (await nextPoll(pollMs); !this.isFinished; await nextPoll(pollMs)) this.poll();
   }
 
   private follow(name: string): void {

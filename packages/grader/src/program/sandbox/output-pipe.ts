@@ -9,6 +9,7 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { nextPoll } from './shared-timer.js';
 
 /** Polling interval while there is output. */
 const busyMs = 10;
@@ -71,7 +72,7 @@ export class OutputPipe {
       const bytes = this.readAvailable(onPiece);
       if (bytes >= chunk.length) delayMs = fullMs;
       else delayMs = bytes > 0 ? busyMs : Math.min(idleMs, 2 * delayMs);
-      if (this.isOpen) await new Promise((resolve) => setTimeout(resolve, delayMs));
+      if (this.isOpen) await nextPoll(delayMs);
     }
   }
 

@@ -42,7 +42,9 @@ const scanIntervalMs = 250;
 const urgentScanIntervalMs = 20;
 /** How long the last scan may be reused for queries. */
 const scanValidMs = 100;
-const diskCheckIntervalMs = 1_000;
+/** Nodes that are nearly idle cannot write much, and starting `du` costs more than they do. */
+const diskCheckIntervalMs = { busy: 1_000, idle: 5_000 };
+const idleShare = 0.1;
 /**
  * Incomplete scans without a process of the node, after which it counts as ended: on a busy
  * machine, unrelated processes exit during every scan.
@@ -258,7 +260,8 @@ export class ProcessSupervisor {
       void this.end(node);
       entry.supervised.onLimitExceeded(limit);
     }
-    if (nowMs - this.lastDiskCheckMs < diskCheckIntervalMs) return;
+    const isIdle = [...this.entries.values()].every(({ share }) => share < idleShare);
+    if (nowMs - this.lastDiskCheckMs < diskCheckIntervalMs[isIdle ? 'idle' : 'busy']) return;
     // Prevents a second check before this one has finished.
     this.lastDiskCheckMs = Number.POSITIVE_INFINITY;
     void this.measureDisk().finally(() => {

@@ -28,6 +28,7 @@ const hints: Readonly<Partial<Record<CheckName, string>>> = {
   'seeds-keep-connections': keepConnections,
   'takes-the-union': "Collect the lists of all the peer's seeds in one set before you choose.",
   'no-self-neighbor': "Remove the peer's own address from the union before you choose.",
+  'overlay-connected': 'Connect to several peers, and try another one if a connection fails.',
   'degrees-unequal': 'Choose each neighbor with a probability that grows with its degree.',
   'messages-distinct': "Put the peer's port and a counter into each message.",
   'forwards-to-neighbors': 'Forward over all connections, also those that other peers opened.',
@@ -42,6 +43,7 @@ const hints: Readonly<Partial<Record<CheckName, string>>> = {
   'lists-logged': flushLog,
   'reports-dead': countMisses,
   'three-misses-first': countMisses,
+  'not-reported': countMisses,
   'reports-once': 'Remove a dead neighbor when you report it, so that the requests to it stop.',
   removed: 'Check that the seed stores a peer under the address that a dead-node message names.',
 };

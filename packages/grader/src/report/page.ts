@@ -214,7 +214,7 @@ function itemBlock(
     else return html`<p class="outcome">${outcome.expected} <a href="#${place}">See above.</a></p>`;
     const hasFailed = outcome.verdict === 'fail';
     return outcomeBlock(outcome, scenario, {
-      origin: html`<a href="#${scenario}">${hasFailed ? 'reproduce' : 'see'} ${scenario}</a>`,
+      origin: html`<a href="#${scenario}">${hasFailed ? 'how to reproduce' : 'scenario'} ${scenario}</a>`,
       done: replay.doneBefore(outcome, scenario),
       isFree: costs.isFree(scenario, outcome),
     });

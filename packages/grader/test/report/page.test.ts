@@ -178,7 +178,7 @@ test('a lost point says what was done, and how to reproduce it', () => {
   const page = gradePage(gradeView(sampleGrade(), samplePlayed()));
   const [, item = ''] = page.split('<details class="fail">');
   expect(item).toContain('<dt>done</dt><dd>3 seeds and 5 peers were started; peer 1 was killed');
-  expect(item).toContain('<a href="#killed-peer">reproduce killed-peer</a>');
+  expect(item).toContain('<a href="#killed-peer">how to reproduce killed-peer</a>');
   const [, scenario = ''] = page.split('id="killed-peer"');
   expect(scenario).toContain('<pre>kill -9 $(lsof -t -iTCP:5101 -sTCP:LISTEN)</pre>');
   expect(page.split('<summary>Reproduce this on your computer</summary>')).toHaveLength(2);

@@ -41,7 +41,8 @@ form button:first-child { width: 84px; }
 [name=points] { width: 70px; }
 [name=because] { flex: 1 1 200px; }
 kbd { font: 600 12px ui-monospace, monospace; }
-#status { white-space: pre-wrap; color: var(--tone); }
+#status { min-height: 1lh; max-height: 30vh; overflow: auto; white-space: pre-wrap;
+  color: var(--tone); }
 `);
 
 const panel = html`<aside aria-label="Decision"><b id="selected"></b>
@@ -89,10 +90,11 @@ export function reviewPage(
 function questionBlock({ student, item, doubts, folder }: Question, index: number): Markup {
   const doubtful = item.outcomes.filter(({ verdict }) => verdict !== 'pass');
   const shown = doubtful.length > 0 ? doubtful : item.outcomes;
-  const unmet = ['Staff reviewed this item and found it not met.', shown[0]?.expected ?? []];
+  const expected = shown[0] && ` Expected: ${shown[0].expected}`;
   const state = { pass: 'met', fail: 'not met', unknown: 'open' }[item.verdict];
   return html`<details data-index="${index}" data-points="${item.points}" data-state="${state}"
- data-give="Staff reviewed this item and found it met." data-take="${unmet.flat().join(' ')}">
+ data-give="Staff reviewed this item and found it met."
+ data-take="Staff reviewed this item and found it not met.${expected}">
 <summary><span class="sign"></span><h3><span><b><bdi>${student}</bdi></b> · ${item.item}</span
 ><small></small></h3><span>${formatPoints(item.points)}</span></summary><div class="body">
 ${doubts.map((doubt) => html`<p class="outcome">${truncate(doubt, sawCharactersMax)}</p>`)}

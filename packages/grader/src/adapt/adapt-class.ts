@@ -12,6 +12,7 @@ import { filesIn, subfoldersOf } from '../program/submission/program-folder.js';
 import { readProject } from '../program/submission/project-text.js';
 import { isSystemName } from '../program/submission/submission-files.js';
 import { type AdaptOptions, adaptSubmission } from './adapt-submission.js';
+import type { Fit } from './fit.js';
 import { guessRuns } from './project-files.js';
 
 export interface ClassDraft {
@@ -20,7 +21,8 @@ export interface ClassDraft {
   readonly file: string | undefined;
   /** Why there is none. */
   readonly problem?: string;
-  readonly notUnderstood: number;
+  /** Undefined if the adapter is not new. */
+  readonly fit?: Fit;
   /** The same for programs that start, speak and log alike. */
   readonly dialect: string;
 }
@@ -72,7 +74,7 @@ export async function adaptClass(
       const own = join(options.folder, folderName);
       const file = join(folder, `${student}.yaml`);
       const draft = existsSync(file)
-        ? { student, file, notUnderstood: 0, dialect: dialectOf(readFileSync(file, 'utf8')) }
+        ? { student, file, dialect: dialectOf(readFileSync(file, 'utf8')) }
         : await draftOne({ ...options, onStep, folder: own, name: student }, uploads, file);
       if (options.signal.aborted) return;
       drafts.push(draft);
@@ -90,14 +92,14 @@ async function draftOne(
   file: string,
 ): Promise<ClassDraft> {
   const { name: student, folder } = options;
-  const none = { student, file: undefined, notUnderstood: 0, dialect: '' };
+  const none = { student, file: undefined, dialect: '' };
   const opened = await unpackSubmission(uploads, join(folder, 'unpacked'));
   if (!opened.ok) return { ...none, problem: opened.error };
   const draft = await adaptSubmission({ ...options, submission: opened.value });
   if (!draft.ok) return { ...none, problem: draft.error };
-  const { yaml, notUnderstood } = draft.value;
+  const { yaml, fit } = draft.value;
   writeFileSync(file, yaml, { flag: 'wx' });
-  return { student, file, notUnderstood: notUnderstood.length, dialect: dialectOf(yaml) };
+  return { student, file, fit, dialect: dialectOf(yaml) };
 }
 
 function dialectOf(yaml: string): string {

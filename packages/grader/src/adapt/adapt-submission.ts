@@ -6,12 +6,18 @@ import { join } from 'node:path';
 import { claimPorts } from '@hearsay/cluster/ports/run-ports';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { adapterSchema } from '../program/adapters/adapter.js';
+import { parseAdapter } from '../program/adapters/load-adapter.js';
 import { isolated } from '../program/sandbox/namespace.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { codeFolder } from '../program/submission/program-folder.js';
 import { readProject } from '../program/submission/project-text.js';
+import { oldRuntimeWarning } from '../program/submission/runtime-needs.js';
+import { guestProblemIn, rehearsal } from '../run/guests/rehearsal.js';
+import { runSuite } from '../run/suite-run.js';
+import { formatProblem } from '../yaml/problem.js';
 import { type Draft, draftAdapter } from './draft.js';
 import { findStart, type StartKeys, withOwnIps } from './find-start.js';
+import type { Misfit } from './fit.js';
 import type { Observation } from './observation.js';
 import { watchProgram } from './watch.js';
 
@@ -54,12 +60,35 @@ export async function adaptSubmission(options: AdaptOptions): Promise<Result<Dra
   };
   const observation = await watch(start.value, 'watched');
   if (!observation.ok) return observation;
-  const draft = draftAdapter(start.value, observation.value);
-  if (!observation.value.pings) return success(draft);
-  // `ping` knows no ports, so it tells nodes apart only if each has its own IP.
-  const withIps = withOwnIps(start.value, files);
-  const again = await watch(withIps, 'watched-again');
-  if (!again.ok) return success(draft);
-  const second = draftAdapter(withIps, again.value);
-  return success(second.knowsDeath || !draft.knowsDeath ? second : draft);
+  let best = { keys: start.value, seen: observation.value };
+  if (best.seen.pings) {
+    // `ping` knows no ports, so it tells nodes apart only if each has its own IP.
+    const keys = withOwnIps(best.keys, files);
+    const again = await watch(keys, 'watched-again');
+    const isBetter = (seen: Observation): boolean =>
+      draftAdapter(keys, seen).knowsDeath || !draftAdapter(best.keys, best.seen).knowsDeath;
+    if (again.ok && isBetter(again.value)) best = { keys, seen: again.value };
+  }
+  const runtime = oldRuntimeWarning(files);
+  const misfits: Misfit[] = runtime === undefined ? [] : [{ part: 'runtime', line: runtime }];
+  const draft = draftAdapter(best.keys, best.seen, misfits);
+  if (draft.fit.verdict === 'not-fit') return success(draft);
+  const more = await rehearse(draft, { ...options, submission });
+  if (options.signal.aborted) return failure('interrupted');
+  return success(more ? draftAdapter(best.keys, best.seen, [...misfits, more]) : draft);
+}
+
+/** Runs the draft as a graded run would, with the lab's guest in the network. */
+async function rehearse({ yaml }: Draft, options: AdaptOptions): Promise<Misfit | undefined> {
+  const { name, submission, folder, signal, onStep } = options;
+  const adapter = parseAdapter(`${name}.yaml`, yaml);
+  if (!adapter.ok) return { part: 'start', line: adapter.error.map(formatProblem).join(' ') };
+  onStep("rehearsing the lab's guest");
+  const [report] = await runSuite({
+    ...{ adapter: adapter.value, submission, folder, signal, scenarios: [rehearsal] },
+    ...{ callbacks: {}, processesMax: undefined, rng: 1 },
+  });
+  const problem = report && guestProblemIn(report);
+  if (problem === undefined) return undefined;
+  return { part: 'guest', line: `The lab's guest could not join the network: ${problem}` };
 }

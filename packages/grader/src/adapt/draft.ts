@@ -1,27 +1,27 @@
 /**
  * Writes the adapter of a program from what the lab has seen: only what differs from the defaults,
- * with an example beside each log line, and at the end what was not understood.
+ * with the verdict on it at the top, and at the end the messages that were not understood.
  */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { groupBy } from '@hearsay/common/group-by';
 import { pluralize } from '@hearsay/common/pluralize';
 import { Document, stringify, visit } from 'yaml';
 import { dialectSchema, type MessageKind, messageKinds } from '../program/adapters/dialect.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
-import { marksIn } from '../values/marks.js';
 import type { StartKeys } from './find-start.js';
-import { learnLog } from './learn-lines.js';
+import { absenceOf, type Fit, fitLines, fitOf, type Misfit } from './fit.js';
+import { type LearnedLine, learnLog } from './learn-lines.js';
 import { type LearnedMessages, learnMessages } from './learn-messages.js';
 import { folderMark } from './lines-written.js';
 import { measureTiming } from './measure-timing.js';
 import { type MessageFits, messageFitsOf } from './message-fit.js';
-import { exampleFor, literal, templatesOf } from './message-template.js';
+import { exampleFor, templatesOf } from './message-template.js';
 import type { Observation } from './observation.js';
 import type { Framing } from './observed-messages.js';
 
 export interface Draft {
   readonly yaml: string;
-  /** Messages and log lines whose meaning was not found, as sentences. */
-  readonly notUnderstood: readonly string[];
+  readonly fit: Fit;
   /** Whether the death of a peer was reported. */
   readonly knowsDeath: boolean;
   /** How the templates of each message fared on the run from which they were learned. */
@@ -33,32 +33,38 @@ const classic = dialectSchema.parse(undefined);
 const unknownMax = 12;
 const exampleCharactersMax = 100;
 
-export function draftAdapter(start: StartKeys, observation: Observation): Draft {
+/** @param others what the lab has found outside of the watched run. */
+export function draftAdapter(
+  start: StartKeys,
+  observation: Observation,
+  others: readonly Misfit[] = [],
+): Draft {
   const messages = learnMessages(observation);
+  const dialect = draftDialect(messages);
+  const codec = new MessageCodec(dialectSchema.parse(dialect.templates));
   const logs = {
-    seed: learnLog('seed', observation, messages),
-    peer: learnLog('peer', observation, messages),
+    seed: learnLog('seed', observation, messages, codec),
+    peer: learnLog('peer', observation, messages, codec),
   };
-  const dialect = draftDialect(messages, observation, logs.peer.gossipTexts);
-  const notUnderstood = [
-    ...Object.values(dialect.fits).flatMap((fit) => (fit.state === 'doubtful' ? fit.line : [])),
-    ...messages.wordings
-      .filter(({ kind, messages: all }) => kind === undefined && all.length > 2)
-      .map(({ route, messages: all }) => {
-        return `${pluralize(all.length, 'message')} ${route.replace(' ', ' → ')}: ${all[0].text}`;
-      }),
-    ...(['seed', 'peer'] as const).flatMap((role) =>
-      logs[role].unknown.map(
-        ({ text, count }) => `${pluralize(count, 'log line')} of ${role}s: ${text}`,
-      ),
-    ),
-  ].map((text) => escapeControlCharacters(text));
+  const misfits = messageKinds.flatMap((part) => {
+    const one = dialect.fits[part];
+    if (one.state === 'doubtful') return { part, line: one.line };
+    return one.state === 'absent' ? absenceOf(part) : [];
+  });
+  const fit = fitOf([...misfits, ...logs.seed.misfits, ...logs.peer.misfits, ...others]);
+  const notUnderstood = messages.wordings
+    .filter(({ kind, messages: all }) => kind === undefined && all.length > 2)
+    .map(({ route, messages: all }) => {
+      const text = escapeControlCharacters(all[0].text);
+      return `${pluralize(all.length, 'message')} ${route.replace(' ', ' → ')}: ${text}`;
+    });
   const { name, build, seed, peer, ...settings } = start;
   const lines = [
-    '# Drafted by `lab adapt` from a run of the program. Compare each line with its example, then',
-    '# delete these comments. docs/guides/adapters.md explains how to correct them.',
+    ...fitLines(fit, fit.lines.length).map((line) => `# ${line}`),
+    '# Drafted by `lab adapt` from a run of the program. docs/guides/adapters.md explains how to',
+    '# correct it.',
     ...entries({ name, ...(build !== undefined && { build }) }),
-    ...entries({ seed: { ...seed, ...logOf(logs.seed) }, peer: { ...peer, ...logOf(logs.peer) } }),
+    ...entries({ seed: { ...seed, ...logs.seed.keys }, peer: { ...peer, ...logs.peer.keys } }),
     ...entries(withoutDefaults(settings)),
     ...entries({ timing: measureTiming(messages, observation) }),
     ...entries({ dialect: dialect.templates }),
@@ -70,13 +76,7 @@ export function draftAdapter(start: StartKeys, observation: Observation): Draft 
     ...notUnderstood.slice(0, unknownMax).map((text) => `#   ${shorten(text)}`),
   ];
   const knowsDeath = messages.groups.has('dead-node');
-  return { yaml: `${lines.join('\n')}\n`, notUnderstood, knowsDeath, messageFits: dialect.fits };
-}
-
-function logOf({ files }: ReturnType<typeof learnLog>): { log?: string | readonly string[] } {
-  const [first] = files;
-  if (files.length > 1) return { log: files };
-  return first === undefined || first === 'stdout' ? {} : { log: first };
+  return { yaml: `${lines.join('\n')}\n`, fit, knowsDeath, messageFits: dialect.fits };
 }
 
 function withoutDefaults({
@@ -116,16 +116,9 @@ interface DialectDraft {
   readonly fits: MessageFits;
 }
 
-function draftDialect(
-  messages: LearnedMessages,
-  observation: Observation,
-  loggedGossip: readonly string[],
-): DialectDraft {
+function draftDialect(messages: LearnedMessages): DialectDraft {
   const { groups, framing } = messages;
   const texts = new Map([...groups].map(([kind, group]) => [kind, templatesOf(kind, group)]));
-  const sent = texts.get('gossip');
-  if (sent !== undefined)
-    texts.set('gossip', withSameFields([...sent, ...formsInLogs(observation, loggedGossip, sent)]));
   for (const [kind, own] of texts) {
     if (own.every((text) => [classic[kind]].flat().includes(text))) texts.delete(kind);
   }
@@ -138,7 +131,7 @@ function draftDialect(
     'dead-node': isObject('register') && isObject('gossip'),
   };
   for (const kind of ['connect', 'accepted', 'refused', 'dead-node'] as const) {
-    if (isNeverSent[kind] && sent !== undefined && !groups.has(kind)) texts.set(kind, []);
+    if (isNeverSent[kind] && groups.has('gossip') && !groups.has(kind)) texts.set(kind, []);
   }
   const templates = () => ({
     ...Object.fromEntries([...texts].map(([kind, own]) => [kind, own.length === 1 ? own[0] : own])),
@@ -156,45 +149,8 @@ function draftDialect(
   return { templates: templates(), examples: Object.fromEntries(examples), fits };
 }
 
-/** A message is known by its fields, so it needs the same ones wherever it stands. */
-function withSameFields(templates: readonly string[]): string[] {
-  const missing = ['{ip}', '{port}'].filter((field) =>
-    templates.some((template) => !template.includes(field)),
-  );
-  return templates.map((template) =>
-    missing
-      .reduce((text, field) => text.replace(field, '{*}'), template)
-      .replace(/(?:\{\*\})+/g, '{*}'),
-  );
-}
-
-/** Messages may stand in logs without their envelope, or written in another way. */
-function formsInLogs(
-  { nodes, beganWallMs, tookMs }: Observation,
-  logged: readonly string[],
-  gossip: readonly string[],
-): string[] {
-  const codec = new MessageCodec(dialectSchema.parse({ gossip }));
-  const forms = logged
-    .filter((text) => codec.gossipId(text) === undefined)
-    .map((text) => {
-      const used = new Set<string>();
-      const marks = marksIn(text, { nodes, wallMs: beganWallMs + tookMs / 2 });
-      return marks
-        .map(({ kind, text: words }) => {
-          if (kind === 'words') return literal(words);
-          const isNew = kind !== 'hash' && !used.has(kind);
-          used.add(kind);
-          return isNew ? `{${kind}}` : '{*}';
-        })
-        .join('');
-    });
-  return [...new Set(forms)];
-}
-
-function lineEntries(role: 'seed' | 'peer', lines: ReturnType<typeof learnLog>['lines']): string[] {
-  const events = new Map<string, typeof lines>();
-  for (const line of lines) events.set(line.event, [...(events.get(line.event) ?? []), line]);
+function lineEntries(role: 'seed' | 'peer', lines: readonly LearnedLine[]): string[] {
+  const events = groupBy(lines, ({ event }) => event);
   if (events.size === 0) return [`  ${role}: {}`];
   return [
     `  ${role}:`,

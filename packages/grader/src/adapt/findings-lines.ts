@@ -8,7 +8,8 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Colors, TerminalStyle } from '@hearsay/runtime/cli/colors';
 import type { NodeName, RunEvent } from '../history/run-event.js';
-import type { Finding, Findings } from './findings.js';
+import { type Finding, type Findings, withVisibleSpaces } from './findings.js';
+import { type Fit, fitLines } from './fit.js';
 import type { Sample, Shape } from './shapes.js';
 
 /** Shapes without a template that are shown; the most frequent come first. */
@@ -51,18 +52,20 @@ function section(title: string, findings: readonly Finding[], paper: TerminalSty
 }
 
 function lineOf(
-  { what, template, state, seen, near }: Finding,
+  { what, template, state, seen, near, isInvisible }: Finding,
   width: number,
   paper: TerminalStyle,
 ) {
   const { colors } = paper;
   const indent = ' '.repeat(width + 8);
   const head = `${signFor(state, colors)}  ${what.padEnd(width)}  `;
-  const text = state === 'no-occasion' ? `${template}  (nothing to match)` : template;
+  const text =
+    withVisibleSpaces(template) + (state === 'no-occasion' ? '  (nothing to match)' : '');
   return [
     head + fitted(text, width + 8, paper),
     ...(seen === undefined ? [] : [colors.dim(indent + fitted(shown(seen), width + 8, paper))]),
     ...near.map(({ first }) => indent + fitted(`is it  ${shown(first)}`, width + 8, paper)),
+    ...(isInvisible ? [`${indent}They differ only in spaces or control characters.`] : []),
   ];
 }
 
@@ -81,17 +84,23 @@ function leftOver(title: string, shapes: readonly Shape[], paper: TerminalStyle)
 }
 
 function shown({ where, text }: Sample): string {
-  return `${where}  ${text}`;
+  return `${escapeControlCharacters(where)}  ${withVisibleSpaces(text)}`;
 }
 
 /** A text that stands behind `taken` columns, on what is left of the line. */
 function fitted(text: string, taken: number, { columns }: TerminalStyle): string {
   const room = Math.min(columns, pipeColumns) - taken;
-  // The arrow is this program's own, and one column wide.
-  return text.split('→').map(escapeControlCharacters).join('→').slice(0, Math.max(0, room));
+  return text.slice(0, Math.max(0, room));
 }
 
 function signFor(state: Finding['state'], colors: Colors): string {
   const paint = { matched: colors.green, missed: colors.red, 'no-occasion': colors.dim }[state];
   return paint(signs[state]);
+}
+
+/** The verdict in its color, and below it the lines to look at. */
+export function verdictLines(fit: Fit, { colors }: TerminalStyle): string[] {
+  const [head, ...lines] = fitLines(fit);
+  const paint = { fit: colors.green, 'fit-except': colors.yellow, 'not-fit': colors.red };
+  return [paint[fit.verdict](head), ...lines];
 }

@@ -5,12 +5,15 @@
  * nodes matched no template, and a log line only if the messages show what it is about.
  */
 
+import type { NodeRole } from '@hearsay/common/address';
+import { escapeCharacter, escapeControlCharacters } from '@hearsay/common/control-characters';
 import type { LogEventName, RunEvent, RunEventOf, WireMessage } from '../history/run-event.js';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { type Dialect, dialectSchema } from '../program/adapters/dialect.js';
 import { findAddress } from '../program/adapters/partial-address.js';
 import { compileTemplate } from '../program/adapters/template.js';
 import { sharesFiles } from '../run/startup-addresses.js';
+import { absenceOf, type Misfit } from './fit.js';
 import { type Sample, type Shape, shapesAmong, shapesLike } from './shapes.js';
 import type { LogLine } from './written.js';
 
@@ -24,6 +27,8 @@ export interface Finding {
   readonly seen: Sample | undefined;
   /** Of one that was missed: what might be meant, best first. */
   readonly near: readonly Shape[];
+  /** The first of these differs only in spaces or control characters. */
+  readonly isInvisible?: true;
 }
 
 /** Everything that a trial shows. */
@@ -34,6 +39,8 @@ export interface Findings {
   readonly unread: readonly Shape[];
   /** Log lines that no template knows. */
   readonly unknown: readonly Shape[];
+  /** The necessary messages that were never recognized. */
+  readonly absent: readonly Misfit[];
 }
 
 type Said = RunEventOf<'said'>;
@@ -95,6 +102,7 @@ export function findingsOf(
   );
   const kinds = new Set<Kind>(said.map(({ message }) => message.kind));
   const unread = said.filter(({ message }) => message.kind === 'other');
+  const hasWire = adapter.seed !== undefined && adapter.relayed && !adapter.encrypted;
   const known = new Set<string>();
   const found = lineTemplates(adapter).map(({ role, event, template }) => {
     const ofRole = lines.filter((line) => line.role === role);
@@ -117,12 +125,36 @@ export function findingsOf(
     }),
     unread: shapesAmong(unread.map(sampleOf)),
     unknown: shapesAmong(unknown),
+    absent: hasWire ? [...necessary].filter((kind) => !kinds.has(kind)).flatMap(absenceOf) : [],
   };
 }
 
-/** Whether an adapter has done all that it could. */
-export function isAllFound({ messages, lines }: Findings): boolean {
-  return [...messages, ...lines].every(({ state }) => state !== 'missed');
+/** The templates that should have matched, and the necessary messages that never came. */
+export function misfitsOf({ messages, lines, absent }: Findings): Misfit[] {
+  const missed = [...messages, ...lines].filter(({ state }) => state === 'missed');
+  const misfits = missed.map(({ what, template, near: [nearest] }): Misfit => {
+    const role = /^(?:seed|peer)(?= )/.exec(what)?.[0] as NodeRole | undefined;
+    const part =
+      role === undefined ? phrases.find((one) => one === what) : (`${role} log` as const);
+    const hint = nearest && ` The nearest text is \`${withVisibleSpaces(nearest.first.text)}\`.`;
+    const line = `The \`${what}\` template \`${withVisibleSpaces(template)}\` matched nothing.`;
+    return { part: part ?? 'start', line: line + (hint ?? '') };
+  });
+  return [...misfits, ...absent.filter((one) => !misfits.some(({ part }) => part === one.part))];
+}
+
+/** Escapes control characters, and the spaces that one cannot count. */
+export function withVisibleSpaces(text: string): string {
+  const escaped = (spaces: string): string => spaces.replace(/./g, escapeCharacter);
+  return escapeControlCharacters(text).replace(/^ +| +$|(?<= ) {1,3}(?! )|[^\S ]/g, escaped);
+}
+
+/** Whether a template would match a text, if spaces and control characters made no difference. */
+function differsInvisibly(template: string, text: string, where: 'whole' | 'within'): boolean {
+  return ['', ' '].some((space) => {
+    const plain = (one: string) => one.replace(/(?:\\u\{\w+\}|[\s\p{Cc}])+/gu, space).trim();
+    return reader(plain(template), where)(plain(text));
+  });
 }
 
 /** What answers each question where files are shared. */
@@ -191,7 +223,11 @@ function finding(
 ): Finding {
   if (seen !== undefined) return { what, template, state: 'matched', seen, near: [] };
   if (near === undefined) return { what, template, state: 'no-occasion', seen, near: [] };
-  const alike = shapesLike(`${template} ${what}`, shapesAmong(near), nearMax);
+  const shapes = shapesAmong(near);
+  const where = what.includes(' ') ? 'within' : 'whole';
+  const same = shapes.find(({ first }) => differsInvisibly(template, first.text, where));
+  if (same) return { what, template, state: 'missed', seen, near: [same], isInvisible: true };
+  const alike = shapesLike(`${template} ${what}`, shapes, nearMax);
   return { what, template, state: 'missed', seen, near: alike };
 }
 

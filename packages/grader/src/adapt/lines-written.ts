@@ -1,8 +1,9 @@
 /** What the nodes of a watched program have printed, and written into files. */
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '@hearsay/common/result';
 import type { NodeName } from '../history/run-event.js';
-import type { ObservedLine } from './observation.js';
+import { type ObservedLine, roleOf } from './observation.js';
 import { isSource } from './project-files.js';
 
 export interface WatchedFolder {
@@ -20,63 +21,87 @@ export interface WatchedFolder {
 const linesMax = 3_000;
 const bytesMax = 1_048_576;
 
+const depthMax = 5;
+const skippedPattern = /^(?:\.|node_modules$|venv$|__pycache__$)/;
+const logPattern = /(?:log|output)[^/]*\.txt$|\.(?:log|out)$/i;
+
 /** Stands for the node's folder, and is read as a value: it differs in each run. */
 export const folderMark = 'f01de4f01de4';
 
 /** The output of all nodes, and what they have written into files. */
 export function linesWritten(run: WatchedFolder): ObservedLine[] {
   const { folder, submission, nodes, seedList, ownText } = run;
-  const lines: ObservedLine[] = [];
-  const add = (node: NodeName, file: string, path: string, before = ''): void => {
-    const text = readText(path);
+  const read = (node: NodeName, file: string, text: string, before = ''): ObservedLine[] => {
     const own = join(folder, homeOf(node));
     // Old logs of the submission go on, and name nodes of another network.
     const from = text.startsWith(before) ? before.length : 0;
     const firstLine = text.slice(0, from).split('\n').length;
-    for (const [index, one] of text.slice(from).split(/\r?\n/, linesMax).entries()) {
-      if (one.trim() === '') continue;
+    const all = text.slice(from).split(/\r?\n/, linesMax);
+    const isCut = file !== 'stdout' && all.length < linesMax && text.length < bytesMax / 2;
+    return all.flatMap((one, index) => {
+      const isUnfinished = isCut && index === all.length - 1 && (one !== '' || index === 0);
+      if (one.trim() === '' && !isUnfinished) return [];
       const written = ownText(one.replaceAll(own, folderMark));
-      lines.push({ node, file, line: firstLine + index, text: written });
-    }
+      const line = { node, file, line: firstLine + index, text: written };
+      return isUnfinished ? { ...line, isUnfinished } : line;
+    });
   };
-  for (const node of nodes) {
-    const home = homeOf(node);
-    for (const file of filesBelow(join(folder, home))) {
-      // The lab may have changed a port in a source.
-      if (file !== seedList && !isSource(file))
-        add(node, file, join(folder, home, file), readText(join(submission, file)));
-    }
-    add(node, 'stdout', join(folder, `${home}.output.txt`));
-  }
-  return lines;
+  // The lab may have changed a port in a source.
+  const files = nodes.flatMap((node) =>
+    filesBelow(join(folder, homeOf(node))).flatMap((file) => {
+      const path = join(folder, homeOf(node), file);
+      const text = file === seedList || isSource(file) ? undefined : readText(path);
+      if (text === undefined) return [];
+      return { node, file, text, before: readText(join(submission, file)) };
+    }),
+  );
+  // What both a seed and a peer have comes from the build, or is a list of the seeds.
+  const written = files.filter(({ node, file, text, before }) => {
+    const isCommon = files.some(
+      (one) => one.file === file && one.text === text && roleOf(one.node) !== roleOf(node),
+    );
+    return text !== before && (!isCommon || (text === '' && logPattern.test(file)));
+  });
+  // A program that writes no other file may append to an old log without flushing it.
+  const untouched = files.filter(
+    ({ node, file }) =>
+      logPattern.test(file) &&
+      !file.includes(roleOf(node) === 'seed' ? 'peer' : 'seed') &&
+      !written.some((one) => roleOf(one.node) === roleOf(node)),
+  );
+  return [
+    ...[...written, ...untouched].flatMap((one) => read(one.node, one.file, one.text, one.before)),
+    ...nodes.flatMap((node) =>
+      read(node, 'stdout', readText(join(folder, `${homeOf(node)}.output.txt`)) ?? ''),
+    ),
+  ];
 }
 
 const homeOf = (node: NodeName): string => node.replace(' ', '-');
 
-/** The beginning of a long text; empty if the file is missing, or is not text. */
-function readText(path: string): string {
+/** The beginning of a long text; undefined if the file is missing, or is not text. */
+function readText(path: string): string | undefined {
   try {
     const file = openSync(path, 'r');
     try {
       const buffer = Buffer.alloc(bytesMax);
       const text = buffer.toString('utf8', 0, readSync(file, buffer, 0, bytesMax, 0));
-      return text.includes('\0') ? '' : text;
+      return text.includes('\0') ? undefined : text;
     } finally {
       closeSync(file);
     }
   } catch {
-    return '';
+    return undefined;
   }
 }
 
-function filesBelow(folder: string): string[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
-      if (entry.isFile()) return entry.name;
-      if (!entry.isDirectory()) return [];
-      return readdirSync(join(folder, entry.name)).map((name) => `${entry.name}/${name}`);
-    });
-  } catch {
-    return []; // One process runs all seeds.
-  }
+function filesBelow(folder: string, depth = 0): string[] {
+  // A seed has no folder if one process runs all seeds.
+  const entries = attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
+  return entries.flatMap((entry) => {
+    const { name } = entry;
+    if (entry.isFile()) return name;
+    if (!entry.isDirectory() || depth >= depthMax || skippedPattern.test(name)) return [];
+    return filesBelow(join(folder, name), depth + 1).map((file) => `${name}/${file}`);
+  });
 }

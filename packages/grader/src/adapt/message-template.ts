@@ -5,7 +5,6 @@ import { fieldNamer, fieldsIn } from '../values/fields.js';
 import type { Mark } from '../values/marks.js';
 import { isTypeCode, wordingKey } from '../values/wordings.js';
 import type { MessageGroup } from './learn-messages.js';
-import type { KnownGossip } from './line-parts.js';
 import type { ObservedMessage } from './observed-messages.js';
 
 /** Rarer forms are left to the reading by values. */
@@ -93,11 +92,9 @@ function listTemplate(messages: readonly ObservedMessage[]): string {
 }
 
 /** Reads the values that identify a gossip message. */
-export function gossipReader({
-  messages,
-}: MessageGroup): (message: ObservedMessage) => KnownGossip | undefined {
+export function gossipReader({ messages }: MessageGroup) {
   const namer = fieldNamer('gossip', messages);
-  return (message) => {
+  return (message: ObservedMessage) => {
     const { marks, text, from } = message;
     const { clock, time = clock, number = '' } = fieldsIn(message, namer);
     if (time === undefined) return undefined;

@@ -30,6 +30,8 @@ export interface ObservedLine {
   /** From 1. */
   readonly line: number;
   readonly text: string;
+  /** The file is empty or ends in this line, so its program may keep more in a buffer. */
+  readonly isUnfinished?: true;
 }
 
 export function roleOf(node: NodeName): NodeRole {

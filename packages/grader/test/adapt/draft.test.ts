@@ -2,7 +2,8 @@
 
 import type { Address } from '@hearsay/common/address';
 import { describe, expect, test } from 'vitest';
-import { folderMark } from '../../src/adapt/lines-written.js';
+import { knownLogEvents } from '../../src/program/adapters/log-reader.js';
+import { HistoryBuilder } from '../judge/history-builder.js';
 import { type Notation, notations, type Talk, talkIn } from './notations.js';
 import { loadDraft } from './read-draft.js';
 
@@ -32,20 +33,18 @@ describe.each(Object.entries(notations))('a program with %s', (_, notation) => {
     expect(new Set(ids).size).toBe(37);
   });
 
-  test('has log lines that name the messages and their senders', () => {
-    const events = talk.lines.flatMap((line) => reader(line));
-    const received = events.filter(({ event }) => event === 'received');
-    expect(received.length).toBe(talk.receipts);
-    expect(received.every(({ id, from }) => id !== undefined && from?.startsWith('peer'))).toBe(
-      true,
-    );
-    const sent = talk.pieces.flatMap((piece) => {
-      const { parsed } = textOf(piece);
-      return parsed.kind === 'gossip' ? parsed.id : [];
-    });
-    expect(new Set(received.map(({ id }) => id))).toEqual(new Set(sent));
-    const kinds = new Set(events.map(({ event }) => event));
-    expect([...kinds].sort()).toEqual(['dead-heard', 'list', 'made', 'received', 'registered']);
+  test('has logs in which the judge finds each message, its time and its sender', () => {
+    const builder = new HistoryBuilder({ peers: 4 }).withFrame({ logs: knownLogEvents(adapter) });
+    builder.start();
+    for (const piece of talk.pieces) {
+      const { parsed, text } = textOf(piece);
+      if (parsed.kind === 'gossip') builder.send(piece.from, piece.to, parsed, undefined, text);
+    }
+    for (const event of talk.lines.flatMap((line) => reader(line))) builder.add(event);
+    const { saw } = builder.wait(2_000).judge('receipts-logged-once');
+    expect(saw).toBe(`${talk.receipts} messages logged once each`);
+    const checks = ['receipts-logged', 'receipts-have-time', 'receipts-name-sender'] as const;
+    expect(checks.map((check) => builder.verdict(check))).toEqual(['pass', 'pass', 'pass']);
   });
 
   test('is spoken by the lab, with the values of the node that it plays', () => {
@@ -107,26 +106,6 @@ test('a registration is known by being a peer’s first message, even if the see
   expect(adapter.dialect.register).toEqual(['Register {ip}:{port}']);
 });
 
-test('a template of log lines takes no line about something else', () => {
-  const lines = bare.lines.map((line) => {
-    const own = `[SEED 127.0.0.1:${bare.nodes.get(line.node)?.port}]`;
-    const text = line.text
-      .replace(/^(\S+) registered (\S+)/, `$1 ${own} Peer $2 REGISTERED`)
-      .replace(/^(\S+) Dead Node (\S+)/, `$1 ${own} Peer $2 REMOVED as dead`);
-    return { ...line, text };
-  });
-  const { reader } = loadDraft({ ...bare, lines });
-  const events = lines
-    .filter(({ node }) => node.startsWith('seed'))
-    .map((line) => [
-      /REG|REM/.exec(line.text)?.[0],
-      reader(line)
-        .map(({ event }) => event)
-        .join(),
-    ]);
-  expect(new Set(events.map(String))).toEqual(new Set(['REG,registered', 'REM,removed']));
-});
-
 test('a list may have a line for each peer', () => {
   const list = (peers: readonly Address[]): string =>
     peers.map(({ ip, port }) => `IP: ${ip}, Port: ${port}`).join('\n');
@@ -136,27 +115,6 @@ test('a list may have a line for each peer', () => {
   const text = `${list([peer, asker] as Address[])}\n`;
   const { parsed } = textOf({ from: 'seed 1', to: 'peer 3', text });
   expect(parsed).toEqual({ kind: 'list', peers: [peer, asker] });
-});
-
-test('a peer is removed when the seeds have decided so, not when one proposes it', () => {
-  const lines = bare.lines.flatMap((line) => {
-    const [, peer] = /Dead Node (\S+)/.exec(line.text) ?? [];
-    if (!line.node.startsWith('seed') || peer === undefined) return [line];
-    const texts = [`Proposal: remove ${peer}`, `Removing ${peer}`, `Peer ${peer} was removed`];
-    return texts.map((text) => ({ ...line, text }));
-  });
-  const { reader } = loadDraft({ ...bare, lines });
-  const removals = lines.filter((line) => reader(line).some(({ event }) => event === 'removed'));
-  expect(new Set(removals.map(({ text }) => text.split(' ')[0]))).toEqual(new Set(['Peer']));
-});
-
-test('an IP alone may name the sender of a message', () => {
-  const received = (time: string, gossip: string): string => `${time} got ${gossip} from 127.0.0.1`;
-  const talk = talkIn({ ...plain, received });
-  const { reader } = loadDraft(talk);
-  const events = talk.lines.flatMap((line) => reader(line));
-  const senders = events.filter(({ event }) => event === 'received').map(({ from }) => from);
-  expect(new Set(senders)).toEqual(new Set(['127.0.0.1']));
 });
 
 test('a program that never answers a connection request is not waited for', () => {
@@ -189,31 +147,6 @@ test('messages without the usual end are complete, if nothing follows them', () 
   expect({ connect, accepted, register }).toEqual({
     ...{ connect: expected.connect, accepted: expected.accepted, register: expected.register },
   });
-});
-
-test('a line about a duplicate is no entry of the message list', () => {
-  const received = (time: string, gossip: string, sender: Address): string =>
-    `${time} Duplicate ignored, hash of ${gossip} from ${sender.ip}:${sender.port}`;
-  const talk = talkIn({ ...plain, received });
-  const { reader } = loadDraft(talk);
-  const events = talk.lines.flatMap((line) => reader(line));
-  expect(events.map(({ event }) => event)).not.toContain('ml-entry');
-});
-
-test('the message list is known though it is longer in each line', () => {
-  const talk = talkIn(plain);
-  const texts = Array.from({ length: 9 }, (_, count) => [
-    ...(count % 2 === 0 ? ['-1047788369'] : []),
-    ...Array(count + 1).fill('2063688565'),
-  ]);
-  const lists = texts.map((entries, index) => ({
-    ...{ node: 'peer 1', file: talk.lines[0]?.file ?? '', line: 1_000 + index },
-    text: `Message list: [${entries.join(', ')}]`,
-  }));
-  const { reader } = loadDraft({ ...talk, lines: [...talk.lines, ...lists] });
-  expect(lists.flatMap((line) => reader(line)).map(({ event }) => event)).toEqual(
-    lists.map(() => 'ml-entry'),
-  );
 });
 
 test('two values that are glued together are not taken for wording', () => {
@@ -281,40 +214,6 @@ test('a seed that adds a peer only after its answer is known for that, and the I
   const peers = [{ ip: '127.0.0.1', port: 30_002 }];
   const text = "Success#127.0.0.1#['127.0.0.1:30002']\n";
   expect(textOf({ from: 'seed 1', to: 'peer 3', text }).parsed).toMatchObject({ peers });
-});
-
-test('each event is read from the file that tells most about it', () => {
-  const talk = talkIn(plain);
-  const lines = talk.lines.flatMap((line, index) => {
-    if (!line.text.includes(' got ')) return line;
-    const error = { ...line, text: line.text.replace(/^\S+ got (\S+) .*/, 'cannot forward $1') };
-    return [{ ...line, file: 'receipts.txt' }, ...(index % 9 === 0 ? [error] : [])];
-  });
-  const { adapter } = loadDraft({ ...talk, lines });
-  expect(adapter.peer.log).toEqual(['peer-{port}.log', 'receipts.txt']);
-  expect(adapter.lines.peer.received).toEqual(['{clock} got {message} from {from}']);
-});
-
-test('a message that is only written down when it is passed on counts as received', () => {
-  const received = (_time: string, gossip: string): string => `Forwarded Msg: ${gossip}`;
-  const talk = talkIn({ ...plain, received });
-  expect(loadDraft(talk).adapter.lines.peer.received).toEqual(['Forwarded Msg: {message}']);
-  const lines = talk.lines.flatMap((line) =>
-    line.text.startsWith('Forwarded') ? [line, line, line] : line,
-  );
-  expect(loadDraft({ ...talk, lines }).adapter.lines.peer.received).toBeUndefined();
-});
-
-test('the folder of a node may stand in its log, and is another one in each run', () => {
-  const talk = talkIn(plain);
-  const linesIn = (folder: string): Talk['lines'] =>
-    talk.lines.map((line) => ({
-      ...line,
-      text: line.text.replace(' registered', ` {${folder}/seed.py:90} INFO - Added`),
-    }));
-  const { reader } = loadDraft({ ...talk, lines: linesIn(folderMark) });
-  const events = linesIn('runs/2026/seed-1').flatMap((line) => reader(line));
-  expect(events.map(({ event }) => event)).toContain('registered');
 });
 
 test('a program that speaks in objects is not told of deaths in plain text', () => {

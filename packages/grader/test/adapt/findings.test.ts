@@ -2,7 +2,7 @@
 
 import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
 import { expect, test } from 'vitest';
-import { type Findings, findingsOf, isAllFound } from '../../src/adapt/findings.js';
+import { type Findings, findingsOf, misfitsOf } from '../../src/adapt/findings.js';
 import { findingLines } from '../../src/adapt/findings-lines.js';
 import type { LogLine } from '../../src/adapt/written.js';
 import type { FileMessageSummary, RunEvent, WireMessage } from '../../src/history/run-event.js';
@@ -41,7 +41,8 @@ test('a template is shown with the first text that it fits', () => {
     seen: { where: 'peer 2 → seed 1' },
   });
   expect(findings.unknown.map(({ first }) => first.text)).toEqual(['started']);
-  expect(isAllFound(findings)).toBe(true);
+  // This short history has only a report.
+  expect(misfitsOf(findings).map(({ part }) => part)).toEqual(['register', 'list', 'gossip']);
 });
 
 test('a log line is missed only if there was an occasion for it, and what may be meant is named', () => {
@@ -50,7 +51,12 @@ test('a log line is missed only if there was an occasion for it, and what may be
   expect(stateOf(findingsOf(mine, [], log), 'seed removed')).toEqual(['no-occasion']);
   const findings = findingsOf(mine, [report], log);
   expect(findings.lines).toMatchObject([{ state: 'missed', near: [{ first: log[1] }] }]);
-  expect(isAllFound(findings)).toBe(false);
+  expect(misfitsOf(findings)[0]).toEqual({
+    part: 'seed log',
+    line:
+      'The `seed removed` template `Removed node {peer}` matched nothing. ' +
+      'The nearest text is `peer 127.0.0.1:6001 was removed`.',
+  });
 });
 
 test('of several templates for one event it is enough that one fits', () => {
@@ -105,5 +111,21 @@ test('where files are shared, only a program that answers nothing at all is miss
     'search no-occasion',
     'getfile no-occasion',
   ]);
-  expect(isAllFound(findingsOf(mine, [], []))).toBe(false);
+  expect(misfitsOf(findingsOf(mine, [], []))[0]?.part).toBe('start');
+});
+
+test.each([
+  ['HI {ip}:{port} ', 'HI 127.0.0.1:6001', 'HI {ip}:{port}\\u{20}'],
+  ['HI {ip}:{port}', 'HI 127.0.0.1:6001 ', '6001\\u{20}'],
+  ['HI {ip}:{port}', 'HI\\u{9}127.0.0.1:6001', 'HI\\u{9}127'],
+  ['HI {ip}:{port}', 'HI  127.0.0.1:6001\\u{d}\\u{0}', 'HI \\u{20}127.0.0.1:6001\\u{d}\\u{0}'],
+])('an invisible difference between %j and %j is shown', (connect, text, shown) => {
+  const others = ['HI there', 'HI there', text].map((one) =>
+    said('peer 1', 'peer 2', 'other', one),
+  );
+  const findings = findingsOf(adapter({ dialect: { connect } }), others, []);
+  const lines = findingLines(findings, terminalStyleOf({ isTTY: false }, {}));
+  const at = lines.findIndex((one) => one.startsWith('MISS  connect'));
+  expect(lines.slice(at, at + 2).join()).toContain(shown);
+  expect(lines[at + 2]).toContain('differ only in spaces or control characters');
 });

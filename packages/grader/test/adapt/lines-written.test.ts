@@ -1,7 +1,7 @@
 /** The lines of a watched program are those that its nodes have written, and no older ones. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { folderMark, linesWritten } from '../../src/adapt/lines-written.js';
 
@@ -30,4 +30,29 @@ test('a log that the submission contains goes on, and a flood is cut', () => {
   expect(lines[1]?.text).toBe(`${folderMark}/seed.py:7: another`);
   expect(new Set(lines.slice(2).map(({ text }) => text))).toEqual(new Set(['again and again']));
   expect(lines.length).toBeLessThan(10_000);
+});
+
+test('files are found in any folder, and one that may still be in a buffer is marked', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'written-'));
+  const files = {
+    'seed-1/logs/seeds/all.log': 'whole\n',
+    'seed-1/built.lst': 'the same\n',
+    'peer-1/built.lst': 'the same\n',
+    'peer-1/empty.txt': '',
+    'peer-1/half.txt': 'half a li',
+  };
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, file)), { recursive: true });
+    writeFileSync(join(folder, file), text);
+  }
+  const lines = linesWritten({
+    ...{ folder, submission: join(folder, 'mine'), nodes: ['seed 1', 'peer 1'], seedList: '' },
+    ownText: (text) => text,
+  });
+  rmSync(folder, { recursive: true });
+  expect(lines.map(({ file, isUnfinished }) => [file, isUnfinished])).toEqual([
+    ['logs/seeds/all.log', undefined],
+    ['empty.txt', true],
+    ['half.txt', true],
+  ]);
 });

@@ -8,13 +8,15 @@ import { file, unset } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
 import { adaptClass, type ClassDraft, isClassFolder } from '@hearsay/grader/adapt/adapt-class';
 import { adaptSubmission } from '@hearsay/grader/adapt/adapt-submission';
+import { verdictLines } from '@hearsay/grader/adapt/findings-lines';
 import { watchMsMax } from '@hearsay/grader/adapt/watch';
 import { archivePattern } from '@hearsay/grader/class/uploads/archive';
 import { findSubmissions } from '@hearsay/grader/class/uploads/find-submissions';
 import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';
 import { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-supervisor';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
-import { type Cli, interruptedCode } from '@hearsay/runtime/cli/command';
+import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
+import { type Cli, interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
@@ -24,8 +26,8 @@ import { labCommand } from './lab-command.js';
 const program = {
   name: 'lab adapt',
   summary:
-    'Drafts an adapter: runs the program in a small network, and learns its messages and log ' +
-    'lines from what it sees.',
+    'Drafts an adapter: runs the program in a small network, learns its messages and logs ' +
+    'from what it sees, and says whether the draft is fit for grading.',
   examples: {
     'lab adapt ../submission': 'prints it',
     'lab adapt ../submission --out my.yaml': 'writes it into a new file',
@@ -37,11 +39,12 @@ const program = {
       help: 'file to write; an existing file is never overwritten',
     }),
     runs: runsOption,
+    json: jsonOption,
   },
 };
 
-/** Progress goes to stderr, so that the draft can be piped. */
-export const adaptCommand = labCommand(program, async ({ out, runs }, cli) => {
+/** Progress goes to stderr, so that the draft can be piped. Exits with 1 if it is not fit. */
+export const adaptCommand = labCommand(program, async ({ out, runs, json }, cli) => {
   const [given = ''] = cli.args;
   const submission = resolve(given);
   const isArchive = !isFolder(submission);
@@ -79,18 +82,19 @@ export const adaptCommand = labCommand(program, async ({ out, runs }, cli) => {
     cli.progress.clear();
     if (!draft.ok && signal.aborted) return interruptedCode;
     if (!draft.ok) throw new UsageError(startHelp(draft.error, folder));
-    const { yaml, notUnderstood } = draft.value;
-    if (out === undefined) process.stdout.write(yaml);
-    else writeFileSync(out, yaml, { flag: 'wx' });
+    const { yaml, fit } = draft.value;
+    if (out !== undefined) writeFileSync(out, yaml, { flag: 'wx' });
+    else if (!json) process.stdout.write(yaml);
+    cli.printJson({ name, file: out, yaml, fit });
     // `lab check` takes only folders.
     const checked = shellWord(opened === undefined ? given : relative('', root));
-    const kinds = `${pluralize(notUnderstood.length, 'kind')} of messages or log lines`;
     cli.note([
-      `${kinds} not understood; the end of the draft lists them.`,
-      'You can grade with this draft. To see first how well it fits the program, run:',
+      'To see what each template matches, run:',
       `${typedCommand('lab check')} ${checked} --adapter ${shellWord(out ?? 'FILE')}`,
+      '',
+      ...verdictLines(fit, terminalStyleOf(process.stderr, process.env)),
     ]);
-    return 0;
+    return fit.verdict === 'not-fit' ? 1 : 0;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === undefined) throw error;
@@ -126,13 +130,17 @@ function printInterrupted(drafts: readonly ClassDraft[], cli: Cli): number {
   return interruptedCode;
 }
 
-/** Adapters of one dialect share a line, since the user needs to check only one of them. */
+/** Adapters of one dialect and one verdict share a line, since they need the same correction. */
 function printClass(given: string, drafts: readonly ClassDraft[], cli: Cli): number {
+  cli.printJson({ drafts: drafts.map(({ dialect: _, ...draft }) => draft) });
   const written = drafts.filter(({ file }) => file !== undefined);
-  for (const group of groupBy(written, ({ dialect }) => dialect).values()) {
-    const [first] = group;
-    const unclear = first?.notUnderstood ? `, ${first.notUnderstood} not understood` : '';
-    cli.print([`${group.map(({ file }) => basename(file ?? '')).join(', ')}${unclear}`]);
+  const groups = groupBy(written, ({ dialect, fit }) => `${fit?.verdict} ${fit?.items} ${dialect}`);
+  for (const group of groups.values()) {
+    const fit = group[0]?.fit;
+    const kept = 'Kept as it was. If it is a draft, its first lines have the verdict.';
+    const lines = fit === undefined ? [kept] : verdictLines(fit, cli.style);
+    const files = group.map(({ file }) => basename(file ?? '')).join(', ');
+    cli.print([files, ...lines.map((line) => `  ${line}`)]);
   }
   const missing = drafts.filter(({ file }) => file === undefined);
   if (missing.length > 0) cli.print(['', 'without an adapter:']);
@@ -140,10 +148,9 @@ function printClass(given: string, drafts: readonly ClassDraft[], cli: Cli): num
     cli.print([`  ${student}: ${problem?.replaceAll('\n', '\n    ')}`]);
   }
   cli.note([
-    'Each line lists adapters that are similar. Check one adapter from each line.',
-    'If that adapter needs a change, make the same change in the other adapters of that line.',
+    'Correct the adapters that are not fit. Adapters on one line need the same correction.',
     'Then grade the class with the rubric for your edition of the assignment, for example:',
     `${typedCommand('lab grade-all')} ${shellWord(given)} --rubric rubrics/2025.yaml`,
   ]);
-  return missing.length === 0 ? 0 : 1;
+  return missing.length > 0 || drafts.some(({ fit }) => fit?.verdict === 'not-fit') ? 1 : 0;
 }

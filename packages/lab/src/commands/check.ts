@@ -1,13 +1,15 @@
 /** `lab check`: tests whether an adapter fits its program. */
 
 import { existsSync } from 'node:fs';
-import { relative } from 'node:path';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { formatSeconds } from '@hearsay/common/number-format';
-import { findingsOf, isAllFound } from '@hearsay/grader/adapt/findings';
-import { findingLines, startLines } from '@hearsay/grader/adapt/findings-lines';
+import { findingsOf, misfitsOf } from '@hearsay/grader/adapt/findings';
+import { findingLines, startLines, verdictLines } from '@hearsay/grader/adapt/findings-lines';
+import { fitOf } from '@hearsay/grader/adapt/fit';
 import { trialFor, trialMsMax } from '@hearsay/grader/adapt/trial';
 import { linesBelow } from '@hearsay/grader/adapt/written';
+import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import type { ScenarioReport } from '@hearsay/grader/run/outcome';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import type { NamedScenario } from '@hearsay/grader/run/scenario/load-scenarios';
@@ -25,13 +27,19 @@ const program = {
     'lab check ../submission --adapter my.yaml': 'with another adapter',
   },
   args: { usage: 'PATH', help: "the submission's folder" },
-  options: { adapter: adapterOption(), runs: runsOption },
+  options: {
+    adapter: adapterOption('NAME.yaml beside the folder NAME, or its own adapter.yaml'),
+    runs: runsOption,
+  },
 };
 
-/** Exits with 0 if all expected messages were matched, 1 if not, and 2 if there is no adapter. */
+/** Exits with 0 if the adapter is fit for all items, 1 if not, and 2 if there is no adapter. */
 export const checkCommand = labCommand(program, async (values, cli) => {
   const [given = ''] = cli.args;
-  const { name, submission, adapter, adapterFile } = await loadSubmission(given, values.adapter);
+  const { name, submission, adapter, adapterFile } = await loadSubmission(
+    given,
+    values.adapter ?? adapterBeside(given),
+  );
   const trial = trialFor(adapter);
   const folder = createRunFolder(values.runs, `check-${name}`, Date.now());
   const signal = cli.catchInterrupt();
@@ -54,19 +62,19 @@ export const checkCommand = labCommand(program, async (values, cli) => {
   const { style } = cli;
   cli.print([...startLines(report.events, style), ...startProblems]);
   if (startProblems.length === 0) cli.print(findingLines(findings, style));
-  const isFine = startProblems.length === 0 && isAllFound(findings);
-  const verdict = isFine
-    ? style.colors.green('The adapter fits the program.')
-    : style.colors.red(fixText(startProblems.length > 0, relative('', adapterFile)));
-  cli.print(['', `${verdict} (${formatSeconds(report.tookMs)}, ${relative('', report.folder)})`]);
-  return isFine ? 0 : 1;
+  const file = relative('', adapterFile);
+  const start = { part: 'start', line: `Correct how ${file} starts the program.` } as const;
+  const fit = fitOf(startProblems.length > 0 ? [start] : misfitsOf(findings));
+  const run = `${formatSeconds(report.tookMs)}, ${relative('', report.folder)}`;
+  cli.print(['', `checked ${file} (${run})`, ...verdictLines(fit, style)]);
+  return fit.verdict === 'fit' ? 0 : 1;
 });
 
-function fixText(hasStartProblem: boolean, file: string): string {
-  return hasStartProblem
-    ? `Correct how ${file} starts the program, then check again.`
-    : `Correct the lines of ${file} marked MISS, then check again; use \`never\` for lines ` +
-        'that the program does not log.';
+/** In a class, the adapter of `NAME` is `NAME.yaml` beside it, which staff may have corrected. */
+function adapterBeside(given: string): string | undefined {
+  const folder = resolve(given);
+  const names = [basename(folder), parseFileName(basename(folder)).student];
+  return names.map((name) => join(dirname(folder), `${name}.yaml`)).find(existsSync);
 }
 
 /** Explains why some nodes did not listen, and where their output is. */

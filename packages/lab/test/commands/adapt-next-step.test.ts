@@ -13,7 +13,14 @@ vi.mock('@hearsay/grader/adapt/adapt-submission', () => ({
   adaptSubmission: async ({ name }: { readonly name: string }) =>
     name === 'broken'
       ? failure('it "ends"\nat once')
-      : success({ yaml: 'name: A\n', notUnderstood: [] }),
+      : success({
+          yaml: 'name: A\n',
+          fit: {
+            verdict: name === 'mute' ? 'not-fit' : 'fit',
+            items: [],
+            lines: name === 'mute' ? ['No gossip.'] : [],
+          },
+        }),
 }));
 
 afterEach(() => {
@@ -59,4 +66,19 @@ test('why a program of the self-test has no adapter is told as it was said', asy
   expect(problems.get('broken')).toBe('it "ends"\nat once');
   expect(problems.get('incomplete')).toMatch(/^incomplete\.yaml:1:\d+: /);
   expect(results.map(({ problem }) => problem)).toEqual(names.map((name) => problems.get(name)));
+});
+
+test('a draft that is not fit is written, but ends with its verdict and exit code 1', async () => {
+  const zip = zipOf([{ path: 'seed.py', text: 'x' }]);
+  const folder = folderWith({ 'class/mute.zip': zip, 'class/mine.zip': zip });
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const stdout = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const run = (path: string, ...more: string[]) =>
+    adaptCommand.run([join(folder, path), '--runs-dir', join(folder, 'runs'), ...more]);
+  expect(await run('class/mute.zip', '--json')).toBe(1);
+  expect(stderr.mock.calls.join('')).toMatch(/Not fit: .*\n.* {2}No gossip\.\n$/);
+  expect(JSON.parse(stdout.mock.calls.join(''))).toMatchObject({ fit: { verdict: 'not-fit' } });
+  expect(await run('class')).toBe(1);
+  expect(stdout.mock.calls.join('')).toMatch(/mine\.yaml\n {2}Fit: .*\nmute\.yaml\n {2}Not fit: /);
+  expect(existsSync(join(folder, 'class/mute.yaml'))).toBe(true);
 });

@@ -1,0 +1,80 @@
+/** The verdict on an adapter, which `lab adapt` and `lab check` end with. */
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import type { MessageKind } from '../program/adapters/dialect.js';
+
+/** A part of an adapter that the lab cannot rely on. */
+export interface Misfit {
+  readonly part: MessageKind | 'start' | 'runtime' | 'guest' | 'seed log' | 'peer log';
+  /** What a person should look at, as a sentence. */
+  readonly line: string;
+}
+
+export interface Fit {
+  readonly verdict: 'fit' | 'fit-except' | 'not-fit';
+  /** Of `fit-except`: the IDs of the rubric items that may stay open or be misjudged. */
+  readonly items: readonly string[];
+  /** What a person should look at, the most important first. */
+  readonly lines: readonly string[];
+}
+
+const neighborItems = ['connects-to-peers', 'refusal-is-no-neighbor'];
+
+/** The items that rest on each part. All items rest on the parts that are missing here. */
+export const itemsOf: Partial<Record<Misfit['part'], readonly string[]>> = {
+  runtime: ['chooses-and-keeps-seeds'],
+  guest: ['refusal-is-no-neighbor'],
+  registered: ['registers-with-majority'],
+  'list-request': ['takes-the-union'],
+  connect: neighborItems,
+  accepted: neighborItems,
+  refused: ['refusal-is-no-neighbor'],
+  'liveness-request': ['probes-and-answers', 'three-misses-first'],
+  'liveness-reply': ['probes-and-answers'],
+  'dead-node': [
+    ...['reports-killed-neighbor', 'reports-frozen-neighbor', 'three-misses-first'],
+    ...['reports-to-all-seeds', 'reports-once', 'seeds-remove-dead', 'logs-membership'],
+  ],
+  'seed log': ['logs-membership'],
+  'peer log': ['logs-first-receipt', 'logs-time', 'logs-sender', 'logs-membership'],
+};
+
+/** More would hide the point. */
+const linesShown = 2;
+
+export function fitOf(misfits: readonly Misfit[]): Fit {
+  const grave = misfits.filter(({ part }) => itemsOf[part] === undefined);
+  const lines = [
+    ...new Set([...grave, ...misfits].map(({ line }) => escapeControlCharacters(line))),
+  ];
+  if (grave.length > 0) return { verdict: 'not-fit', items: [], lines };
+  const items = [...new Set(misfits.flatMap(({ part }) => itemsOf[part] ?? []))];
+  return { verdict: misfits.length > 0 ? 'fit-except' : 'fit', items, lines };
+}
+
+/** The verdict, and below it the lines to look at. */
+export function fitLines(
+  { verdict, items, lines }: Fit,
+  shown = linesShown,
+): [string, ...string[]] {
+  const head = {
+    fit: 'Fit: the adapter fits the program.',
+    'fit-except': `Fit except for these items: ${items.join(', ')}.`,
+    'not-fit': 'Not fit: correct the adapter before you grade with it.',
+  }[verdict];
+  const more = lines.length > shown ? [`and ${lines.length - shown} more`] : [];
+  return [head, ...[...lines.slice(0, shown), ...more].map((line) => `  ${line}`)];
+}
+
+/** The messages that every correct program sends. The program or its start may be at fault. */
+const absences: Partial<Record<MessageKind, string>> = {
+  register: 'No peer registered with a seed. Check how the peers are started.',
+  list: 'No seed sent a list of peers. Check how the seeds are started.',
+  gossip: 'No peer sent a gossip message. Check whether the program needs input to begin.',
+  'liveness-request': 'No peer sent a liveness request that the lab recognized.',
+  'dead-node': 'No peer reported the killed peer. Check whether the program ever does.',
+};
+
+export function absenceOf(part: MessageKind): Misfit[] {
+  const line = absences[part];
+  return line === undefined ? [] : [{ part, line }];
+}

@@ -41,8 +41,10 @@ items:
     points: 4
     shown-by: [2024/four-neighbors/few-neighbors]
   - id: gossips-on-time
-    item: A peer starts to gossip after it has a neighbor, and sends ten messages at the set interval
-    formerly: ["It gossips at its interval, as often as it is to, and not before it has a neighbor"]
+    item: A peer first connects to the peers that it knows, then sends ten messages at the set interval
+    formerly:
+      - It gossips at its interval, as often as it is to, and not before it has a neighbor
+      - A peer starts to gossip after it has a neighbor, and sends ten messages at the set interval
     points: 5
     shown-by: [gossip/gossip-on-time, gossip/gossip-count, gossip/gossip-after-connecting]
   - id: messages-distinct
@@ -98,7 +100,7 @@ items:
     item: A peer sends a dead-node message when a neighbor is killed
     formerly: [It reports a neighbor that was killed]
     points: 5
-    shown-by: [killed-peer/reports-dead, killed-peer/reports-well-formed]
+    shown-by: [killed-peer/reports-dead]
   - id: reports-frozen-neighbor
     item: A peer sends a dead-node message when a neighbor is frozen
     formerly: [It notices a neighbor that stands still]
@@ -110,10 +112,12 @@ items:
     points: 4
     shown-by: [two-misses/not-reported, killed-peer/three-misses-first, quiet/not-reported]
   - id: reports-to-all-seeds
-    item: A peer sends its dead-node message to every seed that it is registered with
-    formerly: [It tells all seeds that it is registered with]
+    item: A peer sends a complete dead-node message to every seed that it is registered with
+    formerly:
+      - It tells all seeds that it is registered with
+      - A peer sends its dead-node message to every seed that it is registered with
     points: 2
-    shown-by: [killed-peer/reports-to-all-its-seeds]
+    shown-by: [killed-peer/reports-to-all-its-seeds, killed-peer/reports-well-formed]
   - id: reports-once
     item: A peer reports each dead neighbor only once
     formerly: ["It reports a death once, not again and again"]

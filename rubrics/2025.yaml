@@ -36,13 +36,17 @@ items:
     points: 4
     shown-by: [overlay/overlay-connected]
   - id: power-law
-    item: The degrees of the peers follow a power law, so a few peers have many neighbors
-    formerly: ["The numbers of neighbors follow a power law, with a few that have many"]
+    item: A few peers have more neighbors than chance would give them, as in a power law
+    formerly:
+      - The numbers of neighbors follow a power law, with a few that have many
+      - The degrees of the peers follow a power law, so a few peers have many neighbors
     points: 4
     shown-by: [degrees/degrees-unequal]
   - id: gossips-on-time
-    item: A peer starts to gossip after it has a neighbor, and sends ten messages at the set interval
-    formerly: ["It gossips at its interval, as often as it is to, and not before it has a neighbor"]
+    item: A peer first connects to the peers that it knows, then sends ten messages at the set interval
+    formerly:
+      - It gossips at its interval, as often as it is to, and not before it has a neighbor
+      - A peer starts to gossip after it has a neighbor, and sends ten messages at the set interval
     points: 5
     shown-by: [gossip/gossip-on-time, gossip/gossip-count, gossip/gossip-after-connecting]
   - id: messages-distinct
@@ -95,7 +99,7 @@ items:
     item: A peer sends a dead-node message when a neighbor is killed
     formerly: [It reports a neighbor that was killed]
     points: 5
-    shown-by: [killed-peer/reports-dead, killed-peer/reports-well-formed]
+    shown-by: [killed-peer/reports-dead]
   - id: reports-frozen-neighbor
     item: A peer sends a dead-node message when a neighbor is frozen
     formerly: [It notices a neighbor that stands still]
@@ -107,10 +111,12 @@ items:
     points: 4
     shown-by: [two-misses/not-reported, killed-peer/three-misses-first, quiet/not-reported]
   - id: reports-to-all-seeds
-    item: A peer sends its dead-node message to every seed that it is registered with
-    formerly: [It tells all seeds that it is registered with]
+    item: A peer sends a complete dead-node message to every seed that it is registered with
+    formerly:
+      - It tells all seeds that it is registered with
+      - A peer sends its dead-node message to every seed that it is registered with
     points: 2
-    shown-by: [killed-peer/reports-to-all-its-seeds]
+    shown-by: [killed-peer/reports-to-all-its-seeds, killed-peer/reports-well-formed]
   - id: reports-once
     item: A peer reports each dead neighbor only once
     formerly: ["It reports a death once, not again and again"]

@@ -6,7 +6,7 @@
 mutants:
   - name: no-forwarding
     defect: It logs gossip from others, but does not forward it.
-    loses: [forwards-to-all]
+    loses: [forwards-to-all, not-back-to-sender, once-per-link]
     replace:
       - in: peer.py
         find: |2

@@ -135,8 +135,10 @@ function readingOf(
   const current =
     items.findLast((item) => isNamed(item, name)) ?? (former.length === 1 ? former[0] : undefined);
   if (current === undefined) return { parts: former };
+  // Only the oldest title of an item is from before the split.
+  const isOldest = wasNamed({ ...current, formerly: current.formerly?.slice(0, 1) }, name);
   const isSplitOff = ({ splitFrom }: RubricItem) =>
-    splitFrom !== undefined && splitFrom === current.id && former.includes(current);
+    splitFrom !== undefined && splitFrom === current.id && isOldest;
   const others = items.filter(
     (item) => item !== current && (former.includes(item) || isSplitOff(item)),
   );

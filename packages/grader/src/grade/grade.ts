@@ -5,7 +5,7 @@
  */
 import type { Verdict } from '../judge/check.js';
 import { type Outcome, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
-import type { Rubric, RubricItem } from './rubric.js';
+import { type Rubric, type RubricItem, scoredExpectations } from './rubric.js';
 
 /** An expectation together with its scenario. */
 export interface ItemOutcome extends Outcome {
@@ -62,6 +62,7 @@ export function gradeOf(
     for (const outcome of outcomes)
       outcomesByReference.set(`${id}/${outcome.name}`, { ...outcome, scenario: id });
   }
+  chargeCrashesOnce(rubric, outcomesByReference);
   const items = rubric.items.map((item): GradedItem => {
     const outcomes = item.shownBy.flatMap((reference) => outcomesByReference.get(reference) ?? []);
     const isWhole = outcomes.length === item.shownBy.length;
@@ -84,6 +85,35 @@ export function gradeOf(
     // When staff has decided every item, there is a grade.
     ...(notGraded.length > 0 && open > 0 && { notGraded }),
   };
+}
+
+/**
+ * A crash costs only the points of the item that asks for running programs, or else of the first
+ * item that it fails. The other items that it spoils stay open.
+ */
+function chargeCrashesOnce(rubric: Rubric, outcomes: Map<string, ItemOutcome>): void {
+  const scored = [...scoredExpectations(rubric)].filter((reference) => outcomes.has(reference));
+  const all = scored.map(
+    (reference) => [reference, outcomes.get(reference) as ItemOutcome] as const,
+  );
+  const crashes = all.filter(([, one]) => one.verdict === 'fail' && isCrash(one));
+  const [first] = crashes;
+  if (first === undefined) return;
+  const running = all.filter(([, { check }]) => check === 'keeps-running');
+  const [charged, own] = running.find(([, one]) => one.verdict === 'fail') ?? running[0] ?? first;
+  for (const [reference, crash] of crashes) {
+    const saw = `a crash, which costs its points only once, hid this: ${crash.saw}`;
+    outcomes.set(reference, { ...crash, verdict: 'unknown', saw });
+  }
+  const { expected } = own;
+  outcomes.set(charged, own.verdict === 'fail' ? own : { ...first[1], expected });
+}
+
+/** A scenario ends before its expectations if a node exits while it starts. */
+function isCrash({ isCrash, isUnseen, evidence }: Outcome): boolean {
+  return (
+    isCrash ?? (isUnseen === true && evidence.some((one) => one.kind === 'ended' && !one.asked))
+  );
 }
 
 function withoutVerdicts(report: ScenarioReport): ScenarioReport {

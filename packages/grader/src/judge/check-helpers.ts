@@ -1,15 +1,12 @@
-/**
- * What checks share: results, kinds of checks, and the nodes that they are about. Missing evidence
- * never accuses: where events were omitted, a failure or an invariant that held becomes `unknown`.
- */
+/** What checks share: results, kinds of checks, and sentences. */
 
 import type { NodeRole } from '@hearsay/common/address';
 import { formatSeconds } from '@hearsay/common/number-format';
+import { pluralize } from '@hearsay/common/pluralize';
 import type { LogEventName, RunEvent } from '../history/run-event.js';
-import type { Timing } from '../history/run-history.js';
 import { type Check, type CheckResult, evidenceMax, type Verdict } from './check.js';
 import { deadNodesOf } from './projections/deaths.js';
-import { mayBeMissed } from './projections/unread-messages.js';
+import { reviewed } from './review.js';
 import { type Run, runOf } from './run.js';
 
 /** Names or sentences that a sentence lists before it says "and 4 more". */
@@ -30,6 +27,11 @@ export function failed(saw: string, ...evidence: readonly RunEvent[]): CheckResu
 
 export function unsure(saw: string, ...evidence: readonly RunEvent[]): CheckResult {
   return { verdict: 'unknown', saw, evidence };
+}
+
+/** The situation that a check tests cannot arise in this program. */
+export function notApplicable(saw: string): CheckResult {
+  return { ...unsure(saw), isNotApplicable: true };
 }
 
 /**
@@ -78,20 +80,20 @@ function mergeResults(verdict: Verdict, all: readonly CheckViolation[]): CheckRe
 
 type CheckHead = Omit<Check, 'holds' | 'judge'>;
 
-/** A check that something happens before its deadline. */
-export function eventualCheck(check: CheckHead & { judge(run: Run): CheckResult }): Check {
+/** Every result is reviewed, so a check need not consider crashes or misread messages. */
+function checkOf(head: Omit<Check, 'judge'>, judge: (run: Run) => CheckResult): Check {
   return {
-    ...check,
-    holds: 'once',
+    ...head,
     judge(history, parameters) {
       const run = runOf(history, parameters);
-      const result = check.judge(run);
-      if (result.verdict === 'unknown') return peersExited(run) ?? result;
-      return result.verdict === 'fail' && run.omittedEvents > 0
-        ? downgradeToUnknown(result, run)
-        : result;
+      return reviewed(run, head, judge(run));
     },
   };
+}
+
+/** A check that something happens before its deadline. */
+export function eventualCheck(check: CheckHead & { judge(run: Run): CheckResult }): Check {
+  return checkOf({ ...check, holds: 'once' }, check.judge);
 }
 
 interface EachCheck<T> extends Omit<Check, 'holds' | 'takes' | 'judge'> {
@@ -142,23 +144,6 @@ export const deathCheck = eachCheck(
   deadNodesOf,
 );
 
-/**
- * Fails a check that can no longer pass, because all peers but at most one have exited by
- * themselves.
- */
-function peersExited(run: Run): CheckResult | undefined {
-  const peers = run.peers.filter((name) => run.availability.wasStarted(name));
-  const exited = peers.filter((name) => run.availability.currentDowntime(name)?.hasEnded);
-  const exits = run.processes.failures.filter(
-    (event) => event.kind === 'ended' && exited.includes(event.node),
-  );
-  const haveAllExited =
-    peers.length > 0 && peers.length - exited.length <= Math.min(1, peers.length - 1);
-  const exitedUnasked = new Set(exits.map(({ node }) => node));
-  if (!haveAllExited || exited.some((name) => !exitedUnasked.has(name))) return undefined;
-  return failed(`${formatNames(exited)} exited without being told to`, ...exits);
-}
-
 /** A forbidden event. */
 export type CheckViolation = Omit<CheckResult, 'verdict'>;
 
@@ -176,59 +161,48 @@ export interface Inspection {
 /** A check that something holds during the whole run. */
 export function invariantCheck({
   inspect,
-  isConclusive = false,
   reads,
   ...check
 }: CheckHead & {
   /** Whose messages from peers must be readable for a pass, which is a silence. */
   readonly reads?: NodeRole;
-  /** Whether omitted events cannot excuse a violation. */
-  readonly isConclusive?: boolean;
-  inspect(run: Run): Inspection;
+  inspect(run: Run): Inspection | CheckResult;
 }): Check {
-  return {
-    ...check,
-    holds: 'always',
-    judge(history, parameters) {
-      const run = runOf(history, parameters);
-      const { violations, passMessage, unknownMessage, missing } = inspect(run);
-      if (violations.length > 0) {
-        const violation = mergeResults('fail', violations);
-        return run.omittedEvents > 0 && !isConclusive
-          ? downgradeToUnknown(violation, run)
-          : violation;
-      }
-      if (passMessage === undefined) {
-        const isDecided = missing !== undefined && run.isComplete && run.omittedEvents === 0;
-        return isDecided ? omitted(missing) : unsure(unknownMessage);
-      }
-      if (run.omittedEvents > 0) return downgradeToUnknown(passed(passMessage), run);
-      const unreadable = reads && mostlyUnread(run, reads);
-      if (unreadable !== undefined) return unreadable;
-      return run.isComplete ? passed(passMessage) : unsure(`so far: ${passMessage}`);
-    },
-  };
+  return checkOf({ ...check, holds: 'always' }, (run) => {
+    const found = inspect(run);
+    if ('verdict' in found) return found;
+    const { violations, passMessage, unknownMessage, missing } = found;
+    if (violations.length > 0) return mergeResults('fail', violations);
+    if (passMessage === undefined)
+      return missing && run.isComplete ? omitted(missing) : unsure(unknownMessage);
+    const result = run.isComplete ? passed(passMessage) : unsure(`so far: ${passMessage}`);
+    return (reads && mostlyUnread(run, reads)) ?? result;
+  });
 }
 
 /** Fails since nothing was done. */
-export function omitted({ saw, evidence }: CheckViolation): CheckResult {
-  return { ...failed(saw, ...evidence), isOmission: true };
-}
-
-function downgradeToUnknown({ saw, evidence }: CheckResult, { omittedEvents }: Run): CheckResult {
-  return unsure(`${saw}, but ${omittedEvents} events were not recorded`, ...evidence);
+export function omitted(missing: CheckViolation): CheckResult {
+  return { ...missing, verdict: 'fail', isOmission: true };
 }
 
 /** The result if the lab could not read most of what the peers sent to others of a role. */
 export function mostlyUnread(run: Run, to: NodeRole): CheckResult | undefined {
-  const senders = run.peers;
-  const receivers = to === 'seed' ? run.allSeeds : run.allPeers;
-  const unread =
-    to === 'seed' ? run.unreadReports(senders) : run.unreadTo(to, senders).filter(mayBeMissed);
-  const all = run.unread.countBetween(senders, receivers);
+  const unread = to === 'seed' ? run.unreadReports(run.peers) : run.unreadTo(to);
+  const all = run.unread.countBetween(run.peers, to === 'seed' ? run.allSeeds : run.allPeers);
   if (unread.length * 2 <= all) return undefined;
   const what = `${unread.length} of ${all} messages from peers to ${to}s`;
   return unsure(`the lab could not read ${what}`, ...unread.slice(0, evidenceMax));
+}
+
+/** Fails since something was not seen, unless it may be in a message that cannot be read. */
+export function unlessUnread(
+  unread: readonly RunEvent[],
+  saw: string,
+  ...evidence: readonly RunEvent[]
+): CheckResult {
+  if (unread.length === 0) return failed(saw, ...evidence);
+  const cause = `the lab could not read ${pluralize(unread.length, 'message')}`;
+  return unsure(`${cause}, so this is not certain: ${saw}`, ...unread.slice(0, evidenceMax));
 }
 
 /**
@@ -291,7 +265,10 @@ const timingToleranceShare = 0.2;
  * Fails if the program's own interval or count differs from the assignment's. The other checks then
  * use the program's value, or nothing could be judged.
  */
-export function timingMismatch(run: Run, setting: keyof Timing): CheckResult | undefined {
+export function timingMismatch(
+  run: Run,
+  setting: 'livenessMs' | 'strikes',
+): CheckResult | undefined {
   const [actual, wanted] = [run.timing[setting], run.expectedTiming[setting]];
   const isTime = setting.endsWith('Ms');
   if (Math.abs(actual - wanted) <= (isTime ? timingToleranceShare * wanted : 0)) return undefined;

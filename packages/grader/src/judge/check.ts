@@ -25,6 +25,10 @@ export interface CheckResult {
   readonly isLoadIndependent?: boolean;
   /** It is `unknown` because the situation that the check tests cannot arise in this program. */
   readonly isNotApplicable?: boolean;
+  /** It failed because a node exited by itself. A grade takes the points for that only once. */
+  readonly isCrash?: boolean;
+  /** Why the lab does not trust the failure that it saw, and leaves the verdict open. */
+  readonly doubt?: string;
 }
 
 /** More would hide the point. */
@@ -59,6 +63,10 @@ export interface Check {
    * speed; a missing one may only be late.
    */
   readonly isLoadIndependent?: boolean;
+  /** Whether omitted events cannot excuse a failure. */
+  readonly isConclusive?: boolean;
+  /** Whether it asks about the network as a whole, which a crashed peer must not help to pass. */
+  readonly needsAllPeers?: boolean;
   /**
    * Judges the history so far. It is a pure function with a result for any history. A `once` check
    * returns `fail` or `unknown` until its condition holds; the caller knows the deadline.

@@ -15,7 +15,8 @@ export type Run = Readonly<ReturnType<typeof runOf>>;
 
 export function runOf(history: RunHistory, parameters: CheckParameters) {
   const facts = { ...history, ...parameters, ...projectionsOf(history) };
-  return { ...facts, ...nodesOf(facts), ...disturbancesOf(facts), ...sightOf(facts) };
+  const nodes = nodesOf(facts);
+  return { ...facts, ...nodes, ...disturbancesOf(facts), ...sightOf(facts, nodes.peers) };
 }
 
 type Facts = RunHistory & CheckParameters & ReturnType<typeof projectionsOf>;
@@ -72,24 +73,23 @@ function disturbancesOf({ availability, cuts, nowMs }: Facts) {
   };
 }
 
-function sightOf({ nodes, nowMs, wireComplete, availability, lines, traces, unread }: Facts) {
-  const unreadTo = (role: NodeRole, senders: readonly NodeName[], sinceMs = 0): UnreadMessage[] => {
+function sightOf(facts: Facts, peers: readonly NodeName[]) {
+  const { nodes, nowMs, wireComplete, availability, lines, traces, unread } = facts;
+  const unreadTo = (role: NodeRole, senders = peers, sinceMs = 0): UnreadMessage[] => {
     const receivers = nodes.filter((node) => node.role === role).map(({ name }) => name);
     const unassigned = unread.unassigned.filter(
       ({ to, atMs }) => receivers.includes(to) && atMs >= sinceMs,
     );
-    return [...unread.between(senders, receivers, sinceMs), ...unassigned];
+    return [...unread.between(senders, receivers, sinceMs), ...unassigned].filter(mayBeMissed);
   };
   return {
     /** Whether the messages on the wire can be read and show their senders. */
     showsSenders: wireComplete && traces.areSendersKnown,
-    /** What some peers have, or may have, sent to nodes of a role and the lab could not read. */
+    /** What peers have, or may have, sent to nodes of a role, and a check may miss. */
     unreadTo,
     /** The unread messages to seeds that may have been reports of dead nodes. */
     unreadReports: (senders: readonly NodeName[], sinceMs?: number) =>
-      unreadTo('seed', senders, sinceMs).filter(
-        (one) => mayBeMissed(one) && !unread.isAboutSender(one),
-      ),
+      unreadTo('seed', senders, sinceMs).filter((one) => !unread.isAboutSender(one)),
     /** The log lines about an event that a node has written since its process started. */
     currentLines(node: NodeName, eventName: LoggedLine['event']): LoggedLine[] {
       const sinceMs = availability.runStartMs(node, nowMs);

@@ -173,7 +173,7 @@ const topics: Readonly<Partial<Record<Rule, string>>> = {
   A5: 'peers connect to a random subset of the union',
   A6: 'the peers form a connected graph, with the degrees that the edition requires',
   A7: 'peers generate gossip messages at a fixed interval',
-  A8: 'peers log new messages and forward them',
+  A8: 'peers log new messages and forward them to all neighbors except the sender',
   A9: 'a message crosses each link at most once',
   A10: 'neighbors exchange liveness requests and replies',
   A11: 'peers report dead neighbors to their seeds',

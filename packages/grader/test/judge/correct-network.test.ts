@@ -156,7 +156,8 @@ describe('a defect', () => {
       const { history } = simulateCorrectNetwork(7, { ...longRun, keepsConnections: true }, defect);
       const others = names.filter((name) => name !== defects[defect]);
       expect(others.map((name) => judgeHistory(history, name).verdict)).toEqual(
-        others.map(() => 'pass'),
+        // A peer that forwards nothing earns nothing for the way in which it forwards.
+        others.map(() => (defect === 'no-forwarding' ? 'fail' : 'pass')),
       );
     }
   });

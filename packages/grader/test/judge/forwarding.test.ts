@@ -31,12 +31,12 @@ describe('A8, A9: forwarding a message', () => {
     useConnections(builder, connections);
     builder.wait(2_000).gossip('peer 2', 'peer 3', id, connections.right);
   });
-  expectVerdict(forwards, 'pass', 'the next connection was no longer used', (builder) => {
+  expectVerdict(forwards, 'unknown', 'the next connection was no longer used', (builder) => {
     builder.gossip('peer 1', 'peer 2', id, chain(builder).left).wait(5_000);
   });
   expectVerdict(
     forwards,
-    'pass',
+    'unknown',
     'it is unclear whether the next connection was still open',
     (builder) => {
       const { left, right } = chain(builder);
@@ -101,7 +101,7 @@ describe('A8, A9: forwarding a message', () => {
     chain(builder);
     builder.gossip('peer 1', 'peer 2', id).gossip('peer 1', 'peer 2', id);
   });
-  expectVerdict(link, 'pass', 'its receiver was restarted in between', (builder) => {
+  expectVerdict(link, 'unknown', 'its receiver was restarted in between', (builder) => {
     chain(builder);
     builder
       .gossip('peer 1', 'peer 2', id)

@@ -81,7 +81,7 @@ describe('a peer that changes the time of messages', () => {
     },
   );
   expectVerdict(unchanged, 'unknown', 'there is no message', (builder) => chain(builder));
-  expectVerdict(unchanged, 'pass', 'no peer forwards anything', (builder) => {
+  expectVerdict(unchanged, 'unknown', 'no peer forwards anything', (builder) => {
     builder.gossip('peer 1', 'peer 2', '1.5 127.0.0.1 6001 1', chain(builder).left);
   });
 

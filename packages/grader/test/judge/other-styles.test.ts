@@ -23,6 +23,7 @@ describe('both sides connect at once', () => {
   expectVerdict(link, 'pass', 'a message takes both connections', (builder) => {
     for (const connection of connectBoth(builder))
       builder.gossip('peer 1', 'peer 2', id, connection);
+    builder.gossip('peer 2', 'peer 3', id);
   });
   expectVerdict(link, 'fail', 'a message takes one of them twice', (builder) => {
     const [connection] = connectBoth(builder);

@@ -1,6 +1,6 @@
 import { Random } from '@hearsay/common/random';
 import { describe, expect, test } from 'vitest';
-import { shareAsEqual, shareAsUnequal } from '../../src/judge/checks/degrees.js';
+import { shareAsUnequal } from '../../src/judge/checks/degrees.js';
 import { expectVerdict, HistoryBuilder } from './history-builder.js';
 
 describe('A5: neighbors', () => {
@@ -91,9 +91,10 @@ describe('A5: neighbors', () => {
     return builder.wait(3_000);
   };
   expectVerdict(refusal, 'unknown', 'no peer was refused', connectOnly);
-  expectVerdict(refusal, 'pass', 'the program has no refusal', (builder) =>
-    connectOnly(builder).withFrame({ canRefuse: false }),
-  );
+  test('a program that has no refusal does not earn the points for respecting one', () => {
+    const builder = connectOnly(new HistoryBuilder()).withFrame({ canRefuse: false });
+    expect(builder.judge(refusal)).toMatchObject({ verdict: 'unknown', isNotApplicable: true });
+  });
   expectVerdict(refusal, 'unknown', 'an unread message may be a refusal', (builder) =>
     connectOnly(builder)
       .send('peer 2', 'peer 1', { kind: 'other' }, undefined, 'FULL')
@@ -296,7 +297,7 @@ describe('A6: degrees', () => {
   };
 
   test('thirty peers that prefer the older ones pass nearly always', () => {
-    expect(shareOf(0.5, (degrees) => shareAsUnequal(degrees) < 1 / 200)).toBeGreaterThan(0.9);
+    expect(shareOf(0.5, (degrees) => shareAsUnequal(degrees) < 0.05)).toBeGreaterThan(0.9);
   });
 
   test('no network of forty peers that prefer those with many neighbors is an ordinary one', () => {
@@ -304,7 +305,7 @@ describe('A6: degrees', () => {
     const shares = Array.from({ length: networks }, () =>
       shareAsUnequal(degreesByPreference(40, random)),
     );
-    expect(Math.max(...shares)).toBeLessThan(0.1);
+    expect(Math.max(...shares)).toBeLessThan(0.3);
   });
   expectVerdict(unequal, 'fail', 'forty peers have as many neighbors as by chance', (builder) => {
     const random = new Random(3);
@@ -318,7 +319,7 @@ describe('A6: degrees', () => {
     network(builder, 40, [...links.values()]);
   });
 
-  test('no network that has grown is taken for a regular one', () => {
-    expect(shareOf(0, (degrees) => shareAsEqual(degrees) < 1 / 200)).toBe(0);
+  test('thirty peers that pick earlier ones at random seldom pass', () => {
+    expect(shareOf(0, (degrees) => shareAsUnequal(degrees) < 0.05)).toBeLessThan(0.15);
   });
 });

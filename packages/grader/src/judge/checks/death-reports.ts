@@ -6,15 +6,14 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import type { NodeName } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
 import {
-  type CheckViolation,
   deathCheck,
   failed,
   formatNames,
   invariantCheck,
   notObservable,
-  omitted,
   passed,
   timingMismatch,
+  unlessUnread,
   unsure,
 } from '../check-helpers.js';
 import { missingOr, missingReport } from '../inactivity.js';
@@ -23,11 +22,11 @@ import {
   type DeadNode,
   type DeadNodeReport,
   type DeathClaim,
-  deadNodesOf,
   deathClaimsIn,
   earliestReportMs,
   isSuspicionJustified,
 } from '../projections/deaths.js';
+import { PairMap } from '../projections/pair-map.js';
 import type { Run } from '../run.js';
 
 /** Connections may be seen to close this long before the process is seen to have exited. */
@@ -36,6 +35,7 @@ const disconnectLeadMs = 1_000;
 const reportsMax = 2;
 /** The time in which a peer reports a death to all its seeds. */
 const reportingMsMax = 2_000;
+const noReport = 'no peer has reported a dead node';
 
 const reportsDead = deathCheck({
   rules: ['A11'],
@@ -51,25 +51,15 @@ const reportsDead = deathCheck({
         report.event,
       );
     }
-    const unnamed = run.reports.all.find(
-      ({ dead, event }) => dead === undefined && event.atMs >= atMs,
-    );
-    if (unnamed !== undefined && deadNodesOf(run).length === 1) {
-      return passed('a dead node was reported by its IP, and only one is dead', unnamed.event);
-    }
     const neighbors = liveNeighbors(run, death);
     const unread = run.unreadReports(run.peers, atMs);
-    if (unread.length > 0)
-      return unsure(`no report of ${node} was found, but not all messages can be read`, ...unread);
-    if (neighbors.length === 0) {
-      const question = `${node} had no live neighbor that was seen`;
-      return missingOr(missingReport(run), question);
-    }
+    if (neighbors.length === 0 && unread.length === 0)
+      return missingOr(missingReport(run), `${node} had no live neighbor that was seen`);
     const forMs = formatSeconds(run.nowMs - atMs);
-    const neighborText = `${formatNames(neighbors)} had ${node} as a neighbor`;
-    const saw = `${neighborText}, but no peer reported its death within ${forMs}`;
-    if (run.wireComplete) return failed(saw);
-    return notObservable(run, 'peer', 'reported') ?? failed(saw);
+    const had = neighbors.length > 0 ? `${formatNames(neighbors)} had it as a neighbor, but ` : '';
+    const saw = `${node} was dead; ${had}no peer reported its death within ${forMs}`;
+    const unobservable = run.wireComplete ? undefined : notObservable(run, 'peer', 'reported');
+    return unobservable ?? unlessUnread(unread, saw);
   },
 });
 
@@ -88,16 +78,13 @@ function liveNeighbors(run: Run, { node, atMs }: DeadNode): NodeName[] {
 const reportsToAllItsSeeds = deathCheck({
   rules: ['A11'],
   expected: 'A peer that reports a dead node reports it to every seed that it is registered with.',
-  none: 'no peer has reported a dead node',
-  judge(run) {
-    const missing = missingReport(run);
-    if (missing !== undefined) return omitted(missing);
-    return ({ node, atMs }) => {
-      const reports = deathClaimsIn(run, atMs).filter(({ dead }) => dead === node);
-      const reporters = new Map(reports.toReversed().map((report) => [report.by, report]));
-      return [...reporters.values()].flatMap((first) => judgeReporter(run, first, reports) ?? []);
-    };
+  judge: (run) => (death) => {
+    const reports = deathClaimsIn(run, death.atMs).filter(({ dead }) => dead === death.node);
+    if (reports.length === 0) return missingOr(missingReport(run), noReport);
+    const reporters = new Map(reports.toReversed().map((report) => [report.by, report]));
+    return [...reporters.values()].flatMap((first) => judgeReporter(run, first, reports) ?? []);
   },
+  none: noReport,
 });
 
 /**
@@ -109,27 +96,32 @@ function judgeReporter(
   reports: readonly DeathClaim[],
 ): CheckResult | undefined {
   const untilMs = event.atMs + reportingMsMax;
-  if (!run.wasUp(by, event.atMs, Math.min(untilMs, run.nowMs))) return undefined;
+  if (!run.wasUp(by, event.atMs, untilMs)) return undefined;
   const all = run.registrations.of(by, run.availability.runStartMs(by, event.atMs));
   const before = all.filter((one) => one.isAnswered && one.event.atMs <= event.atMs);
   const stillOpen = before.filter(({ end }) => end === undefined || end.atMs > event.atMs);
   // Programs that close their connections to the seeds are still registered.
-  const registered = (stillOpen.length > 0 ? stillOpen : before).map(({ seed }) => seed);
-  const seeds = [...new Set(registered)].filter(
-    (seed) =>
-      run.wasUp(seed, event.atMs, Math.min(untilMs, run.nowMs)) &&
-      !run.cuts.separated(by, seed, event.atMs, untilMs),
-  );
+  const registered = new Set((stillOpen.length > 0 ? stillOpen : before).map(({ seed }) => seed));
+  const seeds = [...registered].filter((seed) => run.couldTalk(by, seed, event.atMs, untilMs));
   if (seeds.length === 0) return unsure(`${by} was not registered with a live seed`, event);
   const own = reports.filter((report) => report.by === by);
-  const missing = seeds.filter((seed) => !own.some(({ to }) => to === seed));
-  const saw =
-    `${by} reported ${dead} to ` +
-    `${formatNames(seeds.filter((seed) => !missing.includes(seed)))}`;
+  const told = seeds.filter((seed) => own.some(({ to }) => to === seed));
+  const saw = `${by} reported ${dead} to ${formatNames(told)}`;
   const events = own.map((report) => report.event);
-  if (missing.length === 0) return passed(saw, ...events);
-  const isSure = run.nowMs >= untilMs && run.unreadReports([by], event.atMs).length === 0;
-  return (isSure ? failed : unsure)(`${saw}, but not to ${formatNames(missing)}`, ...events);
+  if (told.length === seeds.length) return passed(saw, ...events);
+  const gap = `${saw}, but not to ${formatNames(seeds.filter((seed) => !told.includes(seed)))}`;
+  if (run.nowMs < untilMs || !run.wireComplete) return unsure(gap, ...events);
+  return unlessUnread(run.unreadReports([by], event.atMs), gap, ...events);
+}
+
+/** The reports about the dead nodes of the check, each with the death that it follows. */
+function reportedDeaths(run: Run): (DeathClaim & { readonly death: Downtime })[] {
+  return deathClaimsIn(run, run.sinceMs).flatMap((claim) => {
+    const { dead, event } = claim;
+    const downtimes = run.availability.downtimesIn(dead, event.atMs, event.atMs);
+    const death = downtimes.find((one) => one.event.kind !== 'started');
+    return death === undefined || run.about?.includes(dead) === false ? [] : { ...claim, death };
+  });
 }
 
 const reportsOnce = invariantCheck({
@@ -139,43 +131,25 @@ const reportsOnce = invariantCheck({
   takes: { about: 'the dead nodes (default: all)' },
   isLoadIndependent: true,
   inspect(run) {
-    const reports = deathClaimsIn(run, run.sinceMs).filter(
-      ({ dead, to }) => to !== undefined && run.about?.includes(dead) !== false,
+    const reports = reportedDeaths(run).filter(({ to }) => to !== undefined);
+    // A suspended process can be lost again, and a seed that was away must be told again.
+    const counted = reports.filter(
+      ({ by, to = '', event, death }) =>
+        death.hasEnded && run.couldTalk(by, to, death.fromMs, event.atMs),
     );
-    const byRoute = new Map<string, DeathClaim[]>();
-    for (const report of reports) {
-      const death = deathBefore(run, report);
-      if (death === undefined) continue;
-      const route = `${report.by} ${report.to} ${report.dead} ${death.fromMs}`;
-      byRoute.set(route, [...(byRoute.get(route) ?? []), report]);
-    }
-    const violations = [...byRoute.values()].flatMap((repeated): CheckViolation[] => {
+    const routes = new PairMap<DeathClaim[]>(() => []);
+    for (const one of counted)
+      routes.getOrCreate(one.by, `${one.to} ${one.dead} ${one.death.fromMs}`).push(one);
+    const violations = routes.values.flatMap((repeated) => {
       const [first] = repeated;
       if (first === undefined || repeated.length <= reportsMax) return [];
       const saw = `${first.by} reported ${first.dead} to ${first.to} ${repeated.length} times`;
-      return [{ saw, evidence: repeated.map(({ event }) => event) }];
+      return failed(saw, ...repeated.map(({ event }) => event));
     });
     const passMessage = reports.length > 0 ? 'no peer reported a death again and again' : undefined;
-    const unknownMessage = 'no peer has reported a dead node';
-    const missing = missingReport(run);
-    return { violations, passMessage, unknownMessage, missing };
+    return { violations, passMessage, unknownMessage: noReport, missing: missingReport(run) };
   },
 });
-
-/**
- * The exit that a report is about. A suspended process can be found and lost again, and a seed that
- * has been away must be told again.
- */
-function deathBefore(run: Run, { dead, by, to, event }: DeathClaim): Downtime | undefined {
-  const death = run.availability
-    .downtimesIn(dead, event.atMs, event.atMs)
-    .find(({ hasEnded, event: { kind } }) => hasEnded && kind !== 'started');
-  if (death === undefined || to === undefined) return undefined;
-  const couldHear =
-    run.wasUp(to, death.fromMs, event.atMs) &&
-    !run.cuts.separated(by, to, death.fromMs, event.atMs);
-  return couldHear ? death : undefined;
-}
 
 const reportsWellFormed = invariantCheck({
   rules: ['A11'],
@@ -185,11 +159,10 @@ const reportsWellFormed = invariantCheck({
   takes: {},
   isLoadIndependent: true,
   inspect(run) {
-    const judgedPeers = new Set(run.peers);
-    const reports = run.reports.all.filter(({ reporter }) => judgedPeers.has(reporter));
-    const violations = reports.flatMap((report): CheckViolation[] => {
+    const reports = run.reports.all.filter(({ reporter }) => run.peers.includes(reporter));
+    const violations = reports.flatMap((report) => {
       const error = reportErrorOf(report, run);
-      return error === undefined ? [] : [{ saw: error, evidence: [report.event] }];
+      return error === undefined ? [] : failed(error, report.event);
     });
     return {
       violations,
@@ -213,7 +186,7 @@ function reportErrorOf({ reporter, dead, message }: DeadNodeReport, run: Run): s
   const subject = dead ?? 'a node';
   if (lacks !== undefined)
     return `the dead-node message of ${reporter} about ${subject} lacks ${lacks}`;
-  const isOther = by !== reporter && run.nodes.some(({ name }) => name === by);
+  const isOther = by !== reporter && run.isNode(by);
   return isOther ? `${reporter} reported ${subject} in the name of ${by}` : undefined;
 }
 
@@ -223,35 +196,27 @@ const threeMissesFirst = invariantCheck({
   reads: 'seed',
   takes: { about: 'the dead nodes (default: all)' },
   inspect(run) {
-    const earliestMs = earliestReportMs(run.timing);
-    const reports = deathClaimsIn(run, run.sinceMs).flatMap((report) => {
-      if (run.about?.includes(report.dead) === false) return [];
-      const { atMs } = report.event;
-      const downtimes = run.availability.downtimesIn(report.dead, atMs, atMs);
-      const death = downtimes.find(({ event }) => event.kind !== 'started');
-      return death === undefined ? [] : [{ report, afterMs: atMs - death.fromMs, death }];
+    const { timing, expectedTiming } = run;
+    // A wrong number in the adapter must not make a correct report look early.
+    const livenessMs = Math.min(timing.livenessMs, run.probes.medianGapMs ?? timing.livenessMs);
+    const strikes = Math.min(timing.strikes, expectedTiming.strikes);
+    const reports = reportedDeaths(run);
+    const delaysMs = reports.map(({ event, death }) => event.atMs - death.fromMs);
+    const violations = reports.flatMap(({ by, dead, event, death }) => {
+      const afterMs = event.atMs - death.fromMs;
+      if (afterMs >= earliestReportMs({ ...timing, livenessMs, strikes })) return [];
+      const saw = `${by} reported ${dead} only ${formatSeconds(afterMs)} after its death`;
+      return failed(saw, event, death.event);
     });
-    const violations = reports
-      .filter(({ afterMs }) => afterMs < earliestMs)
-      .map(({ report, afterMs, death }) => ({
-        saw: `${report.by} reported ${report.dead} only ${formatSeconds(afterMs)} after its death`,
-        evidence: [report.event, death.event],
-      }));
-    const earliestReportAfterMs = Math.min(...reports.map(({ afterMs }) => afterMs));
-    const mismatch = timingMismatch(run, 'strikes');
-    if (mismatch !== undefined && reports.length > 0) {
-      const events = reports.map(({ report }) => report.event);
-      violations.push({ saw: mismatch.saw, evidence: events });
+    const firstMs = Math.min(...delaysMs);
+    const saw = `the first report came ${formatSeconds(firstMs)} after the death`;
+    const mismatch = reports.length > 0 ? timingMismatch(run, 'strikes') : undefined;
+    if (mismatch !== undefined && violations.length === 0) {
+      const events = reports.map(({ event }) => event);
+      return failed(`${saw}; in missed replies, ${mismatch.saw}`, ...events);
     }
-    return {
-      violations,
-      passMessage:
-        reports.length > 0
-          ? `the first report came ${formatSeconds(earliestReportAfterMs)} after the death`
-          : undefined,
-      unknownMessage: 'no peer has reported a dead node',
-      missing: missingReport(run),
-    };
+    const passMessage = reports.length > 0 ? saw : undefined;
+    return { violations, passMessage, unknownMessage: noReport, missing: missingReport(run) };
   },
 });
 
@@ -261,22 +226,16 @@ const notReported = invariantCheck({
   reads: 'seed',
   takes: { about: 'the live nodes (default: all peers)' },
   inspect(run) {
-    const liveNodes = run.checked('peer');
+    const nodes = run.checked('peer');
     const violations = deathClaimsIn(run, run.sinceMs)
       .filter(
         ({ dead, by, event }) =>
-          liveNodes.includes(dead) && !isSuspicionJustified(run, dead, event.atMs, by),
+          nodes.includes(dead) && !isSuspicionJustified(run, dead, event.atMs, by),
       )
       .map(({ dead, by, event }) => ({ saw: `${by} reported ${dead} as dead`, evidence: [event] }));
-    const canTell = run.wireComplete || notObservable(run, 'peer', 'reported') === undefined;
-    return {
-      violations,
-      passMessage:
-        canTell && liveNodes.length > 0 ? `no peer reported ${formatNames(liveNodes)}` : undefined,
-      unknownMessage: canTell
-        ? 'no peer runs'
-        : 'neither the messages nor the logs show which nodes are reported',
-    };
+    const unobservable = run.wireComplete ? undefined : notObservable(run, 'peer', 'reported');
+    const passMessage = nodes.length > 0 ? `no peer reported ${formatNames(nodes)}` : undefined;
+    return unobservable ?? { violations, passMessage, unknownMessage: 'no peer runs' };
   },
 });
 

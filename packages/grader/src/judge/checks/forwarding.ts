@@ -6,12 +6,16 @@
 
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
-import type { Check } from '../check.js';
+import { type Check, type CheckResult, evidenceMax } from '../check.js';
 import {
+  allMustPass,
   type CheckViolation,
+  failed,
   formatNames,
   type Inspection,
   invariantCheck,
+  notApplicable,
+  unsure,
   wireUnreadable,
 } from '../check-helpers.js';
 import { missingGossip } from '../inactivity.js';
@@ -33,50 +37,60 @@ const forwardMsMax = 2_000;
 /** Both ends know of a new connection by then. */
 const newNeighborMs = 300;
 
-interface Participants {
-  /** The peers that the check is about. */
-  readonly checked: ReadonlySet<NodeName>;
-  /** The peers that the lab started. */
-  readonly started: ReadonlySet<NodeName>;
-  /** All peers, with the guests. */
-  readonly all: ReadonlySet<NodeName>;
-}
+/** Fewer messages that no peer forwards may be chance. */
+const keptMessagesMin = 3;
 
-/** Checks each message that was not part of a flood. */
+/**
+ * Checks each message that was not part of a flood, at each peer that it reached. The check passes
+ * only if a peer has forwarded a message.
+ */
 function inspectMessages(
   run: Run,
-  violationsOf: (trace: MessageTrace, participants: Participants) => CheckViolation[],
-): Inspection {
-  const unknownMessage = run.showsSenders ? messagesIndistinct(run)?.saw : wireUnreadable;
-  if (unknownMessage !== undefined)
-    return { violations: [], passMessage: undefined, unknownMessage };
+  violationsOf: (
+    trace: MessageTrace,
+    peer: NodeName,
+  ) => CheckViolation | CheckViolation[] | undefined,
+): Inspection | CheckResult {
+  const unobservable = run.showsSenders ? messagesIndistinct(run) : unsure(wireUnreadable);
+  if (unobservable !== undefined) return unobservable;
   const peers = run.checked('peer');
-  const started = new Set(run.peers);
-  const all = new Set(run.allPeers);
-  const traces = run.traces.all.filter(
-    ({ first, copies }) => copies.length > 0 && !run.floods.overlap(first.atMs, first.atMs),
-  );
   const violations: CheckViolation[] = [];
-  let inspectedCount = 0;
-  for (const trace of traces) {
-    const { id, arrivals, authors } = trace;
+  let forwardedCount = 0;
+  for (const trace of run.traces.all) {
+    const { id, first, authors, copies } = trace;
+    if (copies.length === 0 || run.floods.overlap(first.atMs, first.atMs)) continue;
     // If several peers seem to have made a message that names its author, it was misread.
     if (!isAmbiguous(id) && authorsOf(run, trace).length !== 1) continue;
-    const certainPeers = new Set(peers.filter((peer) => !mayBeCoAuthor(run, trace, peer)));
-    violations.push(...violationsOf(trace, { checked: certainPeers, started, all }));
-    if ([...certainPeers].some((peer) => arrivals.has(peer) && !authors.has(peer)))
-      inspectedCount += 1;
+    const certain = peers.filter((peer) => !mayBeCoAuthor(run, trace, peer));
+    violations.push(...certain.flatMap((peer) => violationsOf(trace, peer) ?? []));
+    if (copies.some(({ from }) => certain.includes(from) && !authors.has(from)))
+      forwardedCount += 1;
   }
+  const count = pluralize(forwardedCount, 'forwarded message');
   return {
     violations,
-    passMessage:
-      inspectedCount > 0 ? `this held for ${pluralize(inspectedCount, 'message')}` : undefined,
-    unknownMessage:
-      traces.length > 0
-        ? 'for no message is it certain which peers forwarded it and which made it'
-        : 'no peer sent a message',
-    missing: missingGossip(run),
+    passMessage: forwardedCount > 0 ? `this held for ${count}` : undefined,
+    unknownMessage: 'for no message is it certain that a peer forwarded it',
+    missing: missingGossip(run) ?? missingForwarding(run),
   };
+}
+
+/** No peer has ever sent on a message, though some had another neighbor to send it to. */
+function missingForwarding(run: Run): CheckViolation | undefined {
+  const { all } = run.traces;
+  if (all.some(({ copies, authors }) => copies.some(({ from }) => !authors.has(from))))
+    return undefined;
+  const kept = all
+    .flatMap(({ arrivals }) => [...arrivals.values()])
+    .filter(
+      ({ from, to, atMs }) =>
+        run.peers.includes(to) &&
+        atMs + forwardMsMax <= run.nowMs &&
+        run.peers.some((other) => other !== from && run.neighbors.between(to, other, atMs)),
+    );
+  if (kept.length < keptMessagesMin || run.unreadTo('peer').length > 0) return undefined;
+  const saw = `the peers got ${kept.length} messages and forwarded none of them as it came`;
+  return failed(saw, ...kept.slice(0, evidenceMax));
 }
 
 const forwardsToNeighbors = invariantCheck({
@@ -84,31 +98,24 @@ const forwardsToNeighbors = invariantCheck({
   expected: 'A peer forwards each new message to all its other neighbors.',
   reads: 'peer',
   takes: { about: 'the peers (default: all)' },
-  inspect: (run) =>
-    inspectMessages(run, (trace, participants) =>
-      [...trace.arrivals.values()]
-        .filter(({ from, to }) => participants.checked.has(to) && participants.started.has(from))
-        .flatMap((arrival) => missingForwards(run, trace, arrival, participants)),
-    ),
+  inspect: (run) => inspectMessages(run, (trace, peer) => missingForwards(run, trace, peer)),
 });
 
 /**
  * The neighbors that a peer did not forward a message to. Messages of guests are excluded: they may
  * be malformed on purpose, and have a check of their own.
  */
-function missingForwards(
-  run: Run,
-  { id, authors, copies }: MessageTrace,
-  arrival: MessageCopy,
-  { all }: Participants,
-): CheckViolation[] {
-  const { from: sender, to: peer, atMs } = arrival;
+function missingForwards(run: Run, trace: MessageTrace, peer: NodeName): CheckViolation[] {
+  const { id, authors, arrivals, copies } = trace;
+  const arrival = arrivals.get(peer);
+  if (arrival === undefined || !run.peers.includes(arrival.from)) return [];
+  const { from: sender, atMs } = arrival;
   const { gossipMs } = run.timing;
   const untilMs = atMs + Math.min(forwardMsMax, Math.max(forwardMsMin, gossipMs));
   const isJudged = untilMs <= run.nowMs && !authors.has(peer) && run.wasUp(peer, atMs, untilMs);
   if (!isJudged) return [];
   return [...run.neighbors.allOf(peer)].flatMap(([other, periods]) => {
-    if (other === sender || authors.has(other) || !all.has(other)) return [];
+    if (other === sender || authors.has(other) || !run.allPeers.includes(other)) return [];
     const period = periods.find(
       ({ fromMs, lastMessage }) =>
         fromMs + newNeighborMs <= atMs && lastMessage !== undefined && lastMessage.atMs >= untilMs,
@@ -131,10 +138,15 @@ const notBackToSender = invariantCheck({
   reads: 'peer',
   takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
-  inspect: (run) =>
-    inspectMessages(run, (trace, { checked }) =>
-      [...checked].flatMap((peer) => sentBack(run, trace, peer) ?? []),
-    ),
+  inspect(run) {
+    const found = inspectMessages(run, (trace, peer) => sentBack(run, trace, peer));
+    const isMutual = (one: NodeName, other: NodeName): boolean =>
+      run.neighbors.of(one, other).length > 0 && run.neighbors.of(other, one).length > 0;
+    const isOneWay = !run.peers.some((one) => run.allPeers.some((other) => isMutual(one, other)));
+    return isOneWay && 'passMessage' in found && found.passMessage !== undefined
+      ? notApplicable('each link carries messages in one direction only')
+      : found;
+  },
 });
 
 /**
@@ -168,7 +180,7 @@ function sentBack(run: Run, trace: MessageTrace, peer: NodeName): CheckViolation
   if (!isCertain) return undefined;
   const from = formatNames([...sources.keys()]);
   const saw = `${peer} sent a message back to ${from}, where it came from`;
-  return { saw, evidence: [back, ...[sources.get(back.to) ?? []].flat()] };
+  return { saw, evidence: [back, sources.get(back.to) ?? back] };
 }
 
 /**
@@ -222,22 +234,21 @@ const oncePerLink = invariantCheck({
   takes: { about: 'the peers that send (default: all)' },
   isLoadIndependent: true,
   inspect: (run) =>
-    inspectMessages(run, ({ copies }, participants) => {
+    inspectMessages(run, ({ copies }, peer) => {
       const latest = new Map<string, MessageCopy>();
       return copies.flatMap((copy): CheckViolation[] => {
         const { from, to, atMs, text } = copy;
-        if (!participants.checked.has(from)) return [];
+        if (from !== peer) return [];
         // Messages are only the same if their texts are, whatever their fields.
-        const route = `${from} > ${to} ${text}`;
+        const route = `${to} ${text}`;
         const earlier = latest.get(route);
         latest.set(route, copy);
         // After a restart or a cut the first copy may have been lost or forgotten.
         const isSame =
           earlier !== undefined &&
-          [from, to].every((node) => run.wasUp(node, earlier.atMs, atMs)) &&
+          run.couldTalk(from, to, earlier.atMs, atMs) &&
           !earlier.lost &&
-          !run.dials.areParallel(earlier.connection, copy.connection) &&
-          !run.cuts.separated(from, to, earlier.atMs, atMs);
+          !run.dials.areParallel(earlier.connection, copy.connection);
         if (!isSame) return [];
         return [{ saw: `${from} sent the same message to ${to} twice`, evidence: [copy, earlier] }];
       });
@@ -251,25 +262,19 @@ const forwardsUnchanged = invariantCheck({
   takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
   inspect(run) {
-    const peers = new Set(run.checked('peer'));
-    const changed = run.restamping.changes.filter(({ peer }) => peers.has(peer));
-    const first = new Map(changed.toReversed().map((one) => [one.peer, one]));
-    // Whether a peer forwards messages at all is another question.
-    const arrived = run.traces.all.filter(({ arrivals }) => arrivals.size > 0);
-    const isReadable = run.showsSenders;
-    return {
-      violations: [...first.values()].map(({ peer, received, sent }) => {
-        const change = `it got "${received.text}" and sent "${sent.text}"`;
-        const saw = `${peer} changes the time of a message that it forwards: ${change}`;
-        return { saw, evidence: [sent, received] };
-      }),
-      passMessage:
-        isReadable && arrived.length > 0
-          ? `no peer changed the time of any of ${pluralize(arrived.length, 'message')}`
-          : undefined,
-      unknownMessage: isReadable ? 'no peer sent a message' : wireUnreadable,
-      missing: missingGossip(run),
-    };
+    const violations = run.checked('peer').flatMap((peer) => {
+      const { received, sent } = run.restamping.changes.find((one) => one.peer === peer) ?? {};
+      if (received === undefined || sent === undefined) return [];
+      const change = `it got "${received.text}" and sent "${sent.text}"`;
+      return failed(
+        `${peer} changes the time of a message that it forwards: ${change}`,
+        sent,
+        received,
+      );
+    });
+    return violations.length > 0
+      ? allMustPass(violations, '')
+      : inspectMessages(run, () => undefined);
   },
 });
 

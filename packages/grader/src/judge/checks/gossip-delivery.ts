@@ -14,7 +14,9 @@ import {
   formatNames,
   mostlyUnread,
   notObservable,
+  omitted,
   passed,
+  unlessUnread,
   unsure,
 } from '../check-helpers.js';
 import { missingGossip } from '../inactivity.js';
@@ -25,7 +27,6 @@ import {
 } from '../projections/message-delivery.js';
 import type { MessageTrace } from '../projections/message-traces.js';
 import { componentsOf, overlayGraphOf } from '../projections/overlay-graph.js';
-import { mayBeMissed } from '../projections/unread-messages.js';
 import type { Run } from '../run.js';
 import { generatedMessages } from './gossip-generation.js';
 
@@ -55,18 +56,15 @@ const gossipReachesEveryone = eventualCheck({
     if (unobservable !== undefined) return unobservable;
     const peers = run.live('peer');
     const allPeers = run.peers.filter((peer) => run.availability.wasStarted(peer));
-    const judgedPeers = new Set(run.peers);
     const deliveries = run.traces
       .since(run.sinceMs)
       .filter(({ first }) => !run.floods.overlap(first.atMs, first.atMs))
       .map((trace) => deliveryOf(run, trace, allPeers))
-      .filter(({ authors }) => authors.some((author) => judgedPeers.has(author)));
+      .filter(({ authors }) => authors.some((author) => run.peers.includes(author)));
     const disturbances = disturbanceTimes(run, allPeers);
-    const livePeers = allPeers.filter(
-      (peer) => run.availability.currentDowntime(peer) === undefined,
-    );
+    const graph = overlayGraphOf(run);
     const results = peers.map((peer) => {
-      if (!livePeers.some((other) => other !== peer))
+      if (!allPeers.some((other) => other !== peer && graph.has(other)))
         return unsure(`${peer} is the only live peer`);
       // This costs other points.
       if (!run.availability.hasListened(peer)) return unsure(`${peer} never listened`);
@@ -74,11 +72,13 @@ const gossipReachesEveryone = eventualCheck({
       return failure ?? judgeArrivals(run, peer, deliveries);
     });
     const result = allMustPass(results, 'no peer runs');
-    if (result.verdict !== 'fail' || missingGossip(run) !== undefined) return result;
+    if (result.verdict !== 'fail') return result;
+    const missing = missingGossip(run);
+    if (missing !== undefined) return omitted(missing);
     // That peers have no way to each other costs other points.
-    const groups = componentsOf(overlayGraphOf(run)).length;
+    const groups = componentsOf(graph).length;
     return groups > 1
-      ? unsure(`${result.saw}; but the peers form ${groups} separate groups`, ...result.evidence)
+      ? unsure(`the peers form ${groups} separate groups, so ${result.saw}`, ...result.evidence)
       : result;
   },
 });
@@ -141,10 +141,7 @@ function judgeArrivals(
   const saw = `${pluralize(complete.length, 'message')} of ${peer} reached all peers`;
   const events = complete.map(({ trace }) => trace.first);
   const { gossipCount } = run.timing;
-  const generatedCount = Math.max(
-    ...Object.values(generatedMessages(run, peer)).map((all) => all.length),
-  );
-  const isDone = gossipCount > 0 && generatedCount >= gossipCount;
+  const isDone = gossipCount > 0 && generatedMessages(run, peer).length >= gossipCount;
   if (
     complete.length >= count ||
     (isDone && complete.length > 0 && complete.length === own.length)
@@ -155,10 +152,9 @@ function judgeArrivals(
   if (isDone && own.length === 0) {
     return unsure(`${peer} had made all its messages before ${formatSeconds(sinceMs)}`);
   }
-  const unread = run.unreadTo('peer', run.peers);
-  if (own.some(({ unclearReceivers }) => unclearReceivers.length > 0) || unread.some(mayBeMissed))
-    return unsure(`${saw}, but the lab could not read all messages`, ...unread);
-  return failed(`${saw}, not ${count}`, ...events);
+  if (own.some(({ unclearReceivers }) => unclearReceivers.length > 0))
+    return unsure(`the lab could not read all messages: ${saw}`, ...events);
+  return unlessUnread(run.unreadTo('peer'), `${saw}, not ${count}`, ...events);
 }
 
 const textReachesEveryone = eventualCheck({
@@ -176,7 +172,7 @@ const textReachesEveryone = eventualCheck({
     const found = run.traces.all.filter(({ first, copies }) =>
       [first, ...copies].some((event) => 'text' in event && event.text.includes(searchText)),
     );
-    const unread = run.unreadTo('peer', run.peers);
+    const unread = run.unread.between(run.peers, run.allPeers);
     const mayHaveIt = unread.filter((one) => one.text.includes(searchText));
     if (found.length === 0 && mayHaveIt.length > 0)
       return unsure(`"${text}" was only in messages that the lab cannot read`, ...mayHaveIt);
@@ -212,69 +208,43 @@ const guestMessagesArrive = eventualCheck({
   judge(run) {
     const unobservable = deliveryUnobservable(run);
     if (unobservable !== undefined) return unobservable;
-    const peers = run.live('peer');
-    const guests = new Set(run.nodes.filter(({ isGuest }) => isGuest).map(({ name }) => name));
-    const { guestMessages } = run.traces;
-    const results = guestMessages
-      .filter(({ first }) => !run.floods.overlap(first.atMs, first.atMs))
-      .map((trace) => {
-        const { id, copies, first } = trace;
-        // Several may be sent at the same time.
-        const number = guestMessages.indexOf(trace) + 1;
-        const what = `the lab's message ${number} (${formatSeconds(first.atMs)})`;
-        // The lab may have failed to send it, or to send it completely.
-        const wasSent =
-          copies.some(({ from }) => guests.has(from)) ||
-          // Some programs close the connection after the first half.
-          peers.some((peer) =>
-            run.traces.mayHaveArrivedUnread(id, peer, first.atMs + deliveryMsMax),
-          );
-        if (!wasSent) return unsure(`${what} was never sent`, first);
-        const delivery = deliveryOf(run, trace, peers, (_, peer) =>
-          hasProcessed(run, trace, peer, guests),
-        );
-        const result = judgeDelivery(what, delivery);
-        const isSure = delivery.missingReceivers.some((peer) =>
-          wouldShowReceipt(run, trace, peer, guests),
-        );
-        return result.verdict === 'fail' && !isSure ? unsure(result.saw, trace.first) : result;
-      });
+    const results = run.traces.guestMessages.flatMap((trace, index) => {
+      const { atMs } = trace.first;
+      const what = `the lab's message ${index + 1} (${formatSeconds(atMs)})`;
+      return run.floods.overlap(atMs, atMs) ? [] : judgeOffer(run, trace, what);
+    });
     const result = allMustPass(results, 'no guest has sent a message');
-    const unreadable = result.verdict === 'pass' ? mostlyUnread(run, 'peer') : undefined;
-    return unreadable ?? result;
+    return (result.verdict === 'pass' && mostlyUnread(run, 'peer')) || result;
   },
 });
 
 /**
- * Whether a peer understood a guest's message: it logged it, forwarded it, or got it from another
- * peer. That the guest's bytes arrived proves nothing.
+ * Judges the peers that got a message directly from the node that offered it. Whether they forward
+ * it is another question.
  */
-function hasProcessed(
-  run: Run,
-  { copies, receivedLines }: MessageTrace,
-  peer: NodeName,
-  guests: ReadonlySet<NodeName>,
-): boolean {
-  if (receivedLines.has(peer)) return true;
-  if (logsReceipts(run, peer)) return false;
-  return copies.some(({ from, to }) => from === peer || (to === peer && !guests.has(from)));
-}
-
-/** Whether a peer that understood a message would have shown it. */
-function wouldShowReceipt(
-  run: Run,
-  { first }: MessageTrace,
-  peer: NodeName,
-  guests: ReadonlySet<NodeName>,
-): boolean {
-  const hasOther = [...run.neighbors.allOf(peer).keys()].some(
-    (other) => !guests.has(other) && run.neighbors.at(peer, other, first.atMs) !== undefined,
+function judgeOffer(run: Run, trace: MessageTrace, what: string): CheckResult {
+  const { id, copies, first, offeredBy } = trace;
+  const receivers = run.live('peer').filter(
+    (peer) =>
+      copies.some(({ from, to }) => from === offeredBy && to === peer) ||
+      // Some programs close the connection after the first half.
+      run.traces.mayHaveArrivedUnread(id, peer, first.atMs + deliveryMsMax),
   );
-  return hasOther || logsReceipts(run, peer);
-}
-
-function logsReceipts(run: Run, peer: NodeName): boolean {
-  return run.lines.of(peer, 'received').length > 0;
+  // The lab may have failed to send it, or to send it completely.
+  if (receivers.length === 0) return unsure(`${what} was never sent`, first);
+  const logsReceipts = (peer: NodeName): boolean => run.lines.of(peer, 'received').length > 0;
+  // That the bytes arrived proves nothing: the peer must log the message or forward it.
+  const hasProcessed = (peer: NodeName): boolean =>
+    logsReceipts(peer)
+      ? trace.receivedLines.has(peer)
+      : copies.some(({ from, to }) => from === peer || (to === peer && from !== offeredBy));
+  const missing = receivers.filter((peer) => !hasProcessed(peer) && run.wasUp(peer, first.atMs));
+  if (missing.length === 0) return passed(`${what} reached ${formatNames(receivers)}`, first);
+  const wouldShowIt = (peer: NodeName): boolean =>
+    logsReceipts(peer) ||
+    run.peers.some((other) => other !== offeredBy && run.neighbors.at(peer, other, first.atMs));
+  const saw = `${formatNames(missing)} neither logged nor forwarded ${what}`;
+  return (missing.some(wouldShowIt) ? failed : unsure)(saw, first);
 }
 
 export const gossipDeliveryChecks = {

@@ -13,14 +13,15 @@ import {
   invariantCheck,
   livePeerCheck,
   notObservable,
+  omitted,
+  onePassSuffices,
   passed,
-  timingMismatch,
+  unlessUnread,
   unsure,
 } from '../check-helpers.js';
-import { missingGossip, wasAlwaysAlone } from '../inactivity.js';
+import { missingGossip } from '../inactivity.js';
 import { authorsOf, messagesIndistinct } from '../projections/message-delivery.js';
-import type { MessageTrace } from '../projections/message-traces.js';
-import { mayBeMissed } from '../projections/unread-messages.js';
+import type { MessageCopy, MessageTrace } from '../projections/message-traces.js';
 import type { Run } from '../run.js';
 
 /**
@@ -38,91 +39,71 @@ const quietIntervals = 2;
 /** A program may log a message a moment before its first neighbor is seen. */
 const firstSlackMs = 500;
 
-/** The messages that a peer has generated since its process started, in order of time. */
-export function generatedMessages(
-  run: Run,
-  peer: NodeName,
-): { wire: RunEvent[]; lines: RunEvent[] } {
-  const sinceMs = run.startMs(peer);
-  const isOfThisRun = ({ atMs }: RunEvent): boolean => atMs >= sinceMs;
-  const ids = new Map(
-    run.currentLines(peer, 'made').map((line, index) => [line.id ?? index, line]),
-  );
-  return {
-    wire: run.showsSenders ? run.traces.madeBy(peer).filter(isOfThisRun) : [],
-    lines: [...ids.values()],
-  };
+/**
+ * The messages that a peer has generated since its process started, in order of time. Its log
+ * counts where it shows more than the wire.
+ */
+export function generatedMessages(run: Run, peer: NodeName): RunEvent[] {
+  const sent = run.showsSenders ? run.traces.madeBy(peer) : [];
+  const wire = sent.filter(({ atMs }) => atMs >= run.startMs(peer));
+  const lines = new Map(run.currentLines(peer, 'made').map((line, at) => [line.id ?? at, line]));
+  // Similar log lines may mean something else, so only the wire can show too many.
+  const linesMax = (run.showsSenders && run.expectedTiming.gossipCount) || lines.size;
+  const logged = [...lines.values()].slice(0, linesMax);
+  return logged.length > wire.length ? logged : wire;
 }
 
 const gossipOnTime = livePeerCheck({
   rules: ['A7'],
   expected: 'Each peer generates a message of its own at each gossip interval.',
+  combine: onePassSuffices,
   judge(run) {
-    const mismatch = timingMismatch(run, 'gossipMs');
-    if (mismatch !== undefined) return mismatch;
-    const indistinct = messagesIndistinct(run);
-    if (indistinct !== undefined) return indistinct;
-    const { gossipMs, gossipCount } = run.timing;
+    const { gossipMs, gossipCount } = run.expectedTiming;
     const needed = gossipCount === 0 ? intervalMessages : Math.min(intervalMessages, gossipCount);
     if (needed < 2) return unsure('one message is not enough to judge the interval');
-    return (peer) => {
-      const { wire, lines } = generatedMessages(run, peer);
-      const made = (wire.length >= lines.length ? wire : lines).filter(
-        ({ atMs }) => run.processes.linesTypedAt(peer, atMs - typedMessageMs, atMs) === 0,
-      );
-      if (made.length < needed) {
-        return tooFewMessages(
-          run,
-          peer,
-          needed,
-          `${peer} generated ${pluralize(made.length, 'message')}`,
-          made,
+    return (
+      messagesIndistinct(run) ??
+      ((peer) => {
+        const made = generatedMessages(run, peer).filter(
+          ({ atMs }) => run.processes.linesTypedAt(peer, atMs - typedMessageMs, atMs) === 0,
         );
-      }
-      const pausesMs = made.slice(1).map(({ atMs }, index) => atMs - eventTime(made, index));
-      const medianMs = medianOf(pausesMs) ?? 0;
-      const saw = `${peer} generated a message every ${formatSeconds(medianMs)}`;
-      const toleranceMs = Math.max(gossipToleranceMs, gossipMs * gossipToleranceShare);
-      if (Math.abs(medianMs - gossipMs) <= toleranceMs)
-        return passed(saw, ...made.slice(0, needed));
-      return failed(`${saw} instead of ${formatSeconds(gossipMs)}`, ...made.slice(0, needed));
-    };
+        if (made.length < needed) return tooFewMessages(run, peer, needed, made);
+        const pausesMs = made.slice(1).map(({ atMs }, index) => atMs - (made[index]?.atMs ?? 0));
+        const medianMs = medianOf(pausesMs) ?? 0;
+        const saw = `${peer} generated a message every ${formatSeconds(medianMs)}`;
+        const toleranceMs = Math.max(gossipToleranceMs, gossipMs * gossipToleranceShare);
+        const shown = made.slice(0, needed);
+        if (Math.abs(medianMs - gossipMs) <= toleranceMs) return passed(saw, ...shown);
+        return failed(`${saw} instead of ${formatSeconds(gossipMs)}`, ...shown);
+      })
+    );
   },
 });
-
-function eventTime(events: readonly RunEvent[], index: number): number {
-  return (events[index] as RunEvent).atMs;
-}
 
 /**
  * Too few messages count only if the peer had a neighbor all the time: without one, a program may
  * generate none, or none that can be seen.
  */
-function tooFewMessages(
-  run: Run,
-  peer: NodeName,
-  needed: number,
-  saw: string,
-  made: readonly RunEvent[],
-): CheckResult {
+function tooFewMessages(run: Run, peer: NodeName, needed: number, made: RunEvent[]): CheckResult {
+  const saw = `${peer} generated ${made.length} of ${pluralize(needed, 'message')}`;
   if (!run.showsSenders) return notObservable(run, 'peer', 'made') ?? failed(saw, ...made);
-  const unread = run.unreadTo('peer', [peer]).filter(mayBeMissed);
-  if (unread.length > 0) {
-    const count = pluralize(unread.length, 'message');
-    return unsure(`${saw}, and sent ${count} that the lab cannot read`, ...unread);
-  }
-  const neededMs = (needed + 1) * run.timing.gossipMs;
-  const sinceMs = run.nowMs - neededMs;
-  const hadNeighbor = [...run.neighbors.allOf(peer)].some(
-    ([other, periods]) =>
-      periods.some(({ fromMs, toMs }) => fromMs <= sinceMs && toMs > run.nowMs) &&
+  const sinceMs = run.nowMs - (needed + 1) * run.timing.gossipMs;
+  const hadNeighbor = run.allPeers.some(
+    (other) =>
+      (run.neighbors.at(peer, other, run.nowMs)?.fromMs ?? run.nowMs) <= sinceMs &&
       run.wasUp(other, sinceMs),
   );
-  if (hadNeighbor) return failed(saw, ...made);
+  if (hadNeighbor && isFinished(run, made))
+    return unlessUnread(run.unreadTo('peer', [peer]), saw, ...made);
   // Where others gossip, a peer without a neighbor has another fault.
-  if (wasAlwaysAlone(run, peer, neededMs) && missingGossip(run) !== undefined)
-    return failed(`${saw}, and never had a neighbor`, ...made);
-  return unsure(`${saw}, but has not had a neighbor for long enough`, ...made);
+  const missing = missingGossip(run);
+  if (missing !== undefined) return omitted(missing);
+  const cause = hadNeighbor ? 'the messages began late' : 'a neighbor came late or never';
+  return unsure(`${cause}: ${saw}`, ...made);
+}
+
+function isFinished(run: Run, made: readonly RunEvent[]): boolean {
+  return run.nowMs - (made.at(-1)?.atMs ?? 0) >= quietIntervals * run.timing.gossipMs;
 }
 
 const gossipCount = livePeerCheck({
@@ -130,32 +111,27 @@ const gossipCount = livePeerCheck({
   expected: 'Each peer generates exactly as many messages as configured.',
   none: 'no peer has had a neighbor since it started',
   judge(run) {
-    const mismatch = timingMismatch(run, 'gossipCount');
-    if (mismatch !== undefined) return mismatch;
-    const indistinct = messagesIndistinct(run);
-    if (indistinct !== undefined) return indistinct;
-    const { gossipMs, gossipCount: wanted } = run.timing;
+    const wanted = run.expectedTiming.gossipCount;
     if (wanted === 0) return unsure('the peers have no limit for their messages');
-    return (peer) => {
-      const { wire, lines } = generatedMessages(run, peer);
-      const made = wire.length < wanted && lines.length > wire.length ? lines : wire;
-      // Similar log lines may mean something else, so they cannot show too many where messages are
-      // observed.
-      const linesMax = run.showsSenders ? wanted : Number.POSITIVE_INFINITY;
-      const number = made === lines ? Math.min(lines.length, linesMax) : wire.length;
-      const typed = run.processes.linesTypedAt(peer, run.startMs(peer));
-      const saw = `${peer} generated ${number} of ${pluralize(wanted, 'message')}`;
-      const last = made.at(-1);
-      if (number < wanted || last === undefined) {
-        // Other peers run the same program and show it better.
-        if (mayHaveUnseenMessages(run, peer, wanted - number)) return [];
-        return tooFewMessages(run, peer, wanted, saw, made);
-      }
-      if (number > wanted + typed) return forbidden(`${saw}, which is too many`, last, ...made);
-      const silentMs = run.nowMs - last.atMs;
-      if (silentMs >= quietIntervals * gossipMs) return passed(`${saw} and no more`, last);
-      return unsure(`${saw}, and may generate more`, last);
-    };
+    return (
+      messagesIndistinct(run) ??
+      ((peer) => {
+        const made = generatedMessages(run, peer);
+        if (made.length < wanted) {
+          // Other peers run the same program and show it better.
+          if (mayHaveUnseenMessages(run, peer, wanted - made.length)) return [];
+          return tooFewMessages(run, peer, wanted, made);
+        }
+        const saw = `${peer} generated ${made.length} of ${pluralize(wanted, 'message')}`;
+        const last = made.slice(-1);
+        if (made.length > wanted + run.processes.linesTypedAt(peer, run.startMs(peer))) {
+          const why = run.timing.gossipCount === 0 ? 'and has no limit' : 'which is too many';
+          return forbidden(`${saw}, ${why}`, ...last, ...made);
+        }
+        if (isFinished(run, made)) return passed(`${saw} and no more`, ...last);
+        return unsure(`${saw}, and may generate more`, ...last);
+      })
+    );
   },
 });
 
@@ -164,26 +140,18 @@ const gossipCount = livePeerCheck({
  * network has no neighbor, and many programs gossip all the same.
  */
 function mayHaveUnseenMessages(run: Run, peer: NodeName, missing: number): boolean {
-  if (!run.showsSenders) return false;
-  const [first] = run.allPeers
-    .flatMap((other) => run.neighbors.of(peer, other)[0] ?? [])
-    .sort((a, b) => a.fromMs - b.fromMs);
-  if (first === undefined || hasDialed(run, peer, first.fromMs)) return false;
-  const aloneMs = first.fromMs - run.startMs(peer);
-  return missing <= 1 + Math.floor(aloneMs / run.timing.gossipMs);
-}
-
-/** Whether a peer had dialed another by then. */
-function hasDialed(run: Run, peer: NodeName, untilMs: number): boolean {
-  return run.allPeers.some((other) => {
-    const dial = run.dials.firstFrom(peer, other);
-    return dial !== undefined && dial.atMs <= untilMs;
-  });
+  const fromMs = Math.min(
+    ...run.allPeers.flatMap((other) => run.neighbors.of(peer, other)[0]?.fromMs ?? []),
+  );
+  if (!run.showsSenders || fromMs > run.nowMs) return false;
+  const dials = run.allPeers.flatMap((other) => run.dials.firstFrom(peer, other) ?? []);
+  const unseenMax = 1 + Math.floor((fromMs - run.startMs(peer)) / run.timing.gossipMs);
+  return missing <= unseenMax && dials.every(({ atMs }) => atMs > fromMs);
 }
 
 const gossipAfterConnecting = invariantCheck({
   rules: ['A7'],
-  expected: 'A peer generates its first message after it has connected to a neighbor.',
+  expected: 'A peer that knows other peers connects to one before it generates its first message.',
   takes: { about: 'the peers (default: all)' },
   inspect(run) {
     const firsts = run.checked('peer').flatMap((peer) => {
@@ -195,13 +163,12 @@ const gossipAfterConnecting = invariantCheck({
       const isClear =
         first !== undefined &&
         run.startMs(peer) <= first.atMs &&
-        run.processes.linesTypedAt(peer, Number.NEGATIVE_INFINITY, first.atMs) === 0;
+        run.processes.linesTypedAt(peer, 0, first.atMs) === 0;
       return isClear ? [{ peer, first }] : [];
     });
     return {
       violations: firsts.flatMap(({ peer, first }) => judgeFirstMessage(run, peer, first) ?? []),
-      passMessage:
-        firsts.length > 0 ? 'every peer had a neighbor before its first message' : undefined,
+      passMessage: firsts.length > 0 ? 'no peer gossiped before it had connected' : undefined,
       unknownMessage: 'no peer generated a message',
       missing: missingGossip(run),
     };
@@ -216,34 +183,20 @@ function judgeFirstMessage(run: Run, peer: NodeName, first: RunEvent): CheckViol
   );
   const knewNoPeers = lists.every(({ peers }) => peers.every((one) => one === peer));
   if (lists.length > 0 && knewNoPeers) return undefined;
-  const others = run.allPeers;
-  const contacts = others
-    .flatMap((other) => [
-      run.neighbors.of(peer, other)[0]?.event,
-      run.neighbors.of(other, peer)[0]?.event,
-    ])
-    .filter((event) => event !== undefined)
+  const [contact] = run.allPeers
+    .flatMap((other) => [...run.neighbors.of(peer, other), ...run.neighbors.of(other, peer)])
+    .map(({ event }) => event)
     .sort((a, b) => a.atMs - b.atMs);
-  const [firstContact] = contacts;
-  if (firstContact === undefined || firstContact.atMs < first.atMs) return undefined;
-  if (
-    firstContact.kind === 'said' &&
-    firstContact.from === peer &&
-    firstContact.message.kind === 'gossip'
-  ) {
+  if (contact === undefined || contact.atMs < first.atMs) return undefined;
+  if (contact.kind === 'said' && contact.from === peer && contact.message.kind === 'gossip') {
     // For programs without connect requests the first message makes the neighbor.
     const request = run.neighbors.firstConnectRequests.get(peer);
-    if (request === undefined || request.atMs <= firstContact.atMs) return undefined;
-    return {
-      saw: `${peer} sent gossip before its connect request`,
-      evidence: [firstContact, request],
-    };
+    if (request === undefined || request.atMs <= contact.atMs) return undefined;
+    return failed(`${peer} sent gossip before its connect request`, contact, request);
   }
-  if (firstContact.atMs <= first.atMs + firstSlackMs) return undefined;
-  const saw =
-    `${peer} generated a message ` +
-    `${formatSeconds(firstContact.atMs - first.atMs)} before it had a neighbor`;
-  return { saw, evidence: [first, firstContact] };
+  if (contact.atMs <= first.atMs + firstSlackMs) return undefined;
+  const early = formatSeconds(contact.atMs - first.atMs);
+  return failed(`${peer} generated a message ${early} before it had a neighbor`, first, contact);
 }
 
 function judgeFirstLine(run: Run, peer: NodeName): CheckViolation | undefined {
@@ -251,8 +204,7 @@ function judgeFirstLine(run: Run, peer: NodeName): CheckViolation | undefined {
   const [neighbor] = run.lines.of(peer, 'neighbor');
   if (made === undefined || neighbor === undefined || made.file !== neighbor.file) return undefined;
   if (made.line > neighbor.line) return undefined;
-  const saw = `${peer} logged a message of its own before its first neighbor`;
-  return { saw, evidence: [made, neighbor] };
+  return failed(`${peer} logged a message of its own before its first neighbor`, made, neighbor);
 }
 
 const messagesDistinct = invariantCheck({
@@ -262,32 +214,45 @@ const messagesDistinct = invariantCheck({
   takes: {},
   isLoadIndependent: true,
   inspect(run) {
-    const peers = new Set(run.peers);
     const authors = new Set<NodeName>();
-    const violations = run.traces.all.flatMap((trace): CheckViolation[] => {
-      const events = authorsOf(run, trace)
-        .filter((author) => peers.has(author))
-        .map(
-          (author) => [author, trace.madeLines.get(author) ?? trace.authors.get(author)] as const,
-        );
-      for (const [author] of events) authors.add(author);
-      if (
-        events.length < 2 ||
-        doTextsDiffer(
-          trace,
-          events.map(([author]) => author),
-        )
-      )
-        return [];
-      const saw = `${formatNames(events.map(([peer]) => peer))} generated the same message`;
-      return [{ saw, evidence: events.flatMap(([, event]) => event ?? []) }];
+    const violations = run.traces.all.flatMap((trace) => {
+      const own = authorsOf(run, trace).filter((author) => run.peers.includes(author));
+      for (const author of own) authors.add(author);
+      if (own.length < 2 || doTextsDiffer(trace, own)) return [];
+      const events = own.flatMap((one) => trace.madeLines.get(one) ?? trace.authors.get(one) ?? []);
+      return failed(`${formatNames(own)} generated the same message`, ...events);
     });
+    violations.push(...sameButForTheSecond(run));
     const passMessage =
       authors.size > 1 ? `the messages of ${authors.size} peers are all different` : undefined;
     const unknownMessage = 'fewer than two peers generated messages';
     return { violations, passMessage, unknownMessage, missing: missingGossip(run) };
   },
 });
+
+/** Times without a fraction of a second. */
+const wholeSeconds = /(?<![\d.])(?:\d\d([:.-])\d\d\1\d\d|\d{10})(?!\d|[.,]\d)/g;
+
+/**
+ * Messages that have neither their author nor a number, so that only the second tells them apart.
+ * Whether two are the same in one run is chance.
+ */
+function sameButForTheSecond(run: Run): CheckResult[] {
+  const made = run.showsSenders ? run.peers.flatMap((peer) => run.traces.madeBy(peer)) : [];
+  const byRest = new Map<string, MessageCopy[]>();
+  for (const copy of made.filter(({ text }) => !text.endsWith('…'))) {
+    const rest = copy.text.replace(wholeSeconds, '');
+    byRest.set(rest, [...(byRest.get(rest) ?? []), copy]);
+  }
+  return [...byRest.values()].flatMap((copies) => {
+    const byAuthor = new Map(copies.map((copy) => [copy.from, copy]));
+    // A peer that puts its own time into a forwarded message only seems to be its author.
+    const isUnnumbered = copies.length >= byAuthor.size + 2 && run.restamping.changes.length === 0;
+    if (byAuthor.size < 2 || !isUnnumbered) return [];
+    const saw = `the messages of ${formatNames([...byAuthor.keys()])} differ only in a whole second`;
+    return failed(`${saw}, so those of the same second are equal`, ...byAuthor.values());
+  });
+}
 
 /** Whether the authors of what looks like one message have sent different texts. */
 function doTextsDiffer({ copies }: MessageTrace, authors: readonly NodeName[]): boolean {

@@ -8,9 +8,11 @@ import {
   eventualCheck,
   failed,
   livePeerCheck,
+  omitted,
   onePassSuffices,
   passed,
   timingMismatch,
+  unlessUnread,
   unsure,
   wireUnreadable,
 } from '../check-helpers.js';
@@ -36,13 +38,12 @@ const asksNeighbors = livePeerCheck({
   judge(run) {
     if (!run.wireComplete) return unsure(wireUnreadable);
     const missing = missingLiveness(run);
-    if (missing !== undefined) return failed(missing.saw);
+    if (missing !== undefined) return omitted(missing);
     const { senders } = run.probes;
     const hasSender = run.peers.some((peer) => senders.has(peer));
     if (!hasSender && run.mayPing)
       return unsure('no peer sent a liveness request; the program may use `ping` instead');
-    const others = run.allPeers;
-    return (peer) => others.flatMap((other) => judgeSender(run, peer, other) ?? []);
+    return (peer) => run.allPeers.flatMap((other) => judgeSender(run, peer, other) ?? []);
   },
 });
 
@@ -64,39 +65,36 @@ function judgeSender(run: Run, peer: NodeName, other: NodeName): CheckResult | u
   const slackMs = Math.max(delayToleranceMs, livenessMs * delayToleranceShare);
   if (period === undefined || run.nowMs - period.fromMs < 2 * livenessMs + slackMs)
     return undefined;
-  // Many programs connect before they listen themselves.
-  const wasDown = (node: NodeName): boolean =>
-    run.availability
-      .downtimesIn(node, period.fromMs, run.nowMs)
-      .some(({ event, hasEnded }) => hasEnded || event.kind !== 'started');
-  const areBothUp =
-    ![peer, other].some(wasDown) && !run.cuts.separated(peer, other, period.fromMs, run.nowMs);
-  if (!areBothUp) return undefined;
+  const isDisturbed = [peer, other].some((node) => run.wasInterrupted(node, period.fromMs));
+  if (isDisturbed || run.cuts.separated(peer, other, period.fromMs, run.nowMs)) return undefined;
   const requests = run.probes.of(peer, other).filter(({ event }) => event.atMs >= period.fromMs);
   const events = requests.map(({ event }) => event);
-  const unread = run.unread.between([peer], [other], period.fromMs);
-  if (requests.length === 0 && unread.length > 0)
-    return unsure(`${peer} sent ${other} messages that the lab cannot read`, ...unread);
-  const silent = run.dials.withoutWord(peer, other);
-  if (requests.length === 0 && silent.length > 1)
-    return unsure(`${peer} connects to ${other} without a message; that may be its way`, ...silent);
-  if (requests.length === 0)
-    return failed(`${peer} never sent ${other} a liveness request`, period.event);
+  if (requests.length === 0) {
+    const silent = run.dials
+      .of(peer, other)
+      .flatMap(({ messageCount, end }) => (messageCount === 0 && end) || []);
+    if (silent.length > 1)
+      return unsure(
+        `${peer} connects to ${other} without a message; that may be its way`,
+        ...silent,
+      );
+    const unread = run.unread.between([peer], [other], period.fromMs);
+    return unlessUnread(unread, `${peer} never sent ${other} a liveness request`, period.event);
+  }
   const gapsMs = intervalsBetween(requests, livenessMs * duplicateShareMax);
   const sinceLastMs = run.nowMs - (events.at(-1)?.atMs ?? 0);
   const longestMs = Math.max(sinceLastMs, ...gapsMs);
-  if (longestMs > livenessMs + slackMs) {
+  const last = events.slice(-2);
+  if (longestMs > livenessMs + slackMs)
     return failed(
       `${peer} sent ${other} no liveness request for ${formatSeconds(longestMs)}`,
-      ...events.slice(-2),
+      ...last,
     );
-  }
   const short = gapsMs.filter((gapMs) => gapMs < livenessMs / 2);
   const isTooFrequent = gapsMs.length >= gapsMin && short.length > gapsMs.length / 2;
   const saw = `${peer} asked ${other} ${pluralize(requests.length, 'time')}`;
-  if (isTooFrequent)
-    return failed(`${saw}, far more often than once per interval`, ...events.slice(-2));
-  return passed(`${saw}, once per interval`, ...events.slice(-2));
+  if (isTooFrequent) return failed(`${saw}, far more often than once per interval`, ...last);
+  return passed(`${saw}, once per interval`, ...last);
 }
 
 function intervalsBetween(
@@ -130,9 +128,14 @@ function judgeReceiver(run: Run, peer: NodeName): CheckResult {
   const answerMs = Math.min(livenessMs, answerMsMax);
   let answered: ObservedLivenessRequest | undefined;
   for (const sender of run.allPeers) {
-    const due = run.probes
-      .of(sender, peer)
-      .filter(({ event: { atMs } }) => mustAnswer(run, sender, peer, atMs, atMs + answerMs));
+    const due = run.probes.of(sender, peer).filter(({ event: { atMs } }) => {
+      const dueMs = atMs + answerMs;
+      return (
+        dueMs <= run.nowMs &&
+        run.couldTalk(sender, peer, atMs, dueMs) &&
+        !run.floods.overlap(atMs, dueMs)
+      );
+    });
     // One missing answer may be lost with its connection; as many as there are strikes may not.
     const last = due.slice(-strikes);
     if (last.length === strikes && last.every(({ answer }) => answer === 'none')) {
@@ -143,22 +146,6 @@ function judgeReceiver(run: Run, peer: NodeName): CheckResult {
   }
   if (answered !== undefined) return passed(`${peer} answers`, answered.event);
   return missingOr(missingLiveness(run), `${peer} has not been asked often enough`);
-}
-
-function mustAnswer(
-  run: Run,
-  sender: NodeName,
-  peer: NodeName,
-  fromMs: number,
-  toMs: number,
-): boolean {
-  return (
-    toMs <= run.nowMs &&
-    run.wasUp(peer, fromMs, toMs) &&
-    run.wasUp(sender, fromMs, toMs) &&
-    !run.cuts.separated(sender, peer, fromMs, toMs) &&
-    !run.floods.overlap(fromMs, toMs)
-  );
 }
 
 export const livenessChecks = {

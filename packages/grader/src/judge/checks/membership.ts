@@ -1,7 +1,7 @@
 /** Which peers the seeds list, and when they remove them (A2, A12). */
 
 import { pluralize } from '@hearsay/common/pluralize';
-import type { NodeName } from '../../history/run-event.js';
+import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   type CheckViolation,
@@ -15,7 +15,7 @@ import {
   unsure,
 } from '../check-helpers.js';
 import { missingOr, missingRegistrations } from '../inactivity.js';
-import { isSuspicionJustified } from '../projections/deaths.js';
+import { deathClaimsIn, isSuspicionJustified } from '../projections/deaths.js';
 import type { Run } from '../run.js';
 
 /** The time in which a seed may probe a reported node before it removes it. */
@@ -48,8 +48,21 @@ const listed = livePeerCheck({
     const events = known.map(({ event }) => event);
     if (listing.length >= needed) return passed(saw, ...listing.map(({ event }) => event));
     const unknown = first.size - known.length;
-    if (listing.length + unknown < needed) return failed(saw, ...events);
-    return unsure(`${saw}, and ${unknown} of them have not been seen since`, ...events);
+    if (listing.length + unknown >= needed)
+      return unsure(
+        `${pluralize(unknown, 'seed')} sent no list after ${peer} had registered`,
+        ...events,
+      );
+    // A neighbor may notice the death of the earlier process only after the restart.
+    const late = deathClaimsIn(run, run.startMs(peer)).find(
+      ({ dead, event }) => dead === peer && isSuspicionJustified(run, peer, event.atMs),
+    );
+    if (late === undefined) return failed(saw, ...events);
+    return unsure(
+      `${late.by} reported ${peer} as dead after its restart; ${saw}`,
+      late.event,
+      ...events,
+    );
   },
 });
 
@@ -83,14 +96,9 @@ function judgeRemoval(
   diedMs: number,
 ): CheckResult | undefined {
   // A guest may have told the seed, too: the node is dead.
-  const report = run.reports.all.find(
-    (one) =>
-      one.seed === seed && one.dead === node && one.reporter !== node && one.event.atMs >= diedMs,
-  );
-  const reportByIp = run.reports.all.find(
-    (one) => one.seed === seed && one.dead === undefined && one.event.atMs >= diedMs,
-  );
-  const reportEvent = report?.event ?? reportByIp?.event;
+  const reports = run.reports.all.filter((one) => one.seed === seed && one.event.atMs >= diedMs);
+  const report = reports.find(({ dead, reporter }) => dead === node && reporter !== node);
+  const reportEvent = (report ?? reports.find(({ dead }) => dead === undefined))?.event;
   const line = run.lines
     .of(seed, 'removed')
     .find(({ about, atMs }) => about === node && atMs >= diedMs);
@@ -105,8 +113,12 @@ function judgeRemoval(
   if (list === undefined || list.event.atMs < reportEvent.atMs + removalMs) {
     return unsure(`${seed} got a report of ${node}, but has sent no list since`, reportEvent);
   }
-  // An IP alone may belong to several nodes.
   const saw = `${seed} got a report of ${node}, but still lists it`;
+  if (line !== undefined) {
+    const doubt = `the log of ${seed} says that it removed ${node}, but its list does not`;
+    return unsure(doubt, line, list.event);
+  }
+  // An IP alone may belong to several nodes.
   return (report === undefined ? unsure : failed)(saw, list.event, reportEvent);
 }
 
@@ -117,14 +129,12 @@ const livingStayListed = invariantCheck({
   needsSeedLists: true,
   inspect(run) {
     const peers = run.checked('peer');
-    const seeds = run.seeds;
-    const pairs = peers.flatMap((peer) => seeds.map((seed) => ({ peer, seed })));
-    const violations = pairs.flatMap(({ peer, seed }) =>
-      wrongfulRemovals(run, peer, seed, run.sinceMs),
-    );
-    violations.push(...seeds.flatMap((seed) => silence(run, seed, run.sinceMs)));
+    const violations = run.seeds.flatMap((seed) => [
+      ...peers.flatMap((peer) => wrongfulRemoval(run, peer, seed) ?? []),
+      ...silence(run, seed),
+    ]);
     const lists = run.lists.all.filter(
-      ({ seed, event }) => seeds.includes(seed) && event.atMs >= run.sinceMs,
+      ({ seed, event }) => run.seeds.includes(seed) && event.atMs >= run.sinceMs,
     );
     const kept = peers.filter((peer) =>
       lists.some((list) => list.requester !== peer && list.peers.includes(peer)),
@@ -139,60 +149,52 @@ const livingStayListed = invariantCheck({
 });
 
 /** A seed that no longer answers has no live peer on a list that anyone can see. */
-function silence(run: Run, seed: NodeName, sinceMs: number): CheckViolation[] {
-  const [request] = run.listRequests
-    .unansweredBy(seed, sinceMs, run.nowMs - listMs)
-    .filter(
-      ({ from, atMs }) =>
-        hasToList(run, seed, from, atMs) &&
-        run.wasUp(seed, atMs) &&
-        !run.cuts.separated(from, seed, atMs, run.nowMs),
+function silence(run: Run, seed: NodeName): CheckViolation[] {
+  // The answer for an empty list may be empty.
+  const hasToList = ({ from, atMs }: RunEventOf<'said'>): boolean =>
+    run.peers
+      .flatMap((peer) => (peer === from ? [] : run.registrations.of(peer, 0)))
+      .some(
+        ({ peer, event, isAnswered }) =>
+          event.to === seed && isAnswered && event.atMs < atMs && run.wasUp(peer, event.atMs),
+      );
+  const request = run.lists.unansweredBy(seed).find((one) => {
+    const isDue = one.atMs >= run.sinceMs && one.atMs + listMs <= run.nowMs;
+    return (
+      isDue &&
+      hasToList(one) &&
+      run.wasUp(seed, one.atMs) &&
+      !run.cuts.separated(one.from, seed, one.atMs, run.nowMs)
     );
-  if (request === undefined) return [];
-  return [{ saw: `${seed} was asked for its list and sent none`, evidence: [request] }];
+  });
+  return request ? [failed(`${seed} was asked for its list and sent none`, request)] : [];
 }
 
-/** Whether a live peer was registered with a seed; the answer for an empty list may be empty. */
-function hasToList(run: Run, seed: NodeName, asker: NodeName, atMs: number): boolean {
-  return [...run.registrations.all].some(
-    ({ peer, seed: registeredWith, event, isAnswered }) =>
-      registeredWith === seed &&
-      isAnswered &&
-      peer !== asker &&
-      event.atMs < atMs &&
-      run.peers.includes(peer) &&
-      run.wasUp(peer, event.atMs),
-  );
-}
-
-function wrongfulRemovals(
-  run: Run,
-  peer: NodeName,
-  seed: NodeName,
-  sinceMs: number,
-): CheckViolation[] {
-  const isExcused = (atMs: number): boolean =>
-    isSuspicionJustified(run, peer, atMs, seed) ||
+function wrongfulRemoval(run: Run, peer: NodeName, seed: NodeName): CheckViolation | undefined {
+  const counts = ({ atMs }: RunEvent): boolean =>
+    atMs >= run.sinceMs &&
+    !isSuspicionJustified(run, peer, atMs, seed) &&
     // A typed command may have made the peer leave.
-    run.processes.linesTypedAt(peer, Number.NEGATIVE_INFINITY, atMs) > 0 ||
-    run.reports.all.some(({ reporter, dead }) => reporter === peer && dead === peer);
+    run.processes.linesTypedAt(peer, 0, atMs) === 0 &&
+    !run.reports.all.some(({ reporter, dead }) => reporter === peer && dead === peer);
+  const lists = run.lists.conclusiveFor(peer, seed, 0);
+  // A later list that has the peer contradicts its removal, unless it has registered again.
+  const isStillListed = ({ atMs }: RunEvent): boolean =>
+    lists.some(({ peers, event }) => event.atMs > atMs + removalMs && peers.includes(peer)) &&
+    !run.registrations.of(peer, atMs - removalMs).some((one) => one.seed === seed);
   const line = run.lines
     .of(seed, 'removed')
-    .find(({ about, atMs }) => about === peer && atMs >= sinceMs && !isExcused(atMs));
-  if (line !== undefined) return [forbidden(`${seed} removed ${peer}, which is alive`, line)];
-  const lists = run.lists.conclusiveFor(peer, seed, Number.NEGATIVE_INFINITY);
-  const index = lists.findIndex(
-    ({ peers, event }, at) =>
-      event.atMs >= sinceMs &&
-      !peers.includes(peer) &&
-      lists[at - 1]?.peers.includes(peer) === true &&
-      run.wasUp(seed, lists[at - 1]?.event.atMs ?? 0, event.atMs) &&
-      !isExcused(event.atMs),
-  );
-  const [before, after] = [lists[index - 1], lists[index]];
-  if (before === undefined || after === undefined) return [];
-  const saw = `${peer} is alive, but no longer on the list of ${seed}`;
-  return [{ saw, evidence: [after.event, before.event] }];
+    .find((one) => one.about === peer && counts(one) && !isStillListed(one));
+  if (line !== undefined) return forbidden(`${seed} removed ${peer}, which is alive`, line);
+  for (const [index, { peers, event }] of lists.entries()) {
+    const before = lists[index - 1];
+    if (!before?.peers.includes(peer) || peers.includes(peer) || !counts(event)) continue;
+    // Some seeds send a random part of their list, but never an empty one.
+    if (peers.length > 1 && isStillListed(event)) continue;
+    if (!run.wasUp(seed, before.event.atMs, event.atMs)) continue;
+    return failed(`${peer} is alive, but no longer on the list of ${seed}`, event, before.event);
+  }
+  return undefined;
 }
 
 const seedsDoNotGossip = invariantCheck({

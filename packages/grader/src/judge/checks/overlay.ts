@@ -1,7 +1,7 @@
 /** How peers connect to each other (A5, A6). */
 
 import { pluralize } from '@hearsay/common/pluralize';
-import type { NodeName } from '../../history/run-event.js';
+import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   type CheckViolation,
@@ -10,45 +10,31 @@ import {
   formatNames,
   invariantCheck,
   livePeerCheck,
+  notApplicable,
   notObservable,
   passed,
+  unlessUnread,
   unsure,
   wireUnreadable,
 } from '../check-helpers.js';
 import { missingNeighbors } from '../inactivity.js';
+import type { LoggedLine } from '../projections/log-lines.js';
 import { componentsOf, overlayGraphOf } from '../projections/overlay-graph.js';
-import { mayBeMissed } from '../projections/unread-messages.js';
 import type { Run } from '../run.js';
 
 /** The limit of the editions of 2020 and 2024. */
 const neighborsMax = 4;
 
 /** A missing connection counts only if it could have been observed. */
-function missingNeighborResult(run: Run, saw: string): CheckResult {
-  const peers = run.peers;
-  const unread = run.unreadTo('peer', peers).filter(mayBeMissed);
-  if (unread.length > 0) {
-    const count = pluralize(unread.length, 'message');
-    return unsure(`${saw}, but the lab could not read ${count} between peers`, ...unread);
-  }
-  if (run.wireComplete) return failed(saw);
-  return notObservable(run, 'peer', 'neighbor') ?? failed(saw);
+function missingNeighborResult(run: Run, saw: string, ...evidence: RunEvent[]): CheckResult {
+  const unobservable = run.wireComplete ? undefined : notObservable(run, 'peer', 'neighbor');
+  return unobservable ?? unlessUnread(run.unreadTo('peer'), saw, ...evidence);
 }
 
-function notListeningResult(run: Run, peers: readonly NodeName[]): CheckResult {
-  const silent = peers.filter(
-    (peer) => run.availability.currentDowntime(peer)?.event.kind === 'started',
-  );
-  const [first] = silent.flatMap((peer) => run.availability.currentDowntime(peer)?.event ?? []);
-  const exits = run.processes.failures.filter(
-    (event) => event.kind === 'ended' && peers.includes(event.node),
-  );
-  if (first === undefined && exits.length > 0) {
-    const exited = peers.filter((peer) => exits.some(({ node }) => node === peer));
-    return failed(`${formatNames(exited)} exited without being told to`, ...exits);
-  }
-  if (first === undefined) return unsure(`${formatNames(peers)} did not run`);
-  return failed(`${formatNames(silent)} never listened`, first);
+function notListeningResult(run: Run, peer: NodeName): CheckResult {
+  const event = run.availability.currentDowntime(peer)?.event;
+  if (event?.kind !== 'started') return unsure(`${peer} did not run`);
+  return failed(`${peer} never listened`, event);
 }
 
 const hasNeighbors = livePeerCheck({
@@ -60,7 +46,7 @@ const hasNeighbors = livePeerCheck({
     const graph = overlayGraphOf(run);
     return (peer) => {
       const neighbors = graph.get(peer);
-      if (neighbors === undefined) return notListeningResult(run, [peer]);
+      if (neighbors === undefined) return notListeningResult(run, peer);
       if (graph.size === 1) return unsure(`${peer} is the only live peer`);
       const saw = `${peer} is connected to ${formatNames([...neighbors.keys()])}`;
       if (neighbors.size >= count) return passed(saw, ...neighbors.values());
@@ -76,19 +62,17 @@ const noSelfNeighbor = invariantCheck({
   isLoadIndependent: true,
   isConclusive: true,
   inspect(run) {
-    const peers = run.checked('peer');
-    const lines = peers.flatMap((peer) => run.lines.of(peer, 'neighbor'));
-    const violations = lines.flatMap((line): CheckViolation[] => {
-      const { node, about } = line;
-      return about === node && areNeighborsReal(run, node)
-        ? [{ saw: `${node} logged itself as a neighbor`, evidence: [line] }]
-        : [];
-    });
-    const isClear = lines.length > 0 && lines.every(({ node, about }) => about !== node);
-    const passMessage = isClear ? 'no peer logged itself as a neighbor' : undefined;
+    // The proxy does not see a connection of a peer to its own address.
+    const lines = run
+      .checked('peer')
+      .flatMap((peer) => [...run.lines.of(peer, 'neighbor'), ...run.lines.of(peer, 'received')]);
+    const own = lines.filter(({ node, about, event }) => event === 'neighbor' && about === node);
+    const isClear = lines.length > 0 && own.length === 0;
     return {
-      violations,
-      passMessage,
+      violations: own
+        .filter(({ node }) => areNeighborsReal(run, node))
+        .map((line) => failed(`${line.node} logged itself as a neighbor`, line)),
+      passMessage: isClear ? 'no peer logged itself as a neighbor' : undefined,
       unknownMessage: 'no log shows to which peers they are connected',
     };
   },
@@ -99,16 +83,11 @@ const noSelfNeighbor = invariantCheck({
  * log all peers that they know, and leave themselves out later.
  */
 function areNeighborsReal(run: Run, peer: NodeName): boolean {
-  if (!run.wireComplete) return true;
-  const logged = run.lines.of(peer, 'neighbor');
-  return logged.every(
-    ({ about }) =>
-      about === undefined ||
-      about === peer ||
-      !run.nodes.some(({ name }) => name === about) ||
-      run.neighbors.of(peer, about).length > 0 ||
-      run.neighbors.of(about, peer).length > 0,
-  );
+  const hadContact = ({ about = peer }: LoggedLine): boolean =>
+    about === peer ||
+    !run.isNode(about) ||
+    run.neighbors.of(peer, about).length + run.neighbors.of(about, peer).length > 0;
+  return !run.wireComplete || run.lines.of(peer, 'neighbor').every(hadContact);
 }
 
 const refusalIsNoNeighbor = invariantCheck({
@@ -118,31 +97,28 @@ const refusalIsNoNeighbor = invariantCheck({
   takes: { about: 'the peers that were refused (default: all)' },
   isLoadIndependent: true,
   inspect(run) {
-    const refusals = run.refusals;
+    const { refusals } = run;
     const peers = run.checked('peer');
-    const refusedPeers = peers.filter((peer) => refusals.refused.has(peer));
+    const refused = peers.filter((peer) => refusals.wasRefused(peer));
     const violations = refusals.ignored
-      .filter(({ requester }) => peers.includes(requester))
-      .map(({ requester, refuser, refusal, message }) => {
-        const saw = `${refuser} refused ${requester}, which still treats it as a neighbor`;
-        return { saw, evidence: [message, refusal] };
-      });
-    const started = run.peers;
-    // What cannot be read may be a refusal.
-    const isNeverRefused = !run.canRefuse && run.unread.between(started, started).length === 0;
-    const passMessage = isNeverRefused
-      ? 'the program has no message that refuses a connection'
-      : `${formatNames(refusedPeers)} accepted the refusal`;
-    const unread = refusedPeers.flatMap((peer) =>
-      refusals.standing(peer).flatMap(({ from, atMs }) => run.unread.between([peer], [from], atMs)),
+      .filter(({ from }) => peers.includes(from))
+      .map(({ from, to, refusal, message }) =>
+        failed(`${to} refused ${from}, which still treats it as a neighbor`, message, refusal),
+      );
+    const isUnread = refused.some((peer) =>
+      refusals
+        .standing(peer)
+        .some(({ from, atMs }) => run.unreadTo('peer', [peer], atMs).some(({ to }) => to === from)),
     );
-    const isClear = run.wireComplete && !unread.some(mayBeMissed);
-    return {
-      violations,
-      passMessage: isClear && (refusedPeers.length > 0 || isNeverRefused) ? passMessage : undefined,
-      unknownMessage: isClear ? 'no peer refused a connection' : wireUnreadable,
-      missing: missingNeighbors(run),
-    };
+    if (violations.length === 0 && (isUnread || !run.wireComplete)) return unsure(wireUnreadable);
+    const missing = missingNeighbors(run);
+    // What cannot be read may be a refusal.
+    const mayRefuse = run.canRefuse || run.unread.between(run.peers, run.peers).length > 0;
+    if (refused.length === 0 && !mayRefuse && missing === undefined)
+      return notApplicable('the program has no message that refuses a connection');
+    const passMessage =
+      refused.length > 0 ? `${formatNames(refused)} accepted the refusal` : undefined;
+    return { violations, passMessage, unknownMessage: 'no peer refused a connection', missing };
   },
 });
 
@@ -150,6 +126,7 @@ const overlayConnected = eventualCheck({
   rules: ['A6'],
   expected: 'All live peers are connected, directly or through others.',
   takes: { about: 'the peers that must be connected (default: all)' },
+  needsAllPeers: true,
   judge(run) {
     const peers = run.live('peer');
     const graph = overlayGraphOf(run);
@@ -157,23 +134,18 @@ const overlayConnected = eventualCheck({
     const components = componentsOf(graph)
       .map((component) => component.filter((name) => peers.includes(name)))
       .filter((component) => component.length > 0);
-    const missing = peers.filter((peer) => !graph.has(peer));
-    if (missing.length > 0) {
-      const result = notListeningResult(run, missing);
-      // A peer that never listened has no neighbor, which costs other points.
-      return missing.some((peer) => run.availability.hasListened(peer))
-        ? result
-        : { ...result, verdict: 'unknown' };
-    }
-    if (components.length > 1) {
-      const saw = components.map((component) => `${formatNames(component)}`).join(' | ');
-      return missingNeighborResult(
-        run,
-        `the peers form ${components.length} separate groups: ${saw}`,
-      );
-    }
-    const links = peers.flatMap((peer) => [...(graph.get(peer)?.values() ?? [])].slice(0, 1));
-    return passed(`all ${peers.length} peers are connected`, ...new Set(links));
+    const absent = peers.find((peer) => !graph.has(peer));
+    // A peer that never listened has no neighbor, which costs other points.
+    if (absent !== undefined) return { ...notListeningResult(run, absent), verdict: 'unknown' };
+    const linksOf = (some: NodeName[]) =>
+      some.flatMap((peer) => [...(graph.get(peer)?.values() ?? [])].slice(0, 1));
+    if (components.length === 1)
+      return passed(`all ${peers.length} peers are connected`, ...new Set(linksOf(peers)));
+    const groups = components.map(formatNames).join(' | ');
+    const healed = run.events.findLast(({ kind }) => kind === 'healed') ?? [];
+    const evidence = [healed, ...components.map((group) => linksOf(group.slice(0, 1)))].flat();
+    const saw = `the peers form ${components.length} separate groups: ${groups}`;
+    return missingNeighborResult(run, saw, ...evidence);
   },
 });
 
@@ -186,18 +158,17 @@ const fewNeighbors = invariantCheck({
     count: 'the largest number that a peer may connect to (default: 4)',
   },
   isLoadIndependent: true,
+  needsAllPeers: true,
   inspect(run) {
     const { count = neighborsMax } = run;
+    if (!run.wireComplete) return unsure(wireUnreadable);
     const most = run.checked('peer').map((peer) => mostNeighbors(run, peer));
-    const violations = most
-      .filter(({ neighbors }) => neighbors.length > count)
-      .map(({ saw, evidence }) => ({ saw, evidence }));
-    const largest = Math.max(0, ...most.map(({ neighbors }) => neighbors.length));
-    const passMessage = `no peer chose more than ${pluralize(largest, 'neighbor')} at a time`;
+    const largest = Math.max(0, ...most.map(({ evidence }) => evidence.length));
+    const chosen = `no peer chose more than ${pluralize(largest, 'neighbor')} at a time`;
     return {
-      violations,
-      passMessage: run.wireComplete && largest > 0 ? passMessage : undefined,
-      unknownMessage: run.wireComplete ? 'no peer had a neighbor' : wireUnreadable,
+      violations: most.filter(({ evidence }) => evidence.length > count),
+      passMessage: largest > 0 ? `${chosen}; connections that it accepted do not count` : undefined,
+      unknownMessage: 'no peer had a neighbor',
       missing: missingNeighbors(run),
     };
   },
@@ -207,15 +178,11 @@ const fewNeighbors = invariantCheck({
  * The moment at which a peer had most neighbors that it had chosen itself. The assignment limits
  * the choice, and not how many others may connect to a peer.
  */
-function mostNeighbors(
-  run: Run,
-  peer: NodeName,
-): CheckViolation & { readonly neighbors: readonly NodeName[] } {
-  const others = new Set(run.allPeers);
+function mostNeighbors(run: Run, peer: NodeName): CheckViolation {
   const periods = [...run.neighbors.allOf(peer)].flatMap(([other, all]) =>
     all.flatMap(({ fromMs, lastMessage }) =>
-      lastMessage !== undefined && others.has(other) && run.dials.firstFrom(peer, other)
-        ? [{ other, fromMs, lastMessage }]
+      lastMessage !== undefined && run.allPeers.includes(other) && run.dials.firstFrom(peer, other)
+        ? [{ fromMs, lastMessage }]
         : [],
     ),
   );
@@ -227,9 +194,8 @@ function mostNeighbors(
     );
     if (concurrent.length > most.length) most = concurrent;
   }
-  const neighbors = most.map(({ other }) => other);
-  const saw = `${peer} had connected to ${pluralize(neighbors.length, 'neighbor')} at once`;
-  return { neighbors, saw, evidence: most.map(({ lastMessage }) => lastMessage) };
+  const saw = `${peer} had connected to ${pluralize(most.length, 'neighbor')} at once`;
+  return failed(saw, ...most.map(({ lastMessage }) => lastMessage));
 }
 
 export const overlayChecks = {

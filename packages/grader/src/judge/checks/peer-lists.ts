@@ -2,7 +2,14 @@
 
 import type { NodeName } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
-import { failed, livePeerCheck, onePassSuffices, passed, unsure } from '../check-helpers.js';
+import {
+  failed,
+  livePeerCheck,
+  omitted,
+  onePassSuffices,
+  passed,
+  unsure,
+} from '../check-helpers.js';
 import { missingNeighbors, missingOr, missingRegistrations } from '../inactivity.js';
 import type { SentPeerList } from '../projections/peer-lists.js';
 import type { Run } from '../run.js';
@@ -11,6 +18,8 @@ import type { Run } from '../run.js';
 const listMs = 2_000;
 /** The time in which a peer reads a list that has come. */
 const readingMs = 300;
+/** Fewer peers may use the same one of their lists by chance. */
+const agreeingPeersMin = 4;
 
 /** The lists that a peer got since its process started. */
 export function listsSentTo(run: Run, peer: NodeName): SentPeerList[] {
@@ -133,8 +142,24 @@ function judgeByDials(run: Run, peer: NodeName): CheckResult {
   const areGuestSeeds = run.nodes.some(({ role, isGuest }) => role === 'seed' && isGuest);
   const isIdle = dials.length === 0 && !areGuestSeeds;
   const missing = isIdle ? missingNeighbors(run) : undefined;
-  if (missing !== undefined) return failed(missing.saw);
-  return unsure(`${peer} dialed ${dialText}; that may be chance`, ...events);
+  if (missing !== undefined) return omitted(missing);
+  const chance = unsure(`chance may explain it: ${peer} dialed ${dialText}`, ...events);
+  // Each of the peers may choose one neighbor at random, but not each from the same list.
+  const place = run.peers.length >= agreeingPeersMin && sharedPlace(run);
+  return place
+    ? failed(`each peer dialed only peers from the ${place} list that it got`, ...events)
+    : chance;
+}
+
+/** Whether all peers have used only their first list, or only their last. */
+function sharedPlace(run: Run): 'first' | 'last' | undefined {
+  const places = run.peers.map((peer) => {
+    const only = [...peersNamedOnlyBy(listsSentTo(run, peer), peer).values()];
+    const used = only.map((peers) => [...peers].some((other) => run.dials.firstFrom(peer, other)));
+    if (used.length < 3 || used.indexOf(true) !== used.lastIndexOf(true)) return undefined;
+    return (used[0] && 'first') || (used.at(-1) && 'last') || undefined;
+  });
+  return new Set(places).size === 1 ? places[0] : undefined;
 }
 
 export const peerListChecks = {

@@ -16,8 +16,6 @@ import type { Run } from '../run.js';
 
 /** Every scenario needs running programs. */
 const allRules: readonly Rule[] = Array.from({ length: 16 }, (_, index): Rule => `A${index + 1}`);
-/** The time in which a program exits after a typed command. */
-const exitAfterCommandMs = 5_000;
 /** Three measurements of about a second each. */
 const busyMsMin = 2_900;
 /** Interpreters and compilers use much processor time at first. */
@@ -55,15 +53,11 @@ const keepsRunning = invariantCheck({
   isConclusive: true,
   inspect(run) {
     const nodes = checkedSeedsAndPeers(run);
-    const violations = run.processes.failures
-      .filter(
-        ({ node, atMs }) =>
-          nodes.includes(node) &&
-          run.processes.linesTypedAt(node, atMs - exitAfterCommandMs, atMs) === 0,
-      )
-      .map((event): CheckViolation => {
+    const violations = run.processes.crashes
+      .filter(({ node }) => nodes.includes(node))
+      .map((event) => {
         const what = event.kind === 'ended' ? `ended (${event.how})` : `used ${event.limit}`;
-        return { saw: `${event.node} ${what}`, evidence: [event] };
+        return failed(`${event.node} ${what}`, event);
       });
     const passMessage = nodes.length > 0 ? `${formatNames(nodes)} ran until the end` : undefined;
     return { violations, passMessage, unknownMessage: 'no node was started' };

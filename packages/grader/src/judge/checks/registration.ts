@@ -1,21 +1,21 @@
 /** How peers choose their seeds and register with them (A3). */
 
+import type { NodeRole } from '@hearsay/common/address';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { NodeName } from '../../history/run-event.js';
+import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Check } from '../check.js';
 import {
-  type CheckViolation,
   eventualCheck,
   failed,
   formatNames,
   invariantCheck,
   livePeerCheck,
   passed,
+  unlessUnread,
   unsure,
 } from '../check-helpers.js';
 import { missingOr, missingRegistrations } from '../inactivity.js';
 import type { Registration } from '../projections/registrations.js';
-import { mayBeMissed } from '../projections/unread-messages.js';
 import type { Run } from '../run.js';
 
 /**
@@ -37,10 +37,10 @@ const probabilityMin = 0.000_1;
  * The seeds with which a peer has registered since its process started, from the wire or the seeds'
  * logs.
  */
-function seedsOf(run: Run, peer: NodeName): Map<NodeName, CheckViolation['evidence'][number]> {
+function seedsOf(run: Run, peer: NodeName): Map<NodeName, RunEvent> {
   const sinceMs = run.startMs(peer);
   const found = run.registrations.of(peer, sinceMs);
-  const seeds = new Map(found.map(({ seed, event }) => [seed, event] as const));
+  const seeds = new Map<NodeName, RunEvent>(found.map(({ seed, event }) => [seed, event]));
   if (run.wireComplete) return seeds;
   for (const seed of run.allSeeds) {
     const lines = run.lines.of(seed, 'registered');
@@ -65,67 +65,41 @@ const registersWithMajority = livePeerCheck({
       const seeds = seedsOf(run, peer);
       const saw = `${peer} registered with ${seeds.size} of ${all} seeds`;
       if (seeds.size >= needed) return passed(saw, ...seeds.values());
-      const unread = unreadRegistrations(run, peer);
-      if (unread.length > 0) {
-        const count = pluralize(unread.length, 'message');
-        return unsure(`${saw}, and sent them ${count} that the lab cannot read`, ...unread);
-      }
-      const isSure = run.wireComplete || seedsWriteRegistrations(run);
-      const dialed = seedsDialedBy(run, peer);
+      const dialed = run.allSeeds.filter((seed) => run.dials.of(peer, seed).length > 0).length;
       const contrast = dialed > seeds.size ? `, though it connected to ${dialed}` : '';
       const sentence = `${saw}${contrast}; a majority is ${needed}`;
-      return (isSure ? failed : unsure)(sentence, ...seeds.values());
+      // A missing log line counts only if every seed logs registrations.
+      const areLogged = run.allSeeds.every((seed) => run.lines.of(seed, 'registered').length > 0);
+      if (!run.wireComplete && !areLogged) return unsure(sentence, ...seeds.values());
+      const unread = run.unreadTo('seed', [peer], run.startMs(peer));
+      return unlessUnread(
+        unread.filter(({ to }) => !seeds.has(to)),
+        sentence,
+        ...seeds.values(),
+      );
     };
   },
 });
-
-/** Messages to other seeds that may have been registrations. */
-function unreadRegistrations(run: Run, peer: NodeName) {
-  const seeds = seedsOf(run, peer);
-  const sinceMs = run.startMs(peer);
-  return run
-    .unreadTo('seed', [peer], sinceMs)
-    .filter((message) => mayBeMissed(message) && !seeds.has(message.to));
-}
-
-function seedsDialedBy(run: Run, peer: NodeName): number {
-  const sinceMs = run.startMs(peer);
-  return run.allSeeds.filter((seed) => {
-    const dial = run.dials.firstFrom(peer, seed);
-    return dial !== undefined && dial.atMs >= sinceMs;
-  }).length;
-}
-
-/** Whether every seed logs registrations, so that a missing line counts. */
-function seedsWriteRegistrations(run: Run): boolean {
-  const lines = run.lines;
-  const seeds = run.allSeeds;
-  return seeds.every((seed) => lines.of(seed, 'registered').length > 0);
-}
 
 const keepsSeedConnections = invariantCheck({
   rules: ['A3'],
   expected: 'A peer keeps its connections to the seeds open after it has registered.',
   takes: { about: 'the peers (default: all)' },
   inspect(run) {
-    const peers = new Set(run.checked('peer'));
-    const all = [...run.registrations.all].filter(({ peer }) => peers.has(peer));
-    const answered = all.filter(({ isAnswered }) => isAnswered);
+    const all = run.checked('peer').flatMap((peer) => run.registrations.of(peer, 0));
     const violations = all.flatMap((one) => {
-      const end = unjustifiedClose(run, one, one.peer);
-      if (end === undefined || keepsMajority(run, one.peer)) return [];
+      const { peer, seed, event, isAnswered } = one;
+      const end = unjustifiedClose(run, one, peer);
+      if (end === undefined || keepsMajority(run, peer)) return [];
       // If the seeds hang up, a peer can only register again and again.
-      if (hasBeenHungUpOn(run, one.peer)) return [];
-      if (run.registrations.hungUpEarly(one)) return [leftEarly(one, end)];
-      return one.isAnswered ? [closedBy(one.peer, one.seed, end)] : [];
+      if (all.some((other) => other.peer === peer && unjustifiedClose(run, other, other.seed)))
+        return [];
+      const saw = `${peer} closed its connection to ${seed}`;
+      if (run.registrations.hungUpEarly(one))
+        return failed(`${saw} before the list came`, end, event);
+      return isAnswered ? failed(saw, end) : [];
     });
-    const connections = pluralize(answered.length, 'connection');
-    return {
-      violations,
-      passMessage: answered.length > 0 ? `no peer closed any of ${connections}` : undefined,
-      unknownMessage: 'no seed has answered a registration',
-      missing: missingRegistrations(run),
-    };
+    return { violations, ...keptConnections('peer', all), missing: missingRegistrations(run) };
   },
 });
 
@@ -134,31 +108,21 @@ const seedsKeepConnections = invariantCheck({
   expected: 'A seed keeps the connections of its registered peers open.',
   takes: { about: 'the seeds (default: all)' },
   inspect(run) {
-    const seeds = new Set(run.checked('seed'));
-    const answered = [...run.registrations.all].filter(
-      ({ seed, isAnswered }) => isAnswered && seeds.has(seed),
-    );
-    const connections = pluralize(answered.length, 'connection');
-    return {
-      violations: answered.flatMap((one) => {
-        const end = unjustifiedClose(run, one, one.seed);
-        return end === undefined ? [] : [closedBy(one.seed, one.peer, end)];
-      }),
-      passMessage: answered.length > 0 ? `no seed closed any of ${connections}` : undefined,
-      unknownMessage: 'no seed has answered a registration',
-    };
+    const seeds = run.checked('seed');
+    const all = [...run.registrations.all].filter(({ seed }) => seeds.includes(seed));
+    const violations = all.flatMap((one) => {
+      const end = one.isAnswered && unjustifiedClose(run, one, one.seed);
+      return end ? failed(`${one.seed} closed its connection to ${one.peer}`, end) : [];
+    });
+    return { violations, ...keptConnections('seed', all) };
   },
 });
 
-type HangUp = NonNullable<Registration['end']>;
-
-function closedBy(closer: NodeName, other: NodeName, end: HangUp): CheckViolation {
-  return { saw: `${closer} closed its connection to ${other}`, evidence: [end] };
-}
-
-function leftEarly({ peer, seed, event }: Registration, end: HangUp): CheckViolation {
-  const saw = `${peer} closed its connection to ${seed} before the list came`;
-  return { saw, evidence: [end, event] };
+function keptConnections(role: NodeRole, all: readonly Registration[]) {
+  const count = all.filter(({ isAnswered }) => isAnswered).length;
+  const saw = `the ${role}s kept a connection open after ${pluralize(count, 'registration')}`;
+  const unknownMessage = 'no seed has answered a registration';
+  return { passMessage: count > 0 ? saw : undefined, unknownMessage };
 }
 
 /** Whether a peer has enough open connections, and may close those to other seeds. */
@@ -168,41 +132,34 @@ function keepsMajority(run: Run, peer: NodeName): boolean {
   return new Set(kept.map(({ seed }) => seed)).size >= majorityOf(run).needed;
 }
 
-/** Whether a seed has closed a connection that this peer wanted to keep. */
-function hasBeenHungUpOn(run: Run, peer: NodeName): boolean {
-  return run.registrations
-    .of(peer, Number.NEGATIVE_INFINITY)
-    .some((one) => unjustifiedClose(run, one, one.seed) !== undefined);
-}
-
 /** The closing of a registration's connection by one of its ends, if nothing excuses it. */
 function unjustifiedClose(
   run: Run,
   { peer, seed, end }: Registration,
   closer: NodeName,
-): HangUp | undefined {
+): RunEvent | undefined {
   if (end?.from !== closer || run.nowMs < end.atMs + explanationMs) return undefined;
-  const untilMs = end.atMs + explanationMs;
-  const sinceMs = end.atMs - seedDownMs;
-  // Many programs register before they listen, so a start is no excuse.
-  const wasDown = (node: NodeName, fromMs: number): boolean =>
-    run.availability
-      .downtimesIn(node, fromMs, untilMs)
-      .some(({ event, hasEnded }) => hasEnded || event.kind !== 'started');
+  const [sinceMs, untilMs] = [end.atMs - seedDownMs, end.atMs + explanationMs];
   const isExcused =
-    wasDown(peer, closer === peer ? end.atMs : sinceMs) ||
-    wasDown(seed, sinceMs) ||
+    run.wasInterrupted(peer, closer === peer ? end.atMs : sinceMs, untilMs) ||
+    run.wasInterrupted(seed, sinceMs, untilMs) ||
     run.cuts.separated(peer, seed, sinceMs, untilMs) ||
     // A seed hangs up on a peer that was reported dead; other checks ask whether it was.
     (closer === seed && wasReported(run, peer, seed, untilMs));
-  const another = run.registrations.of(peer, run.availability.runStartMs(peer, end.atMs)).some(
-    (other) =>
-      other.seed === seed &&
-      // What a peer opens after a seed has hung up does not excuse the seed.
-      other.event.atMs <= (closer === seed ? end.atMs : untilMs) &&
-      (other.end === undefined || other.end.atMs > untilMs),
-  );
-  return isExcused || another ? undefined : end;
+  // A program may register over one connection and keep another.
+  const isAnotherKept = run.dials.of(peer, seed).some(({ dial, end: otherEnd }) => {
+    const keptMs = Math.max(untilMs, dial.atMs + explanationMs);
+    // That a peer registers again after a seed has hung up does not excuse the seed.
+    const isRetry =
+      closer === seed &&
+      run.registrations
+        .of(peer, end.atMs)
+        .some(({ event }) => event.connection === dial.connection);
+    return (
+      (otherEnd?.atMs ?? run.nowMs) >= keptMs && (!otherEnd || dial.atMs <= untilMs) && !isRetry
+    );
+  });
+  return isExcused || isAnotherKept ? undefined : end;
 }
 
 function wasReported(run: Run, peer: NodeName, seed: NodeName, untilMs: number): boolean {

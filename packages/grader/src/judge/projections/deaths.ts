@@ -54,7 +54,7 @@ export interface DeathClaim {
   readonly dead: NodeName;
   readonly by: NodeName;
   /** The seed that was told; undefined if only the reporter's log shows the claim. */
-  readonly to: NodeName | undefined;
+  readonly to?: NodeName;
   readonly event: RunEvent;
 }
 
@@ -63,22 +63,21 @@ export interface DeathClaim {
  * only where the wire cannot be read.
  */
 export function deathClaimsIn(run: Run, sinceMs: number): DeathClaim[] {
-  const ignoredReporters = new Set(
-    run.nodes.filter(({ isGuest, role }) => isGuest || role === 'seed').map(({ name }) => name),
-  );
-  const sent = run.reports.all.flatMap(({ reporter: by, seed: to, dead, event }) =>
-    dead === undefined || dead === by || ignoredReporters.has(by) ? [] : [{ dead, by, to, event }],
-  );
-  const logged = run.wireComplete
-    ? []
-    : run.nodes.flatMap(({ name: by }) =>
-        run.lines
-          .of(by, 'reported')
-          .flatMap((event) =>
-            event.about === undefined ? [] : [{ dead: event.about, by, to: undefined, event }],
-          ),
-      );
+  const sent = run.reports.all.flatMap(({ reporter: by, seed: to, event, ...report }) => {
+    const dead = report.dead ?? onlyDeadPeer(run, event.atMs);
+    const isClaim = dead !== undefined && dead !== by && !run.allSeeds.includes(by);
+    return isClaim && !run.guests.includes(by) ? [{ dead, by, to, event }] : [];
+  });
+  const logged = (run.wireComplete ? [] : run.peers)
+    .flatMap((peer) => run.lines.of(peer, 'reported'))
+    .flatMap((event) => (event.about ? [{ dead: event.about, by: event.node, event }] : []));
   return [...sent, ...logged].filter(({ event }) => event.atMs >= sinceMs);
+}
+
+/** A report with an IP alone can only mean this peer. */
+function onlyDeadPeer(run: Run, atMs: number): NodeName | undefined {
+  const dead = run.peers.filter((peer) => run.wasInterrupted(peer, atMs, atMs));
+  return dead.length === 1 ? dead[0] : undefined;
 }
 
 /** A late timer makes the next interval shorter by up to this share, or this many milliseconds. */

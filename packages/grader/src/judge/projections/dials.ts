@@ -1,7 +1,4 @@
-/**
- * Which of two nodes dialed first, where a dialer said nothing, and whether a receiver can know the
- * sender of a message.
- */
+/** The connections between nodes: who dialed, what they carried, and when they ended. */
 
 import {
   type NodeName,
@@ -12,58 +9,55 @@ import {
 import { PairMap } from './pair-map.js';
 
 /** Messages in which the sender names itself. */
-const identifyingMessages: ReadonlySet<string> = new Set([
-  'connect',
-  'liveness-request',
-  'register',
-]);
+const identifyingMessages: readonly string[] = ['connect', 'liveness-request', 'register'];
+
+interface Connection {
+  readonly dial: RunEventOf<'dialed'>;
+  messageCount: number;
+  /** When the dialer had identified itself. */
+  identifiedMs: number;
+  /** Undefined while it is open. */
+  end?: RunEventOf<'hung-up'> | RunEventOf<'unreachable'>;
+}
 
 export class Dials {
-  private readonly firstDials = new PairMap<{ dial?: RunEventOf<'dialed'> }>(() => ({}));
-  private readonly dialers = new Map<number, NodeName>();
-  private readonly ended = new PairMap<RunEventOf<'hung-up'>[]>(() => []);
-  private readonly messageCounts = new Map<number, number>();
-  /** When the dialer of each connection had identified itself. */
-  private readonly identifiedMs = new Map<number, number>();
+  private readonly byNumber = new Map<number, Connection>();
+  private readonly byPair = new PairMap<Connection[]>(() => []);
 
   apply(event: RunEvent): void {
     if (event.kind === 'dialed') {
-      const { connection, from, to } = event;
-      this.dialers.set(connection, from);
-      const pair = this.firstDials.getOrCreate(...sorted(from, to));
-      pair.dial ??= event;
-    } else if (event.kind === 'hung-up') {
-      this.ended.getOrCreate(event.from, event.to).push(event);
-    } else if (event.kind === 'said') {
-      const { connection, atMs, message } = event;
-      this.messageCounts.set(connection, (this.messageCounts.get(connection) ?? 0) + 1);
-      if (identifyingMessages.has(message.kind) && !this.identifiedMs.has(connection))
-        this.identifiedMs.set(connection, atMs);
+      const connection = { dial: event, messageCount: 0, identifiedMs: Number.POSITIVE_INFINITY };
+      this.byNumber.set(event.connection, connection);
+      this.byPair.getOrCreate(event.from, event.to).push(connection);
     }
+    const connection = 'connection' in event ? this.byNumber.get(event.connection) : undefined;
+    if (connection === undefined) return;
+    if (event.kind === 'hung-up' || event.kind === 'unreachable') connection.end ??= event;
+    if (event.kind !== 'said') return;
+    connection.messageCount += 1;
+    if (identifyingMessages.includes(event.message.kind))
+      connection.identifiedMs = Math.min(connection.identifiedMs, event.atMs);
+  }
+
+  /** The connections that a node has opened to another, in order of time. */
+  of(dialer: NodeName, other: NodeName): readonly Connection[] {
+    return this.byPair.get(dialer, other) ?? [];
   }
 
   /** The dial from one node to another, if the other had not dialed it before. */
   firstFrom(dialer: NodeName, other: NodeName): RunEvent | undefined {
-    const dial = this.firstDials.get(...sorted(dialer, other))?.dial;
-    return dial?.from === dialer ? dial : undefined;
-  }
-
-  /** The ends of connections that a node opened and closed without a message. */
-  withoutWord(dialer: NodeName, other: NodeName): readonly RunEvent[] {
-    return (this.ended.get(dialer, other) ?? []).filter(
-      ({ connection }) =>
-        this.dialers.get(connection) === dialer && !this.messageCounts.has(connection),
-    );
+    const [dial, answer] = [this.of(dialer, other)[0]?.dial, this.of(other, dialer)[0]?.dial];
+    return dial && answer && answer.atMs < dial.atMs ? undefined : dial;
   }
 
   /**
    * Whether two nodes connected to each other at the same time and kept both connections. A program
    * that knows neighbors by their connections then has two neighbors.
    */
-  areParallel(one: number, other: number): boolean {
-    const isKept = (connection: number): boolean => (this.messageCounts.get(connection) ?? 0) > 1;
-    const dialers = [this.dialers.get(one), this.dialers.get(other)];
-    return one !== other && dialers[0] !== dialers[1] && isKept(one) && isKept(other);
+  areParallel(oneNumber: number, otherNumber: number): boolean {
+    const [one, other] = [this.byNumber.get(oneNumber), this.byNumber.get(otherNumber)];
+    if (one === undefined || other === undefined) return false;
+    return one.dial.from !== other.dial.from && one.messageCount > 1 && other.messageCount > 1;
   }
 
   /**
@@ -73,12 +67,7 @@ export class Dials {
    */
   isSenderKnown({ connection, from, atMs, nameless }: RunEventOf<'said'>): boolean {
     if (connection === noConnection) return !nameless;
-    const dialer = this.dialers.get(connection);
-    const identifiedMs = this.identifiedMs.get(connection) ?? Number.POSITIVE_INFINITY;
-    return dialer !== undefined && (dialer !== from || identifiedMs <= atMs);
+    const known = this.byNumber.get(connection);
+    return known !== undefined && (known.dial.from !== from || known.identifiedMs <= atMs);
   }
-}
-
-function sorted(one: NodeName, other: NodeName): [NodeName, NodeName] {
-  return one < other ? [one, other] : [other, one];
 }

@@ -3,6 +3,7 @@
  * unreadable message, which may have been the answer.
  */
 
+import { medianOf } from '@hearsay/common/averages';
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 import { PairMap } from './pair-map.js';
 
@@ -30,6 +31,17 @@ export class LivenessRequests {
 
   of(sender: NodeName, receiver: NodeName): readonly ObservedLivenessRequest[] {
     return this.requests.get(sender, receiver) ?? [];
+  }
+
+  /** The usual time between two requests to a neighbor that has answered the first. */
+  get medianGapMs(): number | null {
+    const gapsMs = this.requests.values.flatMap((all) =>
+      all.flatMap(({ event, answer }, index) => {
+        const gapMs = (all[index + 1]?.event.atMs ?? 0) - event.atMs;
+        return gapMs > 0 && answer === 'given' ? gapMs : [];
+      }),
+    );
+    return medianOf(gapsMs);
   }
 
   get senders(): ReadonlySet<NodeName> {

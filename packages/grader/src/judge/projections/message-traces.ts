@@ -63,6 +63,8 @@ export interface MessageTrace {
   readonly id: MessageId;
   /** The first event about the message, at about the time when it was made. */
   readonly first: RunEvent;
+  /** The node through which the lab has sent it. */
+  offeredBy?: NodeName;
   /** The nodes that sent it without having received it. Several may have made the same message. */
   readonly authors: Map<NodeName, MessageCopy>;
   /** The nodes that sent it and may have received it in an unreadable message. */
@@ -117,7 +119,9 @@ export class MessageTraces {
       if (event.event === 'received')
         setIfAbsent(this.traceOf(event.id, event).receivedLines, event);
     } else if (event.kind === 'offered') {
-      this.guestMessages.push(this.traceOf(event.id, event));
+      const trace = this.traceOf(event.id, event);
+      trace.offeredBy = event.node;
+      this.guestMessages.push(trace);
     } else if (
       event.kind === 'typed' ||
       (event.kind === 'started' && this.byAuthor.has(event.node))

@@ -28,6 +28,10 @@ export class PairMap<T> {
     return this.rows.get(from) ?? new Map();
   }
 
+  get values(): T[] {
+    return [...this.rows.values()].flatMap((row) => [...row.values()]);
+  }
+
   get keys(): Iterable<NodeName> {
     return this.rows.keys();
   }

@@ -1,17 +1,21 @@
 /** How the nodes' processes ended, what they used, and what the lab typed at their terminals. */
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 
+/** The time in which a program exits after a typed command. */
+const exitAfterCommandMs = 5_000;
+
 export class Processes {
-  /** Exits that the lab did not ask for, and exceeded limits, in order of time. */
-  readonly failures: (RunEventOf<'ended'> | RunEventOf<'exceeded'>)[] = [];
+  /** Exits that neither the lab nor a typed command asked for, and exceeded limits. */
+  readonly crashes: (RunEventOf<'ended'> | RunEventOf<'exceeded'>)[] = [];
   private readonly loads = new Map<NodeName, RunEventOf<'load'>[]>();
   private readonly typedLines: RunEventOf<'typed'>[] = [];
 
   apply(event: RunEvent): void {
     if (event.kind === 'typed') this.typedLines.push(event);
-    else if (event.kind === 'exceeded' || (event.kind === 'ended' && !event.asked))
-      this.failures.push(event);
-    else if (event.kind === 'load') {
+    else if (event.kind === 'exceeded' || (event.kind === 'ended' && !event.asked)) {
+      const { node, atMs } = event;
+      if (this.linesTypedAt(node, atMs - exitAfterCommandMs) === 0) this.crashes.push(event);
+    } else if (event.kind === 'load') {
       const loads = this.loads.get(event.node);
       if (loads === undefined) this.loads.set(event.node, [event]);
       else loads.push(event);

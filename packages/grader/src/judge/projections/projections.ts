@@ -12,7 +12,6 @@ import { DeadNodeReports } from './deaths.js';
 import { Dials } from './dials.js';
 import { FileExchanges } from './file-exchanges.js';
 import { Floods } from './floods.js';
-import { ListRequests } from './list-requests.js';
 import { LivenessRequests } from './liveness-requests.js';
 import { LogLines } from './log-lines.js';
 import { MessageTraces, TimelessTraces } from './message-traces.js';
@@ -32,7 +31,6 @@ function emptyProjections() {
     files: new FileExchanges(),
     floods: new Floods(),
     lines: new LogLines(),
-    listRequests: new ListRequests(),
     lists: new PeerLists(),
     neighbors: new NeighborPeriods(),
     probes: new LivenessRequests(),

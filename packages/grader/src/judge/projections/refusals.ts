@@ -1,7 +1,7 @@
 /**
  * Peers that were refused as neighbors and still send gossip or liveness requests. They may do so
  * after either side has accepted the other, or after the refusing peer has sent such a message
- * itself.
+ * itself. In a program that confirms connect requests, hanging up without an answer is a refusal.
  */
 
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
@@ -11,72 +11,80 @@ import { PairMap } from './pair-map.js';
 const inFlightMs = 1_000;
 
 /** A refusal, and the first message that ignores it. */
-export interface IgnoredRefusal {
-  readonly requester: NodeName;
-  readonly refuser: NodeName;
+interface IgnoredRefusal {
+  readonly from: NodeName;
+  readonly to: NodeName;
   readonly refusal: RunEvent;
   readonly message: RunEvent;
 }
 
-interface ConnectState {
-  isAccepted: boolean;
-  refusal: RunEventOf<'said'> | undefined;
-}
+type Refusal = RunEventOf<'said'> | RunEventOf<'hung-up'>;
 
 export class Refusals {
-  readonly ignored: IgnoredRefusal[] = [];
-  /** All peers that were refused once. */
-  readonly refused = new Set<NodeName>();
-  private readonly states = new PairMap<ConnectState>(() => ({
-    isAccepted: false,
-    refusal: undefined,
-  }));
+  private readonly allIgnored: IgnoredRefusal[] = [];
+  private readonly refusals: Refusal[] = [];
+  /** What each peer has last heard from another. */
+  private readonly states = new PairMap<{ answer?: Refusal | 'accepted' }>(() => ({}));
+  /** The senders of connect requests without an answer, by connection. */
+  private readonly requesters = new Map<number, NodeName>();
+  private areRequestsConfirmed = false;
+
+  get ignored(): IgnoredRefusal[] {
+    return this.allIgnored.filter(({ refusal }) => this.counts(refusal));
+  }
+
+  wasRefused(peer: NodeName): boolean {
+    return this.refusals.some((refusal) => refusal.to === peer && this.counts(refusal));
+  }
 
   /** The refusals that a peer has to respect, since it was not accepted later. */
-  standing(peer: NodeName): readonly RunEventOf<'said'>[] {
-    return [...this.states.allFrom(peer).values()].flatMap(({ refusal }) => refusal ?? []);
+  standing(peer: NodeName): Refusal[] {
+    return this.refusals.filter((one) => this.states.get(peer, one.from)?.answer === one);
   }
 
   apply(event: RunEvent): void {
     if (event.kind === 'said') this.applyMessage(event);
-    else if (event.kind === 'ended') {
+    else if (event.kind === 'hung-up') {
+      if (this.requesters.get(event.connection) === event.to) this.refuse(event);
+      this.requesters.delete(event.connection);
+    } else if (event.kind === 'ended') {
       // A restarted node has forgotten refusals and neighbors.
-      for (const one of this.states.keys) {
-        for (const [other, state] of this.states.allFrom(one)) {
-          if (one !== event.node && other !== event.node) continue;
-          state.isAccepted = false;
-          state.refusal = undefined;
-        }
+      for (const other of this.states.keys) {
+        delete this.states.getOrCreate(other, event.node).answer;
+        delete this.states.get(event.node, other)?.answer;
       }
     }
   }
 
   private applyMessage(event: RunEventOf<'said'>): void {
-    const { from, to, atMs, message } = event;
+    const { from, to, atMs, connection, message } = event;
+    const [forth, back] = [this.states.getOrCreate(from, to), this.states.getOrCreate(to, from)];
+    if (message.kind === 'connect') this.requesters.set(connection, from);
+    else this.requesters.delete(connection);
     if (message.kind === 'accepted') {
-      this.accept(from, to);
-      this.accept(to, from);
-    } else if (message.kind === 'refused') {
-      // If two peers ask each other at the same time, one is refused and they are neighbors all the
-      // same.
-      const state = this.states.getOrCreate(to, from);
-      if (state.isAccepted) return;
-      state.refusal = event;
-      this.refused.add(to);
-    } else if (message.kind === 'gossip' || message.kind === 'liveness-request') {
-      const { refusal } = this.states.getOrCreate(from, to);
-      if (refusal === undefined) this.accept(to, from);
+      this.areRequestsConfirmed = true;
+      forth.answer = 'accepted';
+      back.answer = 'accepted';
+    } else if (message.kind === 'refused') this.refuse(event);
+    else if (message.kind === 'gossip' || message.kind === 'liveness-request') {
+      const refusal = forth.answer;
+      if (typeof refusal !== 'object') back.answer = 'accepted';
       else if (atMs > refusal.atMs + inFlightMs) {
-        this.ignored.push({ requester: from, refuser: to, refusal, message: event });
-        this.accept(from, to);
+        this.allIgnored.push({ from, to, refusal, message: event });
+        forth.answer = 'accepted';
       }
     }
   }
 
-  /** From now on a node may send gossip to another. */
-  private accept(one: NodeName, other: NodeName): void {
-    const state = this.states.getOrCreate(one, other);
-    state.isAccepted = true;
-    state.refusal = undefined;
+  /** If two peers ask each other at the same time, one is refused, and yet they are neighbors. */
+  private refuse(refusal: Refusal): void {
+    const state = this.states.getOrCreate(refusal.to, refusal.from);
+    if (state.answer === 'accepted') return;
+    state.answer = refusal;
+    this.refusals.push(refusal);
+  }
+
+  private counts({ kind }: RunEvent): boolean {
+    return kind === 'said' || this.areRequestsConfirmed;
   }
 }

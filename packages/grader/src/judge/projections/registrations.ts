@@ -1,20 +1,20 @@
 /** The registrations of peers with seeds, by connection. */
-import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
+import { type NodeName, type RunEvent, type RunEventOf, roleOf } from '../../history/run-event.js';
 
 /** A connection over which a peer has registered. */
 export interface Registration {
   readonly peer: NodeName;
   readonly seed: NodeName;
   /** The registration message. */
-  readonly event: RunEvent;
+  readonly event: RunEventOf<'said'>;
   /** Whether the seed has answered, or has sent its list over another connection. */
   isAnswered: boolean;
   /** Whether the peer has asked the seed for its list in a message of its own. */
   isListRequested: boolean;
   /** The first list that the seed has sent to the peer since, over any connection. */
-  list: RunEventOf<'said'> | undefined;
+  list?: RunEventOf<'said'>;
   /** The side that closed first; undefined while the connection is open. */
-  end: RunEventOf<'hung-up'> | undefined;
+  end?: RunEventOf<'hung-up'>;
 }
 
 /** A peer that waits for a list for longer may give up. */
@@ -24,39 +24,31 @@ export class Registrations {
   private readonly byConnection = new Map<number, Registration>();
   /** Whether any peer got a list over a connection that it had not ended. */
   private areListsAwaited = false;
+  /** The seeds that have sent each peer a list. Some do so before the peer registers. */
+  private readonly listed = new Set<string>();
 
   apply(event: RunEvent): void {
-    if (event.kind === 'said') {
-      const existing = this.byConnection.get(event.connection);
-      if (event.message.kind === 'register' && existing === undefined) {
-        const { from: peer, to: seed } = event;
-        this.byConnection.set(event.connection, {
-          peer,
-          seed,
-          event,
-          isAnswered: false,
-          isListRequested: false,
-          list: undefined,
-          end: undefined,
-        });
-      } else if (event.message.kind === 'registered' && existing !== undefined) {
-        existing.isAnswered = true;
-      } else if (event.message.kind === 'list-request') {
-        for (const one of this.byConnection.values()) {
-          if (one.peer === event.from && one.seed === event.to) one.isListRequested = true;
-        }
-      } else if (event.message.kind === 'list') {
-        for (const one of this.byConnection.values()) {
-          if (one.peer !== event.to || one.seed !== event.from) continue;
-          one.isAnswered = true;
-          one.list ??= event;
-          this.areListsAwaited ||= one.end === undefined;
-        }
+    if (!('connection' in event)) return;
+    const { connection, from, to } = event;
+    const existing = this.byConnection.get(connection);
+    if (event.kind === 'unreachable') this.byConnection.delete(connection);
+    if (event.kind === 'hung-up' && existing !== undefined) existing.end ??= event;
+    if (event.kind !== 'said') return;
+    const { kind } = event.message;
+    if (kind === 'register' && existing === undefined && roleOf(to) === 'seed') {
+      const isListRequested = this.listed.has(`${to} ${from}`);
+      const state = { isAnswered: isListRequested, isListRequested };
+      this.byConnection.set(connection, { peer: from, seed: to, event, ...state });
+    } else if (kind === 'registered' && existing !== undefined) existing.isAnswered = true;
+    else if (kind === 'list-request') {
+      for (const one of this.of(from, 0)) one.isListRequested ||= one.seed === to;
+    } else if (kind === 'list') {
+      this.listed.add(`${from} ${to}`);
+      for (const one of this.of(to, 0).filter(({ seed }) => seed === from)) {
+        one.isAnswered = true;
+        one.list ??= event;
+        this.areListsAwaited ||= one.end === undefined;
       }
-    } else if (event.kind === 'unreachable') this.byConnection.delete(event.connection);
-    else if (event.kind === 'hung-up') {
-      const existing = this.byConnection.get(event.connection);
-      if (existing !== undefined) existing.end ??= event;
     }
   }
 

@@ -1,0 +1,129 @@
+/**
+ * Reviews the result of every check. A failure needs two witnesses: it becomes `unknown` if events
+ * were omitted, if the logs contradict the wire, or if the run shows that the adapter misreads the
+ * program. A result that a crash has caused is reported as that crash.
+ */
+
+import type { RunEvent } from '../history/run-event.js';
+import { type Check, type CheckResult, evidenceMax, type Rule } from './check.js';
+import { deadNodesOf, earliestReportMs } from './projections/deaths.js';
+import type { LoggedLine } from './projections/log-lines.js';
+import type { SentPeerList } from './projections/peer-lists.js';
+import type { Run } from './run.js';
+
+type CheckHead = Omit<Check, 'judge'>;
+
+export function reviewed(run: Run, check: CheckHead, result: CheckResult): CheckResult {
+  const { verdict, saw, evidence } = result;
+  const isSilence = verdict === 'pass' && check.holds === 'always';
+  if (run.omittedEvents > 0 && (isSilence || (verdict === 'fail' && !check.isConclusive))) {
+    const gap = `${run.omittedEvents} events were not recorded`;
+    return { verdict: 'unknown', saw: `${saw}, but ${gap}`, evidence };
+  }
+  const isObserved = verdict === 'fail' && (result.isLoadIndependent || check.isLoadIndependent);
+  const crash = isObserved && !result.isOmission ? undefined : crashBehind(run, check, result);
+  if (crash !== undefined || verdict !== 'fail') return crash ?? result;
+  const [rule = 'A1'] = check.rules;
+  for (const { rules, object } of objections) {
+    const [doubt, event] = (rules.includes(rule) && object(run, result)) || [];
+    if (doubt === undefined || event === undefined) continue;
+    const shown = [event, ...evidence].slice(0, evidenceMax);
+    return {
+      verdict: 'unknown',
+      saw: `${doubt}, so this is not certain: ${saw}`,
+      evidence: shown,
+      doubt,
+    };
+  }
+  return result;
+}
+
+/** The crash that kept the check from passing, or that helped it to pass. */
+function crashBehind(run: Run, check: CheckHead, result: CheckResult): CheckResult | undefined {
+  const crashes = run.processes.crashes.filter(({ node }) => !run.guests.includes(node));
+  const crashed = new Set(crashes.map(({ node }) => node));
+  const peers = run.peers.filter((peer) => run.availability.wasStarted(peer));
+  const lost = peers.filter((peer) => crashed.has(peer)).length;
+  const isNetworkLost = lost > 0 && (check.needsAllPeers || peers.length - lost < 2);
+  const isNeeded = [...crashed].some(
+    (node) => run.seeds.includes(node) || run.about?.includes(node),
+  );
+  const isCause =
+    result.verdict === 'pass'
+      ? isNetworkLost && (check.needsAllPeers || check.holds === 'always')
+      : isNetworkLost || isNeeded;
+  // The checks of the processes themselves belong to all rules, and report crashes in their way.
+  if (!isCause || check.rules.includes('A1')) return undefined;
+  const saw = `${[...crashed].join(' and ')} exited without being told to`;
+  return { verdict: 'fail', saw, evidence: crashes.slice(0, evidenceMax), isCrash: true };
+}
+
+/** A reason to doubt a failure, and the event that shows it. */
+type Objection = readonly [doubt: string, event: RunEvent] | undefined;
+
+/** The objections to the failures of checks, by the first rule of the check. */
+const objections: readonly {
+  readonly rules: readonly Rule[];
+  object(run: Run, failure: CheckResult): Objection;
+}[] = [
+  { rules: ['A2', 'A3', 'A4'], object: unseenRegistration },
+  { rules: ['A5', 'A6', 'A7', 'A8'], object: unseenReceipt },
+  { rules: ['A11'], object: unseenReport },
+  { rules: ['A2', 'A4', 'A12'], object: misreadList },
+];
+
+/** A seed logs a peer that the wire shows at no seed. */
+function unseenRegistration(run: Run): Objection {
+  const line = run.seeds
+    .flatMap((seed) => run.lines.of(seed, 'registered'))
+    .find(({ about = '' }) => run.peers.includes(about) && !run.registrations.of(about, 0).length);
+  if (line === undefined || !run.wireComplete) return undefined;
+  return [`the wire lacks the registration of ${line.about} that ${line.node} logged`, line];
+}
+
+/** A peer logs a message that the wire shows elsewhere, but not on its way to this peer. */
+function unseenReceipt(run: Run): Objection {
+  for (const { receivedLines, copies, arrivals, authors, madeLines, id } of run.traces.all) {
+    for (const [peer, line] of copies.length > 0 && run.showsSenders ? receivedLines : []) {
+      if ([arrivals, authors, madeLines].some((known) => known.has(peer))) continue;
+      if (run.traces.mayHaveArrivedUnread(id, peer, line.atMs)) continue;
+      return [`the wire lacks a message that ${peer} logged as received`, line];
+    }
+  }
+  return undefined;
+}
+
+/** The wire shows no report, but a seed names a dead peer at the time when one was due. */
+function unseenReport(run: Run): Objection {
+  if (!run.wireComplete || run.reports.all.length > 0) return undefined;
+  const isAboutDeath = ({ atMs, about = '', peers = [about] }: LoggedLine): boolean =>
+    deadNodesOf(run).some(
+      (dead) =>
+        peers.length === 1 &&
+        peers[0] === dead.node &&
+        atMs > dead.atMs + earliestReportMs(run.timing),
+    );
+  const line = run.events.find(
+    (event) => event.kind === 'logged' && run.seeds.includes(event.node) && isAboutDeath(event),
+  );
+  return line && ['the wire has no dead-node message, but a seed logged the dead peer', line];
+}
+
+/** The failure rests on a list that has gained an address of no node in place of a peer. */
+function misreadList(run: Run, { evidence }: CheckResult): Objection {
+  const lacksPeer = ({ seed, peers, event }: SentPeerList): boolean =>
+    [...run.registrations.all].some(
+      (one) =>
+        one.seed === seed &&
+        one.event.atMs < event.atMs &&
+        !peers.includes(one.peer) &&
+        run.peers.includes(one.peer),
+    );
+  const list = run.lists.all.find(
+    (one) =>
+      evidence.includes(one.event) &&
+      one.peers.some((peer) => peer.includes(':')) &&
+      lacksPeer(one),
+  );
+  return list && [`the lab does not know every address in a list of ${list.seed}`, list.event];
+}

@@ -1,0 +1,34 @@
+/** One crash costs its points once. */
+import { expect, test } from 'vitest';
+import { gradeOf } from '../../src/grade/grade.js';
+import type { Outcome } from '../../src/run/outcome.js';
+import { outcome, report } from '../report/sample-reports.js';
+
+const checks = ['has-neighbors', 'overlay-connected', 'keeps-running'] as const;
+const exit = { atMs: 1, kind: 'ended', node: 'peer 3', asked: false, how: 'exit code 1' } as const;
+const crash = { verdict: 'fail', saw: 'peer 3 exited', evidence: [exit] } as const;
+
+function verdicts(count: number, ...results: Partial<Outcome>[]): string[] {
+  const items = checks.map((name) => ({ item: name, points: 2, shownBy: [`overlay/${name}`] }));
+  const outcomes = checks.map((name, at) => outcome(name, { verdict: 'pass', ...results[at] }));
+  const rubric = { title: 'Ours', items: items.slice(0, count), scenarios: [] };
+  const grade = gradeOf('Ann', rubric, [report('overlay', { outcomes })]);
+  return grade.items.map(({ verdict }) => verdict);
+}
+
+test.each([{ isCrash: true }, { isUnseen: true }])(
+  'a failure with %o costs the item about running programs, and leaves the others open',
+  (mark) => {
+    const marked = { ...crash, ...mark };
+    expect(verdicts(3, marked, marked)).toEqual(['unknown', 'unknown', 'fail']);
+  },
+);
+
+test('without an item about running programs, a crash costs the first item that it fails', () => {
+  const marked = { ...crash, isCrash: true };
+  expect(verdicts(2, marked, marked)).toEqual(['fail', 'unknown']);
+});
+
+test('other failures cost their own items', () => {
+  expect(verdicts(3, crash, crash)).toEqual(['fail', 'fail', 'pass']);
+});

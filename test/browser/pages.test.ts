@@ -89,6 +89,17 @@ describe.skipIf(!hasBrowser)('in a browser', () => {
     expect(await triangleOf()).not.toBe('none');
   });
 
+  test("a student's report begins with a summary that fits on one screen", async () => {
+    await page.goto('about:blank');
+    await page.setContent(gradePage(gradeView(sampleGrade(name), samplePlayed())));
+    await show(looks[0]);
+    const { y = 0, height = Number.NaN } = (await page.locator('.first').boundingBox()) ?? {};
+    expect(y + height).toBeLessThan(800);
+    expect(await page.locator('.log:visible').count()).toBe(0);
+    await page.locator('.first .fail a').first().click();
+    expect(await page.locator('.log:visible').count()).toBe(1);
+  });
+
   test.each(pictures)('no text in %s overlaps another or the edge', async (path) => {
     await page.goto(pathToFileURL(join(root, path)).href);
     expect(await problems()).toEqual([]);

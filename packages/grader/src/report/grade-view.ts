@@ -16,6 +16,7 @@ import {
   type Points,
 } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
+import type { ScenarioReport } from '../run/outcome.js';
 import { explanationOf } from './event-text.js';
 import { type PlayedProgram, Replay } from './page-replay.js';
 import { forStudent } from './student-text.js';
@@ -87,6 +88,12 @@ export function pointsText({ earned, open, possible }: Totals): string {
   if (open === 0) return `${formatPoints(earned)} of ${unit(possible)}`;
   const lost = formatPoints(possible - earned - open);
   return `${unit(earned)} earned, ${lost} lost, ${formatPoints(open)} open`;
+}
+
+/** The warnings about a run, each once. */
+export function warningsOf(reports: readonly ScenarioReport[]): string[] {
+  const warnings = new Set(reports.flatMap((report) => report.warnings ?? []));
+  return [...warnings].map((warning) => `Warning: ${warning}`);
 }
 
 /** The sentence about open points; none if there are none. */

@@ -5,7 +5,7 @@
 import { appendFileSync } from 'node:fs';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { truncate } from './event-text.js';
-import { type GradeView, type ItemView, openNotes } from './grade-view.js';
+import { type GradeView, type ItemView, openNotes, warningsOf } from './grade-view.js';
 
 /** A summary has room for 1 MiB. */
 const lineCharactersMax = 500;
@@ -33,6 +33,7 @@ export function jobSummary(view: GradeView): string {
     `## ${markdownText(submission)}: ${scoreText}`,
     markdownText(rubric),
     ...(notGraded.length > 0 ? [markdownBlock(notGraded)] : []),
+    ...warningsOf(view.reports).map(markdownText),
     ...openNotes(open),
     ['| points | | requirement |', '| ---: | --- | --- |', ...rows].join('\n'),
     ...explained.map(detailsOf),

@@ -10,9 +10,9 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import { durationOf, formatPoints, type ItemOutcome } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
-import { countOf, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
+import { countOf, protectionTexts, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
 import { truncate } from './event-text.js';
-import type { GradeView, ItemView, Totals } from './grade-view.js';
+import { type GradeView, type ItemView, type Totals, warningsOf } from './grade-view.js';
 import {
   gradedScenarioBlock,
   metBlock,
@@ -81,7 +81,8 @@ export function gradePage(view: GradeView): string {
     ),
     html`<p class="sums">${
       open > 0 && html`<span class="unknown"><b>Open points are not lost:</b> staff decides.</span>`
-    }${runTimeText(reports)}</p>`,
+    }${runText(reports)}</p>`,
+    warningsBlock(reports),
     notGraded.length > 0
       ? html`<ol class="log">${notGraded.map((line) => html`<li>${line}</li>`)}</ol>`
       : summaryOf(view, linkOf),
@@ -126,7 +127,8 @@ export function runPage(name: string, reports: readonly ScenarioReport[]): strin
 <span class="fail"><b>${count('fail')}</b> not met</span>
 <span class="unknown"><b>${count('unknown')}</b> open</span>
 ${pointsOfRun(all).map((text) => html`<span>${text}</span>`)}
-${runTimeText(reports)}</p>`,
+${runText(reports)}</p>`,
+    warningsBlock(reports),
     sectionsOf(
       reports,
       ({ outcomes }) => verdictOfAll(outcomes),
@@ -185,11 +187,19 @@ function partlyFilled(earnedShare: number | undefined): Content {
   return `;background:linear-gradient(90deg,var(--pass) ${end},var(--fail) ${end})`;
 }
 
-function runTimeText(reports: readonly ScenarioReport[]): Markup {
+/** When the scenarios ran, and the weakest protection that one of them had. */
+function runText(reports: readonly ScenarioReport[]): Markup {
   const began = new Date(Math.min(...reports.map(({ beganWallMs }) => beganWallMs)));
   const time = reports.length > 0 && `${began.toISOString().slice(0, 16).replace('T', ' ')} UTC, `;
   const text = `${pluralize(reports.length, 'scenario')} in ${formatSeconds(durationOf(reports))}`;
-  return html`<span class="soft">${time}${text}</span>`;
+  const used = (['limits', 'namespace'] as const).find((one) =>
+    reports.some(({ protection }) => protection === one),
+  );
+  return html`<span class="soft">${time}${text}. ${used && protectionTexts[used]}</span>`;
+}
+
+function warningsBlock(reports: readonly ScenarioReport[]): Content {
+  return warningsOf(reports).map((text) => html`<p class="sums unknown"><b>${text}</b></p>`);
 }
 
 function sectionOf({ points, label }: ItemView): Section {

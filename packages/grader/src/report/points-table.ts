@@ -8,7 +8,7 @@ import { type Columns, formatTable, type Variant } from '@hearsay/runtime/cli/te
 import { wrap } from '@hearsay/runtime/cli/wrap';
 import { formatPoints, type Points } from '../grade/grade.js';
 import { stableName } from '../grade/rubric.js';
-import { type GradeView, openNotes } from './grade-view.js';
+import { type GradeView, openNotes, warningsOf } from './grade-view.js';
 import { colorize, verdictLabels } from './scenario-lines.js';
 
 /** Columns for everything but the items' texts, and the least width of those texts. */
@@ -64,7 +64,11 @@ export function pointsTable(
         ? []
         : [...wrapped(item), ...wrap(printable(staffNote), columns, '  ')],
     ),
-    ...[...notGradedForStaff, ...openNotes(open).map((note) => note + remedy)]
+    ...[
+      ...warningsOf(view.reports),
+      ...notGradedForStaff,
+      ...openNotes(open).map((note) => note + remedy),
+    ]
       .flatMap(wrapped)
       .map(colors.yellow),
     `report: ${page}`,

@@ -36,6 +36,8 @@ export interface ScenarioReport {
   readonly outcomes: readonly Outcome[];
   /** Other facts for the reader, such as steps that failed. */
   readonly notes: readonly string[];
+  /** What may have changed the behavior of the programs, such as an old runtime. */
+  readonly warnings?: readonly string[];
   /** In order. If there are too many, the first ones and the lab's own. */
   readonly events: readonly RunEvent[];
   /** Number of missing events. Evidence of verdicts is always included. */

@@ -160,3 +160,18 @@ test('an unmet expectation costs points until staff gives its item all of them',
   expect([isFree(failed), isFree(unknown), isFree(failed, 3)]).toEqual([[false], [false], [false]]);
   expect([isFree(failed, 4), isFree(unknown, 4)]).toEqual([[true], [true]]);
 });
+
+test('each format shows a warning once, and the page names the weakest protection', () => {
+  const grade = gradeWith(passed);
+  const reports = grade.reports.map((report, index) => ({
+    ...report,
+    warnings: ['Go is too old'],
+    protection: index === 1 ? ('limits' as const) : ('namespace' as const),
+  }));
+  const view = gradeView({ ...grade, reports });
+  const table = pointsTable(view, 'page', terminalStyleOf({}, {})).join('\n');
+  for (const text of [gradePage(view), jobSummary(view), gradescopeResults(view).output, table])
+    expect(text.split('Go is too old')).toHaveLength(2);
+  expect(gradePage(view)).toContain('but with access to the machine');
+  expect(gradePage(gradeView(grade))).not.toContain('resource limits');
+});

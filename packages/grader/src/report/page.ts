@@ -222,9 +222,9 @@ function itemBlock(
     if (place === undefined) shownAt.set(finding, id);
     else if (place === id) return undefined;
     else return html`<p class="outcome">${outcome.expected} <a href="#${place}">See above.</a></p>`;
-    const hasFailed = outcome.verdict === 'fail';
+    const topic = outcome.verdict === 'fail' ? 'how to reproduce' : 'scenario';
     return outcomeBlock(outcome, scenario, {
-      origin: html`<a href="#${scenario}">${hasFailed ? 'how to reproduce' : 'scenario'} ${scenario}</a>`,
+      origin: html`<a href="#${scenario}">${topic} ${scenario}</a>`,
       done: replay.doneBefore(outcome, scenario),
       isFree: costs.isFree(scenario, outcome),
     });

@@ -1,6 +1,6 @@
 /**
  * The page of `lab review`: the questions with their evidence, grouped by cause, and a panel that
- * decides the selected one. Its script is web/src/page/review.ts, which also fills in the decisions.
+ * decides the selected one. Its script is web/src/page/review.ts, which shows the decisions.
  */
 
 import { relative } from 'node:path';

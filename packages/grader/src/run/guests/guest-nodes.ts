@@ -9,7 +9,7 @@ import type { Address } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
 import { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
 import type { EventRecorder } from '../../history/event-recorder.js';
-import type { MessageId, NodeName, RunEvent } from '../../history/run-event.js';
+import type { MessageId, NodeName } from '../../history/run-event.js';
 import type { Timing } from '../../history/run-history.js';
 import { type CompleteMessage, excerptOf } from '../../program/adapters/message-splitter.js';
 import type { MessageWriter } from '../../program/adapters/message-writer.js';
@@ -44,6 +44,8 @@ export const labName = 'lab';
 const gossipWaits = 9;
 /** Gossip intervals for which the first of two glued messages waits for the second. */
 const holdIntervals = 2.5;
+/** So many of the first messages show whether the peers take up gossip. */
+const samplesMax = 10;
 
 /** These messages go to the neighbors of the guest. */
 const needsNeighbor = new Set<AdversarialMessage>(['gossip', 'glued', 'halved', 'flood']);
@@ -57,8 +59,6 @@ export class GuestNodes {
   private readonly heardGuests = new Set<NodeName>();
   /** The gossip messages that the proxy has seen, with their first senders. */
   private readonly gossipIds = new Map<MessageId, NodeName>();
-  /** Whether a peer of the program has passed a message on. */
-  private isGossipForwarded = false;
   /** This is undefined if the templates suffice. */
   private readonly openings: Openings | undefined;
   private readonly client: ListClient;
@@ -70,9 +70,8 @@ export class GuestNodes {
     proxy.onMessage = (from, { parsed, raw }) => {
       const isGuest = from === labName || from.startsWith('guest');
       if (!isGuest && parsed.kind !== 'other') writer.learn(parsed.kind, raw);
-      if (parsed.kind !== 'gossip') return;
-      if (!this.gossipIds.has(parsed.id)) this.gossipIds.set(parsed.id, from);
-      else if (!isGuest && this.gossipIds.get(parsed.id) !== from) this.isGossipForwarded = true;
+      if (parsed.kind === 'gossip' && !this.gossipIds.has(parsed.id))
+        this.gossipIds.set(parsed.id, from);
     };
     if (writer.isImitating) this.openings = new Openings(proxy);
     proxy.onPiece = (piece) => {
@@ -146,12 +145,10 @@ export class GuestNodes {
 
   /** Waits until the peers take up ordinary gossip, and then glues two of its messages. */
   private async glueRealGossip(): Promise<void> {
-    const { proxy, recorder, timing } = this.options;
-    const isReceipt = (event: RunEvent) =>
-      event.kind === 'logged' &&
-      event.event !== 'made' &&
-      (this.gossipIds.get(event.id ?? '') ?? event.node) !== event.node;
-    const isTakenUp = () => this.isGossipForwarded || recorder.events.some(isReceipt);
+    const { proxy, recorder, timing, writer } = this.options;
+    if (!writer.codec.has('gossip')) throw new StepError('lab', writer.obstacleTo('gossip'));
+    const isTakenUp = () =>
+      [...this.gossipIds].slice(0, samplesMax).some(([id, sender]) => this.isTakenUp(id, sender));
     if (!(await waitFor(isTakenUp, gossipWaits * timing.gossipMs)))
       throw new StepError('lab', 'the lab saw no peer log or forward an ordinary gossip message');
     const glue = new GossipGlue(proxy, recorder, this.gossipIds);
@@ -170,21 +167,27 @@ export class GuestNodes {
       throw new StepError('lab', `no peer accepted ${name}, so it could not send anything`);
     }
     if (this.heardGuests.has(name)) return;
-    const { recorder } = this.options;
     const text = this.unusedGossipOf(peer);
     const id = this.recordedIdOf(text);
     await peer.sendToNeighbors([text]);
-    const isHeard = (event: RunEvent): boolean =>
-      (event.kind === 'logged' && event.id === id) ||
-      (event.kind === 'said' &&
-        event.from !== name &&
-        event.message.kind === 'gossip' &&
-        event.message.id === id);
-    if (id !== undefined && !(await waitFor(() => recorder.events.some(isHeard)))) {
+    if (id !== undefined && !(await waitFor(() => this.isTakenUp(id, name)))) {
       const fix = `no peer took up an ordinary message of the lab's guest: ${excerptOf(text)}`;
       throw new StepError('lab', fix);
     }
     this.heardGuests.add(name);
+  }
+
+  /** Whether another node has forwarded a message, or has logged it in whatever words. */
+  private isTakenUp(id: MessageId, sender: NodeName): boolean {
+    const values = id.split(/[ _]/);
+    return this.options.recorder.events.some((event) => {
+      if (event.kind === 'logged' && event.node !== sender) {
+        const line = event.ownText ?? event.text;
+        return event.id === id || values.every((value) => line.includes(value));
+      }
+      if (event.kind !== 'said' || event.from === sender) return false;
+      return event.message.kind === 'gossip' && event.message.id === id;
+    });
   }
 
   /**

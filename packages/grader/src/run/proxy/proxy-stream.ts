@@ -79,13 +79,16 @@ export class ProxyStream {
 
   /** Forwards the piece that was held back, in one write with these. */
   private release(...more: Buffer[]): void {
-    if (this.heldPiece !== undefined) this.forward(Buffer.concat([this.heldPiece, ...more]));
+    if (this.heldPiece !== undefined) this.forward(this.heldPiece, ...more);
     this.heldPiece = undefined;
   }
 
-  private forward(piece: Buffer): void {
-    this.waitingBytes += piece.length;
-    this.enqueue(this.handler.transform(piece), piece.length);
+  /** The pieces are recorded one by one, and written together. */
+  private forward(...pieces: Buffer[]): void {
+    const bytes = pieces.reduce((sum, { length }) => sum + length, 0);
+    const translated = Promise.all(pieces.map((piece) => this.handler.transform(piece)));
+    this.waitingBytes += bytes;
+    this.enqueue(translated.then(Buffer.concat), bytes);
     if (this.waitingBytes > waitingBytesMax) this.source.pause();
   }
 

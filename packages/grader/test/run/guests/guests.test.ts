@@ -198,7 +198,7 @@ test('a guest skips the numbers of messages that a peer with its IP has sent in 
     cleanups.push(() => socket.destroy());
     createInterface(socket).on('line', (line) => {
       received.push(line);
-      events.push({ kind: 'logged', id: writer.codec.gossipId(line) });
+      events.push({ kind: 'logged', text: line });
     });
   }).listen(ports.get('peer 1'), '127.0.0.1');
   await once(peer, 'listening');

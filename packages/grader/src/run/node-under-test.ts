@@ -21,6 +21,7 @@ import {
   SetupError,
   setupFailure,
 } from '../program/adapters/placeholders.js';
+import { brakeLibrary } from '../program/sandbox/brake.js';
 import { programEnvironment, resolveInterpreter } from '../program/sandbox/environment.js';
 import { callerVariable } from '../program/sandbox/fake-ping.js';
 import { type Readiness, waitUntilListening } from '../program/sandbox/listening-ports.js';
@@ -259,13 +260,14 @@ export class NodeUnderTest {
     const startSuffix = this.startCount === 1 ? '' : `-${this.startCount}`;
     const output = `${node.replace(' ', '-')}.output${startSuffix}.txt`;
 
+    const brake = this.context.maySpin ? '' : brakeLibrary();
     const options = {
       command,
       answers,
       folder,
       limits: adapter.limits,
       output: join(this.context.folder, output),
-      environment: programEnvironment({ [callerVariable]: node, ...environment }, paths),
+      environment: programEnvironment({ [callerVariable]: node, ...environment }, paths, brake),
     };
     return new SandboxedProgram(options, supervisor, {
       onLine: (line) => {

@@ -116,6 +116,7 @@ export async function runScenario(
     peers,
     guests,
     guestSeeds,
+    maySpin: scenario.steps.some((step) => (step.expect ?? step['wait-for']) === 'stays-calm'),
     links: linksOf(network),
     classic,
     files: network.files.map((file) => ({ ...file, at: nodeNamesOf(file.at, nodeCounts) })),

@@ -4,7 +4,6 @@
  */
 
 import { readdirSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { basename, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
@@ -13,6 +12,7 @@ import { printable } from '@hearsay/runtime/cli/printable';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { z } from 'zod';
 import { adaptSubmission } from '../adapt/adapt-submission.js';
+import { replaceFile } from '../class/saved-grading.js';
 import { gradeOf, sumOf } from '../grade/grade.js';
 import { countedPart, loadRubric, type Rubric, scoredExpectations } from '../grade/rubric.js';
 import type { Adapter } from '../program/adapters/adapter.js';
@@ -146,7 +146,7 @@ async function draftAdapters({
     for (const { name, folder: submission } of waiting) {
       const own = { name, submission, folder: join(folder, name, 'adapt'), onStep: () => {} };
       const draft = await adaptSubmission({ ...own, supervisor, signal });
-      if (draft.ok) await writeFile(join(folder, name, 'adapter.yaml'), draft.value.yaml);
+      if (draft.ok) replaceFile(join(folder, name, 'adapter.yaml'), draft.value.yaml);
       const adapter = draft.ok ? readDraft(name, draft.value.yaml) : draft;
       adapters.set(name, adapter);
       onAdapted(name, adapter.ok ? undefined : adapter.error);

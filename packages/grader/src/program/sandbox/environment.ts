@@ -32,10 +32,12 @@ let lineBuffering: Record<string, string> | undefined;
 /**
  * @param overrides the adapter's variables.
  * @param pathFolders come first in PATH, for example that of the fake `ping`.
+ * @param library is loaded into the program, unless the text is empty.
  */
 export function programEnvironment(
   overrides: Readonly<Record<string, string>> = {},
   pathFolders: readonly string[] = [],
+  library = '',
 ): Record<string, string> {
   lineBuffering ??= findLineBuffering();
   // A Hearsay peer under test must keep to the folder of control sockets that the user has chosen.
@@ -44,6 +46,7 @@ export function programEnvironment(
   const variables: Record<string, string> = {
     ...(Object.fromEntries(inherited) as Record<string, string>),
     ...lineBuffering,
+    ...(library !== '' && { LD_PRELOAD: `${library} ${lineBuffering.LD_PRELOAD ?? ''}`.trim() }),
     PYTHONUNBUFFERED: '1',
     // A plot must not open a window, which would block its program.
     MPLBACKEND: 'Agg',

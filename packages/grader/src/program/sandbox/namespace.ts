@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { brakeLibrary } from './brake.js';
 import { isolatedEntry } from './isolated-entry.js';
 import type { ProcessSupervisor } from './process-supervisor.js';
 import { type OneShotCommand, runOneShotCommand } from './sandboxed-program.js';
@@ -59,6 +60,7 @@ export async function isolated<Options extends TaskOptions, Value>(
   task: (options: Options) => Promise<Value>,
   options: NoInfer<Options>,
 ): Promise<Value> {
+  brakeLibrary(); // Compiling it during a run would delay the proxy.
   const flags = workingFlags();
   if (flags === undefined) return task(options);
   return resultOf(await runInChild(flags, name, options)) as Value;

@@ -35,6 +35,8 @@ export interface ProgramRun {
   /** A new folder, in which the programs run and leave their logs. */
   readonly folder: string;
   readonly supervisor: ProcessSupervisor;
+  /** Whether busy loops run at full speed, because a check looks for them. */
+  readonly maySpin?: boolean;
 }
 
 export interface NodeFolderRequest {

@@ -73,6 +73,22 @@ function unendedAmong(pieces: readonly TimedPiece[], end: string): ReadonlySet<T
   return unended;
 }
 
+/** A piece between peers that is longer shows no single message. */
+const pieceCharactersMax = 1_000;
+/** For each direction between the roles; five peers need a third of it. */
+const piecesMax = 3_000;
+
+/** Learning must take a bounded time, also for a program that floods its network. */
+function withoutFlood(pieces: readonly TimedPiece[]): TimedPiece[] {
+  const counts = new Map<string, number>();
+  return pieces.filter(({ from, to, text }) => {
+    const route = `${roleOf(from)} ${roleOf(to)}`;
+    if (route === 'peer peer' && text.length > pieceCharactersMax) return false;
+    counts.set(route, (counts.get(route) ?? 0) + 1);
+    return (counts.get(route) ?? 0) <= piecesMax;
+  });
+}
+
 /** Finds no message of its own, so that only ends and lengths separate them. */
 const silentDialect = {
   ...{ register: [], connect: [], accepted: [], refused: [], gossip: [], 'dead-node': [] },
@@ -88,8 +104,9 @@ export function messagesIn(
   const marksAt = (text: string, atMs: number): Mark[] =>
     marksIn(text, { nodes, wallMs: beganWallMs + atMs });
   const splitters = new Map<string, MessageSplitter>();
-  const unended = unendedAmong(pieces, codec.terminator);
-  const messages = pieces.flatMap((piece) => {
+  const sample = withoutFlood(pieces);
+  const unended = unendedAmong(sample, codec.terminator);
+  const messages = sample.flatMap((piece) => {
     const { connection, isFromDialer, from, to, atMs } = piece;
     const key = `${connection} ${isFromDialer}`;
     const splitter =

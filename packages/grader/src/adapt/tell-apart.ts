@@ -15,7 +15,6 @@ export interface MarkedText {
 const lettersMin = 4;
 /** Wordings that are tried; a program has about ten. */
 const wordingsMax = 40;
-const charactersMax = 2_048;
 
 /**
  * @returns the texts of the single messages, or the text itself if it is one message.
@@ -27,35 +26,26 @@ export function tellerApart(
   const port = `(?:${[...nodes.values()].map(({ port: one }) => one).join('|')})`;
   const samples = new Map<string, string[]>();
   for (const { text, marks } of all) {
-    if (text.length > charactersMax) continue;
     const words = marks.map((mark) => (mark.kind === 'words' ? mark.text : '')).join('');
     if (words.replace(/[^A-Za-z\d]/g, '').length < lettersMin && !hasTimeFirst(marks)) continue;
     const pattern = marks.map((mark) => patternOf(mark, port)).join('');
     samples.set(pattern, [...(samples.get(pattern) ?? []), text].slice(0, 2));
   }
   const wordings: string[] = [];
-  for (const [pattern, [text = '', other]] of [...samples].toSorted(
-    ([one], [another]) => one.length - another.length,
-  )) {
-    if (other === undefined || wordings.length === wordingsMax) continue;
-    // With a wording that consists of others, a text could be divided in countless ways.
-    const isGlued = new RegExp(`^(?:${wordings.join('|')})+$`).test(text);
-    if (wordings.length === 0 || !isGlued) wordings.push(pattern);
+  let divide = (text: string): string[] => [text];
+  const repeated = [...samples].filter(([, texts]) => texts.length > 1);
+  for (const [pattern, [text = '']] of repeated.sort(([a], [b]) => a.length - b.length)) {
+    // A wording that consists of others is no message.
+    if (wordings.length === wordingsMax || divide(text).length > 1) continue;
+    wordings.push(pattern);
+    const one = `(?:${wordings.join('|')})`;
+    const next = new RegExp(`${one}(?=${one}|$)`, 'gy');
+    divide = (whole) => {
+      const texts = whole.match(next) ?? [];
+      return texts.join('') === whole ? texts : [whole];
+    };
   }
-  if (wordings.length === 0) return (text) => [text];
-  const one = `(?:${wordings.join('|')})`;
-  const first = new RegExp(`^${one}(?=${one}+$)`);
-  return (text) => {
-    const texts: string[] = [];
-    let rest = text;
-    while (rest.length <= charactersMax) {
-      const [found] = first.exec(rest) ?? [];
-      if (found === undefined || found === '') break;
-      texts.push(found);
-      rest = rest.slice(found.length);
-    }
-    return [...texts, rest];
-  };
+  return divide;
 }
 
 function hasTimeFirst([first]: readonly Mark[]): boolean {

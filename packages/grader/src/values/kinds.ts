@@ -74,6 +74,7 @@ export function assignKinds(
   for (const { kind, route, takes, points } of rules) {
     const known = groupBy(all, (one) => one.kind);
     const of = (wanted: ValueKind) => known.get(wanted) ?? [];
+    if (takes === 'best' && known.has(kind)) continue;
     const rated = sound
       .filter((one) => one.route === route && one.kind === undefined)
       .map((wording) => ({ wording, points: Number(points(wording, { of, all, frames, isDown })) }))
@@ -83,14 +84,14 @@ export function assignKinds(
     const [usual] = [...of(kind), ...rated].sort((a, b) => b.messages.length - a.messages.length);
     // A rare wording with more values than the usual one is two messages that arrived as one.
     const isSingle = (one: Wording) => kind === 'chatter' || anchorsOf(one) <= anchorsOf(usual);
-    const taken = takes === 'all' ? rated.filter(isSingle) : rated.slice(0, of(kind)[0] ? 0 : 1);
+    const taken = takes === 'all' ? rated.filter(isSingle) : rated.slice(0, 1);
     for (const wording of taken) wording.kind = kind;
   }
 }
 
 /** Peers that send more bytes than a message has, or pass on what is glued, make such texts. */
 function isGarbled({ route, messages: [{ text }] }: Wording): boolean {
-  return route === 'peer peer' && (text.length > 1_000 || text.split(/\0|\\u\{0\}/).length > 4);
+  return route === 'peer peer' && (text.endsWith('…') || text.split(/\0|\\u\{0\}/).length > 4);
 }
 
 function says({ messages: [first] }: Wording, ...topics: (keyof typeof vocabulary)[]): boolean {

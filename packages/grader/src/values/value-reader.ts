@@ -31,7 +31,7 @@ type Said = RunEventOf<'said'>;
 /** The rules look at this many messages between peers, and at as many from or to seeds. */
 const sampleMax = 2_000;
 /** Later messages stay unread; only a flood has so many. */
-const unreadMax = 20_000;
+const unreadMax = 10_000;
 
 export class ValueReader {
   private seen = 0;
@@ -63,7 +63,8 @@ export class ValueReader {
       const alike = this.unread.get(key) ?? [];
       this.unread.set(key, alike);
       // The rules run again each time that the evidence for a wording has doubled.
-      isNew ||= Number.isInteger(Math.log2(alike.length + 1));
+      isNew ||=
+        Number.isInteger(Math.log2(alike.length + 1)) && this.samplesWith(event).includes(event);
       alike.push(event);
     }
     if (isNew) this.learn();
@@ -78,14 +79,18 @@ export class ValueReader {
     if (event.kind === 'dialed') this.dialers.set(event.connection, event.from);
     if (['started', 'ended', 'stopped', 'continued'].includes(event.kind)) this.changes.push(event);
     if (event.kind !== 'said' || event.connection === noConnection) return false;
-    const { from, to, message } = event;
-    const sample = this.samples[[from, to].map(roleOf).includes('seed') ? 'seeds' : 'peers'];
+    const { message } = event;
+    const sample = this.samplesWith(event);
     if (sample.length < sampleMax) sample.push(event);
     if (message.kind === 'gossip') {
       const [time = ''] = message.id.split(' ');
       this.knownIds.set(time, (this.knownIds.get(time) ?? new Set()).add(message.id));
     }
     return message.kind === 'other' && this.unreadCount++ < unreadMax;
+  }
+
+  private samplesWith({ from, to }: Said): Said[] {
+    return this.samples[[from, to].map(roleOf).includes('seed') ? 'seeds' : 'peers'];
   }
 
   private get addresses(): Map<NodeName, Address> {
@@ -132,15 +137,11 @@ export class ValueReader {
   /** Returns whether the event has changed. */
   private read(event: Said): boolean {
     const message = this.messageOf(this.markedOf(event));
-    const before = this.readings.get(event) ?? '{"kind":"other"}';
-    const now = JSON.stringify(message);
-    if (now === before) return false;
-    this.readings.set(event, now);
+    // The ID of a gossip message may have got a number since.
+    if (JSON.stringify(message) === JSON.stringify(event.message).replace(/~\d+/, '')) return false;
     Object.assign(event, { message, byValue: message.kind === 'other' ? undefined : true });
     return true;
   }
-
-  private readonly readings = new Map<Said, string>();
 
   private messageOf(marked: MarkedMessage): WireMessage {
     const { kind = 'other', namer } = this.meanings.get(wordingKey(marked)) ?? {};

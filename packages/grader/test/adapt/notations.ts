@@ -101,6 +101,22 @@ export const notations: Readonly<Record<string, Notation>> = {
     list: (peers) => peers.map(({ ip, port }) => `${ip} ${port} `).join(''),
     connect: ({ ip, port }) => `HELLO ${ip} ${port}`,
   },
+  'random words, and the time as C writes it': {
+    ...plain,
+    time: (wallMs) => `Mon Feb  2 ${clock(wallMs, ':')} 2026`,
+    gossip: (time, author, number) =>
+      `${time}:${address(author)}:${number}:${['hi', 'good day', 'bye'][(author.port + number) % 3]}`,
+  },
+  'numbers instead of names, and a hop count': {
+    ...plain,
+    register: ({ port }) => `1|${port}`,
+    connect: ({ port }) => `2|${port}`,
+    ask: (time, own) => `3|${time}|${own.port}`,
+    answer: (time, _asker, own) => `4|${time}|${own.port}`,
+    gossip: (time, author, number, sender) =>
+      `5|${sender.port === author.port ? 8 : 7}|${time}:${author.port}:${number}`,
+    received: (time, gossip, sender) => `${time} ${gossip.slice(4)} <- ${address(sender)}`,
+  },
   'a new sending time in each envelope, and lists with more than addresses': {
     ...plain,
     list: (peers) =>
@@ -116,7 +132,7 @@ const beganWallMs = new Date(2026, 1, 2, 10, 20, 30, 250).getTime();
 const killedAtMs = 30_000;
 
 export interface Talk extends Observation {
-  readonly kinds: readonly MessageKind[];
+  readonly kinds: readonly string[];
   /** The number of messages that a peer has written down as received. */
   readonly receipts: number;
 }
@@ -220,5 +236,24 @@ export function talkIn(notation: Notation): Talk {
     ...{ choosesPorts: false, pings: false, receipts },
     pieces: inOrder.map(({ piece }) => piece),
     kinds: inOrder.map(({ kind }) => kind),
+  };
+}
+
+type Addition = Partial<TimedPiece> & { readonly kind?: string };
+
+/** A talk with more messages, each right after the piece that it is made from. */
+export function talkWith(
+  talk: Talk,
+  additionsTo: (piece: TimedPiece, kind: string) => readonly Addition[],
+): Talk {
+  const all = talk.pieces.flatMap((piece, index) => {
+    const kind = talk.kinds[index] ?? '';
+    const more = additionsTo(piece, kind).map((one) => ({ ...piece, kind: 'chatter', ...one }));
+    return [{ ...piece, kind }, ...more];
+  });
+  return {
+    ...talk,
+    pieces: all.map(({ kind, ...piece }) => piece),
+    kinds: all.map(({ kind }) => kind),
   };
 }

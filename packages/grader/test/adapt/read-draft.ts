@@ -16,7 +16,7 @@ import type { Talk } from './notations.js';
 
 export function loadDraft(talk: Talk) {
   const start = { name: 'mine', seed: { run: './seed {port}' }, peer: { run: './peer {port}' } };
-  const { yaml } = draftAdapter(start, talk);
+  const { yaml, messageFits } = draftAdapter(start, talk);
   const parsed = parseAdapter('draft.yaml', yaml);
   if (!parsed.ok) throw new Error(`${JSON.stringify(parsed.error)}\n${yaml}`);
   const adapter = parsed.value;
@@ -29,6 +29,7 @@ export function loadDraft(talk: Talk) {
   });
   return {
     yaml,
+    messageFits,
     adapter,
     codec,
     writer: new MessageWriter(codec, adapter.examples),

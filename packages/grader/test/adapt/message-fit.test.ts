@@ -1,0 +1,71 @@
+/** A draft is tested against the run from which it was learned. */
+import { expect, test } from 'vitest';
+import { learnMessages } from '../../src/adapt/learn-messages.js';
+import { messageFitsOf } from '../../src/adapt/message-fit.js';
+import { type Notation, notations, talkIn, talkWith } from './notations.js';
+import { loadDraft } from './read-draft.js';
+
+const plain = notations['lines with fractions of seconds'] as Notation;
+const talk = talkIn(plain);
+const fitsWith = (templates: object) =>
+  messageFitsOf({ register: 'Register {ip}:{port}', ...templates }, learnMessages(talk));
+const doubtsIn = (fits: ReturnType<typeof fitsWith>) =>
+  Object.values(fits).flatMap((fit) => (fit.state === 'doubtful' ? fit.line : []));
+
+test('templates that read their own messages are fine, and kinds that were never sent are absent', () => {
+  const fits = fitsWith({});
+  expect(doubtsIn(fits)).toEqual([]);
+  expect([fits.gossip, fits.refused]).toEqual([{ state: 'fine' }, { state: 'absent' }]);
+});
+
+test('a template that matches anything is doubtful, and the others are not', () => {
+  expect(doubtsIn(fitsWith({ gossip: '{*}' }))).toEqual([
+    'The `gossip` template `{*}` matches almost any message.',
+  ]);
+});
+
+test('a template that takes messages of another kind is doubtful', () => {
+  expect(doubtsIn(fitsWith({ gossip: '{*}:{ip}:{*}' }))).toEqual([
+    expect.stringMatching(
+      /^The `gossip` template `{\*}:{ip}:{\*}` also matches another message: `/,
+    ),
+  ]);
+});
+
+test('a template that misses its own messages is doubtful', () => {
+  expect(doubtsIn(fitsWith({ accepted: 'New Connect Accepted ' }))).toEqual([
+    'The `accepted` template `New Connect Accepted ` does not match this message: `New Connect Accepted`',
+  ]);
+});
+
+test('a draft without gossip says which message may have been gossip', () => {
+  const { messageFits } = loadDraft(talkIn({ ...plain, gossip: () => 'good morning' }));
+  expect(messageFits.gossip).toEqual({
+    state: 'doubtful',
+    line: 'No `gossip` message was found, but peer 1 sent peer 2 this: `good morning`',
+  });
+});
+
+test('a doubtful template is left out of the draft', () => {
+  const words = ['red', 'green', 'blue'];
+  const gossip: Notation['gossip'] = (time, { ip }, number) => `${words[number % 3]}:${time}:${ip}`;
+  const { adapter, messageFits } = loadDraft(talkIn({ ...plain, gossip }));
+  expect(messageFits.gossip.state).toBe('doubtful');
+  expect(adapter.dialect.gossip).toEqual([]);
+});
+
+test("a seed's heartbeat is no list, even if no list can be read", () => {
+  const beating = talkWith(talkIn({ ...plain, list: () => 'qxzv' }), (piece, kind) =>
+    kind === 'list' ? [{ text: `Heartbeat ${talk.nodes.get(piece.from)?.port}\n` }] : [],
+  );
+  expect(loadDraft(beating).messageFits.list).toMatchObject({
+    line: expect.stringContaining('No `list` message was found'),
+  });
+});
+
+test('no template has the weekday or the month of the day on which it was drafted', () => {
+  const gossip: Notation['gossip'] = (time, { port }, number) =>
+    `Monday, 2 February ${time}:${port}:${number}`;
+  const { adapter } = loadDraft(talkIn({ ...plain, gossip }));
+  expect(adapter.dialect.gossip[0]).toBe('{*}, {*} {*} {time}:{port}:{number}');
+});

@@ -3,9 +3,10 @@
 import { medianOf, quantileOf } from '@hearsay/common/averages';
 import { groupBy } from '@hearsay/common/group-by';
 import { assignmentTiming } from '../history/run-history.js';
+import { messageIdOf } from '../program/adapters/message-codec.js';
+import { fieldNamer, fieldsIn } from '../values/fields.js';
 import { pausesOf } from '../values/kinds.js';
 import type { LearnedMessages } from './learn-messages.js';
-import { gossipReader } from './message-template.js';
 import type { Observation } from './observation.js';
 import type { ObservedMessage } from './observed-messages.js';
 
@@ -27,13 +28,13 @@ export function measureTiming(
   { groups }: LearnedMessages,
   { killed }: Observation,
 ): MeasuredTiming {
-  const gossip = groups.get('gossip') ?? { messages: [] };
-  const read = gossipReader(gossip);
-  const copies = groupBy(gossip.messages, (one) => read(one)?.key ?? one.text);
+  const gossip = groups.get('gossip')?.messages ?? [];
+  const namer = fieldNamer('gossip', gossip);
+  const copies = groupBy(gossip, (one) => messageIdOf(fieldsIn(one, namer)));
   // A peer that puts its own time into another's message has not made it.
   const made = [...copies.values()]
     .flatMap((some) => some.slice(0, 1))
-    .filter((one) => (read(one)?.author ?? one.from) === one.from);
+    .filter((one) => (one.marks[namer(one).indexOf('port')]?.node ?? one.from) === one.from);
   const gossipMs = intervalOf(made);
   const requests = groups.get('liveness-request')?.messages ?? [];
   const livenessMs = intervalOf(requests.filter(({ to }) => to !== killed));

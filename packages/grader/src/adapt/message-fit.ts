@@ -9,7 +9,7 @@ import {
 } from '../program/adapters/dialect.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
 import { MessageSplitter } from '../program/adapters/message-splitter.js';
-import type { Wording } from '../values/wordings.js';
+import { routeOf } from '../values/kinds.js';
 import type { LearnedMessages } from './learn-messages.js';
 import type { ObservedMessage } from './observed-messages.js';
 
@@ -24,12 +24,7 @@ export type MessageFit =
 export type MessageFits = Readonly<Record<MessageKind, MessageFit>>;
 
 /** Without these, most scenarios cannot be judged. */
-const necessaryRoutes: Partial<Record<MessageKind, Wording['route']>> = {
-  register: 'peer seed',
-  list: 'seed peer',
-  gossip: 'peer peer',
-  'dead-node': 'peer seed',
-};
+const necessaryKinds: readonly MessageKind[] = ['register', 'list', 'gossip', 'dead-node'];
 
 /** The messages of each wording that are read. */
 const sampleMax = 50;
@@ -54,17 +49,21 @@ export function messageFitsOf(templates: object, learned: LearnedMessages): Mess
 
 function doubtsAbout(dialect: Dialect, { wordings, groups }: LearnedMessages) {
   const codec = new MessageCodec(dialect);
-  // Seeds talk to each other in any words, and no check reads that.
-  const known = wordings.filter(({ kind, route }) => kind !== undefined && route !== 'seed seed');
-  const readings = known.flatMap(({ kind, messages }) =>
-    messages.slice(0, sampleMax).map((one) => ({ ...one, kind, read: kindsIn(one, codec) })),
+  const readings = wordings.flatMap(({ kind, route, messages }) =>
+    messages.slice(0, kind ? sampleMax : 0).map((one) => {
+      // Seeds may probe peers, or talk to each other, in the words that peers use.
+      const counts = (read: MessageKind) => kind !== 'chatter' || routeOf(read) === route;
+      return { kind, text: one.text, read: kindsIn(one, codec), counts };
+    }),
   );
   return (kind: MessageKind): { line?: string; isGreedy?: true } => {
     const templates = [dialect[kind]].flat();
     const subject = `The \`${kind}\` template ${templates.map(quoted).join(' or ')}`;
     if (templates.some((text) => text.includes('{*}') && !/\w/.test(text)))
       return { line: `${subject} matches almost any message.`, isGreedy: true };
-    const taken = readings.find((one) => one.kind !== kind && one.read.includes(kind));
+    const taken = readings.find(
+      (one) => one.kind !== kind && one.read.includes(kind) && one.counts(kind),
+    );
     if (taken !== undefined)
       return {
         line: `${subject} also matches another message: ${quoted(taken.text)}`,
@@ -74,8 +73,8 @@ function doubtsAbout(dialect: Dialect, { wordings, groups }: LearnedMessages) {
     const missed = own.filter(({ read }) => read.join() !== kind);
     if (missed[0] && missed.length > missedShareMax * own.length)
       return { line: `${subject} does not match this message: ${quoted(missed[0].text)}` };
-    const unknown = wordings.find((one) => !one.kind && one.route === necessaryRoutes[kind]);
-    if (groups.has(kind) || unknown === undefined) return {};
+    const unknown = wordings.find((one) => !one.kind && one.route === routeOf(kind));
+    if (groups.has(kind) || !necessaryKinds.includes(kind) || unknown === undefined) return {};
     const { from, to, text } = unknown.messages[0];
     return {
       line: `No \`${kind}\` message was found, but ${from} sent ${to} this: ${quoted(text)}`,

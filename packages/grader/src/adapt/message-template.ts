@@ -1,7 +1,7 @@
 /** Writes the templates of a message from its examples: the wording, with fields for its values. */
 import { groupBy } from '@hearsay/common/group-by';
 import type { MessageKind } from '../program/adapters/dialect.js';
-import { fieldNamer, fieldsIn } from '../values/fields.js';
+import { fieldNamer } from '../values/fields.js';
 import type { Mark } from '../values/marks.js';
 import { isTypeCode, wordingKey } from '../values/wordings.js';
 import type { MessageGroup } from './learn-messages.js';
@@ -89,19 +89,6 @@ function listTemplate(messages: readonly ObservedMessage[]): string {
   return bracket < 0
     ? `${before}{peers}${hasValues ? '' : textOf(rest).trimEnd()}`
     : `${before.slice(0, bracket).replace(/\[$/, '')}{peers}`;
-}
-
-/** Reads the values that identify a gossip message. */
-export function gossipReader({ messages }: MessageGroup) {
-  const namer = fieldNamer('gossip', messages);
-  return (message: ObservedMessage) => {
-    const { marks, text, from } = message;
-    const { clock, time = clock, number = '' } = fieldsIn(message, namer);
-    if (time === undefined) return undefined;
-    const named = marks[namer(message).indexOf('port')]?.node;
-    // A message without a port belongs to the first node that sends it.
-    return { key: `${time} ${number} ${named}`, author: named ?? from, text, time, number };
-  };
 }
 
 /**

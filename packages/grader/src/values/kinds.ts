@@ -5,16 +5,17 @@
  */
 import { groupBy } from '@hearsay/common/group-by';
 import { type NodeName, roleOf } from '../history/run-event.js';
+import type { MessageKind } from '../program/adapters/dialect.js';
 import { isTime, type Mark } from './marks.js';
 import { type MarkedMessage, type ValueKind, type Wording, wordsIn } from './wordings.js';
 
 const vocabulary = {
   gossip: /gossip|message|msg/i,
-  liveness: /live|p[io]ng|heart|beat/i,
+  liveness: /(?<!de)live|(?<![a-z])p[io]ng|heart|beat/i,
   reply: /reply|pong|respon|(?<![a-z])ack/i,
   connect: /connect|hello|join|handshake|regist|peer.?req/i,
   yes: /accept|success|welcome|(?<![a-z])ok/i,
-  no: /refus|reject|den(?:y|ied)|sorry|full|busy|fail|error|limit|(?<![a-z])no(?![a-z])/i,
+  no: /refus|reject|den(?:y|ied)|sorry|busy|fail|false|unsucc|(?<![a-z])(?:full|not?|nack)(?![a-z])/i,
   death: /dead|death|died/i,
   removal: /remov|delet|(?<![a-z])down|fail|offline|kill|unreach/i,
   register: /regist|join/i,
@@ -62,6 +63,11 @@ const rules: readonly Rule[] = [
   { kind: 'chatter', route: 'seed peer', takes: 'all', points: isNoteToPeer },
   { kind: 'chatter', route: 'seed seed', takes: 'all', points: () => true },
 ];
+
+/** The roles that send and receive a kind of message. */
+export function routeOf(kind: MessageKind): Wording['route'] | undefined {
+  return rules.find((rule) => rule.kind === kind)?.route;
+}
 
 /** Sets the kind of each candidate that a rule takes. The other wordings are only context. */
 export function assignKinds(
@@ -149,6 +155,12 @@ function shareAfter(reply: Wording, requests: readonly Wording[], how: 'follows'
   return requests.reduce((sum, one) => sum + (reply[how].get(one) ?? 0), 0) / reply.messages.length;
 }
 
+/** Whether peers send it only in reply, on the connection of the request. */
+function isOnlyAnswer({ messages, answers }: Wording): boolean {
+  const isReply = Math.max(0, ...answers.values()) > Math.max(3, 0.9 * messages.length);
+  return isReply && messages.every(({ isFromDialer }) => !isFromDialer);
+}
+
 function isEcho({ echoes, messages }: Wording): boolean {
   return echoes > 0.8 * messages.length;
 }
@@ -179,7 +191,7 @@ function isPassedOn(wording: Wording): boolean {
   const { marks, text } = wording.messages[0];
   // Liveness requests that several peers send in the same second look the same, too.
   const mayBeChance = otherThanGossip.test(text) && !marks.some(({ kind }) => kind === 'number');
-  const isTelling = !mayBeChance || /gossip/i.test(text);
+  const isTelling = !(mayBeChance || isOnlyAnswer(wording)) || /gossip/i.test(text);
   return wording.relays >= wording.messages.length / 10 && isTelling && mayBeGossip(wording);
 }
 
@@ -204,7 +216,7 @@ function asProbeReply(wording: Wording, { of }: Context): number {
 
 /** For programs that never forward: a peer sends ever new values. */
 function asUnforwardedGossip(wording: Wording, { frames }: Context): number {
-  if (!mayBeGossip(wording) || says(wording, 'liveness', 'chatter')) return 0;
+  if (!mayBeGossip(wording) || isOnlyAnswer(wording) || says(wording, 'liveness')) return 0;
   const alike = frames.get(frameOf(wording)) ?? [];
   const messages = alike.flatMap((one) => one.messages).sort((a, b) => a.atMs - b.atMs);
   const texts = new Set(messages.map(({ from, text }) => `${from} ${text}`)).size;
@@ -224,13 +236,14 @@ function asHello(wording: Wording): number {
   const isRare = pausesOf(messages).length < 0.75 * messages.length;
   const isDialed = shareOf(wording, ({ isFromDialer }) => isFromDialer) === 1;
   const isNamed = says(wording, 'connect');
-  if (!isRare || !isDialed || says(wording, 'death', 'yes', 'no')) return 0;
+  if (!isRare || !isDialed || says(wording, 'death', 'yes')) return 0;
   if (!isNamed && (says(wording, 'chatter', 'liveness', 'reply') || isPeriodic(wording))) return 0;
   return Number(namesSender(wording)) + Number(isNamed);
 }
 
 function isRefusal(wording: Wording, { of }: Context): boolean {
-  return says(wording, 'no') && shareAfter(wording, of('connect'), 'follows') > 0.8;
+  const isRarer = wording.messages.length < 0.8 * (of('connect')[0]?.messages.length ?? 0);
+  return says(wording, 'no') && isRarer && shareAfter(wording, of('connect'), 'follows') > 0.8;
 }
 
 function asAcceptance(wording: Wording, { of }: Context): number {
@@ -247,7 +260,10 @@ function asAcceptance(wording: Wording, { of }: Context): number {
 function isSmallTalk(wording: Wording, { of }: Context): boolean {
   const isAnswer = (kind: ValueKind) => shareAfter(wording, of(kind), 'answers') > 0.8;
   if (says(wording, 'liveness') || of('gossip').length === 0) return false;
-  if (says(wording, 'chatter', 'death')) return !/gossip/i.test(wording.messages[0].text);
+  const { marks, text } = wording.messages[0];
+  // A time may be that of a gossip message that is glued to the words.
+  const isSingle = marks.filter(isTime).length <= Number(otherThanGossip.test(leadOf(wording)));
+  if (says(wording, 'chatter', 'death')) return isSingle && !/gossip/i.test(text);
   if (isAnswer('connect') || isAnswer('liveness-request')) return false;
   if (isEcho(wording)) return says(wording, 'reply');
   const mayBeProbe = isPeriodic(wording) && of('liveness-request').length === 0;

@@ -122,10 +122,13 @@ export function isUnique(mark: Mark): boolean {
 /** What may stay the same from hop to hop, whatever each node adds to a message or changes in it. */
 function stampsOf({ from, to, marks, text }: MarkedMessage): string[] {
   if (roleOf(from) === 'seed' || roleOf(to) === 'seed') return [];
-  const numbers = marks.flatMap((mark) => (mark.kind === 'number' ? mark.text : []));
+  const numbers = marks.flatMap(({ kind, text }, place) =>
+    kind === 'number' && !isTypeCode(marks, place) ? text : [],
+  );
   // A small number alone may be a degree, which many peers have in common.
   const isTelling = marks.some(isTime) || numbers.some(({ length }) => length > 3);
-  const authors = numbers.length > 0 ? marks.flatMap(({ node }) => node ?? []) : [];
+  const authors =
+    numbers.length > 0 ? marks.flatMap(({ node }) => (node && node !== to ? node : [])) : [];
   return [
     ...marks.filter(isUnique).map((mark) => mark.text),
     ...(isTelling ? [text] : []),

@@ -3,7 +3,6 @@
  */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { claimPorts } from '@hearsay/cluster/ports/run-ports';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { adapterSchema } from '../program/adapters/adapter.js';
 import { parseAdapter } from '../program/adapters/load-adapter.js';
@@ -32,24 +31,19 @@ export interface AdaptOptions {
   readonly onStep: (what: string) => void;
 }
 
-/** For three seeds and a peer. */
-const startPorts = 4;
-
 /** The error says why the program could not be watched, as lines. */
 export async function adaptSubmission(options: AdaptOptions): Promise<Result<Draft, string>> {
   const { folder, onStep } = options;
   const submission = codeFolder(options.submission);
   await mkdir(folder, { recursive: true });
   const files = readProject(submission);
-  const { ip, ports, release } = await claimPorts(startPorts);
   const start = await isolated('findStart', findStart, {
     ...options,
     submission,
     folder: join(folder, 'starts'),
     files,
-    addresses: ports.map((port) => ({ ip, port })),
     onTry: (command) => onStep(`trying: ${command}`),
-  }).finally(release);
+  });
   if (!start.ok) return start;
   const watch = async (keys: StartKeys, name: string): Promise<Result<Observation, string>> => {
     onStep('watching three seeds and five peers');

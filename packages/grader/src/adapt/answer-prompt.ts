@@ -41,7 +41,7 @@ export function lastLineOf(said: string): string {
 
 /** Whether the program's last words have no line end, end with a colon, or ask for input. */
 export function isQuestion(said: string): boolean {
-  if (!/\n\s*$/.test(said)) return true;
+  if (!/(?:^|\n)\s*$/.test(said)) return true;
   return /[:?>=]$|^\W*(?:please |kindly )?(?:enter|type|give|input|choose|select|press)\b/i.test(
     lastLineOf(said),
   );
@@ -50,7 +50,9 @@ export function isQuestion(said: string): boolean {
 /** Whether a question is still part of the start, although the program listens already. */
 export function isLateQuestion(said: string): boolean {
   const value = valueFor(lastLineOf(said));
-  const isMenu = /exit|quit|stop|command|choice|message|kill/i.test(lastLineOf(said));
+  const isMenu = /exit|quit|stop|command|choice|message|kill|listening|\.\.\./i.test(
+    lastLineOf(said),
+  );
   return !isMenu && value !== undefined && value !== 'y' && isQuestion(said);
 }
 
@@ -65,7 +67,9 @@ export function answerFor(
   // Examples and defaults in parentheses may name other things than the question does.
   const asked = /:\s*port/i.test(question) ? question : question.replace(/\(.*?\)/g, '');
   const type = valueFor(asked) ?? roleChoice(said, role) ?? valueFor(question) ?? usual;
-  return { after: question.slice(-promptCharactersMax), type };
+  // Its numbers may differ from node to node.
+  const [words = ''] = question.split(/\d+/).toSorted((a, b) => b.length - a.length);
+  return { after: words.trim().slice(-promptCharactersMax), type };
 }
 
 /** The answer to a menu such as `1. Seed  2. Peer`, or to `seed or peer?`. */

@@ -13,8 +13,9 @@ export function isLauncher(file: string, text: string): boolean {
   if (scriptPattern.test(file))
     return !/sh$/.test(file) || /[^&>]&(?![&>])|term|tmux|screen|konsole|osasc|kill/i.test(text);
   const startsOthers = /subprocess|child_process|os\.system|ProcessBuilder|exec\.Command/;
-  const namesProgram = /term|konsole|osascript|cmd|python|sys\.executable|\.\/|java /;
-  const isNode = /\.(?:bind|listen)\(|start_server\(.*,|ServerSocket|net\.Listen/i;
+  const namesProgram =
+    /terminal|xterm|konsole|osascript|["'](?:python3?|java)\b|sys\.executable|\.py\b/;
+  const isNode = /\.listen\(|(?:start|create)_server\(.*,|ServerSocket|serve_forever/i;
   return startsOthers.test(text) && namesProgram.test(text) && !isNode.test(text);
 }
 
@@ -22,7 +23,7 @@ const programs = [
   ...[String.raw`python[\d.]*`, 'py', 'java', 'javac', 'node', 'go', 'cargo', 'sh', 'bash'],
   ...[String.raw`\.\/[\w./-]+`, 'make', 'gcc', String.raw`g\+\+`, String.raw`clang\+*`],
 ].join('|');
-const beforeCommand = String.raw`(?:^[ \t>$*#/@\d.-]*|[\`"']|:\s+|&&\s*|;\s+|(?:--|/k|nohup|do) )`;
+const beforeCommand = String.raw`(?:^[ \t>$*#/@\d.-]*|[\`"'[]|:\s+|&&\s*|;\s+|(?:--|-e|/k|nohup|do) )`;
 const commandPattern = new RegExp(
   String.raw`${beforeCommand}((?:[A-Z_]+=\S+ )*(?:${programs})(?=[ \`\n]|$)[^\`\n&;|]*)`,
   'gm',
@@ -49,7 +50,7 @@ export function commandsDescribedIn(files: ProjectFiles): string[] {
       if (isNote(file) || /^(?:makefile|run\w*\.txt)$/i.test(basename(file))) return text;
       if (scriptPattern.test(file)) return text;
       // A list of words, as for `Popen`, becomes one line.
-      if (isLauncher(file, text)) return text.replace(/["']?, *f?["']?/g, ' ');
+      if (isLauncher(file, text)) return text.replace(/["']?, *(?:f?["'])?/g, ' ');
       const remarks = text.match(/usage.*|^[ \t#/*]*(?:python|java|node|go run|\.\/).*/gim) ?? [];
       return remarks.join('\n').replace(/usage:?/gi, '\n');
     });
@@ -61,7 +62,7 @@ export function commandsDescribedIn(files: ProjectFiles): string[] {
           / {2,}.*| (?:[#(]|\/\/|\d?>).*| ?[“”].*|\\n.*|["'] ?[\]),;<+].*|["'`)]+[,;)]*$/g,
           '',
         )
-        .replace(/[.,;]+$/, '')
+        .replace(/ (?:and|to|in|on|for|then|with|from|followed|where) .*|[.,;]+$/, '')
         .replace(/^py(?:thon[\d.]*)? /, 'python3 ')
         .trim(),
     ),
@@ -81,20 +82,22 @@ export function withPlaceholders(words: readonly string[]): string[] {
   const filled: string[] = [];
   for (const word of words) {
     const [, name = '', example = ''] = /^\[?([\w-]+=)?(.*)$/s.exec(word) ?? [];
-    const value = /^-/.test(example) ? example : placeholderFor(example, word.startsWith('['));
+    const value =
+      /^-/.test(word) && name === '' ? word : placeholderFor(example, word.startsWith('['));
     // A first argument of 0 or 1 is the number of the node.
     const isId = /^[01]$/.test(example) && /^$|seed|peer|id|index/.test(filled.at(-1) ?? '');
     if (value !== undefined) filled.push(name + (isId ? '{number}' : value));
-    else if (filled.at(-1)?.startsWith('-')) filled.pop();
+    else if (/^-[^=]*$/.test(filled.at(-1) ?? '')) filled.pop();
   }
   return filled;
 }
 
 function placeholderFor(word: string, isOptional: boolean): string | undefined {
+  if (word.startsWith('-')) return undefined;
   const bare = word.replace(/\]$/, '');
   const known = valuesByExample.find(([example]) => example.test(bare));
   if (known !== undefined) return bare.replace(...known);
-  const isName = isOptional || /^[<{($%…]|^\.{3}|^[A-Z_]+$/.test(word);
+  const isName = isOptional || /^[<{($%…]|^\.{3}|^[A-Z_]+$|\]$/.test(word);
   const value = isName || /^\w+$/.test(word) ? valueFor(bare) : undefined;
   // The program's own limit is part of what is graded.
   if (value === '4') return undefined;

@@ -84,11 +84,12 @@ function withoutDefaults({
   ...settings
 }: Omit<StartKeys, 'name' | 'peer'>): Record<string, unknown> {
   if (config === undefined) return settings;
-  const { file, templates, line = '{ip}:{port}', 'last-newline': hasEnd = true } = config;
+  const { file, templates, first, line = '{ip}:{port}', 'last-newline': hasEnd = true } = config;
   const changed = {
     ...(file !== 'config.txt' && { file }),
     ...(line !== '{ip}:{port}' && { line }),
     ...(templates !== undefined && { templates }),
+    ...(first !== undefined && { first }),
     ...(!hasEnd && { 'last-newline': false }),
   };
   return { config: changed, ...settings };

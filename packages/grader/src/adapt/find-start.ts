@@ -5,32 +5,21 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, extname, join, relative, resolve } from 'node:path';
-import type { Address, NodeRole } from '@hearsay/common/address';
+import { setTimeout as elapsed } from 'node:timers/promises';
+import { claimPorts } from '@hearsay/cluster/ports/run-ports';
+import type { NodeRole } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { adapterSchema } from '../program/adapters/adapter.js';
-import {
-  createInvocation,
-  fillPlaceholders,
-  setupFailure,
-} from '../program/adapters/placeholders.js';
-import { programEnvironment, resolveInterpreter } from '../program/sandbox/environment.js';
-import { waitUntilListening } from '../program/sandbox/listening-ports.js';
+import { setupFailure } from '../program/adapters/placeholders.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
-import { SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
+import type { SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
 import { ProgramBuilds } from '../program/submission/build.js';
-import { NodeFolders } from '../program/submission/node-folders.js';
 import { type ProjectFiles, readProject } from '../program/submission/project-text.js';
 import { missingIn, oldRuntimeWarning } from '../program/submission/runtime-needs.js';
-import { runnablePerCpu } from '../run/host-load.js';
 import { isToldItsRow } from '../run/startup-addresses.js';
-import {
-  answerFor,
-  isLateQuestion,
-  isQuestion,
-  lastLineOf,
-  type PromptedAnswer,
-} from './answer-prompt.js';
+import { lastLineOf, type PromptedAnswer } from './answer-prompt.js';
 import { guessBuilds, guessRuns, isSource } from './project-files.js';
+import { type Attempt, attemptStart } from './start-attempt.js';
 import {
   codeIn,
   guessSeedList,
@@ -69,30 +58,16 @@ export interface StartSearch {
   readonly submission: string;
   /** A new folder for the copies that are run. */
   readonly folder: string;
-  /** For three seeds and a peer. */
-  readonly addresses: readonly Address[];
   readonly supervisor: ProcessSupervisor;
   readonly signal: AbortSignal;
   /** Reports what is being tried, once for each command. */
   readonly onTry: (what: string) => void;
 }
 
-/** Times without output, where the program has a processor to itself. */
-const idleMsUntil = {
-  /** The last words count as a prompt. */
-  prompt: 400,
-  /** A program that listens has started. */
-  started: 800,
-  /** A program that was told no port has opened all of its ports. */
-  allPorts: 2_000,
-  /** A program that says nothing waits for input. */
-  silentInput: 3_000,
-  /** The lab gives up a guess. The likeliest guess gets three times as long. */
-  givenUp: 4_000,
-};
-const answersMax = 8;
+const seedCount = 3;
 const repairsMax = 4;
-const pollMs = 100;
+/** Seeds that vote refuse peers until they have found each other. */
+const votersSettleMs = 3_000;
 
 /** The error says what was tried, as lines. */
 export async function findStart(search: StartSearch): Promise<Result<StartKeys, string>> {
@@ -106,66 +81,71 @@ export async function findStart(search: StartSearch): Promise<Result<StartKeys, 
     if (found !== undefined) return success(found);
   }
   const tried = [...finder.problems].map(([problem, command]) => `${command}\n  ${problem}`);
-  const causes = [missingIn(tried.join('\n')), oldRuntimeWarning(files)].flatMap(
-    (one) => one ?? [],
-  );
-  return failure(
-    [[`${submission} could not be started`, ...causes].join(': '), ...tried].join('\n'),
-  );
+  const cause = missingIn(tried.join('\n')) ?? oldRuntimeWarning(files);
+  const first = `${submission} could not be started${cause === undefined ? '' : `: ${cause}`}`;
+  return failure([first, ...tried].join('\n'));
 }
 
 /** Gives each node an IP of its own, since the `ping` command knows no ports. */
 export function withOwnIps(start: StartKeys, files: ProjectFiles): StartKeys {
   const { replace = [] } = start;
-  const isNew = (change: Replacement): boolean =>
-    !replace.some((one) => one.in === change.in && one.with === '{seeds}');
-  return {
-    ...start,
-    'own-ips': true,
-    replace: [...replace, ...loopbackChanges(files).filter(isNew)],
-  };
+  const changes = loopbackChanges(files).filter(
+    (change) => !replace.some((one) => one.in === change.in && one.with === '{seeds}'),
+  );
+  return { ...start, 'own-ips': true, replace: [...replace, ...changes] };
 }
 
-/** How the start of one node went. */
-interface Attempt {
-  /** With the answers that the program was given. */
+/** The attempt that tells how a guess went, with the keys that it has taught. */
+interface Trial extends Attempt {
+  readonly role: NodeRole;
   readonly keys: StartKeys;
-  readonly folder: string;
-  /** The ports on which it listened. */
-  readonly ports: readonly number[];
-  /** The last that it printed. */
-  readonly said: string;
-  readonly hasEnded: boolean;
+  /** Whether the node listened where it should, or else on the port of another seed. */
+  readonly isAtOwnPort: boolean;
+  readonly isAtSeedPort: boolean;
 }
 
 /** A program may complain that it lacks its list of seeds, and listen nevertheless. */
 const complaintPattern =
-  /no such file|FileNotFound|(?:not|error|fail|unable).{0,20}(?:open|read).{0,30}(?:config|file)|config\S* (?:file )?not found|^usage/im;
+  /no such file|FileNotFound|(?:not|error|fail|unable).{0,20}(?:open|read|load).{0,30}(?:config|file)|config\S* (?:file )?not found|^usage/im;
+/** How programs read what people type. */
+const inputPattern = /input\(|stdin|System\.(?:in\b|console)|\bcin\b|\bscanf\(|readline|fmt\.Scan/i;
 
 class StartFinder {
   /** The first command that had each problem. */
   readonly problems = new Map<string, string>();
-  private readonly tried = new Set<string>();
-  private readonly running: SandboxedProgram[] = [];
-  private readonly seeds: readonly Address[];
+  private readonly announced = new Set<string>();
   private builds: ProgramBuilds | undefined;
   private folders = 0;
 
-  constructor(private readonly search: StartSearch) {
-    this.seeds = search.addresses.slice(0, 3);
-  }
+  constructor(private readonly search: StartSearch) {}
 
-  /** Builds the program, starts three seeds, and then a peer. */
+  /** Builds the program, and finds the command of the seeds and then that of the peers. */
   async find(build: string | undefined): Promise<StartKeys | undefined> {
-    const { name, files, submission } = this.search;
+    const { name, files, submission, supervisor, signal } = this.search;
     const replace = portableChanges(files, guessSeedList(files));
-    const folder = await this.build(build, replace);
-    if (folder === undefined) return undefined;
+    const { limits } = adapterSchema.parse({ name, peer: { run: 'x' } });
+    this.builds =
+      build === undefined
+        ? undefined
+        : new ProgramBuilds(
+            submission,
+            this.announce(build),
+            limits,
+            this.newFolder(),
+            supervisor,
+            signal,
+          );
+    const anySeed = { ip: '127.0.0.1', seeds: '127.0.0.1:1' };
+    const folder = (await this.builds?.folderFor(replace, anySeed)) ?? success(submission);
+    if (!folder.ok) {
+      this.problems.set(folder.error.fix.replace(`: ${build}`, ':'), build ?? '');
+      return undefined;
+    }
     // A build may copy the list of seeds into the folder from which the program runs.
-    const all = new Map([...readProject(folder), ...files]);
+    const all = new Map([...readProject(folder.value), ...files]);
     const config = guessSeedList(all);
     const executables = [...all.keys()].filter((file) => {
-      const [now, before] = [folder, submission].map((at) =>
+      const [now, before] = [folder.value, submission].map((at) =>
         statSync(join(at, file), { throwIfNoEntry: false }),
       );
       const isProgram = all.get(file) === '' && !/\.(?!bin|out|exe)\w+$|CMakeFiles/.test(file);
@@ -178,263 +158,202 @@ class StartFinder {
       ...withFolders(undefined, missingFolders(all)),
       ...(replace.length > 0 && { replace }),
     };
-    try {
-      const seeds = await this.findSeeds(keys, guessRuns(all, 'seed', built));
-      return seeds && (await this.findPeer(seeds, guessRuns(all, 'peer', built)));
-    } finally {
-      await this.endFrom(0);
-    }
+    const withSeed = await this.findRun('seed', keys, guessRuns(all, 'seed', built));
+    return withSeed && this.findRun('peer', withSeed, guessRuns(all, 'peer', built));
   }
 
-  /** Returns the folder of the program that can run. */
-  private async build(build: string | undefined, replace: Replacement[]) {
-    const { submission, supervisor, signal } = this.search;
-    this.builds = undefined;
-    if (build === undefined) return submission;
-    this.announce(build);
-    const { limits } = adapterSchema.parse({ name: 'x', peer: { run: 'x' } });
-    this.builds = new ProgramBuilds(
-      submission,
-      build,
-      limits,
-      this.newFolder(),
-      supervisor,
-      signal,
-    );
-    const { ip } = this.seeds[0] as Address;
-    const built = await this.builds.folderFor(replace, { ip, seeds: `${ip}:1` });
-    if (built.ok) return built.value;
-    this.problems.set(built.error.fix.replace(`: ${build}`, ':'), build);
-    return undefined;
-  }
-
-  private async findSeeds(base: StartKeys, runs: readonly string[]) {
-    for (const run of runs) {
-      const first = await this.startRepaired('seed', { ...base, seed: { run } }, run === runs[0]);
-      const { keys } = first;
-      const hasStarted = ({ ports, hasEnded }: Attempt, index: number): boolean =>
-        !hasEnded && ports.includes(this.seeds[index]?.port ?? 0);
-      if (hasStarted(first, 0)) {
-        if (hasStarted(first, 1)) return { ...keys, 'one-process-for-all-seeds': true };
-        const others = await Promise.all([1, 2].map((index) => this.start('seed', keys, index)));
-        if (others.every((other, index) => hasStarted(other, index + 1))) return keys;
-      }
-      await this.endFrom(0);
-    }
-    return undefined;
-  }
-
-  private async findPeer(base: StartKeys, runs: readonly string[]) {
-    const seedsRunning = this.running.length;
+  private async findRun(role: NodeRole, base: StartKeys, runs: readonly string[]) {
     let doubtful: StartKeys | undefined;
     for (const run of runs) {
-      const peer = await this.startRepaired('peer', { ...base, peer: { run } }, run === runs[0]);
-      await this.endFrom(seedsRunning);
-      if (peer.ports.length === 0) continue;
-      const isTold = peer.ports.includes(this.search.addresses[3]?.port ?? 0);
-      const keys = isTold ? peer.keys : { ...peer.keys, 'chooses-ports': true };
-      if (!peer.hasEnded && !complaintPattern.test(peer.said)) return keys;
-      // The first peer of a correct command may crash because it is alone.
+      if (this.search.signal.aborted) return undefined;
+      const trial = await this.tryRepaired(role, { ...base, [role]: { run } }, run === runs[0]);
+      if (trial?.role !== role || trial.ports.length === 0) continue;
+      if (role === 'seed' && (trial.hasEnded || !trial.isAtOwnPort)) continue;
+      const keys = trial.isAtOwnPort ? trial.keys : { ...trial.keys, 'chooses-ports': true };
+      if (!trial.hasEnded && !complaintPattern.test(trial.said)) return keys;
+      // The command may be right nevertheless: some peers crash if they are the first.
       doubtful ??= keys;
     }
     return doubtful;
   }
 
-  /** Starts the first seed or the peer. A repair that makes matters worse is dropped. */
-  private async startRepaired(role: NodeRole, keys: StartKeys, isLikeliest: boolean) {
-    const before = this.running.length;
-    const own = this.search.addresses[role === 'seed' ? 0 : 3] as Address;
-    let attempt = await this.start(role, keys, 0, isLikeliest);
-    for (let repairs = 0; repairs < repairsMax; repairs += 1) {
-      const moved = attempt.ports.includes(own.port) ? undefined : this.withOwnPort(role, attempt);
-      const repaired = withMissingFolder(attempt) ?? moved;
-      if (repaired === undefined) break;
-      await this.endFrom(before);
-      const next = await this.start(role, repaired, 0, isLikeliest);
-      if (repaired === moved && !next.ports.includes(own.port)) break;
-      attempt = next;
+  /** A repair after which the program no longer listens is dropped. */
+  private async tryRepaired(role: NodeRole, keys: StartKeys, isLikeliest: boolean) {
+    let trial = await this.tryNetwork(role, keys, isLikeliest);
+    for (let count = 0; count < repairsMax && trial !== undefined; count += 1) {
+      const last = trial;
+      const [repaired] = repairs.flatMap((repair) => repair(last, this.search.files) ?? []);
+      const next = repaired && (await this.tryNetwork(role, repaired, isLikeliest));
+      if (next === undefined || (last.ports.length > 0 && !next.isAtOwnPort)) break;
+      trial = next;
     }
-    return attempt;
+    return trial;
   }
 
-  /** For a program that listens elsewhere: it counts from 0, or has its port in a file. */
-  private withOwnPort(role: NodeRole, { keys, ports }: Attempt): StartKeys | undefined {
-    const own = JSON.stringify(keys[role]);
-    if (own.includes('{number}') && this.seeds.some(({ port }) => ports.includes(port)))
-      return { ...keys, [role]: JSON.parse(own.replaceAll('{number}', '{index}')) };
-    const settings = [...this.search.files].filter(
-      ([file]) =>
-        !isSource(file) && /conf|cfg|setting|propert|\.env|^peers?\.\w+$/i.test(basename(file)),
-    );
-    for (const [file, text] of [...this.codeStartedBy(keys[role]?.run ?? ''), ...settings]) {
-      const port = ports
-        .map((one) => new RegExp(`\\b${one}\\b`, 'g'))
-        .find((one) => text.match(one));
-      if (port === undefined) continue;
-      const lines = text.split('\n').filter((line) => line.match(port));
-      const changes = [...new Set(lines.map((line) => line.trim()))].map((find) => {
-        const literal = find.replace(/\{[a-z][a-z-]*\}/g, '{$&}');
-        return { in: file, find, with: literal.replace(port, '{port}') };
+  /**
+   * Starts the seeds and, to test the peers' command, one peer. Returns the first trial that
+   * failed, or the last. Each guess gets new seeds on new ports: the old seeds would name dead
+   * peers, and many programs cannot listen on a port again at once.
+   */
+  private async tryNetwork(tested: NodeRole, guess: StartKeys, isLikeliest: boolean) {
+    const { ip, ports: claimed, release } = await claimPorts(seedCount + 1);
+    const seedPorts = claimed.slice(0, seedCount);
+    const running: SandboxedProgram[] = [];
+    const start = async (role: NodeRole, keys: StartKeys, index: number): Promise<Trial> => {
+      const { run } = keys[role] as RunKeys;
+      const port = claimed[role === 'seed' ? index : seedCount] as number;
+      const adapter = adapterSchema.parse(keys);
+      const isInOrder = role === 'peer' || isToldItsRow(adapter);
+      const listed = isInOrder ? seedPorts : [...new Set([port, ...seedPorts])];
+      this.announce(run);
+      const attempt = await attemptStart({
+        ...{ ...this.search, adapter, role, running, builds: this.builds },
+        name: `${role} ${index + 1}`,
+        folder: this.newFolder(),
+        values: { ip, port: `${port}`, 'seeds-count': `${seedCount}` },
+        seeds: async () => listed.map((one) => ({ ip, port: one })),
+        readsInput: codeStartedBy(run, this.search.files).some(([, code]) =>
+          inputPattern.test(code),
+        ),
+        isLikeliest: isLikeliest || role !== tested,
       });
-      // Each node has its own copy of the file, and must read the same entry of it.
-      const fixed = JSON.parse(own.replaceAll('{number}', '1')) as RunKeys;
-      // These changes come first, since the others may change the same lines.
-      const others = (keys.replace ?? []).filter(
-        (other) => other.in !== file || !lines.some((line) => other.find.includes(line.trim())),
-      );
-      return { ...keys, [role]: fixed, replace: [...changes, ...others] };
-    }
-    return undefined;
-  }
-
-  /** The code that a command line names and what that uses; all code, if a script starts it. */
-  private codeStartedBy(run: string): [file: string, text: string][] {
-    const all = codeIn(this.search.files);
-    const wordsOf = (text: string) => new Set(text.split(/[^\w-]+/));
-    const among = (words: Set<string>) =>
-      all.filter(([file]) => words.has(basename(file, extname(file))));
-    const named = among(wordsOf(run));
-    const used = among(wordsOf(named.map(([, text]) => text).join(' ')));
-    return named.length === 0 ? all : [...new Set([...named, ...used])];
-  }
-
-  /** Starts a node, answers its prompts, and notes what it did instead of listening. */
-  private async start(role: NodeRole, keys: StartKeys, index: number, isPatient = true) {
-    const { run } = keys[role] as RunKeys;
-    const own = this.search.addresses[role === 'seed' ? index : 3] as Address;
-    const attempt = await this.watchStart(role, keys, own, isPatient).then(success, setupFailure);
-    if (!attempt.ok) {
-      this.problems.set(attempt.error.fix, run);
-      return { keys, folder: '', ports: [], said: '', hasEnded: true };
-    }
-    const { ports, said, hasEnded } = attempt.value;
-    const cause = said.split('\n').findLast((line) => missingIn(line)) ?? lastLineOf(said);
-    const where =
-      ports.length > 0
-        ? `listens on port ${ports.join(', ')} instead of ${own.port}`
-        : `does not listen: ${cause || 'it says nothing'}`;
-    const problem = hasEnded ? `ended: ${cause || 'without a word'}` : where;
-    if ((hasEnded || !ports.includes(own.port)) && !this.problems.has(problem))
-      this.problems.set(problem, run);
-    return attempt.value;
-  }
-
-  /** Throws a `SetupError` if the keys do not fit the submission. */
-  private async watchStart(
-    role: NodeRole,
-    keys: StartKeys,
-    own: Address,
-    isPatient: boolean,
-  ): Promise<Attempt> {
-    const { supervisor, signal, submission } = this.search;
-    const { run } = keys[role] as RunKeys;
-    if (signal.aborted) return { keys, folder: '', ports: [], said: 'interrupted', hasEnded: true };
-    this.announce(run);
-    const adapter = adapterSchema.parse(keys);
-    const isInOrder = role === 'peer' || isToldItsRow(adapter);
-    const seeds = isInOrder ? this.seeds : [...new Set([own, ...this.seeds])];
-    const folders = new NodeFolders({
-      adapter,
-      submission,
-      supervisor,
-      builds: this.builds,
-      folder: this.newFolder(),
-    });
-    const values = await folders.prepare({
-      name: `${role} ${Math.max(0, this.seeds.indexOf(own)) + 1}`,
-      values: { ip: own.ip, port: `${own.port}`, 'seeds-count': `${seeds.length}` },
-      seeds: async () => seeds,
-    });
-    const { folder = '' } = values;
-    const invocation = createInvocation(adapter[role] ?? adapter.peer, adapter, values);
-    const [word = '', ...words] = invocation.command;
-    const command = [await resolveInterpreter(word, submission), ...words];
-    const options = { command, folder, limits: adapter.limits, output: `${folder}.output.txt` };
-    let said = '';
-    let idleMs = 0;
-    const onOutput = (piece: Buffer): void => {
-      said = (said + piece.toString()).slice(-2_000);
-      idleMs = 0;
+      const { answers, ports, isSlow } = attempt;
+      const isAtOwnPort = ports.includes(port);
+      const problem = problemOf(attempt);
+      if ((attempt.hasEnded || !isAtOwnPort) && !this.problems.has(problem))
+        this.problems.set(problem, run);
+      const taught = {
+        [role]: { run, ...(answers.length > 0 && { answers }) },
+        ...(isSlow && ports.length > 0 && { 'starts-within': '30s' }),
+        ...(seedPorts.every((one) => ports.includes(one)) && { 'one-process-for-all-seeds': true }),
+      };
+      const isAtSeedPort = seedPorts.some((one) => ports.includes(one));
+      return { ...attempt, role, keys: { ...keys, ...taught }, isAtOwnPort, isAtSeedPort };
     };
-    const environment = programEnvironment();
-    const program = new SandboxedProgram(
-      { ...options, environment, answers: invocation.answers },
-      supervisor,
-      { onOutput },
-    );
-    this.running.push(program);
-    const answers = [...(keys[role]?.answers ?? [])];
-    const isAnswered = answers.length > 0;
-    const mayWait =
-      !run.includes('{port}') &&
-      this.codeStartedBy(run).some(([, code]) => inputPattern.test(code));
-    let ports: number[] = [];
-    /** The time since the last answer or the last new port, which output does not reset. */
-    let steadyMs = 0;
-    let startMs = 0;
-    while (program.exit === undefined && !signal.aborted) {
-      const beganMs = performance.now();
-      // No program listens on port 0, so this takes the whole time and returns all ports.
-      const ready = await waitUntilListening(program, [0], pollMs);
-      const passedMs = (performance.now() - beganMs) / Math.max(1, runnablePerCpu());
-      idleMs += passedMs;
-      steadyMs += passedMs;
-      const at = 'at' in ready ? ready.at.map(({ port }) => port) : [];
-      if (at.some((port) => !ports.includes(port))) [ports, steadyMs] = [at, 0];
-      if (ports.length === 0) startMs += passedMs;
-      const asks = ports.length > 0 ? isLateQuestion : isQuestion;
-      const isSilent = mayWait && ports.length === 0 && idleMs > idleMsUntil.silentInput;
-      const isAsking = isSilent || (said !== '' && idleMs > idleMsUntil.prompt && asks(said));
-      const answer = answerFor(isAsking && isQuestion(said) ? said : '', role, answers);
-      const isRepeated = ports.length > 0 && answers.some(({ after }) => after === answer.after);
-      if (isAsking && !isAnswered && !isRepeated && answers.length < answersMax) {
-        answers.push(answer);
-        program.type(fillPlaceholders(answer.type, values));
-        [said, idleMs, steadyMs] = ['', 0, 0];
-      }
-      const isTold = JSON.stringify([run, answers]).includes('{port}');
-      const isComplete = isTold || role === 'peer' || ports.length >= seeds.length;
-      const settledMs = isComplete ? idleMsUntil.started : idleMsUntil.allPorts;
-      if (steadyMs > (ports.length > 0 ? settledMs : idleMsUntil.givenUp * (isPatient ? 3 : 1)))
-        break;
+    try {
+      const first = await start('seed', guess, 0);
+      const { keys } = first;
+      const isUp = ({ isAtOwnPort, hasEnded }: Trial): boolean => isAtOwnPort && !hasEnded;
+      const others = isUp(first) && !keys['one-process-for-all-seeds'] ? [1, 2] : [];
+      const seeds = [first, ...(await Promise.all(others.map((one) => start('seed', keys, one))))];
+      if (tested === 'seed' || !seeds.every(isUp)) return seeds.find((one) => !isUp(one)) ?? first;
+      if (codeIn(this.search.files).some(([, code]) => /consensus|quorum|vote/i.test(code)))
+        await elapsed(votersSettleMs);
+      return await start('peer', keys, 0);
+    } catch (error) {
+      this.problems.set(setupFailure(error).error.fix, guess[tested]?.run ?? '');
+      return undefined;
+    } finally {
+      await Promise.all(running.map((program) => program.end()));
+      release();
     }
-    const found = {
-      ...keys,
-      [role]: { run, ...(answers.length > 0 && { answers }) },
-      ...(ports.length > 0 && startMs > idleMsUntil.givenUp && { 'starts-within': '30s' }),
-    };
-    return { keys: found, folder, ports, said, hasEnded: program.exit !== undefined };
   }
 
-  private announce(command: string): void {
-    if (!this.tried.has(command)) this.search.onTry(command);
-    this.tried.add(command);
+  private announce(command: string): string {
+    if (!this.announced.has(command)) this.search.onTry(command);
+    this.announced.add(command);
+    return command;
   }
 
   private newFolder(): string {
     this.folders += 1;
     return join(this.search.folder, `try-${this.folders}`);
   }
-
-  /** Ends the programs that were started after the first `count`. */
-  private async endFrom(count: number): Promise<void> {
-    await Promise.all(this.running.splice(count).map((program) => program.end()));
-  }
 }
+
+function problemOf({ ports, said, hasEnded }: Attempt): string {
+  const cause = said.split('\n').findLast((line) => missingIn(line)) ?? lastLineOf(said);
+  if (hasEnded) return `ended: ${cause || 'without a word'}`;
+  if (ports.length === 0) return `does not listen: ${cause || 'it says nothing'}`;
+  return `listens on port ${ports.join(', ')} instead of the port that it was given`;
+}
+
+/** The code that a command line names and what that uses; all code, if a script starts it. */
+function codeStartedBy(run: string, files: ProjectFiles): [file: string, code: string][] {
+  const all = codeIn(files);
+  const namedIn = (text: string) => {
+    const words = new Set(text.split(/[^\w-]+/));
+    return all.filter(([file]) => words.has(basename(file, extname(file))));
+  };
+  const named = namedIn(run);
+  const used = namedIn(named.map(([, code]) => code).join(' '));
+  return named.length === 0 ? all : [...new Set([...named, ...used])];
+}
+
+/** Each returns better keys if it knows what went wrong. The first that does is tried. */
+const repairs: readonly ((trial: Trial, files: ProjectFiles) => StartKeys | undefined)[] = [
+  withMissingFolder,
+  withOneSeed,
+  withIndex,
+  withToldPort,
+];
 
 /** How Python, Node.js, Java and Go name a file that they could not create. */
 const missingPathPattern =
-  /no such file or directory(?::|, open) '([^']+)'|(\S+)(?: \(|: )no such file or directory/i;
+  /no such file or directory(?::|, open) '([^']+)'|(\S*\/\S+)(?: \(|: )no such file or directory/i;
 
-function withMissingFolder({ keys, said, folder }: Attempt): StartKeys | undefined {
-  const [, quoted, bare] = missingPathPattern.exec(said) ?? [];
-  const path = quoted ?? bare;
-  if (path === undefined || !existsSync(folder)) return undefined;
-  const missing = relative(folder, dirname(resolve(folder, path)));
-  if (missing.startsWith('..') || existsSync(join(folder, missing))) return undefined;
-  return { ...keys, ...withFolders(keys.prepare, [missing.replace(/^(?=-)/, './')]) };
+function withMissingFolder({ keys, said, folder }: Trial): StartKeys | undefined {
+  const [, quoted, path = quoted] = missingPathPattern.exec(said) ?? [];
+  const missing = relative(folder, dirname(resolve(folder, path ?? 'file')));
+  if (/^[.-]/.test(missing) || existsSync(join(folder, missing))) return undefined;
+  return { ...keys, ...withFolders(keys.prepare, [missing]) };
 }
 
-/** How programs read what people type. */
-const inputPattern =
-  /\b(?:raw_)?input\(|sys\.stdin|System\.in\b|\bcin\s*>>|\bscanf\(|getline\(\s*(?:std::)?cin|readline|process\.stdin|os\.Stdin|fmt\.Scan|stdin\(\)/;
+/** A program that asks how many seeds to run, and then for each port, is told to run one. */
+function withOneSeed({ role, keys, answers }: Trial): StartKeys | undefined {
+  const [, second] = answers.filter(({ type }) => type.includes('{port}'));
+  if (second === undefined || !answers.some(({ type }) => type === '{seeds-count}'))
+    return undefined;
+  const once = answers.slice(0, answers.indexOf(second));
+  return withField(
+    { ...keys, [role]: { ...keys[role], answers: once } },
+    role,
+    '{seeds-count}',
+    '1',
+  );
+}
+
+/** A seed that takes the row of another seed counts from 0. */
+function withIndex({ role, keys, isAtOwnPort, isAtSeedPort }: Trial): StartKeys | undefined {
+  const isCounted = JSON.stringify(keys[role]).includes('{number}');
+  return isCounted && isAtSeedPort && !isAtOwnPort
+    ? withField(keys, role, '{number}', '{index}')
+    : undefined;
+}
+
+function withField(keys: StartKeys, role: NodeRole, field: string, text: string): StartKeys {
+  const { run, answers } = keys[role] as RunKeys;
+  const typed = answers?.map(({ after, type }) => ({ after, type: type.replace(field, text) }));
+  return { ...keys, [role]: { run: run.replace(field, text), ...(typed && { answers: typed }) } };
+}
+
+/** How a program lets the system or chance choose its port. */
+const chosenPortPattern =
+  /(?<=\.bind\(\([^,]{1,40}, *|ServerSocket\(|htons\(|\.listen\()0(?=[,)])|(?:random\.)?rand(?:int|range)\(\d{4,5}, *\d{4,5}\)/g;
+
+/** A port in the code or in a settings file is replaced, and so is a seed's own choice. */
+function withToldPort(trial: Trial, files: ProjectFiles): StartKeys | undefined {
+  const { role, keys, ports } = trial;
+  if (trial.isAtOwnPort || ports.length === 0) return undefined;
+  const isSettings = (file: string): boolean =>
+    !isSource(file) && /conf|cfg|setting|propert|\.env|^peers?\.\w+$/i.test(basename(file));
+  const settings = [...files].filter(([file]) => isSettings(file));
+  const texts = [...codeStartedBy(keys[role]?.run ?? '', files), ...settings];
+  const literals = ports.toSorted((a, b) => a - b).map((port) => new RegExp(`\\b${port}\\b`, 'g'));
+  for (const port of role === 'seed' ? [...literals, chosenPortPattern] : literals) {
+    const [file, text] = texts.find(([, one]) => one.match(port)) ?? [];
+    if (file === undefined || text === undefined) continue;
+    const lines = text.split('\n').flatMap((line) => (line.match(port) ? line.trim() : []));
+    const changes = [...new Set(lines)].map((find) => {
+      const literal = find.replace(/\{[a-z][a-z-]*\}/g, '{$&}');
+      return { in: file, find, with: literal.replace(port, '{port}') };
+    });
+    const others = (keys.replace ?? []).filter(
+      (other) => other.in !== file || !lines.some((line) => other.find.includes(line)),
+    );
+    // Each node has its own copy of the file, so all read the same entry. The new changes come
+    // first, since the others may change the same lines.
+    return { ...withField(keys, role, '{number}', '1'), replace: [...changes, ...others] };
+  }
+  return undefined;
+}

@@ -25,7 +25,10 @@ const languages: readonly Language[] = [
     files: /\.py$/i,
     entry: /__main__|^(?!(?:def|class|import|from)\b)\w.*\(|^(?:try|while .*):/m,
     program: (file, files) =>
-      /^from \.\w* import/m.test(files.get(file) ?? '')
+      // A module of a package imports its siblings by a dot or by the name of the package.
+      [...(files.get(file) ?? '').matchAll(/^from (\w*)\.\S* import/gm)].some(
+        ([, top]) => top === '' || file.startsWith(`${top}/`),
+      )
         ? `python3 -m ${file.slice(0, -3).replaceAll('/', '.')}`
         : `python3 ${quoted(file)}`,
   },
@@ -34,7 +37,7 @@ const languages: readonly Language[] = [
     entry: /listen\(|connect\(|process\.argv/,
     program: (file) => `node ${quoted(file)}`,
   },
-  { files: /\.java$/i, entry: /static\s+void\s+main/, program: javaProgram, builds: javaBuilds },
+  { files: /\.java$/i, entry: /\bvoid\s+main\s*\(/, program: javaProgram, builds: javaBuilds },
   { files: /\.(?:c|cc|cpp|cxx)$/i, entry: /\bmain\s*\(/, program: compiled, builds: cBuilds },
   { files: /\.go$/i, entry: /func\s+main\(/, program: compiled, builds: goBuilds },
   { files: /\.rs$/i, entry: /fn\s+main\(/, program: compiled, builds: rustBuilds },
@@ -58,7 +61,8 @@ function roleWordIn(text: string, role: NodeRole): string | undefined {
 
 const mainFilesMax = 3;
 const rankRatioMax = 5;
-const sideFilePattern = /test|util|helper|plot|visual|sample|malicious|attack|\blogg|\bold|copy/i;
+const sideFilePattern =
+  /\btest|test\.|util|helper|plot|visual|sample|malicious|attack|\blogg|\bold|copy/i;
 
 /** Files that may be started as a seed or a peer, the likeliest first. */
 export function mainFilesIn(files: ProjectFiles, role: NodeRole): string[] {
@@ -135,7 +139,7 @@ export function guessRuns(files: ProjectFiles, role: NodeRole, built: BuiltFiles
   const commands = safeCommandsIn(files);
   const told = commands
     .filter((command) => !buildPattern.test(command))
-    .flatMap((command) => parseCommand(command, commands))
+    .flatMap((command) => splitCommand(command, commands))
     .filter((command) => command.role === role && !sideFilePattern.test(command.file))
     .toSorted((a, b) => Number(b.rest.includes('{port}')) - Number(a.rest.includes('{port}')));
   const exists = (file: string): boolean =>
@@ -179,7 +183,7 @@ function from(folder: string, line: string): string {
 }
 
 /** Splits a described command into its program and its arguments, and tells its role. */
-function parseCommand(command: string, all: readonly string[]) {
+function splitCommand(command: string, all: readonly string[]) {
   const parts =
     /^((?:[A-Z_]+=\S+ )*)((?:(?:python3|node|sh|bash|java|go run|cargo run)(?: -(?:cp|classpath) \S+| --?[\w-]*)* )?(\S+))(.*)$/.exec(
       command,
@@ -220,9 +224,13 @@ function argumentsIn(text: string, role: NodeRole): string[] {
   const positions: string[] = [];
   for (const [, name = '', at] of text.matchAll(positionPattern))
     positions[Number(at)] ??= /role|mode|type/i.test(name) ? '' : (valueFor(name) ?? '{number}');
+  const named = positions.filter(Boolean);
+  // Further arguments are often optional, and their defaults are part of what is graded.
+  const lastAddress = named.findLastIndex((value) => /\{(?:ip|port)\}/.test(value));
   const readsArguments = /\bargv\s*\[|sys\.argv|process\.argv|\bargs\s*\[|os\.Args|env::args/;
   const lists = [
-    ...[positions.filter(Boolean).join(' ')].filter(Boolean),
+    ...[named.slice(0, lastAddress + 1).join(' ')].filter((list) => list.includes('{port}')),
+    ...(named.length > 0 ? [named.join(' ')] : []),
     ...(readsArguments.test(text) ? [...usualArguments.slice(0, 3), '', ...usualArguments] : ['']),
   ];
   return [

@@ -70,7 +70,9 @@ export function guessSeedList(files: ProjectFiles): SeedListGuess | undefined {
   const split = /[sS]plit\((?:\w+, )?["']([:,; ])["']/.exec(reader.slice(reader.indexOf(named)));
   const joint = (shown ?? split)?.[1] ?? (named.endsWith('.csv') ? ',' : ':');
   const existing = [...files.keys()].find((path) => lastName(path) === lastName(named));
-  return { file: existing ?? join(named).replace(/^(?:\.*\/)+/, ''), line: `{ip}${joint}{port}` };
+  const first = files.get(existing ?? '')?.trim();
+  const path = existing ?? join(named).replace(/^(?:\.*\/)+/, '');
+  return { file: path, line: `{ip}${joint}{port}`, ...(first && { first }) };
 }
 
 /** The folders from which a path in the code leads to the list of seeds. */
@@ -86,7 +88,7 @@ export function homesOf(files: ProjectFiles, list: SeedListGuess | undefined): s
 const portableCode: readonly (readonly [code: RegExp, portable: string])[] = [
   // A list of seeds, with IP addresses or as ports alone.
   [
-    /\bseed\w*(?:\[\d*\])?\s*(?::[^=\n]+)?=[^=\n;(]{0,40}?[[{](?:[^[\]{}]|[[{][^[\]{}]*[\]}])*[\]}]/gi,
+    /seed\w{0,30}(?:\[\d*\])? *(?::[^=\n]{1,60})?=[^=\n;(]{0,40}?[[{](?!\])(?:[^[\]{}]|[[{][^[\]{}]*[\]}])*[\]}]/gi,
     '{seeds}',
   ],
   [/\bsocket\.gethostname\(\)/g, "'{ip}'"],
@@ -98,9 +100,14 @@ const portableCode: readonly (readonly [code: RegExp, portable: string])[] = [
 /** The changes that let the program run on this machine, in the order in which they apply. */
 export function portableChanges(files: ProjectFiles, list?: SeedListGuess): Replacement[] {
   const hasHome = homesOf(files, list).length > 0;
+  // A seed may look for its own address in the list, in which the lab writes IP addresses.
+  const hasNames = files.get(list?.file ?? '')?.includes('localhost');
+  const rules = hasNames
+    ? [...portableCode, [/(["'])localhost\1/g, '$1{ip}$1'] as const]
+    : portableCode;
   return codeIn(files).flatMap(([file, code]) => {
     let rest = code;
-    const changes = portableCode.flatMap(([pattern, portable]) =>
+    const changes = rules.flatMap(([pattern, portable]) =>
       // One IP address may be the beginning of another.
       [...new Set(rest.match(pattern))]
         .toSorted((a, b) => b.length - a.length)

@@ -52,7 +52,7 @@ export type RecordedInput = { readonly atMs: number } & (RawInput | LabEvent | W
 /** The constant part of a history. */
 type HistoryFrame = Pick<
   RunHistory,
-  'nodes' | 'timing' | 'expectedTiming' | 'logs' | 'mayPing' | 'canRefuse'
+  'nodes' | 'timing' | 'expectedTiming' | 'logs' | 'mayPing' | 'canRefuse' | 'oldRuntime'
 >;
 
 /** Says how much of a run the lab could observe. */

@@ -59,6 +59,8 @@ export interface RunHistory {
   readonly wireComplete: boolean;
   /** Whether the programs may check their neighbors by pings that the lab cannot see. */
   readonly mayPing: boolean;
+  /** A warning if the programs ran on an older runtime than they ask for. */
+  readonly oldRuntime?: string | undefined;
   /** Whether the programs have a message that refuses a connection. */
   readonly canRefuse: boolean;
   /**

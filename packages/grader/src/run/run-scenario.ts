@@ -45,6 +45,7 @@ const reportedEventsMax = 50_000;
 export interface ScenarioRunOptions extends NamedScenario, ProgramRun {
   /** See {@link RunHistory}. */
   readonly mayPing: boolean;
+  readonly oldRuntime?: string | undefined;
   /** Aborting it ends the run early. */
   readonly signal: AbortSignal;
   /** Random seed of the lab. */
@@ -107,6 +108,7 @@ export async function runScenario(
     expectedTiming,
     logs: knownLogEvents(adapter),
     mayPing: options.mayPing,
+    oldRuntime: options.oldRuntime,
     canRefuse: codec.has('refused'),
   });
   if (recording !== undefined) recorder.inputs = [];
@@ -141,7 +143,8 @@ export async function runScenario(
     const excerpt = eventsForReport(recorder);
     const protection = options.supervisor.runOutside ? 'namespace' : 'limits';
     const facts = { strain, protection, tookMs, beganWallMs, factsLeftOut: 0 } as const;
-    const report = { id, title, about, folder, ...facts };
+    const warned = options.oldRuntime !== undefined && { warnings: [options.oldRuntime] };
+    const report = { id, title, about, folder, ...facts, ...warned };
     // Another run may show more than one that was cut short, so that leaves no recording.
     if (recording && inputs && !results.wasCutShort && !signal.aborted) {
       await saveRecording(recording.file, {

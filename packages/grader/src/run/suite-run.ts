@@ -11,6 +11,7 @@ import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { laterBuildsFolder, ProgramBuilds } from '../program/submission/build.js';
 import type { ProgramRun } from '../program/submission/node-folders.js';
 import { mayPing, readProject } from '../program/submission/project-text.js';
+import { oldRuntimeWarning } from '../program/submission/runtime-needs.js';
 import { contentHash, removeFolder } from '../program/submission/submission-files.js';
 import { CapacityLimiter, hasLongIntervals, processLimitFor } from './capacity-limiter.js';
 import { outcomeOf, type ScenarioReport } from './outcome.js';
@@ -100,7 +101,8 @@ async function createJobs(
   const buildUnchanged = async () => builds?.folderFor([], {});
   await buildUnchanged().catch(() => {}); // Each scenario reports the error.
   // Read once, before anything runs: a large project keeps the lab busy for half a second.
-  const canPing = mayPing(readProject(submission));
+  const files = readProject(submission);
+  const known = { mayPing: mayPing(files), oldRuntime: oldRuntimeWarning(files) };
   const content = isRecorded ? await contentHash(submission) : '';
   const kept = (report: ScenarioReport) =>
     name === undefined ? report : { ...report, events: [] };
@@ -135,7 +137,7 @@ async function createJobs(
               ...played,
               recording: isRecorded ? { file: recordingFile(folder, runName), content } : undefined,
               submission,
-              mayPing: canPing,
+              ...known,
               builds,
               supervisor,
               signal,

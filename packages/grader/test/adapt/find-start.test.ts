@@ -2,14 +2,15 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { claimPorts } from '@hearsay/cluster/ports/run-ports';
 import { afterEach, expect, test } from 'vitest';
 import { findStart, type StartKeys, withOwnIps } from '../../src/adapt/find-start.js';
 import { ProcessSupervisor } from '../../src/program/sandbox/process-supervisor.js';
 import { readProject } from '../../src/program/submission/project-text.js';
 
 const folders: string[] = [];
+const tried: string[] = [];
 afterEach(() => {
+  tried.length = 0;
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
 });
 
@@ -22,17 +23,14 @@ async function startOf(files: Readonly<Record<string, string>>): Promise<StartKe
     writeFileSync(join(submission, name), text);
     if (name.endsWith('.sh')) chmodSync(join(submission, name), 0o755);
   }
-  const { ip, ports, release } = await claimPorts(4);
   const supervisor = new ProcessSupervisor();
   const found = await findStart({
     ...{ name: 'mine', submission, supervisor, folder: join(folder, 'tries') },
     files: readProject(submission),
-    addresses: ports.map((port) => ({ ip, port })),
     signal: new AbortController().signal,
-    onTry: () => {},
+    onTry: (command) => tried.push(command),
   });
   await supervisor.close();
-  release();
   return found.ok ? found.value : found.error;
 }
 
@@ -93,4 +91,92 @@ test('an IP in the source of a node becomes its own, but not one in a script tha
   expect(withOwnIps({ name: 'a', seed: node, peer: node }, files).replace).toEqual([
     { in: 'peer.py', find: '127.0.0.1', with: '{ip}' },
   ]);
+});
+
+const toldPeer = { 'peer.js': `${listen}(Number(process.argv[2]), '127.0.0.1');` };
+
+test('one process runs all seeds of a JSON file, even if it opens them one by one', async () => {
+  const start = await startOf({
+    ...toldPeer,
+    'net.json':
+      '{"seeds": [{"host": "10.0.0.1", "port": 4000}, {"host": "10.0.0.1", "port": 4001}]}',
+    'seed.js': `require('./net.json').seeds.forEach(({ host, port }, index) =>
+      setTimeout(() => ${listen}(port, host), index * 1000));`,
+  });
+  expect(start).toMatchObject({
+    config: { templates: ['net.json'] },
+    'one-process-for-all-seeds': true,
+  });
+});
+
+test('a seed takes its row from 0, and a peer its port from a file', async () => {
+  const start = await startOf({
+    ...config,
+    'seed.js': `const index = process.argv[2];
+      const rows = require('fs').readFileSync('config.txt', 'utf8').split('\\n');
+      ${listen}(Number(rows[index].split(':')[1]), '127.0.0.1');`,
+    'peer_config.json': '{\n"port": 45672\n}',
+    'peer.js': `${listen}(require('./peer_config.json').port, '127.0.0.1');`,
+  });
+  expect(start).toMatchObject({
+    seed: { run: 'node seed.js {index}' },
+    replace: [{ in: 'peer_config.json', find: '"port": 45672', with: '"port": {port}' }],
+  });
+});
+
+test('a list of seeds in the source gets the addresses of the lab', async () => {
+  const start = await startOf({
+    ...toldPeer,
+    'seed.js': `const seeds = [['10.0.0.1', 4000], ['10.0.0.2', 4001]];
+      for (const [ip, port] of seeds) ${listen}(port, ip);`,
+  });
+  expect(start).toMatchObject({
+    replace: [{ in: 'seed.js', with: '{seeds}' }],
+    'one-process-for-all-seeds': true,
+  });
+});
+
+test('a missing folder is created, and each command is announced once', async () => {
+  const start = await startOf({
+    ...toldPeer,
+    'seed.js': `require('fs').writeFileSync(['kept', 'seeds', 'a'].join('/'), '');
+      ${listen}(Number(process.argv[2]), '127.0.0.1');`,
+  });
+  expect(start).toMatchObject({ prepare: 'mkdir -p kept/seeds' });
+  expect(tried).toEqual(['node seed.js {port}', 'node peer.js {port}']);
+});
+
+test('a program runs from the folder that make fills', async () => {
+  const program = `require('fs').readFileSync(__dirname + '/config.txt');
+    ${listen}(Number(process.argv[2]), '127.0.0.1');`;
+  const start = await startOf({
+    ...config,
+    Makefile: 'all:\n\tmkdir -p run\n\tcp src/*.js config.txt run\n',
+    'src/seed.js': program,
+    'src/peer.js': program,
+  });
+  expect(start).toMatchObject({
+    build: 'make',
+    seed: { run: 'node run/seed.js {port}' },
+    config: { templates: expect.arrayContaining(['run/config.txt']) },
+  });
+});
+
+test('a missing module is named first, with its remedy', async () => {
+  const start = await startOf({ 'seed.py': 'import no_such\nrun()', 'peer.py': 'run()' });
+  expect(String(start).split('\n')[0]).toContain('the Python module no_such is missing: install');
+});
+
+test('a seed that lets the system choose its port is told one', async () => {
+  const start = await startOf({ ...toldPeer, 'seed.js': `const server =\n${listen}(0);` });
+  expect(start).toMatchObject({ replace: [{ in: 'seed.js', with: `${listen}({port});` }] });
+});
+
+test('a program that asks for the number of seeds and for each port runs one seed', async () => {
+  const seed = `import socket, time
+servers = [socket.create_server(("", int(input(f"Port {n}: ")))) for n in range(int(input("How many seeds? ")))]
+time.sleep(60)`;
+  expect(await startOf({ ...toldPeer, 'seed.py': seed })).toMatchObject({
+    seed: { answers: [{ type: '1' }, { after: 'Port', type: '{port}' }] },
+  });
 });

@@ -86,6 +86,10 @@ describe('A3: seeds', () => {
     choose(builder, 'peer 1', 'seed 1', 'seed 2');
     choose(builder, 'peer 2', 'seed 3', 'seed 2');
   });
+  expectVerdict(random, 'unknown', 'an old runtime may repeat its random numbers', (builder) => {
+    builder.withFrame({ oldRuntime: 'go.mod asks for a newer Go' });
+    for (const peer of many(builder, 10)) choose(builder, peer, 'seed 1', 'seed 2');
+  });
   expectVerdict(random, 'fail', 'ten peers chose the same two of three', (builder) => {
     for (const peer of many(builder, 10)) choose(builder, peer, 'seed 1', 'seed 2');
   });

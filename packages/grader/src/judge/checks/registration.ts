@@ -201,6 +201,7 @@ const choosesSeedsAtRandom = eventualCheck({
     const saw = `${pluralize(choices.length, 'peer')} chose ${chosen}`;
     const probability = combinations(all, first.seeds.size) ** -others.length;
     if (probability > probabilityMin) return unsure(`${saw}, which may be chance`);
+    if (run.oldRuntime !== undefined) return unsure(`${run.oldRuntime}; ${saw}`);
     return failed(saw, ...choices.flatMap(({ seeds }) => [...seeds.values()].slice(0, 1)));
   },
 });

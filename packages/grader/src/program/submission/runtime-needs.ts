@@ -20,8 +20,12 @@ const remedies: readonly (readonly [error: RegExp, remedy: string])[] = [
     /fatal error: (\S+): No such file/,
     'the header $1 is missing: install the development package of its library',
   ],
+  [/SyntaxError: f-string/, 'it needs the syntax of Python 3.12: install that or a newer version'],
   [/package (\S+) does not exist/, 'the Java package $1 is missing: put its jar file into lib/'],
-  [/exec: (\w[\w+]*): not found|nice: .?(\w[\w+]*).?: No such/, '$1$2 is missing: install it'],
+  [
+    /(?:exec|sh: \d+): (\w[\w+]*): not found|nice: .?(\w[\w+]*).?: No such/,
+    '$1$2 is missing: install it',
+  ],
 ];
 
 /** Names what an error message says is missing, with the remedy. */

@@ -125,8 +125,9 @@ const countPattern =
 /** The only row is the item of a list in brackets, or else its lines. */
 function onlyRowOf(text: string, start: number, end: number): [number, number, joint: string] {
   const [open, close] = [text.lastIndexOf('[', start), text.indexOf(']', end)];
+  const outer = /\[\s*$/.exec(text.slice(0, Math.max(0, open)));
   if (open >= 0 && close >= 0 && !text.slice(open, start).includes(']'))
-    return [open + 1, close, ', '];
+    return outer === null ? [open + 1, close, ', '] : [open, close + 1, ', '];
   const lineEnd = end + text.slice(end).search(/\r?\n|$/);
   return [text.lastIndexOf('\n', start) + 1, lineEnd, text.includes('\r\n') ? '\r\n' : '\n'];
 }

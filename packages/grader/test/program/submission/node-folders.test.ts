@@ -173,3 +173,20 @@ test('a missing submission gives an error that names it', async () => {
   const made = await createFolder();
   expect(made.ok ? '' : made.error.fix).toContain(submission);
 });
+
+test.each(['latin1', 'utf16le'] as const)('a template keeps its encoding, %s', async (encoding) => {
+  const mark = encoding === 'latin1' ? '' : '\ufeff';
+  const bytesWith = (rows: string) => Buffer.from(`${mark}# Übung\r\n${rows}`, encoding);
+  writeFileSync(join(submission, 'config.txt'), bytesWith('10.0.0.1,4000,a\r\n'));
+  await createFolder({ config: { templates: ['config.txt'] } });
+  expect(readFileSync(join(folder, 'config.txt'))).toEqual(
+    bytesWith('127.0.0.1,5001,a\r\n127.0.0.2,5002,a\r\n'),
+  );
+});
+
+test('a template without an address is an error that names it', async () => {
+  write('config.txt', 'nothing');
+  expect(await createFolder({ config: { templates: ['config.txt'] } })).toMatchObject({
+    error: { fix: expect.stringContaining("config.txt lists no seed's address") },
+  });
+});

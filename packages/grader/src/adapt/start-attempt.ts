@@ -50,6 +50,8 @@ const waitMs = {
   givenUp: 4_000,
   likeliestGivenUp: 15_000,
 };
+/** On a busy machine, the waits are longer by at most these factors. */
+const slowdownMax = { loading: 10, up: 3 };
 const answersMax = 8;
 const pollMs = 100;
 
@@ -82,7 +84,8 @@ export async function attemptStart(options: AttemptOptions): Promise<Attempt> {
     const beganMs = performance.now();
     // No program listens on port 0, so this takes the whole time and returns all ports.
     const ready = await waitUntilListening(program, [0], pollMs);
-    const passedMs = (performance.now() - beganMs) / Math.max(1, runnablePerCpu());
+    const slowdown = Math.min(runnablePerCpu(), slowdownMax[ports.length > 0 ? 'up' : 'loading']);
+    const passedMs = (performance.now() - beganMs) / Math.max(1, slowdown);
     idleMs += passedMs;
     steadyMs += passedMs;
     const at = 'at' in ready ? ready.at.map(({ port }) => port) : [];

@@ -7,8 +7,10 @@ import type { Scenario } from './scenario/scenario.js';
 
 /** Milliseconds that a program needs to start, measured with Python and Node on a busy machine. */
 const startMs = 250;
-/** Expectations are usually met in about half of their time limit. */
-const metShare = 0.5;
+/** The share of their time limit after which expectations are met or given up, on average. */
+const metShare = 0.75;
+/** Preparing a run, waiting for its seeds, and ending it take about so many liveness intervals. */
+const overheadIntervals = 0.5;
 
 /** @param isFailing whether each expectation is awaited until its deadline. */
 export function estimateScenarioMs(
@@ -19,7 +21,8 @@ export function estimateScenarioMs(
   const awaitedShare = isFailing ? 1 : metShare;
   const { timing } = timingOf(adapter, scenario);
   const { seeds, peers } = scenario.network;
-  let ms = (seeds + peers) * (startMs + adapter['starts-apart']);
+  let ms =
+    overheadIntervals * timing.livenessMs + (seeds + peers) * (startMs + adapter['starts-apart']);
   // Consecutive expectations are awaited together.
   let groupMs = 0;
   for (const { wait, expect, 'wait-for': condition, within = defaultDeadline } of scenario.steps) {
@@ -30,7 +33,7 @@ export function estimateScenarioMs(
       continue;
     }
     ms += groupMs + (wait === undefined ? 0 : durationMs(wait, timing));
-    ms += condition === undefined ? 0 : deadlineMs * metShare;
+    ms += condition === undefined ? 0 : deadlineMs * awaitedShare;
     groupMs = 0;
   }
   return ms + groupMs;

@@ -38,8 +38,8 @@ const rubric = {
 
 test('confirming takes the intervals of the program, without advice', () => {
   const startsMs = 4 * 250;
-  expect(estimateDurationMs(adapter, rubric.scenarios, 100)).toBe(startsMs + 2.5 * 800);
-  expect(estimateConfirmationMs(adapter, rubric)).toBe(startIntervalMs + startsMs + 3 * 13_000);
+  expect(estimateDurationMs(adapter, rubric.scenarios, 100)).toBe(startsMs + 3.25 * 800);
+  expect(estimateConfirmationMs(adapter, rubric)).toBe(startIntervalMs + startsMs + 3.5 * 13_000);
 });
 
 test('a duration is a range', () => {

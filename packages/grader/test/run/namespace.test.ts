@@ -58,20 +58,23 @@ async function outsideServer() {
   return seen;
 }
 
+/** Puts an `unshare` first in PATH that fails for one flag, as in a container. */
+function refuse(flag: string): void {
+  const folder = folderWith();
+  const script = `#!/bin/sh
+    case "$*" in *${flag}*) exit 1 ;; esac
+    PATH='${process.env.PATH}' exec unshare "$@"`;
+  writeFileSync(join(folder, 'unshare'), script, { mode: 0o755 });
+  vi.stubEnv('PATH', folder + delimiter + process.env.PATH);
+}
+
 const dialing = (port: number) =>
   `net.connect(${port}, '127.0.0.1').on('error', () => {}).on('close', up).resume();`;
 const passed = (protection: string) => ({ protection, outcomes: [{ verdict: 'pass' }] });
 
 test.each([
   ['they are switched off', () => vi.stubEnv('HEARSAY_NO_NAMESPACES', '1')],
-  [
-    'unshare is refused',
-    () => {
-      const folder = folderWith();
-      writeFileSync(join(folder, 'unshare'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
-      vi.stubEnv('PATH', folder + delimiter + process.env.PATH);
-    },
-  ],
+  ['unshare is refused', () => refuse('--net')],
 ])('a scenario runs without namespaces if %s, and its report says so', async (_, prepare) => {
   prepare();
   const outside = await outsideServer();
@@ -79,8 +82,14 @@ test.each([
   expect(outside.connections).toBe(1);
 });
 
-describe.runIf(hasNamespaces)('in a namespace', () => {
-  test('a program does not reach a server outside', async () => {
+describe.runIf(hasNamespaces)('in a network namespace', () => {
+  const kinds = [
+    ['with a PID namespace', () => {}],
+    ['without a PID namespace', () => refuse('--mount-proc')],
+  ] as const;
+
+  test.each(kinds)('%s, a program does not reach a server outside', async (_, prepare) => {
+    prepare();
     const outside = await outsideServer();
     expect(await run(dialing(outside.port))).toMatchObject([passed('namespace')]);
     expect(outside.connections).toBe(0);
@@ -143,7 +152,8 @@ describe.runIf(hasNamespaces)('in a namespace', () => {
     expect(existsSync(readFileSync(file, 'utf8'))).toBe(false);
   });
 
-  test('no process survives a lab that is killed', async () => {
+  test.each(kinds)('%s, no process survives a lab that is killed', async (_, prepare) => {
+    prepare();
     const { source, left, started } = stubbornSeed();
     const folder = folderWith({
       'seed.js': prelude + source,

@@ -81,6 +81,8 @@ const periodMs = 1_000;
 export class CpuLoadMeter {
   /** The thread that ran longest in the last period. */
   busiestThread: number | undefined;
+  /** The processors that its threads wanted together; those of Python take turns in spinning. */
+  demand = 0;
   private sinceMs = performance.now();
   private usedSeconds = 0;
   private schedulingTimes: ReadonlyMap<number, SchedulingTimes> = new Map();
@@ -106,6 +108,8 @@ export class CpuLoadMeter {
     });
     const [busiest] = since.toSorted((a, b) => b.ranMs - a.ranMs);
     this.busiestThread = busiest?.thread;
+    const totalMs = since.reduce((sum, { wantedMs }) => sum + wantedMs, 0);
+    this.demand = Math.max(usedMs, totalMs) / overMs;
     this.sinceMs = nowMs;
     this.usedSeconds = usedSeconds;
     this.schedulingTimes = schedulingTimes;

@@ -52,13 +52,13 @@ const idleShare = 0.1;
 const emptyScansMax = 20;
 
 /**
- * After this many seconds without a pause, a node's priority is lowered, so that spinning programs
+ * After this many seconds of spinning, a node's priority is lowered, so that spinning programs
  * do not slow down the lab and the other nodes. Pausing them would do harm: after SIGCONT, a socket
  * call with a timeout fails with EINTR, which a correct program may take for a dead neighbor.
  */
 const busyReportsMax = 3;
 /** The share of a processor that a node takes from others once its priority is low. */
-const loweredShare = 0.15;
+const loweredShare = 0.1;
 
 /** What the supervisor knows about the processes of one node. */
 class SupervisedEntry {
@@ -74,11 +74,9 @@ class SupervisedEntry {
   /** Bytes that it has written into its folder. */
   diskBytes = 0;
   readonly loadMeter = new CpuLoadMeter();
-  /** How many of the latest reports in a row have shown it spinning. */
+  /** Rises with each report that shows it spinning, and falls with each other. */
   busyReports = 0;
   hasLowSession = false;
-  /** Its latest share of a processor. */
-  share = 0;
 
   constructor(
     /** PID of the first process, and also its process group and session. */
@@ -151,8 +149,8 @@ export class ProcessSupervisor {
 
   get usage(): Usage {
     let [nodes, processors] = [this.entries.size, 0];
-    for (const { busyReports, share } of this.entries.values()) {
-      processors += busyReports >= busyReportsMax ? loweredShare : share;
+    for (const { busyReports, loadMeter } of this.entries.values()) {
+      processors += busyReports >= busyReportsMax ? loweredShare : Math.min(1, loadMeter.demand);
     }
     for (const { usage } of this.adopted.values()) {
       nodes += usage.nodes;
@@ -260,7 +258,7 @@ export class ProcessSupervisor {
       void this.end(node);
       entry.supervised.onLimitExceeded(limit);
     }
-    const isIdle = [...this.entries.values()].every(({ share }) => share < idleShare);
+    const isIdle = [...this.entries.values()].every((one) => one.loadMeter.demand < idleShare);
     if (nowMs - this.lastDiskCheckMs < diskCheckIntervalMs[isIdle ? 'idle' : 'busy']) return;
     // Prevents a second check before this one has finished.
     this.lastDiskCheckMs = Number.POSITIVE_INFINITY;
@@ -272,11 +270,12 @@ export class ProcessSupervisor {
   private reportLoad(entry: SupervisedEntry): void {
     const load = hasProcessTable ? entry.loadMeter.measure(entry.processes) : undefined;
     if (load === undefined) return;
-    entry.share = load.share;
-    const isSpinning = load.share > spinningCpuShare && entry.supervised.isUp();
-    entry.busyReports = isSpinning ? entry.busyReports + 1 : 0;
-    const { busiestThread } = entry.loadMeter;
-    if (entry.busyReports >= busyReportsMax && busiestThread) lowerPriority(busiestThread);
+    const { demand, busiestThread } = entry.loadMeter;
+    const isSpinning = demand > spinningCpuShare && entry.supervised.isUp();
+    // Linux counts a wait only at its end, so a spinning node may seem calm for a moment.
+    const reports = entry.busyReports + (isSpinning ? 1 : -1);
+    entry.busyReports = Math.max(0, Math.min(reports, 2 * busyReportsMax));
+    if (isSpinning && reports >= busyReportsMax && busiestThread) lowerPriority(busiestThread);
     entry.supervised.onLoad(load);
   }
 

@@ -219,6 +219,15 @@ test('the spinning thread of a program gets a low priority, and its other thread
   expect(getPriority(idle)).toBe(Math.min(19, getPriority() + 5));
 });
 
+test('a program whose threads take turns in spinning counts as a tenth of a processor', async () => {
+  const spins =
+    'import threading\ndef spin():\n  while True: pass\n' +
+    'for _ in range(6): threading.Thread(target=spin).start()\nprint("up", flush=True)';
+  runner.start(python(spins));
+  await waitUntil(() => runner.supervisor.usage.processors === 0.1);
+  expect(runner.supervisor.usage.nodes).toBe(1);
+});
+
 test.runIf(existsSync('/proc/self/autogroup'))(
   'the session of a program has a low priority only while the program spins',
   async () => {

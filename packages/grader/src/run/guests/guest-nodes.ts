@@ -46,6 +46,8 @@ const gossipWaits = 9;
 const holdIntervals = 2.5;
 /** So many of the first messages show whether the peers take up gossip. */
 const samplesMax = 10;
+/** A run has spare ports for so many addresses of the lab's client. */
+const identitiesMax = 4;
 
 /** These messages go to the neighbors of the guest. */
 const needsNeighbor = new Set<AdversarialMessage>(['gossip', 'glued', 'halved', 'flood']);
@@ -62,6 +64,7 @@ export class GuestNodes {
   /** This is undefined if the templates suffice. */
   private readonly openings: Openings | undefined;
   private readonly client: ListClient;
+  private askCount = 0;
   /** The seeds that have named a peer since the client last asked, in whatever format. */
   private readonly listingSeeds = new Set<NodeName>();
 
@@ -235,11 +238,14 @@ export class GuestNodes {
     const { client, openings } = this;
     const { writer, proxy } = this.options;
     // Some seeds send their list only if they can connect to the peer that asks.
-    if (openings !== undefined && !proxy.hiddenFromPeers.has(labName)) {
+    if (openings !== undefined && this.askCount === 0) {
       proxy.hiddenFromPeers.add(labName);
       await client.listen(client.address);
       await proxy.setListening(labName, true);
     }
+    // Some seeds do not answer a second registration of the same address.
+    if (openings !== undefined && this.askCount < identitiesMax) proxy.addIdentity(labName);
+    this.askCount += 1;
     client.listsReceived = 0;
     this.listingSeeds.clear();
     const asked = seeds.map(async (seed) => {
@@ -257,6 +263,7 @@ export class GuestNodes {
   /** Frees the address of the lab's client for a real peer. */
   dismissClient(): void {
     this.client.close();
+    this.options.proxy.addIdentity(labName);
     this.options.proxy.hiddenFromPeers.delete(labName);
   }
 

@@ -163,6 +163,14 @@ export class ProxyNetwork extends NodeDirectory {
     await Promise.all(oldEndpoints.map(([, { endpoint }]) => endpoint.destroy()));
   }
 
+  /** Gives a node new endpoints, so that it seems to be another. The old ones still lead to it. */
+  addIdentity(target: NodeName): void {
+    for (const [key, entry] of [...this.endpoints].filter(([, one]) => one.target === target)) {
+      this.endpoints.delete(key);
+      this.endpoints.set(`${key} at ${entry.endpoint.address?.port}`, entry);
+    }
+  }
+
   /** Finds or creates the endpoint at which a client knows the target, without opening it. */
   private entryFor(asking: NodeName | undefined, target: NodeName): EndpointEntry {
     const { hasSharedEndpoints, hasDatagrams, ports } = this.options;
@@ -174,7 +182,7 @@ export class ProxyNetwork extends NodeDirectory {
       ports.ipOf(target),
       // Some programs dial a port of their config file at an IP that is written in their source.
       this.isSealed && !hasDatagrams ? '0.0.0.0' : ports.ipOf(target),
-      () => ports.takePort(target),
+      () => ports.takePort(target) ?? ports.takePort(client ?? target),
       (socket) => this.accept(client, target, socket),
       this.datagramProxy &&
         ((source, bytes) => this.forwardDatagram(client, source, target, bytes)),

@@ -8,8 +8,8 @@ const runner = new ScenarioRunner();
 afterAll(() => runner.close());
 
 /**
- * It does not answer a registration, and sends its list only to a peer that has registered on the
- * same connection. With `picky`, a peer must also repeat a random number.
+ * It does not answer a registration, and sends its list only to a new peer that has registered on
+ * the same connection. With `picky`, a peer must also repeat a random number.
  */
 const seed = `
 const peers = new Set();
@@ -20,7 +20,7 @@ require('node:net').createServer((socket) => {
   socket.on('error', () => {});
   require('node:readline').createInterface(socket).on('error', () => {}).on('line', (line) => {
     const [word, value] = line.split(' ');
-    if (word === 'HI') isKnown = !!peers.add(value);
+    if (word === 'HI') isKnown = !peers.has(value) && !!peers.add(value);
     if (word === 'SOLVED') isSolved = value === riddle;
     if (word === 'WHO' && isKnown && isSolved) socket.write('PEERS ' + [...peers] + '\\n');
     if (line.startsWith('Dead Node:')) peers.delete(line.split(':').slice(1, 3).join(':'));
@@ -103,6 +103,12 @@ test.concurrent.each([
   expect(listsTo(report, 'lab')).toEqual([['seed 1', ['lab', 'peer 1', 'peer 2']]]);
   const isStarted = report.events.some((one) => one.kind === 'started' && one.node === 'lab');
   expect(isStarted).toBe(isProbed);
+});
+
+test.concurrent('the lab asks a second time under another address', async () => {
+  const report = await run('plain', small, [...started, { ask: 'seeds' }, { ask: 'seeds' }]);
+  expect(listsTo(report, 'lab')).toHaveLength(2);
+  expect(report.events.filter(({ kind }) => kind === 'started')).toHaveLength(3);
 });
 
 test.concurrent('real seeds play guest seeds, each of which lists only its own guest', async () => {

@@ -129,7 +129,8 @@ test.concurrent.each([
   const glued = [{ invite: 'guest 1' }, { send: 'glued' }];
   const steps = [...started, ...glued, { expect: 'guest-messages-arrive', within: '3s' }];
   const report = await run(habit, small, steps);
-  expect(outcomeOf(report, 'guest-messages-arrive').verdict).toBe(verdict);
+  const outcome = outcomeOf(report, 'guest-messages-arrive');
+  expect(outcome.verdict, outcome.saw).toBe(verdict);
 });
 
 test.concurrent('a guest that knows no dead-node message tries that of the assignment', async () => {

@@ -14,8 +14,8 @@ import { type LearnedLine, learnLog } from './learn-lines.js';
 import { type LearnedMessages, learnMessages } from './learn-messages.js';
 import { folderMark } from './lines-written.js';
 import { measureTiming } from './measure-timing.js';
-import { type MessageFits, messageFitsOf } from './message-fit.js';
-import { exampleFor, templatesOf } from './message-template.js';
+import { doubtfulKinds } from './message-fit.js';
+import { exampleOf, templatesOf } from './message-template.js';
 import type { Observation } from './observation.js';
 import type { Framing } from './observed-messages.js';
 
@@ -24,8 +24,6 @@ export interface Draft {
   readonly fit: Fit;
   /** Whether the death of a peer was reported. */
   readonly knowsDeath: boolean;
-  /** How the templates of each message fared on the run from which they were learned. */
-  readonly messageFits: MessageFits;
 }
 
 const classic = dialectSchema.parse(undefined);
@@ -47,9 +45,9 @@ export function draftAdapter(
     peer: learnLog('peer', observation, messages, codec),
   };
   const misfits = messageKinds.flatMap((part) => {
-    const one = dialect.fits[part];
-    if (one.state === 'doubtful') return { part, line: one.line };
-    return one.state === 'absent' ? absenceOf(part) : [];
+    const line = dialect.doubts.get(part);
+    if (line !== undefined) return { part, line };
+    return messages.groups.has(part) ? [] : absenceOf(part);
   });
   const fit = fitOf([...misfits, ...logs.seed.misfits, ...logs.peer.misfits, ...others]);
   const notUnderstood = messages.wordings
@@ -76,7 +74,7 @@ export function draftAdapter(
     ...notUnderstood.slice(0, unknownMax).map((text) => `#   ${shorten(text)}`),
   ];
   const knowsDeath = messages.groups.has('dead-node');
-  return { yaml: `${lines.join('\n')}\n`, fit, knowsDeath, messageFits: dialect.fits };
+  return { yaml: `${lines.join('\n')}\n`, fit, knowsDeath };
 }
 
 function withoutDefaults({
@@ -114,7 +112,7 @@ function entries(values: Readonly<Record<string, unknown>>): string[] {
 interface DialectDraft {
   readonly templates: Readonly<Record<string, unknown>>;
   readonly examples: Readonly<Record<string, string>>;
-  readonly fits: MessageFits;
+  readonly doubts: ReadonlyMap<MessageKind, string>;
 }
 
 function draftDialect(messages: LearnedMessages): DialectDraft {
@@ -140,14 +138,14 @@ function draftDialect(messages: LearnedMessages): DialectDraft {
       Object.entries(framing).filter(([key, value]) => value !== classic[key as keyof Framing]),
     ),
   });
-  const fits = messageFitsOf(templates(), messages);
+  const doubts = doubtfulKinds(templates(), messages);
   // Graded runs read these messages by their values. A list always has a template.
-  for (const kind of messageKinds.filter((one) => fits[one].state === 'doubtful')) {
+  for (const kind of doubts.keys()) {
     if (kind === 'list') texts.delete(kind);
     else texts.set(kind, []);
   }
-  const examples = [...groups].map(([kind, group]) => [kind, exampleFor(kind, group).raw]);
-  return { templates: templates(), examples: Object.fromEntries(examples), fits };
+  const examples = [...groups].map(([kind, group]) => [kind, exampleOf(group)]);
+  return { templates: templates(), examples: Object.fromEntries(examples), doubts };
 }
 
 function lineEntries(role: 'seed' | 'peer', lines: readonly LearnedLine[]): string[] {

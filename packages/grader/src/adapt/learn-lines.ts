@@ -6,6 +6,7 @@
 import type { NodeRole } from '@hearsay/common/address';
 import { groupBy } from '@hearsay/common/group-by';
 import type { LogEventName, NodeName } from '../history/run-event.js';
+import { roleOf } from '../history/run-event.js';
 import type { MessageKind } from '../program/adapters/dialect.js';
 import type { MessageCodec } from '../program/adapters/message-codec.js';
 import { findAddresses } from '../program/adapters/partial-address.js';
@@ -14,7 +15,7 @@ import { type KnownValues, marksIn } from '../values/marks.js';
 import type { Misfit } from './fit.js';
 import type { LearnedMessages } from './learn-messages.js';
 import { literal } from './message-template.js';
-import { type Observation, type ObservedLine, roleOf } from './observation.js';
+import type { Observation, ObservedLine } from './observation.js';
 
 export interface LearnedLine {
   readonly event: LogEventName;

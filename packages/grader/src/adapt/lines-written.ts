@@ -3,7 +3,8 @@ import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import type { NodeName } from '../history/run-event.js';
-import { type ObservedLine, roleOf } from './observation.js';
+import { roleOf } from '../history/run-event.js';
+import type { ObservedLine } from './observation.js';
 import { isSource } from './project-files.js';
 
 export interface WatchedFolder {

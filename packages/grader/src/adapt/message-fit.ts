@@ -13,16 +13,6 @@ import { routeOf } from '../values/kinds.js';
 import type { LearnedMessages } from './learn-messages.js';
 import type { ObservedMessage } from './observed-messages.js';
 
-/**
- * `absent`: the program sent no such message. `doubtful`: the sentence says what a person should
- * look at, and the draft has no template for this kind.
- */
-export type MessageFit =
-  | { readonly state: 'fine' | 'absent' }
-  | { readonly state: 'doubtful'; readonly line: string };
-
-export type MessageFits = Readonly<Record<MessageKind, MessageFit>>;
-
 /** Without these, most scenarios cannot be judged. */
 const necessaryKinds: readonly MessageKind[] = ['register', 'list', 'gossip', 'dead-node'];
 
@@ -32,19 +22,26 @@ const sampleMax = 50;
 const missedShareMax = 0.2;
 const quotedCharactersMax = 120;
 
-/** @param templates the drafted keys of the dialect. */
-export function messageFitsOf(templates: object, learned: LearnedMessages): MessageFits {
+/**
+ * The kinds whose templates cannot be relied on, each with a sentence about what to look at.
+ *
+ * @param templates the drafted keys of the dialect.
+ */
+export function doubtfulKinds(
+  templates: object,
+  learned: LearnedMessages,
+): Map<MessageKind, string> {
   // A template that takes the messages of others must not make their templates doubtful, too.
   const first = doubtsAbout(dialectSchema.parse(templates), learned);
   const greedy = messageKinds.filter((kind) => kind !== 'list' && first(kind).isGreedy);
   const dropped = Object.fromEntries(greedy.map((kind) => [kind, []]));
   const second = doubtsAbout(dialectSchema.parse({ ...templates, ...dropped }), learned);
-  const fitOf = (kind: MessageKind): MessageFit => {
-    const { line } = (greedy.includes(kind) ? first : second)(kind);
-    if (line !== undefined) return { state: 'doubtful', line };
-    return { state: learned.groups.has(kind) ? 'fine' : 'absent' };
-  };
-  return Object.fromEntries(messageKinds.map((kind) => [kind, fitOf(kind)])) as MessageFits;
+  return new Map(
+    messageKinds.flatMap((kind) => {
+      const { line } = (greedy.includes(kind) ? first : second)(kind);
+      return line === undefined ? [] : [[kind, line] as const];
+    }),
+  );
 }
 
 function doubtsAbout(dialect: Dialect, { wordings, groups }: LearnedMessages) {

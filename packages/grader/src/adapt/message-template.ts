@@ -91,17 +91,8 @@ function listTemplate(messages: readonly ObservedMessage[]): string {
     : `${before.slice(0, bracket).replace(/\[$/, '')}{peers}`;
 }
 
-/**
- * The message that the lab repeats when it plays a node: one that its author has sent itself, and a
- * list with two peers.
- */
-export function exampleFor(kind: MessageKind, { messages }: MessageGroup): ObservedMessage {
-  const [first] = messages as readonly [ObservedMessage, ...ObservedMessage[]];
-  const namesSender = ({ from, marks }: ObservedMessage): boolean =>
-    marks.every(({ node }) => node === undefined || node === from);
-  const ports = ({ marks }: ObservedMessage): number =>
-    marks.filter(({ kind: one }) => one === 'port').length;
-  const isBest = (message: ObservedMessage): boolean =>
-    kind === 'list' ? ports(message) === 2 : kind !== 'gossip' || namesSender(message);
-  return messages.find(isBest) ?? first;
+/** The message that the lab repeats when it plays a node; of gossip, one that its author sent. */
+export function exampleOf({ messages }: MessageGroup): string | undefined {
+  const own = messages.find(({ from, marks }) => marks.every(({ node = from }) => node === from));
+  return (own?.marks.some(({ node }) => node) ? own : messages[0])?.raw;
 }

@@ -1,5 +1,5 @@
 /** What the lab saw of a program that it does not know yet, in a network of three seeds. */
-import type { Address, NodeRole } from '@hearsay/common/address';
+import type { Address } from '@hearsay/common/address';
 import type { NodeName, WirePiece } from '../history/run-event.js';
 
 /** In all texts, nodes have their own addresses, whatever the writer calls them. */
@@ -32,8 +32,4 @@ export interface ObservedLine {
   readonly text: string;
   /** The file is empty or ends in this line, so its program may keep more in a buffer. */
   readonly isUnfinished?: true;
-}
-
-export function roleOf(node: NodeName): NodeRole {
-  return node.startsWith('seed') ? 'seed' : 'peer';
 }

@@ -1,24 +1,18 @@
 /** Divides what nodes sent into messages, from how they end and how they are worded. */
 
-import type { NodeName } from '../history/run-event.js';
+import { roleOf } from '../history/run-event.js';
 import { type Dialect, dialectSchema } from '../program/adapters/dialect.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
 import { MessageSplitter } from '../program/adapters/message-splitter.js';
 import { findAddresses } from '../program/adapters/partial-address.js';
 import { type Mark, marksIn } from '../values/marks.js';
-import { type Observation, roleOf, type TimedPiece } from './observation.js';
+import type { MarkedMessage } from '../values/wordings.js';
+import type { Observation, TimedPiece } from './observation.js';
 import { tellerApart } from './tell-apart.js';
 
-export interface ObservedMessage {
-  readonly atMs: number;
-  readonly connection: number;
-  readonly from: NodeName;
-  readonly to: NodeName;
-  readonly isFromDialer: boolean;
-  readonly text: string;
+export interface ObservedMessage extends MarkedMessage {
   /** As it was sent, with its length or its end. */
   readonly raw: string;
-  readonly marks: readonly Mark[];
 }
 
 export type Framing = Pick<
@@ -90,7 +84,7 @@ function withoutFlood(pieces: readonly TimedPiece[]): TimedPiece[] {
 }
 
 /** Finds no message of its own, so that only ends and lengths separate them. */
-const silentDialect = {
+export const silentDialect = {
   ...{ register: [], connect: [], accepted: [], refused: [], gossip: [], 'dead-node': [] },
   ...{ 'liveness-request': [], 'liveness-reply': [] },
 };
@@ -118,7 +112,7 @@ export function messagesIn(
     if (unended.has(piece)) found.push(...splitter.finish());
     // A piece with one message shows how it ends.
     return found.map(({ text, raw }) => ({
-      ...{ atMs, connection, isFromDialer, from, to, text },
+      ...{ atMs, isFromDialer, from, to, text },
       raw: found.length === 1 ? piece.text : raw,
       marks: marksAt(text, atMs),
     }));

@@ -4,12 +4,8 @@
  */
 import type { Address } from '@hearsay/common/address';
 import type { NodeName } from '../history/run-event.js';
-import type { Mark } from '../values/marks.js';
-
-export interface MarkedText {
-  readonly text: string;
-  readonly marks: readonly Mark[];
-}
+import { isTime, type Mark } from '../values/marks.js';
+import type { MarkedMessage } from '../values/wordings.js';
 
 /** Letters and digits of a wording; shorter ones would be found in any text. */
 const lettersMin = 4;
@@ -20,14 +16,15 @@ const wordingsMax = 40;
  * @returns the texts of the single messages, or the text itself if it is one message.
  */
 export function tellerApart(
-  all: readonly MarkedText[],
+  all: readonly Pick<MarkedMessage, 'text' | 'marks'>[],
   nodes: ReadonlyMap<NodeName, Address>,
 ): (text: string) => readonly string[] {
   const port = `(?:${[...nodes.values()].map(({ port: one }) => one).join('|')})`;
   const samples = new Map<string, string[]>();
   for (const { text, marks } of all) {
     const words = marks.map((mark) => (mark.kind === 'words' ? mark.text : '')).join('');
-    if (words.replace(/[^A-Za-z\d]/g, '').length < lettersMin && !hasTimeFirst(marks)) continue;
+    if (words.replace(/[^A-Za-z\d]/g, '').length < lettersMin && !marks.slice(0, 1).some(isTime))
+      continue;
     const pattern = marks.map((mark) => patternOf(mark, port)).join('');
     samples.set(pattern, [...(samples.get(pattern) ?? []), text].slice(0, 2));
   }
@@ -46,10 +43,6 @@ export function tellerApart(
     };
   }
   return divide;
-}
-
-function hasTimeFirst([first]: readonly Mark[]): boolean {
-  return first?.kind === 'time' || first?.kind === 'clock';
 }
 
 /** As little as possible of the digits, since a time may follow a number directly. */

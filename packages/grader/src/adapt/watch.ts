@@ -20,6 +20,7 @@ import { ScenarioNetwork } from '../run/scenario-network.js';
 import { learnMessages } from './learn-messages.js';
 import { linesWritten } from './lines-written.js';
 import type { Observation, TimedPiece } from './observation.js';
+import { silentDialect } from './observed-messages.js';
 
 export interface WatchOptions {
   /** How the program is started; nothing is known about its messages. */
@@ -46,12 +47,6 @@ const pollMs = 250;
 /** The longest time that watching takes, without the starts. */
 export const watchMsMax = beforeDeathMs + afterDeathMs + settleMs;
 
-/** A dialect without any message: everything is recorded as it is. */
-const unknownDialect = dialectSchema.parse({
-  ...{ register: [], connect: [], accepted: [], refused: [], gossip: [], 'dead-node': [] },
-  ...{ 'liveness-request': [], 'liveness-reply': [] },
-});
-
 /** The error is a sentence. */
 export async function watchProgram(options: WatchOptions): Promise<Result<Observation, string>> {
   const { adapter, folder, signal, submission, supervisor } = options;
@@ -74,7 +69,7 @@ export async function watchProgram(options: WatchOptions): Promise<Result<Observ
     }),
     timing: assignmentTiming,
     recorder,
-    codec: new MessageCodec(unknownDialect),
+    codec: new MessageCodec(dialectSchema.parse(silentDialect)),
     random: new Random(1),
     onPiece: (piece) => {
       // Unidentified dialers are named by their address.

@@ -187,12 +187,15 @@ function mayBeGossip(wording: Wording): boolean {
   return marks.some(isAnchor) && !isEcho(wording) && !isOther;
 }
 
-function isPassedOn(wording: Wording): boolean {
+function isPassedOn(wording: Wording, { all }: Context): boolean {
   const { marks, text } = wording.messages[0];
   // Liveness requests that several peers send in the same second look the same, too.
   const mayBeChance = otherThanGossip.test(text) && !marks.some(({ kind }) => kind === 'number');
   const isTelling = !(mayBeChance || isOnlyAnswer(wording)) || /gossip/i.test(text);
-  return wording.relays >= wording.messages.length / 10 && isTelling && mayBeGossip(wording);
+  if (wording.relays < wording.messages.length / 10 || !isTelling) return false;
+  // Beside gossip with a time, peers may pass on the addresses and degrees of others.
+  const isTimed = (one: Wording): boolean => one.relays > 0 && hasStamp(one);
+  return mayBeGossip(wording) && (hasStamp(wording) || !all.some(isTimed));
 }
 
 function asProbe(wording: Wording, { all }: Context): number {

@@ -5,6 +5,7 @@
 import type { Address } from '@hearsay/common/address';
 import { groupBy } from '@hearsay/common/group-by';
 import {
+  type MessageId,
   type NodeName,
   noConnection,
   type RunEvent,
@@ -155,13 +156,16 @@ export class ValueReader {
     const names = namer(marked);
     const saysMore = marks.some((mark, place) => mark.kind !== 'words' && !names[place]);
     const parsed = toParsedMessage(kind, fieldsIn(marked, namer), saysMore);
-    if (parsed.kind === 'gossip' && parsed.time === undefined && !parsed.number)
-      return { kind: 'other' };
-    if (parsed.kind === 'gossip' && this.knownIds.size > 0) {
-      // Beside gossip that templates can read, this may be a fragment of such a message.
-      const ids = this.knownIds.get(parsed.id.split(' ')[0] ?? '');
-      if (!(ids?.has(parsed.id) ?? marks.some(isTime))) return { kind: 'other' };
-    }
-    return this.directory.withNames(parsed);
+    const isDoubtful = parsed.kind === 'gossip' && !this.isWhole(parsed.id, marks.some(isTime));
+    return isDoubtful ? { kind: 'other' } : this.directory.withNames(parsed);
+  }
+
+  /** Beside gossip that templates read, peers may pass on fragments of it, and other news. */
+  private isWhole(id: MessageId, hasTime: boolean): boolean {
+    const [time = '', ...others] = id.split(' ');
+    const [[usual] = []] = this.knownIds.values();
+    if (usual === undefined) return hasTime || others.length > 0;
+    const isAlike = hasTime && usual.split(' ').length === 1 + others.length;
+    return this.knownIds.get(time)?.has(id) ?? isAlike;
   }
 }

@@ -1,31 +1,31 @@
 /** A draft is tested against the run from which it was learned. */
 import { expect, test } from 'vitest';
 import { learnMessages } from '../../src/adapt/learn-messages.js';
-import { messageFitsOf } from '../../src/adapt/message-fit.js';
+import { doubtfulKinds } from '../../src/adapt/message-fit.js';
 import { type Notation, notations, talkIn, talkWith } from './notations.js';
 import { loadDraft } from './read-draft.js';
 
 const plain = notations['lines with fractions of seconds'] as Notation;
 const talk = talkIn(plain);
-const fitsWith = (templates: object) =>
-  messageFitsOf({ register: 'Register {ip}:{port}', ...templates }, learnMessages(talk));
-const doubtsIn = (fits: ReturnType<typeof fitsWith>) =>
-  Object.values(fits).flatMap((fit) => (fit.state === 'doubtful' ? fit.line : []));
+const doubtsWith = (templates: object) => [
+  ...doubtfulKinds(
+    { register: 'Register {ip}:{port}', ...templates },
+    learnMessages(talk),
+  ).values(),
+];
 
-test('templates that read their own messages are fine, and kinds that were never sent are absent', () => {
-  const fits = fitsWith({});
-  expect(doubtsIn(fits)).toEqual([]);
-  expect([fits.gossip, fits.refused]).toEqual([{ state: 'fine' }, { state: 'absent' }]);
+test('templates that read their own messages, and those of kinds that were never sent, are fine', () => {
+  expect(doubtsWith({})).toEqual([]);
 });
 
 test('a template that matches anything is doubtful, and the others are not', () => {
-  expect(doubtsIn(fitsWith({ gossip: '{*}' }))).toEqual([
+  expect(doubtsWith({ gossip: '{*}' })).toEqual([
     'The `gossip` template `{*}` matches almost any message.',
   ]);
 });
 
 test('a template that takes messages of another kind is doubtful', () => {
-  expect(doubtsIn(fitsWith({ gossip: '{*}:{ip}:{*}' }))).toEqual([
+  expect(doubtsWith({ gossip: '{*}:{ip}:{*}' })).toEqual([
     expect.stringMatching(
       /^The `gossip` template `{\*}:{ip}:{\*}` also matches another message: `/,
     ),
@@ -33,24 +33,24 @@ test('a template that takes messages of another kind is doubtful', () => {
 });
 
 test('a template that misses its own messages is doubtful', () => {
-  expect(doubtsIn(fitsWith({ accepted: 'New Connect Accepted ' }))).toEqual([
+  expect(doubtsWith({ accepted: 'New Connect Accepted ' })).toEqual([
     'The `accepted` template `New Connect Accepted ` does not match this message: `New Connect Accepted`',
   ]);
 });
 
 test('a draft without gossip says which message may have been gossip', () => {
-  const { messageFits } = loadDraft(talkIn({ ...plain, gossip: () => 'good morning' }));
-  expect(messageFits.gossip).toEqual({
-    state: 'doubtful',
-    line: 'No `gossip` message was found, but peer 1 sent peer 2 this: `good morning`',
-  });
+  const { fit } = loadDraft(talkIn({ ...plain, gossip: () => 'good morning' }));
+  expect(fit.verdict).toBe('not-fit');
+  expect(fit.lines).toContain(
+    'No `gossip` message was found, but peer 1 sent peer 2 this: `good morning`',
+  );
 });
 
 test('a doubtful template is left out of the draft', () => {
   const words = ['red', 'green', 'blue'];
   const gossip: Notation['gossip'] = (time, { ip }, number) => `${words[number % 3]}:${time}:${ip}`;
-  const { adapter, messageFits } = loadDraft(talkIn({ ...plain, gossip }));
-  expect(messageFits.gossip.state).toBe('doubtful');
+  const { adapter, fit } = loadDraft(talkIn({ ...plain, gossip }));
+  expect(fit.lines[0]).toMatch(/^The `gossip` template .* also matches another message/);
   expect(adapter.dialect.gossip).toEqual([]);
 });
 
@@ -58,9 +58,7 @@ test("a seed's heartbeat is no list, even if no list can be read", () => {
   const beating = talkWith(talkIn({ ...plain, list: () => 'qxzv' }), (piece, kind) =>
     kind === 'list' ? [{ text: `Heartbeat ${talk.nodes.get(piece.from)?.port}\n` }] : [],
   );
-  expect(loadDraft(beating).messageFits.list).toMatchObject({
-    line: expect.stringContaining('No `list` message was found'),
-  });
+  expect(loadDraft(beating).fit.lines[0]).toContain('No `list` message was found');
 });
 
 test('no template has the weekday or the month of the day on which it was drafted', () => {

@@ -1,8 +1,8 @@
 /** Notations of students' programs, and a network in which nodes use them. */
 import type { Address } from '@hearsay/common/address';
 import type { Observation, ObservedLine, TimedPiece } from '../../src/adapt/observation.js';
-import { roleOf } from '../../src/adapt/observation.js';
 import type { NodeName } from '../../src/history/run-event.js';
+import { roleOf } from '../../src/history/run-event.js';
 import type { MessageKind } from '../../src/program/adapters/dialect.js';
 
 /** How a program writes its messages and log lines. */

@@ -1,8 +1,9 @@
 /** Drafts an adapter from a talk, and reads the talk with it. */
 
 import { draftAdapter } from '../../src/adapt/draft.js';
-import { type ObservedLine, roleOf } from '../../src/adapt/observation.js';
+import type { ObservedLine } from '../../src/adapt/observation.js';
 import type { LoggedEvent, NodeName } from '../../src/history/run-event.js';
+import { roleOf } from '../../src/history/run-event.js';
 import { parseAdapter } from '../../src/program/adapters/load-adapter.js';
 import { LogReader } from '../../src/program/adapters/log-reader.js';
 import { MessageCodec } from '../../src/program/adapters/message-codec.js';
@@ -16,7 +17,7 @@ import type { Talk } from './notations.js';
 
 export function loadDraft(talk: Talk) {
   const start = { name: 'mine', seed: { run: './seed {port}' }, peer: { run: './peer {port}' } };
-  const { yaml, messageFits } = draftAdapter(start, talk);
+  const { yaml, fit } = draftAdapter(start, talk);
   const parsed = parseAdapter('draft.yaml', yaml);
   if (!parsed.ok) throw new Error(`${JSON.stringify(parsed.error)}\n${yaml}`);
   const adapter = parsed.value;
@@ -29,7 +30,7 @@ export function loadDraft(talk: Talk) {
   });
   return {
     yaml,
-    messageFits,
+    fit,
     adapter,
     codec,
     writer: new MessageWriter(codec, adapter.examples),

@@ -151,3 +151,12 @@ describe('if a template skips the part in which messages differ', () => {
     expect(new Set(recordTalk(talkIn({ ...plain, gossip: same }), templates).ids).size).toBe(10);
   });
 });
+
+test('beside gossip that templates read, other news that peers pass on is no gossip', () => {
+  const talk = talkWith(plainTalk, (piece, kind) => {
+    const text = `NEW 1770027000.125 127.0.0.1:${portOf('peer 1')}\n`;
+    const isPassed = kind === 'liveness-request' && piece.atMs < 14_000;
+    return isPassed ? [{ text, kind: 'other' }] : [];
+  });
+  expect(recordTalk(talk, { gossip: '{time}:{ip}:{port}:{number}' }).kinds).toEqual(talk.kinds);
+});

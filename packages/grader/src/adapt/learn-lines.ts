@@ -107,6 +107,7 @@ const rules: readonly Rule[] = [
 
 /** A program has a few wordings for one event, and a flood has thousands. */
 const templatesMax = 20;
+const messagesMax = 2_000;
 /** Another day has other ones. */
 const dayPattern =
   /\b(?:(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)(?:[a-z]*day)?|Jan|Feb|Mar|Apr|May|June?|July?|Aug|Sept?|Oct|Nov|Dec|[A-Z][a-z]+(?:uary|ber)|March|April|August|[AP]M)\b/g;
@@ -118,7 +119,8 @@ export function learnLog(
   codec: MessageCodec,
 ): LearnedLog {
   const { killed, nodes, beganWallMs, tookMs } = observation;
-  const facts: Facts = { killed, codec, sent: (kind) => groups.get(kind)?.messages ?? [] };
+  const sent = (kind: MessageKind) => groups.get(kind)?.messages.slice(0, messagesMax) ?? [];
+  const facts: Facts = { killed, codec, sent };
   const known = { nodes, wallMs: beganWallMs + tookMs / 2 };
   const own = observation.lines.filter(({ node }) => roleOf(node) === role);
   const files = [...new Set([...own.map((line) => sourceOf(line, observation)), 'stdout'])];
@@ -153,9 +155,9 @@ function linesFor(
   facts: Facts,
 ): LearnedLine[] {
   const isCandidate = ({ text }: ObservedLine) => rule.words.test(text) && !rule.without.test(text);
-  const templates = new Set(
-    lines.filter(isCandidate).flatMap((one) => templatesIn(one, rule, known)),
-  );
+  const shapes = groupBy(lines.filter(isCandidate), ({ text }) => text.replace(/\d+/g, ''));
+  const samples = [...shapes.values()].slice(0, templatesMax).flatMap((all) => [...all.slice(0, 2), ...all.slice(-2)]);
+  const templates = new Set(samples.flatMap((one) => templatesIn(one, rule, known)));
   const taken = new Set<ObservedLine>();
   const learned = [...templates].slice(0, templatesMax).flatMap((template) => {
     const compiled = compileTemplate(template, 'within');

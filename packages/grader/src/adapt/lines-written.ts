@@ -58,10 +58,11 @@ export function linesWritten(run: WatchedFolder): ObservedLine[] {
   );
   // What both a seed and a peer have comes from the build, or is a list of the seeds.
   const written = files.filter(({ node, file, text, before }) => {
+    if (text === before) return false;
     const isCommon = files.some(
       (one) => one.file === file && one.text === text && roleOf(one.node) !== roleOf(node),
     );
-    return text !== before && (!isCommon || (text === '' && logPattern.test(file)));
+    return !isCommon || (text === '' && logPattern.test(file));
   });
   // A program that writes no other file may append to an old log without flushing it.
   const untouched = files.filter(
@@ -85,7 +86,7 @@ function readText(path: string): string | undefined {
   try {
     const file = openSync(path, 'r');
     try {
-      const buffer = Buffer.alloc(bytesMax);
+      const buffer = Buffer.allocUnsafe(bytesMax);
       const text = buffer.toString('utf8', 0, readSync(file, buffer, 0, bytesMax, 0));
       return text.includes('\0') ? undefined : text;
     } finally {

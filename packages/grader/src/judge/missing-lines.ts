@@ -6,6 +6,9 @@ import type { CheckResult } from './check.js';
 import { failed, unsure } from './check-helpers.js';
 import type { Run } from './run.js';
 
+/** A line comes at most this long after its event. */
+const lateLineMs = 5_000;
+
 /** Whether the adapter says nothing about an event, and the wire shows what to look for. */
 export function isByValue(run: Run, role: NodeRole, eventName: LogEventName): boolean {
   return run.showsSenders && !run.logs[role].has(eventName) && !run.logs.never.has(eventName);
@@ -25,6 +28,7 @@ export function noLineFound(
 ): CheckResult {
   if (possible !== undefined)
     return unsure(`a log line is unclear: ${saw}, unless that line counts`, possible, ...evidence);
-  if (run.logs.complete?.has(role) && run.lines.areAllKept) return failed(saw, ...evidence);
+  const isKept = evidence.some(({ atMs }) => atMs + lateLineMs < run.lines.keptUntilMs);
+  if (run.logs.complete?.has(role) && isKept) return failed(saw, ...evidence);
   return unsure(`the lab may not have read all logs: ${saw} in those that it read`, ...evidence);
 }

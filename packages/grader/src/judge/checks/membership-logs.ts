@@ -36,7 +36,7 @@ const deathWords = /dead|death|died|down|report|remov|delet/i;
 const listWords = /list(?!en)|peers|nodes|union|\bPL\b/i;
 /** Lines that name a listed peer for another reason than the list. */
 const trafficWords =
-  /connect|neighbo|accept|added|live|ping|pong|beat|gossip|message|sen[dt]|fail|error/i;
+  /connect|neighbo|accept|added|live|ping|pong|beat|gossip|message|sen[dt]|fail|error|dead|remov/i;
 
 /** The log lines of a seed. If one process runs all seeds, they share a log. */
 function linesOfSeed(
@@ -192,7 +192,10 @@ function judgeDeathLines(
   const isNamed = ({ about, peers = [] }: LoggedLine) => about === node || peers.includes(node);
   const isPossible = (line: LoggedLine) =>
     isNamed(line) || (isAt(line, report) && !namesPeer(line));
-  const line = later.find((one) => isPossible(one) && deathWords.test(one.text));
+  // A peer reports what it has just noticed, whatever it calls that.
+  const isNotice = (line: LoggedLine) =>
+    roleOf(writer) === 'peer' && isNamed(line) && isAt(line, report) && !usual.has(wordsIn(line));
+  const line = later.find((one) => isNotice(one) || (isPossible(one) && deathWords.test(one.text)));
   if (line !== undefined) return passed(`${writer} logged the report of ${node}`, line);
   const possible = later.find((one) => isPossible(one) && !usual.has(wordsIn(one)));
   const saw = `${writer} did not log the report of ${node}`;

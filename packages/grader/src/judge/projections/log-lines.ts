@@ -16,17 +16,14 @@ export class LogLines {
   private readonly lines = new PairMap<LoggedLine[]>(() => []);
   private readonly latestMs = new Map<NodeName, number>();
   private unknownCount = 0;
+  /** The history lacks later lines that no template knows. */
+  keptUntilMs = Number.POSITIVE_INFINITY;
 
   apply(event: RunEvent): void {
     if (event.kind !== 'logged') return;
     this.lines.getOrCreate(event.node, event.event).push(event);
-    if (event.event === 'other') this.unknownCount += 1;
-    else this.latestMs.set(event.node, event.atMs);
-  }
-
-  /** Whether the history has all lines that no template knows. */
-  get areAllKept(): boolean {
-    return this.unknownCount < unknownLinesMax;
+    if (event.event !== 'other') this.latestMs.set(event.node, event.atMs);
+    else if (++this.unknownCount === unknownLinesMax) this.keptUntilMs = event.atMs;
   }
 
   /**

@@ -141,9 +141,11 @@ export function learnLog(
 
 /** The name of a log file for any node. */
 function sourceOf({ node, file }: ObservedLine, { nodes, choosesPorts }: Observation): string {
-  const port = String(nodes.get(node)?.port);
+  const own = choosesPorts && roleOf(node) === 'peer' ? '' : String(nodes.get(node)?.port);
+  // One process may write the files of all seeds.
+  const ports = new RegExp([...nodes.values()].map(({ port }) => port).join('|'), 'g');
   return file
-    .replaceAll(port, choosesPorts && roleOf(node) === 'peer' ? '*' : '{port}')
+    .replace(ports, (port) => (port === own ? '{port}' : '*'))
     .replace(/\d+(?:\.\d+){3}/g, '{ip}')
     .replace(/\d{2,}|\d(?!.*\/)/g, '*');
 }
@@ -156,7 +158,9 @@ function linesFor(
 ): LearnedLine[] {
   const isCandidate = ({ text }: ObservedLine) => rule.words.test(text) && !rule.without.test(text);
   const shapes = groupBy(lines.filter(isCandidate), ({ text }) => text.replace(/\d+/g, ''));
-  const samples = [...shapes.values()].slice(0, templatesMax).flatMap((all) => [...all.slice(0, 2), ...all.slice(-2)]);
+  const samples = [...shapes.values()]
+    .slice(0, templatesMax)
+    .flatMap((all) => [...all.slice(0, 2), ...all.slice(-2)]);
   const templates = new Set(samples.flatMap((one) => templatesIn(one, rule, known)));
   const taken = new Set<ObservedLine>();
   const learned = [...templates].slice(0, templatesMax).flatMap((template) => {

@@ -172,8 +172,14 @@ describe('membership without a template', () => {
     ['fail', 'Peers: 127.0.0.1:6002', 'Dead Node:127.0.0.1:6002'],
     ['fail', 'Removed 127.0.0.1:6002', ''],
   ])('a report is a %s if the seed logs "%s" and the peer "%s"', (verdict, ofSeed, ofPeer) => {
-    const logs = new Logs().write('seed 1', 'Peers: 127.0.0.1:6002').wait(1_000);
-    logs.kill('peer 2').wait(8_000).report('peer 1', 'seed 1', 'peer 2');
+    const logs = new Logs()
+      .write('seed 2', 'started')
+      .write('seed 1', 'Peers: 127.0.0.1:6002')
+      .wait(1_000);
+    logs.register('peer 2', 'seed 1');
+    // This seed has never listed the peer, and need not log anything.
+    logs.kill('peer 2').wait(8_000).report('peer 1', 'seed 2', 'peer 2');
+    logs.report('peer 1', 'seed 1', 'peer 2');
     logs.write('seed 1', ofSeed).write('peer 1', ofPeer).wait(2_000);
     expect(logs.verdict('dead-messages-logged')).toBe(verdict);
   });
@@ -181,11 +187,13 @@ describe('membership without a template', () => {
   test.each([
     ['pass', "Got [('127.0.0.1', 6002), ('127.0.0.1', 6003)]"],
     ['pass', '127.0.0.1:6002\n127.0.0.1:6003'],
+    ['pass', 'Message from a seed: 127.0.0.1:6002,127.0.0.1:6003'],
     ['unknown', 'Peers: 127.0.0.1:6002'],
     ['fail', 'Connected to 127.0.0.1:6002\nConnected to 127.0.0.1:6003'],
   ])('a list is a %s with the lines %j', (verdict, lines) => {
     const logs = new Logs();
     logs.register('peer 1', 'seed 1', 'peer 2', 'peer 3');
+    logs.connect('peer 1', 'peer 2');
     logs.write('peer 1', lines).wait(2_000);
     expect(logs.verdict('lists-logged', { about: ['peer 1'] })).toBe(verdict);
   });

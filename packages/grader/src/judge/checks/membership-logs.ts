@@ -19,7 +19,7 @@ import {
 } from '../check-helpers.js';
 import { missingOr, missingRegistrations } from '../inactivity.js';
 import { isByValue, noLineFound } from '../missing-lines.js';
-import { type DeadNode, type DeathClaim, deathClaimsIn } from '../projections/deaths.js';
+import { type DeadNode, deathClaimsIn } from '../projections/deaths.js';
 import { type LoggedLine, wordsIn } from '../projections/log-lines.js';
 import { receiptLogsOf } from '../projections/logged-receipts.js';
 import { overlayGraphOf } from '../projections/overlay-graph.js';
@@ -33,20 +33,16 @@ const logDelayMs = 1_000;
 
 const registrationWords = /regist|connect|join|added|new (?:peer|node)/i;
 const deathWords = /dead|death|died|down|report|remov|delet/i;
-const listWords = /list(?!en)|peers|nodes|union|\bPL\b/i;
+const listWords = /list(?!en)|peers|nodes|union|\bPL\b|(?:rec[ei]|got|from).*seed|seed.*sent/i;
 /** Lines that name a listed peer for another reason than the list. */
 const trafficWords =
   /connect|neighbo|accept|added|live|ping|pong|beat|gossip|message|sen[dt]|fail|error|dead|remov/i;
 
-/** The log lines of a seed. If one process runs all seeds, they share a log. */
-function linesOfSeed(
-  run: Run,
-  seed: NodeName,
-  eventName: 'registered' | 'dead-heard' | 'removed' | 'other',
-): readonly LoggedLine[] {
-  const lines = run.lines;
-  if (lines.hasAny(seed) || lines.unknownOf(seed).length > 0) return lines.of(seed, eventName);
-  return run.seeds.flatMap((other) => lines.of(other, eventName));
+/** If one process runs all seeds, they share a log. */
+function linesOf(run: Run, node: NodeName, eventName: LoggedLine['event']): readonly LoggedLine[] {
+  const { lines, seeds } = run;
+  const hasOwn = !seeds.includes(node) || lines.hasAny(node) || lines.unknownOf(node).length > 0;
+  return (hasOwn ? [node] : seeds).flatMap((writer) => lines.of(writer, eventName));
 }
 
 /** Whether a line is about a node, or about an address that belongs to no known node. */
@@ -77,10 +73,8 @@ function namesPeer({ node, peers = [] }: LoggedLine): boolean {
   return peers.some((one) => one !== node && roleOf(one) === 'peer');
 }
 
-/** Where no seed has written a known line, a line that is missing may come later. */
-function unlessSilent(run: Run, seed: NodeName, missing: CheckResult): CheckResult {
-  if (missing.verdict !== 'fail' || hasSeedWritten(run)) return missing;
-  return unsure(`${seed} has logged nothing yet; it may write its log later`, ...missing.evidence);
+function notYet(node: NodeName, ...evidence: readonly RunEvent[]): CheckResult {
+  return unsure(`${node} has logged nothing yet; it may write its log later`, ...evidence);
 }
 
 const registrationsLogged = liveSeedCheck({
@@ -107,7 +101,7 @@ const registrationsLogged = liveSeedCheck({
       if (due.length === 0)
         return missingOr(missingRegistrations(run), `no peer has registered with ${seed} yet`);
       if (hasNoTemplate) return due.map((one) => judgeRegistration(run, one));
-      const lines = linesOfSeed(run, seed, 'registered');
+      const lines = linesOf(run, seed, 'registered');
       const missing = due.find(({ peer }) => !lines.some((line) => mayBeAbout(run, line, peer)));
       if (missing === undefined) return passed(`${seed} logged its registrations`, ...lines);
       const saw = `${seed} did not log the registration of ${missing.peer}`;
@@ -116,13 +110,14 @@ const registrationsLogged = liveSeedCheck({
         hasSeedWritten(run) &&
         due.some(({ peer }) => peer !== missing.peer && peers.includes(peer));
       const possible = run.lines.possible(seed, names(missing.peer, missing.event.atMs), isUsual);
-      return unlessSilent(run, seed, missingLine(saw, possible, missing.event));
+      if (possible === undefined && !hasSeedWritten(run)) return notYet(seed, missing.event);
+      return missingLine(saw, possible, missing.event);
     };
   },
 });
 
 function judgeRegistration(run: Run, { seed, peer, event }: Registration): CheckResult {
-  const lines = linesOfSeed(run, seed, 'other');
+  const lines = linesOf(run, seed, 'other');
   const line =
     lines.find(names(peer, run.startMs(peer))) ??
     lines.find((one) => isAt(one, event) && !namesPeer(one) && registrationWords.test(one.text));
@@ -141,51 +136,51 @@ const deadMessagesLogged = deathCheck({
   judge: (run) => (death) =>
     deathClaimsIn(run, death.atMs)
       .filter(({ dead, event }) => dead === death.node && event.atMs + logDelayMs <= run.nowMs)
-      .flatMap((claim) => [judgeReporterLog(run, death, claim), judgeSeedLog(run, death, claim)]),
+      .flatMap(({ by, to, event }) => {
+        const unseen = unsure(`it was not seen which seeds got the report of ${death.node}`, event);
+        return [by, to].flatMap((one) => (one ? judgeDeathLog(run, one, death, event) : unseen));
+      }),
 });
 
-function judgeReporterLog(
+function judgeDeathLog(
   run: Run,
-  { node, atMs }: DeadNode,
-  { by, event }: DeathClaim,
-): CheckResult {
-  const lines = run.lines.of(by, 'reported');
-  const line = lines.find((one) => one.atMs >= atMs && mayBeAbout(run, one, node));
-  if (line !== undefined) return passed(`${by} logged its report of ${node}`, line);
-  const saw = `${by} did not log its report of ${node}`;
-  if (isByValue(run, 'peer', 'reported'))
-    return judgeDeathLines(run, by, run.lines.unknownOf(by), { node, atMs }, event);
-  const unavailable = logUnavailable(run, 'peer', 'reported');
-  if (unavailable !== undefined) return unavailable;
-  const missing = missingDeathLine(run, by, node, event, saw);
-  if (missing.verdict !== 'fail' || run.lines.hasWrittenSince(by, event.atMs)) return missing;
-  return unsure(`${by} has logged nothing since its report of ${node}`, event);
-}
-
-function judgeSeedLog(run: Run, { node, atMs }: DeadNode, { to, event }: DeathClaim): CheckResult {
-  if (to === undefined)
-    return unsure(`it was not seen which seeds got the report of ${node}`, event);
-  const lines = linesOfSeed(run, to, 'dead-heard');
-  const line = lines.find((one) => one.atMs >= atMs && mayBeAbout(run, one, node));
-  if (line !== undefined) return passed(`${to} logged the report of ${node}`, line);
-  if (isByValue(run, 'seed', 'dead-heard')) {
-    const all = [...linesOfSeed(run, to, 'removed'), ...linesOfSeed(run, to, 'other')];
-    return judgeDeathLines(run, to, all, { node, atMs }, event);
+  writer: NodeName,
+  death: DeadNode,
+  report: RunEvent,
+): CheckResult | [] {
+  const { node, atMs } = death;
+  const role = roleOf(writer);
+  const eventName = role === 'seed' ? 'dead-heard' : 'reported';
+  const subject = `${role === 'seed' ? 'the' : 'its'} report of ${node}`;
+  const saw = `${writer} did not log ${subject}`;
+  const found = isByValue(run, role, eventName)
+    ? deathLinesOf(run, writer, death, report)
+    : undefined;
+  const line =
+    found?.line ??
+    linesOf(run, writer, eventName).find((one) => one.atMs >= atMs && mayBeAbout(run, one, node));
+  if (line !== undefined) return passed(`${writer} logged ${subject}`, line);
+  if (found !== undefined) {
+    // Many seeds log only the deaths of the peers that they have listed.
+    const isDue =
+      role === 'peer' || run.registrations.of(node, 0).some(({ seed }) => seed === writer);
+    return isDue ? noLineFound(run, role, saw, found.possible, report) : [];
   }
-  const unavailable = logUnavailable(run, 'seed', 'dead-heard');
+  const unavailable = logUnavailable(run, role, eventName);
   if (unavailable !== undefined) return unavailable;
-  const saw = `${to} did not log the report of ${node}`;
-  return unlessSilent(run, to, missingDeathLine(run, to, node, event, saw));
+  // Lines about misses come earlier.
+  const isCandidate = names(node, report.atMs);
+  const isMiss = (one: LoggedLine) =>
+    names(node, Number.NEGATIVE_INFINITY)(one) && !isCandidate(one);
+  const possible = run.lines.possible(writer, isCandidate, isMiss);
+  const isLive =
+    role === 'seed' ? hasSeedWritten(run) : run.lines.hasWrittenSince(writer, report.atMs);
+  return possible || isLive ? missingLine(saw, possible, report) : notYet(writer, report);
 }
 
 /** A wording that a node has used before the death, such as that of its list, tells of none. */
-function judgeDeathLines(
-  run: Run,
-  writer: NodeName,
-  lines: readonly LoggedLine[],
-  { node, atMs }: DeadNode,
-  report: RunEvent,
-): CheckResult {
+function deathLinesOf(run: Run, writer: NodeName, { node, atMs }: DeadNode, report: RunEvent) {
+  const lines = [...linesOf(run, writer, 'removed'), ...linesOf(run, writer, 'other')];
   const isEarlier = (line: LoggedLine): boolean => line.atMs < atMs - earlyLineMs;
   const usual = new Set(lines.filter(isEarlier).map(wordsIn));
   const later = lines.filter((line) => !isEarlier(line));
@@ -195,43 +190,10 @@ function judgeDeathLines(
   // A peer reports what it has just noticed, whatever it calls that.
   const isNotice = (line: LoggedLine) =>
     roleOf(writer) === 'peer' && isNamed(line) && isAt(line, report) && !usual.has(wordsIn(line));
-  const line = later.find((one) => isNotice(one) || (isPossible(one) && deathWords.test(one.text)));
-  if (line !== undefined) return passed(`${writer} logged the report of ${node}`, line);
-  const possible = later.find((one) => isPossible(one) && !usual.has(wordsIn(one)));
-  const saw = `${writer} did not log the report of ${node}`;
-  return noLineFound(run, roleOf(writer), saw, possible, report);
-}
-
-/** Fails unless a line that no template knows may be the one. Lines about misses come earlier. */
-function missingDeathLine(
-  run: Run,
-  writer: NodeName,
-  dead: NodeName,
-  report: DeathClaim['event'],
-  saw: string,
-): CheckResult {
-  const isCandidate = names(dead, report.atMs);
-  const isAboutDead = names(dead, Number.NEGATIVE_INFINITY);
-  const possible = run.lines.possible(
-    writer,
-    isCandidate,
-    (line) => isAboutDead(line) && !isCandidate(line),
-  );
-  return missingLine(saw, possible, report);
-}
-
-/** A line that no template knows and that has all peers of a list. */
-function possibleList(
-  run: Run,
-  peer: NodeName,
-  lists: readonly SentPeerList[],
-): LoggedLine | undefined {
-  return run.lines.possible(
-    peer,
-    ({ peers: written = [] }) =>
-      lists.some(({ peers }) => peers.every((one) => one === peer || written.includes(one))),
-    () => false,
-  );
+  return {
+    line: later.find((one) => isNotice(one) || (isPossible(one) && deathWords.test(one.text))),
+    possible: later.find((one) => isPossible(one) && !usual.has(wordsIn(one))),
+  };
 }
 
 const listsLogged = livePeerCheck({
@@ -262,39 +224,34 @@ const listsLogged = livePeerCheck({
     if (isByValue(run, 'peer', 'list')) return judgeListLines(run, peer, lists);
     const unavailable = logUnavailable(run, 'peer', 'list');
     if (unavailable !== undefined) return unavailable;
-    if (!run.lines.hasAny(peer))
-      return unsure(`${saw}; it may write its log later`, ...seeds.values());
-    return missingLine(saw, possibleList(run, peer, lists), ...seeds.values());
+    if (!run.lines.hasAny(peer)) return notYet(peer, ...seeds.values());
+    const hasList = ({ peers: named = [] }: LoggedLine) =>
+      lists.some(({ peers }) => peers.every((one) => one === peer || named.includes(one)));
+    return missingLine(saw, run.lines.unknownOf(peer).find(hasList), ...seeds.values());
   },
 });
 
 function judgeListLines(run: Run, peer: NodeName, lists: readonly SentPeerList[]): CheckResult {
-  const listed = new Set(lists.flatMap(({ peers }) => peers.filter((one) => one !== peer)));
+  const listed = lists.flatMap(({ peers }) =>
+    peers.filter((one) => one !== peer && run.isNode(one)),
+  );
   const receipts = new Set(receiptLogsOf(run, peer).flatMap((log) => log.map(wordsIn)));
   const events = lists.map(({ event }) => event);
-  const sinceMs = Math.min(...events.map(({ atMs }) => atMs)) - earlyLineMs;
-  const later = run.currentLines(peer, 'other').filter(({ atMs }) => atMs >= sinceMs);
-  const lines = [...run.currentLines(peer, 'union'), ...later].filter(
+  const sinceMs = Math.min(...events.map(({ atMs }) => atMs));
+  const lines = [...run.lines.of(peer, 'union'), ...run.lines.unknownOf(peer)].filter(
     (line) =>
-      line.peers?.some((one) => listed.has(one)) &&
+      listed.some((one) => names(one, sinceMs)(line)) &&
       (listWords.test(line.text) || !(trafficWords.test(line.text) || receipts.has(wordsIn(line)))),
   );
-  const missing = [...listed].filter((one) => !lines.some(({ peers }) => peers?.includes(one)));
-  if (missing.length === 0) return passed(`${peer} logged the peers of all its lists`, ...lines);
-  const possible =
-    lines[0] ??
-    possibleList(
-      run,
-      peer,
-      lists.filter(({ peers }) => peers.length > 2),
-    );
-  return noLineFound(
-    run,
-    'peer',
-    `${peer} did not log the lists of its seeds`,
-    possible,
-    ...events,
-  );
+  const isLogged = (one: NodeName) => lines.some(({ peers }) => peers?.includes(one));
+  if (lines.length > 0 && listed.every(isLogged))
+    return passed(`${peer} logged the peers of all its lists`, ...lines);
+  // A peer may log its lists only when it has them all and begins to dial.
+  const dials = listed.flatMap((one) => run.dials.firstFrom(peer, one) ?? []);
+  if (!dials.some(({ atMs }) => atMs + logDelayMs <= run.nowMs))
+    return unsure(`${peer} has neither logged nor dialed the peers of its lists`, ...events);
+  const saw = `${peer} did not log the lists of its seeds`;
+  return noLineFound(run, 'peer', saw, lines[0], ...events);
 }
 
 /**

@@ -48,12 +48,15 @@ export function isQuestion(said: string): boolean {
 }
 
 /** Whether a question is still part of the start, although the program listens already. */
-export function isLateQuestion(said: string): boolean {
-  const value = valueFor(lastLineOf(said));
+export function isLateQuestion(said: string, given: readonly PromptedAnswer[]): boolean {
+  const value = valueFor(lastLineOf(said)) ?? 'y';
   const isMenu = /exit|quit|stop|command|choice|message|kill|listening|\.\.\./i.test(
     lastLineOf(said),
   );
-  return !isMenu && value !== undefined && value !== 'y' && isQuestion(said);
+  const wasGiven = (type: string): boolean => given.some((answer) => answer.type === type);
+  // A program that listens knows its own address, unless it runs several seeds.
+  const isWanted = /\{(?:ip|port)\}/.test(value) ? wasGiven('{seeds-count}') : !wasGiven(value);
+  return !isMenu && value !== 'y' && isWanted && isQuestion(said);
 }
 
 /** @param given answers so far; a port is what most programs want first. */

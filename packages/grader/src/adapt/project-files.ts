@@ -205,7 +205,7 @@ function splitCommand(command: string, all: readonly string[]) {
 
 const optionPattern =
   /(?:add_argument|\.option)\(\s*(?:['"]-\w['"]\s*,\s*)?['"]([\w-]+)['"]([^)]*)|flag\.\w+\((?:&[\w.]+, *)?"([\w-]+)"/g;
-const positionPattern = /(\w+)\s*:?=[^=\n;]*?\b(?:argv|[aA]rgs)\[(\d)\]/g;
+const positionPattern = /\b(\w+) *:?=[^=\n;]{0,80}?\b(?:argv|[aA]rgs)\[(\d)\]/g;
 const variablePattern = /(?:environ(?:\.get)?|[gG]etenv|process\.env|env::var)\W{1,2}(\w*PORT)\b/g;
 
 /** Argument lists for a source file: as it declares or names them, then as most programs do. */

@@ -71,10 +71,10 @@ export async function attemptStart(options: AttemptOptions): Promise<Attempt> {
     said = (said + piece.toString()).slice(-2_000);
     idleMs = 0;
   };
-  const started = { ...invocation, ...place, command, environment: programEnvironment() };
+  const started = { ...place, command, answers: [], environment: programEnvironment() };
   const program = new SandboxedProgram(started, options.supervisor, { onOutput });
   options.running.push(program);
-  const answers = [...config.answers];
+  const answers: PromptedAnswer[] = [];
   const givenUpMs = options.isLikeliest ? waitMs.likeliestGivenUp : waitMs.givenUp;
   let ports: number[] = [];
   /** The time since the last answer or the last new port. Output does not reset it. */
@@ -93,12 +93,13 @@ export async function attemptStart(options: AttemptOptions): Promise<Attempt> {
     if (at.some((port) => !ports.includes(port))) [ports, steadyMs] = [at, 0];
     const listens = ports.length > 0;
     const isTold = JSON.stringify([config.run, answers]).includes('{port}');
-    const isAsking = idleMs > waitMs.prompt && (listens ? isLateQuestion : isQuestion)(said);
+    const isAsking =
+      idleMs > waitMs.prompt && (listens ? isLateQuestion(said, answers) : isQuestion(said));
     const isWaiting = !listens && !isTold && idleMs > waitMs.silentInput;
-    const answer = answerFor(isAsking ? said : '', role, answers);
-    // The answers that the adapter has already are typed without this loop.
-    const isNew = !(listens ? answers : config.answers).some(({ after }) => after === answer.after);
-    if (readsInput && (isAsking || isWaiting) && isNew && answers.length < answersMax) {
+    const known = config.answers[answers.length];
+    const isDue = isAsking || isWaiting || (known !== undefined && said.includes(known.after));
+    if (readsInput && isDue && answers.length < answersMax) {
+      const answer = known ?? answerFor(isAsking ? said : '', role, answers);
       answers.push(answer);
       program.type(fillPlaceholders(answer.type, values));
       [said, idleMs, steadyMs] = ['', 0, 0];

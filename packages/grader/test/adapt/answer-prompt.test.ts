@@ -22,7 +22,8 @@ test.each([
 });
 
 test('a program that listens gets no answer to its menu', () => {
-  expect(isLateQuestion('Type a name to look up, or quit: ')).toBe(false);
-  expect(isLateQuestion('Listening on port 4000...')).toBe(false);
-  expect(isLateQuestion('Config file: ')).toBe(true);
+  expect(isLateQuestion('Type a name to look up, or quit: ', [])).toBe(false);
+  expect(isLateQuestion('Listening on port 4000...', [])).toBe(false);
+  expect(isLateQuestion('Port of a neighbor: ', [])).toBe(false);
+  expect(isLateQuestion('Config file: ', [])).toBe(true);
 });

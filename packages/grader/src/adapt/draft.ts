@@ -47,7 +47,7 @@ export function draftAdapter(
   const misfits = messageKinds.flatMap((part) => {
     const line = dialect.doubts.get(part);
     if (line !== undefined) return { part, line };
-    return messages.groups.has(part) ? [] : absenceOf(part);
+    return messages.groups.has(part) ? [] : absenceOf(part, observation.pings);
   });
   const fit = fitOf([...misfits, ...logs.seed.misfits, ...logs.peer.misfits, ...others]);
   const notUnderstood = messages.wordings

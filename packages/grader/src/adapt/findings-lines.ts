@@ -41,7 +41,7 @@ export function findingLines(findings: Findings, paper: TerminalStyle): string[]
     ...section('messages', messages, paper),
     ...section('log lines', lines, paper),
     ...leftOver('messages that the dialect cannot read', unread, paper),
-    ...leftOver('log lines that no template knows', unknown, paper),
+    ...leftOver('log lines that are read by their values', unknown, paper),
   ];
 }
 

@@ -39,7 +39,7 @@ export interface Findings {
   readonly unread: readonly Shape[];
   /** Log lines that no template knows. */
   readonly unknown: readonly Shape[];
-  /** The necessary messages that were never recognized. */
+  /** The messages of the assignment that were never recognized. */
   readonly absent: readonly Misfit[];
 }
 
@@ -103,6 +103,7 @@ export function findingsOf(
   const kinds = new Set<Kind>(said.map(({ message }) => message.kind));
   const unread = said.filter(({ message }) => message.kind === 'other');
   const hasWire = adapter.seed !== undefined && adapter.relayed && !adapter.encrypted;
+  const pings = facts.some(({ kind }) => kind === 'pinged');
   const known = new Set<string>();
   const found = lineTemplates(adapter).map(({ role, event, template }) => {
     const ofRole = lines.filter((line) => line.role === role);
@@ -125,11 +126,13 @@ export function findingsOf(
     }),
     unread: shapesAmong(unread.map(sampleOf)),
     unknown: shapesAmong(unknown),
-    absent: hasWire ? [...necessary].filter((kind) => !kinds.has(kind)).flatMap(absenceOf) : [],
+    absent: hasWire
+      ? phrases.flatMap((kind) => (kinds.has(kind) ? [] : absenceOf(kind, pings)))
+      : [],
   };
 }
 
-/** The templates that should have matched, and the necessary messages that never came. */
+/** The templates that should have matched, or match anything, and the messages that never came. */
 export function misfitsOf({ messages, lines, absent }: Findings): Misfit[] {
   const missed = [...messages, ...lines].filter(({ state }) => state === 'missed');
   const misfits = missed.map(({ what, template, near: [nearest] }): Misfit => {
@@ -140,6 +143,11 @@ export function misfitsOf({ messages, lines, absent }: Findings): Misfit[] {
     const line = `The \`${what}\` template \`${withVisibleSpaces(template)}\` matched nothing.`;
     return { part: part ?? 'start', line: line + (hint ?? '') };
   });
+  for (const { what, template } of messages) {
+    const part = phrases.find((one) => one === what);
+    if (part !== undefined && /^\W*\{\*\}\W*$/.test(template))
+      misfits.push({ part, line: `The \`${what}\` template \`${template}\` matches any message.` });
+  }
   return [...misfits, ...absent.filter((one) => !misfits.some(({ part }) => part === one.part))];
 }
 

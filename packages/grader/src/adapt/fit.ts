@@ -74,7 +74,8 @@ const absences: Partial<Record<MessageKind, string>> = {
   'dead-node': 'No peer reported the killed peer. Check whether the program ever does.',
 };
 
-export function absenceOf(part: MessageKind): Misfit[] {
-  const line = absences[part];
+/** @param pings whether the peers call `ping` instead of sending liveness requests. */
+export function absenceOf(part: MessageKind, pings: boolean): Misfit[] {
+  const line = pings && part === 'liveness-request' ? undefined : absences[part];
   return line === undefined ? [] : [{ part, line }];
 }

@@ -42,7 +42,12 @@ test('a template is shown with the first text that it fits', () => {
   });
   expect(findings.unknown.map(({ first }) => first.text)).toEqual(['started']);
   // This short history has only a report.
-  expect(misfitsOf(findings).map(({ part }) => part)).toEqual(['register', 'list', 'gossip']);
+  expect(misfitsOf(findings).map(({ part }) => part)).toEqual([
+    'register',
+    'list',
+    'liveness-request',
+    'gossip',
+  ]);
 });
 
 test('a log line is missed only if there was an occasion for it, and what may be meant is named', () => {
@@ -128,4 +133,11 @@ test.each([
   const at = lines.findIndex((one) => one.startsWith('MISS  connect'));
   expect(lines.slice(at, at + 2).join()).toContain(shown);
   expect(lines[at + 2]).toContain('differ only in spaces or control characters');
+});
+
+test('a template that matches any message does not fit, though it matches', () => {
+  const gossip = said('peer 1', 'peer 2', 'gossip', 'PING');
+  const findings = findingsOf(adapter({ dialect: { gossip: '{*}' } }), [gossip], []);
+  const line = 'The `gossip` template `{*}` matches any message.';
+  expect(misfitsOf(findings)[0]).toEqual({ part: 'gossip', line });
 });

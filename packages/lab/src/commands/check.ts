@@ -33,7 +33,7 @@ const program = {
   },
 };
 
-/** Exits with 0 if the adapter is fit for all items, 1 if not, and 2 if there is no adapter. */
+/** Exits with 1 if a template was missed or the adapter is not fit, and with 2 if there is no adapter. */
 export const checkCommand = labCommand(program, async (values, cli) => {
   const [given = ''] = cli.args;
   const { name, submission, adapter, adapterFile } = await loadSubmission(
@@ -64,10 +64,12 @@ export const checkCommand = labCommand(program, async (values, cli) => {
   if (startProblems.length === 0) cli.print(findingLines(findings, style));
   const file = relative('', adapterFile);
   const start = { part: 'start', line: `Correct how ${file} starts the program.` } as const;
-  const fit = fitOf(startProblems.length > 0 ? [start] : misfitsOf(findings));
+  const runtime = (report.warnings ?? []).map((line) => ({ part: 'runtime', line }) as const);
+  const fit = fitOf([...(startProblems.length > 0 ? [start] : misfitsOf(findings)), ...runtime]);
   const run = `${formatSeconds(report.tookMs)}, ${relative('', report.folder)}`;
   cli.print(['', `checked ${file} (${run})`, ...verdictLines(fit, style)]);
-  return fit.verdict === 'fit' ? 0 : 1;
+  const hasMiss = [...findings.messages, ...findings.lines].some(({ state }) => state === 'missed');
+  return hasMiss || fit.verdict === 'not-fit' ? 1 : 0;
 });
 
 /** In a class, the adapter of `NAME` is `NAME.yaml` beside it, which staff may have corrected. */

@@ -25,7 +25,9 @@ import {
 import { isFileRequestKind, type Scenario, type Step, StepError } from './scenario/scenario.js';
 import type { ScenarioNetwork } from './scenario-network.js';
 
-const pollIntervalMs = 100;
+/** Checks take processor time, so a slow network is checked less often. */
+const pollIntervalsMs = { shortest: 100, longest: 400 };
+const pollsPerInterval = 10;
 
 const allNodes: NodeSelection = [{ role: 'seed' }, { role: 'peer' }, { role: 'guest' }];
 
@@ -59,6 +61,7 @@ export class StepRunner {
   private readonly permanentExpectations: PendingExpectation[] = [];
   private readonly notes: string[] = [];
   private readonly limitMs: number;
+  private readonly pollIntervalMs: number;
   /** When the scenario ends at the latest. The time to start its nodes does not count. */
   private endMs: number;
   /** When the last action finished; deadlines count from there. */
@@ -75,6 +78,9 @@ export class StepRunner {
     private readonly signal: AbortSignal,
   ) {
     this.limitMs = durationMs(scenario.limit, timing);
+    const { shortest, longest } = pollIntervalsMs;
+    const shareMs = Math.min(timing.gossipMs, timing.livenessMs) / pollsPerInterval;
+    this.pollIntervalMs = Math.max(shortest, Math.min(shareMs, longest));
     this.lastActionMs = recorder.nowMs;
     this.endMs = recorder.nowMs + this.limitMs;
   }
@@ -141,7 +147,7 @@ export class StepRunner {
         finished.push(waitOf(one, history, judgement));
         return false;
       });
-      if (pending.length > 0) await this.pause(pollIntervalMs);
+      if (pending.length > 0) await this.pause(this.pollIntervalMs);
     }
     this.waits.push(...finished.map((wait) => ({ ...wait, untilMs: this.recorder.nowMs })));
   }
@@ -193,7 +199,7 @@ export class StepRunner {
       isDone = true;
     });
     const over = async (): Promise<void> => {
-      while (!isDone && !this.isOver) await this.pause(pollIntervalMs);
+      while (!isDone && !this.isOver) await this.pause(this.pollIntervalMs);
     };
     await Promise.race([done, over()]);
   }
@@ -238,7 +244,7 @@ export class StepRunner {
     let judgement = check.judge(history, question);
     let askedMs = this.recorder.nowMs;
     while (judgement.verdict !== 'pass' && this.recorder.nowMs < deadlineMs && !this.isOver) {
-      await this.pause(pollIntervalMs);
+      await this.pause(this.pollIntervalMs);
       // The seeds' lists may show what no log contains.
       if (check.needsSeedLists && this.recorder.nowMs - askedMs > this.timing.livenessMs) {
         askedMs = this.recorder.nowMs;

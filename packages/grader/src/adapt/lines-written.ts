@@ -12,8 +12,8 @@ export interface WatchedFolder {
   readonly folder: string;
   readonly submission: string;
   readonly nodes: readonly NodeName[];
-  /** The file that lists the seeds, which is no log. */
-  readonly seedList: string;
+  /** The files that the lab has written or changed, such as the list of seeds. */
+  readonly changed: readonly string[];
   /** A text with the nodes' own addresses. */
   readonly ownText: (text: string) => string;
 }
@@ -31,7 +31,7 @@ export const folderMark = 'f01de4f01de4';
 
 /** The output of all nodes, and what they have written into files. */
 export function linesWritten(run: WatchedFolder): ObservedLine[] {
-  const { folder, submission, nodes, seedList, ownText } = run;
+  const { folder, submission, nodes, changed, ownText } = run;
   const read = (node: NodeName, file: string, text: string, before = ''): ObservedLine[] => {
     const own = join(folder, homeOf(node));
     // Old logs of the submission go on, and name nodes of another network.
@@ -51,7 +51,7 @@ export function linesWritten(run: WatchedFolder): ObservedLine[] {
   const files = nodes.flatMap((node) =>
     filesBelow(join(folder, homeOf(node))).flatMap((file) => {
       const path = join(folder, homeOf(node), file);
-      const text = file === seedList || isSource(file) ? undefined : readText(path);
+      const text = changed.includes(file) || isSource(file) ? undefined : readText(path);
       if (text === undefined) return [];
       return { node, file, text, before: readText(join(submission, file)) };
     }),

@@ -147,12 +147,14 @@ export function guessRuns(files: ProjectFiles, role: NodeRole, built: BuiltFiles
   const asTold = told.filter(
     ({ file }) => exists(file) || /\.jar$|^\w+(?:\.[A-Z]\w*)?$/.test(file),
   );
-  const made = executables.filter((file) => (roleOf(basename(file)) ?? role) === role);
+  const made = executables.filter(
+    (file) => executables.length === 1 || roleOfProgram(file, commands) === role,
+  );
   const runs = mains.flatMap((main, index) => {
     const language = languageOf(main) as Language;
     const own = language.program(main, files);
-    const isMade = language.program === compiled && executables.length > 0;
-    const paths = (made.length > 0 ? made : executables).map((file) => quoted(`./${file}`));
+    const isMade = language.program === compiled && made.length > 0;
+    const paths = made.map((file) => quoted(`./${file}`));
     const programs = isMade && !paths.includes(own) ? paths.slice(0, index === 0 ? 2 : 0) : [own];
     const lists = [...told.map(({ rest }) => rest), ...argumentsIn(files.get(main) ?? '', role)];
     return programs.flatMap((program) => lists.map((list) => ({ main, program, list })));
@@ -190,17 +192,22 @@ function splitCommand(command: string, all: readonly string[]) {
     );
   const [, variables = '', program = '', file = '', rest = ''] = parts ?? [];
   const words = rest.split(' ').filter((word) => word !== '' && word !== '--');
-  // `g++ seed.cpp -o s` says what `./s` is.
-  const build = all.find((one) => one.split(/ -o ?/)[1]?.split(' ')[0] === basename(file));
-  const source = /[\w-]+\.(?:c|cc|cpp|cxx|go)\b/.exec(build ?? '')?.[0];
   const word = words.find((one) => /^(?:-*|--\w+=)(?:seed|peer)$/i.test(one));
-  const role = roleOf(word ?? source ?? programName(file)) ?? roleOf(file);
+  const role = roleOf(word ?? '') ?? roleOfProgram(file, all);
   const filled = [variables.split(' ').filter(Boolean), words].flatMap(withPlaceholders);
   // These compile at each start, so only their arguments are of use.
   const isSlow = /^(?:go|cargo) /.test(program);
   return /^(?:make|go(?! run))\b/.test(command)
     ? []
     : [{ role, program, file: isSlow ? '?' : file, rest: filled.join(' ') }];
+}
+
+/** `g++ seed.cpp -o s` says what `./s` is. */
+function roleOfProgram(file: string, commands: readonly string[]): NodeRole | undefined {
+  const outputOf = (command: string) => basename(/ -o ?(\S+)/.exec(command)?.[1] ?? '');
+  const build = commands.find((command) => outputOf(command) === basename(file));
+  const source = /[\w/-]+\.(?:c|cc|cpp|cxx|go)\b/.exec(build ?? '')?.[0];
+  return roleOf(programName(source ?? file)) ?? roleOf(file);
 }
 
 const optionPattern =

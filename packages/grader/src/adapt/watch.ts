@@ -50,7 +50,7 @@ export const watchMsMax = beforeDeathMs + afterDeathMs + settleMs;
 /** The error is a sentence. */
 export async function watchProgram(options: WatchOptions): Promise<Result<Observation, string>> {
   const { adapter, folder, signal, submission, supervisor } = options;
-  const { build, limits } = adapter;
+  const { build, limits, config, replace } = adapter;
   const pieces: TimedPiece[] = [];
   const recorder = new EventRecorder({
     nodes: [],
@@ -125,7 +125,7 @@ export async function watchProgram(options: WatchOptions): Promise<Result<Observ
     lines: linesWritten({
       ...{ folder, submission, ownText },
       nodes: [...watchedSeeds, ...watchedPeers],
-      seedList: adapter.config.file,
+      changed: [config.file, ...(config.templates ?? []), ...replace.map((one) => one.in)],
     }),
     choosesPorts: adapter['chooses-ports'],
     pings: recorder.events.some(({ kind }) => kind === 'pinged'),

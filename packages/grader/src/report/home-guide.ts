@@ -22,6 +22,7 @@ import {
   trySetup,
   usesPlaceholder,
 } from '../program/adapters/placeholders.js';
+import { replacementFor } from '../program/submission/build.js';
 import { rosterValues, seedListLines } from '../program/submission/node-folders.js';
 import { nodeNamesOf } from '../run/scenario/node-selection.js';
 import { linksOf, type Scenario, type Step } from '../run/scenario/scenario.js';
@@ -71,7 +72,7 @@ const gapMsMin = 500;
 /** The actions that only the lab can carry out. */
 const labActions = ['cut', 'slow', 'lossy', 'heal', 'invite', 'send'] as const;
 /** A text with one of these fields differs from node to node. */
-const perNodePattern = /\{(ip|port|neighbors|neighbor-ports|advertised|shared)\}/;
+const perNodePattern = /\{(ip|port|number|index|neighbors|neighbor-ports|advertised|shared)\}/;
 
 /**
  * Returns the guide, or why only the lab can repeat the scenario, such as `it plays a guest among
@@ -184,7 +185,7 @@ class HomeNetwork {
     const values = this.valuesFor('peer 1');
     return this.adapter.replace.map((change) => ({
       ...change,
-      with: fillPlaceholders(change.with, values),
+      with: replacementFor(change, values),
       isPerNode: this.hasOwnFolders && perNodePattern.test(change.with),
     }));
   }

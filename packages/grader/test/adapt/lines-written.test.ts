@@ -21,7 +21,7 @@ test('a log that the submission contains goes on, and a flood is cut', () => {
   writeFileSync(join(folder, 'seed-1', 'seed.py'), 'port = 20100\n');
   writeFileSync(join(folder, 'seed-1.output.txt'), 'again and again\n'.repeat(300_000));
   const lines = linesWritten({
-    ...{ folder, submission, nodes: ['seed 1'], seedList: 'seeds.txt' },
+    ...{ folder, submission, nodes: ['seed 1'], changed: ['seeds.txt'] },
     ownText: (text) => text,
   });
   rmSync(root, { recursive: true });
@@ -46,7 +46,7 @@ test('files are found in any folder, and one that may still be in a buffer is ma
     writeFileSync(join(folder, file), text);
   }
   const lines = linesWritten({
-    ...{ folder, submission: join(folder, 'mine'), nodes: ['seed 1', 'peer 1'], seedList: '' },
+    ...{ folder, submission: join(folder, 'mine'), nodes: ['seed 1', 'peer 1'], changed: [] },
     ownText: (text) => text,
   });
   rmSync(folder, { recursive: true });

@@ -211,3 +211,11 @@ test('Cargo builds a Rust program, whose programs are found afterwards', () => {
   expect(builds[0]).toContain('cargo build');
   expect(runs.seed[0]).toBe('./target/debug/seed {port}');
 });
+
+test('a program that make has built gets the role of its source, or none', () => {
+  const files = new Map(Object.entries({ 'seed.c': native, 'peer.c': native }));
+  const built = { executables: ['out/a', 'out/b'] };
+  expect(guessRuns(files, 'seed', built).join()).not.toContain('out/');
+  files.set('Makefile', 'all:\n\tgcc peer.c -o out/a\n\tgcc seed.c -o out/b\n');
+  expect(guessRuns(files, 'seed', built)[0]).toBe('./out/b {port}');
+});

@@ -112,11 +112,10 @@ export async function replaceAll(
   values: PlaceholderValues,
   folder: string,
 ): Promise<void> {
-  for (const { in: name, find, with: template } of replace) {
+  for (const change of replace) {
+    const { in: name, find } = change;
     const path = join(folder, name);
-    const filled = fillPlaceholders(template, values, name);
-    const listed = template === '{seeds}' && withSeeds(find, filled.split(',').map(addressIn));
-    const replacement = listed || filled;
+    const replacement = replacementFor(change, values);
     if (!(await resolvesInside(folder, path))) throw outsideFolderError(name);
     // Latin-1 maps every byte to a character, so the rest of the file is unchanged.
     const text = await readFile(path, 'latin1').catch(() => undefined);
@@ -130,6 +129,13 @@ export async function replaceAll(
     }
     await writeFile(path, pieces.join(to), 'latin1');
   }
+}
+
+/** The new text of a replacement. Throws a `SetupError`. */
+export function replacementFor(change: Adapter['replace'][number], values: PlaceholderValues) {
+  const filled = fillPlaceholders(change.with, values, change.in);
+  if (change.with !== '{seeds}') return filled;
+  return withSeeds(change.find, filled.split(',').map(addressIn)) ?? filled;
 }
 
 function addressIn(text: string): Address {

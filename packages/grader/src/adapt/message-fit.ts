@@ -10,6 +10,7 @@ import {
 import { MessageCodec } from '../program/adapters/message-codec.js';
 import { MessageSplitter } from '../program/adapters/message-splitter.js';
 import { routeOf } from '../values/kinds.js';
+import type { Mark } from '../values/marks.js';
 import type { LearnedMessages } from './learn-messages.js';
 import type { ObservedMessage } from './observed-messages.js';
 
@@ -58,6 +59,8 @@ function doubtsAbout(dialect: Dialect, { wordings, groups }: LearnedMessages) {
     const subject = `The \`${kind}\` template ${templates.map(quoted).join(' or ')}`;
     if (templates.some((text) => text.includes('{*}') && !/\w/.test(text)))
       return { line: `${subject} matches almost any message.`, isGreedy: true };
+    if (kind === 'gossip' && templates.some((text) => !/\{(?:time|clock|number)\}/.test(text)))
+      return { line: `${subject} has neither a time nor a number.`, isGreedy: true };
     const taken = readings.find(
       (one) => one.kind !== kind && one.read.includes(kind) && one.counts(kind),
     );
@@ -79,10 +82,15 @@ function doubtsAbout(dialect: Dialect, { wordings, groups }: LearnedMessages) {
   };
 }
 
-/** What a graded run would find in a message. */
-function kindsIn({ from, to, raw }: ObservedMessage, codec: MessageCodec): string[] {
+/** What a graded run would find in a message. A list counts only if all its peers are found. */
+function kindsIn({ from, to, raw, marks }: ObservedMessage, codec: MessageCodec): string[] {
   const splitter = new MessageSplitter(codec, { from: roleOf(from), to: roleOf(to) });
-  return [...splitter.split(raw), ...splitter.finish()].map(({ parsed }) => parsed.kind);
+  const ports = marks.filter(({ node }) => node && node !== to && roleOf(node) === 'peer');
+  return [...splitter.split(raw), ...splitter.finish()].map(({ parsed }) => {
+    const isFound = ({ text }: Mark): boolean =>
+      parsed.kind !== 'list' || parsed.peers.some(({ port }) => port === Number(text));
+    return ports.every(isFound) ? parsed.kind : 'other';
+  });
 }
 
 function quoted(text: string): string {

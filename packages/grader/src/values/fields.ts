@@ -134,20 +134,30 @@ function identifyingValues(all: readonly MarkedMessage[]): { time: number; numbe
     return Array.from({ length: width }, (_, at) => [...new Set(rows.map((row) => row[at]))]);
   };
   // A time of sending is new at each hop, but several peers send the time of the message itself.
-  const senders = columns(all, isTime).map(({ length }, at) => {
-    const pairs = all.map(({ from, marks }) => `${from} ${marks.filter(isTime)[at]?.text}`);
-    return new Set(pairs).size / length;
-  });
+  const senders = columns(all, isTime).map(({ length }, at) => pairsIn(all, isTime, at) / length);
   const time = senders.indexOf(Math.max(...senders));
   // A hop count or a type code is the same in the first copy of each message.
   const copies = groupBy(all, ({ marks }) => marks.filter(isTime)[time]?.text);
   const firsts = time < 0 ? all : [...copies.values()].flatMap((some) => some.slice(0, 1));
+  // The number in a peer's name differs between peers, but a message's number grows at each peer.
   const counts = columns(firsts, isCount)
     .map((values, at) => ({ at, values, highest: Math.max(...values.map(Number)) }))
     .filter(({ values, at }) => (values.length > 1 || firsts.length < 6) && standsAlone(all, at))
+    .map((one) => ({ ...one, pairs: pairsIn(firsts, isCount, one.at) }))
     .sort((a, b) => a.highest - b.highest);
   const clock = time < 0 && (counts.at(-1)?.highest ?? 0) > 999 ? counts.pop() : undefined;
-  return { time: clock ? -clock.at - 1 : Math.max(0, time), number: counts[0]?.at ?? -1 };
+  const most = Math.max(...counts.map(({ pairs }) => pairs));
+  const number = counts.find(({ pairs }) => pairs > 0.7 * most)?.at ?? -1;
+  return { time: clock ? -clock.at - 1 : Math.max(0, time), number };
+}
+
+/** The number of different pairs of a sender and a value. */
+function pairsIn(
+  all: readonly MarkedMessage[],
+  holds: (mark: Mark) => boolean,
+  at: number,
+): number {
+  return new Set(all.map(({ from, marks }) => `${from} ${marks.filter(holds)[at]?.text}`)).size;
 }
 
 /** Digits inside random words follow another letter in each message. */

@@ -240,6 +240,7 @@ function asHello(wording: Wording): number {
   const isDialed = shareOf(wording, ({ isFromDialer }) => isFromDialer) === 1;
   const isNamed = says(wording, 'connect');
   if (!isRare || !isDialed || says(wording, 'death', 'yes')) return 0;
+  if (!isNamed && /gossip/i.test(leadOf(wording))) return 0;
   if (!isNamed && (says(wording, 'chatter', 'liveness', 'reply') || isPeriodic(wording))) return 0;
   return Number(namesSender(wording)) + Number(isNamed);
 }

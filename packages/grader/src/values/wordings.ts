@@ -111,7 +111,9 @@ export function isTypeCode(marks: readonly Mark[], place: number): boolean {
   const { kind, text = '' } = marks[place] ?? {};
   if (kind !== 'number' || text.length > 4) return false;
   const before = marks[place - 1]?.text.slice(-12);
-  return before === undefined ? marks.length > 1 : /(?:type|code|kind|op)\W{1,4}$/i.test(before);
+  return before === undefined
+    ? /^[^-/.]/.test(marks[1]?.text ?? '')
+    : /(?:type|code|kind|op)\W{1,4}$/i.test(before);
 }
 
 /** Whether no two messages have this value by chance: a hash, or a time below a second. */

@@ -25,9 +25,9 @@ test('a template that matches anything is doubtful, and the others are not', () 
 });
 
 test('a template that takes messages of another kind is doubtful', () => {
-  expect(doubtsWith({ gossip: '{*}:{ip}:{*}' })).toEqual([
+  expect(doubtsWith({ gossip: '{*}{time}:{ip}{*}' })).toEqual([
     expect.stringMatching(
-      /^The `gossip` template `{\*}:{ip}:{\*}` also matches another message: `/,
+      /^The `gossip` template `{\*}{time}:{ip}{\*}` also matches another message: `/,
     ),
   ]);
 });
@@ -66,4 +66,16 @@ test('no template has the weekday or the month of the day on which it was drafte
     `Monday, 2 February ${time}:${port}:${number}`;
   const { adapter } = loadDraft(talkIn({ ...plain, gossip }));
   expect(adapter.dialect.gossip[0]).toBe('{*}, {*} {*} {time}:{port}:{number}');
+});
+
+test('a gossip template that cannot tell two messages apart is doubtful', () => {
+  expect(doubtsWith({ gossip: '17{*}:{ip}:{port}:{*}' })).toEqual([
+    'The `gossip` template `17{*}:{ip}:{port}:{*}` has neither a time nor a number.',
+  ]);
+});
+
+test('a list template that loses peers is doubtful', () => {
+  expect(doubtsWith({ list: '{*}:{*},{peers}' })).toEqual([
+    expect.stringMatching(/^The `list` template .* does not match this message/),
+  ]);
 });

@@ -107,15 +107,22 @@ export const notations: Readonly<Record<string, Notation>> = {
     gossip: (time, author, number) =>
       `${time}:${address(author)}:${number}:${['hi', 'good day', 'bye'][(author.port + number) % 3]}`,
   },
-  'numbers instead of names, and a hop count': {
+  'numbers instead of names, lists of ports, and a hop count': {
     ...plain,
     register: ({ port }) => `1|${port}`,
+    list: (peers) => JSON.stringify(peers.map(({ port }) => port)),
     connect: ({ port }) => `2|${port}`,
     ask: (time, own) => `3|${time}|${own.port}`,
     answer: (time, _asker, own) => `4|${time}|${own.port}`,
     gossip: (time, author, number, sender) =>
       `5|${sender.port === author.port ? 8 : 7}|${time}:${author.port}:${number}`,
     received: (time, gossip, sender) => `${time} ${gossip.slice(4)} <- ${address(sender)}`,
+  },
+  'a number in the name of each peer, and ports before their IPs': {
+    ...plain,
+    list: (peers) =>
+      JSON.stringify({ peers: peers.map(({ ip, port }) => ({ port, up: true, ip })) }),
+    gossip: (time, { ip, port }, number) => `${time}:${ip}:node${port % 4} says ${number}`,
   },
   'a new sending time in each envelope, and lists with more than addresses': {
     ...plain,

@@ -132,7 +132,7 @@ export class MessageCodec {
     if (!isToSeed) return { kind: 'list', peers };
     // An address in another format, such as a Python object.
     const [peer] = peers;
-    return peer !== undefined && peers.length === 1
+    return peer !== undefined && peers.length === 1 && findAddresses(text).length === 1
       ? { kind: 'register', peer }
       : { kind: 'other' };
   }
@@ -248,9 +248,7 @@ export class MessageCodec {
     const peers = items === undefined ? undefined : this.readItems(items);
     if (peers !== undefined) return peers;
     // The wording around the items has shown that it is a list, however they are written.
-    if (items !== undefined && this.dialect.list !== '{peers}') {
-      return findAddresses(items).map(({ ip, port }) => ({ ip, port }));
-    }
+    if (items !== undefined && this.dialect.list !== '{peers}') return peersIn(items);
     // Other formats, such as Python or JSON literals, contain only addresses and punctuation.
     const found = findAddresses(text);
     const between = applyChanges(
@@ -258,11 +256,19 @@ export class MessageCodec {
       found.map(({ start, end }) => ({ start, end, text: '' })),
     );
     // Quoted words are keys or titles, and short numbers belong to a peer, such as its neighbors.
-    const others = between.replace(/"[\w -]*"|'[\w -]*'|(?<!\d)\d{1,4}(?!\d)/g, '');
+    const others = between.replace(/"[\w -]*"|'[\w -]*'|(?<!\d)\d{1,5}(?!\d)/g, '');
     const isPlain = !hasWords(this.dialect.list) && !/[^\s\p{P}\p{S}]/u.test(others);
-    const isList = found.length > 0 ? isPlain : !/\w/.test(between);
-    return isList ? found.map(({ ip, port }) => ({ ip, port })) : undefined;
+    const listed = peersIn(text);
+    return (listed.length > 0 ? isPlain : !/\w/.test(between)) ? listed : undefined;
   }
+}
+
+/** Some lists have only ports, or have them apart from the IPs. */
+function peersIn(text: string): PartialAddress[] {
+  const found = findAddresses(text).map(({ ip, port }) => ({ ip, port }));
+  const ports = text.match(/(?<![\w./:-])\d{4,5}(?![\w./:-])|(?<=":)\d{4,5}(?![\d.])/g) ?? [];
+  if (ports.length === 0 || found.some(({ port }) => port !== undefined)) return found;
+  return ports.flatMap((port, at) => localAddressOr(found[at]?.ip, port) ?? []);
 }
 
 function hasWords(template: string): boolean {

@@ -46,9 +46,20 @@ async function folderFor(...values: unknown[]): Promise<Result<string, SetupErro
   return built.ok ? built : failure(new SetupError(built.error.message));
 }
 
+/** The proxy and the judge need a processor too, and are active for longer if they wait for it. */
+function reportUsage(supervisor: ProcessSupervisor): void {
+  let before = performance.eventLoopUtilization();
+  setInterval(() => {
+    const { nodes, processors } = supervisor.usage;
+    const { utilization } = performance.eventLoopUtilization(before);
+    before = performance.eventLoopUtilization();
+    send({ kind: 'usage', usage: { nodes, processors: processors + utilization } });
+  }, usageIntervalMs);
+}
+
 async function run({ task, data, calls }: Extract<LabMessage, { kind: 'start' }>): Promise<void> {
   const supervisor = new ProcessSupervisor(remote('runOutside'));
-  setInterval(() => send({ kind: 'usage', usage: supervisor.usage }), usageIntervalMs);
+  reportUsage(supervisor);
   const options = {
     ...data,
     ...Object.fromEntries(calls.map((name) => [name, remote(name)])),

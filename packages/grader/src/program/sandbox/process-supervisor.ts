@@ -29,7 +29,7 @@ export interface SupervisedNode {
   isUp(): boolean;
 }
 
-/** What the running nodes take of the machine. */
+/** What the running nodes, and the processes that watch them, take of the machine. */
 export interface Usage {
   readonly nodes: number;
   /** The processors that they want. */

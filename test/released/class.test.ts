@@ -5,10 +5,12 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import {
+  Command,
   copyOf,
   emptyFolder,
   files,
   filesIn,
+  patiently,
   read,
   readJson,
   readLines,
@@ -73,6 +75,19 @@ describe.each(releases)('the class that %s graded', (release) => {
     expect(evidenceIn(results.tests[0].output)).toEqual(evidence);
     expect(results.tests[0].output).toContain('It registers, but only with the first seed.');
     expect(read(folder, report, 'report.html')).toContain('The peers print nothing.');
+  });
+
+  test('can be reviewed by the folder of its results, and only with its rubric', async () => {
+    const folder = copyOf(release, 'course');
+    const wrong = await run(`lab review ${out} --rubric rubrics/2025.yaml`, folder, 2);
+    expect(wrong.stderr).toContain('name the rubric of this class with --rubric');
+    expect((await run('lab review scenarios', folder, 2)).stderr).toContain('has no results');
+    await run(gradeAll, folder, someWithoutGrade);
+    const review = new Command(`lab review ${out} --web-port 0`, folder);
+    await expect.poll(() => review.lines, patiently).toHaveLength(1);
+    const page = await (await fetch(review.lines[0] ?? '')).text();
+    expect(page).toContain('hearsay lab grade-all class</pre>');
+    expect(page).toContain('<bdi>Garcia Maria</bdi></b> · Peers log their lists');
   });
 
   test('gets the same verdicts if its scenario, adapter and rubric are used anew', async () => {

@@ -17,6 +17,7 @@ import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { linesOf } from './event-text.js';
 import { type HomeGuide, type HomeStep, homeGuideFor, type SourceChange } from './home-guide.js';
 import { describeSteps, playedStepsFor } from './played-steps.js';
+import { studentText } from './student-text.js';
 
 /** The program and the scenarios of a report. */
 export interface PlayedProgram {
@@ -56,7 +57,7 @@ export class Replay {
 ${
   guide.ok
     ? [guideBlock(guide.value, adapter), logsBlock(guide.value, outcomes), wireBlock(outcomes)]
-    : html`<p>Only the lab can repeat this, since ${guide.error}.</p>`
+    : html`<p>Only the lab can repeat this, since ${studentText(guide.error)}.</p>`
 }
 ${isInProject && labBlock(id)}
 </details>`;

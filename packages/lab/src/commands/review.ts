@@ -49,7 +49,11 @@ export const reviewCommand = labCommand(program, async (values, cli) => {
   }
   const files = withLastSettings({ ...values, adapter: undefined }, out);
   const rubric = loaded(loadRubric(files.rubric ?? rubricOption.fallback));
-  const { students, questions, isDraft } = orThrow(await readQuestions(out, rubric));
+  const read = await readQuestions(out, rubric, (done, all) =>
+    cli.progress.show(`read ${done} of ${all} reports`),
+  );
+  cli.progress.clear();
+  const { students, questions, isDraft } = orThrow(read);
   const path = files.corrections ?? defaultCorrectionsFile;
   const file = new CorrectionsFile(path, rubric, students, readFirstMarks(out));
   orThrow(file.read());

@@ -40,6 +40,7 @@ export interface ClassQuestions {
 export async function readQuestions(
   out: string,
   rubric: Rubric,
+  onProgress?: (done: number, all: number) => void,
 ): Promise<Result<ClassQuestions, string>> {
   const table = join(out, classFiles.table);
   const marks = attempt<Record<string, string>[]>(() =>
@@ -76,6 +77,7 @@ export async function readQuestions(
       if (cause) questions.push({ student, item, cause, doubts, folder: found?.folder });
     }
     students.push(student);
+    onProgress?.(students.length, marks.length);
     isDraft ||= found?.isDraft === true;
   }
   return success({ students, questions, isDraft });

@@ -230,7 +230,8 @@ async function fillTemplate(folder: string, name: string, seeds: readonly Addres
   const inOrder = (all: Buffer): Buffer => (unicode === 'utf-16be' ? all.swap16() : all);
   const text = withSeeds(inOrder(bytes).toString(encoding), seeds);
   if (text === undefined) {
-    const problem = `${name} lists no seed's address: name another file, or use \`config.line\``;
+    const fix = 'in the adapter, name another file or use `config.line`';
+    const problem = `${name} lists no seed's address: ${fix}`;
     throw new SetupError(problem, '`config.templates`');
   }
   await writeFile(path, inOrder(Buffer.from(text, encoding)));

@@ -41,23 +41,8 @@ export function learnMessages(
   const isOneWay =
     framing.connections !== 'kept' && answers?.messages.every((one) => one.isFromDialer);
   return {
-    framing: {
-      ...framing,
-      'list-ends-with-asker': isAskerListed(groups.get('list')),
-      ...(isOneWay && { connections: 'one-way' }),
-    },
+    framing: isOneWay ? { ...framing, connections: 'one-way' } : framing,
     groups,
     wordings: wordings.sort((a, b) => b.messages.length - a.messages.length),
   };
-}
-
-/** Whether a peer stands on the first list that it gets. Some seeds add it only afterwards. */
-function isAskerListed(lists: MessageGroup | undefined): boolean {
-  const firsts = new Map(
-    (lists?.messages ?? []).toReversed().map((list) => [`${list.from} ${list.to}`, list]),
-  );
-  const withAsker = [...firsts.values()].filter(({ to, marks }) =>
-    marks.some(({ node }) => node === to),
-  );
-  return withAsker.length * 2 >= firsts.size;
 }

@@ -15,10 +15,7 @@ export interface ObservedMessage extends MarkedMessage {
   readonly raw: string;
 }
 
-export type Framing = Pick<
-  Dialect,
-  'ends-with' | 'connections' | 'list-joint' | 'list-ends-with-asker'
->;
+export type Framing = Pick<Dialect, 'ends-with' | 'connections' | 'list-joint'>;
 
 const endShare = 0.9;
 /** Messages of one side on a connection, above which it is kept open. */
@@ -35,7 +32,6 @@ export function learnFraming(pieces: readonly TimedPiece[]): Framing {
   return {
     'ends-with': shareWith('\0') > endShare ? 'zero-byte' : ends,
     'list-joint': hasLongLists ? '\n' : ',',
-    'list-ends-with-asker': true,
     connections: dialed > keptMessages * connections ? 'kept' : 'one-message',
   };
 }

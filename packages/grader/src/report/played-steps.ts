@@ -115,7 +115,7 @@ function settingOf(network: Scenario['network']): string[] {
   const namesOf = (selection: NodeSelection) => formatNames(nodeNamesOf(selection, network));
   const pairs = links.map((pair) => pair.join('-')).join(', ');
   return [
-    ...(network['guest-seeds'] ? [`the lab played ${pluralize(seeds, 'seed')} itself`] : []),
+    ...(network['guest-seeds'] ? [`each of ${pluralize(seeds, 'seed')} listed another guest`] : []),
     ...(links.length > 0 ? [`the peers were linked as ${pairs}`] : []),
     ...(classic === undefined ? [] : [`${namesOf(classic)} ran a program of the lab`]),
     ...files.map(({ name, at }) => `${namesOf(at)} had the file ${name}`),

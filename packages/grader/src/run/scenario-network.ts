@@ -319,7 +319,7 @@ export class ScenarioNetwork {
     const seeds = this.options.seeds.filter((name) => names.includes(name));
     const running = seeds.filter((name) => this.nodes.get(name)?.isRunning);
     if (running.length === 0 || this.nodes.has(labName)) return;
-    if (!(await this.guests.askSeeds(running)) && this.guests.isImitating) await this.startProbe();
+    if (!(await this.guests.askSeeds(running))) await this.startProbe();
   }
 
   /**

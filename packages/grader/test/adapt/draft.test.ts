@@ -201,7 +201,7 @@ test('a peer that shows seeds all the time that it lives does not register again
   expect(dialect.list).toEqual(loadDraft(talk).adapter.dialect.list);
 });
 
-test('a seed that adds a peer only after its answer is known for that, and the IP of the asker is no peer', () => {
+test('the IP of the asker in the answer of a seed is no peer', () => {
   const talk = talkIn(plain);
   const pieces = talk.pieces.map((piece, index) => {
     if (talk.kinds[index] !== 'list') return piece;
@@ -210,7 +210,6 @@ test('a seed that adds a peer only after its answer is known for that, and the I
   });
   const { adapter, textOf } = loadDraft({ ...talk, pieces });
   expect(adapter.dialect.list).toBe('Success#{*}#{peers}');
-  expect(adapter.dialect['list-ends-with-asker']).toBe(false);
   const peers = [{ ip: '127.0.0.1', port: 30_002 }];
   const text = "Success#127.0.0.1#['127.0.0.1:30002']\n";
   expect(textOf({ from: 'seed 1', to: 'peer 3', text }).parsed).toMatchObject({ peers });

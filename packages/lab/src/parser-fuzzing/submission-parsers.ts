@@ -71,7 +71,7 @@ export const submissionParsers: readonly Parser[] = [
     accepts: (text) => {
       const sent = textOf(bytesOf(text));
       changeTexts(sent, translate);
-      // The lab's guests read the ID of each message that they pass on.
+      // The lab's guests read the ID of each message that they send.
       codec.gossipId(unwrapMessage(sent));
       const splitter = new MessageSplitter(codec, { from: 'seed', to: 'peer' });
       // A message with a length is not split, as the proxy waits for its rest.

@@ -41,19 +41,17 @@ export class AdversarialClient {
   ) {}
 
   async send(what: AdversarialMessage, request: SendRequest): Promise<void> {
+    const { guest, nextGossip } = this;
+    const { count } = request;
     switch (what) {
       case 'gossip':
-        return this.repeat(request.count, () => this.guest.sendToNeighbors([this.nextGossip()]));
+        return this.repeat(count, () => guest.sendToNeighbors([nextGossip()]));
       case 'glued':
-        return this.repeat(request.count, () =>
-          this.guest.sendToNeighbors([this.nextGossip(), this.nextGossip()]),
-        );
+        return this.repeat(count, () => guest.sendToNeighbors([nextGossip(), nextGossip()]));
       case 'halved':
-        return this.repeat(request.count, () =>
-          this.guest.sendHalvesToNeighbors(this.nextGossip()),
-        );
+        return this.repeat(count, () => guest.sendHalvesToNeighbors(nextGossip()));
       case 'flood':
-        return this.flood(request.count);
+        return this.flood(count);
       case 'garbage':
         return this.dialEach(request, (socket) => socket.end(this.garbage()));
       case 'silence':
@@ -61,7 +59,7 @@ export class AdversarialClient {
       case 'dead-report':
         return this.reportDead(request);
       case 'hang-up':
-        await Promise.all(request.to.map((name) => this.hangUp(name, request.count)));
+        await Promise.all(request.to.map((name) => this.hangUp(name, count)));
     }
   }
 

@@ -10,7 +10,7 @@ import type { ProxyNetwork } from '../proxy/proxy-network.js';
 
 export class GossipGlue {
   /** The messages to glue, and the link on which the first was seen. */
-  private readonly ids: MessageId[] = [];
+  readonly ids: MessageId[] = [];
   private link: { readonly from: NodeName; readonly to: NodeName } | undefined;
 
   /** @param seenIds the messages that the proxy has forwarded. */
@@ -19,10 +19,6 @@ export class GossipGlue {
     private readonly recorder: EventRecorder,
     private readonly seenIds: ReadonlyMap<MessageId, unknown>,
   ) {}
-
-  get isDone(): boolean {
-    return this.ids.length === 2;
-  }
 
   /** Whether a piece is one of the two messages, which it chooses as they come. */
   takes(from: NodeName, to: NodeName, text: string): boolean {
@@ -33,7 +29,7 @@ export class GossipGlue {
     if (ids.includes(id)) return from === this.link?.from;
     // Some programs put a new time into a message that they forward.
     const isOwn = ((author && proxy.nameOf(author)) ?? from) === from && !this.seenIds.has(id);
-    if (this.isDone || !isOwn || !from.startsWith('peer')) return false;
+    if (ids.length === 2 || !isOwn || !from.startsWith('peer')) return false;
     this.link ??= { from, to };
     if (from !== this.link.from || to !== this.link.to) return false;
     ids.push(id);

@@ -91,10 +91,6 @@ export class GuestNodes {
     return guest?.problem ?? this.options.proxy.disturbance;
   }
 
-  get isImitating(): boolean {
-    return this.options.writer.isImitating;
-  }
-
   private get guests(): GuestClient[] {
     return [...this.seeds, ...[...this.peers.values()].map(({ guest }) => guest)];
   }
@@ -140,7 +136,7 @@ export class GuestNodes {
       }
       const adversary = this.peers.get(name);
       if (adversary === undefined) throw new StepError('lab', `${name} was not invited`);
-      if (what === 'glued' && this.isImitating) return this.glueRealGossip();
+      if (what === 'glued' && this.openings !== undefined) return this.glueRealGossip();
       if (needsNeighbor.has(what)) await this.assertHeard(name, adversary.guest);
       await adversary.send(what, request);
     }
@@ -157,7 +153,8 @@ export class GuestNodes {
     const glue = new GossipGlue(proxy, recorder, this.gossipIds);
     const holdMs = holdIntervals * timing.gossipMs;
     proxy.holdMs = (from, to, text) => (glue.takes(from, to, text) ? holdMs : 0);
-    if (!(await waitFor(() => glue.isDone, holdMs)))
+    await waitFor(() => glue.ids.length > 0, holdMs);
+    if (!(await waitFor(() => glue.ids.length > 1, holdMs)))
       throw new StepError('lab', 'no peer generated two more gossip messages for the lab to glue');
   }
 
@@ -231,8 +228,8 @@ export class GuestNodes {
   }
 
   /**
-   * Asks seeds for their lists, which the proxy records. Returns false if none sends one, and
-   * throws if it is not known how the program asks.
+   * Asks seeds for their lists, which the proxy records. Returns false if a real peer should ask
+   * instead, and throws if it is not known how the program asks.
    */
   async askSeeds(seeds: readonly NodeName[]): Promise<boolean> {
     const { client, openings } = this;
@@ -257,7 +254,7 @@ export class GuestNodes {
     await Promise.all(asked);
     const listCount = () => Math.max(client.listsReceived, this.listingSeeds.size);
     await waitFor(() => listCount() >= seeds.length);
-    return listCount() > 0;
+    return listCount() > 0 || openings === undefined;
   }
 
   /** Frees the address of the lab's client for a real peer. */

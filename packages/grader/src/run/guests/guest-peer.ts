@@ -37,7 +37,7 @@ export class GuestPeer extends GuestClient {
   readonly registrations = new Map<NodeName, Socket[]>();
   private readonly neighbors = new Map<string, GuestNeighbor>();
   /** The peers that it has asked, by their ports. An answer may come on another connection. */
-  private readonly requested = new Map<number | undefined, Address>();
+  private readonly requested = new Map<number, Address>();
   private readonly seenMessages = new Set<MessageId>();
   private gossipCount = 0;
 
@@ -71,7 +71,7 @@ export class GuestPeer extends GuestClient {
     if (socket === undefined) return;
     if (this.codec.dialect.connections === 'one-way') socket.end();
     // Some formats have no request or no answer; then connecting is enough.
-    if (!hasRequest || !this.codec.has('accepted')) this.addAsked(at, socket);
+    if (!hasRequest || !this.codec.has('accepted')) this.keepNeighbor(at, socket);
   }
 
   /**
@@ -183,22 +183,13 @@ export class GuestPeer extends GuestClient {
 
   /** @param raw the answer; it names its sender if it comes on a connection of its own. */
   private addNeighbor(socket: Socket, raw: string): void {
-    const named =
-      unwrapMessage(raw)
-        .match(/\d{4,5}/g)
-        ?.map(Number) ?? [];
-    const [address] = [socket.remotePort, ...named].flatMap(
-      (port) => this.requested.get(port) ?? [],
-    );
-    if (address !== undefined) this.addAsked(address, socket);
-  }
-
-  private addAsked(address: Address, socket: Socket): void {
-    if (!this.keepsConnections) socket.end();
-    this.keepNeighbor(address, socket);
+    const ports = [socket.remotePort, ...(unwrapMessage(raw).match(/\d{4,5}/g) ?? [])];
+    const [address] = ports.flatMap((port) => this.requested.get(Number(port)) ?? []);
+    if (address !== undefined) this.keepNeighbor(address, socket);
   }
 
   private keepNeighbor(address: Address, socket: Socket): void {
+    if (!this.keepsConnections && socket.remotePort === address.port) socket.end();
     const keptSocket = this.keepsConnections ? socket : undefined;
     this.neighbors.set(formatAddress(address), { address, socket: keptSocket });
   }

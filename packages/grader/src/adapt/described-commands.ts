@@ -23,7 +23,8 @@ const programs = [
   ...[String.raw`python[\d.]*`, 'py', 'java', 'javac', 'node', 'go', 'cargo', 'sh', 'bash'],
   ...[String.raw`\.\/[\w./-]+`, 'make', 'gcc', String.raw`g\+\+`, String.raw`clang\+*`],
 ].join('|');
-const beforeCommand = String.raw`(?:^[ \t>$*#/@\d.-]*|[\`"'[]|:\s+|&&\s*|;\s+|(?:--|-e|/k|nohup|do) )`;
+const runners = '(?:--|-e|/k|nohup|do)';
+const beforeCommand = String.raw`(?:^[ \t>$*#/@\d.-]*|[\`"'[]|:\s+|&&\s*|;\s+|${runners} )`;
 const commandPattern = new RegExp(
   String.raw`${beforeCommand}((?:[A-Z_]+=\S+ )*(?:${programs})(?=[ \`\n]|$)[^\`\n&;|]*)`,
   'gm',

@@ -184,13 +184,13 @@ function from(folder: string, line: string): string {
   return inShell([`cd ${quoted(folder)}`, `exec ${command}`]);
 }
 
+/** Variables, the program with its interpreter, the program's file, and the arguments. */
+const partsPattern =
+  /^((?:[A-Z_]+=\S+ )*)((?:(?:python3|node|sh|bash|java|go run|cargo run)(?: -(?:cp|classpath) \S+| --?[\w-]*)* )?(\S+))(.*)$/;
+
 /** Splits a described command into its program and its arguments, and tells its role. */
 function splitCommand(command: string, all: readonly string[]) {
-  const parts =
-    /^((?:[A-Z_]+=\S+ )*)((?:(?:python3|node|sh|bash|java|go run|cargo run)(?: -(?:cp|classpath) \S+| --?[\w-]*)* )?(\S+))(.*)$/.exec(
-      command,
-    );
-  const [, variables = '', program = '', file = '', rest = ''] = parts ?? [];
+  const [, variables = '', program = '', file = '', rest = ''] = partsPattern.exec(command) ?? [];
   const words = rest.split(' ').filter((word) => word !== '' && word !== '--');
   const word = words.find((one) => /^(?:-*|--\w+=)(?:seed|peer)$/i.test(one));
   const role = roleOf(word ?? '') ?? roleOfProgram(file, all);

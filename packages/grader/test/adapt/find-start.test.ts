@@ -174,7 +174,8 @@ test('a seed that lets the system choose its port is told one', async () => {
 
 test('a program that asks for the number of seeds and for each port runs one seed', async () => {
   const seed = `import socket, time
-servers = [socket.create_server(("", int(input(f"Port {n}: ")))) for n in range(int(input("How many seeds? ")))]
+count = int(input("How many seeds? "))
+servers = [socket.create_server(("", int(input(f"Port {n}: ")))) for n in range(count)]
 time.sleep(60)`;
   expect(await startOf({ ...toldPeer, 'seed.py': seed })).toMatchObject({
     seed: { answers: [{ type: '1' }, { after: 'Port', type: '{port}' }] },

@@ -10,7 +10,7 @@ const remedies: readonly (readonly [error: RegExp, remedy: string])[] = [
   ],
   [
     /No module named '(\w+)/,
-    'the Python module $1 is missing: install its package, usually with `python3 -m pip install $1`',
+    'the Python module $1 is missing: install it, usually with `python3 -m pip install $1`',
   ],
   [
     /Cannot find (?:module|package) '([\w@][^']*)'/,
@@ -37,7 +37,7 @@ export function missingIn(output: string): string | undefined {
   return undefined;
 }
 
-/** The runtime, the file that asks for a version, how it does, and how the runtime tells its own. */
+/** The runtime, the file and the line that ask for a version, and the command that tells it. */
 const runtimes: readonly (readonly [string, RegExp, RegExp, readonly [string, string]])[] = [
   ['Go', /go\.mod$/, /^go (\d+\.\d+)/m, ['go', 'version']],
   [

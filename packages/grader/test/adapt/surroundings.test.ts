@@ -43,7 +43,7 @@ test.each([
   ['A.java', 'a = InetAddress.getLocalHost();', 'a = InetAddress.getByName("{ip}");'],
   ['a.c', 'gethostname(own, sizeof(own));', '(snprintf(own, sizeof(own), "{ip}"), 0);'],
   ['a.py', 'open(r"C:\\Users\\me\\My Work\\config.txt")', 'open(r"config.txt")'],
-  ['a.py', 'open("/home/me/config.txt")', 'open("config.txt")'],
+  ['a.py', 'open("/study/me/config.txt")', 'open("config.txt")'],
   ['a.py', 'open("Config.txt")', 'open("config.txt")'],
   ['a.py', 'open("work/config.txt")', 'open("config.txt")'],
   ['a.py', 'open(here + "/config.txt")', 'open(here + "/config.txt")'],

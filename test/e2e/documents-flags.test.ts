@@ -23,7 +23,7 @@ const controlCommands = ['members', 'publish', 'ask', 'monitor', 'tag', 'leave',
 
 const labCommands = [
   ...['start', 'watch', 'graph', 'soak'],
-  ...['run', 'adapt', 'check', 'grade', 'grade-all', 'merge', 'gradescope', 'selftest'],
+  ...['run', 'adapt', 'check', 'grade', 'grade-all', 'review', 'merge', 'gradescope', 'selftest'],
   ...['sim', 'study', 'fuzz', 'fuzz-parsers'],
 ];
 

@@ -15,7 +15,7 @@ const vocabulary = {
   reply: /reply|pong|respon|(?<![a-z])ack/i,
   connect: /connect|hello|join|handshake|regist|peer.?req/i,
   yes: /accept|success|welcome|(?<![a-z])ok/i,
-  no: /refus|reject|den(?:y|ied)|sorry|busy|fail|false|unsucc|(?<![a-z])(?:full|not?|nack)(?![a-z])/i,
+  no: /refus|reject|den[yi]|sorry|busy|fail|false|unsucc|(?<![a-z])(?:full|not?|nack)(?![a-z])/i,
   death: /dead|death|died/i,
   removal: /remov|delet|(?<![a-z])down|fail|offline|kill|unreach/i,
   register: /regist|join/i,

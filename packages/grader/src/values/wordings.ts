@@ -121,7 +121,7 @@ export function isUnique(mark: Mark): boolean {
   return mark.kind === 'hash' || (isTime(mark) && /(?:\d{10}|:\d\d)[.,]?\d{3}/.test(mark.text));
 }
 
-/** What may stay the same from hop to hop, whatever each node adds to a message or changes in it. */
+/** What may stay the same from hop to hop, whatever each node adds or changes. */
 function stampsOf({ from, to, marks, text }: MarkedMessage): string[] {
   if (roleOf(from) === 'seed' || roleOf(to) === 'seed') return [];
   const numbers = marks.flatMap(({ kind, text }, place) =>

@@ -16,15 +16,15 @@ export const layers = {
     '* network plans simulator cluster faults properties workloads testing ' +
     'simulation-run metrics-collector run-outcome threads fuzz',
   'library/src': '* testing',
-  'web/src': 'axis-ticks colors model read page *',
+  'web/src': 'axis-ticks colors model read review-messages page *',
   'cluster/src': '* ports state processes start',
   'studies/src': 'statistics *',
   'grader/src':
-    '* history yaml program judge run grade report class adapt selftest isolated-process',
+    '* history yaml program values judge run grade report class adapt selftest isolated-process',
   'grader/src/class': 'marks-table start-check uploads saved-grading platforms *',
-  'grader/src/judge': '* projections check-helpers inactivity checks check-registry',
+  'grader/src/judge': 'check projections * checks check-registry',
   'grader/src/program': 'adapters sandbox submission',
-  'grader/src/run': 'proxy scenario guests *',
+  'grader/src/run': 'event-recorder proxy scenario guests *',
   'lab/src': 'parser-fuzzing commands *',
   'bench/src': '* measuring programs systems questions benchmarks main',
 };

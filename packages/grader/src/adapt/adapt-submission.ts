@@ -11,13 +11,13 @@ import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js
 import { codeFolder } from '../program/submission/program-folder.js';
 import { readProject } from '../program/submission/project-text.js';
 import { oldRuntimeWarning } from '../program/submission/runtime-needs.js';
-import { guestProblemIn, rehearsal } from '../run/guests/rehearsal.js';
 import { runSuite } from '../run/suite-run.js';
 import { formatProblem } from '../yaml/problem.js';
 import { type Draft, draftAdapter } from './draft.js';
 import { findStart, type StartKeys, withOwnIps } from './find-start.js';
 import type { Misfit } from './fit.js';
 import type { Observation } from './observation.js';
+import { guestProblemIn, rehearsal } from './rehearsal.js';
 import { watchProgram } from './watch.js';
 
 export interface AdaptOptions {

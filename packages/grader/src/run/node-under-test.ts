@@ -9,7 +9,6 @@ import { setTimeout as elapsed } from 'node:timers/promises';
 import { connectionPorts } from '@hearsay/cluster/ports/port-state';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
-import type { EventRecorder } from '../history/event-recorder.js';
 import type { NodeName } from '../history/run-event.js';
 import { programOf } from '../program/adapters/adapter.js';
 import type { LogReader } from '../program/adapters/log-reader.js';
@@ -30,6 +29,7 @@ import { machineFaultIn, memoryKills, reportsPortInUse } from '../program/sandbo
 import type { OutputLine } from '../program/sandbox/output-recorder.js';
 import { SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
 import type { NodeFolders, ProgramRun } from '../program/submission/node-folders.js';
+import type { EventRecorder } from './event-recorder.js';
 import type { SharedFiles } from './guests/shared-files.js';
 import { sharesFiles } from './startup-addresses.js';
 

@@ -10,7 +10,6 @@ import { join, relative } from 'node:path';
 import { Random } from '@hearsay/common/random';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { EventRecorder } from '../history/event-recorder.js';
 import { roleOf } from '../history/run-event.js';
 import {
   assignmentTiming,
@@ -24,6 +23,7 @@ import { knownLogEvents } from '../program/adapters/log-reader.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
 import { type Placeholder, usesPlaceholder } from '../program/adapters/placeholders.js';
 import type { ProgramRun } from '../program/submission/node-folders.js';
+import { EventRecorder } from './event-recorder.js';
 import { labName } from './guests/guest-nodes.js';
 import { HostLoadMeter } from './host-load.js';
 import { noBlame, type Outcome, type ScenarioReport } from './outcome.js';

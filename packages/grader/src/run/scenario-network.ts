@@ -13,7 +13,6 @@ import { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import { type Address, formatAddress, isWildcardIp, type NodeRole } from '@hearsay/common/address';
 import { Random } from '@hearsay/common/random';
 import { type Result, success } from '@hearsay/common/result';
-import type { EventRecorder } from '../history/event-recorder.js';
 import { type NodeName, roleOf, type WireEvent, type WirePiece } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import { formatNames } from '../judge/check-helpers.js';
@@ -29,6 +28,7 @@ import {
 } from '../program/adapters/placeholders.js';
 import { FakePing } from '../program/sandbox/fake-ping.js';
 import { NodeFolders, type ProgramRun } from '../program/submission/node-folders.js';
+import type { EventRecorder } from './event-recorder.js';
 import { GuestNodes, labName } from './guests/guest-nodes.js';
 import type { GuestBehavior } from './guests/guest-peer.js';
 import { type ScenarioFile, SharedFiles } from './guests/shared-files.js';

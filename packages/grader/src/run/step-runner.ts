@@ -7,12 +7,12 @@
  */
 
 import { setTimeout as elapsed } from 'node:timers/promises';
-import type { EventRecorder } from '../history/event-recorder.js';
 import type { NodeName } from '../history/run-event.js';
 import type { RunHistory, Timing } from '../history/run-history.js';
 import type { Check, CheckParameters, CheckResult } from '../judge/check.js';
 import { type CheckName, checks } from '../judge/check-registry.js';
 import { defaultDeadline, durationMs } from '../program/adapters/duration.js';
+import type { EventRecorder } from './event-recorder.js';
 import { type Outcome, outcomeOf, type ScenarioReport } from './outcome.js';
 import type { LinkChange } from './proxy/link-conditions.js';
 import {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { generateContent } from '@hearsay/simulator/cluster/generated-content';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { UntimedEvent } from '../../src/history/event-recorder.js';
+import type { UntimedEvent } from '../../src/run/event-recorder.js';
 import { SharedFiles } from '../../src/run/guests/shared-files.js';
 import { waitUntil } from './proxy/proxy-harness.js';
 

@@ -1,9 +1,9 @@
 /** Steps of a scenario that the lab cannot carry out, without a real network. */
 import { expect, test } from 'vitest';
-import { EventRecorder } from '../../src/history/event-recorder.js';
 import { assignmentTiming } from '../../src/history/run-history.js';
 import { adapterSchema } from '../../src/program/adapters/adapter.js';
 import { knownLogEvents } from '../../src/program/adapters/log-reader.js';
+import { EventRecorder } from '../../src/run/event-recorder.js';
 import type { Outcome } from '../../src/run/outcome.js';
 import { withoutBlame } from '../../src/run/run-scenario.js';
 import { StepError, scenarioSchema } from '../../src/run/scenario/scenario.js';

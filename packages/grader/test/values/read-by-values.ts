@@ -1,10 +1,11 @@
 /** Records a talk as a graded run does, and returns its messages as the judge sees them. */
-import { EventRecorder } from '../../src/history/event-recorder.js';
+
 import { type RunEventOf, roleOf } from '../../src/history/run-event.js';
 import { assignmentTiming } from '../../src/history/run-history.js';
 import { dialectSchema, messageKinds } from '../../src/program/adapters/dialect.js';
 import { MessageCodec } from '../../src/program/adapters/message-codec.js';
 import { MessageSplitter } from '../../src/program/adapters/message-splitter.js';
+import { EventRecorder } from '../../src/run/event-recorder.js';
 import { NodeDirectory } from '../../src/run/proxy/node-directory.js';
 import type { Talk } from '../adapt/notations.js';
 

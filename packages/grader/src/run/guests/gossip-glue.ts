@@ -4,8 +4,8 @@
  * these are certain to be valid and new.
  */
 
-import type { EventRecorder } from '../../history/event-recorder.js';
 import type { MessageId, NodeName } from '../../history/run-event.js';
+import type { EventRecorder } from '../event-recorder.js';
 import type { ProxyNetwork } from '../proxy/proxy-network.js';
 
 export class GossipGlue {

@@ -8,12 +8,12 @@ import type { RunPorts } from '@hearsay/cluster/ports/run-ports';
 import type { Address } from '@hearsay/common/address';
 import type { Random } from '@hearsay/common/random';
 import { DatagramSocket } from '@hearsay/runtime/sockets/datagram-socket';
-import type { EventRecorder } from '../../history/event-recorder.js';
 import type { MessageId, NodeName } from '../../history/run-event.js';
 import type { Timing } from '../../history/run-history.js';
 import { type CompleteMessage, excerptOf } from '../../program/adapters/message-splitter.js';
 import type { MessageWriter } from '../../program/adapters/message-writer.js';
 import type { PartialAddress } from '../../program/adapters/partial-address.js';
+import type { EventRecorder } from '../event-recorder.js';
 import type { ProxyNetwork } from '../proxy/proxy-network.js';
 import { type FileRequestKind, isFileRequestKind, StepError } from '../scenario/scenario.js';
 import {

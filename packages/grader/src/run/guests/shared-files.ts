@@ -9,9 +9,9 @@ import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { generateContent } from '@hearsay/simulator/cluster/generated-content';
-import type { EventRecorder } from '../../history/event-recorder.js';
 import type { NodeName } from '../../history/run-event.js';
 import { fileHash } from '../../program/submission/submission-files.js';
+import type { EventRecorder } from '../event-recorder.js';
 
 const pollIntervalMs = 100;
 /** Polls without a change, after which a wrong file counts as finished. */

@@ -1,6 +1,6 @@
 /** With a drafted adapter, the lab repeats what real peers said, or lets real peers play. */
 import { afterAll, expect, test } from 'vitest';
-import { guestProblemIn } from '../../../src/run/guests/rehearsal.js';
+import { guestProblemIn } from '../../../src/adapt/rehearsal.js';
 import type { ScenarioReport } from '../../../src/run/outcome.js';
 import { outcomeOf, ScenarioRunner } from '../scenario-runner.js';
 

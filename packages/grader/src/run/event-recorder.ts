@@ -3,7 +3,6 @@
  * monotonic clock.
  */
 
-import { type Directory, ValueReader } from '../values/value-reader.js';
 import {
   type LabEvent,
   type LineSource,
@@ -12,8 +11,9 @@ import {
   type RunEvent,
   type WireEvent,
   type WirePiece,
-} from './run-event.js';
-import type { RunHistory } from './run-history.js';
+} from '../history/run-event.js';
+import type { RunHistory } from '../history/run-history.js';
+import { type Directory, ValueReader } from '../values/value-reader.js';
 
 /**
  * A flood of 2,000 messages among ten nodes causes about 100,000 events, of half a kilobyte each.

@@ -1,8 +1,8 @@
 /** A short run that shows whether the guest can register, become a neighbor and be heard. */
 
-import type { ScenarioReport } from '../outcome.js';
-import type { NamedScenario } from '../scenario/load-scenarios.js';
-import { scenarioSchema } from '../scenario/scenario.js';
+import type { ScenarioReport } from '../run/outcome.js';
+import type { NamedScenario } from '../run/scenario/load-scenarios.js';
+import { scenarioSchema } from '../run/scenario/scenario.js';
 
 export const rehearsal: NamedScenario = {
   id: 'rehearsal',

@@ -7,6 +7,7 @@ import { recordTalk } from './read-by-values.js';
 const plain = notations['lines with fractions of seconds'] as Notation;
 const plainTalk = talkIn(plain);
 const portOf = (node: string): number => plainTalk.nodes.get(node)?.port ?? 0;
+const wholeRun = { sinceMs: 0, about: undefined, count: undefined, text: undefined };
 
 function without(talk: Talk, isLeftOut: (index: number) => boolean): Talk {
   const keeps = (_: unknown, index: number): boolean => !isLeftOut(index);
@@ -105,12 +106,10 @@ test('what a guest makes up stays unread, even if peers pass it on', () => {
 test('a view of the run that was computed early is corrected when more is known', () => {
   const first = plainTalk.kinds.indexOf('gossip');
   const { recorder, history, said } = recordTalk(without(plainTalk, (index) => index > first));
-  expect(runOf(history(), { sinceMs: 0 }).traces.all).toEqual([]);
+  expect(runOf(history(), wholeRun).traces.all).toEqual([]);
   const copy = said.at(-1) as (typeof said)[number];
   recorder.add({ ...copy, from: copy.to, to: 'peer 4' });
-  expect(runOf(history(), { sinceMs: 0 }).traces.all.map(({ copies }) => copies.length)).toEqual([
-    2,
-  ]);
+  expect(runOf(history(), wholeRun).traces.all.map(({ copies }) => copies.length)).toEqual([2]);
   expect(copy.byValue).toBe(true);
 });
 

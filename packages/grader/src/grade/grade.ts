@@ -58,8 +58,9 @@ export function gradeOf(
 ): Grade {
   const reports = notGraded.length === 0 ? allReports : allReports.map(withoutVerdicts);
   const outcomesByReference = new Map<string, ItemOutcome>();
+  const hasGossiped = reports.some(({ outcomes }) => outcomes.some(showsGossip));
   for (const { id, outcomes } of reports) {
-    for (const outcome of outcomes)
+    for (const outcome of outcomes.map((one) => (hasGossiped ? unlessOnlySlow(one) : one)))
       outcomesByReference.set(`${id}/${outcome.name}`, { ...outcome, scenario: id });
   }
   chargeCrashesOnce(rubric, outcomesByReference);
@@ -85,6 +86,19 @@ export function gradeOf(
     // When staff has decided every item, there is a grade.
     ...(notGraded.length > 0 && open > 0 && { notGraded }),
   };
+}
+
+function showsGossip({ evidence }: Outcome): boolean {
+  return evidence.some(
+    (one) => one.kind === 'said' && one.message.kind === 'gossip' && one.from.startsWith('peer'),
+  );
+}
+
+/** Peers that gossip in another scenario only needed more time than this one gave them. */
+function unlessOnlySlow(outcome: Outcome): Outcome {
+  if (outcome.verdict !== 'fail' || outcome.isIdle !== true) return outcome;
+  const doubt = 'the peers begin later than this scenario allows, and do gossip in another one';
+  return { ...outcome, verdict: 'unknown', saw: `${doubt}: ${outcome.saw}`, doubt };
 }
 
 /**

@@ -1,7 +1,6 @@
 /** What checks share: results, kinds of checks, and sentences. */
 
 import type { NodeRole } from '@hearsay/common/address';
-import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { LogEventName, RunEvent } from '../history/run-event.js';
 import { type Check, type CheckResult, evidenceMax, type Verdict } from './check.js';
@@ -39,14 +38,11 @@ export function notApplicable(saw: string): CheckResult {
  * only the results that decide.
  */
 export function allMustPass(results: readonly CheckResult[], emptyMessage: string): CheckResult {
-  const verdict = (['fail', 'unknown', 'pass'] as const).find((one) =>
-    results.some((result) => result.verdict === one),
-  );
-  if (verdict === undefined) return unsure(emptyMessage);
-  return mergeResults(
-    verdict,
-    results.filter((result) => result.verdict === verdict),
-  );
+  for (const verdict of ['fail', 'unknown', 'pass'] as const) {
+    const deciding = results.filter((result) => result.verdict === verdict);
+    if (deciding.length > 0) return mergeResults(verdict, deciding);
+  }
+  return unsure(emptyMessage);
 }
 
 /**
@@ -57,11 +53,8 @@ export function onePassSuffices(
   results: readonly CheckResult[],
   emptyMessage: string,
 ): CheckResult {
-  const passing = results.filter(({ verdict }) => verdict === 'pass');
-  const hasFailure = results.some(({ verdict }) => verdict === 'fail');
-  return passing.length > 0 && !hasFailure
-    ? mergeResults('pass', passing)
-    : allMustPass(results, emptyMessage);
+  const decided = results.filter(({ verdict }) => verdict !== 'unknown');
+  return allMustPass(decided.length > 0 ? decided : results, emptyMessage);
 }
 
 /** Failures that no delay can explain speak for all. */
@@ -75,7 +68,14 @@ function mergeResults(verdict: Verdict, all: readonly CheckViolation[]): CheckRe
   const each = Math.max(2, Math.floor(evidenceMax / results.length));
   const events = results.slice(0, evidenceMax).flatMap(({ evidence }) => evidence.slice(0, each));
   const evidence = [...new Set(events)].slice(0, evidenceMax);
-  return { verdict, saw, evidence, ...(certain.length > 0 && { isLoadIndependent: true }) };
+  const idle = results.every(({ isIdle }) => isIdle) && { isIdle: true };
+  return {
+    verdict,
+    saw,
+    evidence,
+    ...idle,
+    ...(certain.length > 0 && { isLoadIndependent: true }),
+  };
 }
 
 type CheckHead = Omit<Check, 'holds' | 'judge'>;
@@ -256,26 +256,6 @@ export function formatNames(names: readonly string[]): string {
   return parts.length === 1
     ? (parts[0] as string)
     : `${parts.slice(0, -1).join(', ')} and ${parts.at(-1)}`;
-}
-
-/** How much a program's intervals may differ from those of the assignment. */
-const timingToleranceShare = 0.2;
-
-/**
- * Fails if the program's own interval or count differs from the assignment's. The other checks then
- * use the program's value, or nothing could be judged.
- */
-export function timingMismatch(
-  run: Run,
-  setting: 'livenessMs' | 'strikes',
-): CheckResult | undefined {
-  const [actual, wanted] = [run.timing[setting], run.expectedTiming[setting]];
-  const isTime = setting.endsWith('Ms');
-  if (Math.abs(actual - wanted) <= (isTime ? timingToleranceShare * wanted : 0)) return undefined;
-  const [actualText, expectedText] = isTime
-    ? [formatSeconds(actual), formatSeconds(wanted)]
-    : [actual, wanted];
-  return failed(`the program uses ${actualText}, the assignment asks for ${expectedText}`);
 }
 
 export const wireUnreadable = 'the messages between the peers cannot be read';

@@ -27,6 +27,8 @@ export interface CheckResult {
   readonly isNotApplicable?: boolean;
   /** It failed because a node exited by itself. A grade takes the points for that only once. */
   readonly isCrash?: boolean;
+  /** It failed because the peers had not begun to talk, which they may do in a longer scenario. */
+  readonly isIdle?: boolean;
   /** Why the lab does not trust the failure that it saw, and leaves the verdict open. */
   readonly doubt?: string;
 }

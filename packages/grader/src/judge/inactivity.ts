@@ -37,7 +37,8 @@ function inactive(run: Run, to: NodeRole, ms: number, what: string): CheckViolat
   const able = ableFor(run, joinMs + ms);
   if (able.length === 0 || !run.wireComplete || run.unreadTo(to).length > 0) return undefined;
   const ranFor = formatSeconds(run.nowMs - Math.max(...able.map(run.startMs)));
-  return { saw: `${pluralize(able.length, 'peer')} ran for ${ranFor} and ${what}`, evidence: [] };
+  const saw = `${pluralize(able.length, 'peer')} ran for ${ranFor} and ${what}`;
+  return { saw, evidence: [], isIdle: true };
 }
 
 function hasLogged(run: Run, nodes: readonly NodeName[], ...events: LogEventName[]): boolean {

@@ -4,6 +4,7 @@
  * program. A result that a crash has caused is reported as that crash.
  */
 
+import { pluralize } from '@hearsay/common/pluralize';
 import type { RunEvent } from '../history/run-event.js';
 import { type Check, type CheckResult, evidenceMax, type Rule } from './check.js';
 import { deadNodesOf, earliestReportMs } from './projections/deaths.js';
@@ -54,7 +55,8 @@ function crashBehind(run: Run, check: CheckHead, result: CheckResult): CheckResu
       : isNetworkLost || isNeeded;
   // The checks of the processes themselves belong to all rules, and report crashes in their way.
   if (!isCause || check.rules.includes('A1')) return undefined;
-  const saw = `${[...crashed].join(' and ')} exited without being told to`;
+  const others = crashed.size > 1 ? ` and ${pluralize(crashed.size - 1, 'other node')}` : '';
+  const saw = `${crashes[0]?.node}${others} exited without being told to`;
   return { verdict: 'fail', saw, evidence: crashes.slice(0, evidenceMax), isCrash: true };
 }
 

@@ -1,4 +1,4 @@
-/** One crash costs its points once. */
+/** One crash costs its points once, and a slow start costs none. */
 import { expect, test } from 'vitest';
 import { gradeOf } from '../../src/grade/grade.js';
 import type { Outcome } from '../../src/run/outcome.js';
@@ -31,4 +31,13 @@ test('without an item about running programs, a crash costs the first item that 
 
 test('other failures cost their own items', () => {
   expect(verdicts(3, crash, crash)).toEqual(['fail', 'fail', 'pass']);
+});
+
+test('peers that were idle in one scenario lose nothing for it if they gossip in another', () => {
+  const idle = { verdict: 'fail', isIdle: true } as const;
+  const message = { kind: 'gossip', id: '1 a' } as const;
+  const said = { atMs: 1, kind: 'said', connection: 1, from: 'peer 1', to: 'peer 2' } as const;
+  const evidence = [{ ...said, message, text: '1 a' }];
+  expect(verdicts(2, idle, { evidence })).toEqual(['unknown', 'pass']);
+  expect(verdicts(2, idle, { evidence: [] })).toEqual(['fail', 'pass']);
 });

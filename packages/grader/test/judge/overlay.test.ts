@@ -15,9 +15,10 @@ describe('A5: neighbors', () => {
       .gossip('peer 1', 'peer 2', '1.5 ip 1 1')
       .gossip('peer 2', 'peer 3', '1.5 ip 1 1');
   });
-  expectVerdict(has, 'fail', 'a peer has no neighbor', (builder) =>
-    builder.start().connect('peer 1', 'peer 2'),
-  );
+  expectVerdict(has, 'fail', 'a peer has no neighbor', (builder) => {
+    builder.start().connect('peer 1', 'peer 2');
+    builder.wait(5_000);
+  });
   expectVerdict(
     has,
     'fail',

@@ -189,3 +189,30 @@ test('a peer without a limit for its messages is told so', () => {
     isLoadIndependent: true,
   });
 });
+
+describe('neighbors that have exchanged no gossip yet', () => {
+  for (const [verdict, when] of [
+    ['pass', 'stays open'],
+    ['fail', 'is closed'],
+  ] as const) {
+    expectVerdict('has-neighbors', verdict, `a connection without a message ${when}`, (builder) => {
+      const connection = builder.start('peer 1', 'peer 2').dial('peer 2', 'peer 1');
+      if (verdict === 'fail') builder.hangUp(connection, 'peer 2', 'peer 1');
+      builder.wait(5_000);
+    });
+  }
+  for (const [verdict, ms] of [
+    ['unknown', 5_000],
+    ['fail', 9_000],
+  ] as const) {
+    expectVerdict(
+      'has-neighbors',
+      verdict,
+      `peers connect after 8 s, and a late one has run ${ms} ms`,
+      (builder) => {
+        builder.start('peer 1', 'peer 2').wait(8_000).connect('peer 2', 'peer 1');
+        builder.start('peer 3').wait(ms);
+      },
+    );
+  }
+});

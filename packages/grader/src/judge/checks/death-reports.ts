@@ -2,6 +2,7 @@
  * Dead nodes are reported to all seeds after three missed requests, and live ones are not (A11).
  */
 
+import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import type { NodeName } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
@@ -12,7 +13,6 @@ import {
   invariantCheck,
   notObservable,
   passed,
-  timingMismatch,
   unlessUnread,
   unsure,
 } from '../check-helpers.js';
@@ -26,7 +26,6 @@ import {
   earliestReportMs,
   isSuspicionJustified,
 } from '../projections/deaths.js';
-import { PairMap } from '../projections/pair-map.js';
 import type { Run } from '../run.js';
 
 /** Connections may be seen to close this long before the process is seen to have exited. */
@@ -137,10 +136,8 @@ const reportsOnce = invariantCheck({
       ({ by, to = '', event, death }) =>
         death.hasEnded && run.couldTalk(by, to, death.fromMs, event.atMs),
     );
-    const routes = new PairMap<DeathClaim[]>(() => []);
-    for (const one of counted)
-      routes.getOrCreate(one.by, `${one.to} ${one.dead} ${one.death.fromMs}`).push(one);
-    const violations = routes.values.flatMap((repeated) => {
+    const routes = groupBy(counted, (one) => `${one.by} ${one.to} ${one.dead} ${one.death.fromMs}`);
+    const violations = [...routes.values()].flatMap((repeated) => {
       const [first] = repeated;
       if (first === undefined || repeated.length <= reportsMax) return [];
       const saw = `${first.by} reported ${first.dead} to ${first.to} ${repeated.length} times`;
@@ -210,10 +207,9 @@ const threeMissesFirst = invariantCheck({
     });
     const firstMs = Math.min(...delaysMs);
     const saw = `the first report came ${formatSeconds(firstMs)} after the death`;
-    const mismatch = reports.length > 0 ? timingMismatch(run, 'strikes') : undefined;
-    if (mismatch !== undefined && violations.length === 0) {
-      const events = reports.map(({ event }) => event);
-      return failed(`${saw}; in missed replies, ${mismatch.saw}`, ...events);
+    if (timing.strikes !== expectedTiming.strikes && reports.length > 0) {
+      const wrong = `the program waits for ${timing.strikes} missed replies, not ${expectedTiming.strikes}`;
+      violations.push(failed(wrong, ...reports.map(({ event }) => event)));
     }
     const passMessage = reports.length > 0 ? saw : undefined;
     return { violations, passMessage, unknownMessage: noReport, missing: missingReport(run) };

@@ -1,5 +1,6 @@
 /** How nodes that share files answer a client: here the lab's guests. */
 
+import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { FileMessageSummary, NodeName } from '../../history/run-event.js';
@@ -30,10 +31,12 @@ const largeAnswerIntervalMs = 500;
 /** The guests' requests to the checked nodes. */
 function guestRequestsOf(run: Run, what: FileMessageSummary['what']): ObservedFileRequest[] {
   const nodes = run.checked('peer');
-  const judgedPeers = new Set(run.peers);
   return run.files.requests.filter(
     ({ from, to, message, event }) =>
-      message.what === what && !judgedPeers.has(from) && nodes.includes(to) && event.lost !== true,
+      message.what === what &&
+      !run.peers.includes(from) &&
+      nodes.includes(to) &&
+      event.lost !== true,
   );
 }
 
@@ -133,11 +136,10 @@ const searchesPassedOn = eventualCheck({
  */
 function forwardsAllowed(run: Run, { search, file }: FileMessageSummary): number {
   if (search !== undefined) return 1;
-  const judgedPeers = new Set(run.peers);
   const { requests, wanted } = run.files;
   const origins = requests.filter(
     ({ from, message }) =>
-      message.what === 'search' && message.file === file && !judgedPeers.has(from),
+      message.what === 'search' && message.file === file && !run.peers.includes(from),
   );
   return origins.length + wanted.filter((one) => one.file === file).length;
 }
@@ -151,13 +153,12 @@ const searchesPassOnce = invariantCheck({
   isConclusive: true,
   inspect(run) {
     const nodes = run.checked('peer');
-    const routes = new Map<string, SentFileMessage[]>();
-    for (const fileMessage of run.files.requests) {
-      const { from, to, message } = fileMessage;
-      if (message.what !== 'search' || !nodes.includes(from)) continue;
-      const route = JSON.stringify([from, to, message.search ?? message.file]);
-      routes.set(route, [...(routes.get(route) ?? []), fileMessage]);
-    }
+    const routes = groupBy(
+      run.files.requests.filter(
+        ({ from, message }) => message.what === 'search' && nodes.includes(from),
+      ),
+      ({ from, to, message }) => JSON.stringify([from, to, message.search ?? message.file]),
+    );
     const violations = [...routes.values()].flatMap((copies): CheckViolation[] => {
       const [first] = copies;
       if (first === undefined || copies.length <= forwardsAllowed(run, first.message)) return [];

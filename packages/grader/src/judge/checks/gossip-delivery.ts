@@ -20,6 +20,7 @@ import {
   unsure,
 } from '../check-helpers.js';
 import { missingGossip } from '../inactivity.js';
+import { receiptLogsOf } from '../projections/logged-receipts.js';
 import {
   deliveryOf,
   type MessageDelivery,
@@ -56,9 +57,10 @@ const gossipReachesEveryone = eventualCheck({
     if (unobservable !== undefined) return unobservable;
     const peers = run.live('peer');
     const allPeers = run.peers.filter((peer) => run.availability.wasStarted(peer));
-    const deliveries = run.traces
-      .since(run.sinceMs)
-      .filter(({ first }) => !run.floods.overlap(first.atMs, first.atMs))
+    const deliveries = run.traces.all
+      .filter(
+        ({ first }) => first.atMs >= run.sinceMs && !run.floods.overlap(first.atMs, first.atMs),
+      )
       .map((trace) => deliveryOf(run, trace, allPeers))
       .filter(({ authors }) => authors.some((author) => run.peers.includes(author)));
     const disturbances = disturbanceTimes(run, allPeers);
@@ -232,18 +234,26 @@ function judgeOffer(run: Run, trace: MessageTrace, what: string): CheckResult {
   );
   // The lab may have failed to send it, or to send it completely.
   if (receivers.length === 0) return unsure(`${what} was never sent`, first);
-  const logsReceipts = (peer: NodeName): boolean => run.lines.of(peer, 'received').length > 0;
+  // A peer that has written nothing since may write its log later.
+  const receipts = new Map(
+    receivers.flatMap((peer) => {
+      const all = [...run.lines.of(peer, 'received'), ...receiptLogsOf(run, peer).flat()];
+      const isCurrent = [...all, ...run.lines.unknownOf(peer)].some(
+        ({ atMs }) => atMs >= first.atMs,
+      );
+      return all.length > 0 && isCurrent ? [[peer, all] as const] : [];
+    }),
+  );
   // That the bytes arrived proves nothing: the peer must log the message or forward it.
   const hasProcessed = (peer: NodeName): boolean =>
-    logsReceipts(peer)
-      ? trace.receivedLines.has(peer)
-      : copies.some(({ from, to }) => from === peer || (to === peer && from !== offeredBy));
+    receipts.get(peer)?.some((line) => run.traces.of(line.id ?? '') === trace) ??
+    copies.some(({ from, to }) => from === peer || (to === peer && from !== offeredBy));
   const missing = receivers.filter((peer) => !hasProcessed(peer) && run.wasUp(peer, first.atMs));
   if (missing.length === 0) return passed(`${what} reached ${formatNames(receivers)}`, first);
   const wouldShowIt = (peer: NodeName): boolean =>
-    logsReceipts(peer) ||
+    receipts.has(peer) ||
     run.peers.some((other) => other !== offeredBy && run.neighbors.at(peer, other, first.atMs));
-  const saw = `${formatNames(missing)} neither logged nor forwarded ${what}`;
+  const saw = `${formatNames(missing)} did not process ${what}`;
   return (missing.some(wouldShowIt) ? failed : unsure)(saw, first);
 }
 

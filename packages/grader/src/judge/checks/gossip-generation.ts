@@ -1,6 +1,7 @@
 /** Each peer generates its own messages, at the right times and in the right number (A7). */
 
 import { medianOf } from '@hearsay/common/averages';
+import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName, RunEvent } from '../../history/run-event.js';
@@ -21,7 +22,7 @@ import {
 } from '../check-helpers.js';
 import { missingGossip } from '../inactivity.js';
 import { authorsOf, messagesIndistinct } from '../projections/message-delivery.js';
-import type { MessageCopy, MessageTrace } from '../projections/message-traces.js';
+import type { MessageTrace } from '../projections/message-traces.js';
 import type { Run } from '../run.js';
 
 /**
@@ -239,11 +240,8 @@ const wholeSeconds = /(?<![\d.])(?:\d\d([:.-])\d\d\1\d\d|\d{10})(?!\d|[.,]\d)/g;
  */
 function sameButForTheSecond(run: Run): CheckResult[] {
   const made = run.showsSenders ? run.peers.flatMap((peer) => run.traces.madeBy(peer)) : [];
-  const byRest = new Map<string, MessageCopy[]>();
-  for (const copy of made.filter(({ text }) => !text.endsWith('…'))) {
-    const rest = copy.text.replace(wholeSeconds, '');
-    byRest.set(rest, [...(byRest.get(rest) ?? []), copy]);
-  }
+  const whole = made.filter(({ text }) => !text.endsWith('…'));
+  const byRest = groupBy(whole, ({ text }) => text.replace(wholeSeconds, ''));
   return [...byRest.values()].flatMap((copies) => {
     const byAuthor = new Map(copies.map((copy) => [copy.from, copy]));
     // A peer that puts its own time into a forwarded message only seems to be its author.

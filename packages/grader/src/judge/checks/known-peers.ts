@@ -4,7 +4,6 @@ import type { LogEventName, NodeName } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   allMustPass,
-  type CheckViolation,
   deathCheck,
   eventualCheck,
   failed,
@@ -43,23 +42,24 @@ const keepsNeighbors = invariantCheck({
   takes: { about: 'the peers (default: all)' },
   inspect(run) {
     const peers = run.checked('peer');
-    const violations = peers.flatMap((peer) =>
-      run.lines.of(peer, 'lost').flatMap((line): CheckViolation[] => {
-        const { about, atMs } = line;
-        const isExcused =
-          about === undefined ||
-          atMs < run.sinceMs ||
-          isSuspicionJustified(run, about, atMs, peer) ||
-          isSuspicionJustified(run, peer, atMs, about);
-        return isExcused
-          ? []
-          : [{ saw: `${peer} lost ${about}, which is alive`, evidence: [line] }];
-      }),
+    const violations = peers
+      .flatMap((peer) => run.lines.of(peer, 'lost'))
+      .filter(
+        ({ node, about, atMs }) =>
+          about !== undefined &&
+          atMs >= run.sinceMs &&
+          !isSuspicionJustified(run, about, atMs, node) &&
+          !isSuspicionJustified(run, node, atMs, about),
+      )
+      .map((line) => failed(`${line.node} lost ${line.about}, which is alive`, line));
+    const passMessage = peers.length > 0 ? 'no live neighbor was lost' : undefined;
+    return (
+      notObservable(run, 'peer', 'lost') ?? {
+        violations,
+        passMessage,
+        unknownMessage: 'no peer runs',
+      }
     );
-    const unobservable = notObservable(run, 'peer', 'lost');
-    const passMessage =
-      peers.length > 0 && unobservable === undefined ? 'no live neighbor was lost' : undefined;
-    return { violations, passMessage, unknownMessage: unobservable?.saw ?? 'no peer runs' };
   },
 });
 
@@ -105,9 +105,8 @@ export const knownPeerChecks = {
   'keeps-neighbors': keepsNeighbors,
   'strangers-refused': neighborsLogCheck('stranger', 'has another key', {
     expected:
-      'A node that has another key at a known address is ' +
-      'refused by all former neighbors, which log ' +
-      'both keys.',
+      'A node that has another key at a known address is refused by all former neighbors, ' +
+      'which log both keys.',
     takes: { about: 'the node with another key' },
   }),
   'moves-logged': neighborsLogCheck('moved', 'has moved', {

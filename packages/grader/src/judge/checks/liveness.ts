@@ -11,7 +11,6 @@ import {
   omitted,
   onePassSuffices,
   passed,
-  timingMismatch,
   unlessUnread,
   unsure,
   wireUnreadable,
@@ -20,6 +19,8 @@ import { missingLiveness, missingOr } from '../inactivity.js';
 import type { ObservedLivenessRequest } from '../projections/liveness-requests.js';
 import type { Run } from '../run.js';
 
+/** How much a program's interval may differ from that of the assignment. */
+const intervalToleranceShare = 0.2;
 /** How late a request may be: a share of the interval, but at least this many milliseconds. */
 const delayToleranceShare = 0.25;
 const delayToleranceMs = 400;
@@ -53,8 +54,10 @@ const livenessInterval = eventualCheck({
   expected: 'Peers send liveness requests at the interval of the assignment.',
   takes: {},
   judge(run) {
-    const seconds = formatSeconds(run.timing.livenessMs);
-    return timingMismatch(run, 'livenessMs') ?? passed(`the interval is ${seconds}`);
+    const [ownMs, wantedMs] = [run.timing.livenessMs, run.expectedTiming.livenessMs];
+    const saw = `the interval is ${formatSeconds(ownMs)}`;
+    if (Math.abs(ownMs - wantedMs) <= intervalToleranceShare * wantedMs) return passed(saw);
+    return failed(`${saw} in this program, and ${formatSeconds(wantedMs)} in the assignment`);
   },
 });
 

@@ -28,13 +28,22 @@ const neighborsMax = 4;
 /** A missing connection counts only if it could have been observed. */
 function missingNeighborResult(run: Run, saw: string, ...evidence: RunEvent[]): CheckResult {
   const unobservable = run.wireComplete ? undefined : notObservable(run, 'peer', 'neighbor');
-  return unobservable ?? unlessUnread(run.unreadTo('peer'), saw, ...evidence);
+  const isIdle = run.peers.every((peer) => run.neighbors.allOf(peer).size === 0);
+  return unobservable ?? { ...unlessUnread(run.unreadTo('peer'), saw, ...evidence), isIdle };
 }
 
 function notListeningResult(run: Run, peer: NodeName): CheckResult {
   const event = run.availability.currentDowntime(peer)?.event;
   if (event?.kind !== 'started') return unsure(`${peer} did not run`);
   return failed(`${peer} never listened`, event);
+}
+
+/** Some programs wait before they connect. 0 if no peer has sent another anything. */
+function shortestJoinMs(run: Run): number {
+  const delaysMs = run.peers.flatMap((peer) =>
+    [...run.neighbors.allOf(peer).values()].flat().map(({ fromMs }) => fromMs - run.startMs(peer)),
+  );
+  return delaysMs.length > 0 ? Math.min(...delaysMs) : 0;
 }
 
 const hasNeighbors = livePeerCheck({
@@ -50,6 +59,8 @@ const hasNeighbors = livePeerCheck({
       if (graph.size === 1) return unsure(`${peer} is the only live peer`);
       const saw = `${peer} is connected to ${formatNames([...neighbors.keys()])}`;
       if (neighbors.size >= count) return passed(saw, ...neighbors.values());
+      if (run.nowMs - run.startMs(peer) < shortestJoinMs(run))
+        return unsure(`the other peers took longer to find a neighbor than ${peer} has run`);
       return missingNeighborResult(run, count > 1 ? `${saw}, not to ${count} peers` : saw);
     };
   },
@@ -63,17 +74,17 @@ const noSelfNeighbor = invariantCheck({
   isConclusive: true,
   inspect(run) {
     // The proxy does not see a connection of a peer to its own address.
-    const lines = run
-      .checked('peer')
-      .flatMap((peer) => [...run.lines.of(peer, 'neighbor'), ...run.lines.of(peer, 'received')]);
-    const own = lines.filter(({ node, about, event }) => event === 'neighbor' && about === node);
-    const isClear = lines.length > 0 && own.length === 0;
+    const peers = run.checked('peer');
+    const lines = peers.flatMap((peer) => run.lines.of(peer, 'neighbor'));
+    const own = lines.filter(({ node, about }) => about === node);
+    const hasOthers = lines.length > 0 || peers.some((peer) => run.neighbors.allOf(peer).size > 0);
+    const isClear = hasOthers && own.length === 0;
     return {
       violations: own
         .filter(({ node }) => areNeighborsReal(run, node))
         .map((line) => failed(`${line.node} logged itself as a neighbor`, line)),
       passMessage: isClear ? 'no peer logged itself as a neighbor' : undefined,
-      unknownMessage: 'no log shows to which peers they are connected',
+      unknownMessage: 'no log shows clearly to which peers they are connected',
     };
   },
 });

@@ -24,26 +24,21 @@ const agreeingPeersMin = 4;
 /** The lists that a peer got since its process started. */
 export function listsSentTo(run: Run, peer: NodeName): SentPeerList[] {
   const sinceMs = run.startMs(peer);
-  const registrations = run.registrations;
   // A list that was sent after the peer had hung up did not arrive.
-  const late = registrations
+  const left = run.registrations
     .of(peer, sinceMs)
-    .flatMap((one) => (registrations.hungUpEarly(one) && one.list ? [one.list] : []));
+    .filter((one) => run.registrations.hungUpEarly(one));
   return run.lists.all.filter(
     ({ requester, event }) =>
-      requester === peer && event.atMs >= sinceMs && !late.some((list) => list === event),
+      requester === peer && event.atMs >= sinceMs && !left.some(({ list }) => list === event),
   );
 }
 
 /** The seeds whose list came so shortly before the peer hung up that it may not have read it. */
 export function seedsLeftAtOnce(run: Run, peer: NodeName): Set<NodeName> {
-  const sinceMs = run.startMs(peer);
   const left = run.registrations
-    .of(peer, sinceMs)
-    .filter(
-      ({ list, end }) =>
-        list !== undefined && end?.from === peer && end.atMs < list.atMs + readingMs,
-    );
+    .of(peer, run.startMs(peer))
+    .filter(({ list, end }) => list && end?.from === peer && end.atMs < list.atMs + readingMs);
   return new Set(left.map(({ seed }) => seed));
 }
 
@@ -52,14 +47,12 @@ function peersNamedOnlyBy(
   lists: readonly SentPeerList[],
   requester: NodeName,
 ): Map<NodeName, Set<NodeName>> {
-  const seedsOf = new Map<NodeName, Set<NodeName>>();
-  for (const { seed, peers } of lists) {
-    for (const peer of peers) seedsOf.set(peer, (seedsOf.get(peer) ?? new Set()).add(seed));
-  }
   const only = new Map<NodeName, Set<NodeName>>();
-  for (const [peer, [seed, ...others]] of seedsOf) {
-    if (peer === requester || seed === undefined || others.length > 0) continue;
-    only.set(seed, (only.get(seed) ?? new Set()).add(peer));
+  for (const { seed, peers } of lists) {
+    for (const peer of peers.filter((one) => one !== requester)) {
+      if (lists.some((other) => other.seed !== seed && other.peers.includes(peer))) continue;
+      only.set(seed, (only.get(seed) ?? new Set()).add(peer));
+    }
   }
   return only;
 }
@@ -111,11 +104,7 @@ function judgeByLog(run: Run, peer: NodeName): CheckResult | undefined {
   for (const [seed, peers] of only) {
     if ([...peers].some((one) => union.peers?.includes(one))) continue;
     const saw = `the union of ${peer} lacks ${[...peers][0]}, which only ${seed} listed`;
-    return failed(
-      saw,
-      union,
-      ...(latest.get(seed) ? [(latest.get(seed) as SentPeerList).event] : []),
-    );
+    return failed(saw, union, latest.get(seed)?.event ?? union);
   }
   return passed(`the union of ${peer} has peers that only one seed listed, from each seed`, union);
 }
@@ -139,9 +128,7 @@ function judgeByDials(run: Run, peer: NodeName): CheckResult {
   if (dials.length >= 2) return passed(`${peer} dialed ${saw.join(', and ')}`, ...events);
   const dialText = dials.length === 0 ? 'no peer that only one seed listed' : saw[0];
   // Lists from the lab's own seeds may not be what the program understands.
-  const areGuestSeeds = run.nodes.some(({ role, isGuest }) => role === 'seed' && isGuest);
-  const isIdle = dials.length === 0 && !areGuestSeeds;
-  const missing = isIdle ? missingNeighbors(run) : undefined;
+  const missing = dials.length === 0 && run.seeds.length > 0 ? missingNeighbors(run) : undefined;
   if (missing !== undefined) return omitted(missing);
   const chance = unsure(`chance may explain it: ${peer} dialed ${dialText}`, ...events);
   // Each of the peers may choose one neighbor at random, but not each from the same list.

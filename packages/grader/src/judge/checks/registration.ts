@@ -10,6 +10,7 @@ import {
   formatNames,
   invariantCheck,
   livePeerCheck,
+  notApplicable,
   passed,
   unlessUnread,
   unsure,
@@ -184,10 +185,12 @@ const choosesSeedsAtRandom = eventualCheck({
       const latestMs = Math.max(...[...seeds.values()].map(({ atMs }) => atMs));
       const isDone =
         seeds.size >= needed || (seeds.size > 0 && latestMs + choiceSettledMs < run.nowMs);
-      const isChoice = isDone && seeds.size < all && wereAllSeedsUp(run, peer, seeds);
-      return isChoice ? [{ peer, seeds }] : [];
+      const wereUp = run.allSeeds.every((seed) => run.wasUp(seed, run.startMs(peer), latestMs));
+      return isDone && seeds.size < all && wereUp ? [{ peer, seeds }] : [];
     });
     const [first, ...others] = choices;
+    if (run.peers.every((peer) => seedsOf(run, peer).size === all))
+      return notApplicable('each peer registers with all seeds, and so makes no choice');
     if (first === undefined)
       return missingOr(missingRegistrations(run), 'no peer had a choice among the seeds');
     const different = others.find(({ seeds }) => differ(first.seeds, seeds));
@@ -206,19 +209,9 @@ const choosesSeedsAtRandom = eventualCheck({
   },
 });
 
-type SeedChoice = ReadonlyMap<NodeName, { readonly atMs: number }>;
-
-function wereAllSeedsUp(run: Run, peer: NodeName, seeds: SeedChoice): boolean {
-  const times = [...seeds.values()].map(({ atMs }) => atMs);
-  const fromMs = run.availability.runStartMs(peer, Math.max(...times));
-  return run.allSeeds.every((seed) => run.wasUp(seed, fromMs, Math.max(...times)));
-}
-
 /** Whether each has a seed that the other lacks; otherwise one of them may not be done yet. */
-function differ(one: SeedChoice, other: SeedChoice): boolean {
-  const lacks = (a: SeedChoice, b: SeedChoice): boolean =>
-    [...a.keys()].some((seed) => !b.has(seed));
-  return lacks(one, other) && lacks(other, one);
+function differ(one: ReadonlyMap<NodeName, unknown>, other: typeof one): boolean {
+  return new Set([...one.keys(), ...other.keys()]).size > Math.max(one.size, other.size);
 }
 
 /** The number of ways to choose some of all seeds. */

@@ -6,7 +6,7 @@
 
 import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Check } from '../check.js';
-import { type CheckViolation, formatNames, invariantCheck } from '../check-helpers.js';
+import { type CheckViolation, failed, formatNames, invariantCheck } from '../check-helpers.js';
 import { deadNodesOf } from '../projections/deaths.js';
 import type { SentPeerList } from '../projections/peer-lists.js';
 import type { Run } from '../run.js';
@@ -22,10 +22,6 @@ interface Finding {
   readonly isRefused: boolean;
 }
 
-function seedsOf(run: Run): NodeName[] {
-  return run.seeds;
-}
-
 /**
  * Says how few seeds could vote since a time, such as `only 2 of 4 seeds`; undefined if they were a
  * majority. @param newcomer a peer that the voters must be able to reach.
@@ -36,7 +32,7 @@ function minorityOf(
   toMs: number,
   newcomer?: NodeName,
 ): string | undefined {
-  const seeds = seedsOf(run);
+  const { seeds } = run;
   const isAbsent = (seed: NodeName): boolean =>
     run.availability
       .downtimesIn(seed, fromMs, toMs)
@@ -77,19 +73,18 @@ const newcomersNeedMajority = invariantCheck({
 });
 
 function inspectNewcomer(run: Run, peer: NodeName): Finding | undefined {
-  const registrations = run.registrations.of(peer, Number.NEGATIVE_INFINITY);
+  const registrations = run.registrations.of(peer, 0);
   const first = registrations[0]?.event;
   if (first === undefined || first.atMs < run.sinceMs) return undefined;
   const minorityAt = ({ atMs }: RunEvent) => minorityOf(run, first.atMs, atMs, peer);
-  const lists = seedsOf(run)
+  const lists = run.seeds
     .flatMap((seed) => run.lists.conclusiveFor(peer, seed, first.atMs))
     .filter(({ event }) => minorityAt(event) !== undefined);
   const violations = lists
     .filter(({ peers }) => peers.includes(peer))
-    .map(({ seed, event }) => ({
-      saw: `${seed} listed ${peer}, though ${minorityAt(event)} could reach it`,
-      evidence: [event, first],
-    }));
+    .map(({ seed, event }) =>
+      failed(`${seed} listed ${peer}, though ${minorityAt(event)} could reach it`, event, first),
+    );
   const isRefused = lists.some(
     (list) =>
       hasOthers(list) &&
@@ -102,11 +97,10 @@ function inspectNewcomer(run: Run, peer: NodeName): Finding | undefined {
 
 /** Seeds that never list a guest may not understand its messages. */
 function isListable(run: Run, peer: NodeName): boolean {
-  const guests = run.nodes.filter(({ isGuest }) => isGuest).map(({ name }) => name);
-  if (!guests.includes(peer)) return true;
+  if (!run.guests.includes(peer)) return true;
   return run.lists.all.some(
     ({ isAnswer, requester, peers }) =>
-      isAnswer && peers.some((one) => one !== requester && guests.includes(one)),
+      isAnswer && peers.some((one) => one !== requester && run.guests.includes(one)),
   );
 }
 
@@ -117,7 +111,7 @@ const removalsNeedMajority = invariantCheck({
   needsSeedLists: true,
   inspect(run) {
     const findings = deadNodesOf(run).map(({ node: peer, atMs }): Finding => {
-      const bySeed = seedsOf(run).map((seed) => inspectRemoval(run, peer, seed, atMs));
+      const bySeed = run.seeds.map((seed) => inspectRemoval(run, peer, seed, atMs));
       const violations = bySeed.flatMap((finding) => finding.violations);
       return { peer, violations, isRefused: bySeed.some(({ isRefused }) => isRefused) };
     });
@@ -143,7 +137,7 @@ function inspectRemoval(
     const saw = `${seed} removed ${peer}, though ${minorityAt(event)} were running`;
     return { violations: [{ saw, evidence: [event, ...more] }], isRefused: false };
   };
-  const lists = run.lists.conclusiveFor(peer, seed, Number.NEGATIVE_INFINITY).filter(hasOthers);
+  const lists = run.lists.conclusiveFor(peer, seed, 0).filter(hasOthers);
   const last = lists.findLast(({ event }) => counts(event));
   const listing = lists.findLast(
     ({ peers, event }) => peers.includes(peer) && event.atMs <= (last?.event.atMs ?? diedMs),
@@ -154,8 +148,7 @@ function inspectRemoval(
     const hasKeptList = run.wasUp(seed, listing.event.atMs, next.event.atMs);
     if (hasKeptList) return removal(next.event, listing.event);
   }
-  const lines = run.lines;
-  const line = lines.of(seed, 'removed').find((one) => one.about === peer && counts(one));
+  const line = run.lines.of(seed, 'removed').find((one) => one.about === peer && counts(one));
   const listedMs = listing?.event.atMs ?? Number.NEGATIVE_INFINITY;
   if (line !== undefined && line.atMs > listedMs) return removal(line);
   const isRefused = run.reports.all.some(

@@ -66,12 +66,10 @@ export function mayBeCoAuthor(run: Run, trace: MessageTrace, peer: NodeName): bo
   return !isSilent && !run.traces.usedNumberElsewhere(id, peer);
 }
 
-/** @param hasReceived whether a peer has got the message. */
 export function deliveryOf(
   run: Run,
   trace: MessageTrace,
   peers: readonly NodeName[],
-  hasReceived: (trace: MessageTrace, peer: NodeName) => boolean = hasArrived,
 ): MessageDelivery {
   const authors = authorsOf(run, trace);
   const { atMs: madeMs } = trace.first;
@@ -79,7 +77,7 @@ export function deliveryOf(
   const expectedReceivers = others.filter(
     (peer) => run.wasUp(peer, madeMs) && !run.cuts.affected(peer, madeMs, run.nowMs),
   );
-  const receivers = others.filter((peer) => hasReceived(trace, peer));
+  const receivers = others.filter((peer) => hasArrived(trace, peer));
   const absent = others.filter((peer) => !receivers.includes(peer));
   const unclearReceivers = absent.filter((peer) => mayHaveUnread(run, trace, peer));
   const missing = absent.filter((peer) => !unclearReceivers.includes(peer));
@@ -99,8 +97,7 @@ export function deliveryOf(
  * send such messages on purpose.
  */
 function mayHaveUnread(run: Run, { id, first }: MessageTrace, peer: NodeName): boolean {
-  const senders = run.nodes.flatMap(({ name, isGuest }) => (isGuest ? [] : [name]));
-  return run.unread.between(senders, [peer], first.atMs).some(({ text }) => mayContain(text, id));
+  return run.unread.between(run.peers, [peer], first.atMs).some(({ text }) => mayContain(text, id));
 }
 
 function hasArrived(

@@ -162,13 +162,6 @@ export class MessageTraces {
     );
   }
 
-  since(ms: number): MessageTrace[] {
-    // Search from the end: the questions are mostly about the latest messages.
-    let from = this.all.length;
-    while (from > 0 && (this.all[from - 1] as MessageTrace).first.atMs >= ms) from -= 1;
-    return this.all.slice(from);
-  }
-
   private traceOf(messageId: MessageId, first: RunEvent): MessageTrace {
     const id = this.identityOf(messageId);
     let trace = this.byId.get(id);

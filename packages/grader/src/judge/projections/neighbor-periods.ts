@@ -17,7 +17,7 @@ export interface NeighborPeriod {
   /** The event that began it. */
   readonly event: RunEvent;
   /** The last gossip or liveness request that the node sent to this neighbor. */
-  lastMessage: RunEvent | undefined;
+  lastMessage?: RunEvent;
 }
 
 interface ConnectionState {
@@ -42,11 +42,9 @@ export class NeighborPeriods {
     } else if (event.kind === 'cut') this.endBoth(...event.between, event.atMs);
     else if (event.kind === 'ended') {
       // A restarted node has no neighbors, and is none.
-      for (const peer of this.periods.keys) {
-        for (const other of this.periods.allFrom(peer).keys()) {
-          if (peer === event.node || other === event.node) this.end(peer, other, event.atMs);
-        }
-      }
+      for (const other of this.periods.allFrom(event.node).keys())
+        this.end(event.node, other, event.atMs);
+      for (const peer of this.periods.keys) this.end(peer, event.node, event.atMs);
     }
   }
 
@@ -108,12 +106,7 @@ export class NeighborPeriods {
     const periods = this.periods.getOrCreate(peer, neighbor);
     const last = periods.at(-1);
     if (last?.toMs === Number.POSITIVE_INFINITY) return last;
-    const period = {
-      fromMs: event.atMs,
-      toMs: Number.POSITIVE_INFINITY,
-      event,
-      lastMessage: undefined,
-    };
+    const period = { fromMs: event.atMs, toMs: Number.POSITIVE_INFINITY, event };
     periods.push(period);
     return period;
   }

@@ -32,7 +32,8 @@ export function overlayGraphOf(run: Run): OverlayGraph {
 
 function edgeBetween(run: Run, one: NodeName, other: NodeName): RunEvent | undefined {
   const period = run.neighbors.between(one, other, run.nowMs);
-  if (period !== undefined || run.wireComplete) return period?.event;
+  if (period !== undefined) return period.event;
+  if (run.wireComplete) return keptConnection(run, one, other) ?? keptConnection(run, other, one);
   // The peers log the loss only after their strikes.
   if (run.cuts.separated(one, other, run.nowMs, run.nowMs)) return undefined;
   const sinceMs = Math.max(...[one, other].map((node) => run.startMs(node)));
@@ -40,6 +41,22 @@ function edgeBetween(run: Run, one: NodeName, other: NodeName): RunEvent | undef
     (line) => line !== undefined && line.atMs >= sinceMs,
   );
   return last.some((line) => line?.event === 'lost') ? undefined : last[0];
+}
+
+/** A refusal or an answer to a question would have come by then. */
+const answerMs = 1_000;
+
+/** Where connect requests get no answer, a connection that stays open makes a neighbor. */
+function keptConnection(run: Run, dialer: NodeName, other: NodeName): RunEvent | undefined {
+  const isUnread = run.unread.between([dialer], [other]).length > 0;
+  if (isUnread || run.refusals.areRequestsConfirmed || run.neighbors.of(dialer, other).length > 0)
+    return undefined;
+  return run.dials
+    .of(dialer, other)
+    .find(
+      ({ dial, end, messageCount }) =>
+        !end && messageCount <= 1 && dial.atMs + answerMs < run.nowMs,
+    )?.dial;
 }
 
 /** What a node has logged last about a neighbor: that it has gained or lost it. */

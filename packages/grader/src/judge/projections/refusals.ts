@@ -27,7 +27,7 @@ export class Refusals {
   private readonly states = new PairMap<{ answer?: Refusal | 'accepted' }>(() => ({}));
   /** The senders of connect requests without an answer, by connection. */
   private readonly requesters = new Map<number, NodeName>();
-  private areRequestsConfirmed = false;
+  areRequestsConfirmed = false;
 
   get ignored(): IgnoredRefusal[] {
     return this.allIgnored.filter(({ refusal }) => this.counts(refusal));

@@ -65,7 +65,7 @@ const sideFilePattern =
   /\btest|test\.|util|helper|plot|visual|sample|malicious|attack|\blogg|\bold|copy/i;
 
 /** Files that may be started as a seed or a peer, the likeliest first. */
-export function mainFilesIn(files: ProjectFiles, role: NodeRole): string[] {
+function mainFilesIn(files: ProjectFiles, role: NodeRole): string[] {
   const likeness = ([file, text]: [string, string]): number => {
     if (!languageOf(file)?.entry.test(text) || isLauncher(file, text)) return 0;
     const name = programName(file).toLowerCase();

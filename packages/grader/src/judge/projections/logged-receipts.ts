@@ -51,13 +51,16 @@ const labelPattern = /^\W*(?:local |received )?(?:from|at|sender|source|time)[\w
 const exactTimePattern = /\.\d{4}|\d{13}/;
 /** A peer may log its own message this long before it sends it. */
 const ownLineMs = 500;
+/** Checks run several times a second, and a flood has the same lines again and again. */
+const linesMax = 2_000;
+const copiesMax = 12;
 
 /** The logs of a peer's current process. Each has lines of one file, and would be enough alone. */
 export function receiptLogsOf(run: Run, peer: NodeName): Receipt[][] {
   const messages = messagesKnownTo(run, peer);
   const index = new Map<string, KnownMessage[]>();
   for (const message of messages) for (const value of message.values) append(index, value, message);
-  const lines = run.currentLines(peer, 'other');
+  const lines = run.currentLines(peer, 'other').slice(0, linesMax);
   const matched = lines.flatMap((line) => matchOf(line, index) ?? []);
   const labels = lines.filter(({ text }) => labelPattern.test(text));
   const received = messages.filter(({ isReceived }) => isReceived).length;
@@ -137,7 +140,7 @@ function matchOf(
 function restOf(line: LoggedLine, { copy, trace }: KnownMessage): Token[] {
   const used = new Map<string, number>();
   return tokensOf(line).filter(({ text }) => {
-    const copies = line.ports?.[text] === undefined ? [copy] : trace.copies;
+    const copies = line.ports?.[text] === undefined ? [copy] : trace.copies.slice(0, copiesMax);
     const count = (used.get(text) ?? 0) + 1;
     used.set(text, count);
     return copies.some(

@@ -146,6 +146,15 @@ describe('receipts without a template', () => {
     expect(timeOf(({ clock, number }) => `[${clock}] got M${number}`)).toBe('unknown');
   });
 
+  test('name the sender with the author, if no peer ever forwards a message', () => {
+    const logs = new Logs();
+    for (const number of [1, 2]) {
+      logs.send('peer 3', 'peer 2', { kind: 'gossip', id: `${number}` }, undefined, exact(number));
+      logs.write('peer 2', exact(number));
+    }
+    expect(logs.verdict('receipts-name-sender', { about: ['peer 2'] })).toBe('pass');
+  });
+
   test('show a message list if the peer ignores duplicates', () => {
     const verdictOf = (logs: Logs) => logs.verdict('messages-in-list', { about: ['peer 2'] });
     expect(verdictOf(receive(once(whole)))).toBe('pass');
@@ -189,6 +198,7 @@ describe('membership without a template', () => {
     ['pass', '127.0.0.1:6002\n127.0.0.1:6003'],
     ['pass', 'Message from a seed: 127.0.0.1:6002,127.0.0.1:6003'],
     ['unknown', 'Peers: 127.0.0.1:6002'],
+    ['fail', 'Selected 127.0.0.1:6002'],
     ['fail', 'Connected to 127.0.0.1:6002\nConnected to 127.0.0.1:6003'],
   ])('a list is a %s with the lines %j', (verdict, lines) => {
     const logs = new Logs();

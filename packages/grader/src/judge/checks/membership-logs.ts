@@ -36,7 +36,7 @@ const deathWords = /dead|death|died|down|report|remov|delet/i;
 const listWords = /list(?!en)|peers|nodes|union|\bPL\b|(?:rec[ei]|got|from).*seed|seed.*sent/i;
 /** Lines that name a listed peer for another reason than the list. */
 const trafficWords =
-  /connect|neighbo|accept|added|live|ping|pong|beat|gossip|message|sen[dt]|fail|error|dead|remov/i;
+  /connect|neighbo|select|chos|added|live|p[io]ng|beat|gossip|message|sen[dt]|fail|error|dead/i;
 
 /** If one process runs all seeds, they share a log. */
 function linesOf(run: Run, node: NodeName, eventName: LoggedLine['event']): readonly LoggedLine[] {

@@ -326,8 +326,7 @@ function judgeList(run: Run, peer: NodeName): CheckResult | [] {
   if (hashes.length >= (run.count ?? messagesMin)) return passed(`${peer} logs hashes`, ...hashes);
   const duplicates = duplicatesAt(run, peer);
   const logs = logsOf(run, peer, run.currentLines(peer, 'received'));
-  const isShown = duplicates.length >= messagesMin && logs.length > 0;
-  if (!isShown || fewestRepeats(run, peer, logs).length > 0) return [];
+  if (!logs.some((log) => repeatedReceipts(run, log).length * 3 < duplicates.length)) return [];
   return passed(`${peer} ignored ${pluralize(duplicates.length, 'duplicate')}`, ...duplicates);
 }
 

@@ -6,6 +6,7 @@
 
 import { append, groupBy } from '@hearsay/common/group-by';
 import { type NodeName, roleOf } from '../../history/run-event.js';
+import { findAddress } from '../../program/adapters/partial-address.js';
 import type { Run } from '../run.js';
 import type { LoggedLine } from './log-lines.js';
 import type { MessageCopy, MessageTrace } from './message-traces.js';
@@ -156,6 +157,9 @@ function receiptsAmong(
   labels: readonly LoggedLine[],
 ): Receipt[] {
   const logged = new Set<KnownMessage>();
+  const isForwarded = run.traces.all.some(({ copies, authors }) =>
+    copies.some(({ from }) => !authors.has(from)),
+  );
   const numbersIn = ({ line, rest }: MatchedLine): string =>
     rest
       .filter(({ text }) => /^\d[\d.]{2,}$/.test(text) && !line.ports?.[text])
@@ -170,7 +174,9 @@ function receiptsAmong(
       (one) => one !== line && one.file === line.file && Math.abs(one.line - line.line) <= 2,
     );
     const others = [...rest, ...beside.flatMap(tokensOf)];
-    const from = senderIn([line, ...beside], others, message.trace);
+    const from =
+      senderIn([line, ...beside], others, message.trace) ??
+      (isForwarded ? undefined : authorIn(line, message.copy));
     const time = others.find(({ kind }) => kind === 'time')?.text;
     const mayHaveTime = hasCounter || run.restamping.areNamed || isTimeDetached(line, message.copy);
     const found = { ...(from !== undefined && { from }), ...(time !== undefined && { time }) };
@@ -189,6 +195,12 @@ function isTimeDetached(line: LoggedLine, copy: MessageCopy): boolean {
     const isAttached = [start, at + 1].some((place) => pairs.has(tokens[place]?.pair ?? ''));
     return kind === 'time' && !exactTimePattern.test(text) && !isAttached;
   });
+}
+
+/** Where no peer forwards, the author's address in a message is also that of its sender. */
+function authorIn({ peers = [], text }: LoggedLine, { from }: MessageCopy): NodeName | undefined {
+  const isNamed = peers.length === 0 ? findAddress(text) !== undefined : peers.includes(from);
+  return isNamed ? from : undefined;
 }
 
 /** The node or the IP that a record names besides the message and its writer. */

@@ -1,4 +1,4 @@
-/** Scenarios run in namespaces of their own where the machine allows that, and without elsewhere. */
+/** Scenarios run in namespaces of their own where the machine allows that. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

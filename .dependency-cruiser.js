@@ -22,7 +22,7 @@ export const layers = {
   'grader/src':
     '* history yaml program values judge run grade report class adapt selftest isolated-process',
   'grader/src/class': 'marks-table start-check uploads saved-grading platforms *',
-  'grader/src/judge': 'check projections * checks check-registry',
+  'grader/src/judge': 'check * checks check-registry',
   'grader/src/program': 'adapters sandbox submission',
   'grader/src/run': 'event-recorder proxy scenario guests *',
   'lab/src': 'parser-fuzzing commands *',

@@ -145,6 +145,8 @@ function modules(outdir, entries) {
     outdir,
     format: 'esm',
     splitting: true,
+    // Names and lines stay, for stack traces.
+    minifySyntax: true,
     // CommonJS packages load Node's own modules with it.
     banner: {
       js:

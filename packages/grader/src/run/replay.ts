@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { roleOf } from '../history/run-event.js';
 import type { RunHistory } from '../history/run-history.js';
 import type { Check, CheckResult } from '../judge/check.js';
@@ -45,7 +45,8 @@ export async function replayRun(
 ): Promise<ScenarioReport | undefined> {
   const folder = join(suiteFolder, run);
   const recording = await loadRecording(recordingFile(earlier, run));
-  const replayed = recording && replayScenario(recording, { ...options, folder });
+  // A recording that was edited by hand may lack anything.
+  const replayed = recording && attempt(() => replayScenario(recording, { ...options, folder }));
   if (!replayed?.ok) return undefined;
   await cp(recordingFile(earlier, run), recordingFile(suiteFolder, run));
   if (existsSync(join(earlier, run))) await cp(join(earlier, run), folder, { recursive: true });
@@ -102,7 +103,7 @@ function usedInRun({ dialect, examples }: Adapter, { inputs, history }: Recordin
 }
 
 /** The shortfalls say where another run would have waited for a different time. */
-export function judgeAgain(recording: Recording, { adapter, scenario, folder }: ReplayOptions) {
+function judgeAgain(recording: Recording, { adapter, scenario, folder }: ReplayOptions) {
   const playback = new Playback(recording, adapter);
   const results = judgeWaits(recording.waits, playback);
   const shortfalls: string[] = [];

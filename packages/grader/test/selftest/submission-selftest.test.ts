@@ -2,9 +2,12 @@
 import { join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { expect, test } from 'vitest';
+import type { Verdict } from '../../src/judge/check.js';
+import type { ScenarioReport } from '../../src/run/outcome.js';
 import {
   fairnessOf,
   loadKnownSubmissions,
+  resultOf,
   type SubmissionResult,
 } from '../../src/selftest/submission-selftest.js';
 
@@ -33,4 +36,23 @@ test('a grader is fair without any false accusation, with nearly all defects and
   expect(fairnessOf([result({ openPoints: 11 })]).isFair).toBe(false);
   expect(fairnessOf([result({ undeservedPoints: 4 })]).isFair).toBe(false);
   expect(fairnessOf([result({ problem: 'It does not start.' })]).isFair).toBe(false);
+});
+
+test('a grade is compared with the truth item by item, and doubtful items count for nothing', () => {
+  const verdicts: Record<string, Verdict> = {
+    ...{ right: 'pass', accused: 'fail', found: 'fail', missed: 'pass' },
+    ...{ absent: 'pass', doubtful: 'fail', open: 'unknown' },
+  };
+  const names = Object.keys(verdicts);
+  const items = names.map((id, at) => ({ id, item: id, points: 2 ** at, shownBy: [`run/${id}`] }));
+  const outcomes = names.map((name) => ({ name, verdict: verdicts[name], saw: '', evidence: [] }));
+  const defects = ['found', 'missed'].map((what) => ({ what, loses: [what] }));
+  const truth = { defects, doubtful: ['doubtful'], 'never-arises': ['absent'] };
+  const known = { name: 'one', edition: 2025, language: 'C', about: 'A test.', folder: '' };
+  const report = { id: 'run', outcomes, notes: [], events: [] } as unknown as ScenarioReport;
+  const rubric = { title: 'R', items, scenarios: [] };
+  expect(resultOf({ ...known, ...truth, rubric }, [report], undefined)).toMatchObject({
+    ...{ accused: ['accused'], accusedPoints: 2, missed: ['missed'], openPoints: 64 },
+    ...{ undeserved: ['missed', 'absent'], undeservedPoints: 24 },
+  });
 });

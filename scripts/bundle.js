@@ -145,8 +145,6 @@ function modules(outdir, entries) {
     outdir,
     format: 'esm',
     splitting: true,
-    // Names and lines stay, for stack traces.
-    minifySyntax: true,
     // CommonJS packages load Node's own modules with it.
     banner: {
       js:
@@ -173,6 +171,8 @@ function bundle(options) {
     // Vega would use it for pictures that are not SVG.
     external: ['canvas'],
     plugins: [workspaceSources],
+    // Names and line breaks stay, for stack traces.
+    minifySyntax: true,
     metafile: true,
     write: false,
     ...options,

@@ -32,6 +32,7 @@ import type { EventRecorder } from './event-recorder.js';
 import { GuestNodes, labName } from './guests/guest-nodes.js';
 import type { GuestBehavior } from './guests/guest-peer.js';
 import { type ScenarioFile, SharedFiles } from './guests/shared-files.js';
+import { runnablePerCpu } from './host-load.js';
 import { type NodeSpec, NodeUnderTest, type RunContext } from './node-under-test.js';
 import { ProxyNetwork } from './proxy/proxy-network.js';
 import { type Step, StepError } from './scenario/scenario.js';
@@ -96,7 +97,8 @@ export class ScenarioNetwork {
   ) {
     const { seeds, peers, guestSeeds, codec, adapter, folder, recorder } = options;
     const report = (event: WireEvent): void => recorder.add(event);
-    const proxy = new ProxyNetwork({ ...options, ...proxyModeFor(adapter), ports, report });
+    const mode = { ...proxyModeFor(adapter), isOverloaded: () => runnablePerCpu() > 2 };
+    const proxy = new ProxyNetwork({ ...options, ...mode, ports, report });
     this.proxy = proxy;
     const files = new SharedFiles(options.files, recorder);
     this.files = files;

@@ -13,11 +13,11 @@ export class GossipGlue {
   readonly ids: MessageId[] = [];
   private link: { readonly from: NodeName; readonly to: NodeName } | undefined;
 
-  /** @param seenIds the messages that the proxy has forwarded. */
+  /** @param seenIds the messages that the proxy has forwarded, with their first senders. */
   constructor(
     private readonly proxy: ProxyNetwork,
     private readonly recorder: EventRecorder,
-    private readonly seenIds: ReadonlyMap<MessageId, unknown>,
+    private readonly seenIds: ReadonlyMap<MessageId, NodeName>,
   ) {}
 
   /** Whether a piece is one of the two messages, which it chooses as they come. */
@@ -30,6 +30,8 @@ export class GossipGlue {
     // Some programs put a new time into a message that they forward.
     const isOwn = ((author && proxy.nameOf(author)) ?? from) === from && !this.seenIds.has(id);
     if (ids.length === 2 || !isOwn || !from.startsWith('peer')) return false;
+    // The first piece of a connection is never held back, so a peer's first message does not do.
+    if (![...this.seenIds.values()].includes(from)) return false;
     this.link ??= { from, to };
     if (from !== this.link.from || to !== this.link.to) return false;
     ids.push(id);

@@ -38,6 +38,9 @@ const unattributedMax = 32;
  */
 const exitDelayMs = 1_000;
 
+/** More is a flood, whose messages are not written apart. */
+const unframedBytesMax = 512;
+
 export class ProxyConnection {
   private targetSocket: Socket | undefined;
   private isClosed = false;
@@ -72,7 +75,10 @@ export class ProxyConnection {
     const early = await readFirstPiece(dialerSocket);
     if (early !== undefined) this.identifyByValues(early.toString('latin1'));
     const canSendEarly =
-      early !== undefined && proxy.conditions.hasNoFaults && !handler.isPartial(early);
+      early !== undefined &&
+      proxy.conditions.hasNoFaults &&
+      !handler.isPartial(early) &&
+      handler.partsOf(early).length === 1;
     const translatedEarly = canSendEarly ? await this.translateEarly(early) : undefined;
     const isSentEarly = translatedEarly !== undefined && early !== undefined;
     let port: number | undefined;
@@ -85,7 +91,6 @@ export class ProxyConnection {
       if (!isFirst || this.isClosed) return;
       this.report(true, { kind: 'dialed' });
       if (!isSentEarly) return;
-      // The first piece of a connection is shown to the lab, but never held back.
       handler.holdMs(early);
       void handler.transform(early);
     };
@@ -162,14 +167,21 @@ export class ProxyConnection {
     const { proxy } = this;
     const [from, to] = this.inOrder(isFromDialer, this.dialer ?? this.dialerFallbackName);
     const splitter = proxy.splitterFor({ from: roleOf(from), to: roleOf(to) });
+    let isFirstPiece = true;
     return {
       isPartial: (piece) => splitter?.isCutShort(piece.toString('latin1')) ?? false,
       delayMs: () =>
         this.dialer === undefined
           ? 0
           : proxy.conditions.delayMs(...this.inOrder(isFromDialer, this.dialer)),
-      holdMs: (piece) => proxy.holdMs?.(from, to, this.ownText(isFromDialer, piece)) ?? 0,
+      partsOf: (piece) => this.partsOf(from, to, piece),
+      holdMs: (piece) => {
+        const holdMs = proxy.holdMs?.(from, to, this.ownText(isFromDialer, piece)) ?? 0;
+        // A dialer that opens a connection for each message may wait for an answer.
+        return isFirstPiece && isFromDialer ? 0 : holdMs;
+      },
       transform: (piece) => {
+        isFirstPiece = false;
         if (splitter === undefined) return piece;
         if (isFromDialer) this.identifyByValues(piece.toString('latin1'));
         const writer = isFromDialer ? this.dialer : this.target;
@@ -195,6 +207,21 @@ export class ProxyConnection {
         else sink.end();
       },
     };
+  }
+
+  /**
+   * An overloaded lab reads messages together that were sent one by one, and many programs fail on
+   * that. So it writes messages without a terminator apart, as TCP might have delivered them.
+   */
+  private partsOf(from: NodeName, to: NodeName, piece: Buffer): Buffer[] {
+    if (piece.length > unframedBytesMax || from.startsWith('guest')) return [piece];
+    const text = piece.toString('latin1');
+    const splitter = this.proxy.splitterFor({ from: roleOf(from), to: roleOf(to) });
+    const firsts = (splitter?.split(text) ?? []).slice(0, -1).map((message) => message.text);
+    const start = firsts.join('');
+    const isUnframed = start !== '' && text.startsWith(start) && text.charAt(start.length) >= ' ';
+    if (!isUnframed || !this.proxy.options.isOverloaded?.()) return [piece];
+    return [...firsts, text.slice(start.length)].map((part) => Buffer.from(part, 'latin1'));
   }
 
   /** A piece with the own addresses of the nodes that its reader is told of. */

@@ -59,6 +59,8 @@ export interface ProxyOptions {
   report(event: WireEvent): void;
   /** It is called with all data, before it is split into messages. */
   onPiece?(piece: WirePiece): void;
+  /** Whether the machine is so busy that the lab may read late. */
+  isOverloaded?(): boolean;
   /** Whether UDP is forwarded too. */
   readonly hasDatagrams?: boolean;
   /** Gives each node one endpoint, and forwards messages unchanged. Each must have its own IP. */

@@ -9,6 +9,8 @@ import { setTimeout as elapsed } from 'node:timers/promises';
 const waitingBytesMax = 262_144;
 /** Time to wait for the rest of a partial piece. It usually comes within a millisecond. */
 const partialPieceMs = 30;
+/** The pause between the parts of a piece, so that the receiver reads each alone. */
+const partsApartMs = 50;
 
 /**
  * Data to forward. It is a promise if an endpoint for one of its addresses must be opened first.
@@ -19,6 +21,8 @@ export interface StreamHandler {
   transform(piece: Buffer): Translated;
   /** Whether the piece seems to end in the middle of a message. */
   isPartial(piece: Buffer): boolean;
+  /** The parts in which the piece is written; usually it is the only one. */
+  partsOf(piece: Buffer): Buffer[];
   /** How long the piece may wait for the next one that is held back; 0 if it is not held back. */
   holdMs(piece: Buffer): number;
   /** Current delay of the link. */
@@ -69,8 +73,12 @@ export class ProxyStream {
     this.partialPiece = undefined;
     if (piece === undefined) return;
     const holdMs = this.handler.holdMs(piece);
-    if (holdMs === 0) this.forward(piece);
-    else if (this.heldPiece !== undefined) this.release(piece);
+    if (holdMs === 0) {
+      for (const [index, part] of this.handler.partsOf(piece).entries()) {
+        if (index > 0) this.forwarded = this.forwarded.then(() => elapsed(partsApartMs));
+        this.forward(part);
+      }
+    } else if (this.heldPiece !== undefined) this.release(piece);
     else {
       this.heldPiece = piece;
       setTimeout(() => this.release(), holdMs).unref();

@@ -41,7 +41,7 @@ items:
     points: 4
     shown-by: [2024/four-neighbors/few-neighbors]
   - id: gossips-on-time
-    item: A peer first connects to the peers that it knows, then sends ten messages at the set interval
+    item: A peer connects to peers if it knows any, then sends ten messages at the set interval
     formerly:
       - It gossips at its interval, as often as it is to, and not before it has a neighbor
       - A peer starts to gossip after it has a neighbor, and sends ten messages at the set interval

@@ -119,6 +119,9 @@ function chargeCrashesOnce(rubric: Rubric, outcomes: Map<string, ItemOutcome>): 
     const saw = `a crash, which costs its points only once, hid this: ${crash.saw}`;
     outcomes.set(reference, { ...crash, verdict: 'unknown', saw });
   }
+  // If the scenarios of that item did not run, it is open, and no other item pays in its place.
+  const isAsked = [...scoredExpectations(rubric)].some((one) => one.endsWith('/keeps-running'));
+  if (isAsked && running.length === 0) return;
   const { expected } = own;
   outcomes.set(charged, own.verdict === 'fail' ? own : { ...first[1], expected });
 }

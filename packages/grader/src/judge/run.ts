@@ -1,6 +1,6 @@
 /**
- * What a check knows: the history, the scenario's parameters, the projections, and shared answers to
- * "which nodes are judged?", "was this node undisturbed?" and "could the lab see this?".
+ * What a check knows: the history, the scenario's parameters, the projections, and shared answers
+ * to "which nodes are judged?", "was this node undisturbed?" and "could the lab see this?".
  */
 
 import type { NodeRole } from '@hearsay/common/address';

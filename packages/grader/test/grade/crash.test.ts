@@ -29,6 +29,17 @@ test('without an item about running programs, a crash costs the first item that 
   expect(verdicts(2, marked, marked)).toEqual(['fail', 'unknown']);
 });
 
+test('a crash costs no other item if the scenario about running programs did not run', () => {
+  const items = ['overlay/has-neighbors', 'quiet/keeps-running'].map((item) => ({
+    item,
+    points: 2,
+    shownBy: [item],
+  }));
+  const outcomes = [outcome('has-neighbors', { ...crash, isCrash: true })];
+  const rubric = { title: 'Ours', items, scenarios: [] };
+  expect(gradeOf('Ann', rubric, [report('overlay', { outcomes })]).open).toBe(4);
+});
+
 test('other failures cost their own items', () => {
   expect(verdicts(3, crash, crash)).toEqual(['fail', 'fail', 'pass']);
 });

@@ -29,7 +29,7 @@ describe('a second witness', () => {
     ['unknown', ['peer 2']],
     ['fail', []],
   ] as const) {
-    const when = `no report is on the wire, and a later line of a seed names ${peers[0] ?? 'no peer'}`;
+    const when = `the wire has no report, and a seed's line names ${peers[0] ?? 'no peer'}`;
     expectVerdict('reports-dead', verdict, when, (builder) => {
       chain(builder);
       builder.kill('peer 2').wait(6_000).log('seed 1', 'other', { peers }).wait(9_000);

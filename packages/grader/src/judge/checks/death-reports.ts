@@ -208,7 +208,7 @@ const threeMissesFirst = invariantCheck({
     const firstMs = Math.min(...delaysMs);
     const saw = `the first report came ${formatSeconds(firstMs)} after the death`;
     if (timing.strikes !== expectedTiming.strikes && reports.length > 0) {
-      const wrong = `the program waits for ${timing.strikes} missed replies, not ${expectedTiming.strikes}`;
+      const wrong = `the program allows ${timing.strikes} misses, not ${expectedTiming.strikes}`;
       violations.push(failed(wrong, ...reports.map(({ event }) => event)));
     }
     const passMessage = reports.length > 0 ? saw : undefined;

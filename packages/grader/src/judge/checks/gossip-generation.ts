@@ -247,7 +247,8 @@ function sameButForTheSecond(run: Run): CheckResult[] {
     // A peer that puts its own time into a forwarded message only seems to be its author.
     const isUnnumbered = copies.length >= byAuthor.size + 2 && run.restamping.changes.length === 0;
     if (byAuthor.size < 2 || !isUnnumbered) return [];
-    const saw = `the messages of ${formatNames([...byAuthor.keys()])} differ only in a whole second`;
+    const names = formatNames([...byAuthor.keys()]);
+    const saw = `the messages of ${names} differ only in a whole second`;
     return failed(`${saw}, so those of the same second are equal`, ...byAuthor.values());
   });
 }

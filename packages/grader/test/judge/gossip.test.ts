@@ -323,5 +323,11 @@ describe('A8: a message', () => {
     forward(builder, '1.5 ip 9 1', 'peer 1', 'peer 2', 'peer 3');
     builder.log('peer 3', 'received', { id: '1.5 ip 1 1' });
   });
+  expectVerdict(guests, 'pass', 'a peer has generated an identical message', (builder) => {
+    builder.gossip('peer 3', 'peer 1', '1.5 ip 9 1');
+    offer(builder);
+    forward(builder, '1.5 ip 9 1', 'peer 1', 'peer 2');
+    builder.log('peer 3', 'received', { id: '1.5 ip 1 1' });
+  });
   expectVerdict(guests, 'unknown', 'no guest sends a message', (builder) => chain(builder));
 });

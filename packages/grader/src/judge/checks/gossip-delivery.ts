@@ -248,7 +248,10 @@ function judgeOffer(run: Run, trace: MessageTrace, what: string): CheckResult {
   const hasProcessed = (peer: NodeName): boolean =>
     receipts.get(peer)?.some((line) => run.traces.of(line.id ?? '') === trace) ??
     copies.some(({ from, to }) => from === peer || (to === peer && from !== offeredBy));
-  const missing = receivers.filter((peer) => !hasProcessed(peer) && run.wasUp(peer, first.atMs));
+  // A peer that has generated an identical message drops this one as a duplicate.
+  const missing = receivers.filter(
+    (peer) => !hasProcessed(peer) && !trace.authors.has(peer) && run.wasUp(peer, first.atMs),
+  );
   if (missing.length === 0) return passed(`${what} reached ${formatNames(receivers)}`, first);
   const wouldShowIt = (peer: NodeName): boolean =>
     receipts.has(peer) ||

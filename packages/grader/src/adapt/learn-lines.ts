@@ -202,8 +202,9 @@ function templatesIn({ text, node }: ObservedLine, rule: Rule, known: KnownValue
     if (to < 0) return [];
     const [head, tail] = [before.slice(from).join('{*}'), after.slice(0, to + 1).join('{*}')];
     const bare = field === 'peers' ? head.replace(/[[{(](?:["'][\w -]*["']|\W)*$/, '') : head;
-    const template = `${bare.replace(/[([]?["'/]?$/, '')}{${field}}${tail.replace(/^["']?[)\]]/, '')}`;
-    return [template.replace(/^[^\w{]+|[^\w}]+$/g, '')];
+    // An address includes the brackets and quotes around it.
+    const [left, right] = [bare.replace(/[([]?["'/]?$/, ''), tail.replace(/^["']?[)\]]/, '')];
+    return [`${left}{${field}}${right}`.replace(/^[^\w{]+|[^\w}]+$/g, '')];
   };
   if (rule.field === 'message') {
     // The message may begin with words of its own.

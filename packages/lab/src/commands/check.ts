@@ -33,7 +33,7 @@ const program = {
   },
 };
 
-/** Exits with 1 if a template was missed or the adapter is not fit, and with 2 if there is no adapter. */
+/** Exits with 1 if a template was missed or the adapter is not fit, and 2 if there is none. */
 export const checkCommand = labCommand(program, async (values, cli) => {
   const [given = ''] = cli.args;
   const { name, submission, adapter, adapterFile } = await loadSubmission(

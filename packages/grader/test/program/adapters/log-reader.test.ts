@@ -134,5 +134,7 @@ test('a line that no template knows is kept with the nodes that it names', () =>
       text: 'New friend 127.0.0.1:6002',
     },
   ]);
-  expect(read(lines, 'waiting')).toEqual([]);
+  // A message or an announcement of one may have no number.
+  expect(read(lines, 'waiting')).toMatchObject([{ event: 'other', peers: [] }]);
+  expect(read(lines, '-----')).toEqual([]);
 });

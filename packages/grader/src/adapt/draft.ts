@@ -13,7 +13,7 @@ import { absenceOf, type Fit, fitLines, fitOf, type Misfit } from './fit.js';
 import { type LearnedLine, learnLog } from './learn-lines.js';
 import { type LearnedMessages, learnMessages } from './learn-messages.js';
 import { folderMark } from './lines-written.js';
-import { measureTiming } from './measure-timing.js';
+import { measureReadiness, measureTiming } from './measure-timing.js';
 import { doubtfulKinds } from './message-fit.js';
 import { exampleOf, templatesOf } from './message-template.js';
 import type { Observation } from './observation.js';
@@ -64,6 +64,7 @@ export function draftAdapter(
     ...entries({ name, ...(build !== undefined && { build }) }),
     ...entries({ seed: { ...seed, ...logs.seed.keys }, peer: { ...peer, ...logs.peer.keys } }),
     ...entries(withoutDefaults(settings)),
+    ...entries(measureReadiness(messages, observation)),
     ...entries({ timing: measureTiming(messages, observation) }),
     ...entries({ dialect: dialect.templates }),
     'examples:',

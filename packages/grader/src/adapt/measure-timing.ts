@@ -2,6 +2,7 @@
 
 import { medianOf, quantileOf } from '@hearsay/common/averages';
 import { groupBy } from '@hearsay/common/group-by';
+import { roleOf } from '../history/run-event.js';
 import { assignmentTiming } from '../history/run-history.js';
 import { messageIdOf } from '../program/adapters/message-codec.js';
 import { fieldNamer, fieldsIn } from '../values/fields.js';
@@ -23,6 +24,10 @@ const toleranceShare = 0.15;
 const silentIntervals = 2.5;
 /** Copies for several neighbors follow each other faster. */
 const burstMs = 100;
+/** The scenarios allow for this wait. */
+const usualWaitMs = 2_500;
+/** Each peer has begun to talk within so many pieces. */
+const firstPiecesMax = 1_000;
 
 export function measureTiming(
   { groups }: LearnedMessages,
@@ -55,6 +60,28 @@ export function measureTiming(
     ...(isCertain && most !== assignmentTiming.gossipCount && { 'gossip-count': most }),
     ...(differs(livenessMs, assignmentTiming.livenessMs) && { liveness: durationText(livenessMs) }),
   };
+}
+
+/**
+ * Finds out whether peers wait before they contact others or begin to gossip. The assignment does
+ * not forbid that, so the deadlines of a scenario begin afterwards.
+ */
+export function measureReadiness(
+  { groups }: LearnedMessages,
+  { pieces }: Observation,
+): { 'ready-after'?: string } {
+  const ofPeers = pieces.filter(({ from }) => roleOf(from) === 'peer');
+  const beganMs = new Map(ofPeers.toReversed().map(({ from, atMs }) => [from, atMs]));
+  const soonestMs = (sent: readonly { from: string; atMs: number }[]) =>
+    Math.min(...sent.map(({ from, atMs }) => atMs - (beganMs.get(from) ?? 0)));
+  const waitsMs = [
+    soonestMs(ofPeers.filter(({ to }) => roleOf(to) === 'peer').slice(0, firstPiecesMax)),
+    // The first message may follow a whole interval.
+    soonestMs(groups.get('gossip')?.messages.slice(0, firstPiecesMax) ?? []) -
+      assignmentTiming.gossipMs,
+  ];
+  const waitMs = Math.max(0, ...waitsMs.filter(Number.isFinite));
+  return waitMs > usualWaitMs ? { 'ready-after': durationText(waitMs) } : {};
 }
 
 function pausesBetween(messages: readonly ObservedMessage[]): number[] {

@@ -23,6 +23,7 @@ export function estimateScenarioMs(
   const { seeds, peers } = scenario.network;
   let ms =
     overheadIntervals * timing.livenessMs + (seeds + peers) * (startMs + adapter['starts-apart']);
+  ms += adapter['ready-after'] ?? 0;
   // Consecutive expectations are awaited together.
   let groupMs = 0;
   for (const { wait, expect, 'wait-for': condition, within = defaultDeadline } of scenario.steps) {

@@ -221,6 +221,9 @@ export class ScenarioNetwork {
       await start(peer);
       await elapsed(this.options.adapter['starts-apart']);
     }
+    const { 'ready-after': readyMs } = this.options.adapter;
+    if (readyMs !== undefined && peers.length > problems.size)
+      await elapsed(readyMs, undefined, { ref: false });
     // Some programs crash right after they have started to listen.
     for (const node of all) {
       if (node.unexpectedExit !== undefined && !problems.has(node))

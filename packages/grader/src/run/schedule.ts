@@ -95,7 +95,7 @@ export async function runSchedule(
     const doubts = scored ? doubtsIn(runs, last, scored, isSpoiled) : [];
     const isDoubtful = scored
       ? doubts.length > 0
-      : !first && wasBusy(report.strain) && report.outcomes.some(dependsOnTiming);
+      : !first && wasBusy(report.strain) && report.outcomes.some(mayChange);
     const final = scored && (isDoubtful || first) ? combineRuns(runs, last) : judged;
     if (!isDoubtful || signal.aborted) return finish(job, final);
     const failedStart = scored && !first ? startFailureOf(last) : undefined;
@@ -146,6 +146,11 @@ function wasDisturbed({ strain, wasCutShort = false, notes, protection }: Scenar
 function dependsOnTiming({ verdict, check, isUnseen, isLoadIndependent }: Outcome): boolean {
   const ofCheck: Check = checks[check];
   return verdict === 'fail' && (isUnseen || !(isLoadIndependent || ofCheck.isLoadIndependent));
+}
+
+/** Whether a run on an idle machine may have another result. */
+function mayChange(outcome: Outcome): boolean {
+  return dependsOnTiming(outcome) || (outcome.verdict === 'unknown' && !outcome.isNotApplicable);
 }
 
 const tooBusy = 'the machine was too busy to tell';

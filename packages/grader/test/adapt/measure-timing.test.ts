@@ -1,7 +1,7 @@
 /** The intervals and the number of messages that a draft states. */
 import { expect, test } from 'vitest';
 import { learnMessages } from '../../src/adapt/learn-messages.js';
-import { measureTiming } from '../../src/adapt/measure-timing.js';
+import { measureReadiness, measureTiming } from '../../src/adapt/measure-timing.js';
 import { type Notation, notations, type Talk, talkIn } from './notations.js';
 
 const plain = notations['lines with fractions of seconds'] as Notation;
@@ -38,4 +38,18 @@ test('peers that stop early have a count of their own', () => {
 test('no count is stated while the peers may make more messages', () => {
   const talk = withoutRounds(talkIn(plain), (round) => round > 8);
   expect(timingOf(talk)['gossip-count']).toBeUndefined();
+});
+
+test('a wait before peers talk to each other is measured, and a prompt start needs no key', () => {
+  const talk = talkIn(plain);
+  const readinessAfter = (waitMs: number) => {
+    const pieces = talk.pieces
+      .map((one) =>
+        `${one.from}${one.to}`.includes('seed') ? one : { ...one, atMs: one.atMs + waitMs },
+      )
+      .sort((a, b) => a.atMs - b.atMs);
+    return measureReadiness(learnMessages(talk), { ...talk, pieces });
+  };
+  expect(readinessAfter(0)).toEqual({});
+  expect(readinessAfter(20_000)).toEqual({ 'ready-after': '20s' });
 });

@@ -133,20 +133,21 @@ describe('undeserved points', () => {
     );
   }
 
-  expectVerdict(
-    'refusal-is-no-neighbor',
-    'fail',
-    'a peer ignores a wordless refusal',
-    (builder) => {
+  for (const [verdict, refusing] of [
+    ['fail', ['peer 3', 'guest 1']],
+    ['unknown', ['guest 1']],
+  ] as const) {
+    const when = `a peer ignores that ${refusing.join(' and ')} hung up on its request`;
+    expectVerdict('refusal-is-no-neighbor', verdict, when, (builder) => {
       chain(builder);
-      const connection = builder.dial('peer 1', 'guest 1');
-      builder.send('peer 1', 'guest 1', { kind: 'connect', peer: 'peer 1' }, connection);
-      builder
-        .hangUp(connection, 'guest 1', 'peer 1')
-        .wait(2_000)
-        .gossip('peer 1', 'guest 1', '1.5 a');
-    },
-  );
+      for (const other of refusing) {
+        const connection = builder.dial('peer 1', other);
+        builder.send('peer 1', other, { kind: 'connect', peer: 'peer 1' }, connection);
+        builder.hangUp(connection, other, 'peer 1');
+      }
+      builder.wait(2_000).gossip('peer 1', 'guest 1', '1.5 a');
+    });
+  }
 
   test('links that carry messages one way cannot show an echo', () => {
     const builder = new HistoryBuilder().start();

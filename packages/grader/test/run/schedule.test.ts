@@ -79,18 +79,21 @@ test('a job above the limit runs alone', async () => {
   expect((await done).size).toBe(2);
 });
 
-test('a failure on a busy machine is repeated alone, and the second result counts', async () => {
-  const doubtful = job('a', 1, [report('a', 'fail', busyHost), report('a', 'pass')]);
-  const again: string[] = [];
-  const done = runSchedule([doubtful], 9, { onRetry: ({ id }) => again.push(id) }, neverAborted);
-  await nextTurn();
-  doubtful.end();
-  await nextTurn();
-  expect(again).toEqual(['a']);
-  doubtful.end();
-  const reports = await done;
-  expect(reports.get('a')?.outcomes[0]?.verdict).toBe('pass');
-});
+test.each(['fail', 'unknown'] as const)(
+  '%s on a busy machine is repeated alone, and the second result counts',
+  async (verdict) => {
+    const doubtful = job('a', 1, [report('a', verdict, busyHost), report('a', 'pass')]);
+    const again: string[] = [];
+    const done = runSchedule([doubtful], 9, { onRetry: ({ id }) => again.push(id) }, neverAborted);
+    await nextTurn();
+    doubtful.end();
+    await nextTurn();
+    expect(again).toEqual(['a']);
+    doubtful.end();
+    const reports = await done;
+    expect(reports.get('a')?.outcomes[0]?.verdict).toBe('pass');
+  },
+);
 
 test('a repeated failure on a busy machine is unknown', async () => {
   const failed = report('a', 'fail', busyHost);

@@ -47,9 +47,9 @@ afterEach(() => {
   starts.silent.length = 0;
 });
 
-async function startNetwork(folder: string, peers: string[], livenessMs: number): Promise<void> {
+async function startNetwork(folder: string, peers: string[], livenessMs: number, keys = {}) {
   const run = { run: 'node seed.js' };
-  const adapter = adapterSchema.parse({ name: 'A', folder, seed: run, peer: run, dialect: {} });
+  const adapter = adapterSchema.parse({ name: 'A', folder, seed: run, peer: run, ...keys });
   const seeds = ['seed 1', 'seed 2', 'seed 3'];
   const options = {
     ...{ adapter, seeds, submission: '', folder: folderWith(), recorder: { add() {} } },
@@ -78,6 +78,11 @@ test.each([
   await startNetwork('own', ['peer 1', 'peer 2'], livenessMs);
   const seeds = ['seed 1', 'seed 2', 'seed 3'];
   expect(starts.order).toEqual([...seeds, ...pause, 'peer 1', 250, 'peer 2', 250]);
+});
+
+test('the lab waits once for peers that are not ready at once', async () => {
+  await startNetwork('own', ['peer 1', 'peer 2'], 1_000, { 'ready-after': '30s' });
+  expect(starts.order.slice(3)).toEqual(['peer 1', 250, 'peer 2', 250, 30_000]);
 });
 
 test.each([

@@ -1,7 +1,8 @@
 /**
  * Peers that were refused as neighbors and still send gossip or liveness requests. They may do so
  * after either side has accepted the other, or after the refusing peer has sent such a message
- * itself. In a program that confirms connect requests, hanging up without an answer is a refusal.
+ * itself. In a program that confirms connect requests, hanging up without an answer is a refusal,
+ * if its own peers do that too.
  */
 
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
@@ -28,6 +29,7 @@ export class Refusals {
   /** The senders of connect requests without an answer, by connection. */
   private readonly requesters = new Map<number, NodeName>();
   areRequestsConfirmed = false;
+  private doPeersHangUp = false;
 
   get ignored(): IgnoredRefusal[] {
     return this.allIgnored.filter(({ refusal }) => this.counts(refusal));
@@ -82,9 +84,10 @@ export class Refusals {
     if (state.answer === 'accepted') return;
     state.answer = refusal;
     this.refusals.push(refusal);
+    this.doPeersHangUp ||= refusal.kind === 'hung-up' && refusal.from.startsWith('peer');
   }
 
   private counts({ kind }: RunEvent): boolean {
-    return kind === 'said' || this.areRequestsConfirmed;
+    return kind === 'said' || (this.areRequestsConfirmed && this.doPeersHangUp);
   }
 }

@@ -184,6 +184,9 @@ export const adapterSchema = z.strictObject({
     .default(10_000)
     .describe('time limit for a node to start listening'),
   'starts-apart': fixedDurationText.default(250).describe('pause between starting two peers'),
+  'ready-after': fixedDurationText
+    .optional()
+    .describe('pause after starting peers, for a program that waits before it contacts others'),
   limits: z
     .strictObject({
       memory: z.int().min(16).max(8_192).default(1_024).describe('memory per node, in MiB'),

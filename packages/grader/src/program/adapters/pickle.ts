@@ -84,6 +84,7 @@ function isText(code: string): boolean {
 /** The positions of the objects in a text. A line end after an object belongs to it. */
 export function findPickles(text: string): { start: number; end: number }[] {
   const found: { start: number; end: number }[] = [];
+  if (!text.includes('\x80')) return found;
   const bytes = Buffer.from(text, 'latin1');
   for (let start = text.indexOf('\x80'); start >= 0; ) {
     let end = start + 1;

@@ -214,7 +214,8 @@ export class ProxyConnection {
    * that. So it writes messages without a terminator apart, as TCP might have delivered them.
    */
   private partsOf(from: NodeName, to: NodeName, piece: Buffer): Buffer[] {
-    if (piece.length > unframedBytesMax || from.startsWith('guest')) return [piece];
+    const isFramed = this.proxy.options.codec.terminator !== '';
+    if (isFramed || piece.length > unframedBytesMax || from.startsWith('guest')) return [piece];
     const text = piece.toString('latin1');
     const splitter = this.proxy.splitterFor({ from: roleOf(from), to: roleOf(to) });
     const firsts = (splitter?.split(text) ?? []).slice(0, -1).map((message) => message.text);

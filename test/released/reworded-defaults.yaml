@@ -22,6 +22,7 @@
 --trace nothing: none
 
 # These rows hold for one command. It looks in one more place than f7b051c did.
+lab check --adapter the submission's own adapter.yaml: the submission's own adapter.yaml, or NAME.yaml beside it
 lab grade-all --adapter none: that of the last time, or none
 lab grade-all --corrections corrections.yaml, if it is there: that of the last time, or corrections.yaml, if it exists
 lab grade-all --rubric rubrics/2025.yaml: that of the last time, or rubrics/2025.yaml

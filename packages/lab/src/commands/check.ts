@@ -10,6 +10,7 @@ import { fitOf } from '@hearsay/grader/adapt/fit';
 import { trialFor, trialMsMax } from '@hearsay/grader/adapt/trial';
 import { linesBelow } from '@hearsay/grader/adapt/written';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
+import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folder';
 import type { ScenarioReport } from '@hearsay/grader/run/outcome';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import type { NamedScenario } from '@hearsay/grader/run/scenario/load-scenarios';
@@ -28,7 +29,7 @@ const program = {
   },
   args: { usage: 'PATH', help: "the submission's folder" },
   options: {
-    adapter: adapterOption('NAME.yaml beside the folder NAME, or its own adapter.yaml'),
+    adapter: adapterOption("the submission's own adapter.yaml, or NAME.yaml beside it"),
     runs: runsOption,
   },
 };
@@ -36,9 +37,13 @@ const program = {
 /** Exits with 1 if a template was missed or the adapter is not fit, and 2 if there is none. */
 export const checkCommand = labCommand(program, async (values, cli) => {
   const [given = ''] = cli.args;
+  const beside = values.adapter === undefined ? adapterBeside(given) : undefined;
+  const hasBoth = beside !== undefined && (await ownAdapterFile(resolve(given))) !== undefined;
+  if (hasBoth)
+    cli.note([`a class is graded with ${relative('', beside)}: check it with --adapter`]);
   const { name, submission, adapter, adapterFile } = await loadSubmission(
     given,
-    values.adapter ?? adapterBeside(given),
+    values.adapter ?? (hasBoth ? undefined : beside),
   );
   const trial = trialFor(adapter);
   const folder = createRunFolder(values.runs, `check-${name}`, Date.now());

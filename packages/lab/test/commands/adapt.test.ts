@@ -52,10 +52,12 @@ test('a submission without an adapter gets a command that can be pasted', async 
   expect(said).toContain(`lab adapt '${folder}'`);
 });
 
-test("the adapter that a class has beside a submission is checked before the student's own", async () => {
+test('the adapter that a class has beside a submission is checked if the student has none', async () => {
   mkdirSync(join(folder, 'ada'));
-  writeFileSync(join(folder, 'ada', 'adapter.yaml'), 'name: own\n');
   writeFileSync(join(folder, 'ada.yaml'), 'name: beside\n');
   expect(await checkCommand.run([join(folder, 'ada')])).toBe(2);
   expect(said).toContain('ada.yaml:1:');
+  writeFileSync(join(folder, 'ada', 'adapter.yaml'), 'name: own\n');
+  expect(await checkCommand.run([join(folder, 'ada')])).toBe(2);
+  expect(said).toMatch(/a class is graded with .*ada\.yaml: check it[\s\S]*adapter\.yaml:1:/);
 });

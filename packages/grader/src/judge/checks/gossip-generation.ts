@@ -111,6 +111,7 @@ const gossipCount = livePeerCheck({
   rules: ['A7'],
   expected: 'Each peer generates exactly as many messages as configured.',
   none: 'no peer has had a neighbor since it started',
+  combine: onePassSuffices,
   judge(run) {
     const wanted = run.expectedTiming.gossipCount;
     if (wanted === 0) return unsure('the peers have no limit for their messages');

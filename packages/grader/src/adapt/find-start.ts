@@ -328,8 +328,11 @@ function withField(keys: StartKeys, role: NodeRole, field: string, text: string)
 }
 
 /** How a program lets the system or chance choose its port. */
-const chosenPortPattern =
-  /(?<=\.bind\(\([^,]{1,40}, *|ServerSocket\(|htons\(|\.listen\()0(?=[,)])|(?:random\.)?rand(?:int|range)\(\d{4,5}, *\d{4,5}\)/g;
+const chosenPortPatterns = [
+  /(?<=\.bind\(\([^,]{1,40}, *|ServerSocket\(|htons\(|\.listen\()0(?=[,)])/g,
+  /(?:random\.)?rand(?:int|range)\(\d{4,5}, *\d{4,5}\)/g,
+  /(?<=port *:?= *)0(?![\w.])/gi,
+];
 
 /** A port in the code or in a settings file is replaced, and so is a seed's own choice. */
 function withToldPort(trial: Trial, files: ProjectFiles): StartKeys | undefined {
@@ -340,7 +343,7 @@ function withToldPort(trial: Trial, files: ProjectFiles): StartKeys | undefined 
   const settings = [...files].filter(([file]) => isSettings(file));
   const texts = [...codeStartedBy(keys[role]?.run ?? '', files), ...settings];
   const literals = ports.toSorted((a, b) => a - b).map((port) => new RegExp(`\\b${port}\\b`, 'g'));
-  for (const port of role === 'seed' ? [...literals, chosenPortPattern] : literals) {
+  for (const port of role === 'seed' ? [...literals, ...chosenPortPatterns] : literals) {
     const [file, text] = texts.find(([, one]) => one.match(port)) ?? [];
     if (file === undefined || text === undefined) continue;
     const lines = text.split('\n').flatMap((line) => (line.match(port) ? line.trim() : []));

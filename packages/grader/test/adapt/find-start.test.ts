@@ -65,6 +65,15 @@ test('a port in the source is replaced, and one that differs each time is the pr
   });
 });
 
+test('a seed whose variable lets the system choose its port is told a port', async () => {
+  const start = await startOf({
+    ...config,
+    'seed.js': `const ownPort = 0;\n${listen}(ownPort, '127.0.0.1');`,
+    'peer.js': `${listen}(0, '127.0.0.1');`,
+  });
+  expect(start).toMatchObject({ replace: [{ in: 'seed.js', with: 'const ownPort = {port};' }] });
+});
+
 test('a script builds and starts the program', async () => {
   const start = await startOf({
     ...config,

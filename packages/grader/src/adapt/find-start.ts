@@ -285,6 +285,7 @@ const repairs: readonly ((trial: Trial, files: ProjectFiles) => StartKeys | unde
   withMissingFolder,
   withOneSeed,
   withIndex,
+  withOnePeer,
   withToldPort,
 ];
 
@@ -319,6 +320,20 @@ function withIndex({ role, keys, isAtOwnPort, isAtSeedPort }: Trial): StartKeys 
   return isCounted && isAtSeedPort && !isAtOwnPort
     ? withField(keys, role, '{number}', '{index}')
     : undefined;
+}
+
+/** A program that runs a peer for each row of a file gets a file with one row. */
+function withOnePeer({ role, keys, ports }: Trial, files: ProjectFiles): StartKeys | undefined {
+  const portIn = (row: string) => ports.find((port) => new RegExp(`\\b${port}\\b`).test(row));
+  for (const [file, text] of role === 'peer' && ports.length > 1 ? files : []) {
+    const rows = text.trimEnd().split('\n');
+    const [first, second] = rows.filter(portIn);
+    if (!/^peers?\b/i.test(basename(file)) || isSource(file) || !first || !second) continue;
+    const find = rows.slice(rows.findIndex((row) => /\d{4}/.test(row))).join('\n');
+    const change = { in: file, find, with: first.trim().replace(`${portIn(first)}`, '{port}') };
+    return { ...keys, replace: [change, ...(keys.replace ?? []).filter((one) => one.in !== file)] };
+  }
+  return undefined;
 }
 
 function withField(keys: StartKeys, role: NodeRole, field: string, text: string): StartKeys {

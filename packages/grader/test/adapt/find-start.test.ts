@@ -74,6 +74,19 @@ test('a seed whose variable lets the system choose its port is told a port', asy
   expect(start).toMatchObject({ replace: [{ in: 'seed.js', with: 'const ownPort = {port};' }] });
 });
 
+test('a program that runs a peer for each row of a file gets one row', async () => {
+  const start = await startOf({
+    ...config,
+    'seed.js': `${listen}(Number(process.argv[2]), '127.0.0.1');`,
+    'peers.csv': 'name,port\na,45681\nb,45682\nc,45683\n',
+    'peer.js': `const rows = require('fs').readFileSync('peers.csv', 'utf8').match(/\\d+/g);
+      for (const port of rows) ${listen}(Number(port), '127.0.0.1');`,
+  });
+  expect(start).toMatchObject({
+    replace: [{ in: 'peers.csv', find: 'a,45681\nb,45682\nc,45683', with: 'a,{port}' }],
+  });
+});
+
 test('a script builds and starts the program', async () => {
   const start = await startOf({
     ...config,

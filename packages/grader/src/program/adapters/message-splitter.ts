@@ -11,6 +11,9 @@ import { readCharactersMax } from './template.js';
 /** Longest message text in an event, before escaping. */
 const excerptCharactersMax = 1_024;
 
+/** Some programs fill each message to a fixed length. So many blanks are its end. */
+const padding = ' '.repeat(32);
+
 /** A text that ends inside an address, or has just begun. */
 const incompletePattern = /^.$|(?<![\d.])\d{1,3}\.(?:\d{1,3}\.?){0,3}(?:[:,]\d{0,4})?$/s;
 
@@ -32,7 +35,7 @@ export class MessageSplitter {
     private readonly direction: Direction,
   ) {
     this.endsWithZero = codec.terminator === '\0';
-    this.ends = this.endsWithZero ? /(?<=[\n\0])/ : /(?<=\n)/;
+    this.ends = new RegExp(`(?<=[\n${this.endsWithZero ? '\0' : ''}])|(?<=${padding})(?! )`);
   }
 
   split(piece: string): CompleteMessage[] {
@@ -68,14 +71,16 @@ export class MessageSplitter {
   }
 
   private hasEnd(line: string): boolean {
-    return line.endsWith('\n') || (this.endsWithZero && line.endsWith('\0'));
+    const hasZero = this.endsWithZero && line.endsWith('\0');
+    return hasZero || line.endsWith('\n') || line.endsWith(padding);
   }
 
   /** Written as a loop, since a pattern would backtrack over a long row of `\r`. */
   private stripEnd(line: string): string {
     if (!this.hasEnd(line)) return line;
+    const filler = line.endsWith(' ') ? ' ' : '\r';
     let end = line.length - 1;
-    while (line[end - 1] === '\r') end -= 1;
+    while (line[end - 1] === filler) end -= 1;
     return line.slice(0, end);
   }
 

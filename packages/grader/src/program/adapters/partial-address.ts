@@ -24,7 +24,7 @@ export const hostPattern = String.raw`localhost|\d{1,3}(?:\.\d{1,3}){3}|\[[\da-f
 // Between IP and port: a colon or comma, with quotes, spaces and a key; or only a space or another
 // sign, but not before a date.
 const portNamePattern = String.raw`(?:["']?[Pp]ort["']?\s{0,2}[:=]\s{0,2})?`;
-const otherSeparatorPattern = String.raw`(?: {1,2}|#|-)(?=\d{4,5}(?![\d/:]|[.-]\d))`;
+const otherSeparatorPattern = String.raw`(?: {1,2}|-)(?=\d{4,5}(?![\d/:]|[.-]\d))|#(?=\d{4})`;
 const namedPattern = String.raw`["']?\s{0,2}[:,]\s{0,2}${portNamePattern}["']?`;
 const separatorPattern = `(?:${namedPattern}|${otherSeparatorPattern})`;
 // A port is not the start of a longer number, such as a timestamp, nor of an IP or a date.

@@ -220,7 +220,7 @@ export class ProxyConnection {
     const splitter = this.proxy.splitterFor({ from: roleOf(from), to: roleOf(to) });
     const firsts = (splitter?.split(text) ?? []).slice(0, -1).map((message) => message.text);
     const start = firsts.join('');
-    const isUnframed = start !== '' && text.startsWith(start) && text.charAt(start.length) >= ' ';
+    const isUnframed = start !== '' && text.startsWith(start) && text.charAt(start.length) > ' ';
     if (!isUnframed || !this.proxy.options.isOverloaded?.()) return [piece];
     return [...firsts, text.slice(start.length)].map((part) => Buffer.from(part, 'latin1'));
   }

@@ -22,6 +22,15 @@ function textsOf(splitter: MessageSplitter, ...pieces: string[]): string[] {
   return messages.map(({ text }) => text);
 }
 
+test('blanks that fill a message to a fixed length are its end, and no part of it', () => {
+  const texts = ['hello  there', gossip(1), gossip(2)];
+  const padded = texts.map((text) => text.padEnd(256));
+  const messages = createSplitter('nothing').split(padded.join(''));
+  expect(messages.map(({ text }) => text)).toEqual(texts);
+  expect(messages.map(({ raw }) => raw)).toEqual(padded);
+  expect(messages.map(({ parsed }) => parsed.kind)).toEqual(['other', 'gossip', 'gossip']);
+});
+
 test('each line is a message, however it is split into reads', () => {
   const lines = [gossip(1), 'hello', 'Liveness Request:1770000000.5:127.0.0.1:10001', gossip(2)];
   const text = `first\n${lines.join('\r\n')}\n`;

@@ -168,6 +168,7 @@ test('addresses are found with their positions, and times are not taken for port
 
 test.each([
   ['127.0.0.1 6001 127.0.0.2 6002', [6001, 6002]],
+  ['localhost#6001:localhost#6002', [6001, 6002]],
   ['127.0.0.1#6001, node-127.0.0.2-6002.txt', [6001, 6002]],
   [
     '127.0.0.1 2026-12-22, 127.0.0.2 1770000000, 127.0.0.3 5 peers',

@@ -61,13 +61,25 @@ export async function runSelftest(options: SelftestOptions): Promise<VariationRe
     const reports = allReports[index] ?? [];
     const grade = gradeOf(variation.name, rubric, reports);
     const [lost, open] = [itemsWith(grade, 'fail'), itemsWith(grade, 'unknown')];
-    const { loses } = variation;
-    const isAsPromised =
-      open.length === 0 &&
-      lost.length === loses.length &&
-      lost.every((item) => loses.includes(item));
+    const isAsPromised = differencesOf(variation, lost, open).length === 0;
     return { variation, earned: grade.earned, lost, open, isAsPromised, reports };
   });
+}
+
+/** How the items that a variation lost and left open differ from those that it had to. */
+export function differencesOf(
+  { loses, hides = [] }: Variation,
+  lost: readonly string[],
+  open: readonly string[],
+): string[] {
+  const only = (label: string, some: readonly string[], others: readonly string[]) =>
+    some.filter((item) => !others.includes(item)).map((item) => `${label}: ${item}`);
+  return [
+    ...only('should have lost, but did not', loses, lost),
+    ...only('lost, but should not have', lost, loses),
+    ...only('open', open, hides),
+    ...only('should be open, but is not', hides, open),
+  ];
 }
 
 /** The titles of the items that have this verdict. */
@@ -101,6 +113,7 @@ const variationsSchema = z.strictObject({
       defect: text,
       rubric: text.optional().describe('a file in rubrics/ that it is always graded by'),
       loses: z.array(text).min(1).describe('the items of the rubric that it must lose'),
+      hides: z.array(text).default([]).describe('the items that its crash must leave open'),
       replace: replacements,
     }),
   ),
@@ -120,6 +133,8 @@ export interface Variation {
   readonly rubric?: Rubric;
   /** The titles of the items that it must lose: all of these and no others. */
   readonly loses: readonly string[];
+  /** The titles of the items that its crash must leave open. */
+  readonly hides?: readonly string[];
   readonly replace: Readonly<z.output<typeof replacements>>;
 }
 
@@ -134,10 +149,13 @@ export function loadVariations(file: string, usualRubric: Rubric): Checked<Varia
     const own = name === undefined ? undefined : loadRubric(join(projectFolder, 'rubrics', name));
     if (own?.ok === false) return own;
     const rubric = own?.value ?? usualRubric;
-    const fixes = unknownItemFixes(mutant.loses, rubric);
-    problems.push(...fixes.map((fix) => problemAt(['mutants', index, 'loses'], fix)));
-    const loses = titlesOf(mutant.loses, rubric);
-    mutants.push({ ...mutant, loses, about: defect, ...(own && { rubric }) });
+    const titlesIn = (key: 'loses' | 'hides'): string[] => {
+      const fixes = unknownItemFixes(mutant[key], rubric);
+      problems.push(...fixes.map((fix) => problemAt(['mutants', index, key], fix)));
+      return titlesOf(mutant[key], rubric);
+    };
+    const items = { loses: titlesIn('loses'), hides: titlesIn('hides') };
+    mutants.push({ ...mutant, ...items, about: defect, ...(own && { rubric }) });
   }
   if (problems.length > 0) return failure(problems);
   const about = 'the reference submission, as it is';
@@ -194,14 +212,10 @@ export function selftestFailures(
   return results
     .filter(({ isAsPromised }) => !isAsPromised)
     .flatMap(({ variation, lost, open, reports }) => {
-      const missed = variation.loses.filter((item) => !lost.includes(item));
-      const extra = lost.filter((item) => !variation.loses.includes(item));
       return [
         '',
         style.colors.bold(`${variation.name}: ${variation.about}`),
-        ...missed.map((item) => `  should have lost, but did not: ${item}`),
-        ...extra.map((item) => `  lost, but should not have: ${item}`),
-        ...open.map((item) => `  open: ${item}`),
+        ...differencesOf(variation, lost, open).map((difference) => `  ${difference}`),
         ...new Set(
           reports.flatMap(({ notes }) => notes.map((note) => `  note: ${printable(note)}`)),
         ),

@@ -1,6 +1,10 @@
-/** The table that `lab selftest --markdown` prints. */
+/** What `lab selftest` expects of a mutant, and the table that `--markdown` prints. */
 import { expect, test } from 'vitest';
-import { selftestMarkdown, type VariationResult } from '../../src/selftest/selftest.js';
+import {
+  differencesOf,
+  selftestMarkdown,
+  type VariationResult,
+} from '../../src/selftest/selftest.js';
 
 function result(name: string, about: string, lost: string[], earned: number): VariationResult {
   const variation = { name, about, loses: lost, replace: [] };
@@ -17,5 +21,16 @@ test('the Markdown table has a row for each variation, with the items that it lo
     '| --- | --- | --- | ---: |',
     '| reference | It is correct. | nothing | 100 |',
     '| mute | It sends nothing. | A peer gossips; A peer replies | 86 |',
+  ]);
+});
+
+test('a mutant must leave open exactly the items that its crash hides', () => {
+  const mutant = { name: 'exits', about: '', loses: ['runs'], hides: ['secrets'], replace: [] };
+  expect(differencesOf(mutant, ['runs'], ['secrets'])).toEqual([]);
+  expect(differencesOf(mutant, ['runs'], ['secrets', 'pings'])).toEqual(['open: pings']);
+  expect(differencesOf(mutant, ['secrets'], [])).toEqual([
+    'should have lost, but did not: runs',
+    'lost, but should not have: secrets',
+    'should be open, but is not: secrets',
   ]);
 });

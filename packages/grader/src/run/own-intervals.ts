@@ -15,8 +15,17 @@ import type { Scenario } from './scenario/scenario.js';
 const intervals = new Set(['gossip-seconds', 'gossip-count', 'liveness-seconds', 'strikes']);
 const allPlaceholders = Object.keys(placeholders) as Placeholder[];
 
-/** The shortened intervals, which are still long enough for ten processes on a busy processor. */
+/** The shortened intervals, which are still long enough for ten peers on a busy processor. */
 export const quickTiming: Timing = { gossipMs: 400, gossipCount: 0, livenessMs: 800, strikes: 3 };
+const quickPeersMax = 10;
+
+/**
+ * More peers probe less often. Otherwise their requests overload the machine, late answers make
+ * them replace their neighbors, and that causes still more load.
+ */
+export function quickLivenessMs({ network }: Scenario): number {
+  return quickTiming.livenessMs * Math.max(1, Math.ceil(network.peers / quickPeersMax));
+}
 
 /**
  * The lab may shorten an interval only if the values that depend on it change too. A program that

@@ -27,7 +27,7 @@ import { EventRecorder } from './event-recorder.js';
 import { labName } from './guests/guest-nodes.js';
 import { HostLoadMeter } from './host-load.js';
 import { noBlame, type Outcome, type ScenarioReport } from './outcome.js';
-import { quickTiming, shortenableIntervals } from './own-intervals.js';
+import { quickLivenessMs, quickTiming, shortenableIntervals } from './own-intervals.js';
 import { type RecordingTarget, saveRecording } from './recording.js';
 import type { NamedScenario } from './scenario/load-scenarios.js';
 import { firstGuest, nodeNamesOf } from './scenario/node-selection.js';
@@ -68,7 +68,7 @@ export function timingOf(
   const chosen: Timing = {
     gossipMs: isQuick && canShorten.gossip ? quickTiming.gossipMs : gossip,
     gossipCount: scenario.network.messages,
-    livenessMs: isQuick && canShorten.liveness ? quickTiming.livenessMs : liveness,
+    livenessMs: isQuick && canShorten.liveness ? quickLivenessMs(scenario) : liveness,
     strikes: isQuick ? quickTiming.strikes : strikes,
   };
   const isTold = (placeholder: Placeholder): boolean => usesPlaceholder(adapter, placeholder);

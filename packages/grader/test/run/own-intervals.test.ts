@@ -35,6 +35,16 @@ test.each([
   expect(intervalsOf(run, replaced, timing)).toEqual(intervals);
 });
 
+test.each([
+  [10, 800],
+  [11, 1_600],
+  [40, 3_200],
+])('%d peers probe every %d ms, so that they do not overload the machine', (peers, ms) => {
+  const adapter = adapterSchema.parse({ name: 'A', peer: { run: `p ${liveness}` }, dialect: {} });
+  const large = { ...scenario, network: { ...scenario.network, peers } };
+  expect(timingOf(adapter, large).timing.livenessMs).toBe(ms);
+});
+
 test('with its own intervals, a program still gets the addresses that it needs', () => {
   const texts = ['{port}', '{gossip-seconds}', '{port}, {gossip-seconds}', 'True'];
   const replace = texts.map((text) => ({ in: 'a.py', find: 'x', with: text }));

@@ -8,14 +8,9 @@ import { join } from 'node:path';
 import { failure, type Result } from '@hearsay/common/result';
 import { folderVariable } from '@hearsay/runtime/control/socket-files';
 import { SetupError } from './program/adapters/placeholders.js';
+import type { TaskName } from './program/sandbox/namespace.js';
 import { ProcessSupervisor } from './program/sandbox/process-supervisor.js';
-import {
-  type LabMessage,
-  resultOf,
-  type Settled,
-  settle,
-  type TaskMessage,
-} from './program/sandbox/task-messages.js';
+import { connectTo } from './program/sandbox/remote-calls.js';
 
 /** Only the task that runs is loaded, so that this process starts quickly. */
 const tasks = {
@@ -27,22 +22,11 @@ const tasks = {
 const usageIntervalMs = 500;
 
 const interruption = new AbortController();
-const replies = new Map<number, (settled: Settled) => void>();
-const send = (message: TaskMessage): void => void process.send?.(message, () => {});
-
-/** A function that the lab carries out. */
-function remote<Value>(name: string) {
-  return async (...values: unknown[]): Promise<Value> => {
-    const id = replies.size;
-    const reply = new Promise<Settled>((resolve) => replies.set(id, resolve));
-    send({ kind: 'call', id, name, values });
-    return resultOf(await reply) as Value;
-  };
-}
+const callLab = connectTo(process, { run, abort: () => interruption.abort() });
 
 /** A message does not keep the class of an error. */
 async function folderFor(...values: unknown[]): Promise<Result<string, SetupError>> {
-  const built = await remote<Result<string, Error>>('folderFor')(...values);
+  const built = await callLab<Result<string, Error>>('folderFor', ...values);
   return built.ok ? built : failure(new SetupError(built.error.message));
 }
 
@@ -53,23 +37,22 @@ function reportUsage(supervisor: ProcessSupervisor): void {
     const { nodes, processors } = supervisor.usage;
     const { utilization } = performance.eventLoopUtilization(before);
     before = performance.eventLoopUtilization();
-    send({ kind: 'usage', usage: { nodes, processors: processors + utilization } });
+    void callLab('reportUsage', { nodes, processors: processors + utilization });
   }, usageIntervalMs);
 }
 
-async function run({ task, data, calls }: Extract<LabMessage, { kind: 'start' }>): Promise<void> {
-  const supervisor = new ProcessSupervisor(remote('runOutside'));
+/** @param callbacks names the options that are functions, which the lab carries out. */
+async function run(task: TaskName, data: object, callbacks: string[], hasBuilds: boolean) {
+  const supervisor = new ProcessSupervisor((command) => callLab('runOutside', command));
   reportUsage(supervisor);
   const options = {
     ...data,
-    ...Object.fromEntries(calls.map((name) => [name, remote(name)])),
-    ...(calls.includes('folderFor') && { builds: { folderFor } }),
+    ...Object.fromEntries(callbacks.map((name) => [name, callLab.bind(undefined, name)])),
+    ...(hasBuilds && { builds: { folderFor } }),
     supervisor,
     signal: interruption.signal,
   };
-  const settled = await settle(async () => (await tasks[task]())(options as never));
-  await supervisor.close();
-  send({ kind: 'done', settled });
+  return (await tasks[task]())(options as never).finally(() => supervisor.close());
 }
 
 // Hearsay's peers name their control sockets after their ports, which other namespaces use too.
@@ -77,8 +60,3 @@ const controlFolder = mkdtempSync(join(tmpdir(), 'hearsay-lab-'));
 process.env[folderVariable] = controlFolder;
 process.on('exit', () => rmSync(controlFolder, { recursive: true, force: true }));
 process.on('disconnect', () => process.exit());
-process.on('message', (message: LabMessage) => {
-  if (message.kind === 'start') void run(message);
-  else if (message.kind === 'abort') interruption.abort();
-  else replies.get(message.id)?.(message.settled);
-});

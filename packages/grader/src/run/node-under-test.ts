@@ -12,7 +12,6 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import type { NodeName } from '../history/run-event.js';
 import { programOf } from '../program/adapters/adapter.js';
 import type { LogReader } from '../program/adapters/log-reader.js';
-import { excerptOf } from '../program/adapters/message-splitter.js';
 import {
   createInvocation,
   type Invocation,
@@ -29,6 +28,7 @@ import { machineFaultIn, memoryKills, reportsPortInUse } from '../program/sandbo
 import type { OutputLine } from '../program/sandbox/output-recorder.js';
 import { SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
 import type { NodeFolders, ProgramRun } from '../program/submission/node-folders.js';
+import { CrashMessage } from './crash-message.js';
 import type { EventRecorder } from './event-recorder.js';
 import type { SharedFiles } from './guests/shared-files.js';
 import { sharesFiles } from './startup-addresses.js';
@@ -38,8 +38,6 @@ const assumedStartShare = 0.2;
 
 /** On a busy machine, the start timeout is extended by at most this factor. */
 const startTimeoutFactorMax = 6;
-/** A shorter wait for a processor is not worth an extension. */
-const extensionMsMin = 200;
 
 /** What all nodes of a run share. */
 export interface RunContext extends ProgramRun {
@@ -192,12 +190,8 @@ export class NodeUnderTest {
     const { 'starts-within': withinMs, transport: gossipTransport } = this.context.adapter;
     // Seeds always accept TCP connections, whatever peers use among themselves.
     const transport = this.spec.role === 'seed' ? 'tcp' : gossipTransport;
-    for (let [grantedMs, moreMs] = [0, withinMs]; ; ) {
-      const ready = await waitUntilListening(program, this.spec.ports, moreMs, transport);
-      grantedMs += moreMs;
-      moreMs = Math.min(withinMs + this.waitedMs, withinMs * startTimeoutFactorMax) - grantedMs;
-      if (ready.kind !== 'silent' || moreMs < extensionMsMin) return ready;
-    }
+    const extensionMs = () => Math.min(this.waitedMs, withinMs * (startTimeoutFactorMax - 1));
+    return waitUntilListening(program, this.spec.ports, withinMs, transport, extensionMs);
   }
 
   /** Describes the exit if the lab did not cause it. */
@@ -335,42 +329,5 @@ export class NodeUnderTest {
     const { names, onListening } = this.spec;
     for (const node of names) this.context.recorder.add({ kind: 'ended', node, asked, how });
     await onListening(undefined);
-  }
-}
-
-/** So many of the last lines are kept, which is enough for a stack trace. */
-const linesMax = 40;
-const charactersMax = 200;
-
-const errorPattern = /error|exception|terminate|panic|fatal|fault|fail|cannot|can't|denied/i;
-const explainedErrorPattern =
-  /(unknown|unrecogni[sz]ed) (option|argument)|(invalid|illegal|bad|no such) option|flag provided|:\d+: error:/i;
-
-/**
- * Finds the line of a program's output that explains its crash. The last error is the cause, except
- * for a wrong option or a compiler's error: other lines explain these afterwards.
- */
-export class CrashMessage {
-  private lines: string[] = [];
-
-  addLine(line: string): void {
-    // Indented lines only show the location. Lines that end with a colon, and single brackets, say
-    // nothing.
-    if (!/^\S.*[^:\s]\s*$/.test(line)) return;
-    // Go shows the location as calls, like `main.fail(0x1)`, and ends with the exit code.
-    if (/^[^\s(]+\(.*\)$|^exit status \d+$/.test(line)) return;
-    this.lines.push(line);
-    if (this.lines.length > linesMax) this.lines.shift();
-  }
-
-  /** This is undefined if there is no output. */
-  get text(): string | undefined {
-    const { lines } = this;
-    const explained = lines.findIndex((one) => explainedErrorPattern.test(one));
-    const at = explained >= 0 ? explained : lines.findLastIndex((one) => errorPattern.test(one));
-    const [line, next = ''] = at >= 0 ? lines.slice(at) : lines.slice(-1);
-    if (line === undefined) return undefined;
-    const text = /^\W*did you mean/i.test(next) ? `${line.trimEnd()} ${next}` : line;
-    return excerptOf(text.slice(0, charactersMax).trimEnd());
   }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CrashMessage } from '../../src/run/node-under-test.js';
+import { CrashMessage } from '../../src/run/crash-message.js';
 
 const traces = {
   Python: [

@@ -35,7 +35,9 @@ const projectFiles = [
   'dist/THIRD-PARTY-LICENSES.txt',
   'packages/runtime/bin/launch.cjs',
   'packages/lab/former-scenario-texts.json',
-  ...['lab.js', 'namespace.sh', 'ping.sh', 'watchdog.sh'].map((name) => `packages/lab/bin/${name}`),
+  ...['brake.c', 'lab.js', 'namespace.sh', 'ping.sh', 'watchdog.sh'].map(
+    (name) => `packages/lab/bin/${name}`,
+  ),
 ];
 /** The classic program for graphs is also the reference solution for them. */
 const classicFiles = ['classic.yaml', 'node.py'].map(

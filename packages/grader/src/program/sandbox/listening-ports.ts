@@ -24,96 +24,54 @@ function readIp(hex: string): string {
   return parseIp(groups.join(':')) ?? '::';
 }
 
-/**
- * A table in /proc/net, with listening sockets first. The lab itself has thousands of them (one for
- * each proxy endpoint), so lines are parsed only on request.
- */
-class SocketTable {
-  private text = '';
-  private readMs = Number.NEGATIVE_INFINITY;
-
-  /** @param validMs how long one reading is reused. */
-  constructor(
-    private readonly socketType: SocketType,
-    private readonly path: string,
-    private readonly validMs: number,
-  ) {}
-
-  /** The addresses of the listening sockets with these inodes. */
-  find(inodes: readonly string[]): Address[] {
-    const nowMs = performance.now();
-    if (nowMs - this.readMs > this.validMs) {
-      this.readMs = nowMs;
-      this.text = this.read();
-    }
-    return inodes.flatMap((inode) => this.findOne(inode) ?? []);
-  }
-
-  private findOne(inode: string): Address | undefined {
-    const { text } = this;
-    const column = ` ${inode} `;
-    for (let at = text.indexOf(column); at >= 0; at = text.indexOf(column, at + 1)) {
-      const before = text.slice(text.lastIndexOf('\n', at) + 1, at).trim();
-      const fields = before.split(/\s+/);
-      // The same number may be a user ID.
-      if (fields.length === fieldsBeforeInode) return listeningAddress(fields, this.socketType);
-    }
-    return undefined;
-  }
-
-  /**
-   * Reads in small steps and stops after the listening sockets: the kernel needs ten milliseconds
-   * and more to walk through the connections behind them.
-   */
-  private read(): string {
-    let text = '';
-    let file: number | undefined;
-    try {
-      file = openSync(this.path, 'r');
-      for (let bytes = -1; bytes !== 0; ) {
-        bytes = readSync(file, readBuffer);
-        const more = readBuffer.toString('latin1', 0, bytes);
-        text += more;
-        if (this.socketType === 'tcp' && connectedPattern.test(more)) break;
-      }
-    } catch {
-      // No IPv6 on this machine.
-    }
-    if (file !== undefined) closeSync(file);
-    return text;
-  }
-}
-
 /** One read takes only a few lines of a table. */
 const readBuffer = Buffer.alloc(1_500);
 /** A line about a connection: two addresses, and a state other than listening. */
 const connectedPattern = / [\dA-F]+:[\dA-F]{4} [\dA-F]+:[\dA-F]{4} (?!0A)[\dA-F]{2} /;
+/** The own address, the other one and the state of a socket, five other columns, and its inode. */
+const socketPattern = /: (\w+:\w{4}) \S+ (\w\w)(?: +\S+){5} +(\d+) /g;
 
-/** These are a number, two addresses, state, queues, timer, retransmissions, user and timeout. */
-const fieldsBeforeInode = 9;
-
-/** Returns undefined if the socket does not listen. */
-function listeningAddress(
-  [, local = '', , state]: readonly string[],
-  socketType: SocketType,
-): Address | undefined {
-  if (state !== listeningStates[socketType]) return undefined;
-  const [ip = '', port = ''] = local.split(':');
-  return { ip: readIp(ip), port: Number.parseInt(port, 16) };
+/**
+ * Reads a table in /proc/net in small steps, and stops after the listening sockets, which come
+ * first: the kernel needs ten milliseconds and more to walk through the connections behind them.
+ */
+function readTable(name: string): string {
+  // The machine may have no IPv6.
+  const file = attempt(() => openSync(`/proc/net/${name}`, 'r'));
+  if (file === undefined) return '';
+  let text = '';
+  for (;;) {
+    const more = readBuffer.toString('latin1', 0, attempt(() => readSync(file, readBuffer)) ?? 0);
+    text += more;
+    if (more === '' || (name.startsWith('tcp') && connectedPattern.test(more))) break;
+  }
+  closeSync(file);
+  return text;
 }
 
-const ipv4Tables = {
-  tcp: new SocketTable('tcp', '/proc/net/tcp', 50),
-  udp: new SocketTable('udp', '/proc/net/udp', 50),
-};
 /**
- * Rarely used. Without listening sockets, the kernel walks through the whole table, so it is read
- * less often.
+ * How long a table is reused. IPv6 is rarely used, and without listening sockets the kernel walks
+ * through the whole table.
  */
-const ipv6Tables = {
-  tcp: new SocketTable('tcp', '/proc/net/tcp6', 500),
-  udp: new SocketTable('udp', '/proc/net/udp6', 500),
-};
+const validMs = { ipv4: 50, ipv6: 500 };
+const tables = new Map<string, { readMs: number; addressByInode: Map<string, string> }>();
+
+/** The addresses of the listening sockets with these inodes. */
+function addressesOf(inodes: readonly string[], type: SocketType, family: 'ipv4' | 'ipv6') {
+  const name = family === 'ipv4' ? type : `${type}6`;
+  const nowMs = performance.now();
+  let table = tables.get(name);
+  if (table === undefined || nowMs - table.readMs > validMs[family]) {
+    table = { readMs: nowMs, addressByInode: new Map() };
+    tables.set(name, table);
+    for (const [, address = '', state, inode = ''] of readTable(name).matchAll(socketPattern))
+      if (state === listeningStates[type]) table.addressByInode.set(inode, address);
+  }
+  return inodes.flatMap((inode): Address[] => {
+    const [ip, port = ''] = table.addressByInode.get(inode)?.split(':') ?? [];
+    return ip === undefined ? [] : [{ ip: readIp(ip), port: Number.parseInt(port, 16) }];
+  });
+}
 
 /** Inodes of the process's open sockets. */
 function socketsOf(pid: number): string[] {
@@ -128,8 +86,8 @@ function listeningAt(processes: readonly number[], socketType: SocketType): Addr
   const sockets = [...new Set(processes.flatMap(socketsOf))];
   // Most polls happen while a program is still loading.
   if (sockets.length === 0) return [];
-  const addresses = ipv4Tables[socketType].find(sockets);
-  return addresses.length > 0 ? addresses : ipv6Tables[socketType].find(sockets);
+  const addresses = addressesOf(sockets, socketType, 'ipv4');
+  return addresses.length > 0 ? addresses : addressesOf(sockets, socketType, 'ipv6');
 }
 
 /**
@@ -144,13 +102,14 @@ export type Readiness =
 /**
  * Waits until a program listens on all these ports, or on any port if there are none.
  *
- * @param withinMs timeout in milliseconds.
+ * @param extensionMs returns by how much the timeout has been extended so far.
  */
 export async function waitUntilListening(
   program: SandboxedProgram,
   ports: readonly number[],
   withinMs: number,
   socketType: SocketType = 'tcp',
+  extensionMs = () => 0,
 ): Promise<Readiness> {
   const deadlineMs = performance.now() + withinMs;
   for (;;) {
@@ -159,7 +118,7 @@ export async function waitUntilListening(
     const at = listeningAt(program.processes, socketType);
     const open = new Set(at.map(({ port }) => port));
     if (at.length > 0 && ports.every((port) => open.has(port))) return { kind: 'listening', at };
-    if (performance.now() >= deadlineMs) return { kind: 'silent', at };
+    if (performance.now() >= deadlineMs + extensionMs()) return { kind: 'silent', at };
     await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
   }
 }

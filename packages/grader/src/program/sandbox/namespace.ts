@@ -13,16 +13,12 @@ import { fileURLToPath } from 'node:url';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { brakeLibrary } from './brake.js';
 import { isolatedEntry } from './isolated-entry.js';
-import type { ProcessSupervisor } from './process-supervisor.js';
+import type { ProcessSupervisor, Usage } from './process-supervisor.js';
+import { connectTo } from './remote-calls.js';
 import { type OneShotCommand, runOneShotCommand } from './sandboxed-program.js';
-import {
-  type LabMessage,
-  resultOf,
-  type Settled,
-  settle,
-  type TaskMessage,
-  type TaskName,
-} from './task-messages.js';
+
+/** The functions that run a submission's programs. isolated-process.ts loads them. */
+export type TaskName = 'runScenario' | 'findStart' | 'watchProgram';
 
 /** The other options of a task are plain data or callbacks, and its result is plain data. */
 interface TaskOptions {
@@ -62,24 +58,19 @@ export async function isolated<Options extends TaskOptions, Value>(
 ): Promise<Value> {
   brakeLibrary(); // Compiling it during a run would delay the proxy.
   const flags = workingFlags();
-  if (flags === undefined) return task(options);
-  return resultOf(await runInChild(flags, name, options)) as Value;
+  return flags === undefined ? task(options) : runInChild(flags, name, options);
 }
 
 /** Resolves when the child has exited. */
-async function runInChild(
+async function runInChild<Value>(
   flags: readonly string[],
   task: TaskName,
   { supervisor, signal, builds, ...others }: TaskOptions,
-): Promise<Settled> {
+): Promise<Value> {
   const ended = new AbortController();
-  const entries = Object.entries({
-    ...others,
-    ...(builds && { folderFor: builds.folderFor.bind(builds) }),
-    runOutside: (command: OneShotCommand) => runOneShotCommand(command, supervisor, ended.signal),
-  });
-  const calls = new Map(entries.filter(([, value]) => typeof value === 'function'));
-  const data = Object.fromEntries(entries.filter(([name]) => !calls.has(name)));
+  const entries = Object.entries(others);
+  const callbacks = Object.fromEntries(entries.filter(([, value]) => typeof value === 'function'));
+  const data = Object.fromEntries(entries.filter(([name]) => !(name in callbacks)));
   // In a session of its own, the child does not get the terminal's Ctrl-C, but is told of it.
   const child = spawn('unshare', wordsFor(flags, process.execPath, fileURLToPath(isolatedEntry)), {
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
@@ -90,31 +81,30 @@ async function runInChild(
   if (child.pid === undefined) await exited; // Throws the error of the system.
   const printed = text(child.stderr as NodeJS.ReadableStream);
   const adopted = supervisor.adopt(child.pid as number);
-  // Sending fails if the child has died, which is reported below.
-  const send = (message: LabMessage): void => void child.send(message, () => {});
+  const call = connectTo(child, {
+    ...callbacks,
+    folderFor: builds?.folderFor.bind(builds),
+    runOutside: (command: OneShotCommand) => runOneShotCommand(command, supervisor, ended.signal),
+    reportUsage: (usage: Usage) => void Object.assign(adopted.usage, usage),
+  });
+  const endedEarly = exited.then(async ([code, signalName]) => {
+    const how = `${signalName ?? `exit code ${code}`}) ${await printed}`.trim();
+    throw new Error(`the lab's process in the namespace ended early (${how}`);
+  });
   const abort = (): void => {
-    send({ kind: 'abort' });
+    void call('abort');
     ended.abort();
   };
-  let result: Settled | undefined;
-  child.on('message', async (message: TaskMessage) => {
-    if (message.kind === 'usage') adopted.usage = message.usage;
-    else if (message.kind === 'call') {
-      const call = calls.get(message.name) as (...values: unknown[]) => unknown;
-      send({ kind: 'reply', id: message.id, settled: await settle(() => call(...message.values)) });
-    } else {
-      result = message.settled;
-      if (child.connected) child.disconnect();
-    }
-  });
-  send({ kind: 'start', task, data, calls: [...calls.keys()] });
   signal.addEventListener('abort', abort);
   if (signal.aborted) abort();
-  const [code, signalName] = await exited;
-  signal.removeEventListener('abort', abort);
-  ended.abort();
-  adopted.release();
-  if (result !== undefined) return result;
-  const how = `${signalName ?? `exit code ${code}`}) ${await printed}`.trim();
-  return { error: { message: `the lab's process in the namespace ended early (${how}` } };
+  try {
+    const result = call<Value>('run', task, data, Object.keys(callbacks), builds !== undefined);
+    return await Promise.race([result, endedEarly]);
+  } finally {
+    if (child.connected) child.disconnect();
+    await exited;
+    signal.removeEventListener('abort', abort);
+    ended.abort();
+    adopted.release();
+  }
 }

@@ -6,16 +6,16 @@
  * dies, the watchdog kills them all.
  */
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { join } from 'node:path';
+import { append } from '@hearsay/common/group-by';
 import { attempt } from '@hearsay/common/result';
 import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
-import { projectFolder } from '@hearsay/runtime/project-folder';
 import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';
 import { CpuLoadMeter, diskUsage, diskUsageIfSmall, exceededLimit, type Limits } from './limits.js';
 import { hasProcessTable, lowerPriority, setSessionPriority } from './process-table.js';
 import { ProcessTracker } from './process-tracker.js';
 import type { OneShotCommand } from './sandboxed-program.js';
+import { nextPoll } from './shared-timer.js';
+import { Watchdog } from './watchdog.js';
 
 export interface SupervisedNode {
   /** Data written below it counts towards the disk limit. */
@@ -67,10 +67,6 @@ class SupervisedEntry {
   /** Whether each of its processes is killed as soon as it is found. */
   mustDie = false;
   emptyScans = 0;
-  resolveEnded = (): void => {};
-  readonly ended = new Promise<void>((resolve) => {
-    this.resolveEnded = resolve;
-  });
   /** Bytes that it has written into its folder. */
   diskBytes = 0;
   readonly loadMeter = new CpuLoadMeter();
@@ -100,7 +96,6 @@ export class ProcessSupervisor {
   private readonly adopted = new Map<number, { usage: Usage }>();
   private nodeCount = 0;
   private timer: NodeJS.Timeout | undefined;
-  private nextScanMs = 0;
   private lastScanMs = 0;
   private lastDiskCheckMs = 0;
 
@@ -137,13 +132,13 @@ export class ProcessSupervisor {
     this.watchdog.add(leaderPid);
     this.tracker.add(leaderPid, node);
     this.entries.set(node, new SupervisedEntry(leaderPid, supervised, folderBytes));
-    this.scheduleScan();
+    this.timer ??= setInterval(() => this.enforceLimits(), scanIntervalMs).unref();
     return node;
   }
 
   /** Returns the process IDs of a node, or none if the system does not list processes. */
   processesOf(node: number): number[] {
-    if (performance.now() - this.lastScanMs > scanValidMs) this.scan();
+    this.scanIfOlderThan(scanValidMs);
     return (this.entries.get(node)?.processes ?? []).map(({ pid }) => pid);
   }
 
@@ -159,80 +154,52 @@ export class ProcessSupervisor {
     return { nodes, processors };
   }
 
+  /** SIGKILL also reaches the processes that the node starts in the meantime. */
   signal(node: number, signal: NodeJS.Signals): void {
     const entry = this.entries.get(node);
     if (entry === undefined) return;
-    entry.isEnding ||= signal === 'SIGTERM' || signal === 'SIGKILL';
+    entry.mustDie ||= signal === 'SIGKILL';
+    entry.isEnding ||= signal === 'SIGTERM' || entry.mustDie;
     if (!hasProcessTable) signalGroup(entry.leaderPid, signal);
-    const groups = new Set<number>();
-    this.scan((process, owner) => {
-      // A process group never spans sessions, and all sessions of a node's processes belong to it.
-      if (owner !== node || groups.has(process.group)) return;
-      groups.add(process.group);
-      signalGroup(process.group, signal);
-    });
-    this.scheduleScan();
+    this.scan({ [node]: signal });
   }
 
   /** Resolves when none of the node's processes is left. */
-  whenEnded(node: number): Promise<void> {
-    const entry = this.entries.get(node);
-    if (entry === undefined) return Promise.resolve();
-    this.scan();
-    // A node that is ending needs the next scan sooner than it was scheduled.
-    this.scheduleScan();
-    return entry.ended;
-  }
-
-  /** Sends SIGKILL to all processes of a node, including those started in the meantime. */
-  end(node: number): Promise<void> {
-    const entry = this.entries.get(node);
-    if (entry === undefined) return Promise.resolve();
-    entry.mustDie = true;
-    this.signal(node, 'SIGKILL');
-    return entry.ended;
+  async whenEnded(node: number): Promise<void> {
+    if (this.entries.has(node)) this.scan();
+    for (let entry = this.entries.get(node); entry; entry = this.entries.get(node)) {
+      await nextPoll(urgentScanIntervalMs);
+      // Nodes that end together share one scan.
+      if (entry.isEnding || entry.emptyScans > 0) this.scanIfOlderThan(urgentScanIntervalMs / 2);
+    }
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.entries.keys()].map((node) => this.end(node)));
-    clearTimeout(this.timer);
+    const nodes = [...this.entries.keys()];
+    for (const node of nodes) this.signal(node, 'SIGKILL');
+    await Promise.all(nodes.map((node) => this.whenEnded(node)));
+    clearInterval(this.timer);
     this.timer = undefined;
     await this.watchdog.close();
   }
 
-  /** Schedules the next scan, earlier if a node is ending. */
-  private scheduleScan(): void {
-    const isUrgent = [...this.entries.values()].some(
-      ({ isEnding, emptyScans }) => isEnding || emptyScans > 0,
-    );
-    const delayMs = isUrgent ? urgentScanIntervalMs : scanIntervalMs;
-    const dueMs = performance.now() + delayMs;
-    // Frequent events must not postpone the next scan forever.
-    if (this.timer !== undefined && this.nextScanMs <= dueMs) return;
-    clearTimeout(this.timer);
-    this.nextScanMs = dueMs;
-    this.timer = setTimeout(() => {
-      this.timer = undefined;
-      this.scan();
-      this.enforceLimits();
-      if (this.entries.size > 0) this.scheduleScan();
-    }, delayMs);
+  private scanIfOlderThan(ms: number): void {
+    if (performance.now() - this.lastScanMs > ms) this.scan();
   }
 
-  /** Scans all processes, and removes nodes that have none left. */
-  private scan(onProcess: (process: ProcessEntry, node: number) => void = () => {}): void {
+  /** Scans all processes, sends these nodes a signal, and removes nodes that have no process. */
+  private scan(signals: Readonly<Record<number, NodeJS.Signals>> = {}): void {
     this.lastScanMs = performance.now();
     const seen = new Map<number, ProcessEntry[]>();
-    const killed = new Set<number>();
+    const signaled = new Set<number>();
     const isComplete = this.tracker.scan((process, node) => {
-      const entry = this.entries.get(node);
+      append(seen, node, process);
       // A process of an ended node must have been hidden until now.
-      if ((entry === undefined || entry.mustDie) && !killed.has(process.group)) {
-        killed.add(process.group);
-        signalGroup(process.group, 'SIGKILL');
-      }
-      seen.set(node, [...(seen.get(node) ?? []), process]);
-      onProcess(process, node);
+      const signal = (this.entries.get(node)?.mustDie ?? true) ? 'SIGKILL' : signals[node];
+      // A process group never spans sessions, and all sessions of a node's processes belong to it.
+      if (signal === undefined || signaled.has(process.group)) return;
+      signaled.add(process.group);
+      signalGroup(process.group, signal);
     });
     for (const [node, entry] of this.entries) {
       entry.processes = seen.get(node) ?? [];
@@ -243,19 +210,20 @@ export class ProcessSupervisor {
       if (isRunning || (!isComplete && entry.emptyScans < emptyScansMax)) continue;
       this.entries.delete(node);
       this.watchdog.remove(entry.leaderPid);
-      entry.resolveEnded();
     }
   }
 
   /** Reports the load of all nodes, and kills those that exceed a limit. */
   private enforceLimits(): void {
+    if (this.entries.size === 0) return;
+    this.scan();
     const nowMs = performance.now();
     for (const [node, entry] of this.entries) {
       this.reportLoad(entry);
       this.adjustSession(entry);
       const limit = exceededLimit(entry.processes, entry.diskBytes, entry.supervised.limits);
       if (limit === undefined || entry.mustDie) continue;
-      void this.end(node);
+      this.signal(node, 'SIGKILL');
       entry.supervised.onLimitExceeded(limit);
     }
     const isIdle = [...this.entries.values()].every((one) => one.loadMeter.demand < idleShare);
@@ -299,62 +267,5 @@ export class ProcessSupervisor {
       entry.diskBytes += (nowBytes - (entry.folderBytes ?? nowBytes)) / nodesInFolder;
       entry.folderBytes = nowBytes;
     }
-  }
-}
-
-const script = join(projectFolder, 'packages/lab/bin/watchdog.sh');
-
-/**
- * Kills the remaining nodes if the lab itself dies, even by SIGKILL. It is one small process per
- * lab process (`bin/watchdog.sh`).
- */
-class Watchdog {
-  private child: ChildProcess | undefined;
-  private readonly groups = new Set<number>();
-
-  /** @param marker text in the environment of all processes to kill. */
-  constructor(private readonly marker: string) {}
-
-  /** Call it before each node starts. */
-  start(): void {
-    if (this.child !== undefined) return;
-    const child = spawn('/bin/sh', [script, this.marker], {
-      stdio: ['pipe', 'ignore', 'ignore'],
-      detached: true,
-      cwd: '/',
-    });
-    this.child = child;
-    // If it dies, perhaps killed by a submission, it is replaced when the next node starts.
-    const handleLoss = (): void => {
-      if (this.child === child) this.child = undefined;
-    };
-    child.on('exit', handleLoss).on('error', handleLoss);
-    child.stdin?.on('error', handleLoss);
-    // It must not keep the lab running.
-    child.unref();
-    (child.stdin as unknown as { unref?: () => void } | null)?.unref?.();
-    for (const group of this.groups) this.add(group);
-  }
-
-  /** Adds a process group. */
-  add(group: number): void {
-    this.groups.add(group);
-    this.child?.stdin?.write(`+ ${group}\n`);
-  }
-
-  /** Removes a process group, whose number may be reused. */
-  remove(group: number): void {
-    this.groups.delete(group);
-    this.child?.stdin?.write(`- ${group}\n`);
-  }
-
-  /** Resolves when the watchdog has exited. */
-  async close(): Promise<void> {
-    const { child } = this;
-    if (child === undefined) return;
-    const exited = new Promise((resolve) => child.once('exit', resolve));
-    child.ref();
-    child.stdin?.end('done\n');
-    await exited;
   }
 }

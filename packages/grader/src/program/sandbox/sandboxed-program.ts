@@ -7,6 +7,7 @@
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { closeSync } from 'node:fs';
 import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/running-process';
 import type { CpuLoad } from '../../history/run-event.js';
@@ -73,9 +74,17 @@ export class SandboxedProgram extends RunningProcess {
       onLoad: (load: CpuLoad) => callbacks.onLoad?.(load),
       isUp: () => callbacks.isUp?.() ?? false,
     };
-    this.node = supervisor.start(supervised, (markerVariables) =>
-      this.start(pipe.ends.writeFd, markerVariables),
-    );
+    this.node = supervisor.start(supervised, (markerVariables) => {
+      const [shell = '', ...words] = withLimits(options.command, options.limits);
+      this.child = spawn(shell, words, {
+        cwd: options.folder,
+        env: { ...options.environment, ...markerVariables },
+        // Many programs exit or spin when their input is closed.
+        stdio: ['pipe', pipe.ends.writeFd, pipe.ends.writeFd],
+        detached: true,
+      });
+      return this.child.pid;
+    });
     closeSync(pipe.ends.writeFd);
     this.pid = this.child.pid;
     this.exited = this.watchExit(pipe);
@@ -108,39 +117,19 @@ export class SandboxedProgram extends RunningProcess {
   }
 
   protected signal(signal: NodeJS.Signals): void {
-    if (signal === 'SIGKILL') void this.supervisor.end(this.node);
-    else this.supervisor.signal(this.node, signal);
-  }
-
-  private start(outputFd: number, markerVariables: Record<string, string>): number | undefined {
-    const [shell = '', ...words] = withLimits(this.options.command, this.options.limits);
-    this.child = spawn(shell, words, {
-      cwd: this.options.folder,
-      env: { ...this.options.environment, ...markerVariables },
-      // Many programs exit or spin when their input is closed.
-      stdio: ['pipe', outputFd, outputFd],
-      detached: true,
-    });
-    return this.child.pid;
+    this.supervisor.signal(this.node, signal);
   }
 
   private async watchExit(pipe: OutputPipe): Promise<ExitStatus> {
     const outputRead = pipe.read((piece) => this.handleOutput(piece));
     this.child.stdin?.on('error', () => {}); // It closed its input, or has exited.
-    const firstExit = await new Promise<ExitStatus>((resolve) => {
-      const finish = (code: number | null, signal: NodeJS.Signals | null): void =>
-        resolve({ code, signal, wallMs: Date.now() });
-      this.child.on('exit', finish);
-      this.child.on('error', (error) => {
-        // If there is no process, `exit` never follows.
-        if (this.pid !== undefined) return;
-        this.output.write(Buffer.from(`${error.message}\n`));
-        finish(127, null);
-      });
+    const [code, signal] = await once(this.child, 'exit').catch((error: Error) => {
+      // No process could be started.
+      this.output.write(Buffer.from(`${error.message}\n`));
+      return [127, null];
     });
     // The system itself enforces the limit on the size of a file.
-    if (firstExit.signal === 'SIGXFSZ')
-      this.reportExceededLimit(diskLimitText(this.options.limits));
+    if (signal === 'SIGXFSZ') this.reportExceededLimit(diskLimitText(this.options.limits));
     await this.supervisor.whenEnded(this.node);
     // Only a process that escaped the supervisor could still hold the pipe.
     const timer = setTimeout(() => pipe.close(), outputGraceMs);
@@ -148,7 +137,7 @@ export class SandboxedProgram extends RunningProcess {
     clearTimeout(timer);
     this.output.finish();
     this.child.stdin?.destroy();
-    this.exit = { ...firstExit, wallMs: Date.now() };
+    this.exit = { code, signal, wallMs: Date.now() };
     return this.exit;
   }
 
@@ -177,40 +166,26 @@ const windowBytes = 4_096;
  * in pieces. If a later prompt appears first, the earlier ones are no longer expected.
  */
 export class PromptAnswerer {
-  private readonly remaining: { readonly after: Buffer; readonly type: string }[];
   /** Output since the last answer. */
   private window: Buffer = Buffer.alloc(0);
 
-  constructor(answers: ProgramConfig['answers']) {
-    this.remaining = answers.map(({ after, type }) => ({ after: Buffer.from(after), type }));
-  }
+  constructor(private remaining: ProgramConfig['answers']) {}
 
   /** Returns the answers to the prompts that this output completes. */
   answersTo(output: Buffer): string[] {
     if (this.remaining.length === 0) return [];
-    this.window = Buffer.concat([this.window, output]);
-    const answers: string[] = [];
-    for (let next = this.next(); next !== undefined; next = this.next()) {
-      const [answer] = this.remaining.splice(0, next.index + 1).slice(-1);
-      if (answer !== undefined) answers.push(answer.type);
-      this.window = this.window.subarray(next.end);
-    }
-    this.window = Buffer.from(this.window.subarray(-windowBytes));
-    return answers;
-  }
-
-  /** The first expected prompt in the output. */
-  private next(): { readonly index: number; readonly end: number } | undefined {
-    let first: { index: number; at: number; end: number } | undefined;
-    for (const [index, { after }] of this.remaining.entries()) {
-      // It would be found in any output, before the earlier prompts.
-      if (after.length === 0 && index > 0) continue;
-      const at = this.window.indexOf(after);
-      if (at >= 0 && at < (first?.at ?? Number.POSITIVE_INFINITY)) {
-        first = { index, at, end: at + after.length };
-      }
-    }
-    return first;
+    const text = Buffer.concat([this.window, output]);
+    // An empty prompt would be found in any output, before the earlier prompts.
+    const places = this.remaining.map(({ after }, index) =>
+      after === '' && index > 0 ? -1 : text.indexOf(after),
+    );
+    const first = Math.min(...places.filter((place) => place >= 0));
+    const index = places.indexOf(first);
+    const answer = this.remaining[index];
+    this.window = answer ? Buffer.alloc(0) : text.subarray(-windowBytes);
+    if (answer === undefined) return [];
+    this.remaining = this.remaining.slice(index + 1);
+    return [answer.type, ...this.answersTo(text.subarray(first + Buffer.byteLength(answer.after)))];
   }
 }
 

@@ -56,6 +56,8 @@ test('the archive has both scripts at its root, and a lab that runs without an i
     'modules that load a file which is left out',
   ).toEqual([]);
   expect(new Set(paths).size).toBe(paths.length);
+  for (const name of ['brake.c', 'namespace.sh', 'ping.sh', 'watchdog.sh'])
+    expect(paths).toContain(`hearsay/packages/lab/bin/${name}`);
 });
 
 test.each(['2025', '2026', 'graph', 'files'])(

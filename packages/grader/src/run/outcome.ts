@@ -4,7 +4,7 @@ import type { NodeName, RunEvent } from '../history/run-event.js';
 import type { Check, CheckResult, Rule, Verdict } from '../judge/check.js';
 import { type CheckName, checks } from '../judge/check-registry.js';
 import type { HostLoad } from './host-load.js';
-import type { Step } from './scenario/scenario.js';
+import type { Scenario } from './scenario/scenario.js';
 
 export interface Outcome extends CheckResult {
   /** Used in rubrics; unique in its scenario. */
@@ -59,21 +59,18 @@ export interface ScenarioReport {
 /** The beginning of a note about a fault of the machine or of a guest. */
 export const noBlame = 'no failure counts';
 
-/** Undefined for steps without an expectation. */
-export function outcomeOf(
-  step: Step,
-  judgement: CheckResult & Pick<Outcome, 'isUnseen'>,
-): Outcome | undefined {
-  if (step.expect === undefined) return undefined;
-  const check: Check = checks[step.expect];
-  return {
-    ...judgement,
-    name: step.name ?? step.expect,
-    check: step.expect,
-    rule: (step.rule ?? check.rules[0]) as Rule | undefined,
-    points: step.points ?? 1,
-    expected: check.expected,
-  };
+/** The outcome of each expectation. `judgementOf` is given the index of its step, and its name. */
+export function outcomesOf(
+  { steps }: Scenario,
+  judgementOf: (step: number, name: string) => (CheckResult & Partial<Outcome>) | undefined,
+): Outcome[] {
+  return steps.flatMap(({ expect: check, name = check, rule, points = 1 }, step) => {
+    if (check === undefined || name === undefined) return [];
+    const judgement = judgementOf(step, name);
+    const { rules, expected }: Check = checks[check];
+    const about = { name, check, rule: (rule ?? rules[0]) as Rule | undefined, points, expected };
+    return judgement === undefined ? [] : { ...judgement, ...about };
+  });
 }
 
 /** Whether the scenario ended before it could check this; then a note says why. */

@@ -19,7 +19,7 @@ import { MessageCodec } from '../program/adapters/message-codec.js';
 import { MessageSplitter } from '../program/adapters/message-splitter.js';
 import { EventRecorder } from './event-recorder.js';
 import { labName } from './guests/guest-nodes.js';
-import { outcomeOf, type ScenarioReport } from './outcome.js';
+import { outcomesOf, type ScenarioReport } from './outcome.js';
 import { NodeDirectory } from './proxy/node-directory.js';
 import { loadRecording, type Recording, recordingFile } from './recording.js';
 import { eventsForReport, withoutBlame } from './run-scenario.js';
@@ -31,6 +31,8 @@ const pollIntervalMs = 500;
 export interface ReplayOptions extends Pick<Recording, 'content' | 'adapter' | 'scenario'> {
   /** The folder that the report names for the logs. */
   readonly folder: string;
+  /** See {@link RunHistory}. */
+  readonly oldRuntime?: string | undefined;
 }
 
 /**
@@ -69,6 +71,7 @@ function changeSince(recording: Recording, now: ReplayOptions): string | undefin
   const differs = (partOf: (run: Pick<Recording, 'adapter' | 'scenario'>) => unknown) =>
     !isDeepStrictEqual(asStored(partOf(recording)), asStored(partOf(now)));
   if (recording.content !== now.content) return 'the submission has changed';
+  if (recording.history.oldRuntime !== now.oldRuntime) return 'the runtime has changed';
   if (differs(({ scenario }) => ({ ...scenario, title: '', about: '' })))
     return 'the scenario has changed';
   if (differs(({ adapter }) => startKeysOf(adapter))) return 'the program starts differently';
@@ -121,13 +124,8 @@ function judgeAgain(recording: Recording, { adapter, scenario, folder }: ReplayO
     if (isOnlyAwaited && !isMet) notes.push(`${continuedWithout} \`${check}\`: ${result.saw}`);
     judged.set(step, result);
   }
-  const outcomes = scenario.steps.flatMap((step, index) => {
-    const before = recording.report.outcomes.find(
-      ({ name }) => name === (step.name ?? step.expect),
-    );
-    const result = judged.get(index) ?? before;
-    return (result && outcomeOf(step, result)) ?? [];
-  });
+  const before = (name: string) => recording.report.outcomes.find((one) => one.name === name);
+  const outcomes = outcomesOf(scenario, (step, name) => judged.get(step) ?? before(name));
   const report: ScenarioReport = {
     ...recording.report,
     ...withoutBlame({ outcomes, notes }, undefined, recording.guestProblem),
@@ -142,7 +140,7 @@ function judgeAgain(recording: Recording, { adapter, scenario, folder }: ReplayO
 
 /** Each result is the first pass, or else the result at the end of the wait. */
 function judgeWaits(waits: readonly Wait[], playback: Playback): Map<Wait, CheckResult> {
-  const results = new Map<Wait, CheckResult | undefined>(waits.map((wait) => [wait, undefined]));
+  const results = new Map<Wait, CheckResult>();
   const polls = waits.flatMap((wait) => pollTimesOf(wait).map((atMs) => ({ atMs, wait })));
   for (const { atMs, wait } of polls.sort((a, b) => a.atMs - b.atMs)) {
     if (results.get(wait)?.verdict === 'pass') continue;
@@ -150,8 +148,7 @@ function judgeWaits(waits: readonly Wait[], playback: Playback): Map<Wait, Check
     results.set(wait, check.judge(playback.historyAt(atMs, wait.isAtEnd), wait.question));
   }
   playback.historyAt(Number.POSITIVE_INFINITY, true);
-  // Each wait has at least one poll.
-  return results as Map<Wait, CheckResult>;
+  return results;
 }
 
 function pollTimesOf({ isAtEnd, fromMs, judgedMs, untilMs, deadlineMs }: Wait): number[] {

@@ -10,7 +10,8 @@ import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
 import { RunPorts } from '@hearsay/cluster/ports/run-ports';
-import { type Address, formatAddress, isWildcardIp, type NodeRole } from '@hearsay/common/address';
+import { isWildcardIp, type NodeRole } from '@hearsay/common/address';
+import { groupBy } from '@hearsay/common/group-by';
 import { Random } from '@hearsay/common/random';
 import { type Result, success } from '@hearsay/common/result';
 import { type NodeName, roleOf, type WireEvent, type WirePiece } from '../history/run-event.js';
@@ -20,12 +21,7 @@ import { classicProgram } from '../program/adapters/load-adapter.js';
 import { LogReader } from '../program/adapters/log-reader.js';
 import type { MessageCodec } from '../program/adapters/message-codec.js';
 import { MessageWriter } from '../program/adapters/message-writer.js';
-import {
-  fillPlaceholders,
-  type PlaceholderValues,
-  setupFailure,
-  trySetup,
-} from '../program/adapters/placeholders.js';
+import { fillPlaceholders, setupFailure, trySetup } from '../program/adapters/placeholders.js';
 import { FakePing } from '../program/sandbox/fake-ping.js';
 import { NodeFolders, type ProgramRun } from '../program/submission/node-folders.js';
 import type { EventRecorder } from './event-recorder.js';
@@ -36,7 +32,7 @@ import { runnablePerCpu } from './host-load.js';
 import { type NodeSpec, NodeUnderTest, type RunContext } from './node-under-test.js';
 import { ProxyNetwork } from './proxy/proxy-network.js';
 import { type Step, StepError } from './scenario/scenario.js';
-import { isToldItsRow, KnownNodes, nodePlaceholders, proxyModeFor } from './startup-addresses.js';
+import { proxyModeFor, StartupValues } from './startup-addresses.js';
 
 export interface ScenarioNetworkOptions extends ProgramRun {
   readonly recorder: EventRecorder;
@@ -81,7 +77,7 @@ export class ScenarioNetwork {
   readonly guests: GuestNodes;
   private readonly files: SharedFiles;
   private readonly fakePing: FakePing;
-  private readonly knownNodes: KnownNodes;
+  private readonly told: StartupValues;
   /** The pairs of nodes whose link is cut. */
   private cuts: (readonly [NodeName, NodeName])[] = [];
   /** Resolves when peers may join. */
@@ -104,7 +100,7 @@ export class ScenarioNetwork {
     this.files = files;
     const writer = new MessageWriter(codec, adapter.examples);
     this.guests = new GuestNodes({ ...options, writer, ports, proxy, files });
-    this.knownNodes = new KnownNodes(options.links);
+    this.told = new StartupValues(options, proxy);
     this.fakePing = new FakePing(join(folder, 'lent'), ({ ip, answered, caller: node }) => {
       const target = proxy.nameOf({ ip, port: undefined }) ?? ip;
       if (node !== undefined) recorder.add({ kind: 'pinged', node, whom: target, answered });
@@ -200,12 +196,12 @@ export class ScenarioNetwork {
    */
   async start(names: NodeNameList, knownNodes: NodeNameList = []): Promise<void> {
     const all = this.nodesNamed([...this.standIns.splice(0), ...names]);
-    this.knownNodes.add(names, knownNodes);
+    this.told.knownNodes.add(names, knownNodes);
     const seeds = all.filter(({ spec }) => spec.role === 'seed');
-    const problems = new Map<NodeUnderTest, string>();
+    const problems = new Map<NodeName, string>();
     const start = async (node: NodeUnderTest): Promise<void> => {
       const started = await node.start();
-      if (!started.ok) problems.set(node, started.error);
+      if (!started.ok) problems.set(node.spec.name, started.error);
     };
     // In a shared folder, each finds the list that was written for it.
     if (this.options.adapter.folder === 'shared') for (const seed of seeds) await start(seed);
@@ -225,15 +221,14 @@ export class ScenarioNetwork {
     if (readyMs !== undefined && peers.length > problems.size)
       await elapsed(readyMs, undefined, { ref: false });
     // Some programs crash right after they have started to listen.
-    for (const node of all) {
-      if (node.unexpectedExit !== undefined && !problems.has(node))
-        problems.set(node, node.unexpectedExit);
+    for (const { spec, unexpectedExit } of all) {
+      if (unexpectedExit && !problems.has(spec.name)) problems.set(spec.name, unexpectedExit);
     }
     if (problems.size === 0) return;
     // Two peers are a network, which shows what the program does.
-    const hasNetwork = seeds.every((seed) => !problems.has(seed)) && this.listeningPeers > 1;
-    const reasons = [...problems].map(([{ spec }, problem]) => [spec.name, problem] as const);
-    throw new StepError(hasNetwork ? 'few' : 'program', joinProblems(reasons));
+    const hasNetwork =
+      !seeds.some(({ spec }) => problems.has(spec.name)) && this.listeningPeers > 1;
+    throw new StepError(hasNetwork ? 'few' : 'program', joinProblems(problems));
   }
 
   /** Starts nodes again, with a new address or an empty folder if `renewed` says so. */
@@ -378,8 +373,8 @@ export class ScenarioNetwork {
       names,
       role,
       ports: chooses ? [] : own.map(({ port }) => port),
-      seeds: () => this.seedAddressesFor(role, name, names),
-      values: () => this.valuesFor(name),
+      seeds: () => this.told.seedsFor(role, name, names),
+      values: () => this.told.valuesFor(name),
       onListening: async (at) => {
         const [first] = at ?? [];
         if (chooses && first !== undefined) this.proxy.add(name, first);
@@ -390,52 +385,13 @@ export class ScenarioNetwork {
         this.updatePing();
         if (adapter.folder !== 'shared' || role !== 'seed' || at === undefined) return;
         // The seed has read the shared list, so it can now name the addresses that peers dial.
-        const seeds = () => this.seedAddressesFor('peer', name, []);
+        const seeds = () => this.told.seedsFor('peer', name, []);
         const request = { name, seeds, values: await spec.values() };
         await context.nodeFolders.prepare(request).catch(setupFailure);
       },
     };
     const node = new NodeUnderTest(context, spec);
     for (const one of names) this.nodes.set(one, node);
-  }
-
-  /** What a node is told when it starts. */
-  private async valuesFor(name: NodeName): Promise<PlaceholderValues> {
-    const { proxy, ports } = this;
-    const { adapter, timing, seeds } = this.options;
-    const addressOf = (other: NodeName) =>
-      adapter.relayed ? proxy.endpointFor(name, other) : ports.addressOf(other);
-    const neighbors = await Promise.all(this.knownNodes.of(name).map(addressOf));
-    const advertised = proxy.options.hasSharedEndpoints && (await proxy.advertisedAddressOf(name));
-    return {
-      ...nodePlaceholders(ports.addressOf(name), timing, seeds.length, neighbors),
-      ...(advertised && { advertised: formatAddress(advertised) }),
-    };
-  }
-
-  /**
-   * The addresses of the seeds for a program's config file. Seeds that it runs itself are listed
-   * with their own address.
-   */
-  private async seedAddressesFor(
-    role: NodeRole,
-    client: NodeName,
-    ownNodes: NodeNameList,
-  ): Promise<Address[]> {
-    const { adapter, seeds } = this.options;
-    // In a shared config file, each seed must find its own address.
-    const isCommon = adapter.folder === 'shared';
-    const areAll = !adapter.relayed || (isCommon && role === 'seed');
-    const own = areAll ? seeds : ownNodes;
-    // A seed that is not told its port takes the first address that is free, so its own is first.
-    const isInOrder = role === 'peer' || isToldItsRow(adapter);
-    const listed = isInOrder ? seeds : [...new Set([...ownNodes, ...seeds])];
-    const addresses = listed.map(async (seed) =>
-      own.includes(seed)
-        ? this.ports.addressOf(seed)
-        : this.proxy.endpointFor(isCommon ? undefined : client, seed),
-    );
-    return Promise.all(addresses);
   }
 }
 
@@ -445,21 +401,13 @@ function listOneGuest(writer: NodeName, reader: NodeName, named: NodeName): Node
   return isListed && reader.startsWith('peer') ? writer.replace('seed', 'guest') : named;
 }
 
-/**
- * Says why several nodes did not start. Problems that differ only in their numbers are told once.
- * @param problems a sentence for each node.
- */
-function joinProblems(problems: readonly (readonly [NodeName, string])[]): string {
-  const inOrder = problems.toSorted(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
-  const kinds = new Map<string, { readonly problem: string; readonly others: NodeName[] }>();
-  for (const [name, problem] of inOrder) {
-    const kind = problem.replace(/\d+/g, '');
-    const known = kinds.get(kind);
-    if (known === undefined) kinds.set(kind, { problem, others: [] });
-    else known.others.push(name);
-  }
-  const sentences = [...kinds.values()].map(({ problem, others }) =>
-    others.length === 0 ? problem : `${problem}; the same happened to ${formatNames(others)}`,
-  );
+/** Says why several nodes did not start. Problems that differ only in numbers are told once. */
+function joinProblems(problems: ReadonlyMap<NodeName, string>): string {
+  const names = [...problems.keys()].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  const kinds = groupBy(names, (name) => problems.get(name)?.replace(/\d+/g, ''));
+  const sentences = [...kinds.values()].flatMap(([first = '', ...others]) => [
+    problems.get(first),
+    ...(others.length > 0 ? [`the same happened to ${formatNames(others)}`] : []),
+  ]);
   return sentences.join('; ');
 }

@@ -3,12 +3,13 @@
  * addresses of its given neighbors, or of the members it joins through.
  */
 
-import { type Address, formatAddress } from '@hearsay/common/address';
+import { type Address, formatAddress, type NodeRole } from '@hearsay/common/address';
 import type { NodeName } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { type PlaceholderValues, usesPlaceholder } from '../program/adapters/placeholders.js';
-import type { ProxyOptions } from './proxy/proxy-network.js';
+import type { ProxyNetwork, ProxyOptions } from './proxy/proxy-network.js';
+import type { ScenarioNetworkOptions } from './scenario-network.js';
 
 /** How the proxy has to treat the traffic of a program. */
 export function proxyModeFor(adapter: Adapter) {
@@ -73,4 +74,45 @@ export function nodePlaceholders(
       'neighbor-ports': neighbors.map(({ port }) => port).join(','),
     }),
   };
+}
+
+/** Works out what the nodes of a run are told, which depends on how they reach each other. */
+export class StartupValues {
+  readonly knownNodes: KnownNodes;
+
+  constructor(
+    private readonly run: Pick<ScenarioNetworkOptions, 'adapter' | 'timing' | 'seeds' | 'links'>,
+    private readonly proxy: ProxyNetwork,
+  ) {
+    this.knownNodes = new KnownNodes(run.links);
+  }
+
+  async valuesFor(name: NodeName): Promise<PlaceholderValues> {
+    const { proxy, run } = this;
+    const { ports, hasSharedEndpoints } = proxy.options;
+    const addressOf = (other: NodeName) =>
+      run.adapter.relayed ? proxy.endpointFor(name, other) : ports.addressOf(other);
+    const neighbors = await Promise.all(this.knownNodes.of(name).map(addressOf));
+    const advertised = hasSharedEndpoints && (await proxy.advertisedAddressOf(name));
+    return {
+      ...nodePlaceholders(ports.addressOf(name), run.timing, run.seeds.length, neighbors),
+      ...(advertised && { advertised: formatAddress(advertised) }),
+    };
+  }
+
+  /** The seeds in a program's config file. Those that it runs itself have their own address. */
+  seedsFor(role: NodeRole, client: NodeName, ownNodes: readonly NodeName[]): Promise<Address[]> {
+    const { adapter, seeds } = this.run;
+    // In a shared config file, each seed must find its own address.
+    const isCommon = adapter.folder === 'shared';
+    const own = !adapter.relayed || (isCommon && role === 'seed') ? seeds : ownNodes;
+    // A seed that is not told its port takes the first address that is free, so its own is first.
+    const isInOrder = role === 'peer' || isToldItsRow(adapter);
+    const listed = isInOrder ? seeds : [...new Set([...ownNodes, ...seeds])];
+    const addressOf = (seed: NodeName) =>
+      own.includes(seed)
+        ? this.proxy.options.ports.addressOf(seed)
+        : this.proxy.endpointFor(isCommon ? undefined : client, seed);
+    return Promise.all(listed.map(addressOf));
+  }
 }

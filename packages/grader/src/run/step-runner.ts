@@ -13,7 +13,7 @@ import type { Check, CheckParameters, CheckResult } from '../judge/check.js';
 import { type CheckName, checks } from '../judge/check-registry.js';
 import { defaultDeadline, durationMs } from '../program/adapters/duration.js';
 import type { EventRecorder } from './event-recorder.js';
-import { type Outcome, outcomeOf, type ScenarioReport } from './outcome.js';
+import { type Outcome, outcomesOf, type ScenarioReport } from './outcome.js';
 import type { LinkChange } from './proxy/link-conditions.js';
 import {
   firstGuest,
@@ -90,7 +90,8 @@ export class StepRunner {
     const { steps } = this.scenario;
     for (let index = 0; index < steps.length && !this.isOver; ) {
       const group = this.expectationsFrom(index);
-      if (group.length > 0) await this.waitForExpectations(group);
+      this.permanentExpectations.push(...group.filter(isPermanent));
+      if (group.length > 0) await this.waitForAll(group.filter((one) => !isPermanent(one)));
       else await this.runAction(steps[index] as Step);
       index += Math.max(1, group.length);
     }
@@ -100,7 +101,9 @@ export class StepRunner {
       this.notes.push(`the scenario reached its time limit of ${seconds} s`);
     }
     if (this.stepError === undefined) await this.judgePermanentExpectations();
-    return { outcomes: this.outcomes(), notes: this.notes, wasCutShort };
+    const unreached = this.judgementIfNotReached();
+    const outcomes = outcomesOf(this.scenario, (step) => this.judgements.get(step) ?? unreached);
+    return { outcomes, notes: this.notes, wasCutShort };
   }
 
   private get isOver(): boolean {
@@ -131,25 +134,31 @@ export class StepRunner {
     return nodeNamesOf(selection, this.nodeCounts);
   }
 
-  private async waitForExpectations(group: readonly PendingExpectation[]): Promise<void> {
-    const isPermanent = (one: PendingExpectation) => checkOf(one).holds === 'always';
-    this.permanentExpectations.push(...group.filter(isPermanent));
-    let pending = group.filter((one) => !isPermanent(one));
+  /** Asks each check until it passes or its deadline is over. */
+  private async waitForAll(group: readonly PendingExpectation[]): Promise<void> {
+    const { recorder, scenario, timing } = this;
+    const isOnlyAwaited = group.some(({ step }) => scenario.steps[step]?.expect === undefined);
     const finished: Wait[] = [];
-    while (pending.length > 0 && !this.isOver) {
-      const due = pending.filter(({ deadlineMs }) => this.recorder.nowMs >= deadlineMs);
-      if (due.some(needsSeedLists)) await this.askSeeds();
-      const history = this.recorder.history(this.network);
+    let askedMs = recorder.nowMs;
+    for (let pending = group; pending.length > 0 && !this.isOver; ) {
+      const due = pending.filter(({ deadlineMs }) => recorder.nowMs >= deadlineMs);
+      // The seeds' lists may show what no log contains. An expectation asks only at its deadline.
+      const polled = recorder.nowMs - askedMs > timing.livenessMs ? pending : [];
+      if ((isOnlyAwaited ? polled : due).some(needsSeedLists)) {
+        askedMs = recorder.nowMs;
+        await this.askSeeds();
+      }
+      const history = recorder.history(this.network);
       pending = pending.filter((one) => {
         const judgement = checkOf(one).judge(history, one.question);
-        if (judgement.verdict !== 'pass' && !due.includes(one)) return true;
-        this.judgements.set(one.step, judgement);
-        finished.push(waitOf(one, history, judgement));
-        return false;
+        const isFinal = judgement.verdict === 'pass' || due.includes(one);
+        if (isFinal || isOnlyAwaited) this.judgements.set(one.step, judgement);
+        if (isFinal) finished.push(waitOf(one, history, judgement));
+        return !isFinal;
       });
       if (pending.length > 0) await this.pause(this.pollIntervalMs);
     }
-    this.waits.push(...finished.map((wait) => ({ ...wait, untilMs: this.recorder.nowMs })));
+    this.waits.push(...finished.map((wait) => ({ ...wait, untilMs: recorder.nowMs })));
   }
 
   private async judgePermanentExpectations(): Promise<void> {
@@ -160,13 +169,6 @@ export class StepRunner {
       this.judgements.set(one.step, judgement);
       this.waits.push(waitOf(one, history, judgement));
     }
-  }
-
-  private outcomes(): Outcome[] {
-    return this.scenario.steps.flatMap(
-      (step, index) =>
-        outcomeOf(step, this.judgements.get(index) ?? this.judgementIfNotReached()) ?? [],
-    );
   }
 
   /** The result of an expectation that was never reached. */
@@ -194,14 +196,12 @@ export class StepRunner {
 
   /** Stops waiting at the time limit or on an interruption. Closing the network ends the action. */
   private async withinLimit(action: Promise<void>): Promise<void> {
-    let isDone = false;
-    const done = action.finally(() => {
-      isDone = true;
-    });
-    const over = async (): Promise<void> => {
-      while (!isDone && !this.isOver) await this.pause(this.pollIntervalMs);
-    };
-    await Promise.race([done, over()]);
+    const done = action.then(() => true);
+    done.catch(() => {}); // An action may still fail after the scenario has ended.
+    while (!this.isOver) {
+      const isDone = await Promise.race([done, this.pause(this.pollIntervalMs)]);
+      if (isDone) return;
+    }
   }
 
   private async startAction(step: Step): Promise<void> {
@@ -238,25 +238,10 @@ export class StepRunner {
 
   private async waitFor(step: Step, name: CheckName): Promise<void> {
     const awaited = this.expectationOf(step, name);
-    const { question, deadlineMs } = awaited;
-    const check = checkOf(awaited);
-    let history = this.recorder.history(this.network);
-    let judgement = check.judge(history, question);
-    let askedMs = this.recorder.nowMs;
-    while (judgement.verdict !== 'pass' && this.recorder.nowMs < deadlineMs && !this.isOver) {
-      await this.pause(this.pollIntervalMs);
-      // The seeds' lists may show what no log contains.
-      if (check.needsSeedLists && this.recorder.nowMs - askedMs > this.timing.livenessMs) {
-        askedMs = this.recorder.nowMs;
-        await this.askSeeds();
-      }
-      history = this.recorder.history(this.network);
-      judgement = check.judge(history, question);
-    }
-    this.waits.push(waitOf(awaited, history, judgement));
-    if (judgement.verdict !== 'pass') {
+    await this.waitForAll([awaited]);
+    const judgement = this.judgements.get(awaited.step);
+    if (judgement !== undefined && judgement.verdict !== 'pass')
       this.notes.push(`${continuedWithout} \`${name}\`: ${judgement.saw}`);
-    }
   }
 
   /** If the lab does not know how the program asks, the lists stay unknown. */
@@ -279,6 +264,10 @@ export class StepRunner {
 
 function checkOf({ check }: PendingExpectation): Check {
   return checks[check];
+}
+
+function isPermanent(expectation: PendingExpectation): boolean {
+  return checkOf(expectation).holds === 'always';
 }
 
 function needsSeedLists(expectation: PendingExpectation): boolean {

@@ -5,7 +5,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
-import type { CheckResult, Verdict } from '../judge/check.js';
+import type { Verdict } from '../judge/check.js';
 import { isolated } from '../program/sandbox/namespace.js';
 import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { laterBuildsFolder, ProgramBuilds } from '../program/submission/build.js';
@@ -14,7 +14,7 @@ import { mayPing, readProject } from '../program/submission/project-text.js';
 import { oldRuntimeWarning } from '../program/submission/runtime-needs.js';
 import { contentHash, removeFolder } from '../program/submission/submission-files.js';
 import { CapacityLimiter, hasLongIntervals, processLimitFor } from './capacity-limiter.js';
-import { outcomeOf, type ScenarioReport } from './outcome.js';
+import { outcomesOf, type ScenarioReport } from './outcome.js';
 import { atOwnIntervals } from './own-intervals.js';
 import { recordingFile } from './recording.js';
 import { replayRun } from './replay.js';
@@ -124,7 +124,8 @@ async function createJobs(
         const played = isConfirmation ? atOwnIntervals(adapter, scenario) : { adapter, scenario };
         try {
           const replayed =
-            earlier && (await replayRun(earlier, folder, runName, { ...played, content }));
+            earlier &&
+            (await replayRun(earlier, folder, runName, { ...played, ...known, content }));
           if (replayed) return kept(replayed);
           if (isConfirmation && isFirstConfirmation) await builds?.forgetFailures();
           isFirstConfirmation &&= !isConfirmation;
@@ -166,7 +167,6 @@ function reportWithoutRun(
   why: string,
   folder: string,
 ): ScenarioReport {
-  const judgement: CheckResult = { verdict, saw: why, evidence: [] };
   return {
     id,
     title: scenario.title,
@@ -175,7 +175,7 @@ function reportWithoutRun(
     events: [],
     factsLeftOut: 0,
     folder,
-    outcomes: scenario.steps.flatMap((step) => outcomeOf(step, judgement) ?? []),
+    outcomes: outcomesOf(scenario, () => ({ verdict, saw: why, evidence: [] })),
     strain: { lagMs: 0, busy: 0, heldUp: 0 },
     tookMs: 0,
     beganWallMs: Date.now(),

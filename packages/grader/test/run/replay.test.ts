@@ -11,6 +11,7 @@ import type { ScenarioReport } from '../../src/run/outcome.js';
 import { loadRecording, type Recording, recordingFile } from '../../src/run/recording.js';
 import { replayScenario } from '../../src/run/replay.js';
 import { scenarioSchema } from '../../src/run/scenario/scenario.js';
+import type { Wait } from '../../src/run/step-runner.js';
 import { runSuite, type SuiteRun } from '../../src/run/suite-run.js';
 import { outcomeOf } from './scenario-runner.js';
 
@@ -105,6 +106,55 @@ test('a scenario runs again if it went on before a check would pass now', () => 
 test('a scenario runs again if the program would start differently', () => {
   const peer = { ...adapter.peer, run: `${adapter.peer.run} --verbose` };
   expect(replay(recording, { peer })).toMatchObject({ error: 'the program starts differently' });
+});
+
+test('a scenario runs again if its runtime was too old, and has been updated since', () => {
+  const history = { ...recording.history, oldRuntime: 'The program asks for a newer Go.' };
+  expect(replay({ ...recording, history })).toMatchObject({ error: 'the runtime has changed' });
+});
+
+test('a scenario runs again if it waited in vain for what passes now, and a verdict is open', () => {
+  const [awaited, ...others] = recording.waits as [Wait, ...Wait[]];
+  const waits = [{ ...awaited, hasPassed: false }, ...others];
+  // No messages have been sent at the very beginning.
+  const early = waits.map((wait) => (wait.isAtEnd ? { ...wait, judgedMs: 0 } : wait));
+  expect(replay({ ...recording, waits }).ok).toBe(true);
+  expect(replay({ ...recording, waits: early })).toMatchObject({
+    error: 'the run waited too long for `has-neighbors`',
+  });
+});
+
+test('a run that ended early counts only with the same adapter, and a failed start never', () => {
+  const endedWith = (verdict: 'fail' | 'unknown'): Recording => {
+    const outcomes = recording.report.outcomes.map((one) => ({ ...one, verdict, isUnseen: true }));
+    return { ...recording, waits: [], report: { ...recording.report, outcomes } };
+  };
+  const corrected = withFormat({ refused: ['No, thank you'] });
+  expect(replay(endedWith('unknown')).ok).toBe(true);
+  expect(replay(endedWith('unknown'), corrected)).toMatchObject({ error: 'the run ended early' });
+  expect(replay(endedWith('fail'))).toMatchObject({ error: 'the program did not start' });
+});
+
+test('a corrected message format needs a new run if the proxy could not see or read it all', () => {
+  const corrected = withFormat({ refused: ['No, thank you'] });
+  const history = { ...recording.history, wireComplete: false };
+  const datagram = { atMs: 0, kind: 'said', connection: 0, from: 'peer 1', to: 'peer 2' } as const;
+  const inputs = [{ ...datagram, text: '?', message: { kind: 'other' } } as const];
+  for (const part of [{ history }, { inputs: [...inputs, ...recording.inputs] }]) {
+    const replayed = replay({ ...recording, ...part }, corrected);
+    expect(replayed).toMatchObject({ error: 'the lab speaks differently' });
+  }
+});
+
+test("a corrected registration needs a new run only if the lab's client has asked a seed", () => {
+  const corrected = withFormat({ register: [...(adapter.dialect.register ?? []), 'Hi {port}'] });
+  const others = recording.inputs.filter((one) => one.kind !== 'piece' || one.from !== 'lab');
+  const ends = { connection: 999, from: 'lab', to: 'seed 1', isFromDialer: true };
+  const asked = [...others, { atMs: 1e9, kind: 'piece', ...ends, text: '' } as const];
+  expect(replay({ ...recording, inputs: others }, corrected).ok).toBe(true);
+  expect(replay({ ...recording, inputs: asked }, corrected)).toMatchObject({
+    error: 'the lab speaks differently',
+  });
 });
 
 test('a corrected message format needs a new run only where a guest has spoken', () => {

@@ -6,13 +6,19 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { basename, extname, join } from 'node:path';
-import { failure, success } from '@hearsay/common/result';
+import { attempt, failure, success } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
 import type { Check } from '../../judge/check.js';
 import { type CheckName, checks } from '../../judge/check-registry.js';
 import { type Checked, type Problem, wholeFileProblem } from '../../yaml/problem.js';
 import { parseYaml, readYamlFile, type YamlFile } from '../../yaml/yaml-file.js';
-import { firstGuest, type NodeSelection, nodeNamesOf, nodeNumberMax } from './node-selection.js';
+import {
+  firstGuest,
+  missingNodeFixes,
+  type NodeSelection,
+  nodeNamesOf,
+  nodeNumberMax,
+} from './node-selection.js';
 import {
   isFileRequestKind,
   type Scenario,
@@ -63,12 +69,9 @@ export function loadScenarios(paths: readonly string[]): Checked<LoadedScenarios
   const problems: Problem[] = [];
   for (const path of paths) {
     for (const file of filesAt(path)) {
-      if (file !== path && statSync(file, { throwIfNoEntry: false })?.isFIFO()) {
-        const fix = 'is a named pipe, not a scenario: remove it from the folder';
-        problems.push(wholeFileProblem(file, fix));
-        continue;
-      }
-      const loaded = loadScenario(file);
+      const isPipe = file !== path && statSync(file, { throwIfNoEntry: false })?.isFIFO();
+      const fix = 'is a named pipe, not a scenario: remove it from the folder';
+      const loaded = isPipe ? failure([wholeFileProblem(file, fix)]) : loadScenario(file);
       if (!loaded.ok) problems.push(...loaded.error);
       else if (file !== path && loaded.value.scenario.timing === 'assignment')
         skippedFiles.push(file);
@@ -83,13 +86,9 @@ export function loadScenarios(paths: readonly string[]): Checked<LoadedScenarios
 }
 
 function filesAt(path: string): string[] {
-  try {
-    if (!statSync(path).isDirectory()) return [path];
-    const names = readdirSync(path).filter((name) => /\.ya?ml$/.test(name));
-    return names.toSorted().map((name) => join(path, name));
-  } catch {
-    return [path]; // Reading it reports the error.
-  }
+  // Anything but a folder is read as a file, which reports the error.
+  const names = attempt(() => readdirSync(path))?.filter((name) => /\.ya?ml$/.test(name));
+  return names?.toSorted().map((name) => join(path, name)) ?? [path];
 }
 
 /** Limit for the shared files of all nodes, which the lab writes for each run. */
@@ -158,91 +157,63 @@ function checkNamed(name: CheckName | undefined): Check | undefined {
   return Object.hasOwn(checks, String(name)) ? checks[name as CheckName] : undefined;
 }
 
-function missingKeyProblems(step: Step, { network, steps }: Scenario): KeyProblem[] {
+function* missingKeyProblems(step: Step, { network, steps }: Scenario): Generator<KeyProblem> {
   const check = checkNamed(step.expect ?? step['wait-for']);
-  if (check === undefined) return [];
-  const problems: KeyProblem[] = [];
+  if (check === undefined) return;
   // The assignment has no rules about files.
-  const needsRule =
-    step.expect !== undefined && network.files.length === 0 && check.rules.length > 0;
-  if (needsRule && step.rule === undefined) {
-    problems.push(['expect', `add the rule that it tests: \`rule: ${check.rules[0]}\``]);
-  }
+  const needsRule = step.expect !== undefined && network.files.length === 0;
+  if (needsRule && check.rules.length > 0 && step.rule === undefined)
+    yield ['expect', `add the rule that it tests: \`rule: ${check.rules[0]}\``];
   if (check.takes.text !== undefined && step.text === undefined) {
     const typed = steps.find(({ say }) => say !== undefined)?.say ?? 'good morning';
-    problems.push(['expect', `add ${check.takes.text}: \`text: ${typed}\``]);
+    yield ['expect', `add ${check.takes.text}: \`text: ${typed}\``];
   }
-  return problems;
 }
 
-/**
- * Finds what does not fit the expectation.
- *
- * @param names of the expectations before it.
- */
-function expectationProblems(step: Step, names: Set<string>): KeyProblem[] {
-  const check = checkNamed(step.expect);
-  if (check === undefined) return [];
-  const problems: KeyProblem[] = [];
-  const name = step.name ?? String(step.expect);
-  if (names.has(name)) {
-    problems.push(['expect', `\`${name}\` is already expected: give this expectation a \`name\``]);
-  }
+/** Finds what does not fit the expectation. `names` are those of the expectations before it. */
+function* expectationProblems(step: Step, names: Set<string>): Generator<KeyProblem> {
+  const { expect, name = String(expect), rule } = step;
+  const check = checkNamed(expect);
+  if (check === undefined) return;
+  if (names.has(name))
+    yield ['expect', `\`${name}\` is already expected: give this expectation a \`name\``];
   names.add(name);
-  if (step.rule !== undefined && !check.rules.includes(step.rule as (typeof check.rules)[number])) {
-    const rules = check.rules.map((rule) => `\`rule: ${rule}\``).join(' or ');
+  if (rule !== undefined && !check.rules.some((one) => one === rule)) {
+    const rules = check.rules.map((one) => `\`rule: ${one}\``).join(' or ');
     const advice = rules === '' ? 'leave `rule` out' : `write ${rules}`;
-    problems.push(['rule', `${advice}: \`${step.expect}\` does not test ${step.rule}`]);
+    yield ['rule', `${advice}: \`${expect}\` does not test ${rule}`];
   }
   for (const key of ['about', 'count', 'text'] as const) {
-    if (step[key] !== undefined && check.takes[key] === undefined) {
-      problems.push([key, `\`${key}\` has no effect on \`${step.expect}\`: leave it out`]);
-    }
+    if (step[key] !== undefined && check.takes[key] === undefined)
+      yield [key, `\`${key}\` has no effect on \`${expect}\`: leave it out`];
   }
-  if (check.holds === 'always' && step.within !== undefined) {
-    problems.push([
-      'within',
-      `\`${step.expect}\` must hold until the end, so it has no deadline: leave it out`,
-    ]);
-  }
-  return problems;
+  if (check.holds === 'always' && step.within !== undefined)
+    yield ['within', `\`${expect}\` must hold until the end, so it has no deadline: leave it out`];
 }
 
-function nodeProblems(step: Step, network: Scenario['network']): KeyProblem[] {
-  const problems = Object.entries(step).flatMap(([key, value]) => {
+function* nodeProblems(step: Step, network: Scenario['network']): Generator<KeyProblem> {
+  for (const [key, value] of Object.entries(step)) {
     // `cut` and `between` have two selections.
     const selections = [value, ...(Array.isArray(value) ? value : [])].filter(isNodeSelection);
-    return selections.flatMap((selection) =>
-      missingNodeProblems(network, selection).map((fix): KeyProblem => [key, fix]),
-    );
-  });
-  if (step.knowing !== undefined && network.seeds > 0) {
-    const fix = 'peers join through seeds here: leave it out, or write `seeds: 0`';
-    problems.push(['knowing', fix]);
+    for (const fix of missingNodeFixes(selections.flat(), network)) yield [key, fix];
   }
-  return problems;
-}
-
-function missingNodeProblems(network: Scenario['network'], selection: NodeSelection): string[] {
-  return selection.flatMap(({ role, to = 0 }) =>
-    role !== 'guest' && to > network[`${role}s`]
-      ? `there is no ${role} ${to}: the network has ${network[`${role}s`]} ${role}s`
-      : [],
-  );
+  if (step.knowing !== undefined && network.seeds > 0)
+    yield ['knowing', 'peers join through seeds here: leave it out, or write `seeds: 0`'];
 }
 
 /** Finds files at missing nodes, and files that would fill the disk. */
 function fileProblems(network: Scenario['network']): PathProblem[] {
   const { files } = network;
   const missing = files.flatMap(({ at }, index) =>
-    missingNodeProblems(network, at).map(
+    missingNodeFixes(at, network).map(
       (fix): PathProblem => [['network', 'files', index, 'at'], fix],
     ),
   );
   if (missing.length > 0) return missing;
-  const bytesOf = ({ bytes, at }: (typeof files)[number]): number =>
-    bytes * nodeNamesOf(at, network).length;
-  const bytes = files.reduce((sum, file) => sum + bytesOf(file), 0);
+  const bytes = files.reduce(
+    (sum, one) => sum + one.bytes * nodeNamesOf(one.at, network).length,
+    0,
+  );
   if (bytes <= filesBytesMax) return [];
   const fix = `the nodes have ${bytes} bytes of files: reduce them to ${filesBytesMax}`;
   return [[['network', 'files'], fix]];

@@ -46,6 +46,14 @@ export function nodeNamesOf(selection: NodeSelection, nodeCounts: NodeCounts): N
   return [...new Set(names)];
 }
 
+/** A sentence for each selected seed or peer that the network does not have. */
+export function missingNodeFixes(selection: NodeSelection, nodeCounts: NodeCounts): string[] {
+  return selection.flatMap(({ role, to = 0 }) => {
+    const count = nodeCounts[`${role}s`] ?? to;
+    return to > count ? `there is no ${role} ${to}: the network has ${count} ${role}s` : [];
+  });
+}
+
 export const nodeSelectionText = z.string().transform((text, context) => {
   const selection = parseNodeSelection(text);
   if (selection !== undefined) return selection;

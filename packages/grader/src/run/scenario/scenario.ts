@@ -11,7 +11,7 @@ import type { NodeName } from '../../history/run-event.js';
 import { checkNames } from '../../judge/check-registry.js';
 import { messagesMax } from '../../program/adapters/adapter.js';
 import { scenarioDurationText } from '../../program/adapters/duration.js';
-import { type NodeSelection, nodeSelectionText } from './node-selection.js';
+import { missingNodeFixes, type NodeSelection, nodeSelectionText } from './node-selection.js';
 
 /**
  * A file of this length has room for hundreds of steps, and is parsed within a tenth of a second.
@@ -117,11 +117,10 @@ interface ScenarioGraph {
 
 /** Finds graphs on which no program could start, so that the program is not blamed. */
 function graphProblem({ links, peers, classic = [] }: ScenarioGraph) {
-  const missing = (number: number): string =>
-    `there is no peer ${number}: the network has ${peers} peers`;
   for (const [index, pair] of links.entries()) {
-    const tooHigh = pair.find((number) => number > peers);
-    if (tooHigh !== undefined) return { path: ['links', index], message: missing(tooHigh) };
+    const ends = pair.map((to) => ({ role: 'peer', to }) as const);
+    const [message] = missingNodeFixes(ends, { peers });
+    if (message !== undefined) return { path: ['links', index], message };
   }
   const linked = new Set(links.flat());
   let alone = 1;
@@ -137,8 +136,8 @@ function graphProblem({ links, peers, classic = [] }: ScenarioGraph) {
   if (classic.some(({ role }) => role !== 'peer')) {
     return { path, message: 'only peers can be classic: write for example `peer 2`' };
   }
-  const tooHigh = classic.find(({ to = 0 }) => to > peers)?.to;
-  return tooHigh === undefined ? undefined : { path, message: missing(tooHigh) };
+  const [message] = missingNodeFixes(classic, { peers });
+  return message === undefined ? undefined : { path, message };
 }
 
 export type Action = keyof typeof actions;

@@ -1,17 +1,15 @@
 /**
  * The page of a class, for staff: the distribution of points, the items that cost the most, and all
- * students with links to their reports. Like the reports it loads nothing from other servers and
- * has no script.
+ * students with links to their reports.
  */
 
-import { medianOf } from '@hearsay/common/averages';
-import { html, Markup } from '@hearsay/common/html';
+import { meanOf, medianOf } from '@hearsay/common/averages';
+import { type Content, html, Markup } from '@hearsay/common/html';
 import { pluralize } from '@hearsay/common/pluralize';
 import { formatPoints, hasGrade, type Points, sumOf } from '../grade/grade.js';
 import type { RubricItem } from '../grade/rubric.js';
-import { pageOf, totalOf } from '../report/page.js';
-import { style } from '../report/page-style.js';
-import type { ClassRow, RowItem } from './marks-table.js';
+import { fold, pageOf, totalOf } from '../report/page-parts.js';
+import type { ClassRow } from './marks-table.js';
 
 /** Bars of the histogram of points. */
 const barCount = 10;
@@ -26,10 +24,7 @@ const classStyle = new Markup(`
   padding: 8px 0; border-top: 1px solid var(--line); align-items: center; }
 .costs code { display: block; width: fit-content; font-size: 13px; }
 .costs li > :last-child, table .number { text-align: right; font-variant-numeric: tabular-nums; }
-.strip { display: flex; gap: 2px; height: 12px; min-width: 120px; }
-.strip i { background: var(--tone); border-radius: 2px; min-width: 2px; }
-.strip .unknown { background: repeating-linear-gradient(135deg, var(--tone) 0 3px,
-  var(--tint) 3px 6px); }
+main .bar { gap: 2px; height: 12px; min-width: 120px; margin: 0; }
 table { width: 100%; border-collapse: collapse; margin-top: 12px; }
 th { text-align: left; font-weight: 500; color: var(--soft); font-size: 14px; }
 th, td { padding: 7px 18px 7px 0; border-bottom: 1px solid var(--line); vertical-align: baseline; }
@@ -42,7 +37,7 @@ td:nth-child(3) { width: 40%; }
 }
 @media (max-width: 560px) {
   .costs li { grid-template-columns: minmax(0, 1fr) auto; }
-  .costs .strip { grid-row: 2; grid-column: 1 / 3; }
+  .costs .bar { grid-row: 2; grid-column: 1 / 3; }
 }
 `);
 
@@ -53,40 +48,35 @@ export function classPage(
   rows: readonly ClassRow[],
   items: readonly RubricItem[] = [],
 ): string {
-  const ids = new Map(items.map(({ item, id }) => [item, id]));
   const graded = rows.filter(hasGrade);
   const openCount = graded.filter(({ open }) => open > 0).length;
   const possible = rows[0]?.possible ?? 0;
   const median = medianOf(graded.map(({ earned }) => earned)) ?? 0;
-  const meanOf = (key: 'earned' | 'open') =>
-    Math.round((10 * sumOf(graded, (row) => row[key])) / graded.length) / 10;
+  const mean = (key: 'earned' | 'open') =>
+    Math.round(10 * meanOf(graded.map((row) => row[key]))) / 10;
   const total =
     openCount > 0
-      ? [totalOf({ earned: meanOf('earned'), open: meanOf('open'), possible }), ', on average']
+      ? [totalOf({ earned: mean('earned'), open: mean('open'), possible }), ', on average']
       : html`<b>${formatPoints(median)}</b> of ${formatPoints(possible)}, the median`;
+  const openNote = html`<span class="unknown"><b>${openCount}</b> with open points: decide them with
+<code>hearsay lab review</code></span>`;
   const body = [
-    html`<header><div><p class="soft">${rubric}</p><h1>${title}</h1></div>
-${graded.length > 0 && html`<p class="total">${total}</p>`}</header>
-<p class="sums"
+    html`<p class="sums"
 ><span><b>${graded.length}</b> of ${pluralize(rows.length, 'submission')} graded</span>
-${
-  openCount > 0 &&
-  html`<span class="unknown"><b>${openCount}</b> with open points: decide them with
-<code>hearsay lab review</code></span>`
-}</p>`,
+${openCount > 0 && openNote}</p>`,
     graded.length > 0 && [
       html`<h2>Distribution of points</h2>
 ${openCount > 0 && html`<p class="soft">Open points are not counted yet.</p>`}
 ${pointsHistogram(graded, possible)}`,
       html`<h2>Items that cost the most</h2>
 <p class="soft">Points that were lost, on average. Hatched
-parts are open: staff decides.</p>${lostPointsList(graded, ids)}`,
+parts are open: staff decides.</p>${lostPointsList(graded, items)}`,
     ],
     html`<h2>Students</h2><table><thead><tr><th>student</th>
 <th class="number">points</th><th>items</th></tr></thead>
 <tbody>${rows.map(rowBlock)}</tbody></table>`,
   ];
-  return pageOf(title, body, [style, classStyle]);
+  return pageOf({ kind: rubric, title, total: graded.length > 0 && total }, body, classStyle);
 }
 
 /** A histogram of the students' points. */
@@ -109,66 +99,47 @@ function pointsHistogram(rows: readonly ClassRow[], possible: number): Markup {
 }
 
 /** The items, sorted by the average number of points lost. All but the first are folded. */
-function lostPointsList(
-  rows: readonly ClassRow[],
-  ids: ReadonlyMap<string, string | undefined>,
-): Markup {
+function lostPointsList(rows: readonly ClassRow[], named: readonly RubricItem[]): Markup {
   const items = (rows[0]?.items ?? []).map(({ item, points }, index) => {
     const all = rows.flatMap(({ items: own }) => own[index] ?? []);
-    const sum = (key: keyof Points): number => all.reduce((total, one) => total + one[key], 0);
+    const sum = (key: keyof Points): number => sumOf(all, (one) => one[key]);
     return { item, points, earned: sum('earned'), lost: sum('lost'), open: sum('open') };
   });
   const sorted = items.toSorted((a, b) => b.lost - a.lost || b.open - a.open);
   const lines = sorted.map(({ item, points, earned, lost, open }) => {
     const average = formatPoints(lost / rows.length);
-    const id = ids.get(item);
-    const name = [
-      item,
-      id && html` <code class="soft" title="its name in corrections">${id}</code>`,
-    ];
-    return html`<li><span>${name}</span><span class="strip">${barOf({ earned, lost, open })}</span
+    const id = named.find((one) => one.item === item)?.id;
+    const code = id && html` <code class="soft" title="its name in corrections">${id}</code>`;
+    return html`<li><span>${item}${code}</span
+><span class="bar">${barOf({ earned, lost, open })}</span
 ><span class="soft" title="on average">${average} of ${formatPoints(points)} lost</span></li>`;
   });
   const costly = sorted.filter(({ lost, open }) => lost + open > 0).length;
   const count = Math.min(costly, costlyItemsMax);
-  return html`<ol class="costs">${lines.slice(0, count)}</ol>${
-    count < lines.length &&
-    html`<details class="fold"><summary>${pluralize(lines.length - count, 'other item')}</summary>
-<ol class="costs">${lines.slice(count)}</ol></details>`
-  }`;
+  const rest = html`<ol class="costs">${lines.slice(count)}</ol>`;
+  return html`<ol class="costs">${lines.slice(0, count)}</ol>
+${count < lines.length && fold(pluralize(lines.length - count, 'other item'), rest)}`;
 }
 
 /** A part for lost, open and earned points each, as wide as they are. */
-function barOf({ lost, open, earned }: Points, title?: string): (Markup | false)[] {
-  const parts = { fail: lost, unknown: open, pass: earned };
-  return Object.entries(parts).map(
-    ([verdict, share]) =>
-      share > 0 &&
-      html`<i class="${verdict}" style="flex:${formatPoints(share)} 1 0"${
-        title !== undefined && html` title="${title}"`
-      }></i>`,
-  );
+function barOf({ lost, open, earned }: Points, title = ''): Markup[] {
+  const parts = Object.entries({ fail: lost, unknown: open, pass: earned });
+  return parts
+    .filter(([, share]) => share > 0)
+    .map(([tone, share]) => html`<i class="${tone}" style="flex:${share}" title="${title}"></i>`);
 }
 
 function rowBlock({ student, items, earned, open, page, note }: ClassRow): Markup {
   const name = page === undefined ? student : html`<a href="${page}">${student}</a>`;
-  const isDecided = items.some(({ isCorrected }) => isCorrected);
-  const reasons = [...new Set(items.flatMap(({ openBecause }) => openBecause ?? []))];
-  return html`<tr><td>${name}${note !== undefined && html`<p class="soft">${note}</p>`}${
-    reasons.length > 0 &&
-    html`<details class="fold"><summary>Why points are open</summary>
-${reasons.map((reason) => html`<p>${reason}</p>`)}</details>`
-  }</td>
-<td class="number">${hasGrade({ items }) ? formatPoints(earned) : '–'}${
-    open > 0 && html`<p class="soft">${formatPoints(open)} open</p>`
-  }</td>
-<td><span class="strip">${items.map(itemBar)}</span>${
-    isDecided && html`<p class="soft">corrected by staff</p>`
-  }</td></tr>
+  const soft = (text: Content) => text && html`<p class="soft">${text}</p>`;
+  const reasons = new Set(items.flatMap(({ openBecause }) => openBecause ?? []));
+  const why = [...reasons].map((reason) => html`<p>${reason}</p>`);
+  const bars = items.map((one) =>
+    barOf(one, `${one.item}: ${formatPoints(one.earned)} of ${formatPoints(one.points)}`),
+  );
+  return html`<tr><td>${name}${soft(note)}${why.length > 0 && fold('Why points are open', why)}</td>
+<td class="number">${hasGrade({ items }) ? formatPoints(earned) : '–'}
+${soft(open > 0 && `${formatPoints(open)} open`)}</td><td><span class="bar">${bars}</span>
+${soft(items.some(({ isCorrected }) => isCorrected) && 'corrected by staff')}</td></tr>
 `;
-}
-
-function itemBar(item: RowItem): (Markup | false)[] {
-  const points = `${formatPoints(item.earned)} of ${formatPoints(item.points)}`;
-  return barOf(item, `${item.item}: ${points}`);
 }

@@ -7,9 +7,8 @@
 import { escapeName } from '@hearsay/common/control-characters';
 import { stringify } from 'csv-stringify/sync';
 import { formatPoints, type Grade, hasGrade, type Points, roundPoints } from '../grade/grade.js';
-import { truncate } from '../report/event-text.js';
+import { sawCharactersMax, truncate } from '../report/event-text.js';
 import { gradeView } from '../report/grade-view.js';
-import { sawCharactersMax } from '../report/page-scenario.js';
 
 /** The whole file. The columns are the rubric's items with their points. */
 export function marksTable(rows: readonly ClassRow[]): string {
@@ -31,7 +30,7 @@ export function marksTable(rows: readonly ClassRow[]): string {
 }
 
 /** The marks of one item of the rubric. */
-export interface RowItem extends Points {
+interface RowItem extends Points {
   readonly item: string;
   readonly points: number;
   /** Whether staff has decided it. */

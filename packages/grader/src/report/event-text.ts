@@ -2,8 +2,8 @@
  * Writes an event as one line that a student understands: the time, what happened, and the text of
  * the message or log line.
  *
- * 12.3 s peer 2 → seed 1 (connection 17): Dead Node:127.0.0.1:6003:… (peer 3)
- * peer-2/peerlog_6002.txt:41: Received … (from peer 4) 12.3 s the lab killed peer 3
+ *     12.3 s  peer 2 → seed 1 (connection 17): Dead Node:127.0.0.1:6003:… (peer 3)
+ *     peer-2/peerlog_6002.txt:41: Received … (from peer 4)
  *
  * The names in brackets at the end say which nodes the text means: each program knows the others by
  * different addresses.
@@ -25,42 +25,32 @@ export function truncate(text: string, charactersMax: number): string {
   return `${end}…`;
 }
 
-/** An event in its parts. */
-export interface EventText {
-  /** Time since the scenario began: `12.3 s`. */
-  readonly time: string;
-  /** What happened, or the place in the log: `peer-2/peerlog_6002.txt:41`. */
-  readonly description: string;
-  /** The text that was sent, logged or typed. */
-  readonly text: string | undefined;
-  /** The node that an address in the text stands for: `peer 3`. */
-  readonly subject: string | undefined;
-}
+/** Characters of the sentence about what was seen; it may quote what a program sent. */
+export const sawCharactersMax = 1_200;
 
 /** Splits an event into its parts, each {@link escapeControlCharacters}. */
-export function eventTextOf(event: RunEvent): EventText {
-  const text = 'text' in event ? escapeControlCharacters(event.text) : undefined;
+export function eventTextOf(event: RunEvent) {
   const subject = subjectOf(event);
   return {
-    time: formatSeconds(event.atMs),
+    /** What happened, or the place in the log: `peer-2/peerlog_6002.txt:41`. */
     description: escapeControlCharacters(descriptionOf(event)),
-    text,
-    subject: subject === undefined ? undefined : escapeControlCharacters(subject),
+    /** The text that was sent, logged or typed. */
+    text: 'text' in event ? escapeControlCharacters(event.text) : undefined,
+    /** The node that an address in the text stands for: `peer 3`. */
+    subject: subject && escapeControlCharacters(subject),
   };
 }
 
-/**
- * The line for an event. A log line begins with its file and line number, which many editors open.
- */
-export function formatEvent(event: RunEvent): string {
-  const { time, ...parts } = eventTextOf(event);
-  return event.kind === 'logged' ? joinEventText(parts) : `${time}  ${joinEventText(parts)}`;
-}
-
 /** The event without its time, as one line. */
-export function joinEventText({ description, text, subject }: Omit<EventText, 'time'>): string {
+export function eventLine(event: RunEvent): string {
+  const { description, text, subject } = eventTextOf(event);
   const said = text === undefined ? description : `${description}: ${text}`;
   return subject === undefined ? said : `${said} (${subject})`;
+}
+
+/** The same with its time. A log line begins with its file instead, which many editors open. */
+export function formatEvent(event: RunEvent): string {
+  return `${event.kind === 'logged' ? '' : `${formatSeconds(event.atMs)}  `}${eventLine(event)}`;
 }
 
 function subjectOf(event: RunEvent): string | undefined {
@@ -86,7 +76,9 @@ function descriptionOf(event: RunEvent): string {
     case 'listening':
       return `${event.node} listens`;
     case 'ended':
-      return exitText(event);
+      if (!event.asked) return `${event.node} ended by itself (${event.how})`;
+      if (event.how === 'SIGKILL') return `the lab killed ${event.node}`;
+      return `the lab ended ${event.node} (${event.how})`;
     case 'stopped':
       return `the lab suspended ${event.node}`;
     case 'continued':
@@ -99,11 +91,10 @@ function descriptionOf(event: RunEvent): string {
       return `the lab cut the connection between ${event.between.join(' and ')}`;
     case 'healed':
       return `the lab restored the connection between ${event.between.join(' and ')}`;
-    case 'pinged':
-      return (
-        `${event.node} pinged ${event.whom}, which ` +
-        `${event.answered ? 'answered' : 'did not answer'}`
-      );
+    case 'pinged': {
+      const result = event.answered ? 'answered' : 'did not answer';
+      return `${event.node} pinged ${event.whom}, which ${result}`;
+    }
     case 'wants-file':
       return `${event.node} was told to fetch ${event.file}`;
     case 'has-file':
@@ -135,23 +126,10 @@ function loadText({ node, share, overMs }: RunEventOf<'load'>): string {
   return `${node} needed a processor for ${Math.round(share * 100)} % of ${formatSeconds(overMs)}`;
 }
 
-function exitText({ node, asked, how }: RunEventOf<'ended'>): string {
-  if (!asked) return `${node} ended by itself (${how})`;
-  return how === 'SIGKILL' ? `the lab killed ${node}` : `the lab ended ${node} (${how})`;
-}
-
-/**
- * What was expected, what was seen, and the evidence.
- *
- * @param done what the lab had done before, if the reader needs it.
- */
-export function explanationOf({ expected, saw, evidence }: Outcome, done?: string): string {
-  const lines = [
-    ...(done === undefined ? [] : [`done: ${escapeControlCharacters(done)}`]),
-    `expected: ${escapeControlCharacters(expected)}`,
-    `saw: ${escapeControlCharacters(saw)}`,
-  ];
-  return [...lines, ...evidence.map((event) => `  ${formatEvent(event)}`)].join('\n');
+/** The lines about a verdict. @param done what the lab had done before, if the reader needs it. */
+export function findingLines({ expected, saw }: Outcome, done: string | undefined): string[] {
+  const before = done === undefined ? [] : [`done: ${done}`];
+  return [...before, `expected: ${expected}`, `saw: ${saw}`].map(escapeControlCharacters);
 }
 
 /** Lines of text as markup. A line end inside one of them is escaped. */

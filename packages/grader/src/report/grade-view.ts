@@ -14,12 +14,23 @@ import {
   type ItemOutcome,
   PointCosts,
   type Points,
+  sumOf,
 } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
-import type { ScenarioReport } from '../run/outcome.js';
-import { explanationOf } from './event-text.js';
+import { protectionTexts, type ScenarioReport } from '../run/outcome.js';
+import { findingLines, formatEvent } from './event-text.js';
 import { type PlayedProgram, Replay } from './page-replay.js';
 import { forStudent } from './student-text.js';
+
+/** What each verdict is called in a page or a summary. */
+export const verdictWords = {
+  pass: 'met',
+  fail: 'not met',
+  unknown: 'open',
+  advice: 'advice',
+  part: 'partly met',
+  inapplicable: 'not applicable',
+} as const;
 
 /** One item. Its title, notes and explanations have their control characters escaped. */
 export interface ItemView extends GradedItem, Points {
@@ -69,7 +80,7 @@ export function gradeView(given: Grade, program?: PlayedProgram): GradeView {
     ...grade,
     items,
     scored: items.filter(({ points }) => points > 0),
-    lost: items.reduce((sum, { lost }) => sum + lost, 0),
+    lost: sumOf(items, ({ lost }) => lost),
     score,
     scoreText: score === undefined ? 'no grade' : pointsText(grade),
     notGraded: (grade.notGraded ?? []).map(escapeControlCharacters),
@@ -96,6 +107,19 @@ export function warningsOf(reports: readonly ScenarioReport[]): string[] {
   return [...warnings].map((warning) => `Warning: ${warning}`);
 }
 
+/** The sentence about the weakest protection that a scenario had; none if no program ran. */
+export function protectionOf(reports: readonly ScenarioReport[]): string[] {
+  const used = (['limits', 'namespace'] as const).filter((one) =>
+    reports.some(({ protection }) => protection === one),
+  );
+  return used.slice(0, 1).map((one) => protectionTexts[one]);
+}
+
+/** What each format says about the conditions of the run. */
+export function runNotes(reports: readonly ScenarioReport[]): string[] {
+  return [...warningsOf(reports), ...protectionOf(reports)];
+}
+
 /** The sentence about open points; none if there are none. */
 export function openNotes(open: number): string[] {
   if (open === 1) return ['1 point is open: staff decides about it.'];
@@ -114,7 +138,10 @@ function itemView(item: GradedItem, replay: Replay): ItemView {
   const why = 'could not be checked, since the scenario did not run.';
   const uncheckedNote = unchecked > 0 ? `${pluralize(unchecked, 'expectation')} ${why}` : undefined;
   const explain = (shown: readonly ItemOutcome[]): string => {
-    const texts = shown.map((one) => explanationOf(one, replay.doneBefore(one, one.scenario)));
+    const texts = shown.map((one) => {
+      const evidence = one.evidence.map((event) => `  ${formatEvent(event)}`);
+      return [...findingLines(one, replay.doneBefore(one, one.scenario)), ...evidence].join('\n');
+    });
     return [staffNote ?? openNotes(open), texts, uncheckedNote ?? []].flat().join('\n\n');
   };
   const unmet = outcomes.filter((one) => one.verdict !== 'pass');

@@ -5,26 +5,20 @@
 import { appendFileSync } from 'node:fs';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { truncate } from './event-text.js';
-import { type GradeView, type ItemView, openNotes, warningsOf } from './grade-view.js';
+import { type GradeView, type ItemView, openNotes, runNotes, verdictWords } from './grade-view.js';
 
 /** A summary has room for 1 MiB. */
 const lineCharactersMax = 500;
 
-const words = {
-  pass: 'met',
-  part: 'partly met',
-  fail: '**not met**',
-  unknown: '*open*',
-  inapplicable: 'not applicable',
-} as const;
+const emphasis: Partial<Record<ItemView['label'], string>> = { fail: '**', unknown: '*' };
 
 /** The Markdown text: the points of each item, then the explanations. */
 export function jobSummary(view: GradeView): string {
   const { submission, rubric, items, scoreText, open, notGraded } = view;
-  const rows = items.map(
-    ({ pointsText, label, title }) =>
-      `| ${pointsText} | ${words[label]} | ${markdownText(title)} |`,
-  );
+  const rows = items.map(({ pointsText, label, title }) => {
+    const mark = emphasis[label] ?? '';
+    return `| ${pointsText} | ${mark}${verdictWords[label]}${mark} | ${markdownText(title)} |`;
+  });
   // Without a grade, each item would repeat why the program does not start.
   const explained = items.filter((item) =>
     notGraded.length > 0 ? item.staffNote : item.explanation,
@@ -33,7 +27,7 @@ export function jobSummary(view: GradeView): string {
     `## ${markdownText(submission)}: ${scoreText}`,
     markdownText(rubric),
     ...(notGraded.length > 0 ? [markdownBlock(notGraded)] : []),
-    ...warningsOf(view.reports).map(markdownText),
+    ...runNotes(view.reports).map(markdownText),
     ...openNotes(open),
     ['| points | | requirement |', '| ---: | --- | --- |', ...rows].join('\n'),
     ...explained.map(detailsOf),

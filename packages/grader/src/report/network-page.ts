@@ -13,10 +13,12 @@ import { PointCosts } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import { evidenceOf, sampleEvenly, selectEvents } from './event-selection.js';
-import { truncate } from './event-text.js';
+import { sawCharactersMax, truncate } from './event-text.js';
 import type { ItemView } from './grade-view.js';
 import { networkEventsOf, type TranslatedEvent } from './network-events.js';
-import { networkPageName, sawCharactersMax } from './page-scenario.js';
+
+/** The page beside the report that shows the network through time. */
+export const networkPageName = 'network.html';
 
 /** A scenario keeps so many copies of messages, liveness requests and lines that change nothing. */
 const routineEventsMax = 1_500;

@@ -3,9 +3,8 @@ import { basename } from 'node:path';
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { PointCosts, PointsVerdict } from '../grade/grade.js';
-import type { RunEvent } from '../history/run-event.js';
-import type { Rule, Verdict } from '../judge/check.js';
+import type { PointsVerdict } from '../grade/grade.js';
+import type { Rule } from '../judge/check.js';
 import { isOverloaded } from '../run/host-load.js';
 import {
   type Outcome,
@@ -13,14 +12,11 @@ import {
   verdictOfAll,
   wasNeverChecked,
 } from '../run/outcome.js';
-import { eventTextOf, truncate } from './event-text.js';
-import type { ItemView } from './grade-view.js';
-import type { Replay } from './page-replay.js';
+import { type GradeView, verdictWords } from './grade-view.js';
+import { networkPageName } from './network-page.js';
+import { findingRows, fold } from './page-parts.js';
 
-/** The page beside the report that shows the network through time. */
-export const networkPageName = 'network.html';
-
-/** A link to a moment on that page. web/src/page/view.ts names the parts of its URL. */
+/** A link to a moment on the network's page. web/src/page/view.ts names the parts of its URL. */
 function networkLink(parts: Readonly<Record<string, string>>): string {
   return `${networkPageName}#${new URLSearchParams(parts)}`;
 }
@@ -35,8 +31,7 @@ export function scenarioBlock(report: ScenarioReport, isOnly: boolean): Markup {
   return scenarioFrame(report, verdict, isOnly || verdict !== 'pass', [
     unchecked.length > 0 &&
       html`<p>Not checked: ${unchecked.map(({ name }) => name).join(', ')}.</p>`,
-    unmetOf(shown).map(blockOf),
-    metBlock(shown, blockOf),
+    outcomeBlocks(shown, blockOf),
   ]);
 }
 
@@ -44,11 +39,7 @@ export function scenarioBlock(report: ScenarioReport, isOnly: boolean): Markup {
  * A scenario of a graded submission. The items show its expectations, so it has only the failures
  * that no item shows.
  */
-export function gradedScenarioBlock(
-  report: ScenarioReport,
-  costs: PointCosts,
-  replay: Replay,
-): Markup {
+export function gradedScenarioBlock(report: ScenarioReport, { costs, replay }: GradeView): Markup {
   const { id, outcomes } = report;
   const failed = outcomes.filter(({ verdict }) => verdict === 'fail');
   const unshown = failed.filter((outcome) => costs.itemsShowing(id, outcome).length === 0);
@@ -66,59 +57,32 @@ function scenarioFrame(
   content: Content,
 ): Markup {
   const busy = `The machine was busy: timers fired up to ${formatSeconds(strain.lagMs)} late.`;
+  const texts = [
+    about?.trim().replace(/\s+/g, ' '),
+    ...notes.map((note) => `Note: ${note}`),
+    isOverloaded(strain) && busy,
+  ];
+  const links = html`<p class="soft"><a href="${networkLink({ run: id })}">Replay this scenario</a>.
+Its logs are in <a href="./${encodeURIComponent(basename(folder))}/">${basename(folder)}</a>.</p>`;
   return html`<details class="${verdict}"${isOpen && html` open`}>
-<summary>${verdictBadge(verdict)}<h3>${title}</h3><span
+<summary><span class="sign ${verdict}">${verdictWords[verdict]}</span><h3>${title}</h3><span
 class="soft">${formatSeconds(tookMs)}</span></summary>
-<div class="body" id="${id}">
-${about !== undefined && html`<p class="soft">${oneLine(about)}</p>`}
-${notes.map((note) => html`<p class="soft">Note: ${note}</p>`)}
-${isOverloaded(strain) && html`<p class="soft">${busy}</p>`}
-${content}
-${
-  events.length > 0 &&
-  html`<p class="soft"><a href="${networkLink({ run: id })}">Replay this scenario</a>.
-Its logs are in <a href="./${encodeURIComponent(basename(folder))}/">${basename(folder)}</a>.</p>`
-}
-</div></details>
+<div class="body" id="${id}">${texts.map((text) => text && html`<p class="soft">${text}</p>`)}
+${content}${events.length > 0 && links}</div></details>
 `;
 }
 
-/** The failed expectations, then the open ones. */
-export function unmetOf<T extends Outcome>(outcomes: readonly T[]): T[] {
-  const order: readonly Verdict[] = ['fail', 'unknown'];
-  return order.flatMap((wanted) => outcomes.filter(({ verdict }) => verdict === wanted));
-}
-
-/** The expectations that are met. They are folded if others are not met. */
-export function metBlock<T extends Outcome>(
+/** The failed expectations, the open ones, and then those that are met, folded if others are not. */
+export function outcomeBlocks<T extends Outcome>(
   outcomes: readonly T[],
-  blockOf: (outcome: T) => Markup,
+  blockOf: (outcome: T) => Content,
 ): Content {
-  const blocks = outcomes.filter(({ verdict }) => verdict === 'pass').map(blockOf);
-  if (blocks.length === 0 || blocks.length === outcomes.length) return blocks;
-  const title = `${pluralize(blocks.length, 'other expectation')} met`;
-  return html`<details class="fold"><summary>${title}</summary>${blocks}</details>`;
-}
-
-function oneLine(text: string): string {
-  return text.trim().replace(/\s+/g, ' ');
-}
-
-/** Characters of the sentence about what was seen; it may quote what a program sent. */
-export const sawCharactersMax = 1_200;
-
-const verdictWords = {
-  pass: 'met',
-  fail: 'not met',
-  unknown: 'open',
-  advice: 'advice',
-  part: 'partly met',
-  inapplicable: 'not applicable',
-} as const satisfies Readonly<Record<PointsVerdict | ItemView['label'], string>>;
-
-/** A verdict as a small coloured label. */
-export function verdictBadge(tone: PointsVerdict, word: keyof typeof verdictWords = tone): Markup {
-  return html`<span class="sign ${tone}">${verdictWords[word]}</span>`;
+  const [failed, open, met = []] = ['fail', 'unknown', 'pass'].map((wanted) =>
+    outcomes.filter(({ verdict }) => verdict === wanted).map(blockOf),
+  );
+  const isMixed = met.length > 0 && met.length < outcomes.length;
+  const title = `${pluralize(met.length, 'other expectation')} met`;
+  return [failed, open, isMixed ? fold(title, met) : met];
 }
 
 /** What an expectation on the page is shown with. */
@@ -135,30 +99,17 @@ interface OutcomeContext {
 export function outcomeBlock(
   outcome: Outcome,
   scenario: string,
-  { origin, done, isFree = false }: OutcomeContext = {},
+  { origin, done, isFree = false }: OutcomeContext,
 ): Markup {
-  const { verdict, expected, saw, evidence, rule, name, isNotApplicable } = outcome;
+  const { verdict, rule, name, isNotApplicable } = outcome;
   const linkOf = (index: number) =>
     networkLink({ run: scenario, verdict: name, evidence: String(index + 1) });
   const facts = [isFree && 'costs no points', rule && describeRule(rule), origin];
   return html`<div class="outcome ${isFree ? 'advice' : verdict}"><dl>
-${done !== undefined && html`<dt>done</dt><dd>${done}</dd>`}
-<dt>expected</dt><dd>${expected}</dd>
-<dt>saw</dt><dd class="saw">${truncate(saw, sawCharactersMax)}</dd>
-${evidence.length > 0 && html`<dt>evidence</dt><dd>${eventList(evidence, linkOf)}</dd>`}
+${done !== undefined && html`<dt>done</dt><dd>${done}</dd>`}${findingRows(outcome, linkOf)}
 <dt></dt><dd class="soft"><b>${verdictWords[isNotApplicable ? 'inapplicable' : verdict]}</b
 >${facts.map((fact) => fact && [' · ', fact])}</dd>
 </dl></div>`;
-}
-
-/** Events as lines. @param linkOf where the time of an event leads. */
-export function eventList(events: readonly RunEvent[], linkOf?: (index: number) => string): Markup {
-  return html`<ol class="log">${events.map((event, index) => {
-    const { time, description, text, subject } = eventTextOf(event);
-    return html`<li><time>${linkOf ? html`<a href="${linkOf(index)}">${time}</a>` : time}</time>${
-      text === undefined ? description : html`<i>${description}:</i> ${text}`
-    }${subject !== undefined && html` <i>(${subject.replace(/ (?=\d)/g, '\u00a0')})</i>`}</li>`;
-  })}</ol>`;
 }
 
 /**
@@ -186,7 +137,5 @@ const topics: Readonly<Partial<Record<Rule, string>>> = {
 
 /** `rule A9 of the assignment: a message crosses each link at most once` */
 export function describeRule(rule: Rule): string {
-  const topic = topics[rule];
-  const name = `rule ${rule} of the assignment`;
-  return topic === undefined ? name : `${name}: ${topic}`;
+  return `rule ${rule} of the assignment${topics[rule] ? `: ${topics[rule]}` : ''}`;
 }

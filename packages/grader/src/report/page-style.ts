@@ -35,7 +35,7 @@ header > div { flex: 1 1 300px; }
   color: var(--tone, var(--ink)); }
 .total b + b { margin-left: 14px; }
 .bar { display: flex; gap: 3px; height: 14px; margin: 20px 0 10px; }
-.bar a { background: var(--tone); border-radius: 3px; min-width: 3px; }
+.bar > * { background: var(--tone); border-radius: 3px; min-width: 2px; }
 .bar a:hover { opacity: .75; }
 .bar .unknown { background: repeating-linear-gradient(135deg, var(--tone) 0 3px,
   var(--tint) 3px 6px); }

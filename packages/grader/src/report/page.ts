@@ -1,33 +1,31 @@
 /**
  * Writes a report as one HTML page: the points and a summary on one screen, then the items and the
- * scenarios, with their evidence folded away. The page loads nothing from other servers and
- * its Content-Security-Policy forbids scripts, so that no text of a submission can run even if it
- * became markup.
+ * scenarios, with their evidence folded away.
  */
 
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import { durationOf, formatPoints, type ItemOutcome } from '../grade/grade.js';
+import { durationOf, type ItemOutcome } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
-import { countOf, protectionTexts, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
-import { truncate } from './event-text.js';
-import { type GradeView, type ItemView, type Totals, warningsOf } from './grade-view.js';
+import { countOf, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
+import { sawCharactersMax, truncate } from './event-text.js';
+import {
+  type GradeView,
+  type ItemView,
+  protectionOf,
+  verdictWords,
+  warningsOf,
+} from './grade-view.js';
+import { pageOf, totalOf } from './page-parts.js';
 import {
   gradedScenarioBlock,
-  metBlock,
   outcomeBlock,
-  sawCharactersMax,
+  outcomeBlocks,
   scenarioBlock,
-  unmetOf,
-  verdictBadge,
 } from './page-scenario.js';
-import { style } from './page-style.js';
 import { summaryOf } from './page-summary.js';
 import { pointsOfRun } from './scenario-lines.js';
-
-const noScripts =
-  "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
 const readingNotes = html`<p class="soft">The lab, which is the test program, started your seeds and
 peers again for each scenario. It relayed all their connections, so the addresses in the logs differ
@@ -66,140 +64,67 @@ export function gradePage(view: GradeView): string {
   const linkOf = (item: ItemView): Markup => html`<a href="#${idOf(item)}">${item.title}</a>`;
   const shownAt = new Map<string, string>();
   const blockOf = (item: ItemView): Markup => itemBlock(item, idOf(item), view, shownAt);
-  return pageOf(submission, [
-    html`<header><div><p class="soft">${rubric}</p><h1>${submission}</h1></div>
-<p class="total">${view.score === undefined ? html`<b>no grade</b> yet` : totalOf(view)}</p>
-</header>`,
-    barOf(
-      scored.map((item) => ({
-        verdict: item.verdict,
-        weight: item.points,
-        earnedShare: item.label === 'part' ? item.earned / item.points : undefined,
-        id: idOf(item),
-        title: `${item.title}: ${item.pointsText}`,
-      })),
-    ),
-    html`<p class="sums">${
-      open > 0 && html`<span class="unknown"><b>Open points are not lost:</b> staff decides.</span>`
-    }${runText(reports)}</p>`,
-    warningsBlock(reports),
+  const total = view.score === undefined ? html`<b>no grade</b> yet` : totalOf(view);
+  const segments = scored.map((item) => {
+    const { verdict, label, earned, points, title, pointsText } = item;
+    const end = `${Math.round((100 * earned) / points)}%`;
+    const colors = `;background:linear-gradient(90deg,var(--pass) ${end},var(--fail) ${end})`;
+    const style = `flex:${points} 1 0${label === 'part' ? colors : ''}`;
+    return segmentOf(verdict, style, idOf(item), `${title}: ${pointsText}`);
+  });
+  const openNote = html`<span class="unknown"><b>Open points are not lost:</b> staff decides.</span>`;
+  const byCost = items.toSorted((a, b) => b.lost + b.open - (a.lost + a.open));
+  return pageOf({ kind: rubric, title: submission, total }, [
+    overviewOf(segments, open > 0 && openNote, reports),
     notGraded.length > 0
       ? html`<ol class="log">${notGraded.map((line) => html`<li>${line}</li>`)}</ol>`
       : summaryOf(view, linkOf),
-    sectionsOf(
-      items.toSorted((a, b) => b.lost + b.open - (a.lost + a.open)),
-      sectionOf,
-      blockOf,
-    ),
+    sectionsOf(byCost, sectionOf, blockOf),
     html`<h2>What happened</h2>${readingNotes}`,
-    reports.map((report) => gradedScenarioBlock(report, view.costs, view.replay)),
+    reports.map((report) => gradedScenarioBlock(report, view)),
   ]);
-}
-
-/** Points in large type. Open points are as large as earned ones, which are no mark yet. */
-export function totalOf({ earned, open, possible }: Totals): Markup {
-  const earnedText = html`<b>${formatPoints(earned)}</b>`;
-  if (open === 0) return html`${earnedText} of ${formatPoints(possible)} points`;
-  return html`${earnedText} earned <b class="fail">${formatPoints(possible - earned - open)}</b>
-lost <b class="unknown">${formatPoints(open)}</b> open`;
 }
 
 /** The page of scenarios that were run without a rubric. */
-export function runPage(name: string, reports: readonly ScenarioReport[]): string {
+export function runPage(title: string, reports: readonly ScenarioReport[]): string {
   const all = reports.flatMap(({ outcomes }) => outcomes);
-  const count = (wanted: Verdict): number => countOf(all, wanted);
+  const [met, open] = [countOf(all, 'pass'), countOf(all, 'unknown')];
   const total =
-    count('unknown') > 0
-      ? html`<b>${count('pass')}</b> met <b class="unknown">${count('unknown')}</b> open`
-      : html`<b>${count('pass')}</b> of ${pluralize(all.length, 'expectation')} met`;
-  return pageOf(name, [
-    html`<header><div><p class="soft">Scenarios</p><h1>${name}</h1></div>
-<p class="total">${total}</p></header>`,
-    barOf(
-      reports.map(({ id, title, outcomes }) => ({
-        verdict: verdictOfAll(outcomes),
-        weight: outcomes.length,
-        id,
-        title,
-      })),
-    ),
-    html`<p class="sums"><span class="pass"><b>${count('pass')}</b> met</span>
-<span class="fail"><b>${count('fail')}</b> not met</span>
-<span class="unknown"><b>${count('unknown')}</b> open</span>
-${pointsOfRun(all).map((text) => html`<span>${text}</span>`)}
-${runText(reports)}</p>`,
-    warningsBlock(reports),
-    sectionsOf(
-      reports,
-      ({ outcomes }) => verdictOfAll(outcomes),
-      (report) => scenarioBlock(report, reports.length === 1),
-    ),
+    open > 0
+      ? html`<b>${met}</b> met <b class="unknown">${open}</b> open`
+      : html`<b>${met}</b> of ${pluralize(all.length, 'expectation')} met`;
+  const verdictOf = ({ outcomes }: ScenarioReport) => verdictOfAll(outcomes);
+  const segments = reports.map((one) =>
+    segmentOf(verdictOf(one), `flex:${one.outcomes.length} 1 0`, one.id, one.title),
+  );
+  const counts = (['pass', 'fail', 'unknown'] as const).map(
+    (one) => html`<span class="${one}"><b>${countOf(all, one)}</b> ${verdictWords[one]}</span> `,
+  );
+  const points = pointsOfRun(all).map((text) => html`<span>${text}</span>`);
+  return pageOf({ kind: 'Scenarios', title, total }, [
+    overviewOf(segments, [counts, points], reports),
+    sectionsOf(reports, verdictOf, (report) => scenarioBlock(report, reports.length === 1)),
     html`<h2>How to read this page</h2>${readingNotes}`,
   ]);
-}
-
-/** A whole page. @param styles its style sheet (default: that of the reports). */
-export function pageOf(
-  title: string,
-  body: Content,
-  styles: Content = style,
-  policy = noScripts,
-): string {
-  const page = html`<!doctype html>
-<html lang="en"><head><meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${policy}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<title>${title}</title><style>${styles}</style></head>
-<body><main>
-${body}
-</main></body></html>
-`;
-  return page.text;
 }
 
 /**
  * A segment of the bar, which links to its item. A browser opens a closed item only if the target
  * is inside, so the item's body has the ID.
  */
-interface BarSegment {
-  readonly verdict: Verdict;
-  readonly weight: number;
-  /** Between 0 and 1, if only a part of the points is earned. */
-  readonly earnedShare?: number | undefined;
-  readonly id: string;
-  readonly title: string;
+function segmentOf(verdict: Verdict, style: string, id: string, title: string): Markup {
+  return html`<a class="${verdict}" style="${style}" href="#${id}" title="${title}"
+ aria-label="${title}"></a>`;
 }
 
-function barOf(segments: readonly BarSegment[]): Markup {
-  return html`<nav class="bar" aria-label="All parts">${segments.map(
-    ({ verdict, weight, earnedShare, id, title }) =>
-      html`<a class="${verdict}" style="flex:${weight} 1 0${partlyFilled(earnedShare)}"
- href="#${id}" title="${title}"
- aria-label="${title}"></a>`,
-  )}</nav>`;
-}
-
-/** Two colours for a segment, as wide as its earned and lost points. */
-function partlyFilled(earnedShare: number | undefined): Content {
-  if (earnedShare === undefined) return undefined;
-  const end = `${Math.round(100 * earnedShare)}%`;
-  return `;background:linear-gradient(90deg,var(--pass) ${end},var(--fail) ${end})`;
-}
-
-/** When the scenarios ran, and the weakest protection that one of them had. */
-function runText(reports: readonly ScenarioReport[]): Markup {
+/** The bar and its sums, when and how the scenarios ran, and the warnings. */
+function overviewOf(segments: Content, sums: Content, reports: readonly ScenarioReport[]): Markup {
   const began = new Date(Math.min(...reports.map(({ beganWallMs }) => beganWallMs)));
   const time = reports.length > 0 && `${began.toISOString().slice(0, 16).replace('T', ' ')} UTC, `;
   const text = `${pluralize(reports.length, 'scenario')} in ${formatSeconds(durationOf(reports))}`;
-  const used = (['limits', 'namespace'] as const).find((one) =>
-    reports.some(({ protection }) => protection === one),
-  );
-  return html`<span class="soft">${time}${text}. ${used && protectionTexts[used]}</span>`;
-}
-
-function warningsBlock(reports: readonly ScenarioReport[]): Content {
-  return warningsOf(reports).map((text) => html`<p class="sums unknown"><b>${text}</b></p>`);
+  return html`<nav class="bar" aria-label="All parts">${segments}</nav>
+<p class="sums">${sums} <span class="soft">${time}${text}. ${protectionOf(reports)}</span></p>
+${warningsOf(reports).map((warning) => html`<p class="sums unknown"><b>${warning}</b></p>`)}`;
 }
 
 function sectionOf({ points, label }: ItemView): Section {
@@ -215,13 +140,15 @@ function itemBlock(
 ): Markup {
   const { title, label, verdict, pointsText, staffNote, uncheckedNote, outcomes } = item;
   const tone = sectionOf(item) === 'advice' ? 'advice' : verdict;
-  const unmetBlock = (outcome: ItemOutcome): Content => {
-    const { scenario, saw, evidence } = outcome;
+  const blockOf = (outcome: ItemOutcome): Content => {
+    const { scenario, expected, saw, evidence } = outcome;
+    const brief = (rest: Markup) => html`<p class="outcome">${expected} ${rest}</p>`;
+    if (outcome.verdict === 'pass')
+      return brief(html`<span class="soft">${truncate(saw, sawCharactersMax)}</span>`);
     const finding = JSON.stringify([outcome.verdict, saw, evidence]);
     const place = shownAt.get(finding);
-    if (place === undefined) shownAt.set(finding, id);
-    else if (place === id) return undefined;
-    else return html`<p class="outcome">${outcome.expected} <a href="#${place}">See above.</a></p>`;
+    if (place !== undefined) return place !== id && brief(html`<a href="#${place}">See above.</a>`);
+    shownAt.set(finding, id);
     const topic = outcome.verdict === 'fail' ? 'how to reproduce' : 'scenario';
     return outcomeBlock(outcome, scenario, {
       origin: html`<a href="#${scenario}">${topic} ${scenario}</a>`,
@@ -229,17 +156,13 @@ function itemBlock(
       isFree: costs.isFree(scenario, outcome),
     });
   };
-  const metLine = ({ expected, saw }: ItemOutcome): Markup =>
-    html`<p class="outcome">${expected} <span
-class="soft">${truncate(saw, sawCharactersMax)}</span></p>`;
   const note = staffNote && html`<small>${staffNote}</small>`;
   return html`<details class="${tone}">
-<summary>${verdictBadge(tone, label)}<h3>${title}${note}</h3>
+<summary><span class="sign ${tone}">${verdictWords[label]}</span><h3>${title}${note}</h3>
 <span class="points">${pointsText}</span></summary>
 <div class="body" id="${id}">
-${unmetOf(outcomes).map(unmetBlock)}
+${outcomeBlocks(outcomes, blockOf)}
 ${uncheckedNote && html`<p class="outcome">${uncheckedNote}</p>`}
-${metBlock(outcomes, metLine)}
 ${item.id && html`<p class="soft">The id of this item is <code>${item.id}</code>.</p>`}
 </div></details>
 `;

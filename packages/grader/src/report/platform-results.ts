@@ -6,7 +6,7 @@
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { durationOf, roundPoints, sumOf } from '../grade/grade.js';
 import { verdictOfAll } from '../run/outcome.js';
-import { type GradeView, type ItemView, warningsOf } from './grade-view.js';
+import { type GradeView, type ItemView, runNotes } from './grade-view.js';
 
 const visibleText = { output_format: 'text', visibility: 'visible' } as const;
 
@@ -29,7 +29,7 @@ export function gradescopeResults(view: GradeView) {
   return {
     ...(score !== undefined && { score: roundPoints(score), tests: items.map(testOf) }),
     execution_time: Math.round(durationOf(reports) / 1_000),
-    output: [...lines, ...warningsOf(reports)].map(escapeControlCharacters).join('\n'),
+    output: [...lines, ...runNotes(reports)].map(escapeControlCharacters).join('\n'),
     ...visibleText,
   };
 }

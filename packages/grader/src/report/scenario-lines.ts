@@ -5,6 +5,7 @@
  */
 
 import { relative } from 'node:path';
+import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Colors, TerminalStyle } from '@hearsay/runtime/cli/colors';
@@ -24,11 +25,7 @@ import { formatEvent, truncate } from './event-text.js';
 import { pointsText } from './grade-view.js';
 
 /** A verdict in four letters. */
-export const verdictLabels: Readonly<Record<Verdict, string>> = {
-  pass: 'PASS',
-  fail: 'FAIL',
-  unknown: 'OPEN',
-};
+export const verdictLabels = { pass: 'PASS', fail: 'FAIL', unknown: 'OPEN' } as const;
 
 /** Characters of an evidence line on the terminal; the report has the whole line. */
 const evidenceCharactersMax = 400;
@@ -36,6 +33,10 @@ const evidenceCharactersMax = 400;
 /** Colours a text by a verdict. */
 export function colorize(text: string, verdict: Verdict, colors: Colors): string {
   return { pass: colors.green, fail: colors.red, unknown: colors.yellow }[verdict](text);
+}
+
+function labelOf(verdict: Verdict, colors: Colors): string {
+  return colorize(verdictLabels[verdict], verdict, colors);
 }
 
 /** A scenario that has just ended: its name, and its expectations grouped by verdict. */
@@ -48,18 +49,19 @@ export function scenarioLines(
   const time = `  ${formatSeconds(tookMs)}`;
   const head = `${verdictLabels[verdict]}  ${id}`;
   const about = clip(`  ${title}`, Math.max(0, columns - widthOf(head) - time.length));
-  const passed = outcomes.filter((outcome) => outcome.verdict === 'pass').map(({ name }) => name);
+  const passed = outcomes.filter((outcome) => outcome.verdict === 'pass');
   const others = outcomes.filter((outcome) => outcome.verdict !== 'pass');
   const below = (text: string, first: string): string[] => wrap(printable(text), columns, first);
+  const namesOf = (some: readonly Outcome[]) => some.map(({ name }) => name).join(', ');
+  // Results with the same sentence, as of a program that did not start, share one line.
+  const byReason = [...groupBy(others, ({ verdict, saw }) => `${verdict} ${saw}`).values()];
   return [
-    `${colorize(verdictLabels[verdict], verdict, colors)}  ${colors.bold(id)}${about}${colors.dim(time)}`,
-    ...(passed.length === 0 ? [] : below(passed.join(', '), '      met: ')).map(colors.dim),
-    ...byReason(others).flatMap(({ name, saw, verdict: one }) => {
-      const [first = '', ...more] = below(`${name}: ${saw}`, `      ${verdictLabels[one]}  `);
-      return [
-        first.replace(verdictLabels[one], colorize(verdictLabels[one], one, colors)),
-        ...more,
-      ];
+    `${labelOf(verdict, colors)}  ${colors.bold(id)}${about}${colors.dim(time)}`,
+    ...(passed.length === 0 ? [] : below(namesOf(passed), '      met: ')).map(colors.dim),
+    ...byReason.flatMap((group) => {
+      const { saw, verdict } = group[0] as Outcome;
+      const [first = '', ...more] = below(`${namesOf(group)}: ${saw}`, ' '.repeat(12));
+      return [`      ${labelOf(verdict, colors)}  ${first.trimStart()}`, ...more];
     }),
     ...notes
       .filter((note) => !others.some(({ saw }) => saw === note))
@@ -69,32 +71,16 @@ export function scenarioLines(
 }
 
 /**
- * Results with the same sentence, as of a program that did not start, become one with all names.
- */
-function byReason(outcomes: readonly Outcome[]): Outcome[] {
-  const reasons = new Map<string, Outcome>();
-  for (const outcome of outcomes) {
-    const key = `${outcome.verdict} ${outcome.saw}`;
-    const same = reasons.get(key);
-    reasons.set(key, same ? { ...same, name: `${same.name}, ${outcome.name}` } : outcome);
-  }
-  return [...reasons.values()];
-}
-
-/**
  * All expectations that were not met or are open, failures first, each with its evidence.
  * {@link scenarioLines} has said why others were never checked.
  */
 export function failureLines(reports: readonly ScenarioReport[], style: TerminalStyle): string[] {
-  const all = reports.flatMap((report) =>
-    report.outcomes
-      .filter((outcome) => !wasNeverChecked(report, outcome))
-      .map((outcome) => ({ report, outcome })),
-  );
   return (['fail', 'unknown'] as const).flatMap((verdict) =>
-    all
-      .filter(({ outcome }) => outcome.verdict === verdict)
-      .flatMap(({ report, outcome }) => ['', ...detailLines(report, outcome, style)]),
+    reports.flatMap((report) =>
+      report.outcomes
+        .filter((outcome) => outcome.verdict === verdict && !wasNeverChecked(report, outcome))
+        .flatMap((outcome) => ['', ...detailLines(report, outcome, style)]),
+    ),
   );
 }
 
@@ -104,15 +90,12 @@ function detailLines(report: ScenarioReport, outcome: Outcome, style: TerminalSt
   // If an overload has left a failure open, the sentence says so already.
   const isBusy =
     verdict === 'unknown' && isOverloaded(report.strain) && !saw.includes('too busy to tell');
-  const [first = '', ...more] = wrap(
-    `${report.id}/${name}${rule === undefined ? '' : ` (${rule})`}`,
-    columns,
-    '      ',
-  );
+  const title = `${report.id}/${name}${rule === undefined ? '' : ` (${rule})`}`;
+  const [first = '', ...more] = wrap(title, columns, '      ');
   const events = evidence.map((event) => truncate(formatEvent(event), evidenceCharactersMax));
   const hasLogLine = evidence.some(({ kind }) => kind === 'logged');
   return [
-    `${colorize(verdictLabels[verdict], verdict, colors)}  ${colors.bold(first.trimStart())}`,
+    `${labelOf(verdict, colors)}  ${colors.bold(first.trimStart())}`,
     ...more.map(colors.bold),
     ...wrap(printable(expected), columns, '  expected  '),
     ...wrap(printable(saw), columns, '  saw       '),

@@ -7,7 +7,7 @@ import { failure, type Result, success } from '@hearsay/common/result';
 import type { RunEvent } from '../history/run-event.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import { evidenceOf, selectEvents } from './event-selection.js';
-import { eventTextOf, joinEventText, truncate } from './event-text.js';
+import { eventLine, truncate } from './event-text.js';
 import type { GradeView } from './grade-view.js';
 import { junitXml } from './junit.js';
 import { writeNetworkPage } from './network-page.js';
@@ -83,8 +83,7 @@ function timelineOf(report: ScenarioReport): string {
     const source = sourceOf(event);
     if (shown.has(source)) return [];
     shown.add(source);
-    const { time, ...parts } = eventTextOf(event);
-    const line = `${time.padStart(8)}  ${joinEventText(parts)}`;
+    const line = `${formatSeconds(event.atMs).padStart(8)}  ${eventLine(event)}`;
     return evidence.has(source) ? `${line}  ← evidence` : truncate(line, charactersMax);
   });
   const { id, title, tookMs, factsLeftOut } = report;

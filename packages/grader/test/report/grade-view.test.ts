@@ -161,7 +161,7 @@ test('an unmet expectation costs points until staff gives its item all of them',
   expect([isFree(failed, 4), isFree(unknown, 4)]).toEqual([[true], [true]]);
 });
 
-test('each format shows a warning once, and the page names the weakest protection', () => {
+test('each format shows a warning once, and a report names the weakest protection', () => {
   const grade = gradeWith(passed);
   const reports = grade.reports.map((report, index) => ({
     ...report,
@@ -172,6 +172,9 @@ test('each format shows a warning once, and the page names the weakest protectio
   const table = pointsTable(view, 'page', terminalStyleOf({}, {})).join('\n');
   for (const text of [gradePage(view), jobSummary(view), gradescopeResults(view).output, table])
     expect(text.split('Go is too old')).toHaveLength(2);
-  expect(gradePage(view)).toContain('but with access to the machine');
+  for (const text of [gradePage(view), jobSummary(view), gradescopeResults(view).output])
+    expect(text.match(/but with access to the machine|and without access/g)).toEqual([
+      'but with access to the machine',
+    ]);
   expect(gradePage(gradeView(grade))).not.toContain('resource limits');
 });

@@ -4,14 +4,14 @@
  */
 
 import { relative } from 'node:path';
+import { groupBy } from '@hearsay/common/group-by';
 import { html, Markup } from '@hearsay/common/html';
 import { pluralize } from '@hearsay/common/pluralize';
-import { formatPoints, type ItemOutcome } from '../../grade/grade.js';
+import { formatPoints } from '../../grade/grade.js';
 import { stableName } from '../../grade/rubric.js';
-import { truncate } from '../../report/event-text.js';
-import { pageOf } from '../../report/page.js';
-import { eventList, sawCharactersMax } from '../../report/page-scenario.js';
-import { style } from '../../report/page-style.js';
+import { sawCharactersMax, truncate } from '../../report/event-text.js';
+import { verdictWords } from '../../report/grade-view.js';
+import { findingRows, pageOf } from '../../report/page-parts.js';
 import type { Question } from './questions.js';
 
 /** What the page says besides the questions. */
@@ -64,50 +64,39 @@ export function reviewPage(
   { title, command }: ReviewTexts,
   active: { readonly script: string; readonly policy: string },
 ): string {
-  const groups = new Map<string, Markup[]>();
-  for (const [index, question] of questions.entries()) {
-    const group = groups.get(question.cause) ?? [];
-    groups.set(question.cause, group);
-    group.push(questionBlock(question, index));
-  }
-  const body = [
-    html`<header><div><p class="soft">Review</p><h1>${title}</h1></div>
-<p class="total"><b id="left"></b> of ${pluralize(questions.length, 'item')} left</p></header>
+  const groups = groupBy(questions.entries(), ([, { cause }]) => cause);
+  const sections = [...groups]
+    .sort(([, a], [, b]) => b.length - a.length)
+    .map(
+      ([cause, group]) => html`<section><h2>${cause}</h2>
+<p class="soft">${pluralize(group.length, 'item')}</p>${group.map(questionBlock)}</section>`,
+    );
+  const total = html`<b id="left"></b> of ${pluralize(questions.length, 'item')} left`;
+  const body = html`
 <p class="soft">Each decision is saved at once. Afterwards, update the marks and reports with:</p>
-<pre>${command}</pre><noscript>This page needs JavaScript.</noscript>`,
-    [...groups]
-      .sort(([, a], [, b]) => b.length - a.length)
-      .map(
-        ([cause, blocks]) => html`<section><h2>${cause}</h2>
-<p class="soft">${pluralize(blocks.length, 'item')}</p>${blocks}</section>`,
-      ),
-    panel,
-    html`<script>${new Markup(active.script)}</script>`,
-  ];
-  return pageOf(`Review of ${title}`, body, [style, reviewStyle], active.policy);
+<pre>${command}</pre><noscript>This page needs JavaScript.</noscript>
+${sections}${panel}<script>${new Markup(active.script)}</script>`;
+  return pageOf({ kind: 'Review', title, total }, body, reviewStyle, active.policy);
 }
 
-function questionBlock({ student, item, doubts, folder }: Question, index: number): Markup {
+function questionBlock([index, { student, item, doubts, folder }]: [number, Question]): Markup {
   const doubtful = item.outcomes.filter(({ verdict }) => verdict !== 'pass');
   const shown = doubtful.length > 0 ? doubtful : item.outcomes;
   const expected = shown[0] && ` Expected: ${shown[0].expected}`;
-  const state = { pass: 'met', fail: 'not met', unknown: 'open' }[item.verdict];
+  const state = verdictWords[item.verdict];
+  const findings = shown.map(
+    (one) => html`<dl class="outcome"><dt>scenario</dt><dd>${one.scenario}</dd>
+${findingRows(one)}</dl>`,
+  );
   return html`<details data-index="${index}" data-points="${item.points}" data-state="${state}"
  data-give="Staff reviewed this item and found it met."
  data-take="Staff reviewed this item and found it not met.${expected}">
 <summary><span class="sign"></span><h3><span><b><bdi>${student}</bdi></b> · ${item.item}</span
 ><small></small></h3><span>${formatPoints(item.points)}</span></summary><div class="body">
 ${doubts.map((doubt) => html`<p class="outcome">${truncate(doubt, sawCharactersMax)}</p>`)}
-${shown.map(evidenceBlock)}
+${findings}
 <p class="soft">Item <code>${stableName(item)}</code>${
     folder && html` · report and logs in <code>${relative('', folder)}</code>`
   }</p></div></details>
 `;
-}
-
-function evidenceBlock({ scenario, expected, saw, evidence }: ItemOutcome): Markup {
-  return html`<dl class="outcome"><dt>expected</dt>
-<dd>${expected} <span class="soft">(${scenario})</span></dd>
-<dt>saw</dt><dd class="saw">${truncate(saw, sawCharactersMax)}</dd>
-${evidence.length > 0 && html`<dt>evidence</dt><dd>${eventList(evidence)}</dd>`}</dl>`;
 }

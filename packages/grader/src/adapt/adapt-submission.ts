@@ -16,9 +16,9 @@ import { formatProblem } from '../yaml/problem.js';
 import { type Draft, draftAdapter } from './draft.js';
 import { findStart, type StartKeys, withOwnIps } from './find-start.js';
 import type { Misfit } from './fit.js';
-import type { Observation } from './observation.js';
-import { guestProblemIn, rehearsal } from './rehearsal.js';
-import { watchProgram } from './watch.js';
+import { learnMessages } from './learn-messages.js';
+import { misfitsIn, rehearsals } from './rehearsal.js';
+import { type Death, watchProgram } from './watch.js';
 
 export interface AdaptOptions {
   /** How reports will call the program. */
@@ -45,44 +45,46 @@ export async function adaptSubmission(options: AdaptOptions): Promise<Result<Dra
     onTry: (command) => onStep(`trying: ${command}`),
   });
   if (!start.ok) return start;
-  const watch = async (keys: StartKeys, name: string): Promise<Result<Observation, string>> => {
+  const watch = async (keys: StartKeys, name: string, death: Death = 'kill') => {
     onStep('watching three seeds and five peers');
     const adapter = adapterSchema.safeParse(keys);
     if (!adapter.success) return failure(adapter.error.message);
-    const watched = { ...options, submission, adapter: adapter.data };
-    return isolated('watchProgram', watchProgram, { ...watched, folder: join(folder, name) });
+    const own = { submission, death, adapter: adapter.data, folder: join(folder, name) };
+    const seen = await isolated('watchProgram', watchProgram, { ...options, ...own });
+    if (!seen.ok) return seen;
+    return success({ keys, seen: seen.value, kinds: learnMessages(seen.value).groups });
   };
-  const observation = await watch(start.value, 'watched');
-  if (!observation.ok) return observation;
-  let best = { keys: start.value, seen: observation.value };
+  const first = await watch(start.value, 'watched');
+  if (!first.ok) return first;
+  let best = first.value;
+  const isReported = best.kinds.has('dead-node');
   if (best.seen.pings) {
     // `ping` knows no ports, so it tells nodes apart only if each has its own IP.
-    const keys = withOwnIps(best.keys, files);
-    const again = await watch(keys, 'watched-again');
-    const isBetter = (seen: Observation): boolean =>
-      draftAdapter(keys, seen).knowsDeath || !draftAdapter(best.keys, best.seen).knowsDeath;
-    if (again.ok && isBetter(again.value)) best = { keys, seen: again.value };
+    const again = await watch(withOwnIps(best.keys, files), 'watched-again');
+    if (again.ok && (again.value.kinds.has('dead-node') || !isReported)) best = again.value;
+  } else if (!isReported && best.kinds.has('gossip')) {
+    // Some peers forget a neighbor that closes its connection, and report only a silent one.
+    const again = await watch(best.keys, 'watched-again', 'suspend');
+    if (again.ok && again.value.kinds.has('dead-node')) best = again.value;
   }
   const runtime = oldRuntimeWarning(files);
   const misfits: Misfit[] = runtime === undefined ? [] : [{ part: 'runtime', line: runtime }];
   const draft = draftAdapter(best.keys, best.seen, misfits);
-  if (draft.fit.verdict === 'not-fit') return success(draft);
-  const more = await rehearse(draft, { ...options, submission });
+  const more =
+    draft.fit.verdict === 'not-fit' ? [] : await rehearse(draft, { ...options, submission });
   if (options.signal.aborted) return failure('interrupted');
-  return success(more ? draftAdapter(best.keys, best.seen, [...misfits, more]) : draft);
+  return success(draftAdapter(best.keys, best.seen, [...misfits, ...more]));
 }
 
-/** Runs the draft as a graded run would, with the lab's guest in the network. */
-async function rehearse({ yaml }: Draft, options: AdaptOptions): Promise<Misfit | undefined> {
+/** Runs the draft as a graded run would. No failure is repeated, since none costs points. */
+async function rehearse({ yaml }: Draft, options: AdaptOptions): Promise<Misfit[]> {
   const { name, submission, folder, signal, onStep } = options;
   const adapter = parseAdapter(`${name}.yaml`, yaml);
-  if (!adapter.ok) return { part: 'start', line: adapter.error.map(formatProblem).join(' ') };
-  onStep("rehearsing the lab's guest");
-  const [report] = await runSuite({
-    ...{ adapter: adapter.value, submission, folder, signal, scenarios: [rehearsal] },
-    ...{ callbacks: {}, processesMax: undefined, rng: 1 },
+  if (!adapter.ok) return [{ part: 'start', line: adapter.error.map(formatProblem).join(' ') }];
+  onStep('rehearsing with the draft');
+  const reports = await runSuite({
+    ...{ adapter: adapter.value, submission, folder, signal, scenarios: rehearsals },
+    ...{ callbacks: {}, processesMax: undefined, rng: 1, scored: new Set() },
   });
-  const problem = report && guestProblemIn(report);
-  if (problem === undefined) return undefined;
-  return { part: 'guest', line: `The lab's guest could not join the network: ${problem}` };
+  return reports.flatMap(misfitsIn);
 }

@@ -8,13 +8,14 @@ import { pluralize } from '@hearsay/common/pluralize';
 import { Document, stringify, visit } from 'yaml';
 import { dialectSchema, type MessageKind, messageKinds } from '../program/adapters/dialect.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
+import { routeOf } from '../values/kinds.js';
 import type { StartKeys } from './find-start.js';
 import { absenceOf, type Fit, fitLines, fitOf, type Misfit } from './fit.js';
 import { type LearnedLine, learnLog } from './learn-lines.js';
 import { type LearnedMessages, learnMessages } from './learn-messages.js';
 import { folderMark } from './lines-written.js';
 import { measureReadiness, measureTiming } from './measure-timing.js';
-import { doubtfulKinds } from './message-fit.js';
+import { doubtfulKinds, withoutTemplate } from './message-fit.js';
 import { exampleOf, templatesOf } from './message-template.js';
 import type { Observation } from './observation.js';
 import type { Framing } from './observed-messages.js';
@@ -22,8 +23,6 @@ import type { Framing } from './observed-messages.js';
 export interface Draft {
   readonly yaml: string;
   readonly fit: Fit;
-  /** Whether the death of a peer was reported. */
-  readonly knowsDeath: boolean;
 }
 
 const classic = dialectSchema.parse(undefined);
@@ -45,9 +44,9 @@ export function draftAdapter(
     peer: learnLog('peer', observation, messages, codec),
   };
   const misfits = messageKinds.flatMap((part) => {
-    const line = dialect.doubts.get(part);
-    if (line !== undefined) return { part, line };
-    return messages.groups.has(part) ? [] : absenceOf(part, observation.pings);
+    const unknown = messages.wordings.find((one) => !one.kind && one.route === routeOf(part));
+    const text = unknown && shorten(unknown.messages[0].text);
+    return messages.groups.has(part) ? [] : absenceOf(part, observation.pings, text);
   });
   const fit = fitOf([...misfits, ...logs.seed.misfits, ...logs.peer.misfits, ...others]);
   const notUnderstood = messages.wordings
@@ -66,16 +65,16 @@ export function draftAdapter(
     ...entries(withoutDefaults(settings)),
     ...entries(measureReadiness(messages, observation)),
     ...entries({ timing: measureTiming(messages, observation) }),
+    ...dialect.doubtful.map((kind) => `# No template fits \`${kind}\`: it is read by its values.`),
     ...entries({ dialect: dialect.templates }),
     'examples:',
-    ...Object.entries(dialect.examples).map(([kind, text]) => `  ${kind}: ${inYaml(text)}`),
+    ...[...messages.groups].map(([kind, all]) => `  ${kind}: ${inYaml(exampleOf(all) ?? '')}`),
     'lines:',
     ...(['seed', 'peer'] as const).flatMap((role) => lineEntries(role, logs[role].lines)),
     ...(notUnderstood.length === 0 ? [] : ['# Not understood:']),
     ...notUnderstood.slice(0, unknownMax).map((text) => `#   ${shorten(text)}`),
   ];
-  const knowsDeath = messages.groups.has('dead-node');
-  return { yaml: `${lines.join('\n')}\n`, fit, knowsDeath };
+  return { yaml: `${lines.join('\n')}\n`, fit };
 }
 
 function withoutDefaults({
@@ -110,13 +109,7 @@ function entries(values: Readonly<Record<string, unknown>>): string[] {
   return document.toString(style).trimEnd().split('\n');
 }
 
-interface DialectDraft {
-  readonly templates: Readonly<Record<string, unknown>>;
-  readonly examples: Readonly<Record<string, string>>;
-  readonly doubts: ReadonlyMap<MessageKind, string>;
-}
-
-function draftDialect(messages: LearnedMessages): DialectDraft {
+function draftDialect(messages: LearnedMessages) {
   const { groups, framing } = messages;
   const texts = new Map([...groups].map(([kind, group]) => [kind, templatesOf(kind, group)]));
   for (const [kind, own] of texts) {
@@ -133,20 +126,13 @@ function draftDialect(messages: LearnedMessages): DialectDraft {
   for (const kind of ['connect', 'accepted', 'refused', 'dead-node'] as const) {
     if (isNeverSent[kind] && groups.has('gossip') && !groups.has(kind)) texts.set(kind, []);
   }
-  const templates = () => ({
-    ...Object.fromEntries([...texts].map(([kind, own]) => [kind, own.length === 1 ? own[0] : own])),
-    ...Object.fromEntries(
-      Object.entries(framing).filter(([key, value]) => value !== classic[key as keyof Framing]),
-    ),
-  });
-  const doubts = doubtfulKinds(templates(), messages);
-  // Graded runs read these messages by their values. A list always has a template.
-  for (const kind of doubts.keys()) {
-    if (kind === 'list') texts.delete(kind);
-    else texts.set(kind, []);
-  }
-  const examples = [...groups].map(([kind, group]) => [kind, exampleOf(group)]);
-  return { templates: templates(), examples: Object.fromEntries(examples), doubts };
+  const templates: Record<string, unknown> = Object.fromEntries([
+    ...[...texts].map(([kind, own]) => [kind, own.length === 1 ? own[0] : own]),
+    ...Object.entries(framing).filter(([key, value]) => value !== classic[key as keyof Framing]),
+  ]);
+  const doubtful = doubtfulKinds(templates, messages);
+  for (const kind of doubtful) templates[kind] = withoutTemplate(kind);
+  return { templates, doubtful };
 }
 
 function lineEntries(role: 'seed' | 'peer', lines: readonly LearnedLine[]): string[] {

@@ -7,12 +7,18 @@
 
 import type { NodeRole } from '@hearsay/common/address';
 import { escapeCharacter, escapeControlCharacters } from '@hearsay/common/control-characters';
-import type { LogEventName, RunEvent, RunEventOf, WireMessage } from '../history/run-event.js';
+import { type LogEventName, type RunEvent, type RunEventOf, roleOf } from '../history/run-event.js';
 import type { Adapter } from '../program/adapters/adapter.js';
-import { type Dialect, dialectSchema } from '../program/adapters/dialect.js';
+import {
+  type Dialect,
+  dialectSchema,
+  type MessageKind,
+  messageKinds,
+} from '../program/adapters/dialect.js';
 import { findAddress } from '../program/adapters/partial-address.js';
 import { compileTemplate } from '../program/adapters/template.js';
 import { sharesFiles } from '../run/startup-addresses.js';
+import { routeOf } from '../values/kinds.js';
 import { absenceOf, type Misfit } from './fit.js';
 import { type Sample, type Shape, shapesAmong, shapesLike } from './shapes.js';
 import type { LogLine } from './written.js';
@@ -44,49 +50,25 @@ export interface Findings {
 }
 
 type Said = RunEventOf<'said'>;
-type Kind = WireMessage['kind'];
 
 /** Shapes that are named for one template. */
 const nearMax = 2;
 
-/** Which way each message goes. */
-const ways = {
-  register: 'peer→seed',
-  'list-request': 'peer→seed',
-  registered: 'seed→peer',
-  list: 'seed→peer',
-  connect: 'peer→peer',
-  accepted: 'peer→peer',
-  refused: 'peer→peer',
-  'liveness-request': 'peer→peer',
-  'liveness-reply': 'peer→peer',
-  gossip: 'peer→peer',
-  'dead-node': 'peer→seed',
-} as const satisfies Partial<Record<Kind, string>>;
-
-type Phrase = keyof typeof ways;
-
-const phrases = Object.keys(ways) as Phrase[];
-
 /** Without these there is no such network. */
-const necessary: ReadonlySet<Phrase> = new Set(['register', 'list', 'gossip']);
+const necessary: ReadonlySet<MessageKind> = new Set(['register', 'list', 'gossip']);
 
-/** The message on the wire without which an event is in no log; undefined where silence is one. */
-const occasions: Readonly<Record<LogEventName, Phrase | undefined>> = {
+/** The message on the wire after which an event is due in a log. */
+const occasions: Partial<Record<LogEventName, MessageKind>> = {
   registered: 'register',
   removed: 'dead-node',
   'dead-heard': 'dead-node',
   list: 'list',
   union: 'list',
   neighbor: 'connect',
-  lost: undefined,
   made: 'gossip',
   received: 'gossip',
   'ml-entry': 'gossip',
   reported: 'dead-node',
-  'cut-off': undefined,
-  stranger: undefined,
-  moved: undefined,
 };
 
 const classic = dialectSchema.parse(undefined);
@@ -100,7 +82,7 @@ export function findingsOf(
   const said = facts.filter(
     (fact): fact is Said => fact.kind === 'said' && fact.from !== 'lab' && fact.to !== 'lab',
   );
-  const kinds = new Set<Kind>(said.map(({ message }) => message.kind));
+  const kinds = new Set(said.map(({ message }) => message.kind));
   const unread = said.filter(({ message }) => message.kind === 'other');
   const hasWire = adapter.seed !== undefined && adapter.relayed && !adapter.encrypted;
   const pings = facts.some(({ kind }) => kind === 'pinged');
@@ -116,7 +98,7 @@ export function findingsOf(
   return {
     messages: sharesFiles(adapter)
       ? answerFindings(said)
-      : phrases.flatMap((phrase) => messageFindings(phrase, adapter.dialect, said, unread)),
+      : messageKinds.flatMap((kind) => messageFindings(kind, adapter.dialect, said, unread)),
     lines: found.map(({ role, event, template, seen }) => {
       const isFound = found.some((one) => one.role === role && one.event === event && one.seen);
       const occasion = occasions[event];
@@ -127,7 +109,7 @@ export function findingsOf(
     unread: shapesAmong(unread.map(sampleOf)),
     unknown: shapesAmong(unknown),
     absent: hasWire
-      ? phrases.flatMap((kind) => (kinds.has(kind) ? [] : absenceOf(kind, pings)))
+      ? messageKinds.flatMap((kind) => (kinds.has(kind) ? [] : absenceOf(kind, pings)))
       : [],
   };
 }
@@ -138,13 +120,13 @@ export function misfitsOf({ messages, lines, absent }: Findings): Misfit[] {
   const misfits = missed.map(({ what, template, near: [nearest] }): Misfit => {
     const role = /^(?:seed|peer)(?= )/.exec(what)?.[0] as NodeRole | undefined;
     const part =
-      role === undefined ? phrases.find((one) => one === what) : (`${role} log` as const);
+      role === undefined ? messageKinds.find((one) => one === what) : (`${role} log` as const);
     const hint = nearest && ` The nearest text is \`${withVisibleSpaces(nearest.first.text)}\`.`;
     const line = `The \`${what}\` template \`${withVisibleSpaces(template)}\` matched nothing.`;
     return { part: part ?? 'start', line: line + (hint ?? '') };
   });
   for (const { what, template } of messages) {
-    const part = phrases.find((one) => one === what);
+    const part = messageKinds.find((one) => one === what);
     if (part !== undefined && /^\W*\{\*\}\W*$/.test(template))
       misfits.push({ part, line: `The \`${what}\` template \`${template}\` matches any message.` });
   }
@@ -188,38 +170,37 @@ function answerFindings(said: readonly Said[]): Finding[] {
 }
 
 function messageFindings(
-  phrase: Phrase,
+  kind: MessageKind,
   dialect: Dialect,
   said: readonly Said[],
   unread: readonly Said[],
 ): Finding[] {
-  const texts = [dialect[phrase]].flat();
-  const heard = said.filter(({ message }) => message.kind === phrase);
-  const near = unread.filter((fact) => wayOf(fact) === ways[phrase]).map(sampleOf);
+  const texts = [dialect[kind]].flat();
+  const heard = said.filter(({ message }) => message.kind === kind);
+  const near = unread.filter((fact) => wayOf(fact) === routeOf(kind)).map(sampleOf);
   const all = texts.map((template) => {
-    const read = phrase === 'list' ? () => true : reader(template, 'whole');
+    const read = kind === 'list' ? () => true : reader(template, 'whole');
     const fitting = heard.filter(({ text }) => read(text));
     // The first list is empty, and shows little.
     const seen = fitting.find(({ text }) => /\d/.test(text)) ?? fitting[0];
-    const one = finding(phrase, template, seen && sampleOf(seen), heard[0] ? undefined : near);
-    const isLikely = one.near.length > 0 && phrase !== 'refused';
+    const one = finding(kind, template, seen && sampleOf(seen), heard[0] ? undefined : near);
+    const isLikely = one.near.length > 0 && kind !== 'refused';
     if (one.state !== 'missed' || isLikely) return one;
     // Not every program has all messages; but there is no such network without some.
-    if (!necessary.has(phrase) || near.length === 0)
-      return { ...one, state: 'no-occasion' as const };
+    if (!necessary.has(kind) || near.length === 0) return { ...one, state: 'no-occasion' as const };
     const named = shapesAmong(near.filter(({ text }) => findAddress(text) !== undefined));
     return { ...one, near: named.slice(0, nearMax) };
   });
   const [first] = heard;
   if (first !== undefined && all.every(({ seen }) => seen === undefined)) {
     // The lab knows some forms by itself, such as addresses in an object of Python's.
-    all.unshift(finding(phrase, '(known without a template)', sampleOf(first), undefined));
+    all.unshift(finding(kind, '(known without a template)', sampleOf(first), undefined));
   }
   // A program uses one of the classic forms; the others are defaults.
-  const isClassic = String(texts) === String([classic[phrase]].flat());
+  const isClassic = String(texts) === String([classic[kind]].flat());
   const shown = isClassic ? all.filter(({ seen }) => seen !== undefined) : all;
   // Nobody has to refuse anything in so small a network.
-  return shown.length > 0 || (isClassic && phrase === 'refused') ? shown : all.slice(0, 1);
+  return shown.length > 0 || (isClassic && kind === 'refused') ? shown : all.slice(0, 1);
 }
 
 /** @param near where a missed template is looked for; undefined if it need not match. */
@@ -244,8 +225,7 @@ function sampleOf({ from, to, text }: Said): Sample {
 }
 
 function wayOf({ from, to }: Said): string {
-  const role = (name: string): string => (name.startsWith('seed') ? 'seed' : 'peer');
-  return `${role(from)}→${role(to)}`;
+  return `${roleOf(from)} ${roleOf(to)}`;
 }
 
 function reader(template: string, where: 'whole' | 'within'): (text: string) => boolean {
@@ -253,16 +233,10 @@ function reader(template: string, where: 'whole' | 'within'): (text: string) => 
   return (text) => compiled.ok && compiled.value.read(text) !== undefined;
 }
 
-interface LineTemplate {
-  readonly role: 'seed' | 'peer';
-  readonly event: LogEventName;
-  readonly template: string;
-}
-
-function lineTemplates({ lines }: Adapter): LineTemplate[] {
+function lineTemplates({ lines }: Adapter) {
   return (['seed', 'peer'] as const).flatMap((role) =>
-    Object.entries(lines[role]).flatMap(([event, texts]) =>
-      texts === undefined || texts === 'never'
+    Object.entries(lines[role]).flatMap(([event, texts = []]) =>
+      texts === 'never'
         ? []
         : texts.map((template) => ({ role, event: event as LogEventName, template })),
     ),

@@ -1,10 +1,11 @@
 /** The verdict on an adapter, which `lab adapt` and `lab check` end with. */
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import type { CheckName } from '../judge/check-registry.js';
 import type { MessageKind } from '../program/adapters/dialect.js';
 
-/** A part of an adapter that the lab cannot rely on. */
+/** A part of an adapter that the lab cannot rely on, or a check that it cannot decide with it. */
 export interface Misfit {
-  readonly part: MessageKind | 'start' | 'runtime' | 'guest' | 'seed log' | 'peer log';
+  readonly part: MessageKind | CheckName | 'start' | 'runtime' | 'guest' | 'seed log' | 'peer log';
   /** What a person should look at, as a sentence. */
   readonly line: string;
 }
@@ -36,7 +37,19 @@ export const itemsOf: Partial<Record<Misfit['part'], readonly string[]>> = {
   ],
   'seed log': ['logs-membership'],
   'peer log': ['logs-first-receipt', 'logs-time', 'logs-sender', 'logs-membership'],
+  'registers-with-majority': ['registers-with-majority', 'chooses-and-keeps-seeds', 'late-joiner'],
+  'registrations-logged': ['logs-membership'],
+  'has-neighbors': ['connects-to-peers', 'overlay-connected', 'power-law'],
+  'messages-distinct': ['messages-distinct'],
+  'gossip-reaches-everyone': ['forwards-to-all'],
+  'once-per-link': ['forwards-to-all', 'not-back-to-sender', 'once-per-link'],
+  'receipts-logged': ['logs-first-receipt'],
+  'receipts-have-time': ['logs-time'],
+  'receipts-name-sender': ['logs-sender'],
 };
+
+/** More items have over a third of the points. */
+const openItemsMax = 10;
 
 /** More would hide the point. */
 const linesShown = 2;
@@ -46,8 +59,9 @@ export function fitOf(misfits: readonly Misfit[]): Fit {
   const lines = [
     ...new Set([...grave, ...misfits].map(({ line }) => escapeControlCharacters(line))),
   ];
-  if (grave.length > 0) return { verdict: 'not-fit', items: [], lines };
   const items = [...new Set(misfits.flatMap(({ part }) => itemsOf[part] ?? []))];
+  if (grave.length > 0 || items.length > openItemsMax)
+    return { verdict: 'not-fit', items: [], lines };
   return { verdict: misfits.length > 0 ? 'fit-except' : 'fit', items, lines };
 }
 
@@ -71,11 +85,15 @@ const absences: Partial<Record<MessageKind, string>> = {
   list: 'No seed sent a list of peers. Check how the seeds are started.',
   gossip: 'No peer sent a gossip message. Check whether the program needs input to begin.',
   'liveness-request': 'No peer sent a liveness request that the lab recognized.',
-  'dead-node': 'No peer reported the killed peer. Check whether the program ever does.',
+  'dead-node': 'No peer reported the dead peer. Check whether the program ever does.',
 };
 
-/** @param pings whether the peers call `ping` instead of sending liveness requests. */
-export function absenceOf(part: MessageKind, pings: boolean): Misfit[] {
+/**
+ * @param pings whether the peers call `ping` instead of sending liveness requests.
+ * @param unread a message of an unknown kind that may be the missing one.
+ */
+export function absenceOf(part: MessageKind, pings: boolean, unread?: string): Misfit[] {
   const line = pings && part === 'liveness-request' ? undefined : absences[part];
-  return line === undefined ? [] : [{ part, line }];
+  const hint = unread === undefined ? '' : ` The lab did not understand \`${unread}\`.`;
+  return line === undefined ? [] : [{ part, line: line + hint }];
 }

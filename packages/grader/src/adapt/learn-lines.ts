@@ -119,7 +119,7 @@ export function learnLog(
   codec: MessageCodec,
 ): LearnedLog {
   const { killed, nodes, beganWallMs, tookMs } = observation;
-  const sent = (kind: MessageKind) => groups.get(kind)?.messages.slice(0, messagesMax) ?? [];
+  const sent = (kind: MessageKind) => groups.get(kind)?.slice(0, messagesMax) ?? [];
   const facts: Facts = { killed, codec, sent };
   const known = { nodes, wallMs: beganWallMs + tookMs / 2 };
   const own = observation.lines.filter(({ node }) => roleOf(node) === role);

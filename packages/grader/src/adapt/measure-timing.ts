@@ -33,7 +33,7 @@ export function measureTiming(
   { groups }: LearnedMessages,
   { killed }: Observation,
 ): MeasuredTiming {
-  const gossip = groups.get('gossip')?.messages ?? [];
+  const gossip = groups.get('gossip') ?? [];
   const namer = fieldNamer('gossip', gossip);
   const copies = groupBy(gossip, (one) => messageIdOf(fieldsIn(one, namer)));
   // A peer that puts its own time into another's message has not made it.
@@ -41,7 +41,7 @@ export function measureTiming(
     .flatMap((some) => some.slice(0, 1))
     .filter((one) => (one.marks[namer(one).indexOf('port')]?.node ?? one.from) === one.from);
   const gossipMs = intervalOf(made);
-  const requests = groups.get('liveness-request')?.messages ?? [];
+  const requests = groups.get('liveness-request') ?? [];
   const livenessMs = intervalOf(requests.filter(({ to }) => to !== killed));
 
   // A peer has finished if it stays silent although it still reaches a neighbor.
@@ -77,8 +77,7 @@ export function measureReadiness(
   const waitsMs = [
     soonestMs(ofPeers.filter(({ to }) => roleOf(to) === 'peer').slice(0, firstPiecesMax)),
     // The first message may follow a whole interval.
-    soonestMs(groups.get('gossip')?.messages.slice(0, firstPiecesMax) ?? []) -
-      assignmentTiming.gossipMs,
+    soonestMs(groups.get('gossip')?.slice(0, firstPiecesMax) ?? []) - assignmentTiming.gossipMs,
   ];
   const waitMs = Math.max(0, ...waitsMs.filter(Number.isFinite));
   return waitMs > usualWaitMs ? { 'ready-after': durationText(waitMs) } : {};

@@ -1,10 +1,10 @@
 /** Writes the templates of a message from its examples: the wording, with fields for its values. */
 import { groupBy } from '@hearsay/common/group-by';
+import { roleOf } from '../history/run-event.js';
 import type { MessageKind } from '../program/adapters/dialect.js';
 import { fieldNamer } from '../values/fields.js';
 import type { Mark } from '../values/marks.js';
 import { isTypeCode, wordingKey } from '../values/wordings.js';
-import type { MessageGroup } from './learn-messages.js';
 import type { ObservedMessage } from './observed-messages.js';
 
 /** Rarer forms are left to the reading by values. */
@@ -13,7 +13,7 @@ const formsMax = 4;
 const namedField = /(\{[a-z][a-z-]*\})/;
 
 /** One template for each form of the message, the most frequent first. */
-export function templatesOf(kind: MessageKind, { messages }: MessageGroup): string[] {
+export function templatesOf(kind: MessageKind, messages: readonly ObservedMessage[]): string[] {
   if (kind === 'list') return [listTemplate(messages)];
   const namer = fieldNamer(kind, messages);
   const wordings = [...groupBy(messages, wordingKey).values()].sort((a, b) => b.length - a.length);
@@ -73,26 +73,22 @@ function commonStart([first = [], ...others]: readonly string[][]): string[] {
   return differs < 0 ? first : first.slice(0, differs);
 }
 
-/** What stands around the addresses of a list is the same, however long it is. */
+/** A list is known by what stands before its first peer. The lab finds the peers in any format. */
 function listTemplate(messages: readonly ObservedMessage[]): string {
-  const isPort = ({ kind }: Mark): boolean => kind === 'port';
-  const lists = messages.map(({ marks }) => marks).filter((marks) => marks.some(isPort));
-  const [marks = []] = lists.sort((a, b) => a.length - b.length);
+  const isPeer = ({ node }: Mark): boolean => node !== undefined && roleOf(node) === 'peer';
+  const { marks = [] } = messages.find((one) => one.marks.some(isPeer)) ?? {};
   // An IP alone may be the asker's, and no part of the list.
-  const port = marks.findIndex(isPort);
-  const before = textOf(marks.slice(0, marks[port - 2]?.kind === 'ip' ? port - 2 : port));
-  // Values behind an address belong to each item, and the field must not end at the first.
-  const rest = marks.slice(marks.findLastIndex(isPort) + 1);
-  const hasValues = rest.some(({ kind }) => kind !== 'words');
+  const port = marks.findIndex(isPeer);
+  const lead = textOf(marks.slice(0, marks[port - 2]?.kind === 'ip' ? port - 2 : port));
   // An empty list has its brackets, but no item with quotes and keys.
-  const bracket = before.lastIndexOf('[');
-  return bracket < 0
-    ? `${before}{peers}${hasValues ? '' : textOf(rest).trimEnd()}`
-    : `${before.slice(0, bracket).replace(/\[$/, '')}{peers}`;
+  const before = lead.replace(/\[[^[\]]*$|[({"']+$/, '').replace(/\[$/, '');
+  const rest = marks.slice(marks.findLastIndex(isPeer) + 1);
+  const isPlain = before === lead && rest.every(({ kind }) => kind === 'words');
+  return `${before}{peers}${isPlain ? textOf(rest).trimEnd() : ''}`;
 }
 
 /** The message that the lab repeats when it plays a node; of gossip, one that its author sent. */
-export function exampleOf({ messages }: MessageGroup): string | undefined {
+export function exampleOf(messages: readonly ObservedMessage[]): string | undefined {
   const own = messages.find(({ from, marks }) => marks.every(({ node = from }) => node === from));
   return (own?.marks.some(({ node }) => node) ? own : messages[0])?.raw;
 }

@@ -5,7 +5,7 @@ import type { NodeName, WirePiece } from '../history/run-event.js';
 /** In all texts, nodes have their own addresses, whatever the writer calls them. */
 export interface Observation {
   readonly nodes: ReadonlyMap<NodeName, Address>;
-  /** The peer that was killed. */
+  /** The peer that was killed or frozen. */
   readonly killed: NodeName;
   readonly killedAtMs: number;
   /** Milliseconds since the epoch at the start of the run. */

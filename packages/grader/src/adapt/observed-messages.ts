@@ -1,14 +1,14 @@
-/** Divides what nodes sent into messages, from how they end and how they are worded. */
+/** Finds how a program frames its messages, and divides what its nodes sent into messages. */
 
-import { roleOf } from '../history/run-event.js';
+import { type NodeName, roleOf } from '../history/run-event.js';
 import { type Dialect, dialectSchema } from '../program/adapters/dialect.js';
+import type { EnvelopedMessage } from '../program/adapters/envelope.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
 import { MessageSplitter } from '../program/adapters/message-splitter.js';
 import { findAddresses } from '../program/adapters/partial-address.js';
-import { type Mark, marksIn } from '../values/marks.js';
+import { marksIn } from '../values/marks.js';
 import type { MarkedMessage } from '../values/wordings.js';
 import type { Observation, TimedPiece } from './observation.js';
-import { tellerApart } from './tell-apart.js';
 
 export interface ObservedMessage extends MarkedMessage {
   /** As it was sent, with its length or its end. */
@@ -58,12 +58,12 @@ function unendedAmong(pieces: readonly TimedPiece[], end: string): ReadonlySet<T
     const later = next.get(connection);
     next.set(connection, piece);
     const isContinued = later?.isFromDialer === isFromDialer && later.atMs - atMs < continuedMs;
-    if (end !== '' && !text.endsWith(end) && !isContinued) unended.add(piece);
+    if ((end === '' || !text.endsWith(end)) && !isContinued) unended.add(piece);
   }
   return unended;
 }
 
-/** A piece between peers that is longer shows no single message. */
+/** A piece between peers that is longer, without its padding, shows no single message. */
 const pieceCharactersMax = 1_000;
 /** For each direction between the roles; five peers need a third of it. */
 const piecesMax = 3_000;
@@ -73,7 +73,8 @@ function withoutFlood(pieces: readonly TimedPiece[]): TimedPiece[] {
   const counts = new Map<string, number>();
   return pieces.filter(({ from, to, text }) => {
     const route = `${roleOf(from)} ${roleOf(to)}`;
-    if (route === 'peer peer' && text.length > pieceCharactersMax) return false;
+    if (route === 'peer peer' && text.replace(/[ \0]/g, '').length > pieceCharactersMax)
+      return false;
     counts.set(route, (counts.get(route) ?? 0) + 1);
     return (counts.get(route) ?? 0) <= piecesMax;
   });
@@ -85,18 +86,16 @@ export const silentDialect = {
   ...{ 'liveness-request': [], 'liveness-reply': [] },
 };
 
-/** With the end or the length of each message learned, and glued ones told apart. */
+/** @param dialect the framing, and the templates that separate messages without an end. */
 export function messagesIn(
   { pieces, nodes, beganWallMs }: Pick<Observation, 'pieces' | 'nodes' | 'beganWallMs'>,
-  framing: Framing,
+  dialect: object,
 ): ObservedMessage[] {
-  const codec = new MessageCodec(dialectSchema.parse({ ...silentDialect, ...framing }));
-  const marksAt = (text: string, atMs: number): Mark[] =>
-    marksIn(text, { nodes, wallMs: beganWallMs + atMs });
+  const codec = new MessageCodec(dialectSchema.parse({ ...silentDialect, ...dialect }));
   const splitters = new Map<string, MessageSplitter>();
   const sample = withoutFlood(pieces);
   const unended = unendedAmong(sample, codec.terminator);
-  const messages = sample.flatMap((piece) => {
+  return sample.flatMap((piece) => {
     const { connection, isFromDialer, from, to, atMs } = piece;
     const key = `${connection} ${isFromDialer}`;
     const splitter =
@@ -106,31 +105,21 @@ export function messagesIn(
       ? [{ text: piece.text.trimEnd(), raw: piece.text }]
       : splitter.split(piece.text);
     if (unended.has(piece)) found.push(...splitter.finish());
-    // A piece with one message shows how it ends.
-    return found.map(({ text, raw }) => ({
+    const single = found.flatMap((one) => repetitionsIn(one.text, from) ?? one);
+    return single.map(({ text, raw }) => ({
       ...{ atMs, isFromDialer, from, to, text },
-      raw: found.length === 1 ? piece.text : raw,
-      marks: marksAt(text, atMs),
-    }));
-  });
-  const tellApart = tellerApart(messages, nodes);
-  return messages.flatMap((message) => {
-    const texts = repetitionsIn(message).flatMap((text) => tellApart(text));
-    if (texts.length === 1) return message;
-    return texts.map((text) => ({
-      ...message,
-      ...{ text, raw: text, marks: marksAt(text, message.atMs) },
+      // A piece with one message shows how it ends.
+      raw: single.length === 1 ? piece.text : raw,
+      marks: marksIn(text, { nodes, wallMs: beganWallMs + atMs }),
     }));
   });
 }
 
 /** A peer may send several reports at once, so that none ever arrives alone. */
-function repetitionsIn({ from, text, marks: [first] }: ObservedMessage): string[] {
-  const isLead =
-    roleOf(from) === 'peer' && first?.kind === 'words' && /[a-z].{5}/i.test(first.text);
-  if (!isLead) return [text];
-  return text
-    .split(first.text)
-    .slice(1)
-    .map((rest) => first.text + rest);
+function repetitionsIn(text: string, from: NodeName): EnvelopedMessage[] | undefined {
+  const [lead = ''] = /^.*?(?=\d|localhost|$)/s.exec(text) ?? [];
+  const rests = roleOf(from) === 'peer' && /[a-z].{5}/i.test(lead) ? text.split(lead).slice(1) : [];
+  return rests.length > 1
+    ? rests.map((rest) => ({ text: lead + rest, raw: lead + rest }))
+    : undefined;
 }

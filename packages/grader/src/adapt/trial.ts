@@ -9,15 +9,14 @@ import { timingOf } from '../run/run-scenario.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { type Scenario, scenarioSchema } from '../run/scenario/scenario.js';
 import { sharesFiles } from '../run/startup-addresses.js';
+import { readingSteps } from './rehearsal.js';
 
 /** Two seeds, so that each peer registers with both and all know one another. */
 const withSeeds = scenarioSchema.parse({
   title: 'Everything happens once',
   network: { seeds: 2, peers: 3 },
   steps: [
-    { start: 'everything' },
-    { 'wait-for': 'has-neighbors', within: '5s' },
-    { 'wait-for': 'gossip-reaches-everyone', within: '2 gossip + 2s' },
+    ...readingSteps,
     { 'wait-for': 'asks-neighbors', within: '1 liveness + 2s' },
     { kill: 'peer 1' },
     { 'wait-for': 'reports-dead', about: 'peer 1', within: '5 liveness + 3s' },
@@ -73,6 +72,9 @@ export function trialFor(adapter: Adapter): NamedScenario {
 export function trialMsMax(adapter: Adapter): number {
   const scenario = scenarioFor(adapter);
   const { timing } = timingOf(adapter, scenario);
-  const waits = scenario.steps.flatMap((step) => step.wait ?? step.within ?? []);
+  // Consecutive expectations are awaited together, and the last has the longest deadline.
+  const waits = scenario.steps.flatMap(({ wait, within, expect }, index, steps) =>
+    expect && steps[index + 1]?.expect ? [] : (wait ?? within ?? []),
+  );
   return waits.reduce((sum, span) => sum + durationMs(span, timing), 0);
 }

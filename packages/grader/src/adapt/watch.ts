@@ -1,6 +1,6 @@
 /**
  * Runs a program once in a small network, whose traffic passes through the lab, and collects all
- * that its nodes say and write. One peer is killed, so that its death is reported too.
+ * that its nodes say and write. One peer is killed or frozen, so that its death is reported.
  */
 import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Address } from '@hearsay/common/address';
@@ -22,7 +22,10 @@ import { linesWritten } from './lines-written.js';
 import type { Observation, TimedPiece } from './observation.js';
 import { silentDialect } from './observed-messages.js';
 
+export type Death = 'kill' | 'suspend';
+
 export interface WatchOptions {
+  readonly death: Death;
   /** How the program is started; nothing is known about its messages. */
   readonly adapter: Adapter;
   readonly submission: string;
@@ -92,7 +95,7 @@ export async function watchProgram(options: WatchOptions): Promise<Result<Observ
     }
     // Some peers report a closed connection before the lab has seen the process end.
     killedAtMs = recorder.nowMs;
-    await network.signal([killed], 'kill');
+    await network.signal([killed], options.death);
     const port = String(nodes.get(killed)?.port);
     // Seeds name all peers to each other.
     const reporters = watchedPeers.filter((name) => name !== killed);

@@ -153,7 +153,7 @@ function mayChange(outcome: Outcome): boolean {
   return dependsOnTiming(outcome) || (outcome.verdict === 'unknown' && !outcome.isNotApplicable);
 }
 
-const tooBusy = 'the machine was too busy to tell';
+export const tooBusy = 'the machine was too busy to tell';
 
 /** Changes failures that the load may have caused to `unknown`. */
 function withUncertainFailures(report: ScenarioReport): ScenarioReport {

@@ -214,7 +214,9 @@ function asProbeReply(wording: Wording, { of }: Context): number {
   const share = shareAfter(wording, of('liveness-request'), 'follows');
   const isNamed = says(wording, 'liveness');
   // On a busy machine, many replies are late.
-  return share > (isNamed ? 0.1 : 0.8) ? wording.messages.length * (isNamed ? 10 : 1) : 0;
+  if (share <= (isNamed ? 0.1 : 0.8)) return 0;
+  // A wording with many values may be a reply that is glued to other messages.
+  return (wording.messages.length * (isNamed ? 10 : 1)) / Math.max(3, anchorsOf(wording));
 }
 
 /** For programs that never forward: a peer sends ever new values. */
@@ -233,11 +235,12 @@ function isGossipInOtherWords(wording: Wording, { frames }: Context): boolean {
   return mayBeGossip(wording) && alike.some(({ kind }) => kind === 'gossip');
 }
 
-/** The peer that connects says it once or a few times, and mostly names itself. */
+/** The peer that connects says it once or a few times. If it names itself, both peers may say it. */
 function asHello(wording: Wording): number {
   const { messages } = wording;
   const isRare = pausesOf(messages).length < 0.75 * messages.length;
-  const isDialed = shareOf(wording, ({ isFromDialer }) => isFromDialer) === 1;
+  const isDialed =
+    shareOf(wording, ({ isFromDialer }) => isFromDialer) >= (namesSender(wording) ? 0.4 : 1);
   const isNamed = says(wording, 'connect');
   if (!isRare || !isDialed || says(wording, 'death', 'yes')) return 0;
   if (!isNamed && /gossip/i.test(leadOf(wording))) return 0;

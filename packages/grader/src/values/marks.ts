@@ -4,6 +4,7 @@
  */
 import type { Address } from '@hearsay/common/address';
 import type { NodeName } from '../history/run-event.js';
+import { compactTime } from '../program/adapters/template.js';
 
 export interface Mark {
   /** `clock`: a time as people write it; `time`: seconds or more since the epoch. */
@@ -29,13 +30,16 @@ const namedDate =
   String.raw`(?:[A-Z][a-z]{2},? )?(?:Jan|Feb|Ma[ry]|Apr|Ju[nl]|Aug|Sep|Oct|Nov|Dec) [ \d]\d ` +
   String.raw`\d\d:\d\d:\d\d(?: [A-Z]{3,4}(?= \d{4}))?(?: 20\d\d(?!\d))?`;
 const uuid = String.raw`[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}`;
+const clock = `${compactTime}|(?:${date}[T ,_-]{1,2})?${timeOfDay}`;
 const valuePattern = new RegExp(
   [
     `(?<named>${namedDate})`,
-    String.raw`(?<![\w.])(?<clock>(?:${date}[T ,_-]{1,2})?${timeOfDay})(?![\d.]*\d)`,
+    String.raw`(?<![\w.])(?<clock>${clock})(?![\d.]*\d)`,
     String.raw`(?<![\w.])(?<ip>localhost|\d{1,3}(?:\.\d{1,3}){3})(?![\w.]*\w\.?\d)`,
     String.raw`(?<!\w)(?<hash>${uuid}|(?=[\da-f]*\d)(?=[\da-f]*[a-f])[\da-f]{8,128})(?!\w)`,
     String.raw`(?<![\d.])(?<number>(?:(?<=[\s[(])-)?\d+(?:\.\d+)?)(?!\.?\d)`,
+    // No digit is ever taken for wording, whatever values have run together.
+    String.raw`\d+(?:\.\d+)*`,
   ].join('|'),
   'g',
 );
@@ -56,7 +60,6 @@ export function marksIn(text: string, known: KnownValues): Mark[] {
   for (const match of text.matchAll(valuePattern)) {
     const [value] = match;
     const found = marksFor(value, match.groups ?? {}, ports, known.wallMs);
-    if (found.length === 0) continue;
     if (match.index > from) marks.push({ kind: 'words', text: text.slice(from, match.index) });
     marks.push(...found);
     from = match.index + value.length;
@@ -74,27 +77,29 @@ function marksFor(
   if (groups.named !== undefined) return [{ kind: 'clock', text }];
   if (groups.hash !== undefined) return [{ kind: 'hash', text }];
   if (groups.ip !== undefined) return [{ kind: 'ip', text }];
-  if (groups.clock !== undefined) return isNow(text, wallMs) ? [{ kind: 'clock', text }] : [];
+  if (groups.clock !== undefined) return [{ kind: isNow(text, wallMs) ? 'clock' : 'number', text }];
   const node = ports.get(text);
   if (node !== undefined) return [{ kind: 'port', text, node }];
   if (isEpoch(text, wallMs)) return [{ kind: 'time', text }];
-  // Some programs number their messages 600101, 600102, …, so that no two are the same.
-  const [port, author] = [...ports].find(([one]) => text.startsWith(one)) ?? [];
-  const count = text.slice(port?.length);
-  if (port === undefined || author === undefined || !/^\d{1,6}$/.test(count)) {
-    return [{ kind: 'number', text }];
+  // A port may touch its IP, or a count, as in messages that are numbered 600101, 600102, …
+  for (const [digits, node] of ports) {
+    const [before = '', after] = text.split(digits);
+    const port = { kind: 'port', text: digits, node } as const;
+    if (before === '' && /^\d{1,6}$/.test(after ?? ''))
+      return [port, { kind: 'number', text: after ?? '' }];
+    if (after === '' && /^\d+(?:\.\d{1,3}){3}$/.test(before))
+      return [{ kind: 'ip', text: before }, port];
   }
-  return [
-    { kind: 'port', text: port, node: author },
-    { kind: 'number', text: count },
-  ];
+  return [{ kind: 'number', text }];
 }
 
 /** The program's time zone may differ by quarters of an hour. */
-function isNow(clock: string, wallMs: number | undefined): boolean {
+function isNow(text: string, wallMs: number | undefined): boolean {
   if (wallMs === undefined) return true;
   const [, minutes, seconds] =
-    /\d(?:[:.-]|->)(\d\d)[:.-](\d\d)(?:[.,]\d+)?(?: ?[AaPp][Mm])?$/.exec(clock) ?? [];
+    /\d(?:[:.-]|->)(\d\d)[:.-](\d\d)(?:[.,]\d+)?(?: ?[AaPp][Mm])?$/.exec(text) ??
+    /(\d\d)(\d\d)(?:\.\d+)?$/.exec(text) ??
+    [];
   const read = Number(minutes) * 60 + Number(seconds);
   const now = (wallMs / 1_000) % 3_600;
   const apart = Math.abs(read - now) % secondsPerQuarter;

@@ -251,3 +251,26 @@ test('a confirmation is known though the seeds vote for seconds before they send
   const { codec } = loadDraft({ ...talk, pieces: pieces.toSorted((a, b) => a.atMs - b.atMs) });
   expect(codec.dialect).toMatchObject({ registered: ['REG_OK'], 'list-request': ['GET_PEERS'] });
 });
+
+test('a list is found whatever its length, though the seed names itself beside it', () => {
+  const list = (peers: readonly Address[]): string => {
+    const members = peers.slice(0, -1).map(({ ip, port }) => [`${ip}:${port}`, { age: 0.5 }]);
+    return JSON.stringify({ members: Object.fromEntries(members), by: '127.0.0.1:20100' });
+  };
+  const { adapter, fit } = loadDraft(talkIn({ ...plain, list }));
+  expect([adapter.dialect.list, fit.verdict]).toEqual(['{"members":{peers}', 'fit']);
+});
+
+test('a hello is known though both peers say it', () => {
+  const talk = talkIn({ ...plain, accepted: plain.connect });
+  expect(loadDraft(talk).adapter.examples.connect).toBe(
+    'New Connect Request From:127.0.0.1:20152\n',
+  );
+});
+
+test('gossip with a port names its author, even without a number and in whole seconds', () => {
+  const gossip: Notation['gossip'] = (time, { port }) =>
+    `News ${Number.parseInt(time, 10)} ${port}`;
+  const { codec } = loadDraft(talkIn({ ...plain, gossip }));
+  expect(codec.gossipId('News 1770000000 20139')).toBe('1770000000 127.0.0.1 20139 0');
+});

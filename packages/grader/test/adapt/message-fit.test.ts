@@ -7,50 +7,34 @@ import { loadDraft } from './read-draft.js';
 
 const plain = notations['lines with fractions of seconds'] as Notation;
 const talk = talkIn(plain);
-const doubtsWith = (templates: object) => [
-  ...doubtfulKinds(
-    { register: 'Register {ip}:{port}', ...templates },
-    learnMessages(talk),
-  ).values(),
-];
+const doubtsWith = (templates: object) =>
+  doubtfulKinds({ register: 'Register {ip}:{port}', ...templates }, learnMessages(talk));
 
 test('templates that read their own messages, and those of kinds that were never sent, are fine', () => {
   expect(doubtsWith({})).toEqual([]);
 });
 
-test('a template that matches anything is doubtful, and the others are not', () => {
-  expect(doubtsWith({ gossip: '{*}' })).toEqual([
-    'The `gossip` template `{*}` matches almost any message.',
-  ]);
-});
-
-test('a template that takes messages of another kind is doubtful', () => {
-  expect(doubtsWith({ gossip: '{*}{time}:{ip}{*}' })).toEqual([
-    expect.stringMatching(
-      /^The `gossip` template `{\*}{time}:{ip}{\*}` also matches another message: `/,
-    ),
-  ]);
-});
-
-test('a template that misses its own messages is doubtful', () => {
-  expect(doubtsWith({ accepted: 'New Connect Accepted ' })).toEqual([
-    'The `accepted` template `New Connect Accepted ` does not match this message: `New Connect Accepted`',
-  ]);
+test.each([
+  ['matches anything', 'accepted', '{*}'],
+  ['takes messages of another kind', 'gossip', '{*}{time}:{ip}{*}'],
+  ['misses its own messages', 'accepted', 'New Connect Accepted '],
+  ['cannot tell two gossip messages apart', 'gossip', '17{*}:{ip}:{port}:{*}'],
+  ['loses the peers of a list', 'list', '{*}:{*},{peers}'],
+])('a template that %s is doubtful, and the others are not', (_, kind, template) => {
+  expect(doubtsWith({ [kind]: template })).toEqual([kind]);
 });
 
 test('a draft without gossip says which message may have been gossip', () => {
   const { fit } = loadDraft(talkIn({ ...plain, gossip: () => 'good morning' }));
   expect(fit.verdict).toBe('not-fit');
-  expect(fit.lines).toContain(
-    'No `gossip` message was found, but peer 1 sent peer 2 this: `good morning`',
-  );
+  expect(fit.lines[0]).toMatch(/^No peer sent a gossip .* did not understand `good morning`/);
 });
 
-test('a doubtful template is left out of the draft', () => {
+test('a doubtful template is left out of the draft, which says so', () => {
   const words = ['red', 'green', 'blue'];
   const gossip: Notation['gossip'] = (time, { ip }, number) => `${words[number % 3]}:${time}:${ip}`;
-  const { adapter, fit } = loadDraft(talkIn({ ...plain, gossip }));
-  expect(fit.lines[0]).toMatch(/^The `gossip` template .* also matches another message/);
+  const { adapter, yaml } = loadDraft(talkIn({ ...plain, gossip }));
+  expect(yaml).toContain('# No template fits `gossip`');
   expect(adapter.dialect.gossip).toEqual([]);
 });
 
@@ -58,7 +42,7 @@ test("a seed's heartbeat is no list, even if no list can be read", () => {
   const beating = talkWith(talkIn({ ...plain, list: () => 'qxzv' }), (piece, kind) =>
     kind === 'list' ? [{ text: `Heartbeat ${talk.nodes.get(piece.from)?.port}\n` }] : [],
   );
-  expect(loadDraft(beating).fit.lines[0]).toContain('No `list` message was found');
+  expect(loadDraft(beating).fit.lines[0]).toMatch(/^No seed sent a list .* `qxzv`/);
 });
 
 test('no template has the weekday or the month of the day on which it was drafted', () => {
@@ -66,16 +50,4 @@ test('no template has the weekday or the month of the day on which it was drafte
     `Monday, 2 February ${time}:${port}:${number}`;
   const { adapter } = loadDraft(talkIn({ ...plain, gossip }));
   expect(adapter.dialect.gossip[0]).toBe('{*}, {*} {*} {time}:{port}:{number}');
-});
-
-test('a gossip template that cannot tell two messages apart is doubtful', () => {
-  expect(doubtsWith({ gossip: '17{*}:{ip}:{port}:{*}' })).toEqual([
-    'The `gossip` template `17{*}:{ip}:{port}:{*}` has neither a time nor a number.',
-  ]);
-});
-
-test('a list template that loses peers is doubtful', () => {
-  expect(doubtsWith({ list: '{*}:{*},{peers}' })).toEqual([
-    expect.stringMatching(/^The `list` template .* does not match this message/),
-  ]);
 });

@@ -124,6 +124,12 @@ export const notations: Readonly<Record<string, Notation>> = {
       JSON.stringify({ peers: peers.map(({ ip, port }) => ({ port, up: true, ip })) }),
     gossip: (time, { ip, port }, number) => `${time}:${ip}:node${port % 4} says ${number}`,
   },
+  'times without signs, and a port that touches its IP': {
+    ...plain,
+    time: (wallMs) => `2026-02-02 ${clock(wallMs, '')}`,
+    answer: (time, asker, own) => `Liveness Reply:${time}:${address(asker)}:${own.ip}${own.port}`,
+  },
+  'messages that are padded to a kilobyte': { ...plain, frame: (text) => text.padEnd(1_024) },
   'a new sending time in each envelope, and lists with more than addresses': {
     ...plain,
     list: (peers) =>

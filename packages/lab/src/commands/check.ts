@@ -7,6 +7,7 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import { findingsOf, misfitsOf } from '@hearsay/grader/adapt/findings';
 import { findingLines, startLines, verdictLines } from '@hearsay/grader/adapt/findings-lines';
 import { fitOf } from '@hearsay/grader/adapt/fit';
+import { misfitsIn } from '@hearsay/grader/adapt/rehearsal';
 import { trialFor, trialMsMax } from '@hearsay/grader/adapt/trial';
 import { linesBelow } from '@hearsay/grader/adapt/written';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
@@ -59,6 +60,7 @@ export const checkCommand = labCommand(program, async (values, cli) => {
     callbacks: {},
     processesMax: undefined,
     rng: 1,
+    scored: new Set(),
   });
   if (signal.aborted || report === undefined) return interruptedCode;
   const written = existsSync(report.folder) ? linesBelow(report.folder, adapter) : [];
@@ -70,7 +72,10 @@ export const checkCommand = labCommand(program, async (values, cli) => {
   const file = relative('', adapterFile);
   const start = { part: 'start', line: `Correct how ${file} starts the program.` } as const;
   const runtime = (report.warnings ?? []).map((line) => ({ part: 'runtime', line }) as const);
-  const fit = fitOf([...(startProblems.length > 0 ? [start] : misfitsOf(findings)), ...runtime]);
+  // An adapter that hides the messages from the lab is expected to leave checks open.
+  const open = adapter.relayed && !adapter.encrypted ? misfitsIn(report) : [];
+  const misfits = startProblems.length > 0 ? [start] : [...misfitsOf(findings), ...open];
+  const fit = fitOf([...misfits, ...runtime]);
   const run = `${formatSeconds(report.tookMs)}, ${relative('', report.folder)}`;
   cli.print(['', `checked ${file} (${run})`, ...verdictLines(fit, style)]);
   const hasMiss = [...findings.messages, ...findings.lines].some(({ state }) => state === 'missed');

@@ -184,6 +184,11 @@ export class MessageCodec {
     return undefined;
   }
 
+  /** Whether a text begins with the words of a message, or ends within them. */
+  beginsLikeMessage(text: string): boolean {
+    return this.prefixes.some((prefix) => text.startsWith(prefix) || prefix.startsWith(text));
+  }
+
   /** Whether a text may be the start of a gossip message. */
   mayBeginGossip(text: string): boolean {
     return this.templates.gossip.some((template) => template.begins(text));
@@ -330,13 +335,12 @@ function localAddressOr(
 }
 
 /**
- * Joins the identifying fields with spaces. The text counts only if there are no other fields
- * besides the time.
+ * Joins the identifying fields with spaces. An ID with a port always has an IP and a number too, so
+ * that the port has a fixed place. The text counts only if there are no fields besides the time.
  */
-export function messageIdOf(fields: Fields): MessageId {
-  const host = parsePartialAddress(fields.ip)?.ip;
-  const time = (fields.time ?? fields.clock)?.replaceAll(' ', '_');
-  const origin = [host, fields.port, fields.number].filter((part) => part !== undefined);
-  const words = origin.length > 0 ? undefined : fields.text?.replaceAll(/\s/g, '_');
+export function messageIdOf({ ip, port, number, text, ...times }: Fields): MessageId {
+  const time = (times.time ?? times.clock)?.replaceAll(' ', '_');
+  const origin = [localAddressOr(ip, port)?.ip, port, number ?? (port && '0')];
+  const words = origin.some(Boolean) ? undefined : text?.replaceAll(/\s/g, '_');
   return [time, ...origin, words].filter((part) => part !== undefined).join(' ');
 }

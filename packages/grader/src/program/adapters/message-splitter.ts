@@ -55,8 +55,8 @@ export class MessageSplitter {
   }
 
   /**
-   * Whether the proxy should briefly wait for more data: the text ends inside an address, or is too
-   * short to identify. (Java streams send the first byte alone.)
+   * Whether the proxy should briefly wait for more data: the text ends inside an address, is too
+   * short to identify, or only begins like a message. Some programs send a few bytes at a time.
    */
   isCutShort(piece: string): boolean {
     if (unwrapMessages(piece) !== undefined) return false;
@@ -66,8 +66,11 @@ export class MessageSplitter {
     const rest = tail === piece ? this.pending + tail : tail;
     if (tail === '' || rest.length > readCharactersMax) return false;
     if (this.codec.mayBeginGossip(rest)) return false;
-    const isIncomplete = this.hasLines || this.waitsForLineEnd || incompletePattern.test(rest);
-    return isIncomplete && !this.isKnown(rest);
+    const { kind } = this.codec.read(rest, this.direction);
+    // The first part of a list is a list, too.
+    if (kind !== 'other') return kind === 'list' && /(?<!\d)\d{1,4}[.:]?$/.test(rest);
+    const isBegun = incompletePattern.test(rest) || this.codec.beginsLikeMessage(rest);
+    return isBegun || this.hasLines || this.waitsForLineEnd;
   }
 
   private hasEnd(line: string): boolean {

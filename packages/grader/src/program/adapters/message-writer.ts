@@ -12,7 +12,7 @@ import type { MessageKind, SingleKind } from './dialect.js';
 import { changeTexts, unwrapMessage } from './envelope.js';
 import type { MessageCodec } from './message-codec.js';
 import { applyChanges, type PartialAddress } from './partial-address.js';
-import type { FieldName, Fields } from './template.js';
+import { compactTime, type FieldName, type Fields } from './template.js';
 
 /** What a message says; what a program's format lacks is left out. */
 export interface MessageValues {
@@ -147,29 +147,20 @@ function newValue(field: FieldName, before: string, fields: Fields): string | un
 
 /** Writes `now` in the format of the example. */
 function timeLike(example: string, now: Date): string {
-  const [, whole = '', fraction] = /^(\d{9,19})(?:\.(\d+))?$/.exec(example) ?? [];
-  if (whole !== '') {
-    const ms = now.getTime();
-    const digits = String(ms).padEnd(19, '0').slice(0, whole.length);
-    if (fraction === undefined) return digits;
-    return `${digits}.${String(ms % 1_000)
-      .padStart(3, '0')
-      .padEnd(fraction.length, '1')
-      .slice(0, fraction.length)}`;
+  const [, whole, fraction = ''] = /^(?!20\d{12}\b)(\d{9,19})(?:\.(\d+))?$/.exec(example) ?? [];
+  if (whole !== undefined) {
+    const digits = String(now.getTime()).padEnd(28, '1');
+    const decimals = digits.slice(whole.length, whole.length + fraction.length);
+    return digits.slice(0, whole.length) + (decimals && `.${decimals}`);
   }
   const two = (value: number): string => String(value).padStart(2, '0');
   const [hours, minutes, seconds] = [now.getHours(), now.getMinutes(), now.getSeconds()].map(two);
-  const timeOfDay = example.replace(
-    /\d\d?([:.-])\d\d([:.-])\d\d(?=[.,]\d+|\D*(?: \d{4})?$)/,
-    (_, one, other) => `${hours}${one}${minutes}${other}${seconds}`,
-  );
-  const day = two(now.getDate());
-  const month = two(now.getMonth() + 1);
-  return timeOfDay
-    .replace(/\d{4}([-/.])\d\d([-/.])\d\d/, (_, one, other) =>
-      [now.getFullYear(), one, month, other, day].join(''),
-    )
-    .replace(/(?<!\d)\d\d([-/.])\d\d([-/.])\d{4}/, (_, one, other) =>
-      [day, one, month, other, now.getFullYear()].join(''),
-    );
+  const [year, month, day] = [now.getFullYear(), now.getMonth() + 1, now.getDate()].map(two);
+  const timeOfDay = example.match(`^${compactTime}$`)
+    ? /\d\d()\d\d()\d\d(?=\.|$)/
+    : /\d\d?([:.-])\d\d([:.-])\d\d(?=[.,]\d+|\D*(?: \d{4})?$)/;
+  return example
+    .replace(timeOfDay, (_, one, other) => `${hours}${one}${minutes}${other}${seconds}`)
+    .replace(/^20\d\d([-/.]?)\d\d\1\d\d/, (_, sign) => [year, month, day].join(sign))
+    .replace(/^\d\d([-/.])\d\d\1\d{4}/, (_, sign) => [day, month, year].join(sign));
 }

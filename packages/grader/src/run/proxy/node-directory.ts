@@ -170,7 +170,8 @@ export class NodeDirectory {
       case 'connect':
         return { kind: parsed.kind, peer: nameIfCertain(parsed.peer) };
       case 'list':
-        return { kind: 'list', peers: parsed.peers.map(name) };
+        // A seed may name itself beside its list.
+        return { kind: 'list', peers: parsed.peers.map(name).filter((one) => !/^seed/.test(one)) };
       case 'gossip':
         return { kind: 'gossip', id: parsed.id };
       case 'dead-node':

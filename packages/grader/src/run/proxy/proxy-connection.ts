@@ -73,7 +73,7 @@ export class ProxyConnection {
     const handler = this.streamHandlerFor(true);
     const { remotePort } = dialerSocket;
     const early = await readFirstPiece(dialerSocket);
-    if (early !== undefined) this.identifyByValues(early.toString('latin1'));
+    if (early && !handler.isPartial(early)) this.identifyByValues(early.toString('latin1'));
     const canSendEarly =
       early !== undefined &&
       proxy.conditions.hasNoFaults &&

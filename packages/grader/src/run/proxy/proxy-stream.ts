@@ -7,8 +7,8 @@ import { setTimeout as elapsed } from 'node:timers/promises';
 
 /** Reading pauses beyond this limit, which is about what the system itself would buffer. */
 const waitingBytesMax = 262_144;
-/** Time to wait for the rest of a partial piece. It usually comes within a millisecond. */
-const partialPieceMs = 30;
+/** Time to wait for the rest of a partial piece. A delayed acknowledgment holds it for 40 ms. */
+const partialPieceMs = 60;
 /** The pause between the parts of a piece, so that the receiver reads each alone. */
 const partsApartMs = 50;
 

@@ -118,6 +118,15 @@ test('data that ends inside an address is incomplete', () => {
   expect(createSplitter('newline').isCutShort('New Conn')).toBe(true);
 });
 
+test('the first bytes of a message, and a list that ends in its middle, are incomplete', () => {
+  expect(createSplitter('nothing').isCutShort('Liveness R')).toBe(true);
+  expect(createSplitter('nothing').isCutShort('Liveness Request:')).toBe(true);
+  const codec = new MessageCodec(dialectSchema.parse({ list: 'Members {peers}' }));
+  const splitter = new MessageSplitter(codec, { from: 'seed', to: 'peer' });
+  expect(splitter.isCutShort('Members 127.0.0.1:10001,1')).toBe(true);
+  expect(splitter.isCutShort('Members 127.0.0.1:10001')).toBe(false);
+});
+
 test('events store messages as one short line', () => {
   expect(excerptOf('Dead Node: "a" \\ b')).toBe('Dead Node: "a" \\ b');
   expect(excerptOf('a\nb\u001b[2J')).toBe('a\\u{a}b\\u{1b}[2J');

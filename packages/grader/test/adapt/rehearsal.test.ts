@@ -1,0 +1,42 @@
+/** The verdict on an adapter follows what the checks could decide with it. */
+import { expect, test } from 'vitest';
+import { fitOf, itemsOf } from '../../src/adapt/fit.js';
+import { misfitsIn, rehearsals } from '../../src/adapt/rehearsal.js';
+import { noBlame, type Outcome, outcomeOf, type ScenarioReport } from '../../src/run/outcome.js';
+import { tooBusy } from '../../src/run/schedule.js';
+
+const steps = rehearsals[0]?.scenario.steps ?? [];
+
+function fitAfter(changes: Record<string, Partial<Outcome>>, notes: readonly string[] = []) {
+  const outcomes = steps.flatMap((step) => {
+    const change = changes[step.expect ?? ''] ?? changes.all;
+    return outcomeOf(step, { verdict: 'pass', saw: 'it was so', evidence: [], ...change }) ?? [];
+  });
+  return fitOf(misfitsIn({ id: 'reading', outcomes, notes } as unknown as ScenarioReport));
+}
+
+test('each rehearsed check has items', () => {
+  for (const { expect: check } of steps) if (check) expect(itemsOf).toHaveProperty(check);
+});
+
+test('an open check names its items and its reason', () => {
+  expect(fitAfter({ 'once-per-link': { verdict: 'unknown', saw: 'one; two' } })).toEqual({
+    verdict: 'fit-except',
+    items: ['forwards-to-all', 'not-back-to-sender', 'once-per-link'],
+    lines: ['A trial run left checks open: one.'],
+  });
+});
+
+test.each<[string, Partial<Outcome>, string]>([
+  ['fail', { verdict: 'fail' }, 'fit'],
+  ['do not apply', { verdict: 'unknown', isNotApplicable: true }, 'fit'],
+  ['suffer from a busy machine', { verdict: 'unknown', saw: `late; ${tooBusy}` }, 'fit'],
+  ['stay open', { verdict: 'unknown' }, 'not-fit'],
+  ['are hidden by a crash', { verdict: 'fail', isCrash: true }, 'not-fit'],
+])('if all checks %s, the adapter is judged accordingly', (_, all, verdict) => {
+  expect(fitAfter({ all }).verdict).toBe(verdict);
+});
+
+test('an adapter with which no failure counts is not fit', () => {
+  expect(fitAfter({}, [`${noBlame}: an address was not translated`]).verdict).toBe('not-fit');
+});

@@ -1,7 +1,7 @@
 /** Sorts the messages of a watched program by their kinds, and writes their templates. */
 import { groupBy } from '@hearsay/common/group-by';
 import { type MessageKind, messageKinds } from '../program/adapters/dialect.js';
-import { assignKinds } from '../values/kinds.js';
+import { assignKinds, routeOf } from '../values/kinds.js';
 import { type Wording, wordingsOf } from '../values/wordings.js';
 import { templatesOf } from './message-template.js';
 import type { Observation } from './observation.js';
@@ -22,8 +22,8 @@ export interface LearnedMessages {
   readonly wordings: readonly Wording<ObservedMessage>[];
 }
 
-/** These are frequent enough to arrive in one piece with others. */
-const gluedKinds = ['gossip', 'liveness-request', 'liveness-reply'] as const;
+/** Only messages between peers follow each other without an answer in between. */
+const gluedKinds = messageKinds.filter((kind) => routeOf(kind) === 'peer peer');
 
 export function learnMessages(traffic: Traffic): LearnedMessages {
   const framing = learnFraming(traffic.pieces);

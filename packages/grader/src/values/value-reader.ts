@@ -46,6 +46,7 @@ export class ValueReader {
   private meanings = new Map<string, { kind: ValueKind; namer: FieldNamer | undefined }>();
   /** The gossip that templates have read, by its time. */
   private readonly knownIds = new Map<string, Set<string>>();
+  private fieldCount = 0;
   private readonly identities = new MessageIdentities();
 
   constructor(
@@ -85,6 +86,7 @@ export class ValueReader {
     if (sample.length < sampleMax) sample.push(event);
     if (message.kind === 'gossip') {
       const [time = ''] = message.id.split(' ');
+      this.fieldCount = Math.max(this.fieldCount, fieldCountOf(message.id));
       this.knownIds.set(time, (this.knownIds.get(time) ?? new Set()).add(message.id));
     }
     return message.kind === 'other' && this.unreadCount++ < unreadMax;
@@ -163,9 +165,13 @@ export class ValueReader {
   /** Beside gossip that templates read, peers may pass on fragments of it, and other news. */
   private isWhole(id: MessageId, hasTime: boolean): boolean {
     const [time = '', ...others] = id.split(' ');
-    const [[usual] = []] = this.knownIds.values();
-    if (usual === undefined) return hasTime || others.length > 0;
-    const isAlike = hasTime && usual.split(' ').length === 1 + others.length;
+    if (this.knownIds.size === 0) return hasTime || others.length > 0;
+    const isAlike = hasTime && fieldCountOf(id) === this.fieldCount;
     return this.knownIds.get(time)?.has(id) ?? isAlike;
   }
+}
+
+/** An ID has the number 0 if its message has none. */
+function fieldCountOf(id: MessageId): number {
+  return id.replace(/ 0$/, '').split(' ').length;
 }

@@ -12,6 +12,7 @@ const patterns = {
   date: String.raw`\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4}`,
   hash: String.raw`\b(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{8,128}\b`,
   time:
+    String.raw`(?<=20\d\d-?\d\d-?\d\d[T _-])\d{6}(?:\.\d+)?(?!\d)|20\d{12}(?!\d)|` +
     String.raw`\d\d?(?:[:.-]|->)\d\d[:.-]\d\d(?:\.\d+|,\d{3})?(?!\d)|` +
     String.raw`(?<!:)\d\d:\d\d(?![:\d])|1[5-9]\d{8,17}(?:\.\d+)?`,
   number: String.raw`\d+(?:\.\d+)?`,

@@ -96,7 +96,12 @@ export class MessageWriter {
       const changed = applyChanges(one, changes);
       return port === undefined ? changed : changed.replace(portPattern(port.before), port.text);
     };
-    if (text === withoutEnd(example)) return changeWhole(example);
+    if (text === withoutEnd(example)) {
+      // A padded message keeps its length.
+      const end = example.slice(text.length);
+      const changed = changeWhole(text);
+      return /[ \0]{2}$/.test(end) ? changed.padEnd(example.length, end.at(-1)) : changed + end;
+    }
     // Inside an envelope each value is found by its text; those of a pickled object stand alone.
     const pending = [...changes];
     return changeTexts(example, (one) => {
@@ -113,9 +118,9 @@ export class MessageWriter {
 /** Finds the digest of a message, such as its MD5 or SHA-256. */
 const digestPattern = /(?<![\da-f])(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{32,128}(?![\da-f])/;
 
-/** Removes the terminator of a message. */
+/** Removes the terminator or the padding of a message. */
 function withoutEnd(text: string): string {
-  return text.replace(/[\r\n\0]+$/, '');
+  return text.replace(/(?:[\r\n\0]+|(?<! ) {32,})$/, '');
 }
 
 /** The values by the names of the fields in templates, without those that are not given. */

@@ -46,6 +46,12 @@ describe('a repeated message', () => {
     expect(text).toBe('HELLO 127.0.0.1 30001 v2\r\n');
   });
 
+  test('is padded to the same length', () => {
+    const connect = 'HELLO 2001'.padEnd(64);
+    const text = writerFor({ connect: 'HELLO {port}' }, { connect }).write('connect', { sender });
+    expect(text).toBe('HELLO 30001'.padEnd(64));
+  });
+
   test('names its sender wherever the program does', () => {
     const dialect = { gossip: '{*}>{time}:{ip}:{port}:{number}' };
     const gossip = '127.0.0.1:20001>1770000000:127.0.0.1:20001:7';

@@ -32,29 +32,20 @@ const savedSchema = z.object({
 /** The options of the last time for those that are not given. */
 export function withLastSettings(given: ClassSettings, folder: string): ClassSettings {
   const last = readLast(folder);
-  const fileOf = (name: keyof ClassSettings) => {
-    const path = last[name];
-    return given[name] ?? (path && relative('', resolve(folder, path)));
-  };
-  return {
-    adapter: fileOf('adapter'),
-    rubric: fileOf('rubric'),
-    corrections: fileOf('corrections'),
-  };
+  const [adapter, rubric, corrections] = names.map(
+    (name) => given[name] ?? (last[name] && relative('', resolve(folder, last[name]))),
+  );
+  return { adapter, rubric, corrections };
 }
 
 /** Saves the options for the next time. Throws if the file cannot be written. */
 export function saveSettings(settings: ClassSettings, folder: string, submissions: string): void {
-  const files = names.flatMap((name) => {
-    const path = settings[name];
-    // Relative, so that the folders can be moved together.
-    return path === undefined ? [] : [[name, relative(folder, resolve(path))]];
-  });
-  const saved = {
-    version: formatVersion,
-    ...Object.fromEntries(files),
-    submissions: relative(folder, submissions),
-  };
+  // Relative, so that the folders can be moved together.
+  const [adapter, rubric, corrections] = names.map(
+    (name) => settings[name] && relative(folder, settings[name]),
+  );
+  const files = { adapter, rubric, corrections, submissions: relative(folder, submissions) };
+  const saved = { version: formatVersion, ...files };
   replaceFile(join(folder, settingsFile), `${JSON.stringify(saved, undefined, 2)}\n`);
 }
 

@@ -66,15 +66,11 @@ export function readShards(folders: readonly string[]): Result<FoundShards, stri
   const foldersOf = (number: number): string[] =>
     found.flatMap(({ shard, folder }) => (shard.number === number ? folder : []));
   const missing = numbers.filter((number) => foldersOf(number).length === 0);
-  const twice = numbers
+  const problems = numbers
     .filter((number) => foldersOf(number).length > 1)
     .map((number) => `part ${number} is given twice: ${foldersOf(number).join(' and ')}`);
-  const problems = [
-    ...twice,
-    ...(missing.length > 0
-      ? [`of ${numbers.length} parts, these are missing: ${missing.join(', ')}`]
-      : []),
-  ];
+  if (missing.length > 0)
+    problems.push(`of ${numbers.length} parts, these are missing: ${missing.join(', ')}`);
   if (problems.length > 0) return failure(problems.join('; '));
   const sorted = found.toSorted((a, b) => a.shard.number - b.shard.number);
   return success(sorted as [FoundShard, ...FoundShard[]]);

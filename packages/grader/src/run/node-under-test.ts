@@ -71,8 +71,6 @@ export class NodeUnderTest {
   private logFollower: LogFollower | undefined;
   private hasListened = false;
   private crashMessage = new CrashMessage();
-  /** The limit that the program was killed for. */
-  private exceededLimit: string | undefined;
   private startCount = 0;
   /** How long the current process has waited for a processor. */
   private waitedMs = 0;
@@ -201,7 +199,7 @@ export class NodeUnderTest {
   }
 
   private get exitDetails(): string {
-    if (this.exceededLimit !== undefined) return `; it used ${this.exceededLimit}`;
+    if (this.program?.exceededLimit) return `; it used ${this.program.exceededLimit}`;
     const { text } = this.crashMessage;
     return text === undefined ? ', without any output' : `; it had printed: ${text}`;
   }
@@ -249,7 +247,6 @@ export class NodeUnderTest {
     this.hasListened = false;
     this.waitedMs = 0;
     this.crashMessage = new CrashMessage();
-    this.exceededLimit = undefined;
     this.memoryKillsBefore = memoryKills();
     const startSuffix = this.startCount === 1 ? '' : `-${this.startCount}`;
     const output = `${node.replace(' ', '-')}.output${startSuffix}.txt`;
@@ -273,10 +270,7 @@ export class NodeUnderTest {
         this.waitedMs += load.waitedMs;
         recorder.add({ kind: 'load', node, ...load });
       },
-      onLimitExceeded: (limit) => {
-        this.exceededLimit = limit;
-        recorder.add({ kind: 'exceeded', node, limit });
-      },
+      onLimitExceeded: (limit) => recorder.add({ kind: 'exceeded', node, limit }),
     });
   }
 
@@ -319,7 +313,7 @@ export class NodeUnderTest {
     const asked = this.wasEndedByLab;
     const how = (signal ?? `exit code ${code}`) + (asked ? '' : this.exitDetails);
     if (program.skippedBytes > 0) this.hasSkippedOutput = true;
-    if (!asked && this.exceededLimit === undefined) {
+    if (!asked && program.exceededLimit === undefined) {
       const wasKilled = signal === 'SIGKILL' && memoryKills() > this.memoryKillsBefore;
       const fault = wasKilled
         ? 'the memory was full'

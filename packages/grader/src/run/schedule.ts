@@ -187,7 +187,7 @@ export function doubtsIn(
   const runs = [...earlier, last];
   if (runs.length === runsMax) return [];
   return last.outcomes.flatMap(({ name, saw }, index) => {
-    const verdicts = verdictsOf(runs, index);
+    const verdicts = runs.map(({ outcomes }) => outcomes[index]?.verdict);
     const isHopeless = runs.length > 1 && !verdicts.includes('fail') && !isSpoiled;
     const isSettled = verdicts.includes('pass') || isConfirmed(runs, index) || isHopeless;
     const isOpen =
@@ -202,10 +202,8 @@ export function doubtsIn(
  */
 function startFailureOf({ outcomes, notes, folder }: ScenarioReport): string | undefined {
   const [first] = outcomes;
-  const hasStarted = outcomes.some(
-    ({ verdict, saw }) => verdict !== 'fail' || !notes.includes(saw),
-  );
-  if (first === undefined || hasStarted) return undefined;
+  const isUnstarted = ({ verdict, saw }: Outcome) => verdict === 'fail' && notes.includes(saw);
+  if (first === undefined || !outcomes.every(isUnstarted)) return undefined;
   return first.saw
     .replaceAll(folder, '')
     .replace(/; the same happened to [^;]*/g, '')
@@ -252,11 +250,4 @@ function isConfirmed(runs: readonly ScenarioReport[], index: number): boolean {
     outcomes[index]?.verdict === 'fail' ? (outcomes[index].isOmission ?? false) : [],
   );
   return failures.length > new Set(failures).size;
-}
-
-function verdictsOf(
-  runs: readonly ScenarioReport[],
-  index: number,
-): (Outcome['verdict'] | undefined)[] {
-  return runs.map(({ outcomes }) => outcomes[index]?.verdict);
 }

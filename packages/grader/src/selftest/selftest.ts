@@ -87,16 +87,17 @@ export function itemsWith({ items }: Grade, verdict: Verdict): string[] {
   return items.filter((item) => item.verdict === verdict).map(({ item }) => item);
 }
 
-/** Says which of the items that a defect must cost are not in the rubric. */
-export function unknownItemFixes(loses: readonly string[], rubric: Rubric): string[] {
-  return loses
-    .filter((name) => findItem(rubric, name) === undefined)
-    .map((name) => `the rubric has no item "${name}"`);
-}
-
-/** The titles that the named items have in this rubric. */
-export function titlesOf(names: readonly string[], rubric: Rubric): string[] {
-  return names.flatMap((name) => findItem(rubric, name)?.item ?? []);
+/** The titles that the named items have in this rubric. `onUnknown` is told of the others. */
+export function titlesOf(
+  names: readonly string[],
+  rubric: Rubric,
+  onUnknown?: (fix: string) => void,
+): string[] {
+  return names.flatMap((name) => {
+    const found = findItem(rubric, name);
+    if (found === undefined) onUnknown?.(`the rubric has no item "${name}"`);
+    return found?.item ?? [];
+  });
 }
 
 const text = z.string().min(1);
@@ -149,11 +150,10 @@ export function loadVariations(file: string, usualRubric: Rubric): Checked<Varia
     const own = name === undefined ? undefined : loadRubric(join(projectFolder, 'rubrics', name));
     if (own?.ok === false) return own;
     const rubric = own?.value ?? usualRubric;
-    const titlesIn = (key: 'loses' | 'hides'): string[] => {
-      const fixes = unknownItemFixes(mutant[key], rubric);
-      problems.push(...fixes.map((fix) => problemAt(['mutants', index, key], fix)));
-      return titlesOf(mutant[key], rubric);
-    };
+    const titlesIn = (key: 'loses' | 'hides'): string[] =>
+      titlesOf(mutant[key], rubric, (fix) =>
+        problems.push(problemAt(['mutants', index, key], fix)),
+      );
     const items = { loses: titlesIn('loses'), hides: titlesIn('hides') };
     mutants.push({ ...mutant, ...items, about: defect, ...(own && { rubric }) });
   }

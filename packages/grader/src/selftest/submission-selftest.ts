@@ -21,9 +21,9 @@ import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { failureLines } from '../report/scenario-lines.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import { runSuites, type ScheduleOptions, type SuiteRun } from '../run/suite-run.js';
-import { type Checked, formatProblem } from '../yaml/problem.js';
+import { type Checked, formatProblem, type Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
-import { itemsWith, titlesOf, unknownItemFixes } from './selftest.js';
+import { itemsWith, titlesOf } from './selftest.js';
 
 const text = z.string().min(1);
 
@@ -80,85 +80,63 @@ export function loadKnownSubmissions(folder: string): Checked<KnownSubmission[]>
     const { value, problemAt } = truth.value;
     const rubric = loadRubric(join(projectFolder, `rubrics/${value.edition}.yaml`));
     if (!rubric.ok) return rubric;
-    const unknownIn = (ids: readonly string[], ...path: (string | number)[]) =>
-      unknownItemFixes(ids, rubric.value).map((fix) => problemAt(path, fix));
-    const unknown = [
-      ...value.defects.flatMap(({ loses }, index) => unknownIn(loses, 'defects', index, 'loses')),
-      ...unknownIn(value.doubtful, 'doubtful'),
-      ...unknownIn(value['never-arises'], 'never-arises'),
-    ];
-    if (unknown.length > 0) return failure(unknown);
-    const name = basename(file, '.yaml');
-    const defects = value.defects.map(({ what, loses }) => ({
+    const problems: Problem[] = [];
+    const titlesAt = (ids: readonly string[], ...path: (string | number)[]) =>
+      titlesOf(ids, rubric.value, (fix) => problems.push(problemAt(path, fix)));
+    const defects = value.defects.map(({ what, loses }, index) => ({
       what,
-      loses: titlesOf(loses, rubric.value),
+      loses: titlesAt(loses, 'defects', index, 'loses'),
     }));
+    for (const key of ['doubtful', 'never-arises'] as const) titlesAt(value[key], key);
+    if (problems.length > 0) return failure(problems);
+    const name = basename(file, '.yaml');
     found.push({ ...value, defects, name, folder: join(folder, name), rubric: rubric.value });
   }
   return success(found);
 }
 
-export async function runSubmissionSelftest(
-  options: SubmissionSelftestOptions,
-): Promise<SubmissionResult[]> {
-  const { submissions, rng } = options;
-  const adapters = await draftAdapters(options);
-  const suites = submissions.flatMap(({ name, folder: submission, rubric }): SuiteRun[] => {
-    const adapter = adapters.get(name);
-    if (!adapter?.ok) return [];
-    const { scenarios } = countedPart(rubric);
-    const [folder, scored] = [join(options.folder, name), scoredExpectations(rubric)];
-    return [
-      {
-        name,
-        submission,
-        folder,
-        scenarios,
-        rng,
-        scored,
-        adapter: adapter.value,
-        isRecorded: true,
-      },
-    ];
-  });
-  const reports = await runSuites(suites, options);
-  return submissions.map((submission) => {
-    const adapter = adapters.get(submission.name);
-    const own = reports[suites.findIndex(({ name }) => name === submission.name)] ?? [];
-    return resultOf(submission, own, adapter?.ok === false ? adapter.error : undefined);
-  });
-}
-
 /** Several programs are watched on each processor, since they mostly wait. */
 const watchedPerCpu = 2;
 
-async function draftAdapters({
-  submissions,
-  folder,
-  signal,
-  onAdapted,
-}: SubmissionSelftestOptions) {
-  const adapters = new Map<string, Result<Adapter, string>>();
+export async function runSubmissionSelftest(
+  options: SubmissionSelftestOptions,
+): Promise<SubmissionResult[]> {
+  const { submissions, rng, signal, onAdapted } = options;
+  const suites: SuiteRun[] = [];
+  const problems = new Map<string, string>();
   const supervisor = new ProcessSupervisor();
   // All workers take their next submission from this one iterator.
   const waiting = submissions.values();
   const work = async (): Promise<void> => {
-    for (const { name, folder: submission } of waiting) {
-      const own = { name, submission, folder: join(folder, name, 'adapt'), onStep: () => {} };
-      const draft = await adaptSubmission({ ...own, supervisor, signal });
-      if (draft.ok) replaceFile(join(folder, name, 'adapter.yaml'), draft.value.yaml);
-      const adapter = draft.ok ? readDraft(name, draft.value.yaml) : draft;
-      adapters.set(name, adapter);
-      onAdapted(name, adapter.ok ? undefined : adapter.error);
+    for (const { name, folder: submission, rubric } of waiting) {
+      const run = { name, submission, folder: join(options.folder, name) };
+      const adapter = await draftAdapter({ ...run, supervisor, signal, onStep: () => {} });
+      const counted = {
+        scenarios: countedPart(rubric).scenarios,
+        scored: scoredExpectations(rubric),
+      };
+      if (!adapter.ok) problems.set(name, adapter.error);
+      else suites.push({ ...run, ...counted, rng, adapter: adapter.value, isRecorded: true });
+      onAdapted(name, problems.get(name));
     }
   };
   const workers = availableParallelism() * watchedPerCpu;
   await Promise.all(Array.from({ length: workers }, work)).finally(() => supervisor.close());
-  return adapters;
+  const reports = await runSuites(suites, options);
+  return submissions.map((submission) => {
+    const own = reports[suites.findIndex(({ name }) => name === submission.name)] ?? [];
+    return resultOf(submission, own, problems.get(submission.name));
+  });
 }
 
-function readDraft(name: string, yaml: string): Result<Adapter, string> {
-  const adapter = parseAdapter(`${name}.yaml`, yaml);
+/** Drafts an adapter, and keeps it in the folder. */
+async function draftAdapter(
+  options: Parameters<typeof adaptSubmission>[0],
+): Promise<Result<Adapter, string>> {
+  const draft = await adaptSubmission({ ...options, folder: join(options.folder, 'adapt') });
+  if (!draft.ok) return draft;
+  replaceFile(join(options.folder, 'adapter.yaml'), draft.value.yaml);
+  const adapter = parseAdapter(`${options.name}.yaml`, draft.value.yaml);
   return adapter.ok ? adapter : failure(adapter.error.map(formatProblem).join('\n'));
 }
 

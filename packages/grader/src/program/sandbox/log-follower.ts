@@ -42,52 +42,9 @@ export function matchingFiles(name: string, folder: string): string[] {
   return names.filter(matches).map((one) => join(below, one));
 }
 
-class FollowedFile {
-  private readonly reader: LogReader;
-  private readonly splitter: OutputSplitter;
-
-  constructor(
-    folder: string,
-    private readonly name: string,
-    private readonly limiter: OutputLimiter,
-    private readonly onLine: (line: LogFileLine) => void,
-  ) {
-    this.reader = new LogReader(join(folder, name));
-    const countSkipped = (bytes: number): void => limiter.countSkipped(bytes);
-    this.splitter = new OutputSplitter(limiter, this.handleLine.bind(this), countSkipped);
-  }
-
-  poll(bytesMax = pollBytesMax): void {
-    this.reader.follow(
-      bytesMax,
-      (bytes) => this.splitter.write(bytes),
-      () => this.handleRestart(),
-    );
-  }
-
-  finish(): void {
-    this.poll(lastPollBytesMax);
-    this.limiter.countSkipped(this.reader.unreadBytes);
-    this.splitter.endLine();
-    this.reader.close();
-  }
-
-  private handleRestart(): void {
-    this.splitter.endLine();
-    this.splitter.lineCount = 0;
-  }
-
-  private handleLine(line: Buffer, times: number): void {
-    if (!this.limiter.accepts(line.length)) {
-      this.limiter.countSkipped(times * (line.length + 1));
-      return;
-    }
-    const { isComplete, lineCount } = this.splitter;
-    const text = lineText(line);
-    for (let time = 1; time <= Math.min(times, repeatsReportedMax + 1); time += 1) {
-      this.onLine({ file: this.name, number: lineCount + time, text, isComplete });
-    }
-  }
+interface FollowedFile {
+  readonly reader: LogReader;
+  readonly splitter: OutputSplitter;
 }
 
 export class LogFollower {
@@ -109,19 +66,29 @@ export class LogFollower {
     return this.limiter.skippedBytes;
   }
 
-  poll(): void {
+  poll(bytesMax = pollBytesMax): void {
     for (const name of this.names) {
       for (const file of name.includes('*') ? matchingFiles(name, this.folder) : [name])
-        this.follow(file);
+        if (!this.files.has(file) && this.files.size < filesMax) this.follow(file);
     }
-    for (const file of this.files.values()) file.poll();
+    for (const { reader, splitter } of this.files.values()) {
+      const onRestart = (): void => {
+        splitter.endLine();
+        splitter.lineCount = 0;
+      };
+      reader.follow(bytesMax, (bytes) => splitter.write(bytes), onRestart);
+    }
   }
 
   /** Reads the files to their ends and closes them. */
   finish(): void {
     this.isFinished = true;
-    this.poll();
-    for (const file of this.files.values()) file.finish();
+    this.poll(lastPollBytesMax);
+    for (const { reader, splitter } of this.files.values()) {
+      this.limiter.countSkipped(reader.unreadBytes);
+      splitter.endLine();
+      reader.close();
+    }
     this.files.clear();
   }
 
@@ -129,8 +96,16 @@ export class LogFollower {
     for (await nextPoll(pollMs); !this.isFinished; await nextPoll(pollMs)) this.poll();
   }
 
-  private follow(name: string): void {
-    if (this.files.has(name) || this.files.size >= filesMax) return;
-    this.files.set(name, new FollowedFile(this.folder, name, this.limiter, this.onLine));
+  private follow(file: string): void {
+    const { limiter } = this;
+    const onLine = (line: Buffer, times: number): void => {
+      if (!limiter.accepts(line.length)) return limiter.countSkipped(times * (line.length + 1));
+      const { isComplete, lineCount } = splitter;
+      const text = lineText(line);
+      for (let time = 1; time <= Math.min(times, repeatsReportedMax + 1); time += 1)
+        this.onLine({ file, number: lineCount + time, text, isComplete });
+    };
+    const splitter = new OutputSplitter(limiter, onLine, (bytes) => limiter.countSkipped(bytes));
+    this.files.set(file, { reader: new LogReader(join(this.folder, file)), splitter });
   }
 }

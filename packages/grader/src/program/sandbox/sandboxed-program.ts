@@ -53,11 +53,12 @@ export class SandboxedProgram extends RunningProcess {
   readonly pid: number | undefined;
   /** Resolves when none of its processes is left and its output is read. */
   readonly exited: Promise<ExitStatus>;
+  /** The limit that it was killed for, in words. */
+  exceededLimit: string | undefined;
   private readonly node: number;
   private readonly output: OutputRecorder;
   private readonly prompts: PromptAnswerer;
   private child!: ChildProcess;
-  private hasExceeded = false;
 
   constructor(
     private readonly options: SandboxedProgramOptions,
@@ -143,8 +144,8 @@ export class SandboxedProgram extends RunningProcess {
 
   /** The system and the supervisor may both detect the same excess. */
   private reportExceededLimit(limit: string): void {
-    if (!this.hasExceeded) this.callbacks.onLimitExceeded?.(limit);
-    this.hasExceeded = true;
+    if (this.exceededLimit === undefined) this.callbacks.onLimitExceeded?.(limit);
+    this.exceededLimit ??= limit;
   }
 
   private handleOutput(piece: Buffer): void {

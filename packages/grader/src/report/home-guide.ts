@@ -11,7 +11,7 @@ import { type Address, formatAddress } from '@hearsay/common/address';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { failure, type Result } from '@hearsay/common/result';
 import { shellWord } from '@hearsay/runtime/cli/shell-word';
-import type { NodeName } from '../history/run-event.js';
+import { type NodeName, roleOf } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import { type Adapter, type ProgramConfig, programOf } from '../program/adapters/adapter.js';
 import {
@@ -36,27 +36,7 @@ export interface HomeStep {
   /** Whole lines for a shell, or for the program if that is what the terminal runs. */
   readonly lines: readonly string[];
   /** What the program then asks for, and what to type. */
-  readonly answers: Readonly<ProgramConfig['answers']>;
-}
-
-/** A text that the lab changes in a copy of the program. */
-export type SourceChange = Adapter['replace'][number] & {
-  /** Whether each node has its own values; then those of peer 1 are given. */
-  readonly isPerNode: boolean;
-};
-
-/** A log of the program, and the nodes that write it. */
-export interface HomeLog {
-  /** The path is relative to the folder of the program; `stdout` is what a node prints. */
-  readonly file: string;
-  readonly nodes: readonly NodeName[];
-}
-
-/** How to repeat a scenario. */
-export interface HomeGuide {
-  readonly changes: readonly SourceChange[];
-  readonly steps: readonly HomeStep[];
-  readonly logs: readonly HomeLog[];
+  readonly answers?: Readonly<ProgramConfig['answers']>;
 }
 
 /** First ports of the nodes; four digits, since some programs assume them. */
@@ -64,13 +44,12 @@ const firstPorts = { seed: 5_001, peer: 5_101 } as const;
 /** How much higher the port of a peer is that comes back at a new address. */
 const newAddressOffset = 100;
 const homeIp = '127.0.0.1';
+/** At home, everything runs in the folder of the program. */
+const folderValues = { submission: '.', folder: '.' } as const;
 /** More terminals than this are not opened by hand. */
 const terminalsMax = 14;
 /** A gap that a person would not notice between two commands. */
 const gapMsMin = 500;
-
-/** The actions that only the lab can carry out. */
-const labActions = ['cut', 'slow', 'lossy', 'heal', 'invite', 'send'] as const;
 /** A text with one of these fields differs from node to node. */
 const perNodePattern = /\{(ip|port|number|index|neighbors|neighbor-ports|advertised|shared)\}/;
 
@@ -83,201 +62,137 @@ const perNodePattern = /\{(ip|port|number|index|neighbors|neighbor-ports|adverti
  */
 export function homeGuideFor(
   played: readonly PlayedStep[],
-  scenario: Scenario,
+  { network }: Scenario,
   adapter: Adapter,
   timing: Timing,
 ): Result<HomeGuide, string> {
-  const { network } = scenario;
   if (network['guest-seeds']) return failure('it plays the seeds itself');
   if (network.classic !== undefined) return failure('one node is a program of the lab');
   // Messages can be glued together without a guest.
   const isGlued = played.some(({ step }) => step.send === 'glued');
   const typed = isGlued ? played.filter(({ step }) => step.invite === undefined) : played;
-  const labStep = typed.find(
-    ({ step }) => step.send !== 'glued' && labActions.some((action) => step[action]),
-  );
-  if (labStep !== undefined) return failure(labReasonOf(labStep.step));
+  for (const { invite, send, cut, slow, lossy, heal } of typed.map(({ step }) => step)) {
+    if (invite || (send && send !== 'glued')) return failure('it plays a guest among the peers');
+    if (cut || slow || lossy || heal)
+      return failure('it interferes with the connections between the nodes');
+  }
   const terminals = new Set(typed.flatMap(({ nodes }) => nodes)).size;
   if (terminals > terminalsMax) return failure(`it starts ${terminals} nodes`);
-  const home = new HomeNetwork(network, adapter, timing);
-  const guide = trySetup(() => {
-    const steps = [...home.preparations(), ...typed.flatMap(stepsOf(home))];
-    return { changes: home.changes(), steps, logs: home.logs() };
-  });
+  const guide = trySetup(() => new HomeGuide(typed, network, adapter, timing));
   return guide.ok ? guide : failure(guide.error.fix);
 }
 
-function labReasonOf({ invite, send }: Step): string {
-  return invite !== undefined || send !== undefined
-    ? 'it plays a guest among the peers'
-    : 'it interferes with the connections between the nodes';
-}
-
-/** Turns each played step into what a person types, with the time since the step before it. */
-function stepsOf(home: HomeNetwork): (played: PlayedStep) => HomeStep[] {
-  let doneMs: number | undefined;
-  return ({ step, nodes, span }) => {
-    const gapMs = span === undefined || doneMs === undefined ? 0 : span.fromMs - doneMs;
-    doneMs = span?.toMs ?? doneMs;
-    const later = gapMs < gapMsMin ? '' : `${formatSeconds(gapMs)} later: `;
-    const typed = (node: NodeName, line: string): HomeStep => ({
-      where: `${later}type at ${node}`,
-      lines: [line],
-      answers: [],
-    });
-    const { start, restart, say, fetch, knowing, new: renewed } = step;
-    if (start !== undefined) {
-      const known = nodeNamesOf(knowing ?? [], home.network);
-      return home.start(nodes, known).map((one) => ({ ...one, where: `${later}${one.where}` }));
-    }
-    if (restart !== undefined) {
-      if (renewed === 'address') home.moveAway(nodes);
-      return home
-        .start(nodes, [], renewed !== 'folder')
-        .map((one) => ({ ...one, where: `${later}${one.where} again` }));
-    }
-    if (say !== undefined) return nodes.map((node) => typed(node, say));
-    if (fetch !== undefined) return nodes.map((node) => typed(node, home.fetchLine(fetch)));
-    if (step.send === 'glued') {
-      const where = 'when the gossip begins, let messages pile up at peer 1';
-      return [{ where, lines: home.pileUpLines('peer 1'), answers: [] }];
-    }
-    const signal = step.kill ? '-9' : step.stop ? '-STOP' : '-CONT';
-    const lines = nodes.map((node) => home.signalLine(node, signal));
-    return [{ where: `${later}in another terminal`, lines, answers: [] }];
-  };
-}
-
-/** The nodes of a scenario, with the addresses that they have at home. */
-class HomeNetwork {
-  private readonly addresses = new Map<NodeName, Address>();
+/** How to repeat a scenario. */
+export class HomeGuide {
+  readonly steps: HomeStep[] = [];
+  /** The texts to change in the program's source. If each node has its own, those of peer 1. */
+  readonly changes: readonly (Adapter['replace'][number] & { readonly isPerNode: boolean })[];
+  /** The nodes that write each log, by its path in the program's folder, or by `stdout`. */
+  readonly logs = new Map<string, Set<NodeName>>();
+  /** Whether the nodes cannot all run in one folder, as they do in most people's terminals. */
+  private readonly hasOwnFolders: boolean;
   private readonly known: KnownNodes;
-  private readonly writers = new Map<string, Set<NodeName>>();
+  /** A node stands here once for each time that it has come back at a new address. */
+  private readonly moved: NodeName[] = [];
 
+  /** Throws a `SetupError` if a placeholder of the adapter has no value at home. */
   constructor(
-    readonly network: Scenario['network'],
+    played: readonly PlayedStep[],
+    private readonly network: Scenario['network'],
     private readonly adapter: Adapter,
     private readonly timing: Timing,
   ) {
-    const names = nodeNamesOf([{ role: 'seed' }, { role: 'peer' }], this.network);
-    const ips = adapter['own-ips'] ? ownIpsFor(names) : new Map<NodeName, string>();
-    for (const name of names) {
-      const [role, number] = name.split(' ') as ['seed' | 'peer', string];
-      const port = firstPorts[role] + Number(number) - 1;
-      this.addresses.set(name, { ip: ips.get(name) ?? homeIp, port });
-    }
+    const { build, folder, prepare, replace, 'own-ips': ownIps } = adapter;
+    const differs = replace.some(({ with: text }) =>
+      perNodePattern.test(ownIps ? text : text.replaceAll('{ip}', homeIp)),
+    );
+    this.hasOwnFolders = folder === 'own' && (prepare !== undefined || differs);
     this.known = new KnownNodes(linksOf(network));
-  }
-
-  /** What is typed once, before any node starts. */
-  preparations(): HomeStep[] {
-    const { build } = this.adapter;
     const lines = [
-      ...(build === undefined ? [] : [lineOf(commandWords(build, folderValues))]),
-      ...this.seedListCommands(),
+      ...commandLines(build, folderValues),
+      ...this.configLines(),
       ...this.fileLines(),
     ];
-    return lines.length === 0 ? [] : [{ where: 'first', lines, answers: [] }];
-  }
-
-  /** The changes of the program's source, with the values of the first peer. */
-  changes(): SourceChange[] {
-    const values = this.valuesFor('peer 1');
-    return this.adapter.replace.map((change) => ({
+    if (lines.length > 0) this.steps.push({ where: 'first', lines });
+    let doneMs: number | undefined;
+    for (const { step, nodes, span } of played) {
+      const gapMs = span === undefined || doneMs === undefined ? 0 : span.fromMs - doneMs;
+      doneMs = span?.toMs ?? doneMs;
+      const later = gapMs < gapMsMin ? '' : `${formatSeconds(gapMs)} later: `;
+      for (const one of this.stepsFor(step, nodes))
+        this.steps.push({ ...one, where: `${later}${one.where}` });
+    }
+    this.changes = replace.map((change) => ({
       ...change,
-      with: replacementFor(change, values),
+      with: replacementFor(change, this.valuesFor('peer 1')),
       isPerNode: this.hasOwnFolders && perNodePattern.test(change.with),
     }));
   }
 
-  /** Whether the nodes cannot all run in one folder, as they do in most people's terminals. */
-  private get hasOwnFolders(): boolean {
-    const { folder, prepare, replace, 'own-ips': ownIps } = this.adapter;
-    const isPerNode = replace.some(({ with: text }) =>
-      perNodePattern.test(ownIps ? text : text.replaceAll('{ip}', homeIp)),
-    );
-    return folder === 'own' && (prepare !== undefined || isPerNode);
-  }
-
-  /** Starts nodes in terminals of their own, or again in those where they ran before. */
-  start(names: readonly NodeName[], known: readonly NodeName[], isAgain = false): HomeStep[] {
-    const isOneProcess = this.adapter['one-process-for-all-seeds'];
-    this.known.add(names, known);
-    for (const name of names) this.noteLogs(name);
-    const started = names.filter((name) => !isOneProcess || !/^seed (?!1$)/.test(name));
-    return started.map((name) => {
-      const isSeed = name.startsWith('seed');
-      const values = this.valuesFor(name);
-      const { line, answers } = this.commandOf(programOf(this.adapter, name), values);
-      const where = isSeed && isOneProcess ? 'all seeds' : name;
-      return { where, lines: [...(isAgain ? [] : this.folderLines(name, values)), line], answers };
-    });
-  }
-
-  /** The logs of all nodes that were started. */
-  logs(): HomeLog[] {
-    return [...this.writers].map(([file, nodes]) => ({ file, nodes: [...nodes] }));
-  }
-
-  private noteLogs(name: NodeName): void {
-    const choosesPort = this.adapter['chooses-ports'] && name.startsWith('peer');
-    const values = { ...this.valuesFor(name), ...(choosesPort && { port: '*' }) };
-    const folder = this.hasOwnFolders ? `${ownFolderOf(name)}/` : '';
-    for (const one of programOf(this.adapter, name).log) {
-      const path = fillPlaceholders(one, values);
-      const file = one === 'stdout' ? one : `${folder}${path}`;
-      this.writers.set(file, (this.writers.get(file) ?? new Set()).add(name));
+  private stepsFor(step: Step, nodes: readonly NodeName[]): HomeStep[] {
+    const { start, restart, say, fetch, knowing = [] } = step;
+    if (start || restart) {
+      if (step.new === 'address') this.moved.push(...nodes);
+      this.known.add(nodes, nodeNamesOf(knowing, this.network));
+      return nodes.flatMap((name) => this.startSteps(name, step));
     }
-  }
-
-  /** Makes the folder of a node, if it needs its own. */
-  private folderLines(name: NodeName, values: PlaceholderValues): string[] {
-    const { prepare } = this.adapter;
-    if (!this.hasOwnFolders) return [];
-    const folder = ownFolderOf(name);
-    const copy = `cp -r . ${folder} && cd ${folder}`;
-    return [copy, ...(prepare === undefined ? [] : [lineOf(commandWords(prepare, values))])];
-  }
-
-  /** At their next start, these nodes have new ports. */
-  moveAway(names: readonly NodeName[]): void {
-    for (const name of names) {
-      const { ip, port } = this.addressOf(name);
-      this.addresses.set(name, { ip, port: port + newAddressOffset });
+    const line = fetch ? fillPlaceholders(this.adapter.peer.fetching ?? '', { file: fetch }) : say;
+    if (line) return nodes.map((name) => ({ where: `type at ${name}`, lines: [line] }));
+    if (step.send === 'glued') {
+      // A peer that was suspended for two gossip intervals reads several messages at once.
+      const sleep = `sleep ${Math.ceil((2 * this.timing.gossipMs) / 1_000) + 1}`;
+      const lines = [this.signalLine('peer 1', '-STOP'), sleep, this.signalLine('peer 1', '-CONT')];
+      return [{ where: 'when the gossip begins, let messages pile up at peer 1', lines }];
     }
+    const signal = step.kill ? '-9' : step.stop ? '-STOP' : '-CONT';
+    const lines = nodes.map((name) => this.signalLine(name, signal));
+    return [{ where: 'in another terminal', lines }];
+  }
+
+  /** Starts a node in a terminal of its own, or again in the one where it ran before. */
+  private startSteps(name: NodeName, { restart, new: renewed }: Step): HomeStep[] {
+    const { adapter, hasOwnFolders } = this;
+    const [program, values] = [programOf(adapter, name), this.valuesFor(name)];
+    const folder = `../${name.replace(' ', '-')}`;
+    const logValues = this.choosesPort(name) ? { ...values, port: '*' } : values;
+    for (const log of program.log) {
+      const path = fillPlaceholders(log, logValues);
+      const file = hasOwnFolders && log !== 'stdout' ? `${folder}/${path}` : path;
+      this.logs.set(file, (this.logs.get(file) ?? new Set()).add(name));
+    }
+    const isForAll = roleOf(name) === 'seed' && adapter['one-process-for-all-seeds'];
+    if (isForAll && name !== 'seed 1') return [];
+    const { command, answers, environment } = createInvocation(program, adapter, values);
+    const variables = Object.entries(environment).map(([key, text]) => `${key}=${shellWord(text)}`);
+    const lines = [[...variables, ...command.map(shellWord)].join(' ')];
+    if (hasOwnFolders && (!restart || renewed === 'folder'))
+      lines.unshift(`cp -r . ${folder} && cd ${folder}`, ...commandLines(adapter.prepare, values));
+    return [
+      { where: `${isForAll ? 'all seeds' : name}${restart ? ' again' : ''}`, lines, answers },
+    ];
   }
 
   /** `lsof` finds the process by the port on which it listens. */
-  signalLine(name: NodeName, signal: string): string {
-    const { transport, 'chooses-ports': choosesPorts } = this.adapter;
-    const isPeer = name.startsWith('peer');
-    if (isPeer && choosesPorts) return `kill ${signal} PROCESS-NUMBER-OF-${name.replace(' ', '-')}`;
+  private signalLine(name: NodeName, signal: string): string {
+    if (this.choosesPort(name)) return `kill ${signal} PROCESS-NUMBER-OF-${name.replace(' ', '-')}`;
     const { port } = this.addressOf(name);
-    const socket = isPeer && transport === 'udp' ? `-iUDP:${port}` : `-iTCP:${port} -sTCP:LISTEN`;
-    return `kill ${signal} $(lsof -t ${socket})`;
+    const isUdp = roleOf(name) === 'peer' && this.adapter.transport === 'udp';
+    return `kill ${signal} $(lsof -t ${isUdp ? `-iUDP:${port}` : `-iTCP:${port} -sTCP:LISTEN`})`;
   }
 
-  /** Suspends a peer for two gossip intervals. Its next read then returns several messages. */
-  pileUpLines(name: NodeName): string[] {
-    const sleep = `sleep ${Math.ceil((2 * this.timing.gossipMs) / 1_000) + 1}`;
-    return [this.signalLine(name, '-STOP'), sleep, this.signalLine(name, '-CONT')];
-  }
-
-  fetchLine(file: string): string {
-    const { fetching = '' } = this.adapter.peer;
-    return fillPlaceholders(fetching, { file });
+  private choosesPort(name: NodeName): boolean {
+    return roleOf(name) === 'peer' && this.adapter['chooses-ports'];
   }
 
   private addressOf(name: NodeName): Address {
-    return this.addresses.get(name) ?? { ip: homeIp, port: firstPorts.peer };
+    const all = nodeNamesOf([{ role: 'seed' }, { role: 'peer' }], this.network);
+    const ip = (this.adapter['own-ips'] && ownIpsFor(all).get(name)) || homeIp;
+    const offset = newAddressOffset * this.moved.filter((one) => one === name).length;
+    return { ip, port: firstPorts[roleOf(name)] + Number(name.split(' ')[1]) - 1 + offset };
   }
 
-  private commandOf(program: ProgramConfig, values: PlaceholderValues) {
-    const { command, answers, environment } = createInvocation(program, this.adapter, values);
-    const variables = Object.entries(environment).map(
-      ([name, text]) => `${name}=${shellWord(text)}`,
-    );
-    return { line: [...variables, lineOf(command)].join(' '), answers };
+  private get seeds(): Address[] {
+    return nodeNamesOf([{ role: 'seed' }], this.network).map((name) => this.addressOf(name));
   }
 
   private valuesFor(name: NodeName): PlaceholderValues {
@@ -293,24 +208,17 @@ class HomeNetwork {
     };
   }
 
-  private get seeds(): Address[] {
-    return nodeNamesOf([{ role: 'seed' }], this.network).map((name) => this.addressOf(name));
-  }
-
   /** Writes the file that lists the seeds. */
-  private seedListCommands(): string[] {
+  private configLines(): string[] {
     const { config } = this.adapter;
     const { seeds } = this;
     if (seeds.length === 0) return [];
     const listed = seeds.map(formatAddress).join(', ');
-    if (config.templates !== undefined)
-      return config.templates.map(
-        (name) => `# List these seeds in ${JSON.stringify(name)}: ${listed}`,
-      );
+    const comment = (name: string) => `# List these seeds in ${JSON.stringify(name)}: ${listed}`;
+    if (config.templates !== undefined) return config.templates.map(comment);
     const words = seedListLines(config, seeds).map(shellWord);
     const name = shellWord(fillPlaceholders(config.file, folderValues));
-    if (config['last-newline']) return [`printf '%s\\n' ${words.join(' ')} > ${name}`];
-    const format = words.map(() => '%s').join('\\n');
+    const format = config['last-newline'] ? '%s\\n' : words.map(() => '%s').join('\\n');
     return [`printf '${format}' ${words.join(' ')} > ${name}`];
   }
 
@@ -326,17 +234,11 @@ class HomeNetwork {
   }
 }
 
-/** At home, everything runs in the folder of the program. */
-const folderValues = { submission: '.', folder: '.' } as const;
-
-function ownFolderOf(name: NodeName): string {
-  return `../${name.replace(' ', '-')}`;
-}
-
 function sharedFolderOf(name: NodeName): string {
   return `shared-${name.split(' ')[1]}`;
 }
 
-function lineOf(command: readonly string[]): string {
-  return command.map(shellWord).join(' ');
+/** The line for an optional command of the adapter. */
+function commandLines(command: string | undefined, values: PlaceholderValues): string[] {
+  return command === undefined ? [] : [commandWords(command, values).map(shellWord).join(' ')];
 }

@@ -24,20 +24,23 @@ const charactersMax = 1_000;
 /** A program may send one request over its connection and again over a new one. */
 const sameRequestMs = 250;
 
+/** The events of one node that need no context. Those that are missing here become notes. */
+const plainKinds: Partial<Record<RunEvent['kind'], Meaning['kind']>> = {
+  started: 'start',
+  stopped: 'suspend',
+  continued: 'resume',
+  listening: 'other',
+  load: 'other',
+};
+
 /** @param events in order of time. */
 export function networkEventsOf(events: readonly RunEvent[]): TranslatedEvent[] {
   const translator = new Translator(events);
   const translated = events.map((event): TranslatedEvent => {
     const { description, text, subject } = eventTextOf(event);
     const said = [text && truncate(text, charactersMax), subject && `(${subject})`].filter(Boolean);
-    const meaning = translator.translate(event);
-    return {
-      atMs: event.atMs,
-      ...meaning,
-      place: description,
-      text: said.join(' '),
-      source: event,
-    };
+    const texts = { place: description, text: said.join(' ') };
+    return { atMs: event.atMs, ...translator.translate(event), ...texts, source: event };
   });
   // A conclusion stands before the event of the same time that it was drawn from.
   return [...translator.conclusions, ...translated]
@@ -72,26 +75,22 @@ class Translator {
 
   constructor(events: readonly RunEvent[]) {
     // Projections depend on the events alone.
-    const history = { events } as RunHistory;
-    const lists = projectionsOf(history).lists.all.filter(({ isAnswer }) => isAnswer);
-    this.wholeLists = new Map(lists.map((list) => [list.event, list]));
+    const { lists, neighbors } = projectionsOf({ events } as RunHistory);
+    const answers = lists.all.filter(({ isAnswer }) => isAnswer);
+    this.wholeLists = new Map(answers.map((list) => [list.event, list]));
     this.seedLines = events
       .filter((event) => event.kind === 'logged')
       .filter(({ event }) => event === 'registered' || event === 'removed');
     const wire = events.filter((event) => event.kind === 'said');
     this.isGossipOnWire = wire.some(({ message }) => message.kind === 'gossip');
     for (const node of new Set(wire.flatMap(({ from, to }) => [from, to]).filter(isNode))) {
-      for (const [other, periods] of projectionsOf(history).neighbors.allOf(node)) {
+      for (const [other, periods] of neighbors.allOf(node)) {
         if (!isNode(other) || `${node}${other}`.includes('seed')) continue;
         this.linkedPairs.add(`${node} ${other}`).add(`${other} ${node}`);
         for (const { fromMs, toMs } of periods) {
           this.conclude(fromMs, { node, kind: 'link', other }, `has ${other} as a neighbor`);
-          if (Number.isFinite(toMs))
-            this.conclude(
-              toMs,
-              { node, kind: 'unlink', other },
-              `no longer has ${other} as a neighbor`,
-            );
+          const ends = `no longer has ${other} as a neighbor`;
+          if (Number.isFinite(toMs)) this.conclude(toMs, { node, kind: 'unlink', other }, ends);
         }
       }
     }
@@ -114,21 +113,13 @@ class Translator {
         return this.meaningOfMessage(event);
       case 'logged':
         return this.meaningOfLine(event);
-      case 'started':
-        return { node: event.node, kind: 'start' };
       case 'ended':
         return { node: event.node, kind: event.asked && event.how !== 'SIGKILL' ? 'stop' : 'kill' };
-      case 'stopped':
-        return { node: event.node, kind: 'suspend' };
-      case 'continued':
-        return { node: event.node, kind: 'resume' };
       case 'cut':
-      case 'healed':
-        return {
-          node: event.between[0],
-          kind: event.kind === 'cut' ? 'cut' : 'heal',
-          other: event.between[1],
-        };
+      case 'healed': {
+        const [node, other] = event.between;
+        return { node, kind: event.kind === 'cut' ? 'cut' : 'heal', other };
+      }
       case 'pinged':
         this.request(event.node, event.whom, event.atMs);
         return event.answered
@@ -144,11 +135,8 @@ class Translator {
         return { node: event.from, kind: 'other', other: event.to };
       case 'offered':
         return this.send(event.node, event.id);
-      case 'listening':
-      case 'load':
-        return { node: event.node, kind: 'other' };
       default:
-        return { node: event.node, kind: 'note' };
+        return { node: event.node, kind: plainKinds[event.kind] ?? 'note' };
     }
   }
 
@@ -179,13 +167,10 @@ class Translator {
         return { ...plain, kind: 'status', peers: message.peers.filter(isNode) };
       case 'register': {
         const { peer = from } = message;
-        const logs = this.seedLines.some(
-          ({ node, event }) => node === to && event === 'registered',
-        );
+        const logs = this.seedLines.some((one) => one.node === to && one.event === 'registered');
+        if (logs || !isNode(peer)) return { ...plain, kind: 'note' };
         // The seed's next list corrects this, if it has refused.
-        return logs || !isNode(peer)
-          ? { ...plain, kind: 'note' }
-          : { node: to, kind: 'add', other: peer };
+        return { node: to, kind: 'add', other: peer };
       }
       case 'connect':
       case 'refused':
@@ -234,11 +219,8 @@ class Translator {
     if (lacking === undefined) return;
     const reason = `its list at ${formatSeconds(lacking.event.atMs)} lacks it`;
     const earliestMs = after(lists[index - 1]?.event.atMs ?? atMs);
-    this.conclude(
-      earliestMs,
-      { node, kind: 'remove', other, reason },
-      `removes ${other}: ${reason}`,
-    );
+    const does = `removes ${other}: ${reason}`;
+    this.conclude(earliestMs, { node, kind: 'remove', other, reason }, does);
   }
 
   /** A node that sends a message without having received it is its author. */
@@ -261,24 +243,11 @@ class Translator {
     const last = this.requests.get(key) ?? { atMs: undefined, strikes: 0 };
     if (last.atMs !== undefined && atMs !== undefined && atMs - last.atMs < sameRequestMs) return;
     const strikes = last.strikes + (last.atMs === undefined ? 0 : 1);
-    if (
-      last.atMs !== undefined &&
-      isNode(other) &&
-      !other.startsWith('seed') &&
-      !node.startsWith('seed')
-    )
-      this.conclude(
-        last.atMs,
-        {
-          node,
-          kind: 'strike',
-          other,
-          count: strikes,
-          ...(other.startsWith('guest') && { reason: onPurpose }),
-        },
-        `gets no answer from ${other}`,
-      );
     this.requests.set(key, { atMs, strikes });
+    if (last.atMs === undefined || !isNode(other) || key.includes('seed')) return;
+    const reason = other.startsWith('guest') ? onPurpose : undefined;
+    const strike = { node, kind: 'strike', other, count: strikes, reason } as const;
+    this.conclude(last.atMs, strike, `gets no answer from ${other}`);
   }
 
   private answer(node: string, other: string): Meaning {

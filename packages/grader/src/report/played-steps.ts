@@ -4,9 +4,10 @@
  * events, so they match the log lines of the report.
  */
 
+import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { NodeName, RunEvent } from '../history/run-event.js';
+import { type NodeName, type RunEvent, roleOf } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import { formatNames } from '../judge/check-helpers.js';
 import { checks } from '../judge/check-registry.js';
@@ -52,24 +53,18 @@ export function playedStepsFor(
 ): PlayedStep[] {
   const end = Math.max(...outcomes.map((outcome) => judgedAfter(outcome, steps)));
   let sinceMs = 0;
+  // A node can be started or killed again later.
+  const firstTimeAt = (node: NodeName) => (kind: RunEvent['kind']) =>
+    report.events.find(
+      (one) => one.atMs >= sinceMs && one.kind === kind && 'node' in one && one.node === node,
+    )?.atMs ?? [];
   const played = steps.slice(0, end).flatMap((step): PlayedStep[] => {
     const action = actionNames.find((name) => step[name] !== undefined);
     if (action === undefined || observations.includes(action)) return [];
     const nodes = nodesOf(step, network);
-    const times = report.events.flatMap((event) => {
-      const isTrace = event.atMs >= sinceMs && traces[action]?.includes(event.kind);
-      return isTrace && 'node' in event && nodes.includes(event.node) ? event : [];
-    });
-    // A node can be started or killed again later.
-    const first = times.filter(
-      ({ node, kind }, index) =>
-        times.findIndex((one) => one.node === node && one.kind === kind) === index,
-    );
-    if (first.length === 0) return [{ step, nodes, span: undefined }];
-    const span = {
-      fromMs: Math.min(...first.map(({ atMs }) => atMs)),
-      toMs: Math.max(...first.map(({ atMs }) => atMs)),
-    };
+    const times = nodes.flatMap((node) => traces[action]?.flatMap(firstTimeAt(node)) ?? []);
+    if (times.length === 0) return [{ step, nodes, span: undefined }];
+    const span = { fromMs: Math.min(...times), toMs: Math.max(...times) };
     sinceMs = span.toMs;
     return [{ step, nodes, span }];
   });
@@ -102,9 +97,8 @@ export function describeSteps(
   timing: Timing,
 ): string {
   const texts = played.map((one, index) => {
-    const { span } = one;
-    const text = textOf(one, network, timing);
-    return span === undefined || index === 0 ? text : `${text} after ${formatSeconds(span.fromMs)}`;
+    const time = one.span && index > 0 ? ` after ${formatSeconds(one.span.fromMs)}` : '';
+    return textOf(one, network, timing) + time;
   });
   return [...settingOf(network), ...texts].join('; ');
 }
@@ -178,10 +172,6 @@ const sentTexts: Readonly<Record<NonNullable<Step['send']>, (what: string) => st
 
 /** `3 seeds and 5 peers`; a single node has its name. */
 function countedNames(nodes: readonly NodeName[]): string {
-  const groups = ['seed', 'peer'].flatMap((role) => {
-    const own = nodes.filter((name) => name.startsWith(role));
-    if (own.length === 0) return [];
-    return own.length === 1 ? (own[0] as NodeName) : pluralize(own.length, role);
-  });
-  return groups.join(' and ');
+  const groups = [...groupBy(nodes, roleOf)];
+  return groups.map(([role, own]) => (own[1] ? pluralize(own.length, role) : own[0])).join(' and ');
 }

@@ -16,6 +16,16 @@ interface Attempt {
   readonly fix: string;
 }
 
+/** Mistakes within one line: a pattern for the whole line, its replacement, and the advice. */
+const rewrites: readonly (readonly [RegExp, string, string])[] = [
+  [/^[-–—•*]+\s*(\w.*)$/, '- $1', 'write a dash and a space before `$1`'],
+  [/^([\w-]+)[\s:;=]+(\S.*)$/, '$1: $2', 'write `$1: $2`'],
+  [/^([\w-]+: .*?)[ ,]+((?:- )?[a-z-]+: .*)$/, '$1', 'write `$2` on a line of its own'],
+  [/^(.*[^:])$/, '$1:', 'put a colon after `$1`'],
+  [/^(?:.*\})?[^{}]*\{[^}]*$/, '$& }', 'add the closing `}` at the end of this line'],
+  [/^(?:.*\])?[^[\]]*\[[^\]]*$/, '$& ]', 'add the closing `]` at the end of this line'],
+];
+
 /** Spaces that a line has too many or too few. */
 const shifts = [-1, 1, -2, 2, -4, 4];
 
@@ -26,15 +36,17 @@ export const parsedCharactersMax = 50_000;
 const errorsMax = 30;
 
 /**
- * Corrects mistakes from the first on, as far as possible.
+ * Corrects mistakes from the first on, as far as possible, and returns all problems.
  *
- * @param countProblems counts what else is wrong in a text that is valid YAML. Of two corrections,
- * the one that leaves fewer problems was meant.
+ * @param problemsOf what else is wrong in a text that is valid YAML. Of two corrections, the one
+ * that leaves fewer problems was meant.
  */
-export function correctSyntax(
+export function syntaxProblems(
   syntax: YamlSyntax,
-  countProblems: (corrected: YamlSyntax) => number,
-): { readonly corrections: readonly Correction[]; readonly corrected: YamlSyntax } {
+  problemsOf: (corrected: YamlSyntax) => readonly Correction[],
+): readonly Correction[] {
+  const known = explainSyntaxError(syntax);
+  if (known !== undefined) return [known];
   const corrections: Correction[] = [];
   let corrected = syntax;
   const isYaml = syntax.document.errors.length <= errorsMax;
@@ -54,7 +66,7 @@ export function correctSyntax(
         correction: { line: index + 1, column: indentOf(lines[index]) + 1, fix: attempt.fix },
         after,
         nextError: after.firstError?.line ?? Number.MAX_VALUE,
-        problems: after.firstError ? 0 : countProblems(after),
+        problems: after.firstError ? 0 : problemsOf(after).length,
         // People indent by two spaces.
         isOdd: indentOf(attempt.lines[0]) % 2,
       };
@@ -63,19 +75,16 @@ export function correctSyntax(
       (a, b) => b.nextError - a.nextError || a.problems - b.problems || a.isOdd - b.isOdd,
     );
     if (best === undefined || best.nextError <= errorLine) {
-      return { corrections: withoutUnconfirmed(corrections, errorLine), corrected };
+      // A correction after which only the next line could be read probably does not help.
+      for (let line = errorLine; (corrections.at(-1)?.line ?? -1) >= line - 1; )
+        line = (corrections.pop() as Correction).line;
+      break;
     }
     corrections.push(best.correction);
     corrected = best.after;
   }
-  return { corrections, corrected };
-}
-
-/** Drops corrections after which only the next line could be read: they probably do not help. */
-function withoutUnconfirmed(corrections: readonly Correction[], errorLine: number): Correction[] {
-  const last = corrections.at(-1);
-  if (last === undefined || last.line < errorLine - 1) return [...corrections];
-  return withoutUnconfirmed(corrections.slice(0, -1), last.line);
+  if (corrected.firstError === undefined) return [...corrections, ...problemsOf(corrected)];
+  return corrections.length > 0 ? corrections : [syntax.firstError as Correction];
 }
 
 function indentOf(line = ''): number {
@@ -104,20 +113,9 @@ function attemptsAt(lines: readonly string[]): Attempt[] {
     const quotedKey = JSON.stringify(key);
     replace(quotedKey + afterKey, `put the name in quotes: \`${quotedKey}:\``);
   }
-  const [, item] = /^[-–—•*]+\s*(\w.*)$/.exec(content) ?? [];
-  if (item !== undefined) replace(`- ${item}`, `write a dash and a space before \`${item}\``);
+  for (const [pattern, corrected, fix] of rewrites)
+    replace(content.replace(pattern, corrected), content.replace(pattern, fix));
   const [, name, value] = /^([\w-]+)[\s:;=]+(\S.*)$/.exec(content) ?? [];
-  if (name !== undefined) replace(`${name}: ${value}`, `write \`${name}: ${value}\``);
-  const [, first, second] = /^([\w-]+: .*?)[ ,]+((?:- )?[a-z-]+: .*)$/.exec(content) ?? [];
-  if (first !== undefined) replace(first, `write \`${second}\` on a line of its own`);
-  if (/[^:]$/.test(content)) replace(`${content}:`, `put a colon after \`${content}\``);
-  for (const [open, close] of [
-    ['{', '}'],
-    ['[', ']'],
-  ] as const) {
-    if (content.lastIndexOf(open) <= content.lastIndexOf(close)) continue;
-    replace(`${content} ${close}`, `add the closing \`${close}\` at the end of this line`);
-  }
   // The names in the files' grammars are small: `Reason: late` continues a text.
   if (name !== undefined && indentOf(next) > indentOf(line) && !/^[\s-]*[a-z-]+:/.test(next)) {
     const joined = `${begin}${name}: ${JSON.stringify(`${value} ${next.trim()}`)}`;
@@ -154,11 +152,7 @@ function shiftedLines(lines: readonly string[]): Attempt[] {
 }
 
 /** Explains an error that is not to be corrected in the lines around it. */
-export function explainSyntaxError({
-  text,
-  document,
-  positionOf,
-}: YamlSyntax): Correction | undefined {
+function explainSyntaxError({ text, document, positionOf }: YamlSyntax): Correction | undefined {
   if (text.startsWith('```')) {
     return { ...positionOf(0), fix: 'remove the lines with ```, which are Markdown' };
   }
@@ -187,7 +181,7 @@ const levelsMax = 100;
 export interface YamlSyntax {
   readonly text: string;
   readonly document: Document;
-  readonly firstError: (Position & { readonly message: string }) | undefined;
+  readonly firstError: Correction | undefined;
   positionOf(offset: number): Position;
 }
 
@@ -197,7 +191,7 @@ export function parseSyntax(text: string): YamlSyntax {
   const options = {
     lineCounter,
     prettyErrors: false,
-    // The library would compare each key with all others of its map; `duplicateKeys` is faster.
+    // The library would compare each key with all others of its map; `keepKeysAsText` is faster.
     uniqueKeys: false,
     // Each warning either becomes a problem below or does not matter.
     logLevel: 'error' as const,
@@ -210,7 +204,8 @@ export function parseSyntax(text: string): YamlSyntax {
   // The library warns of unknown tags and drops them, but `!late` may be the beginning of a text.
   const tags = document.warnings.filter(({ code }) => code === 'TAG_RESOLVE_FAILED');
   const [first] = [...document.errors, ...tags].toSorted((a, b) => a.pos[0] - b.pos[0]);
-  const firstError = first && { ...positionOf(first.pos[0]), message: first.message };
+  const fix = `is not valid YAML: ${first?.message}`;
+  const firstError = first && { ...positionOf(first.pos[0]), fix };
   return { text, document, firstError, positionOf };
 }
 

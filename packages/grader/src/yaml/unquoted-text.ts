@@ -30,13 +30,23 @@ export type CommentStyle = 'behind texts' | 'on their own lines';
 /** Comments that are examined; people write fewer. */
 const commentsMax = 100;
 
-/** Restores each key as it was written, so that a student's number keeps its leading zeros. */
-export function keepKeysAsText(document: Document): void {
+/**
+ * Restores each key as it was written, so that a student's number keeps its leading zeros. Returns
+ * the keys that repeat an earlier one of their map.
+ */
+export function keepKeysAsText(document: Document): Scalar[] {
+  const repeated: Scalar[] = [];
   visit(document, {
-    Pair: (_, { key }) => {
-      if (isScalar(key)) restoreSource(key);
+    Map: (_, { items }) => {
+      const seen = new Set<unknown>();
+      for (const key of items.map((pair) => pair.key).filter(isScalar)) {
+        restoreSource(key);
+        if (seen.has(key.value)) repeated.push(key);
+        seen.add(key.value);
+      }
     },
   });
+  return repeated;
 }
 
 /** Turns a number, a boolean or `Null` back into its source text. Returns whether it was one. */

@@ -8,23 +8,12 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { attempt, failure, success } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
-import {
-  type DecodedText,
-  decodeText,
-  legacyFix,
-  readUpTo,
-} from '@hearsay/runtime/files/text-file';
-import { type Document, isMap, isScalar, visit } from 'yaml';
+import { decodeText, legacyFix, readUpTo } from '@hearsay/runtime/files/text-file';
+import { type Document, isCollection, isMap, isScalar, type Node } from 'yaml';
 import type { z } from 'zod';
 import { type Checked, type Problem, wholeFileProblem } from './problem.js';
 import { schemaProblems } from './schema-problems.js';
-import {
-  correctSyntax,
-  explainSyntaxError,
-  isTooDeep,
-  parseSyntax,
-  type YamlSyntax,
-} from './syntax-correction.js';
+import { isTooDeep, parseSyntax, syntaxProblems, type YamlSyntax } from './syntax-correction.js';
 import {
   type CommentStyle,
   fixScalarTypes,
@@ -59,15 +48,15 @@ export function readYamlFile<S extends z.ZodType>(
   charactersMax = fileCharactersMax,
   comments: CommentStyle = 'behind texts',
 ): Checked<YamlFile<z.output<S>>> {
-  let decoded: DecodedText;
+  let bytes: Buffer;
   try {
-    decoded = decodeText(readUpTo(file, bytesPerCharacter * charactersMax));
+    bytes = readUpTo(file, bytesPerCharacter * charactersMax);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const fix = code === 'ENOENT' ? missingFileFix(file) : `cannot be read (${code})`;
     return failure([wholeFileProblem(file, fix)]);
   }
-  const { text, legacyLine } = decoded;
+  const { text, legacyLine } = decodeText(bytes);
   if (legacyLine !== undefined) {
     return failure([{ file, line: legacyLine, column: 1, fix: legacyFix }]);
   }
@@ -100,20 +89,13 @@ export function parseYaml<S extends z.ZodType>(
     return failure([{ file, line: 1, column: 1, fix: 'has too many nested levels' }]);
   }
   const syntax = parseSyntax(text);
-  if (syntax.firstError === undefined) return checkDocument(file, syntax, schema, comments);
-  const known = explainSyntaxError(syntax);
-  if (known !== undefined) return failure([{ file, ...known }]);
-  const problemsOf = (corrected: YamlSyntax): readonly Problem[] => {
-    const checked = checkDocument(file, corrected, schema, comments);
+  const check = (valid: YamlSyntax) => checkDocument(file, valid, schema, comments);
+  if (syntax.firstError === undefined) return check(syntax);
+  const problems = syntaxProblems(syntax, (corrected) => {
+    const checked = check(corrected);
     return checked.ok ? [] : checked.error;
-  };
-  const { corrections, corrected } = correctSyntax(syntax, (one) => problemsOf(one).length);
-  if (corrections.length === 0) {
-    const { message, ...position } = syntax.firstError;
-    return failure([{ file, ...position, fix: `is not valid YAML: ${message}` }]);
-  }
-  const rest = corrected.firstError === undefined ? problemsOf(corrected) : [];
-  return failure(inOrder([...corrections.map((one) => ({ file, ...one })), ...rest]));
+  });
+  return failure(inOrder(problems.map((one) => ({ file, ...one }))));
 }
 
 function checkDocument<S extends z.ZodType>(
@@ -123,78 +105,49 @@ function checkDocument<S extends z.ZodType>(
   comments: CommentStyle,
 ): Checked<YamlFile<z.output<S>>> {
   const at = (offset: number, fix: string): Problem => ({ file, ...positionOf(offset), fix });
-  keepKeysAsText(document);
+  const duplicates = keepKeysAsText(document).map(({ range, value }) =>
+    at(range?.[0] ?? 0, `\`${value}\` occurs twice`),
+  );
   const problemAt = (path: readonly PropertyKey[], fix: string): Problem =>
     at(offsetOf(document, path), fix);
   const plainValue = (): unknown => document.toJS({ maxAliasCount: aliasesMax }) ?? {};
-  let plain: unknown;
+  const check = () => schema.safeParse(plainValue());
   try {
-    plain = plainValue();
+    plainValue();
   } catch (error) {
     return failure([at(0, `cannot be read as YAML: ${(error as Error).message}`)]);
   }
-  let checked = schema.safeParse(plain);
-  if (!checked.success && fixScalarTypes(document, checked.error.issues)) {
-    plain = plainValue();
-    checked = schema.safeParse(plain);
-  }
-  const isValid = (): boolean => schema.safeParse(plainValue()).success;
-  const truncated = truncatedTexts(document, text, comments, isValid).slice(0, problemsMax);
-  if (truncated.length > 0) {
-    return failure(
-      truncated.map((offset) => {
-        const line = text.split('\n')[positionOf(offset).line - 1] ?? '';
-        const quoted = quotedValue(line.replace(/^[\s-]+/, ''));
-        return at(offset, quoted ? `put the text in quotes: \`${quoted}\`` : truncatedTextFix);
-      }),
-    );
-  }
-  const duplicates = duplicateKeys(document).map(({ key, offset }) =>
-    at(offset, `\`${key}\` occurs twice`),
-  );
-  if (checked.success && duplicates.length === 0) {
+  let checked = check();
+  if (!checked.success && fixScalarTypes(document, checked.error.issues)) checked = check();
+  const truncated = truncatedTexts(document, text, comments, () => check().success);
+  const quoteAt = (offset: number): Problem => {
+    const line = text.split('\n')[positionOf(offset).line - 1] ?? '';
+    const quoted = quotedValue(line.replace(/^[\s-]+/, ''));
+    return at(offset, quoted ? `put the text in quotes: \`${quoted}\`` : truncatedTextFix);
+  };
+  if (truncated.length > 0) return failure(truncated.slice(0, problemsMax).map(quoteAt));
+  if (checked.success && duplicates.length === 0)
     return success({ value: checked.data, problemAt });
-  }
-  const problems = schemaProblems(schema, plain).map(({ path, fix }) => problemAt(path, fix));
-  return failure(inOrder([...duplicates, ...problems]));
+  const problems = schemaProblems(schema, plainValue());
+  return failure(
+    inOrder([...duplicates, ...problems.map(({ path, fix }) => problemAt(path, fix))]),
+  );
 }
 
 /** The first problems by their lines. */
 function inOrder(problems: readonly Problem[]): Problem[] {
-  const byLine = problems.toSorted((a, b) => a.line - b.line || a.column - b.column);
-  return byLine.slice(0, problemsMax);
-}
-
-/** Keys that occur twice in one map. */
-function duplicateKeys(document: Document): { readonly key: string; readonly offset: number }[] {
-  const duplicates: { key: string; offset: number }[] = [];
-  visit(document, {
-    Map: (_, { items }) => {
-      const seen = new Set<unknown>();
-      for (const { key } of items) {
-        if (!isScalar(key)) continue;
-        if (seen.has(key.value))
-          duplicates.push({ key: String(key.value), offset: key.range?.[0] ?? 0 });
-        seen.add(key.value);
-      }
-    },
-  });
-  return duplicates;
+  return problems.toSorted((a, b) => a.line - b.line || a.column - b.column).slice(0, problemsMax);
 }
 
 /** The position of the part at a path, or of the nearest existing part around it. */
 function offsetOf(document: Document, path: readonly PropertyKey[]): number {
-  for (let length = path.length; length > 0; length -= 1) {
-    const parent = document.getIn(path.slice(0, length - 1), true);
-    const last = path[length - 1];
-    if (isMap(parent)) {
-      // Point to the key: its value may fill many lines.
-      const pair = parent.items.find(({ key }) => isScalar(key) && key.value === last);
-      const range = isScalar(pair?.key) ? pair.key.range : undefined;
-      if (range) return range[0];
-    }
-    const node = document.getIn(path.slice(0, length), true) as { range?: number[] } | undefined;
-    if (node?.range?.[0] !== undefined) return node.range[0];
+  let node: unknown = document.contents;
+  let offset = document.contents?.range?.[0] ?? 0;
+  for (const step of path) {
+    // Point to the key: its value may fill many lines.
+    const pair = isMap(node) && node.items.find(({ key }) => isScalar(key) && key.value === step);
+    node = isCollection(node) ? node.get(step, true) : undefined;
+    offset = ((pair ? pair.key : node) as Node | undefined)?.range?.[0] ?? offset;
   }
-  return document.contents?.range?.[0] ?? 0;
+  return offset;
 }

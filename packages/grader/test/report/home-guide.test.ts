@@ -49,7 +49,7 @@ function linesOf(
   const steps = playedStepsFor([outcome('keeps-running')], scenario, played);
   const guide = homeGuideFor(steps, scenario, adapter, timingOf(adapter, scenario).timing);
   if (!guide.ok) return [guide.error];
-  return guide.value.steps.flatMap(({ where, lines, answers }) => [
+  return guide.value.steps.flatMap(({ where, lines, answers = [] }) => [
     ...lines.map((line) => `${where}: ${line}`),
     ...answers.map(({ after, type }) => `${after} → ${type}`),
   ]);
@@ -155,7 +155,7 @@ test('at home the logs have the names that the program gives them there', () => 
   const logsOf = (adapter: Adapter): string[] => {
     const steps = playedStepsFor([outcome('keeps-running')], scenario, report('one'));
     const guide = homeGuideFor(steps, scenario, adapter, timingOf(adapter, scenario).timing);
-    return guide.ok ? guide.value.logs.map(({ file, nodes }) => `${nodes}: ${file}`) : [];
+    return guide.ok ? [...guide.value.logs].map(([file, nodes]) => `${[...nodes]}: ${file}`) : [];
   };
   expect(logsOf(reference)).toEqual([
     'seed 1: seedlog_5001.txt',

@@ -19,7 +19,15 @@ export interface CorrectionChange {
 
 type Entry = Pair<ParsedNode, ParsedNode | null>;
 type Splice = readonly [from: number, to: number, text: string];
-type Tree = readonly (readonly [key: string, value: Tree | string | number])[];
+
+/** Each reason is written in quotes on one line, and a name in quotes only if it needs them. */
+const quotedTexts = {
+  defaultStringType: 'QUOTE_DOUBLE',
+  defaultKeyType: 'PLAIN',
+  doubleQuotedAsJSON: true,
+  aliasDuplicateObjects: false,
+  lineWidth: 0,
+} as const;
 
 /** The names of the students in a text, as staff wrote them. */
 export function namesIn(source: string): string[] {
@@ -66,24 +74,23 @@ function studentSplices(
       entries.find((entry) => isNamed(change.item, keyOf(entry))) ??
       entries.find((entry) => wasNamed(change.item, keyOf(entry))),
   }));
-  const added = found.flatMap(({ item, after, entry }): Tree => {
-    return after && !entry ? [[stableName(item), Object.entries(after)]] : [];
-  });
+  const added = new Map(
+    found.flatMap(({ item, after, entry }) => (after && !entry ? [[stableName(item), after]] : [])),
+  );
   const withdrawn = found.flatMap(({ after, entry }) => (!after && entry ? entry : []));
   const [first] = blocks;
   const student = changes[0]?.student ?? '';
   const insert = () =>
     first
       ? insertion(text, first.value, added, lineEndAfter(text, endOf(first)))
-      : insertion(text, root, [[student, added]], text.length);
+      : insertion(text, root, { [student]: added }, text.length);
   return [
-    ...(added.length > 0 ? [insert()] : []),
+    ...(added.size > 0 ? [insert()] : []),
     ...found.flatMap(({ after, entry }) => (after && entry ? update(text, entry, after) : [])),
     ...blocks.flatMap((block) => {
       const gone = entriesOf(block.value).filter((entry) => withdrawn.includes(entry));
       const isLeftEmpty = gone.length > 0 && gone.length === entriesOf(block.value).length;
-      if (isLeftEmpty && (block !== first || added.length === 0))
-        return [removal(text, root, block)];
+      if (isLeftEmpty && (block !== first || added.size === 0)) return [removal(text, root, block)];
       return gone.map((entry) => removal(text, block.value, entry));
     }),
   ];
@@ -100,28 +107,14 @@ function update(text: string, { value: map }: Entry, after: Correction): Splice[
 }
 
 /** Adds entries to a map in its own style. @param at where the lines of a block end. */
-function insertion(text: string, map: ParsedNode | null, tree: Tree, at: number): Splice {
+function insertion(text: string, map: ParsedNode | null, entries: object, at: number): Splice {
   const start = map?.range[0] ?? 0;
-  if (isFlow(map)) return [start + 1, start + 1, `${flowText(tree)}, `];
-  const indent = isMap(map) ? start - lineStartBefore(text, start) : 0;
-  const lines = blockLines(tree, ' '.repeat(indent));
-  const isAtLineStart = at === lineStartBefore(text, at);
-  return [at, at, lines.map((line) => (isAtLineStart ? `${line}\n` : `\n${line}`)).join('')];
-}
-
-function blockLines(tree: Tree, indent: string): string[] {
-  return tree.flatMap(([key, value]) => {
-    const plain = stringify(key, { lineWidth: 0 }).trimEnd();
-    const start = `${indent}${plain === key ? key : JSON.stringify(key)}:`;
-    if (typeof value !== 'object') return `${start} ${JSON.stringify(value)}`;
-    return [start, ...blockLines(value, `${indent}  `)];
-  });
-}
-
-function flowText(tree: Tree): string {
-  const textOf = (value: Tree[number][1]) =>
-    typeof value === 'object' ? `{${flowText(value)}}` : JSON.stringify(value);
-  return tree.map(([key, value]) => `${JSON.stringify(key)}: ${textOf(value)}`).join(', ');
+  const collectionStyle = isFlow(map) ? 'flow' : 'block';
+  const written = stringify(entries, { ...quotedTexts, collectionStyle }).trimEnd();
+  if (isFlow(map)) return [start + 1, start + 1, `${written.slice(1, -1).trim()}, `];
+  const indent = ' '.repeat(isMap(map) ? start - lineStartBefore(text, start) : 0);
+  const lines = indent + written.replaceAll('\n', `\n${indent}`);
+  return [at, at, at === lineStartBefore(text, at) ? `${lines}\n` : `\n${lines}`];
 }
 
 /** Removes an entry of a map, and keeps the comments in its lines. */

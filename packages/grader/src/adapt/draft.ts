@@ -60,6 +60,9 @@ export function draftAdapter(
     ...fitLines(fit, fit.lines.length).map((line) => `# ${line}`),
     '# Drafted by `lab adapt` from a run of the program. docs/guides/adapters.md explains how to',
     '# correct it.',
+    ...(fit.verdict === 'not-fit'
+      ? ['not-fit: true # Delete this line after the correction.']
+      : []),
     ...entries({ name, ...(build !== undefined && { build }) }),
     ...entries({ seed: { ...seed, ...logs.seed.keys }, peer: { ...peer, ...logs.peer.keys } }),
     ...entries(withoutDefaults(settings)),

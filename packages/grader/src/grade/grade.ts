@@ -59,9 +59,15 @@ export function gradeOf(
   const reports = notGraded.length === 0 ? allReports : allReports.map(withoutVerdicts);
   const outcomesByReference = new Map<string, ItemOutcome>();
   const hasGossiped = reports.some(({ outcomes }) => outcomes.some(showsGossip));
-  for (const { id, outcomes } of reports) {
-    for (const outcome of outcomes.map((one) => (hasGossiped ? unlessOnlySlow(one) : one)))
-      outcomesByReference.set(`${id}/${outcome.name}`, { ...outcome, scenario: id });
+  const all = reports.flatMap(({ id, outcomes }) =>
+    outcomes.map((one) => ({ ...one, scenario: id })),
+  );
+  // If a seed did not understand the lab's report, that of a real peer shows what it does.
+  const removal = all.find(({ check, verdict }) => check === 'removed' && verdict === 'pass');
+  for (const one of all) {
+    const isReplaced = one.check === 'removed' && one.verdict === 'unknown';
+    const outcome = (isReplaced && removal) || (hasGossiped ? unlessOnlySlow(one) : one);
+    outcomesByReference.set(`${one.scenario}/${one.name}`, outcome);
   }
   chargeCrashesOnce(rubric, outcomesByReference);
   const items = rubric.items.map((item): GradedItem => {
@@ -95,7 +101,7 @@ function showsGossip({ evidence }: Outcome): boolean {
 }
 
 /** Peers that gossip in another scenario only needed more time than this one gave them. */
-function unlessOnlySlow(outcome: Outcome): Outcome {
+function unlessOnlySlow(outcome: ItemOutcome): ItemOutcome {
   if (outcome.verdict !== 'fail' || outcome.isIdle !== true) return outcome;
   const doubt = 'the peers begin later than this scenario allows, and do gossip in another one';
   return { ...outcome, verdict: 'unknown', saw: `${doubt}: ${outcome.saw}`, doubt };

@@ -63,6 +63,8 @@ export interface RunHistory {
   readonly oldRuntime?: string | undefined;
   /** Whether the programs have a message that refuses a connection. */
   readonly canRefuse: boolean;
+  /** Whether the adapter is a draft that was found not fit. */
+  readonly isUnfit?: boolean | undefined;
   /**
    * Events beyond the recorder's limit. If there are any, the absence of an event proves nothing.
    */

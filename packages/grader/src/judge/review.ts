@@ -21,6 +21,10 @@ export function reviewed(run: Run, check: CheckHead, result: CheckResult): Check
     const gap = `${run.omittedEvents} events were not recorded`;
     return { verdict: 'unknown', saw: `${saw}, but ${gap}`, evidence };
   }
+  if (run.isUnfit && verdict === 'fail') {
+    const doubt = 'the adapter is marked `not-fit`';
+    return { verdict: 'unknown', saw: `${doubt}, so this is not certain: ${saw}`, evidence, doubt };
+  }
   const isObserved = verdict === 'fail' && (result.isLoadIndependent || check.isLoadIndependent);
   const crash = isObserved && !result.isOmission ? undefined : crashBehind(run, check, result);
   if (crash !== undefined || verdict !== 'fail') return crash ?? result;

@@ -50,9 +50,9 @@ type RawInput =
 export type RecordedInput = { readonly atMs: number } & (RawInput | LabEvent | WireEvent);
 
 /** The constant part of a history. */
-type HistoryFrame = Pick<
+type HistoryFrame = Omit<
   RunHistory,
-  'nodes' | 'timing' | 'expectedTiming' | 'logs' | 'mayPing' | 'canRefuse' | 'oldRuntime'
+  'events' | 'nowMs' | 'isComplete' | 'wireComplete' | 'omittedEvents'
 >;
 
 /** Says how much of a run the lab could observe. */

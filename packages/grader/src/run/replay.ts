@@ -87,7 +87,7 @@ function asStored(value: unknown): unknown {
   return JSON.parse(JSON.stringify(value));
 }
 
-function startKeysOf({ name, dialect, examples, lines, ...keys }: Adapter): unknown {
+function startKeysOf({ name, dialect, examples, lines, 'not-fit': _, ...keys }: Adapter): unknown {
   return keys;
 }
 
@@ -176,7 +176,11 @@ class Playback {
     this.codec = new MessageCodec(adapter.dialect);
     this.directory = NodeDirectory.from(recording.directory);
     this.logReader = new LogReader(adapter, this.codec, this.directory);
-    const known = { logs: knownLogEvents(adapter), canRefuse: this.codec.has('refused') };
+    const known = {
+      logs: knownLogEvents(adapter),
+      canRefuse: this.codec.has('refused'),
+      isUnfit: adapter['not-fit'],
+    };
     this.recorder = new EventRecorder({ ...recording.history, ...known }, () => this.nowMs);
     this.recorder.readValuesWith(this.directory);
   }

@@ -110,6 +110,7 @@ export async function runScenario(
     mayPing: options.mayPing,
     oldRuntime: options.oldRuntime,
     canRefuse: codec.has('refused'),
+    isUnfit: adapter['not-fit'],
   });
   if (recording !== undefined) recorder.inputs = [];
   const opened = await ScenarioNetwork.open({

@@ -52,3 +52,15 @@ test('peers that were idle in one scenario lose nothing for it if they gossip in
   expect(verdicts(2, idle, { evidence })).toEqual(['unknown', 'pass']);
   expect(verdicts(2, idle, { evidence: [] })).toEqual(['fail', 'pass']);
 });
+
+test('a removal after the report of a real peer decides what the report of a guest left open', () => {
+  const items = [{ item: 'removes', points: 2, shownBy: ['told-seed/removed'] }];
+  const verdictOf = (told: Outcome['verdict'], killed: Outcome['verdict']) =>
+    gradeOf('Ann', { title: 'Ours', items, scenarios: [] }, [
+      report('told-seed', { outcomes: [outcome('removed', { verdict: told })] }),
+      report('killed-peer', { outcomes: [outcome('removed', { verdict: killed })] }),
+    ]).items[0]?.verdict;
+  expect(verdictOf('unknown', 'pass')).toBe('pass');
+  expect(verdictOf('unknown', 'fail')).toBe('unknown');
+  expect(verdictOf('fail', 'pass')).toBe('fail');
+});

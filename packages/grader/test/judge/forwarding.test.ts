@@ -66,7 +66,7 @@ describe('A8, A9: forwarding a message', () => {
     builder.gossip('peer 1', 'peer 3', id).gossip('peer 1', 'peer 2', id, left);
     builder.gossip('peer 3', 'peer 2', id, right).gossip('peer 2', 'peer 1', id, left);
   });
-  expectVerdict(back, 'pass', 'its sender had connected without giving its address', (builder) => {
+  expectVerdict(back, 'fail', 'its sender had connected without giving its address', (builder) => {
     chain(builder);
     builder
       .gossip('peer 1', 'peer 2', id)
@@ -83,7 +83,7 @@ describe('A8, A9: forwarding a message', () => {
     builder.add({ ...said, from: 'peer 2', to: 'peer 3' });
   };
   expectVerdict(back, 'fail', 'a datagram is sent back', (builder) => returnDatagram(builder, {}));
-  expectVerdict(back, 'pass', 'a datagram came from an unknown port', (builder) =>
+  expectVerdict(back, 'fail', 'a datagram came from an unknown port', (builder) =>
     returnDatagram(builder, { nameless: true }),
   );
   expectVerdict(back, 'unknown', 'some messages could not be read', (builder) => {

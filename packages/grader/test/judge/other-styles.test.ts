@@ -65,10 +65,21 @@ describe('each message has its own connection', () => {
     tell(builder, 'peer 1', 'peer 2', '127.0.0.1:6001');
     tell(builder, 'peer 2', 'peer 1', '127.0.0.1:6002');
   });
-  expectVerdict(back, 'pass', 'a message does not tell who sent it', (builder) => {
+  expectVerdict(back, 'fail', 'a message does not tell who sent it', (builder) => {
     builder.start();
     tell(builder, 'peer 1', 'peer 2', '');
     tell(builder, 'peer 2', 'peer 1', '');
+  });
+  expectVerdict(back, 'fail', 'each message is confirmed on its connection', (builder) => {
+    builder.start();
+    for (const [from, to] of [
+      ['peer 1', 'peer 2'],
+      ['peer 2', 'peer 1'],
+    ] as const) {
+      const connection = builder.dial(from, to);
+      builder.gossip(from, to, id, connection).send(to, from, { kind: 'chatter' }, connection);
+      builder.hangUp(connection, from, to);
+    }
   });
   expectVerdict('forwards-to-neighbors', 'pass', 'no connection stays open', (builder) => {
     builder.start();

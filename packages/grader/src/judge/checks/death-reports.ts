@@ -4,7 +4,7 @@
 
 import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
-import type { NodeName } from '../../history/run-event.js';
+import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
 import {
   deathCheck,
@@ -25,6 +25,7 @@ import {
   deathClaimsIn,
   earliestReportMs,
   isSuspicionJustified,
+  latestReportMs,
 } from '../projections/deaths.js';
 import type { Run } from '../run.js';
 
@@ -34,6 +35,8 @@ const disconnectLeadMs = 1_000;
 const reportsMax = 2;
 /** The time in which a peer reports a death to all its seeds. */
 const reportingMsMax = 2_000;
+/** A pause between two requests that is longer than this share of the interval has a timeout. */
+const slowProbeShare = 1.5;
 const noReport = 'no peer has reported a dead node';
 
 const reportsDead = deathCheck({
@@ -50,6 +53,12 @@ const reportsDead = deathCheck({
         report.event,
       );
     }
+    const slow = run.peers.flatMap((peer) => slowProbes(run, peer, death));
+    if (slow.length > 0)
+      return unsure(
+        `the peers wait so long for each reply of ${node} that no report is due`,
+        ...slow.slice(0, 2),
+      );
     const neighbors = liveNeighbors(run, death);
     const unread = run.unreadReports(run.peers, atMs);
     if (neighbors.length === 0 && unread.length === 0)
@@ -61,6 +70,15 @@ const reportsDead = deathCheck({
     return unobservable ?? unlessUnread(unread, saw);
   },
 });
+
+/** The requests of a peer that waits for each reply, and so needs longer for its strikes. */
+function slowProbes(run: Run, peer: NodeName, { node, atMs }: DeadNode): RunEvent[] {
+  const events = run.probes.of(peer, node).flatMap(({ event }) => (event.atMs > atMs ? event : []));
+  const [first, second] = events;
+  const livenessMs = first && second ? second.atMs - first.atMs : 0;
+  const dueMs = atMs + latestReportMs({ ...run.timing, livenessMs });
+  return livenessMs > slowProbeShare * run.timing.livenessMs && run.nowMs < dueMs ? events : [];
+}
 
 /** The live peers that had a node as a neighbor when it died. */
 function liveNeighbors(run: Run, { node, atMs }: DeadNode): NodeName[] {

@@ -20,12 +20,7 @@ import {
 } from '../check-helpers.js';
 import { missingGossip } from '../inactivity.js';
 import { authorsOf, mayBeCoAuthor, messagesIndistinct } from '../projections/message-delivery.js';
-import {
-  isAmbiguous,
-  type MessageCopy,
-  type MessageTrace,
-  namesAuthor,
-} from '../projections/message-traces.js';
+import { isAmbiguous, type MessageCopy, type MessageTrace } from '../projections/message-traces.js';
 import type { Run } from '../run.js';
 
 /**
@@ -175,7 +170,6 @@ function sentBack(run: Run, trace: MessageTrace, peer: NodeName): CheckViolation
     // A restarted peer has forgotten which messages it had.
     run.wasUp(peer, before[0]?.atMs ?? 0, back.atMs) &&
     [...sources.keys()].every((source) => returned.some(({ to }) => to === source)) &&
-    before.every((copy) => isSenderKnown(run, trace, copy)) &&
     !run.traces.mayHaveArrivedUnread(id, peer, back.atMs);
   if (!isCertain) return undefined;
   const from = formatNames([...sources.keys()]);
@@ -198,33 +192,6 @@ function isFirstForwarding(
     (copy) => copy.to === peer && !sources.has(copy.from) && copy.atMs < atMs,
   );
   return !(forwardsEachCopy && cameAgain);
-}
-
-/**
- * Whether the receiver of a copy knew which neighbor to leave out: the connection was identified,
- * or the message names its author or its sender.
- */
-function isSenderKnown(run: Run, trace: MessageTrace, copy: MessageCopy): boolean {
-  return (
-    (trace.authors.has(copy.from) && namesAuthor(trace.id)) ||
-    run.dials.isSenderKnown(copy) ||
-    doTextsNameSenders(trace)
-  );
-}
-
-/**
- * Whether each sender puts its own address in front of the message. Then the copies of one sender
- * are the same, and those of different senders begin differently.
- */
-function doTextsNameSenders({ copies }: MessageTrace): boolean {
-  const texts = new Map(copies.map(({ from, text }) => [from, text]));
-  const starts = [...texts.values()].map((text) => /^\D{0,9}([\d.]+:\d{4,5})\D/.exec(text)?.[1]);
-  return (
-    texts.size > 1 &&
-    !starts.includes(undefined) &&
-    new Set(starts).size === texts.size &&
-    copies.every(({ from, text }) => texts.get(from) === text)
-  );
 }
 
 const oncePerLink = invariantCheck({

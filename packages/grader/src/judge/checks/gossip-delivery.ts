@@ -154,6 +154,8 @@ function judgeArrivals(
   if (isDone && own.length === 0) {
     return unsure(`${peer} had made all its messages before ${formatSeconds(sinceMs)}`);
   }
+  // That a peer generates no message, while others do, costs other points.
+  if (own.length === 0 && deliveries.length > 0) return unsure(`${peer} has sent no new message`);
   if (own.some(({ unclearReceivers }) => unclearReceivers.length > 0))
     return unsure(`the lab could not read all messages: ${saw}`, ...events);
   return unlessUnread(run.unreadTo('peer'), `${saw}, not ${count}`, ...events);

@@ -35,7 +35,10 @@ function missingNeighborResult(run: Run, saw: string, ...evidence: RunEvent[]): 
 function notListeningResult(run: Run, peer: NodeName): CheckResult {
   const event = run.availability.currentDowntime(peer)?.event;
   if (event?.kind !== 'started') return unsure(`${peer} did not run`);
-  return failed(`${peer} never listened`, event);
+  // A peer that has not even registered, while others work, may have been started wrongly.
+  const isStuck = run.registrations.of(peer, event.atMs).some(({ isAnswered }) => isAnswered);
+  const doOthersListen = run.peers.some((other) => run.availability.hasListened(other));
+  return (doOthersListen && !isStuck ? unsure : failed)(`${peer} never listened`, event);
 }
 
 /** Some programs wait before they connect. 0 if no peer has sent another anything. */

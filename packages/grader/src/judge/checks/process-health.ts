@@ -18,6 +18,8 @@ import type { Run } from '../run.js';
 const allRules: readonly Rule[] = Array.from({ length: 16 }, (_, index): Rule => `A${index + 1}`);
 /** Three measurements of about a second each. */
 const busyMsMin = 2_900;
+/** Threads that spin for a shared lock wait in part. They must show their lower load for longer. */
+const contended = { share: 0.5, ms: 4_900 };
 /** Interpreters and compilers use much processor time at first. */
 const warmUpMs = 2_000;
 
@@ -74,9 +76,12 @@ const staysCalm = invariantCheck({
     const loads = checkedSeedsAndPeers(run).map((node) => loadsOf(run, node));
     const measured = loads.filter((some) => totalMs(some) >= busyMsMin);
     const violations = measured.flatMap((some): CheckViolation[] => {
-      const events = longestBusyPeriod(some);
+      const events =
+        busyPeriod(some, spinningCpuShare, busyMsMin) ??
+        busyPeriod(some, contended.share, contended.ms) ??
+        [];
       const [first] = events;
-      if (first === undefined || totalMs(events) < busyMsMin) return [];
+      if (first === undefined) return [];
       const percent = Math.round(Math.min(...events.map(({ share }) => share)) * 100);
       const saw = `for ${formatSeconds(totalMs(events))} ${first.node} used a processor`;
       return [{ saw: `${saw} ${percent} % of the time, without much to do`, evidence: events }];
@@ -104,15 +109,15 @@ function loadsOf(run: Run, node: NodeName): LoadEvent[] {
   });
 }
 
-/** The longest sequence of busy measurements. */
-function longestBusyPeriod(loads: readonly LoadEvent[]): LoadEvent[] {
+/** The longest sequence of measurements above a share, if it lasts long enough. */
+function busyPeriod(loads: readonly LoadEvent[], share: number, msMin: number) {
   let longest: LoadEvent[] = [];
   let row: LoadEvent[] = [];
   for (const load of loads) {
-    row = load.share > spinningCpuShare ? [...row, load] : [];
+    row = load.share > share ? [...row, load] : [];
     if (totalMs(row) > totalMs(longest)) longest = row;
   }
-  return longest;
+  return totalMs(longest) >= msMin ? longest : undefined;
 }
 
 export const processHealthChecks = {

@@ -1,21 +1,11 @@
 /** The connections between nodes: who dialed, what they carried, and when they ended. */
 
-import {
-  type NodeName,
-  noConnection,
-  type RunEvent,
-  type RunEventOf,
-} from '../../history/run-event.js';
+import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 import { PairMap } from './pair-map.js';
-
-/** Messages in which the sender names itself. */
-const identifyingMessages: readonly string[] = ['connect', 'liveness-request', 'register'];
 
 interface Connection {
   readonly dial: RunEventOf<'dialed'>;
   messageCount: number;
-  /** When the dialer had identified itself. */
-  identifiedMs: number;
   /** Undefined while it is open. */
   end?: RunEventOf<'hung-up'> | RunEventOf<'unreachable'>;
 }
@@ -26,17 +16,14 @@ export class Dials {
 
   apply(event: RunEvent): void {
     if (event.kind === 'dialed') {
-      const connection = { dial: event, messageCount: 0, identifiedMs: Number.POSITIVE_INFINITY };
+      const connection = { dial: event, messageCount: 0 };
       this.byNumber.set(event.connection, connection);
       this.byPair.getOrCreate(event.from, event.to).push(connection);
     }
     const connection = 'connection' in event ? this.byNumber.get(event.connection) : undefined;
     if (connection === undefined) return;
     if (event.kind === 'hung-up' || event.kind === 'unreachable') connection.end ??= event;
-    if (event.kind !== 'said') return;
-    connection.messageCount += 1;
-    if (identifyingMessages.includes(event.message.kind))
-      connection.identifiedMs = Math.min(connection.identifiedMs, event.atMs);
+    if (event.kind === 'said') connection.messageCount += 1;
   }
 
   /** The connections that a node has opened to another, in order of time. */
@@ -57,17 +44,8 @@ export class Dials {
   areParallel(oneNumber: number, otherNumber: number): boolean {
     const [one, other] = [this.byNumber.get(oneNumber), this.byNumber.get(otherNumber)];
     if (one === undefined || other === undefined) return false;
-    return one.dial.from !== other.dial.from && one.messageCount > 1 && other.messageCount > 1;
-  }
-
-  /**
-   * Whether the receiver of a message can tell its sender. A dialer knows the node that it dialed;
-   * the other side sees an ephemeral port until the dialer names itself. A datagram comes from its
-   * sender's port.
-   */
-  isSenderKnown({ connection, from, atMs, nameless }: RunEventOf<'said'>): boolean {
-    if (connection === noConnection) return !nameless;
-    const known = this.byNumber.get(connection);
-    return known !== undefined && (known.dial.from !== from || known.identifiedMs <= atMs);
+    // A connection for one message may carry its answer too.
+    const isKept = ({ messageCount, end }: Connection) => messageCount > (end ? 2 : 1);
+    return one.dial.from !== other.dial.from && isKept(one) && isKept(other);
   }
 }

@@ -83,6 +83,10 @@ function eventTemplates(role: NodeRole) {
 
 export const adapterSchema = z.strictObject({
   name: text.describe("the program's name in reports"),
+  'not-fit': z
+    .boolean()
+    .optional()
+    .describe('whether the draft is known to be wrong. If so, failed expectations stay open'),
   build: text.optional().describe('a command that compiles the submission'),
   prepare: text.optional().describe("a command that runs first in each node's folder"),
   folder: z

@@ -1,0 +1,57 @@
+/** What is only slow, or was started wrongly, loses no points; what spins does. */
+import { expect, test } from 'vitest';
+import { tokensOf } from '../../src/judge/projections/text-tokens.js';
+import { chain, expectVerdict, HistoryBuilder } from './history-builder.js';
+
+function startLate(builder: HistoryBuilder): HistoryBuilder {
+  builder.start('seed 1', 'peer 1', 'peer 2').connect('peer 1', 'peer 2');
+  return builder.add({ kind: 'started', node: 'peer 3' }).wait(9_000);
+}
+
+expectVerdict('has-neighbors', 'unknown', 'one peer neither registers nor listens', startLate);
+expectVerdict('has-neighbors', 'fail', 'one peer registers and never listens', (builder) =>
+  startLate(builder).register('peer 3', 'seed 1'),
+);
+
+test('no failure rests on an adapter that is not fit', () => {
+  const builder = new HistoryBuilder().start().wait(9_000);
+  expect(builder.verdict('registers-with-majority')).toBe('fail');
+  expect(builder.withFrame({ isUnfit: true }).judge('registers-with-majority')).toMatchObject({
+    verdict: 'unknown',
+    doubt: 'the adapter is marked `not-fit`',
+  });
+});
+
+test.each([
+  ['fail', 2_000, 4],
+  ['unknown', 5_000, 4],
+  ['fail', 5_000, 6],
+])('a missing report is a %s after pauses of %d ms and %d requests', (verdict, pauseMs, count) => {
+  const builder = new HistoryBuilder();
+  const { left } = chain(builder);
+  builder.add({ kind: 'stopped', node: 'peer 1' });
+  for (let sent = 0; sent < count; sent += 1)
+    builder.send('peer 2', 'peer 1', { kind: 'liveness-request' }, left).wait(pauseMs);
+  expect(builder.verdict('reports-dead')).toBe(verdict);
+});
+
+test.each([
+  ['fail', 0.7, 6],
+  ['pass', 0.7, 4],
+  ['pass', 0.4, 6],
+])('`stays-calm` is a %s with a load of %d for %d seconds', (verdict, share, seconds) => {
+  const builder = new HistoryBuilder().start().wait(3_000);
+  for (let second = 0; second < seconds; second += 1)
+    builder.wait(1_000).add({ kind: 'load', node: 'seed 1', share, waitedMs: 0, overMs: 1_000 });
+  expect(builder.verdict('stays-calm')).toBe(verdict);
+});
+
+expectVerdict('gossip-reaches-everyone', 'unknown', 'one peer has not begun yet', (builder) => {
+  const { left, right } = chain(builder);
+  builder.gossip('peer 1', 'peer 2', '1.5 ip 1 1', left);
+  builder.gossip('peer 2', 'peer 3', '1.5 ip 1 1', right).wait(4_000);
+});
+
+test.each(['2026-12-27 140325', '20261227_140325'])('%s is a date and a time', (text) => {
+  expect(tokensOf({ text }).map(({ kind }) => kind)).toEqual(['date', 'time']);
+});

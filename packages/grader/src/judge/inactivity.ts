@@ -9,18 +9,13 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { LogEventName, NodeName } from '../history/run-event.js';
 import type { CheckResult } from './check.js';
-import { type CheckViolation, formatNames, omitted, unsure } from './check-helpers.js';
+import { formatNames, omitted } from './check-helpers.js';
 import { deadNodesOf, deathClaimsIn, latestReportMs } from './projections/deaths.js';
 import type { Run } from './run.js';
 
 /** The time for peers to register and to find each other. */
 const joinMs = 3_000;
 const gossipIntervals = 2;
-
-/** An open question, unless something was missing. */
-export function missingOr(missing: CheckViolation | undefined, question: string): CheckResult {
-  return missing === undefined ? unsure(question) : omitted(missing);
-}
 
 /** The peers that could have acted for this long, if there are at least two. */
 function ableFor(run: Run, ms: number): NodeName[] {
@@ -33,12 +28,12 @@ function ableFor(run: Run, ms: number): NodeName[] {
 }
 
 /** @param what the end of the sentence: what the peers did not do. */
-function inactive(run: Run, to: NodeRole, ms: number, what: string): CheckViolation | undefined {
+function inactive(run: Run, to: NodeRole, ms: number, what: string): CheckResult | undefined {
   const able = ableFor(run, joinMs + ms);
   if (able.length === 0 || !run.wireComplete || run.unreadTo(to).length > 0) return undefined;
   const ranFor = formatSeconds(run.nowMs - Math.max(...able.map(run.startMs)));
   const saw = `${pluralize(able.length, 'peer')} ran for ${ranFor} and ${what}`;
-  return { saw, evidence: [], isIdle: true };
+  return { ...omitted(saw), isIdle: true };
 }
 
 function hasLogged(run: Run, nodes: readonly NodeName[], ...events: LogEventName[]): boolean {
@@ -46,7 +41,7 @@ function hasLogged(run: Run, nodes: readonly NodeName[], ...events: LogEventName
 }
 
 /** No peer has sent any gossip. Without neighbors, the messages that a peer logs go nowhere. */
-export function missingGossip(run: Run): CheckViolation | undefined {
+export function missingGossip(run: Run): CheckResult | undefined {
   const isActive =
     run.peers.some((peer) => run.traces.firstGossip.has(peer)) ||
     hasLogged(run, run.peers, 'received') ||
@@ -56,7 +51,7 @@ export function missingGossip(run: Run): CheckViolation | undefined {
 }
 
 /** No peer has become a neighbor of another. */
-export function missingNeighbors(run: Run): CheckViolation | undefined {
+export function missingNeighbors(run: Run): CheckResult | undefined {
   const isActive =
     run.peers.some((peer) => run.neighbors.allOf(peer).size > 0) ||
     hasLogged(run, run.peers, 'neighbor', 'received');
@@ -65,14 +60,14 @@ export function missingNeighbors(run: Run): CheckViolation | undefined {
 }
 
 /** The peers have sent each other nothing at all, and called no `ping`. */
-export function missingLiveness(run: Run): CheckViolation | undefined {
+export function missingLiveness(run: Run): CheckResult | undefined {
   const isActive =
     run.probes.senders.size > 0 || run.unread.between(run.peers, run.allPeers).length > 0;
   return isActive ? undefined : (missingNeighbors(run) ?? missingGossip(run));
 }
 
 /** No peer has registered with a seed. */
-export function missingRegistrations(run: Run): CheckViolation | undefined {
+export function missingRegistrations(run: Run): CheckResult | undefined {
   const isActive =
     [...run.registrations.all].some(({ peer }) => run.peers.includes(peer)) ||
     hasLogged(run, run.allSeeds, 'registered');
@@ -84,7 +79,7 @@ export function missingRegistrations(run: Run): CheckViolation | undefined {
  * No peer has reported a node that was dead for long enough, though one had asked it before, or
  * none ever asks any.
  */
-export function missingReport(run: Run): CheckViolation | undefined {
+export function missingReport(run: Run): CheckResult | undefined {
   const deaths = deadNodesOf(run);
   const diedMs = Math.max(...deaths.map(({ atMs }) => atMs));
   const isDue = deaths.length > 0 && diedMs + latestReportMs(run.timing) <= run.nowMs;
@@ -98,8 +93,5 @@ export function missingReport(run: Run): CheckViolation | undefined {
   if (able.length === 0 || isReported || hasLogged(run, able, 'reported') || !isNoticeable)
     return undefined;
   const ago = formatSeconds(run.nowMs - diedMs);
-  return {
-    saw: `${formatNames(dead)} had been dead for ${ago}, and no peer reported it`,
-    evidence: [],
-  };
+  return omitted(`${formatNames(dead)} had been dead for ${ago}, and no peer reported it`);
 }

@@ -45,7 +45,7 @@ export function reviewed(run: Run, check: CheckHead, result: CheckResult): Check
 
 /** The crash that kept the check from passing, or that helped it to pass. */
 function crashBehind(run: Run, check: CheckHead, result: CheckResult): CheckResult | undefined {
-  const crashes = run.processes.crashes.filter(({ node }) => !run.guests.includes(node));
+  const crashes = run.crashes.filter(({ node }) => !run.guests.includes(node));
   const crashed = new Set(crashes.map(({ node }) => node));
   const peers = run.peers.filter((peer) => run.availability.wasStarted(peer));
   const lost = peers.filter((peer) => crashed.has(peer)).length;
@@ -101,7 +101,7 @@ function unseenReceipt(run: Run): Objection {
 
 /** The wire shows no report, but a seed names a dead peer at the time when one was due. */
 function unseenReport(run: Run): Objection {
-  if (!run.wireComplete || run.reports.all.length > 0) return undefined;
+  if (!run.wireComplete || run.reports.length > 0) return undefined;
   const isAboutDeath = ({ atMs, about = '', peers = [about] }: LoggedLine): boolean =>
     deadNodesOf(run).some(
       (dead) =>

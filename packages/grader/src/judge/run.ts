@@ -16,7 +16,8 @@ export type Run = Readonly<ReturnType<typeof runOf>>;
 export function runOf(history: RunHistory, parameters: CheckParameters) {
   const facts = { ...history, ...parameters, ...projectionsOf(history) };
   const nodes = nodesOf(facts);
-  return { ...facts, ...nodes, ...disturbancesOf(facts), ...sightOf(facts, nodes.peers) };
+  const reports = facts.index.messages('dead-node');
+  return { ...facts, ...nodes, reports, ...disturbancesOf(facts), ...sightOf(facts, nodes.peers) };
 }
 
 type Facts = RunHistory & CheckParameters & ReturnType<typeof projectionsOf>;
@@ -52,10 +53,22 @@ function nodesOf({ nodes, about, availability }: Facts) {
   };
 }
 
-function disturbancesOf({ availability, cuts, nowMs }: Facts) {
+/** The time in which a program exits after a typed command. */
+const exitAfterCommandMs = 5_000;
+
+function disturbancesOf({ availability, cuts, index, nowMs }: Facts) {
+  const linesTypedAt = (node: NodeName, fromMs: number, toMs = Number.POSITIVE_INFINITY): number =>
+    index.of('typed').filter((one) => one.node === node && one.atMs >= fromMs && one.atMs <= toMs)
+      .length;
   const wasUp = (node: NodeName, fromMs: number, toMs = nowMs): boolean =>
     availability.downtimesIn(node, fromMs, toMs).length === 0;
   return {
+    /** A typed command may make a program do anything, even exit. */
+    linesTypedAt,
+    /** Exits that neither the lab nor a typed command asked for, and exceeded limits. */
+    crashes: [...index.of('exceeded'), ...index.of('ended').filter(({ asked }) => !asked)]
+      .filter(({ node, atMs }) => linesTypedAt(node, atMs - exitAfterCommandMs, atMs) === 0)
+      .sort((a, b) => a.atMs - b.atMs),
     /** When the node's current process was started. */
     startMs: (node: NodeName) => availability.runStartMs(node, nowMs),
     /** Whether a node listened, and was neither suspended nor ended, in all this time. */

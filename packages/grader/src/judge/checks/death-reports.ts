@@ -6,21 +6,12 @@ import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
-import {
-  deathCheck,
-  failed,
-  formatNames,
-  invariantCheck,
-  notObservable,
-  passed,
-  unlessUnread,
-  unsure,
-} from '../check-helpers.js';
-import { missingOr, missingReport } from '../inactivity.js';
+import { failed, formatNames, passed, unsure } from '../check-helpers.js';
+import { deathCheck, invariantCheck } from '../check-kinds.js';
+import { missingReport } from '../inactivity.js';
 import type { Downtime } from '../projections/availability.js';
 import {
   type DeadNode,
-  type DeadNodeReport,
   type DeathClaim,
   deathClaimsIn,
   earliestReportMs,
@@ -28,6 +19,7 @@ import {
   latestReportMs,
 } from '../projections/deaths.js';
 import type { Run } from '../run.js';
+import { notObservable, unlessUnread } from '../unseen.js';
 
 /** Connections may be seen to close this long before the process is seen to have exited. */
 const disconnectLeadMs = 1_000;
@@ -42,7 +34,7 @@ const noReport = 'no peer has reported a dead node';
 const reportsDead = deathCheck({
   rules: ['A11'],
   expected: 'A neighbor of a dead node reports it to a seed.',
-  judge: (run) => (death) => {
+  judge(run, death) {
     const { node, atMs } = death;
     const report = deathClaimsIn(run, atMs).find(({ dead }) => dead === node);
     if (report !== undefined) {
@@ -62,12 +54,11 @@ const reportsDead = deathCheck({
     const neighbors = liveNeighbors(run, death);
     const unread = run.unreadReports(run.peers, atMs);
     if (neighbors.length === 0 && unread.length === 0)
-      return missingOr(missingReport(run), `${node} had no live neighbor that was seen`);
+      return missingReport(run) ?? unsure(`${node} had no live neighbor that was seen`);
     const forMs = formatSeconds(run.nowMs - atMs);
     const had = neighbors.length > 0 ? `${formatNames(neighbors)} had it as a neighbor, but ` : '';
     const saw = `${node} was dead; ${had}no peer reported its death within ${forMs}`;
-    const unobservable = run.wireComplete ? undefined : notObservable(run, 'peer', 'reported');
-    return unobservable ?? unlessUnread(unread, saw);
+    return notObservable(run, 'reported') ?? unlessUnread(unread, saw);
   },
 });
 
@@ -95,9 +86,9 @@ function liveNeighbors(run: Run, { node, atMs }: DeadNode): NodeName[] {
 const reportsToAllItsSeeds = deathCheck({
   rules: ['A11'],
   expected: 'A peer that reports a dead node reports it to every seed that it is registered with.',
-  judge: (run) => (death) => {
+  judge(run, death) {
     const reports = deathClaimsIn(run, death.atMs).filter(({ dead }) => dead === death.node);
-    if (reports.length === 0) return missingOr(missingReport(run), noReport);
+    if (reports.length === 0) return missingReport(run) ?? unsure(noReport);
     const reporters = new Map(reports.toReversed().map((report) => [report.by, report]));
     return [...reporters.values()].flatMap((first) => judgeReporter(run, first, reports) ?? []);
   },
@@ -174,36 +165,27 @@ const reportsWellFormed = invariantCheck({
   takes: {},
   isLoadIndependent: true,
   inspect(run) {
-    const reports = run.reports.all.filter(({ reporter }) => run.peers.includes(reporter));
+    const reports = run.reports.filter(({ from }) => run.peers.includes(from));
     const violations = reports.flatMap((report) => {
-      const error = reportErrorOf(report, run);
-      return error === undefined ? [] : failed(error, report.event);
+      const {
+        from,
+        message: { dead, by, lacks },
+      } = report;
+      const subject = dead ?? 'a node';
+      // An address that no seed has listed is the ephemeral address of a connection.
+      if (dead?.includes(':') === true && !run.lists.all.some(({ peers }) => peers.includes(dead)))
+        return failed(`${from} reported ${dead}, an address that no seed has listed`, report);
+      if (lacks !== undefined)
+        return failed(`the dead-node message of ${from} about ${subject} lacks ${lacks}`, report);
+      const isOther = by !== from && run.isNode(by);
+      return isOther ? failed(`${from} reported ${subject} in the name of ${by}`, report) : [];
     });
-    return {
-      violations,
-      passMessage:
-        reports.length > 0
-          ? 'every dead-node message has the dead node, the time and the reporter'
-          : undefined,
-      unknownMessage: 'no peer has sent a readable dead-node message',
-      missing: missingReport(run),
-    };
+    const complete = 'every dead-node message has the dead node, the time and the reporter';
+    const passMessage = reports.length > 0 ? complete : undefined;
+    const unknownMessage = 'no peer has sent a readable dead-node message';
+    return { violations, passMessage, unknownMessage, missing: missingReport(run) };
   },
 });
-
-/** The error in a report; undefined if it is correct. */
-function reportErrorOf({ reporter, dead, message }: DeadNodeReport, run: Run): string | undefined {
-  // An address that no seed has listed is the ephemeral address of a connection.
-  if (dead?.includes(':') === true && !run.lists.listedPeers.has(dead)) {
-    return `${reporter} reported ${dead}, an address that no seed has listed`;
-  }
-  const { by, lacks } = message;
-  const subject = dead ?? 'a node';
-  if (lacks !== undefined)
-    return `the dead-node message of ${reporter} about ${subject} lacks ${lacks}`;
-  const isOther = by !== reporter && run.isNode(by);
-  return isOther ? `${reporter} reported ${subject} in the name of ${by}` : undefined;
-}
 
 const threeMissesFirst = invariantCheck({
   rules: ['A11'],
@@ -239,6 +221,7 @@ const notReported = invariantCheck({
   expected: 'No live node is reported dead.',
   reads: 'seed',
   takes: { about: 'the live nodes (default: all peers)' },
+  needs: (run) => notObservable(run, 'reported'),
   inspect(run) {
     const nodes = run.checked('peer');
     const violations = deathClaimsIn(run, run.sinceMs)
@@ -246,10 +229,9 @@ const notReported = invariantCheck({
         ({ dead, by, event }) =>
           nodes.includes(dead) && !isSuspicionJustified(run, dead, event.atMs, by),
       )
-      .map(({ dead, by, event }) => ({ saw: `${by} reported ${dead} as dead`, evidence: [event] }));
-    const unobservable = run.wireComplete ? undefined : notObservable(run, 'peer', 'reported');
+      .map(({ dead, by, event }) => failed(`${by} reported ${dead} as dead`, event));
     const passMessage = nodes.length > 0 ? `no peer reported ${formatNames(nodes)}` : undefined;
-    return unobservable ?? { violations, passMessage, unknownMessage: 'no peer runs' };
+    return { violations, passMessage, unknownMessage: 'no peer runs' };
   },
 });
 

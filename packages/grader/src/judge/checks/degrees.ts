@@ -16,9 +16,11 @@ import { medianOf } from '@hearsay/common/averages';
 import { pluralize } from '@hearsay/common/pluralize';
 import { Random } from '@hearsay/common/random';
 import type { Check } from '../check.js';
-import { eventualCheck, failed, passed, unsure, wireUnreadable } from '../check-helpers.js';
-import { missingNeighbors, missingOr } from '../inactivity.js';
+import { failed, passed, unsure } from '../check-helpers.js';
+import { eventualCheck } from '../check-kinds.js';
+import { missingNeighbors } from '../inactivity.js';
 import { overlayGraphOf } from '../projections/overlay-graph.js';
+import { wireUnreadable } from '../unseen.js';
 
 /** Random networks for each comparison. */
 const samples = 1_000;
@@ -67,8 +69,8 @@ const degreesUnequal = eventualCheck({
   expected: 'A few peers have many neighbors and many have few: more so than in a random network.',
   takes: {},
   needsAllPeers: true,
+  needs: wireUnreadable,
   judge(run) {
-    if (!run.wireComplete) return unsure(wireUnreadable);
     const graph = overlayGraphOf(run);
     const peers = run.live('peer');
     if (peers.length < peersMin)
@@ -81,7 +83,7 @@ const degreesUnequal = eventualCheck({
     const saw = `the peers have ${degrees.join(', ')} neighbors`;
     const youngestMs = Math.max(...neighbors.flat().map(({ atMs }) => atMs));
     if (degrees.at(-1) === 0 || run.nowMs < youngestMs + settledMs)
-      return missingOr(missingNeighbors(run), `the network is still growing: ${saw}`);
+      return missingNeighbors(run) ?? unsure(`the network is still growing: ${saw}`);
     if (most.length === degrees.at(-1)) return failed(`${saw}: all have equally many`, ...most);
     const hasHubs = most.length >= 2 * (medianOf(degrees) ?? 0);
     const share = hasHubs ? shareAsUnequal(degrees) : 1;

@@ -5,15 +5,8 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { FileMessageSummary, NodeName } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
-import {
-  allMustPass,
-  type CheckViolation,
-  eventualCheck,
-  failed,
-  formatNames,
-  invariantCheck,
-  passed,
-} from '../check-helpers.js';
+import { allMustPass, failed, formatNames, passed } from '../check-helpers.js';
+import { eventualCheck, invariantCheck } from '../check-kinds.js';
 import type { ObservedFileRequest, SentFileMessage } from '../projections/file-exchanges.js';
 import type { Run } from '../run.js';
 
@@ -136,12 +129,11 @@ const searchesPassedOn = eventualCheck({
  */
 function forwardsAllowed(run: Run, { search, file }: FileMessageSummary): number {
   if (search !== undefined) return 1;
-  const { requests, wanted } = run.files;
-  const origins = requests.filter(
+  const origins = run.files.requests.filter(
     ({ from, message }) =>
       message.what === 'search' && message.file === file && !run.peers.includes(from),
   );
-  return origins.length + wanted.filter((one) => one.file === file).length;
+  return origins.length + run.index.of('wants-file').filter((one) => one.file === file).length;
 }
 
 const searchesPassOnce = invariantCheck({
@@ -159,13 +151,13 @@ const searchesPassOnce = invariantCheck({
       ),
       ({ from, to, message }) => JSON.stringify([from, to, message.search ?? message.file]),
     );
-    const violations = [...routes.values()].flatMap((copies): CheckViolation[] => {
+    const violations = [...routes.values()].flatMap((copies) => {
       const [first] = copies;
       if (first === undefined || copies.length <= forwardsAllowed(run, first.message)) return [];
       const times = pluralize(copies.length, 'time');
       const { from, to, message } = first;
       const saw = `${from} forwarded a search for ${message.file} to ${to} ${times}`;
-      return [{ saw, evidence: copies.map(({ event }) => event) }];
+      return failed(saw, ...copies.map(({ event }) => event));
     });
     const passMessage = routes.size > 0 ? 'each search was forwarded once on each way' : undefined;
     return { violations, passMessage, unknownMessage: 'no search was forwarded' };
@@ -193,13 +185,10 @@ const onlySharedGiven = invariantCheck({
     const attempts = guestRequestsOf(run, 'getfile').filter(({ message }) =>
       escapesFolder(message.file ?? ''),
     );
-    const violations = attempts.flatMap(
-      ({ to, message, event, answers: given }): CheckViolation[] => {
-        const withContents = given.find((answer) => (answer.message.contentsBytes ?? 0) > 0);
-        if (withContents === undefined) return [];
-        return [{ saw: `${to} sent ${message.file}`, evidence: [withContents.event, event] }];
-      },
-    );
+    const violations = attempts.flatMap(({ to, message, event, answers: given }) => {
+      const withContents = given.find((answer) => (answer.message.contentsBytes ?? 0) > 0);
+      return withContents ? failed(`${to} sent ${message.file}`, withContents.event, event) : [];
+    });
     const passMessage = attempts.length > 0 ? 'no other file was sent' : undefined;
     return {
       violations,
@@ -229,7 +218,7 @@ const largeAnswersRare = invariantCheck({
   inspect(run) {
     const nodes = run.checked('peer');
     const last = new Map<string, SentFileMessage>();
-    const violations: CheckViolation[] = [];
+    const violations: CheckResult[] = [];
     for (const fileMessage of run.files.answers) {
       const { from, to, message, event } = fileMessage;
       if (!nodes.includes(from) || message.datagramBytes <= unverifiedAnswerBytesMax) continue;
@@ -242,7 +231,7 @@ const largeAnswersRare = invariantCheck({
       const saw =
         `${from} sent ${to} ${message.datagramBytes} bytes, ` +
         `${after} after another large answer`;
-      violations.push({ saw, evidence: [event, before.event] });
+      violations.push(failed(saw, event, before.event));
     }
     const passMessage = last.size > 0 ? 'large answers were at least a second apart' : undefined;
     return {

@@ -1,17 +1,13 @@
 /** Requested files arrive complete and unchanged. */
 
 import { pluralize } from '@hearsay/common/pluralize';
-import type { RunEventOf } from '../../history/run-event.js';
 import type { Check } from '../check.js';
-import { eachCheck, failed, passed, unsure } from '../check-helpers.js';
+import { failed, passed, unsure } from '../check-helpers.js';
+import { eachCheck } from '../check-kinds.js';
 import type { Run } from '../run.js';
 
 /** The largest file that fits one datagram as base64. */
 const datagramFileBytesMax = 48_000;
-
-function requestedFilesOf({ files, about }: Run): RunEventOf<'wants-file'>[] {
-  return files.wanted.filter(({ node }) => about === undefined || about.includes(node));
-}
 
 /**
  * Whether a missing large file may be the program's limit: classic programs have no blocks and
@@ -26,7 +22,7 @@ function mayLackBlockSupport(run: Run, file: string): boolean {
 const requestedFileCheck = eachCheck(
   'the nodes that fetch a file (default: all)',
   () => 'no node was to fetch a file',
-  requestedFilesOf,
+  ({ index, about }) => index.of('wants-file').filter(({ node }) => about?.includes(node) ?? true),
 );
 
 const fileArrives = requestedFileCheck({
@@ -35,50 +31,43 @@ const fileArrives = requestedFileCheck({
   takes: {
     count: 'the largest number of answers in which a guest gets it (default: any)',
   },
-  judge(run) {
+  judge(run, wanted) {
     const { count = Number.POSITIVE_INFINITY } = run;
-    return (wanted) => {
-      const { node, file, atMs } = wanted;
-      const received = run.files.owned.findLast(
-        (one) => one.node === node && one.file === file && one.atMs >= atMs,
+    const { node, file, atMs } = wanted;
+    const received = run.files.owned.findLast(
+      (one) => one.node === node && one.file === file && one.atMs >= atMs,
+    );
+    if (received === undefined) {
+      const missing = `${file} did not arrive at ${node}`;
+      if (!mayLackBlockSupport(run, file)) return failed(missing, wanted);
+      return unsure(`${missing}; the program may only support files that fit one datagram`, wanted);
+    }
+    if (!received.isRight) {
+      return failed(
+        `${node} got ${received.bytes} bytes for ${file}, but not its contents`,
+        received,
       );
-      if (received === undefined) {
-        const missing = `${file} did not arrive at ${node}`;
-        if (!mayLackBlockSupport(run, file)) return failed(missing, wanted);
-        return unsure(
-          `${missing}; the program may only support files that fit one datagram`,
-          wanted,
-        );
-      }
-      if (!received.isRight) {
-        return failed(
-          `${node} got ${received.bytes} bytes for ${file}, but not its contents`,
-          received,
-        );
-      }
-      const { answers = 1 } = received;
-      if (answers > count) {
-        return failed(`${file} arrived at ${node} in ${pluralize(answers, 'answer')}`, received);
-      }
-      return passed(`${file} arrived at ${node}`, received);
-    };
+    }
+    const { answers = 1 } = received;
+    if (answers > count) {
+      return failed(`${file} arrived at ${node} in ${pluralize(answers, 'answer')}`, received);
+    }
+    return passed(`${file} arrived at ${node}`, received);
   },
 });
 
 const fileHalfThere = requestedFileCheck({
   rules: [],
   expected: 'Half of a requested file has been sent. Use it with `wait-for`.',
-  judge(run) {
+  judge(run, wanted) {
     const { answers } = run.files;
-    return (wanted) => {
-      const { node, file, atMs } = wanted;
-      const sent = answers.filter(({ to, event }) => to === node && event.atMs >= atMs);
-      const bytes = sent.reduce((sum, { message }) => sum + (message.contentsBytes ?? 0), 0);
-      const saw = `${bytes} bytes of ${file} were sent to ${node}`;
-      const half = (run.files.sizeOf(file) ?? Number.POSITIVE_INFINITY) / 2;
-      const last = sent.at(-1)?.event ?? wanted;
-      return bytes >= half ? passed(saw, last) : failed(saw, last);
-    };
+    const { node, file, atMs } = wanted;
+    const sent = answers.filter(({ to, event }) => to === node && event.atMs >= atMs);
+    const bytes = sent.reduce((sum, { message }) => sum + (message.contentsBytes ?? 0), 0);
+    const saw = `${bytes} bytes of ${file} were sent to ${node}`;
+    const half = (run.files.sizeOf(file) ?? Number.POSITIVE_INFINITY) / 2;
+    const last = sent.at(-1)?.event ?? wanted;
+    return bytes >= half ? passed(saw, last) : failed(saw, last);
   },
 });
 

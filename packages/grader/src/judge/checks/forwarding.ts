@@ -7,21 +7,13 @@
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
 import { type Check, type CheckResult, evidenceMax } from '../check.js';
-import {
-  allMustPass,
-  type CheckViolation,
-  failed,
-  formatNames,
-  type Inspection,
-  invariantCheck,
-  notApplicable,
-  unsure,
-  wireUnreadable,
-} from '../check-helpers.js';
+import { allMustPass, failed, formatNames, notApplicable, omitted } from '../check-helpers.js';
+import { type Inspection, invariantCheck } from '../check-kinds.js';
 import { missingGossip } from '../inactivity.js';
 import { authorsOf, mayBeCoAuthor, messagesIndistinct } from '../projections/message-delivery.js';
 import { isAmbiguous, type MessageCopy, type MessageTrace } from '../projections/message-traces.js';
 import type { Run } from '../run.js';
+import { wireUnreadable } from '../unseen.js';
 
 /**
  * Both ends of a link must be there for one gossip interval before a missing message counts. The
@@ -41,15 +33,12 @@ const keptMessagesMin = 3;
  */
 function inspectMessages(
   run: Run,
-  violationsOf: (
-    trace: MessageTrace,
-    peer: NodeName,
-  ) => CheckViolation | CheckViolation[] | undefined,
+  violationsOf: (trace: MessageTrace, peer: NodeName) => CheckResult | CheckResult[] | undefined,
 ): Inspection | CheckResult {
-  const unobservable = run.showsSenders ? messagesIndistinct(run) : unsure(wireUnreadable);
+  const unobservable = wireUnreadable(run, run.showsSenders) ?? messagesIndistinct(run);
   if (unobservable !== undefined) return unobservable;
   const peers = run.checked('peer');
-  const violations: CheckViolation[] = [];
+  const violations: CheckResult[] = [];
   let forwardedCount = 0;
   for (const trace of run.traces.all) {
     const { id, first, authors, copies } = trace;
@@ -71,7 +60,7 @@ function inspectMessages(
 }
 
 /** No peer has ever sent on a message, though some had another neighbor to send it to. */
-function missingForwarding(run: Run): CheckViolation | undefined {
+function missingForwarding(run: Run): CheckResult | undefined {
   const { all } = run.traces;
   if (all.some(({ copies, authors }) => copies.some(({ from }) => !authors.has(from))))
     return undefined;
@@ -85,7 +74,7 @@ function missingForwarding(run: Run): CheckViolation | undefined {
     );
   if (kept.length < keptMessagesMin || run.unreadTo('peer').length > 0) return undefined;
   const saw = `the peers got ${kept.length} messages and forwarded none of them as it came`;
-  return failed(saw, ...kept.slice(0, evidenceMax));
+  return omitted(saw, ...kept.slice(0, evidenceMax));
 }
 
 const forwardsToNeighbors = invariantCheck({
@@ -100,7 +89,7 @@ const forwardsToNeighbors = invariantCheck({
  * The neighbors that a peer did not forward a message to. Messages of guests are excluded: they may
  * be malformed on purpose, and have a check of their own.
  */
-function missingForwards(run: Run, trace: MessageTrace, peer: NodeName): CheckViolation[] {
+function missingForwards(run: Run, trace: MessageTrace, peer: NodeName): CheckResult[] {
   const { id, authors, arrivals, copies } = trace;
   const arrival = arrivals.get(peer);
   if (arrival === undefined || !run.peers.includes(arrival.from)) return [];
@@ -123,7 +112,7 @@ function missingForwards(run: Run, trace: MessageTrace, peer: NodeName): CheckVi
     if (period?.lastMessage === undefined || wasSent || mayBeUnread) return [];
     if (!run.wasUp(other, atMs, untilMs)) return [];
     const saw = `${peer} got a message from ${sender} and did not forward it to ${other}`;
-    return [{ saw, evidence: [arrival, period.lastMessage] }];
+    return failed(saw, arrival, period.lastMessage);
   });
 }
 
@@ -149,7 +138,7 @@ const notBackToSender = invariantCheck({
  * first, in another order than the lab sees. One of them was first, so a peer that sends the
  * message to all of them has certainly sent it back.
  */
-function sentBack(run: Run, trace: MessageTrace, peer: NodeName): CheckViolation | undefined {
+function sentBack(run: Run, trace: MessageTrace, peer: NodeName): CheckResult | undefined {
   const { id, authors, uncertainAuthors, arrivals, copies } = trace;
   if (!arrivals.has(peer) || authors.has(peer) || uncertainAuthors.has(peer)) return undefined;
   const firstSent = copies.findIndex(({ from }) => from === peer);
@@ -174,7 +163,7 @@ function sentBack(run: Run, trace: MessageTrace, peer: NodeName): CheckViolation
   if (!isCertain) return undefined;
   const from = formatNames([...sources.keys()]);
   const saw = `${peer} sent a message back to ${from}, where it came from`;
-  return { saw, evidence: [back, sources.get(back.to) ?? back] };
+  return failed(saw, back, sources.get(back.to) ?? back);
 }
 
 /**
@@ -203,7 +192,7 @@ const oncePerLink = invariantCheck({
   inspect: (run) =>
     inspectMessages(run, ({ copies }, peer) => {
       const latest = new Map<string, MessageCopy>();
-      return copies.flatMap((copy): CheckViolation[] => {
+      return copies.flatMap((copy) => {
         const { from, to, atMs, text } = copy;
         if (from !== peer) return [];
         // Messages are only the same if their texts are, whatever their fields.
@@ -216,8 +205,7 @@ const oncePerLink = invariantCheck({
           run.couldTalk(from, to, earlier.atMs, atMs) &&
           !earlier.lost &&
           !run.dials.areParallel(earlier.connection, copy.connection);
-        if (!isSame) return [];
-        return [{ saw: `${from} sent the same message to ${to} twice`, evidence: [copy, earlier] }];
+        return isSame ? failed(`${from} sent the same message to ${to} twice`, copy, earlier) : [];
       });
     }),
 });

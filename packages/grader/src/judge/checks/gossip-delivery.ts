@@ -7,18 +7,8 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
-import {
-  allMustPass,
-  eventualCheck,
-  failed,
-  formatNames,
-  mostlyUnread,
-  notObservable,
-  omitted,
-  passed,
-  unlessUnread,
-  unsure,
-} from '../check-helpers.js';
+import { allMustPass, failed, formatNames, passed, unsure } from '../check-helpers.js';
+import { eventualCheck } from '../check-kinds.js';
 import { missingGossip } from '../inactivity.js';
 import { receiptLogsOf } from '../projections/logged-receipts.js';
 import {
@@ -29,6 +19,7 @@ import {
 import type { MessageTrace } from '../projections/message-traces.js';
 import { componentsOf, overlayGraphOf } from '../projections/overlay-graph.js';
 import type { Run } from '../run.js';
+import { mostlyUnread, notObservable, unlessUnread } from '../unseen.js';
 import { generatedMessages } from './gossip-generation.js';
 
 /** The time for a message to cross the network; some programs poll once a second. */
@@ -42,7 +33,7 @@ const repairIntervals = 2;
 function deliveryUnobservable(run: Run): CheckResult | undefined {
   return run.showsSenders
     ? messagesIndistinct(run)
-    : (notObservable(run, 'peer', 'received') ?? notObservable(run, 'peer', 'made'));
+    : (notObservable(run, 'received', false) ?? notObservable(run, 'made', false));
 }
 
 const gossipReachesEveryone = eventualCheck({
@@ -52,9 +43,8 @@ const gossipReachesEveryone = eventualCheck({
     about: 'the peers whose messages must arrive, and that must get those of others (default: all)',
     count: 'the number of messages of each peer that must have arrived everywhere (default: 1)',
   },
+  needs: deliveryUnobservable,
   judge(run) {
-    const unobservable = deliveryUnobservable(run);
-    if (unobservable !== undefined) return unobservable;
     const peers = run.live('peer');
     const allPeers = run.peers.filter((peer) => run.availability.wasStarted(peer));
     const deliveries = run.traces.all
@@ -76,7 +66,7 @@ const gossipReachesEveryone = eventualCheck({
     const result = allMustPass(results, 'no peer runs');
     if (result.verdict !== 'fail') return result;
     const missing = missingGossip(run);
-    if (missing !== undefined) return omitted(missing);
+    if (missing !== undefined) return missing;
     // That peers have no way to each other costs other points.
     const groups = componentsOf(graph).length;
     return groups > 1
@@ -165,11 +155,10 @@ const textReachesEveryone = eventualCheck({
   rules: ['A8'],
   expected: 'A line that is typed at one peer reaches all others.',
   takes: { about: 'the peers that must get it (default: all)', text: 'the typed line' },
+  needs: deliveryUnobservable,
   judge(run) {
     const { text } = run;
     if (text === undefined) return unsure('the scenario does not say which text');
-    const unobservable = deliveryUnobservable(run);
-    if (unobservable !== undefined) return unobservable;
     const peers = run.live('peer');
     // Events have the text with escaped control characters.
     const searchText = escapeControlCharacters(text);
@@ -209,9 +198,8 @@ const guestMessagesArrive = eventualCheck({
   rules: ['A8'],
   expected: 'Messages arrive however TCP splits them: several in one segment, or one in two.',
   takes: { about: 'the peers that must get them (default: all)' },
+  needs: deliveryUnobservable,
   judge(run) {
-    const unobservable = deliveryUnobservable(run);
-    if (unobservable !== undefined) return unobservable;
     const results = run.traces.guestMessages.flatMap((trace, index) => {
       const { atMs } = trace.first;
       const what = `the lab's message ${index + 1} (${formatSeconds(atMs)})`;
@@ -240,7 +228,7 @@ function judgeOffer(run: Run, trace: MessageTrace, what: string): CheckResult {
   const receipts = new Map(
     receivers.flatMap((peer) => {
       const all = [...run.lines.of(peer, 'received'), ...receiptLogsOf(run, peer).flat()];
-      const isCurrent = [...all, ...run.lines.unknownOf(peer)].some(
+      const isCurrent = [...all, ...run.lines.of(peer, 'other')].some(
         ({ atMs }) => atMs >= first.atMs,
       );
       return all.length > 0 && isCurrent ? [[peer, all] as const] : [];

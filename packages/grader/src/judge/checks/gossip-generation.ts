@@ -7,23 +7,19 @@ import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
 import {
-  type CheckViolation,
   failed,
   forbidden,
   formatNames,
-  invariantCheck,
-  livePeerCheck,
-  notObservable,
-  omitted,
   onePassSuffices,
   passed,
-  unlessUnread,
   unsure,
 } from '../check-helpers.js';
+import { invariantCheck, livePeerCheck } from '../check-kinds.js';
 import { missingGossip } from '../inactivity.js';
 import { authorsOf, messagesIndistinct } from '../projections/message-delivery.js';
 import type { MessageTrace } from '../projections/message-traces.js';
 import type { Run } from '../run.js';
+import { notObservable, unlessUnread } from '../unseen.js';
 
 /**
  * How much the median interval may differ. Many programs sleep for the interval and then work; the
@@ -58,26 +54,22 @@ const gossipOnTime = livePeerCheck({
   rules: ['A7'],
   expected: 'Each peer generates a message of its own at each gossip interval.',
   combine: onePassSuffices,
-  judge(run) {
+  needs: messagesIndistinct,
+  judge(run, peer) {
     const { gossipMs, gossipCount } = run.expectedTiming;
     const needed = gossipCount === 0 ? intervalMessages : Math.min(intervalMessages, gossipCount);
     if (needed < 2) return unsure('one message is not enough to judge the interval');
-    return (
-      messagesIndistinct(run) ??
-      ((peer) => {
-        const made = generatedMessages(run, peer).filter(
-          ({ atMs }) => run.processes.linesTypedAt(peer, atMs - typedMessageMs, atMs) === 0,
-        );
-        if (made.length < needed) return tooFewMessages(run, peer, needed, made);
-        const pausesMs = made.slice(1).map(({ atMs }, index) => atMs - (made[index]?.atMs ?? 0));
-        const medianMs = medianOf(pausesMs) ?? 0;
-        const saw = `${peer} generated a message every ${formatSeconds(medianMs)}`;
-        const toleranceMs = Math.max(gossipToleranceMs, gossipMs * gossipToleranceShare);
-        const shown = made.slice(0, needed);
-        if (Math.abs(medianMs - gossipMs) <= toleranceMs) return passed(saw, ...shown);
-        return failed(`${saw} instead of ${formatSeconds(gossipMs)}`, ...shown);
-      })
+    const made = generatedMessages(run, peer).filter(
+      ({ atMs }) => run.linesTypedAt(peer, atMs - typedMessageMs, atMs) === 0,
     );
+    if (made.length < needed) return tooFewMessages(run, peer, needed, made);
+    const pausesMs = made.slice(1).map(({ atMs }, index) => atMs - (made[index]?.atMs ?? 0));
+    const medianMs = medianOf(pausesMs) ?? 0;
+    const saw = `${peer} generated a message every ${formatSeconds(medianMs)}`;
+    const toleranceMs = Math.max(gossipToleranceMs, gossipMs * gossipToleranceShare);
+    const shown = made.slice(0, needed);
+    if (Math.abs(medianMs - gossipMs) <= toleranceMs) return passed(saw, ...shown);
+    return failed(`${saw} instead of ${formatSeconds(gossipMs)}`, ...shown);
   },
 });
 
@@ -87,7 +79,7 @@ const gossipOnTime = livePeerCheck({
  */
 function tooFewMessages(run: Run, peer: NodeName, needed: number, made: RunEvent[]): CheckResult {
   const saw = `${peer} generated ${made.length} of ${pluralize(needed, 'message')}`;
-  if (!run.showsSenders) return notObservable(run, 'peer', 'made') ?? failed(saw, ...made);
+  if (!run.showsSenders) return notObservable(run, 'made', false) ?? failed(saw, ...made);
   const sinceMs = run.nowMs - (needed + 1) * run.timing.gossipMs;
   const hadNeighbor = run.allPeers.some(
     (other) =>
@@ -97,10 +89,8 @@ function tooFewMessages(run: Run, peer: NodeName, needed: number, made: RunEvent
   if (hadNeighbor && isFinished(run, made))
     return unlessUnread(run.unreadTo('peer', [peer]), saw, ...made);
   // Where others gossip, a peer without a neighbor has another fault.
-  const missing = missingGossip(run);
-  if (missing !== undefined) return omitted(missing);
   const cause = hadNeighbor ? 'the messages began late' : 'a neighbor came late or never';
-  return unsure(`${cause}: ${saw}`, ...made);
+  return missingGossip(run) ?? unsure(`${cause}: ${saw}`, ...made);
 }
 
 function isFinished(run: Run, made: readonly RunEvent[]): boolean {
@@ -112,28 +102,24 @@ const gossipCount = livePeerCheck({
   expected: 'Each peer generates exactly as many messages as configured.',
   none: 'no peer has had a neighbor since it started',
   combine: onePassSuffices,
-  judge(run) {
+  needs: messagesIndistinct,
+  judge(run, peer) {
     const wanted = run.expectedTiming.gossipCount;
     if (wanted === 0) return unsure('the peers have no limit for their messages');
-    return (
-      messagesIndistinct(run) ??
-      ((peer) => {
-        const made = generatedMessages(run, peer);
-        if (made.length < wanted) {
-          // Other peers run the same program and show it better.
-          if (mayHaveUnseenMessages(run, peer, wanted - made.length)) return [];
-          return tooFewMessages(run, peer, wanted, made);
-        }
-        const saw = `${peer} generated ${made.length} of ${pluralize(wanted, 'message')}`;
-        const last = made.slice(-1);
-        if (made.length > wanted + run.processes.linesTypedAt(peer, run.startMs(peer))) {
-          const why = run.timing.gossipCount === 0 ? 'and has no limit' : 'which is too many';
-          return forbidden(`${saw}, ${why}`, ...last, ...made);
-        }
-        if (isFinished(run, made)) return passed(`${saw} and no more`, ...last);
-        return unsure(`${saw}, and may generate more`, ...last);
-      })
-    );
+    const made = generatedMessages(run, peer);
+    if (made.length < wanted) {
+      // Other peers run the same program and show it better.
+      if (mayHaveUnseenMessages(run, peer, wanted - made.length)) return [];
+      return tooFewMessages(run, peer, wanted, made);
+    }
+    const saw = `${peer} generated ${made.length} of ${pluralize(wanted, 'message')}`;
+    const last = made.slice(-1);
+    if (made.length > wanted + run.linesTypedAt(peer, run.startMs(peer))) {
+      const why = run.timing.gossipCount === 0 ? 'and has no limit' : 'which is too many';
+      return forbidden(`${saw}, ${why}`, ...last, ...made);
+    }
+    if (isFinished(run, made)) return passed(`${saw} and no more`, ...last);
+    return unsure(`${saw}, and may generate more`, ...last);
   },
 });
 
@@ -165,7 +151,7 @@ const gossipAfterConnecting = invariantCheck({
       const isClear =
         first !== undefined &&
         run.startMs(peer) <= first.atMs &&
-        run.processes.linesTypedAt(peer, 0, first.atMs) === 0;
+        run.linesTypedAt(peer, 0, first.atMs) === 0;
       return isClear ? [{ peer, first }] : [];
     });
     return {
@@ -177,7 +163,7 @@ const gossipAfterConnecting = invariantCheck({
   },
 });
 
-function judgeFirstMessage(run: Run, peer: NodeName, first: RunEvent): CheckViolation | undefined {
+function judgeFirstMessage(run: Run, peer: NodeName, first: RunEvent): CheckResult | undefined {
   if (!run.showsSenders) return judgeFirstLine(run, peer);
   // A peer whose seeds have listed no other peer need not wait.
   const lists = run.lists.all.filter(
@@ -192,7 +178,7 @@ function judgeFirstMessage(run: Run, peer: NodeName, first: RunEvent): CheckViol
   if (contact === undefined || contact.atMs < first.atMs) return undefined;
   if (contact.kind === 'said' && contact.from === peer && contact.message.kind === 'gossip') {
     // For programs without connect requests the first message makes the neighbor.
-    const request = run.neighbors.firstConnectRequests.get(peer);
+    const request = run.index.messages('connect').find(({ from }) => from === peer);
     if (request === undefined || request.atMs <= contact.atMs) return undefined;
     return failed(`${peer} sent gossip before its connect request`, contact, request);
   }
@@ -201,7 +187,7 @@ function judgeFirstMessage(run: Run, peer: NodeName, first: RunEvent): CheckViol
   return failed(`${peer} generated a message ${early} before it had a neighbor`, first, contact);
 }
 
-function judgeFirstLine(run: Run, peer: NodeName): CheckViolation | undefined {
+function judgeFirstLine(run: Run, peer: NodeName): CheckResult | undefined {
   const [made] = run.lines.of(peer, 'made');
   const [neighbor] = run.lines.of(peer, 'neighbor');
   if (made === undefined || neighbor === undefined || made.file !== neighbor.file) return undefined;

@@ -2,44 +2,31 @@
 
 import type { LogEventName, NodeName } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
-import {
-  allMustPass,
-  deathCheck,
-  eventualCheck,
-  failed,
-  invariantCheck,
-  logUnavailable,
-  notObservable,
-  passed,
-  unsure,
-} from '../check-helpers.js';
+import { allMustPass, failed, passed, unsure } from '../check-helpers.js';
+import { deathCheck, eventualCheck, invariantCheck } from '../check-kinds.js';
 import { isSuspicionJustified } from '../projections/deaths.js';
 import { lastNeighborLine } from '../projections/overlay-graph.js';
 import type { Run } from '../run.js';
+import { logUnavailable, notObservable } from '../unseen.js';
 
 const lossesLogged = deathCheck({
   rules: ['A14'],
   expected: 'All neighbors of a dead node log that they have lost it.',
   none: 'no peer has lost a neighbor',
-  judge(run) {
-    const unavailable = logUnavailable(run, 'peer', 'lost');
-    if (unavailable !== undefined) return unavailable;
-    const peers = run.peers.filter(run.isRunning);
-    return ({ node }) =>
-      peers.flatMap((peer): CheckResult[] => {
-        const line = lastNeighborLine(run, peer, node);
-        if (line === undefined) return [];
-        return line.event === 'lost'
-          ? [passed(`${peer} logged that it lost ${node}`, line)]
-          : [failed(`${peer} did not log that it lost ${node}`, line)];
-      });
-  },
+  needs: (run) => logUnavailable(run, 'peer', 'lost'),
+  judge: (run, { node }) =>
+    run.peers.filter(run.isRunning).flatMap((peer) => {
+      const line = lastNeighborLine(run, peer, node);
+      if (line?.event === 'lost') return passed(`${peer} logged that it lost ${node}`, line);
+      return line ? failed(`${peer} did not log that it lost ${node}`, line) : [];
+    }),
 });
 
 const keepsNeighbors = invariantCheck({
   rules: ['A5'],
   expected: 'No peer loses a live neighbor that it can reach.',
   takes: { about: 'the peers (default: all)' },
+  needs: (run) => notObservable(run, 'lost', false),
   inspect(run) {
     const peers = run.checked('peer');
     const violations = peers
@@ -53,13 +40,7 @@ const keepsNeighbors = invariantCheck({
       )
       .map((line) => failed(`${line.node} lost ${line.about}, which is alive`, line));
     const passMessage = peers.length > 0 ? 'no live neighbor was lost' : undefined;
-    return (
-      notObservable(run, 'peer', 'lost') ?? {
-        violations,
-        passMessage,
-        unknownMessage: 'no peer runs',
-      }
-    );
+    return { violations, passMessage, unknownMessage: 'no peer runs' };
   },
 });
 
@@ -87,9 +68,8 @@ function neighborsLogCheck(
   return eventualCheck({
     ...check,
     rules: ['A14'],
+    needs: (run) => logUnavailable(run, 'peer', eventName),
     judge(run) {
-      const unavailable = logUnavailable(run, 'peer', eventName);
-      if (unavailable !== undefined) return unavailable;
       if (run.about === undefined) return unsure('the scenario does not say which node');
       const peers = run.peers.filter(run.isRunning);
       const results = run.about.flatMap((node) =>

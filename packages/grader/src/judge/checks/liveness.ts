@@ -4,20 +4,12 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
-import {
-  eventualCheck,
-  failed,
-  livePeerCheck,
-  omitted,
-  onePassSuffices,
-  passed,
-  unlessUnread,
-  unsure,
-  wireUnreadable,
-} from '../check-helpers.js';
-import { missingLiveness, missingOr } from '../inactivity.js';
+import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
+import { eventualCheck, livePeerCheck } from '../check-kinds.js';
+import { missingLiveness } from '../inactivity.js';
 import type { ObservedLivenessRequest } from '../projections/liveness-requests.js';
 import type { Run } from '../run.js';
+import { unlessUnread, wireUnreadable } from '../unseen.js';
 
 /** How much a program's interval may differ from that of the assignment. */
 const intervalToleranceShare = 0.2;
@@ -36,16 +28,13 @@ const asksNeighbors = livePeerCheck({
   expected: 'Each peer sends each neighbor one liveness request per interval.',
   takes: { about: 'the peers that ask (default: all)' },
   none: 'no two peers have been neighbors for two intervals',
-  judge(run) {
-    if (!run.wireComplete) return unsure(wireUnreadable);
-    const missing = missingLiveness(run);
-    if (missing !== undefined) return omitted(missing);
-    const { senders } = run.probes;
-    const hasSender = run.peers.some((peer) => senders.has(peer));
-    if (!hasSender && run.mayPing)
-      return unsure('no peer sent a liveness request; the program may use `ping` instead');
-    return (peer) => run.allPeers.flatMap((other) => judgeSender(run, peer, other) ?? []);
+  needs(run) {
+    const hasSender = run.peers.some((peer) => run.probes.senders.has(peer));
+    const question = 'no peer sent a liveness request; the program may use `ping` instead';
+    const mayPing = !hasSender && run.mayPing ? unsure(question) : undefined;
+    return wireUnreadable(run) ?? missingLiveness(run) ?? mayPing;
   },
+  judge: (run, peer) => run.allPeers.flatMap((other) => judgeSender(run, peer, other) ?? []),
 });
 
 /** Some editions leave the interval to the program. */
@@ -120,10 +109,8 @@ const answersLiveness = livePeerCheck({
   takes: { about: 'the peers that answer (default: all)' },
   // Some programs only ask peers that they dialed, so the newest peer is never asked.
   combine: onePassSuffices,
-  judge(run) {
-    if (!run.wireComplete) return unsure(wireUnreadable);
-    return (peer) => judgeReceiver(run, peer);
-  },
+  needs: wireUnreadable,
+  judge: judgeReceiver,
 });
 
 function judgeReceiver(run: Run, peer: NodeName): CheckResult {
@@ -148,7 +135,7 @@ function judgeReceiver(run: Run, peer: NodeName): CheckResult {
     answered ??= due.find(({ answer }) => answer === 'given');
   }
   if (answered !== undefined) return passed(`${peer} answers`, answered.event);
-  return missingOr(missingLiveness(run), `${peer} has not been asked often enough`);
+  return missingLiveness(run) ?? unsure(`${peer} has not been asked often enough`);
 }
 
 export const livenessChecks = {

@@ -6,19 +6,9 @@
 import { pluralize } from '@hearsay/common/pluralize';
 import { type NodeName, type RunEvent, roleOf } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
-import {
-  deathCheck,
-  failed,
-  livePeerCheck,
-  liveSeedCheck,
-  logUnavailable,
-  missingLine,
-  onePassSuffices,
-  passed,
-  unsure,
-} from '../check-helpers.js';
-import { missingOr, missingRegistrations } from '../inactivity.js';
-import { isByValue, noLineFound } from '../missing-lines.js';
+import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
+import { deathCheck, livePeerCheck, liveSeedCheck } from '../check-kinds.js';
+import { missingRegistrations } from '../inactivity.js';
 import { type DeadNode, deathClaimsIn } from '../projections/deaths.js';
 import { type LoggedLine, wordsIn } from '../projections/log-lines.js';
 import { receiptLogsOf } from '../projections/logged-receipts.js';
@@ -26,6 +16,7 @@ import { overlayGraphOf } from '../projections/overlay-graph.js';
 import type { SentPeerList } from '../projections/peer-lists.js';
 import type { Registration } from '../projections/registrations.js';
 import type { Run } from '../run.js';
+import { isByValue, lineUnfindable, logUnavailable, missingLine, noLineFound } from '../unseen.js';
 import { listsSentTo, seedsLeftAtOnce } from './peer-lists.js';
 
 /** The time until a line is written and the lab has read it. */
@@ -41,18 +32,19 @@ const trafficWords =
 /** If one process runs all seeds, they share a log. */
 function linesOf(run: Run, node: NodeName, eventName: LoggedLine['event']): readonly LoggedLine[] {
   const { lines, seeds } = run;
-  const hasOwn = !seeds.includes(node) || lines.hasAny(node) || lines.unknownOf(node).length > 0;
+  const hasOwn =
+    !seeds.includes(node) || lines.hasWrittenSince(node) || lines.of(node, 'other').length > 0;
   return (hasOwn ? [node] : seeds).flatMap((writer) => lines.of(writer, eventName));
 }
 
 /** Whether a line is about a node, or about an address that belongs to no known node. */
 function mayBeAbout(run: Run, { about }: LoggedLine, node: NodeName): boolean {
-  return about === node || !run.nodes.some(({ name }) => name === about);
+  return about === node || !run.isNode(about);
 }
 
 /** Whether any seed writes its log while it runs; some programs do so only when they end. */
 function hasSeedWritten(run: Run): boolean {
-  return run.seeds.some((seed) => run.lines.hasAny(seed));
+  return run.seeds.some((seed) => run.lines.hasWrittenSince(seed));
 }
 
 /** How long before an event is seen on the wire its log line may have been read. */
@@ -82,37 +74,31 @@ const registrationsLogged = liveSeedCheck({
   expected: 'Each seed logs every registration.',
   // With few peers a seed may have no registration.
   combine: onePassSuffices,
-  judge(run) {
-    const hasNoTemplate = isByValue(run, 'seed', 'registered');
-    const unavailable = logUnavailable(run, 'seed', 'registered');
-    if (unavailable !== undefined && !hasNoTemplate) return unavailable;
-    const peers = run.peers;
-    return (seed) => {
-      const sinceMs = run.startMs(seed);
-      const due = [...run.registrations.all].filter(
-        (one) =>
-          one.seed === seed &&
-          peers.includes(one.peer) &&
-          // A seed that hangs up without an answer may not have heard it.
-          (one.isAnswered || one.end === undefined) &&
-          one.event.atMs >= sinceMs &&
-          one.event.atMs + logDelayMs <= run.nowMs,
-      );
-      if (due.length === 0)
-        return missingOr(missingRegistrations(run), `no peer has registered with ${seed} yet`);
-      if (hasNoTemplate) return due.map((one) => judgeRegistration(run, one));
-      const lines = linesOf(run, seed, 'registered');
-      const missing = due.find(({ peer }) => !lines.some((line) => mayBeAbout(run, line, peer)));
-      if (missing === undefined) return passed(`${seed} logged its registrations`, ...lines);
-      const saw = `${seed} did not log the registration of ${missing.peer}`;
-      // Where no template knows a line, these may be the registrations of all peers.
-      const isUsual = ({ peers = [] }: LoggedLine) =>
-        hasSeedWritten(run) &&
-        due.some(({ peer }) => peer !== missing.peer && peers.includes(peer));
-      const possible = run.lines.possible(seed, names(missing.peer, missing.event.atMs), isUsual);
-      if (possible === undefined && !hasSeedWritten(run)) return notYet(seed, missing.event);
-      return missingLine(saw, possible, missing.event);
-    };
+  needs: (run) => lineUnfindable(run, 'seed', 'registered'),
+  judge(run, seed) {
+    const sinceMs = run.startMs(seed);
+    const due = [...run.registrations.all].filter(
+      (one) =>
+        one.seed === seed &&
+        run.peers.includes(one.peer) &&
+        // A seed that hangs up without an answer may not have heard it.
+        (one.isAnswered || one.end === undefined) &&
+        one.event.atMs >= sinceMs &&
+        one.event.atMs + logDelayMs <= run.nowMs,
+    );
+    if (due.length === 0)
+      return missingRegistrations(run) ?? unsure(`no peer has registered with ${seed} yet`);
+    if (isByValue(run, 'seed', 'registered')) return due.map((one) => judgeRegistration(run, one));
+    const lines = linesOf(run, seed, 'registered');
+    const missing = due.find(({ peer }) => !lines.some((line) => mayBeAbout(run, line, peer)));
+    if (missing === undefined) return passed(`${seed} logged its registrations`, ...lines);
+    const saw = `${seed} did not log the registration of ${missing.peer}`;
+    // Where no template knows a line, these may be the registrations of all peers.
+    const isUsual = ({ peers = [] }: LoggedLine) =>
+      hasSeedWritten(run) && due.some(({ peer }) => peer !== missing.peer && peers.includes(peer));
+    const possible = run.lines.possible(seed, names(missing.peer, missing.event.atMs), isUsual);
+    if (possible === undefined && !hasSeedWritten(run)) return notYet(seed, missing.event);
+    return missingLine(saw, possible, missing.event);
   },
 });
 
@@ -133,7 +119,7 @@ const deadMessagesLogged = deathCheck({
     'A dead-node message is logged by the peer that sends it and by the seed that receives it.',
   none: 'no peer has reported a dead node',
   // A program that reports no death loses the points for reports, not those for its log.
-  judge: (run) => (death) =>
+  judge: (run, death) =>
     deathClaimsIn(run, death.atMs)
       .filter(({ dead, event }) => dead === death.node && event.atMs + logDelayMs <= run.nowMs)
       .flatMap(({ by, to, event }) => {
@@ -200,21 +186,17 @@ const listsLogged = livePeerCheck({
   rules: ['A14'],
   expected: 'Each peer logs the list of each of its seeds.',
   none: 'no peer got a list',
-  judge: (run) => (peer) => {
+  judge(run, peer) {
     const lines = run.currentLines(peer, 'list');
     // Programs need not log an empty list.
     const lists = listsSentTo(run, peer).filter(({ peers }) => peers.some((one) => one !== peer));
     const seeds = new Map(lists.map(({ seed, event }) => [seed, event]));
-    if (seeds.size === 0 && lines.length === 0) {
-      const missing = missingRegistrations(run);
-      return missing === undefined ? [] : missingOr(missing, `${peer} got no list`);
-    }
+    if (seeds.size === 0 && lines.length === 0) return missingRegistrations(run) ?? [];
     const seedCount = pluralize(seeds.size, 'seed');
     const saw = `${peer} got lists from ${seedCount} and logged ${lines.length}`;
-    if (lines.length >= seeds.size) return passed(saw, ...lines);
     const left = seedsLeftAtOnce(run, peer);
     const certain = [...seeds.keys()].filter((seed) => !left.has(seed));
-    if (certain.length > 0 && lines.length >= certain.length) return passed(saw, ...lines);
+    if (lines.length >= (certain.length || seeds.size)) return passed(saw, ...lines);
     // One line may have the peers of all lists.
     const written = new Set(lines.flatMap((line) => line.peers ?? []));
     const areThere = lists.every(({ peers }) =>
@@ -224,10 +206,10 @@ const listsLogged = livePeerCheck({
     if (isByValue(run, 'peer', 'list')) return judgeListLines(run, peer, lists);
     const unavailable = logUnavailable(run, 'peer', 'list');
     if (unavailable !== undefined) return unavailable;
-    if (!run.lines.hasAny(peer)) return notYet(peer, ...seeds.values());
+    if (!run.lines.hasWrittenSince(peer)) return notYet(peer, ...seeds.values());
     const hasList = ({ peers: named = [] }: LoggedLine) =>
       lists.some(({ peers }) => peers.every((one) => one === peer || named.includes(one)));
-    return missingLine(saw, run.lines.unknownOf(peer).find(hasList), ...seeds.values());
+    return missingLine(saw, run.lines.of(peer, 'other').find(hasList), ...seeds.values());
   },
 });
 
@@ -238,7 +220,7 @@ function judgeListLines(run: Run, peer: NodeName, lists: readonly SentPeerList[]
   const receipts = new Set(receiptLogsOf(run, peer).flatMap((log) => log.map(wordsIn)));
   const events = lists.map(({ event }) => event);
   const sinceMs = Math.min(...events.map(({ atMs }) => atMs));
-  const lines = [...run.lines.of(peer, 'union'), ...run.lines.unknownOf(peer)].filter(
+  const lines = [...run.lines.of(peer, 'union'), ...run.lines.of(peer, 'other')].filter(
     (line) =>
       listed.some((one) => names(one, sinceMs)(line)) &&
       (listWords.test(line.text) || !(trafficWords.test(line.text) || receipts.has(wordsIn(line)))),
@@ -271,20 +253,16 @@ const cutOffLogged = livePeerCheck({
   expected: 'A peer that has lost its last neighbor logs that it is cut off.',
   takes: { about: 'the peers that are cut off (default: all)' },
   none: 'no peer has lost all neighbors',
-  judge(run) {
-    const unavailable = logUnavailable(run, 'peer', 'cut-off');
-    if (unavailable !== undefined) return unavailable;
-    const graph = overlayGraphOf(run);
-    return (peer) => {
-      const periods = [...run.neighbors.allOf(peer).values()].flat();
-      if (graph.get(peer)?.size !== 0 || periods.length === 0) return [];
-      const lines = run.lines.of(peer, 'cut-off');
-      const receivedMs = lastReceivedMs(run, peer);
-      const line = lines.find(({ atMs }) => atMs >= receivedMs);
-      if (line !== undefined) return [passed(`${peer} logged that it is cut off`, line)];
-      const events = periods.map(({ event }) => event);
-      return [failed(`${peer} did not log that it lost its last neighbor`, ...events)];
-    };
+  needs: (run) => logUnavailable(run, 'peer', 'cut-off'),
+  judge(run, peer) {
+    const periods = [...run.neighbors.allOf(peer).values()].flat();
+    if (overlayGraphOf(run).get(peer)?.size !== 0 || periods.length === 0) return [];
+    const lines = run.lines.of(peer, 'cut-off');
+    const receivedMs = lastReceivedMs(run, peer);
+    const line = lines.find(({ atMs }) => atMs >= receivedMs);
+    if (line !== undefined) return [passed(`${peer} logged that it is cut off`, line)];
+    const events = periods.map(({ event }) => event);
+    return [failed(`${peer} did not log that it lost its last neighbor`, ...events)];
   },
 });
 

@@ -3,18 +3,9 @@
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
-import {
-  type CheckViolation,
-  deathCheck,
-  failed,
-  forbidden,
-  formatNames,
-  invariantCheck,
-  livePeerCheck,
-  passed,
-  unsure,
-} from '../check-helpers.js';
-import { missingOr, missingRegistrations } from '../inactivity.js';
+import { failed, forbidden, formatNames, passed, unsure } from '../check-helpers.js';
+import { deathCheck, invariantCheck, livePeerCheck } from '../check-kinds.js';
+import { missingRegistrations } from '../inactivity.js';
 import { deathClaimsIn, isSuspicionJustified } from '../projections/deaths.js';
 import type { Run } from '../run.js';
 
@@ -27,7 +18,7 @@ const listed = livePeerCheck({
   rules: ['A2'],
   expected: 'Seeds list the peers that have registered with them.',
   needsSeedLists: true,
-  judge: (run) => (peer) => {
+  judge(run, peer) {
     const registrations = run.registrations
       .of(peer, run.startMs(peer))
       // A seed that has started again since then has lost its list.
@@ -35,7 +26,7 @@ const listed = livePeerCheck({
     const first = new Map(registrations.toReversed().map((one) => [one.seed, one]));
     if (first.size === 0) {
       const question = `${peer} is not registered with a live seed`;
-      return missingOr(missingRegistrations(run), question);
+      return missingRegistrations(run) ?? unsure(question);
     }
     const latest = [...first.values()].map(({ seed, event }) =>
       run.lists.conclusiveFor(peer, seed, event.atMs).at(-1),
@@ -71,21 +62,19 @@ const removed = deathCheck({
   expected: 'A seed removes a node that was reported dead.',
   takes: { count: 'the least number of seeds that remove it (default: all that got a report)' },
   needsSeedLists: true,
-  judge:
-    (run) =>
-    ({ node, atMs }) => {
-      const { count } = run;
-      // Only the seeds that got a report can be judged.
-      const seeds = run.seeds.filter((seed) => run.wasUp(seed, atMs));
-      const seedResults = seeds.flatMap((seed) => judgeRemoval(run, node, seed, atMs) ?? []);
-      if (seedResults.length === 0) return unsure(`no seed got a report of ${node}`);
-      if (count === undefined) return seedResults;
-      const removals = seedResults.filter(({ verdict }) => verdict === 'pass');
-      if (removals.length >= count) return removals;
-      const saw = `${pluralize(removals.length, 'seed')} removed ${node}`;
-      const possible = seedResults.filter(({ verdict }) => verdict !== 'fail').length;
-      return possible >= count || seedResults.length < count ? unsure(saw) : seedResults;
-    },
+  judge(run, { node, atMs }) {
+    const { count } = run;
+    // Only the seeds that got a report can be judged.
+    const seeds = run.seeds.filter((seed) => run.wasUp(seed, atMs));
+    const seedResults = seeds.flatMap((seed) => judgeRemoval(run, node, seed, atMs) ?? []);
+    if (seedResults.length === 0) return unsure(`no seed got a report of ${node}`);
+    if (count === undefined) return seedResults;
+    const removals = seedResults.filter(({ verdict }) => verdict === 'pass');
+    if (removals.length >= count) return removals;
+    const saw = `${pluralize(removals.length, 'seed')} removed ${node}`;
+    const possible = seedResults.filter(({ verdict }) => verdict !== 'fail').length;
+    return possible >= count || seedResults.length < count ? unsure(saw) : seedResults;
+  },
 });
 
 /** Whether a seed has removed a dead node; undefined if it got no report. */
@@ -96,9 +85,9 @@ function judgeRemoval(
   diedMs: number,
 ): CheckResult | undefined {
   // A guest may have told the seed, too: the node is dead.
-  const reports = run.reports.all.filter((one) => one.seed === seed && one.event.atMs >= diedMs);
-  const report = reports.find(({ dead, reporter }) => dead === node && reporter !== node);
-  const reportEvent = (report ?? reports.find(({ dead }) => dead === undefined))?.event;
+  const reports = run.reports.filter(({ to, atMs }) => to === seed && atMs >= diedMs);
+  const report = reports.find(({ message, from }) => message.dead === node && from !== node);
+  const reportEvent = report ?? reports.find(({ message }) => message.dead === undefined);
   const line = run.lines
     .of(seed, 'removed')
     .find(({ about, atMs }) => about === node && atMs >= diedMs);
@@ -149,7 +138,7 @@ const livingStayListed = invariantCheck({
 });
 
 /** A seed that no longer answers has no live peer on a list that anyone can see. */
-function silence(run: Run, seed: NodeName): CheckViolation[] {
+function silence(run: Run, seed: NodeName): CheckResult[] {
   // The answer for an empty list may be empty.
   const hasToList = ({ from, atMs }: RunEventOf<'said'>): boolean =>
     run.peers
@@ -170,13 +159,13 @@ function silence(run: Run, seed: NodeName): CheckViolation[] {
   return request ? [failed(`${seed} was asked for its list and sent none`, request)] : [];
 }
 
-function wrongfulRemoval(run: Run, peer: NodeName, seed: NodeName): CheckViolation | undefined {
+function wrongfulRemoval(run: Run, peer: NodeName, seed: NodeName): CheckResult | undefined {
   const counts = ({ atMs }: RunEvent): boolean =>
     atMs >= run.sinceMs &&
     !isSuspicionJustified(run, peer, atMs, seed) &&
     // A typed command may have made the peer leave.
-    run.processes.linesTypedAt(peer, 0, atMs) === 0 &&
-    !run.reports.all.some(({ reporter, dead }) => reporter === peer && dead === peer);
+    run.linesTypedAt(peer, 0, atMs) === 0 &&
+    !run.reports.some(({ from, message }) => from === peer && message.dead === peer);
   const lists = run.lists.conclusiveFor(peer, seed, 0);
   // A later list that has the peer contradicts its removal, unless it has registered again.
   const isStillListed = ({ atMs }: RunEvent): boolean =>
@@ -205,9 +194,9 @@ const seedsDoNotGossip = invariantCheck({
   isConclusive: true,
   inspect(run) {
     const { firstGossip } = run.traces;
-    const violations = run.checked('seed').flatMap((seed): CheckViolation[] => {
+    const violations = run.checked('seed').flatMap((seed) => {
       const copy = firstGossip.get(seed);
-      return copy === undefined ? [] : [{ saw: `${seed} sent gossip`, evidence: [copy] }];
+      return copy === undefined ? [] : failed(`${seed} sent gossip`, copy);
     });
     const passMessage = firstGossip.size > 0 ? 'only peers sent gossip' : undefined;
     return { violations, passMessage, unknownMessage: 'no node has sent gossip' };

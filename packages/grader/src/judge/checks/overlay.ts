@@ -3,33 +3,22 @@
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
-import {
-  type CheckViolation,
-  eventualCheck,
-  failed,
-  formatNames,
-  invariantCheck,
-  livePeerCheck,
-  notApplicable,
-  notObservable,
-  passed,
-  unlessUnread,
-  unsure,
-  wireUnreadable,
-} from '../check-helpers.js';
+import { failed, formatNames, notApplicable, passed, unsure } from '../check-helpers.js';
+import { eventualCheck, invariantCheck, livePeerCheck } from '../check-kinds.js';
 import { missingNeighbors } from '../inactivity.js';
 import type { LoggedLine } from '../projections/log-lines.js';
 import { componentsOf, overlayGraphOf } from '../projections/overlay-graph.js';
 import type { Run } from '../run.js';
+import { notObservable, unlessUnread, wireUnreadable } from '../unseen.js';
 
 /** The limit of the editions of 2020 and 2024. */
 const neighborsMax = 4;
 
 /** A missing connection counts only if it could have been observed. */
 function missingNeighborResult(run: Run, saw: string, ...evidence: RunEvent[]): CheckResult {
-  const unobservable = run.wireComplete ? undefined : notObservable(run, 'peer', 'neighbor');
   const isIdle = run.peers.every((peer) => run.neighbors.allOf(peer).size === 0);
-  return unobservable ?? { ...unlessUnread(run.unreadTo('peer'), saw, ...evidence), isIdle };
+  const missing = unlessUnread(run.unreadTo('peer'), saw, ...evidence);
+  return notObservable(run, 'neighbor') ?? { ...missing, isIdle };
 }
 
 function notListeningResult(run: Run, peer: NodeName): CheckResult {
@@ -53,19 +42,17 @@ const hasNeighbors = livePeerCheck({
   rules: ['A5'],
   expected: 'Each peer connects to other peers.',
   takes: { count: 'the least number of neighbors (default: 1)' },
-  judge(run) {
+  judge(run, peer) {
     const { count = 1 } = run;
     const graph = overlayGraphOf(run);
-    return (peer) => {
-      const neighbors = graph.get(peer);
-      if (neighbors === undefined) return notListeningResult(run, peer);
-      if (graph.size === 1) return unsure(`${peer} is the only live peer`);
-      const saw = `${peer} is connected to ${formatNames([...neighbors.keys()])}`;
-      if (neighbors.size >= count) return passed(saw, ...neighbors.values());
-      if (run.nowMs - run.startMs(peer) < shortestJoinMs(run))
-        return unsure(`the other peers took longer to find a neighbor than ${peer} has run`);
-      return missingNeighborResult(run, count > 1 ? `${saw}, not to ${count} peers` : saw);
-    };
+    const neighbors = graph.get(peer);
+    if (neighbors === undefined) return notListeningResult(run, peer);
+    if (graph.size === 1) return unsure(`${peer} is the only live peer`);
+    const saw = `${peer} is connected to ${formatNames([...neighbors.keys()])}`;
+    if (neighbors.size >= count) return passed(saw, ...neighbors.values());
+    if (run.nowMs - run.startMs(peer) < shortestJoinMs(run))
+      return unsure(`the other peers took longer to find a neighbor than ${peer} has run`);
+    return missingNeighborResult(run, count > 1 ? `${saw}, not to ${count} peers` : saw);
   },
 });
 
@@ -124,7 +111,8 @@ const refusalIsNoNeighbor = invariantCheck({
         .standing(peer)
         .some(({ from, atMs }) => run.unreadTo('peer', [peer], atMs).some(({ to }) => to === from)),
     );
-    if (violations.length === 0 && (isUnread || !run.wireComplete)) return unsure(wireUnreadable);
+    const unreadable = wireUnreadable(run, run.wireComplete && !isUnread);
+    if (violations.length === 0 && unreadable !== undefined) return unreadable;
     const missing = missingNeighbors(run);
     // What cannot be read may be a refusal.
     const mayRefuse = run.canRefuse || run.unread.between(run.peers, run.peers).length > 0;
@@ -173,9 +161,9 @@ const fewNeighbors = invariantCheck({
   },
   isLoadIndependent: true,
   needsAllPeers: true,
+  needs: wireUnreadable,
   inspect(run) {
     const { count = neighborsMax } = run;
-    if (!run.wireComplete) return unsure(wireUnreadable);
     const most = run.checked('peer').map((peer) => mostNeighbors(run, peer));
     const largest = Math.max(0, ...most.map(({ evidence }) => evidence.length));
     const chosen = `no peer chose more than ${pluralize(largest, 'neighbor')} at a time`;
@@ -192,7 +180,7 @@ const fewNeighbors = invariantCheck({
  * The moment at which a peer had most neighbors that it had chosen itself. The assignment limits
  * the choice, and not how many others may connect to a peer.
  */
-function mostNeighbors(run: Run, peer: NodeName): CheckViolation {
+function mostNeighbors(run: Run, peer: NodeName): CheckResult {
   const periods = [...run.neighbors.allOf(peer)].flatMap(([other, all]) =>
     all.flatMap(({ fromMs, lastMessage }) =>
       lastMessage !== undefined && run.allPeers.includes(other) && run.dials.firstFrom(peer, other)

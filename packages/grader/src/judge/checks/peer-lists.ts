@@ -2,15 +2,9 @@
 
 import type { NodeName } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
-import {
-  failed,
-  livePeerCheck,
-  omitted,
-  onePassSuffices,
-  passed,
-  unsure,
-} from '../check-helpers.js';
-import { missingNeighbors, missingOr, missingRegistrations } from '../inactivity.js';
+import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
+import { livePeerCheck } from '../check-kinds.js';
+import { missingNeighbors, missingRegistrations } from '../inactivity.js';
 import type { SentPeerList } from '../projections/peer-lists.js';
 import type { Run } from '../run.js';
 
@@ -63,7 +57,7 @@ const takesTheUnion = livePeerCheck({
     'A peer merges the lists of all its seeds: it knows peers that only one of them listed.',
   // A peer dials only a random few of the union, so not every peer shows it.
   combine: onePassSuffices,
-  judge: (run) => (peer) =>
+  judge: (run, peer) =>
     judgeMissingList(run, peer) ?? judgeByLog(run, peer) ?? judgeByDials(run, peer),
 });
 
@@ -114,7 +108,7 @@ function judgeByDials(run: Run, peer: NodeName): CheckResult {
   const only = peersNamedOnlyBy(listsSentTo(run, peer), peer);
   if (only.size < 2) {
     const question = `no two seeds of ${peer} listed peers that the others did not`;
-    return missingOr(missingRegistrations(run), question);
+    return missingRegistrations(run) ?? unsure(question);
   }
   const dials = [...only].flatMap(([seed, peers]) => {
     for (const other of peers) {
@@ -129,7 +123,7 @@ function judgeByDials(run: Run, peer: NodeName): CheckResult {
   const dialText = dials.length === 0 ? 'no peer that only one seed listed' : saw[0];
   // Lists from the lab's own seeds may not be what the program understands.
   const missing = dials.length === 0 && run.seeds.length > 0 ? missingNeighbors(run) : undefined;
-  if (missing !== undefined) return omitted(missing);
+  if (missing !== undefined) return missing;
   const chance = unsure(`chance may explain it: ${peer} dialed ${dialText}`, ...events);
   // Each of the peers may choose one neighbor at random, but not each from the same list.
   const place = run.peers.length >= agreeingPeersMin && sharedPlace(run);

@@ -3,15 +3,8 @@
 import { formatSeconds } from '@hearsay/common/number-format';
 import { type NodeName, type RunEventOf, spinningCpuShare } from '../../history/run-event.js';
 import type { Check, Rule } from '../check.js';
-import {
-  type CheckViolation,
-  eachCheck,
-  failed,
-  formatNames,
-  invariantCheck,
-  passed,
-  unsure,
-} from '../check-helpers.js';
+import { failed, formatNames, passed, unsure } from '../check-helpers.js';
+import { eachCheck, invariantCheck } from '../check-kinds.js';
 import type { Run } from '../run.js';
 
 /** Every scenario needs running programs. */
@@ -34,17 +27,14 @@ const listens = eachCheck(
 )({
   rules: allRules,
   expected: 'The programs start and listen on their ports.',
-  judge(run) {
-    return (node) => {
-      const downtime = run.availability.currentDowntime(node);
-      if (!run.availability.wasStarted(node)) return failed(`${node} was not started`);
-      if (downtime === undefined) return passed(`${node} listens`);
-      // It may have been suspended or ended since it listened.
-      if (downtime.event.kind !== 'started')
-        return unsure(`${node} is not running`, downtime.event);
-      const what = downtime.hasEnded ? 'exited before it listened' : 'does not listen';
-      return failed(`${node} ${what}`, downtime.event);
-    };
+  judge(run, node) {
+    const downtime = run.availability.currentDowntime(node);
+    if (!run.availability.wasStarted(node)) return failed(`${node} was not started`);
+    if (downtime === undefined) return passed(`${node} listens`);
+    // It may have been suspended or ended since it listened.
+    if (downtime.event.kind !== 'started') return unsure(`${node} is not running`, downtime.event);
+    const what = downtime.hasEnded ? 'exited before it listened' : 'does not listen';
+    return failed(`${node} ${what}`, downtime.event);
   },
 });
 
@@ -55,7 +45,7 @@ const keepsRunning = invariantCheck({
   isConclusive: true,
   inspect(run) {
     const nodes = checkedSeedsAndPeers(run);
-    const violations = run.processes.crashes
+    const violations = run.crashes
       .filter(({ node }) => nodes.includes(node))
       .map((event) => {
         const what = event.kind === 'ended' ? `ended (${event.how})` : `used ${event.limit}`;
@@ -75,7 +65,7 @@ const staysCalm = invariantCheck({
   inspect(run) {
     const loads = checkedSeedsAndPeers(run).map((node) => loadsOf(run, node));
     const measured = loads.filter((some) => totalMs(some) >= busyMsMin);
-    const violations = measured.flatMap((some): CheckViolation[] => {
+    const violations = measured.flatMap((some) => {
       const events =
         busyPeriod(some, spinningCpuShare, busyMsMin) ??
         busyPeriod(some, contended.share, contended.ms) ??
@@ -84,7 +74,7 @@ const staysCalm = invariantCheck({
       if (first === undefined) return [];
       const percent = Math.round(Math.min(...events.map(({ share }) => share)) * 100);
       const saw = `for ${formatSeconds(totalMs(events))} ${first.node} used a processor`;
-      return [{ saw: `${saw} ${percent} % of the time, without much to do`, evidence: events }];
+      return failed(`${saw} ${percent} % of the time, without much to do`, ...events);
     });
     return {
       violations,
@@ -102,7 +92,8 @@ function totalMs(loads: readonly LoadEvent[]): number {
 
 /** The measurements of a node when there was little to do. */
 function loadsOf(run: Run, node: NodeName): LoadEvent[] {
-  return run.processes.loadsOf(node).filter(({ atMs, overMs }) => {
+  return run.index.of('load').filter(({ node: measured, atMs, overMs }) => {
+    if (measured !== node) return false;
     const fromMs = atMs - overMs;
     const isWarm = fromMs >= run.availability.runStartMs(node, atMs) + warmUpMs;
     return atMs >= run.sinceMs && isWarm && !run.floods.overlap(fromMs, atMs);

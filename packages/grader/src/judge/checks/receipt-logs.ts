@@ -8,25 +8,16 @@ import { pluralize } from '@hearsay/common/pluralize';
 import type { MessageId, NodeName, RunEvent } from '../../history/run-event.js';
 import { findAddress } from '../../program/adapters/partial-address.js';
 import type { Check, CheckResult } from '../check.js';
-import {
-  type CheckViolation,
-  failed,
-  invariantCheck,
-  livePeerCheck,
-  logUnavailable,
-  missingLine,
-  onePassSuffices,
-  passed,
-  unsure,
-} from '../check-helpers.js';
-import { missingGossip, missingOr } from '../inactivity.js';
-import { isByValue, noLineFound } from '../missing-lines.js';
+import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
+import { invariantCheck, livePeerCheck } from '../check-kinds.js';
+import { missingGossip } from '../inactivity.js';
 import { type LoggedLine, wordsIn } from '../projections/log-lines.js';
 import { type Receipt, receiptLogsOf } from '../projections/logged-receipts.js';
 import { messagesIndistinct } from '../projections/message-delivery.js';
 import { type MessageCopy, mayContain } from '../projections/message-traces.js';
 import { tokensOf } from '../projections/text-tokens.js';
 import type { Run } from '../run.js';
+import { isByValue, lineUnfindable, logUnavailable, missingLine, noLineFound } from '../unseen.js';
 
 /** The time until a line is written and the lab has read it. */
 const logDelayMs = 1_000;
@@ -68,18 +59,17 @@ function receiptCheck({
   return livePeerCheck({
     ...check,
     none: 'no peer received enough messages',
-    judge: (run) =>
-      (isByValue(run, 'peer', 'received') ? undefined : logUnavailable(run, 'peer', 'received')) ??
-      ((peer) => {
-        const lines = run.currentLines(peer, 'received');
-        const logs = logsOf(run, peer, lines);
-        // The lines of a template may be spread over several files.
-        const all = lines.length > 0 ? [...logs, lines] : logs;
-        if (all.length === 0) return judgeNoLines(run, peer);
-        const results = all.map((log) => judge(peer, log, run));
-        const [unknown] = results.filter(({ verdict }) => verdict === 'unknown');
-        return results.find(({ verdict }) => verdict === 'pass') ?? unknown ?? results.slice(-1);
-      }),
+    needs: (run) => lineUnfindable(run, 'peer', 'received'),
+    judge(run, peer) {
+      const lines = run.currentLines(peer, 'received');
+      const logs = logsOf(run, peer, lines);
+      // The lines of a template may be spread over several files.
+      const all = lines.length > 0 ? [...logs, lines] : logs;
+      if (all.length === 0) return judgeNoLines(run, peer);
+      const results = all.map((log) => judge(peer, log, run));
+      const [unknown] = results.filter(({ verdict }) => verdict === 'unknown');
+      return results.find(({ verdict }) => verdict === 'pass') ?? unknown ?? results.slice(-1);
+    },
   });
 }
 
@@ -96,7 +86,7 @@ const receiptsLogged = receiptCheck({
     const traces = run.traces;
     const written = new Set(lines.map(({ id }) => id && traces.identityOf(id)));
     const due = firstReceipts(run, peer);
-    if (due.length === 0) return missingOr(missingGossip(run), `${peer} received no message`);
+    if (due.length === 0) return missingGossip(run) ?? unsure(`${peer} received no message`);
     const missing = due.filter(
       ({ message }) => message.kind === 'gossip' && !written.has(traces.identityOf(message.id)),
     );
@@ -141,7 +131,7 @@ function judgeNoLines(run: Run, peer: NodeName): CheckResult | [] {
   const saw = `${peer} logged none of ${pluralize(due.length, 'message')}`;
   if (isByValue(run, 'peer', 'received') && run.traces.all.length > 0) {
     if (due.length < messagesMin) return [];
-    const possible = run.lines.unknownOf(peer).find((line) => mayBeReceipt(line, due));
+    const possible = run.lines.of(peer, 'other').find((line) => mayBeReceipt(line, due));
     return noLineFound(run, 'peer', saw, possible, ...due);
   }
   const certain = due.filter((copy) => isOverdue(run, copy));
@@ -149,7 +139,7 @@ function judgeNoLines(run: Run, peer: NodeName): CheckResult | [] {
   if (possible.includes(undefined)) return failed(saw, ...due);
   const [line, ...others] = possible.flatMap((one) => one ?? []);
   if (line !== undefined) return missingLine(saw, line, ...others);
-  return missingOr(missingGossip(run), `${peer} logged no message`);
+  return missingGossip(run) ?? unsure(`${peer} logged no message`);
 }
 
 /** Whether a line may tell of a message in another form, such as its hash. */
@@ -208,7 +198,7 @@ const receiptsLoggedOnce = invariantCheck({
   },
 });
 
-function fewestRepeats(run: Run, peer: NodeName, logs: readonly Receipt[][]): CheckViolation[] {
+function fewestRepeats(run: Run, peer: NodeName, logs: readonly Receipt[][]): CheckResult[] {
   const all = logs.map((log) => repeatedReceipts(run, log));
   const fewest = all.toSorted((one, other) => one.length - other.length)[0] ?? [];
   return isFault(run, fewest, Math.max(3, duplicatesAt(run, peer).length)) ? fewest : [];
@@ -222,9 +212,9 @@ function duplicatesAt(run: Run, peer: NodeName): MessageCopy[] {
 }
 
 /** The lines of one log about messages that it already has. */
-function repeatedReceipts(run: Run, log: readonly LoggedLine[]): CheckViolation[] {
+function repeatedReceipts(run: Run, log: readonly LoggedLine[]): CheckResult[] {
   const last = new Map<MessageId, LoggedLine>();
-  return log.flatMap((line): CheckViolation[] => {
+  return log.flatMap((line) => {
     const { node, id, atMs } = line;
     if (id === undefined) return [];
     const earlier = last.get(id);
@@ -233,7 +223,7 @@ function repeatedReceipts(run: Run, log: readonly LoggedLine[]): CheckViolation[
     const runStartMs = run.availability.runStartMs(node, atMs);
     const isSameRun = earlier !== undefined && earlier.atMs >= runStartMs;
     if (!isSameRun || isFromEarlierRun(run, earlier, runStartMs)) return [];
-    return [{ saw: `${node} logged the same message twice`, evidence: [line, earlier] }];
+    return failed(`${node} logged the same message twice`, line, earlier);
   });
 }
 
@@ -269,10 +259,9 @@ const receiptsNameSender = receiptCheck({
  * to no node because the sender did not use its own.
  */
 function wrongSender(run: Run, { node, from, id }: LoggedLine): MessageCopy | undefined {
-  const isNode = run.nodes.some(({ name }) => name === from);
   if (from === undefined || id === undefined || !run.showsSenders) return undefined;
   const copies = run.traces.of(id)?.copies.filter(({ to }) => to === node) ?? [];
-  if (isNode) return copies.some((copy) => copy.from === from) ? undefined : copies[0];
+  if (run.isNode(from)) return copies.some((copy) => copy.from === from) ? undefined : copies[0];
   // An IP alone, or the address of an old connection, may be correct.
   const isUnknownPort =
     findAddress(from)?.port !== undefined && copies.every((copy) => copy.nameless);
@@ -302,7 +291,7 @@ const messagesInList = livePeerCheck({
   expected: 'Each peer keeps a message list: it logs its entries, or it recognizes duplicates.',
   none: 'no peer received a duplicate or logged a hash, so no message list showed',
   takes: { count: 'the least number of entries (default: 1)' },
-  judge: (run) => (peer) => {
+  judge(run, peer) {
     if (isByValue(run, 'peer', 'ml-entry') && run.traces.all.length > 0)
       return judgeList(run, peer);
     const entries = run.currentLines(peer, 'ml-entry');
@@ -313,7 +302,7 @@ const messagesInList = livePeerCheck({
         authors.has(peer) || arrivals.has(peer) || madeLines.has(peer),
     );
     if (known === undefined)
-      return missingOr(missingGossip(run), `${peer} has sent and received no message`);
+      return missingGossip(run) ?? unsure(`${peer} has sent and received no message`);
     const unavailable = logUnavailable(run, 'peer', 'ml-entry');
     if (unavailable !== undefined) return unavailable;
     const isLive = run.lines.hasWrittenSince(peer, known.first.atMs + logDelayMs);

@@ -4,20 +4,12 @@ import type { NodeRole } from '@hearsay/common/address';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Check } from '../check.js';
-import {
-  eventualCheck,
-  failed,
-  formatNames,
-  invariantCheck,
-  livePeerCheck,
-  notApplicable,
-  passed,
-  unlessUnread,
-  unsure,
-} from '../check-helpers.js';
-import { missingOr, missingRegistrations } from '../inactivity.js';
+import { failed, formatNames, notApplicable, passed, unsure } from '../check-helpers.js';
+import { eventualCheck, invariantCheck, livePeerCheck } from '../check-kinds.js';
+import { missingRegistrations } from '../inactivity.js';
 import type { Registration } from '../projections/registrations.js';
 import type { Run } from '../run.js';
+import { unlessUnread } from '../unseen.js';
 
 /**
  * The lab sees a closed connection before it sees why, such as an exited process. In the same time
@@ -59,26 +51,23 @@ function majorityOf(run: Run): { readonly all: number; readonly needed: number }
 const registersWithMajority = livePeerCheck({
   rules: ['A3'],
   expected: 'Each peer registers with a majority of the seeds: at least ⌊n/2⌋ + 1 of n.',
-  none: 'no peer runs',
-  judge(run) {
+  judge(run, peer) {
     const { all, needed } = majorityOf(run);
-    return (peer) => {
-      const seeds = seedsOf(run, peer);
-      const saw = `${peer} registered with ${seeds.size} of ${all} seeds`;
-      if (seeds.size >= needed) return passed(saw, ...seeds.values());
-      const dialed = run.allSeeds.filter((seed) => run.dials.of(peer, seed).length > 0).length;
-      const contrast = dialed > seeds.size ? `, though it connected to ${dialed}` : '';
-      const sentence = `${saw}${contrast}; a majority is ${needed}`;
-      // A missing log line counts only if every seed logs registrations.
-      const areLogged = run.allSeeds.every((seed) => run.lines.of(seed, 'registered').length > 0);
-      if (!run.wireComplete && !areLogged) return unsure(sentence, ...seeds.values());
-      const unread = run.unreadTo('seed', [peer], run.startMs(peer));
-      return unlessUnread(
-        unread.filter(({ to }) => !seeds.has(to)),
-        sentence,
-        ...seeds.values(),
-      );
-    };
+    const seeds = seedsOf(run, peer);
+    const saw = `${peer} registered with ${seeds.size} of ${all} seeds`;
+    if (seeds.size >= needed) return passed(saw, ...seeds.values());
+    const dialed = run.allSeeds.filter((seed) => run.dials.of(peer, seed).length > 0).length;
+    const contrast = dialed > seeds.size ? `, though it connected to ${dialed}` : '';
+    const sentence = `${saw}${contrast}; a majority is ${needed}`;
+    // A missing log line counts only if every seed logs registrations.
+    const areLogged = run.allSeeds.every((seed) => run.lines.of(seed, 'registered').length > 0);
+    if (!run.wireComplete && !areLogged) return unsure(sentence, ...seeds.values());
+    const unread = run.unreadTo('seed', [peer], run.startMs(peer));
+    return unlessUnread(
+      unread.filter(({ to }) => !seeds.has(to)),
+      sentence,
+      ...seeds.values(),
+    );
   },
 });
 
@@ -164,8 +153,8 @@ function unjustifiedClose(
 }
 
 function wasReported(run: Run, peer: NodeName, seed: NodeName, untilMs: number): boolean {
-  const reports = run.reports.all.some(
-    ({ dead, event }) => (dead === peer || dead === undefined) && event.atMs <= untilMs,
+  const reports = run.reports.some(
+    ({ message: { dead = peer }, atMs }) => dead === peer && atMs <= untilMs,
   );
   const lines = run.lines.of(seed, 'removed');
   return reports || lines.some(({ about, atMs }) => about === peer && atMs <= untilMs);
@@ -192,7 +181,7 @@ const choosesSeedsAtRandom = eventualCheck({
     if (run.peers.every((peer) => seedsOf(run, peer).size === all))
       return notApplicable('each peer registers with all seeds, and so makes no choice');
     if (first === undefined)
-      return missingOr(missingRegistrations(run), 'no peer had a choice among the seeds');
+      return missingRegistrations(run) ?? unsure('no peer had a choice among the seeds');
     const different = others.find(({ seeds }) => differ(first.seeds, seeds));
     if (different !== undefined) {
       const saw = [first, different].map(

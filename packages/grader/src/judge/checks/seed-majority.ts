@@ -5,8 +5,9 @@
  */
 
 import type { NodeName, RunEvent } from '../../history/run-event.js';
-import type { Check } from '../check.js';
-import { type CheckViolation, failed, formatNames, invariantCheck } from '../check-helpers.js';
+import type { Check, CheckResult } from '../check.js';
+import { failed, formatNames } from '../check-helpers.js';
+import { invariantCheck } from '../check-kinds.js';
 import { deadNodesOf } from '../projections/deaths.js';
 import type { SentPeerList } from '../projections/peer-lists.js';
 import type { Run } from '../run.js';
@@ -17,7 +18,7 @@ const decisionMs = 3_000;
 /** What the seeds did about one peer. */
 interface Finding {
   readonly peer: NodeName;
-  readonly violations: readonly CheckViolation[];
+  readonly violations: readonly CheckResult[];
   /** Whether a seed was asked for the change, had the time, and did not make it. */
   readonly isRefused: boolean;
 }
@@ -135,7 +136,7 @@ function inspectRemoval(
     event.atMs >= diedMs && minorityAt(event) !== undefined;
   const removal = (event: RunEvent, ...more: RunEvent[]) => {
     const saw = `${seed} removed ${peer}, though ${minorityAt(event)} were running`;
-    return { violations: [{ saw, evidence: [event, ...more] }], isRefused: false };
+    return { violations: [failed(saw, event, ...more)], isRefused: false };
   };
   const lists = run.lists.conclusiveFor(peer, seed, 0).filter(hasOthers);
   const last = lists.findLast(({ event }) => counts(event));
@@ -151,9 +152,12 @@ function inspectRemoval(
   const line = run.lines.of(seed, 'removed').find((one) => one.about === peer && counts(one));
   const listedMs = listing?.event.atMs ?? Number.NEGATIVE_INFINITY;
   if (line !== undefined && line.atMs > listedMs) return removal(line);
-  const isRefused = run.reports.all.some(
-    ({ seed: to, dead, event }) =>
-      to === seed && dead === peer && counts(event) && event.atMs + decisionMs <= listedMs,
+  const isRefused = run.reports.some(
+    (one) =>
+      one.to === seed &&
+      one.message.dead === peer &&
+      counts(one) &&
+      one.atMs + decisionMs <= listedMs,
   );
   return { violations: [], isRefused };
 }

@@ -1,6 +1,6 @@
 /** Dead nodes, who reported them to which seed, and when a report about a live node is excused. */
 
-import type { NodeName, RunEvent, RunEventOf, WireMessage } from '../../history/run-event.js';
+import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Timing } from '../../history/run-history.js';
 import type { Run } from '../run.js';
 import type { Downtime } from './availability.js';
@@ -28,27 +28,6 @@ export function deadNodesOf(run: Run): DeadNode[] {
   });
 }
 
-/** A dead-node message on the wire. */
-export interface DeadNodeReport {
-  readonly reporter: NodeName;
-  readonly seed: NodeName;
-  /** Undefined if the message does not tell which of several nodes it means. */
-  readonly dead: NodeName | undefined;
-  readonly message: Extract<WireMessage, { readonly kind: 'dead-node' }>;
-  readonly event: RunEventOf<'said'>;
-}
-
-export class DeadNodeReports {
-  /** In order of time. */
-  readonly all: DeadNodeReport[] = [];
-
-  apply(event: RunEvent): void {
-    if (event.kind !== 'said' || event.message.kind !== 'dead-node') return;
-    const { from: reporter, to: seed, message } = event;
-    this.all.push({ reporter, seed, dead: message.dead, message, event });
-  }
-}
-
 /** A peer's claim that a node is dead, seen on the wire or in the peer's log. */
 export interface DeathClaim {
   readonly dead: NodeName;
@@ -63,8 +42,9 @@ export interface DeathClaim {
  * only where the wire cannot be read.
  */
 export function deathClaimsIn(run: Run, sinceMs: number): DeathClaim[] {
-  const sent = run.reports.all.flatMap(({ reporter: by, seed: to, event, ...report }) => {
-    const dead = report.dead ?? onlyDeadPeer(run, event.atMs);
+  const sent = run.reports.flatMap((event) => {
+    const { from: by, to } = event;
+    const dead = event.message.dead ?? onlyDeadPeer(run, event.atMs);
     const isClaim = dead !== undefined && dead !== by && !run.allSeeds.includes(by);
     return isClaim && !run.guests.includes(by) ? [{ dead, by, to, event }] : [];
   });

@@ -27,14 +27,11 @@ const requestKinds: ReadonlySet<FileMessageSummary['what']> = new Set([
 export class FileExchanges {
   readonly requests: ObservedFileRequest[] = [];
   readonly answers: SentFileMessage[] = [];
-  /** Files that nodes were told to fetch. */
-  readonly wanted: RunEventOf<'wants-file'>[] = [];
   /** Files that nodes have, or had at some time. */
   readonly owned: RunEventOf<'has-file'>[] = [];
   private readonly latestRequests = new Map<string, ObservedFileRequest>();
 
   apply(event: RunEvent): void {
-    if (event.kind === 'wants-file') this.wanted.push(event);
     if (event.kind === 'has-file') this.owned.push(event);
     if (event.kind !== 'said' || event.message.kind !== 'files') return;
     const { from, to, message } = event;

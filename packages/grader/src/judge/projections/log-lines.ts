@@ -30,16 +30,12 @@ export class LogLines {
    * Whether a node has written a known line since a time. If not, a missing line proves nothing:
    * some programs write their log in blocks, or only when they end.
    */
-  hasWrittenSince(node: NodeName, ms: number): boolean {
+  hasWrittenSince(node: NodeName, ms = 0): boolean {
     return (this.latestMs.get(node) ?? Number.NEGATIVE_INFINITY) >= ms;
   }
 
   of(node: NodeName, eventName: LoggedEvent['event']): readonly LoggedLine[] {
     return this.lines.get(node, eventName) ?? [];
-  }
-
-  unknownOf(node: NodeName): readonly LoggedLine[] {
-    return this.of(node, 'other');
   }
 
   /**
@@ -53,15 +49,10 @@ export class LogLines {
     isCandidate: (line: LoggedLine) => boolean,
     isUsual: (line: LoggedLine) => boolean,
   ): LoggedLine | undefined {
-    const candidates = this.unknownOf(node).filter(isCandidate);
+    const candidates = this.of(node, 'other').filter(isCandidate);
     if (candidates.length === 0) return undefined;
-    const usual = new Set(this.unknownOf(node).filter(isUsual).map(wordsIn));
+    const usual = new Set(this.of(node, 'other').filter(isUsual).map(wordsIn));
     return candidates.find((line) => !usual.has(wordsIn(line)));
-  }
-
-  /** Whether any line of this node was recognized. */
-  hasAny(node: NodeName): boolean {
-    return this.latestMs.has(node);
   }
 }
 

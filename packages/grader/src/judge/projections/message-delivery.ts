@@ -5,6 +5,7 @@
 
 import type { NodeName } from '../../history/run-event.js';
 import type { CheckResult } from '../check.js';
+import { unsure } from '../check-helpers.js';
 import type { Run } from '../run.js';
 import { isAmbiguous, type MessageTrace, mayContain, namesAuthor } from './message-traces.js';
 
@@ -32,7 +33,7 @@ export function messagesIndistinct(run: Run): CheckResult | undefined {
   const [first] = changes;
   if (first === undefined || areNamed) return undefined;
   const saw = `${first.peer} changes the time of messages, so it is unclear which are the same`;
-  return { verdict: 'unknown', saw, evidence: [first.sent, first.received] };
+  return unsure(saw, first.sent, first.received);
 }
 
 /**

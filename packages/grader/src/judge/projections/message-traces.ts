@@ -6,6 +6,7 @@
  * may have contained this one; then the node is only in {@link MessageTrace.uncertainAuthors}.
  */
 
+import { append } from '@hearsay/common/group-by';
 import type { MessageId, NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 import type { LoggedLine } from './log-lines.js';
 import { bodyOf } from './restamping.js';
@@ -78,13 +79,7 @@ export interface MessageTrace {
   readonly receivedLines: Map<NodeName, LoggedLine>;
 }
 
-/** A message that the adapter's dialect does not know. */
-interface UnreadableMessage {
-  readonly atMs: number;
-  readonly text: string;
-}
-
-/** Unreadable messages that are kept for each node. */
+/** Only the latest unreadable messages to a node count. */
 const unreadableMax = 32;
 /** How long after an unreadable message a node may still forward its content. */
 const unreadableMs = 10_000;
@@ -107,13 +102,13 @@ export class MessageTraces {
    * Nodes whose sequence numbers are not unique: they reused one, were restarted, or a user typed.
    */
   private readonly numberReusers = new Set<NodeName>();
-  private readonly unreadable = new Map<NodeName, UnreadableMessage[]>();
+  private readonly unreadable = new Map<NodeName, MessageCopy[]>();
 
   apply(event: RunEvent): void {
     if (event.kind === 'said') {
       if (event.message.kind === 'gossip')
         this.recordCopy(this.traceOf(event.message.id, event), event);
-      else if (event.message.kind === 'other') this.recordUnreadable(event);
+      else if (event.message.kind === 'other') append(this.unreadable, event.to, event);
     } else if (event.kind === 'logged' && event.id !== undefined) {
       if (event.event === 'made') setIfAbsent(this.traceOf(event.id, event).madeLines, event);
       if (event.event === 'received')
@@ -156,10 +151,12 @@ export class MessageTraces {
 
   /** Whether a message may have reached a node in an unreadable message. */
   mayHaveArrivedUnread(id: MessageId, node: NodeName, atMs: number): boolean {
-    return (this.unreadable.get(node) ?? []).some(
-      ({ atMs: arrivedMs, text }) =>
-        arrivedMs <= atMs && arrivedMs >= atMs - unreadableMs && mayContain(text, id),
-    );
+    return (this.unreadable.get(node) ?? [])
+      .slice(-unreadableMax)
+      .some(
+        ({ atMs: arrivedMs, text }) =>
+          arrivedMs <= atMs && arrivedMs >= atMs - unreadableMs && mayContain(text, id),
+      );
   }
 
   private traceOf(messageId: MessageId, first: RunEvent): MessageTrace {
@@ -201,19 +198,12 @@ export class MessageTraces {
 
   private recordAuthor(id: MessageId, copy: MessageCopy): void {
     const { from } = copy;
-    const made = this.byAuthor.get(from);
-    if (made === undefined) this.byAuthor.set(from, [copy]);
-    else made.push(copy);
+    append(this.byAuthor, from, copy);
     const byNumber = this.idsByNumber.get(from) ?? new Map();
     this.idsByNumber.set(from, byNumber);
     const number = sequenceNumberOf(id);
     if (number === undefined || byNumber.has(number)) this.numberReusers.add(from);
     byNumber.set(number, id);
-  }
-
-  private recordUnreadable({ to, atMs, text }: MessageCopy): void {
-    const unreadable = this.unreadable.get(to) ?? [];
-    this.unreadable.set(to, [...unreadable.slice(1 - unreadableMax), { atMs, text }]);
   }
 }
 

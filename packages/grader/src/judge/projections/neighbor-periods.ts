@@ -20,25 +20,20 @@ export interface NeighborPeriod {
   lastMessage?: RunEvent;
 }
 
-interface ConnectionState {
-  isAccepted: boolean;
-  /** Gossip and liveness requests. */
-  messageCount: number;
-}
-
 export class NeighborPeriods {
-  readonly firstConnectRequests = new Map<NodeName, RunEvent>();
   private readonly periods = new PairMap<NeighborPeriod[]>(() => []);
-  private readonly connectionStates = new Map<number, ConnectionState>();
+  private readonly accepted = new Set<number>();
+  /** The gossip and liveness requests on each open connection. */
+  private readonly counts = new Map<number, number>();
 
   apply(event: RunEvent): void {
     if (event.kind === 'said') this.applyMessage(event);
     else if (event.kind === 'hung-up' || event.kind === 'unreachable') {
-      const state = this.connectionStates.get(event.connection);
-      this.connectionStates.delete(event.connection);
-      if (state === undefined) return;
-      const wasPersistent = state.messageCount > (state.isAccepted ? 0 : 1);
-      if (wasPersistent) this.endBoth(event.from, event.to, event.atMs);
+      const { connection } = event;
+      const wasKept = (this.counts.get(connection) ?? 0) > (this.accepted.has(connection) ? 0 : 1);
+      this.counts.delete(connection);
+      this.accepted.delete(connection);
+      if (wasKept) this.endBoth(event.from, event.to, event.atMs);
     } else if (event.kind === 'cut') this.endBoth(...event.between, event.atMs);
     else if (event.kind === 'ended') {
       // A restarted node has no neighbors, and is none.
@@ -68,37 +63,25 @@ export class NeighborPeriods {
   }
 
   private applyMessage(event: RunEventOf<'said'>): void {
-    const { from, to, atMs, message } = event;
+    const { from, to, atMs, message, connection } = event;
     switch (message.kind) {
-      case 'connect':
-        if (!this.firstConnectRequests.has(from)) this.firstConnectRequests.set(from, event);
-        break;
       case 'accepted':
-        this.connectionState(event.connection).isAccepted = true;
+        this.accepted.add(connection);
         this.begin(from, to, event);
         this.begin(to, from, event);
         break;
       case 'refused':
         // On an accepted connection a refusal ends the neighborhood.
-        if (this.connectionStates.get(event.connection)?.isAccepted) this.endBoth(from, to, atMs);
+        if (this.accepted.has(connection)) this.endBoth(from, to, atMs);
         break;
       case 'gossip':
       case 'liveness-request':
-        this.connectionState(event.connection).messageCount += 1;
+        this.counts.set(connection, (this.counts.get(connection) ?? 0) + 1);
         this.begin(from, to, event).lastMessage = event;
         break;
       case 'dead-node':
         if (message.dead !== undefined) this.end(from, message.dead, atMs);
     }
-  }
-
-  private connectionState(number: number): ConnectionState {
-    let state = this.connectionStates.get(number);
-    if (state === undefined) {
-      state = { isAccepted: false, messageCount: 0 };
-      this.connectionStates.set(number, state);
-    }
-    return state;
   }
 
   /** The current period, or a new one. */

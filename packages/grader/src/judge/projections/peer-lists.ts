@@ -18,8 +18,6 @@ export interface SentPeerList {
 export class PeerLists {
   /** In order of time. */
   readonly all: SentPeerList[] = [];
-  /** Every peer that was ever on a list. */
-  readonly listedPeers = new Set<NodeName>();
   /** Requests without a list, by requester and seed. */
   private readonly requests = new Set<string>();
   /** Connections without a message so far. Some seeds send their list first. */
@@ -51,7 +49,6 @@ export class PeerLists {
     if (message.kind !== 'list') return;
     const isAnswer = this.requests.delete(`${to} ${from}`) || (isFirst && roleOf(from) === 'seed');
     this.all.push({ seed: from, requester: to, peers: message.peers, event, isAnswer });
-    for (const peer of message.peers) this.listedPeers.add(peer);
   }
 
   /** The requests to a seed that have no answer, though others of their kind got a list. */

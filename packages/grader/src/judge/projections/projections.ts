@@ -8,8 +8,8 @@ import type { RunEvent } from '../../history/run-event.js';
 import type { RunHistory } from '../../history/run-history.js';
 import { Availability } from './availability.js';
 import { Cuts } from './cuts.js';
-import { DeadNodeReports } from './deaths.js';
 import { Dials } from './dials.js';
+import { EventIndex } from './event-index.js';
 import { FileExchanges } from './file-exchanges.js';
 import { Floods } from './floods.js';
 import { LivenessRequests } from './liveness-requests.js';
@@ -17,7 +17,6 @@ import { LogLines } from './log-lines.js';
 import { MessageTraces, TimelessTraces } from './message-traces.js';
 import { NeighborPeriods } from './neighbor-periods.js';
 import { PeerLists } from './peer-lists.js';
-import { Processes } from './processes.js';
 import { Refusals } from './refusals.js';
 import { Registrations } from './registrations.js';
 import { Restamping } from './restamping.js';
@@ -30,14 +29,13 @@ function emptyProjections() {
     dials: new Dials(),
     files: new FileExchanges(),
     floods: new Floods(),
+    index: new EventIndex(),
     lines: new LogLines(),
     lists: new PeerLists(),
     neighbors: new NeighborPeriods(),
     probes: new LivenessRequests(),
-    processes: new Processes(),
     refusals: new Refusals(),
     registrations: new Registrations(),
-    reports: new DeadNodeReports(),
     restamping: new Restamping(),
     traces: new MessageTraces(),
     unread: new UnreadMessages(),

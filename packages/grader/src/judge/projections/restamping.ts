@@ -9,7 +9,6 @@
  */
 
 import type { MessageId, NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
-import { PairMap } from './pair-map.js';
 
 type Copy = RunEventOf<'said'>;
 
@@ -46,9 +45,10 @@ export class Restamping {
   private readonly numbered: ChangedTime[] = [];
   /** The same, where the message is a text that was not typed at the peer. */
   private readonly texts: ChangedTime[] = [];
-  private readonly seen = new PairMap<true>(() => true);
-  private readonly received = new PairMap<{ copy: Copy | undefined }>(() => ({ copy: undefined }));
-  private readonly sentNew = new PairMap<{ count: number }>(() => ({ count: 0 }));
+  /** Each node with each message that it has sent or received. */
+  private readonly seen = new Set<string>();
+  private readonly received = new Map<string, Copy>();
+  private readonly sentNew = new Set<string>();
   /** The first node that sent messages of an author, without having got any. */
   private readonly owners = new Map<string, NodeName>();
   private readonly owned = new Set<NodeName>();
@@ -96,16 +96,15 @@ export class Restamping {
     const body = bodyOf(id);
     const origin = originOf(id);
     if (body === undefined) return;
-    if (this.seen.get(from, id) === undefined) this.applyNew(copy, body, origin);
-    this.seen.getOrCreate(from, id);
-    this.seen.getOrCreate(to, id);
-    if (!copy.lost) this.received.getOrCreate(to, body).copy ??= copy;
+    if (!this.seen.has(`${from} ${id}`)) this.applyNew(copy, body, origin);
+    this.seen.add(`${from} ${id}`).add(`${to} ${id}`);
+    if (!copy.lost && !this.received.has(`${to} ${body}`)) this.received.set(`${to} ${body}`, copy);
   }
 
   /** A node sends a message that it has neither got nor sent before. */
   private applyNew(copy: Copy, body: string, origin: string | undefined): void {
     const { from, to } = copy;
-    const received = this.received.get(from, body)?.copy;
+    const received = this.received.get(`${from} ${body}`);
     if (origin !== undefined) {
       const owner = this.owners.get(origin);
       if (owner === undefined) this.owners.set(origin, from);
@@ -113,12 +112,12 @@ export class Restamping {
       else if (received !== undefined) this.named.push({ peer: from, received, sent: copy });
       return;
     }
-    const sent = this.sentNew.getOrCreate(from, `${to} ${body}`);
-    sent.count += 1;
+    const isRepeated = this.sentNew.has(`${from} ${to} ${body}`);
+    this.sentNew.add(`${from} ${to} ${body}`);
     if (received === undefined || this.repeaters.has(from)) return;
     const change = { peer: from, received, sent: copy };
     if (isText(body)) this.texts.push(change);
-    else if (sent.count > 1) this.numbered.push(change);
+    else if (isRepeated) this.numbered.push(change);
   }
 }
 

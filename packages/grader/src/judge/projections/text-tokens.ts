@@ -14,7 +14,6 @@ const patterns = {
   time:
     String.raw`(?<=20\d\d-?\d\d-?\d\d[T _-])\d{6}(?:\.\d+)?(?!\d)|20\d{12}(?!\d)|` +
     String.raw`\d\d?(?:[:.-]|->)\d\d[:.-]\d\d(?:\.\d+|,\d{3})?(?!\d)|` +
-    String.raw`(?<=(?:\d{4}-\d\d-\d\d|20\d{6})[ _T-])\d{6}(?!\d)|` +
     String.raw`(?<!:)\d\d:\d\d(?![:\d])|1[5-9]\d{8,17}(?:\.\d+)?`,
   number: String.raw`\d+(?:\.\d+)?`,
   word: String.raw`\p{L}+`,

@@ -32,6 +32,7 @@ import { runnablePerCpu } from './host-load.js';
 import { type NodeSpec, NodeUnderTest, type RunContext } from './node-under-test.js';
 import { ProxyNetwork } from './proxy/proxy-network.js';
 import { type Step, StepError } from './scenario/scenario.js';
+import { ScenarioLinks } from './scenario-links.js';
 import { proxyModeFor, StartupValues } from './startup-addresses.js';
 
 export interface ScenarioNetworkOptions extends ProgramRun {
@@ -75,11 +76,10 @@ export class ScenarioNetwork {
   /** Knows where each node listens. */
   readonly proxy: ProxyNetwork;
   readonly guests: GuestNodes;
+  readonly links: ScenarioLinks;
   private readonly files: SharedFiles;
   private readonly fakePing: FakePing;
   private readonly told: StartupValues;
-  /** The pairs of nodes whose link is cut. */
-  private cuts: (readonly [NodeName, NodeName])[] = [];
   /** Resolves when peers may join. */
   private seedsSettled: Promise<void> = Promise.resolve();
   private isClosing = false;
@@ -96,6 +96,7 @@ export class ScenarioNetwork {
     const mode = { ...proxyModeFor(adapter), isOverloaded: () => runnablePerCpu() > 2 };
     const proxy = new ProxyNetwork({ ...options, ...mode, ports, report });
     this.proxy = proxy;
+    this.links = new ScenarioLinks(options, proxy);
     const files = new SharedFiles(options.files, recorder);
     this.files = files;
     const writer = new MessageWriter(codec, adapter.examples);
@@ -266,43 +267,6 @@ export class ScenarioNetwork {
     if (!line?.ok) throw new StepError('lab', 'the adapter does not say how a file is fetched');
     for (const name of names) this.files.expectFile(name, file);
     await this.typeLine(names, line.value);
-  }
-
-  /** Resets all connections between two groups, and refuses new ones. */
-  async cut(one: NodeNameList, other: NodeNameList): Promise<void> {
-    const { links } = this;
-    const { adapter, seeds, recorder } = this.options;
-    const isSomeSeeds = (group: NodeNameList): boolean =>
-      group.length < seeds.length && group.every((name) => seeds.includes(name));
-    // Such seeds know each other by their own addresses.
-    const areDirect = adapter.folder === 'shared' || adapter['one-process-for-all-seeds'];
-    if (areDirect && [one, other].some(isSomeSeeds)) {
-      const reason = 'the seeds share a folder or a process, so the lab cannot cut off one of them';
-      throw new StepError('lab', reason);
-    }
-    const pairs = one.flatMap((a) => other.map((b) => [a, b] as const));
-    this.cuts.push(...pairs);
-    for (const between of pairs) recorder.add({ kind: 'cut', between });
-    await links.changeLinks(one, other, { cut: true });
-  }
-
-  /** Restores all links, or those between two groups. */
-  async heal(groups?: readonly [NodeNameList, NodeNameList]): Promise<void> {
-    await (groups === undefined
-      ? this.links.heal()
-      : this.links.changeLinks(...groups, { healed: true }));
-    const joins = (a: NodeName, b: NodeName) =>
-      !groups || (groups[0].includes(a) && groups[1].includes(b));
-    const healed = this.cuts.filter(([a, b]) => joins(a, b) || joins(b, a));
-    for (const between of healed) this.options.recorder.add({ kind: 'healed', between });
-    this.cuts = this.cuts.filter((pair) => !healed.includes(pair));
-  }
-
-  /** The proxy, for steps that change links. Throws if the programs do not connect through it. */
-  get links(): ProxyNetwork {
-    if (this.options.adapter.relayed) return this.proxy;
-    const reason = 'the programs connect directly, so the lab cannot change their links';
-    throw new StepError('lab', reason);
   }
 
   /** Guests join the running nodes. */

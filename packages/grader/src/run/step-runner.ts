@@ -14,7 +14,6 @@ import { type CheckName, checks } from '../judge/check-registry.js';
 import { defaultDeadline, durationMs } from '../program/adapters/duration.js';
 import type { EventRecorder } from './event-recorder.js';
 import { type Outcome, outcomesOf, type ScenarioReport } from './outcome.js';
-import type { LinkChange } from './proxy/link-conditions.js';
 import {
   firstGuest,
   firstPeer,
@@ -218,12 +217,12 @@ export class StepRunner {
     if (step.kill) return network.signal(names(step.kill), 'kill');
     if (step.stop) return network.signal(names(step.stop), 'suspend');
     if (step.continue) return network.signal(names(step.continue), 'resume');
-    if (step.cut) return network.cut(names(step.cut[0]), names(step.cut[1]));
-    const [one, other] = [names(step.between?.[0]), names(step.between?.[1])];
-    if (step.heal) return network.heal(step.between && [one, other]);
-    const change = (how: LinkChange) => network.links.changeLinks(one, other, how);
-    if (step.slow) return change({ delayMs: durationMs(step.slow, timing) });
-    if (step.lossy) return change({ lossRate: step.lossy });
+    const pair = step.cut ?? step.between;
+    const groups = [names(pair?.[0]), names(pair?.[1])] as const;
+    if (step.cut) return network.links.cut(groups);
+    if (step.heal) return network.links.heal(pair && groups);
+    if (step.slow) return network.links.change(groups, { delayMs: durationMs(step.slow, timing) });
+    if (step.lossy) return network.links.change(groups, { lossRate: step.lossy });
     if (step.invite) return network.invite(names(step.invite), step.manner ?? 'good');
     if (step.send === undefined) return;
     const usualReceivers = isFileRequestKind(step.send) ? 'peer' : 'seed';

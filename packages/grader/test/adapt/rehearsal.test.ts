@@ -2,15 +2,16 @@
 import { expect, test } from 'vitest';
 import { fitOf, itemsOf } from '../../src/adapt/fit.js';
 import { misfitsIn, rehearsals } from '../../src/adapt/rehearsal.js';
-import { noBlame, type Outcome, outcomeOf, type ScenarioReport } from '../../src/run/outcome.js';
+import { noBlame, type Outcome, outcomesOf, type ScenarioReport } from '../../src/run/outcome.js';
 import { tooBusy } from '../../src/run/schedule.js';
 
-const steps = rehearsals[0]?.scenario.steps ?? [];
+const { scenario } = rehearsals[0] as (typeof rehearsals)[number];
+const { steps } = scenario;
 
 function fitAfter(changes: Record<string, Partial<Outcome>>, notes: readonly string[] = []) {
-  const outcomes = steps.flatMap((step) => {
-    const change = changes[step.expect ?? ''] ?? changes.all;
-    return outcomeOf(step, { verdict: 'pass', saw: 'it was so', evidence: [], ...change }) ?? [];
+  const outcomes = outcomesOf(scenario, (_, name) => {
+    const change = changes[name] ?? changes.all;
+    return { verdict: 'pass', saw: 'it was so', evidence: [], ...change };
   });
   return fitOf(misfitsIn({ id: 'reading', outcomes, notes } as unknown as ScenarioReport));
 }

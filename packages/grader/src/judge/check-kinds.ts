@@ -89,13 +89,15 @@ export interface Inspection {
 export function invariantCheck({
   inspect,
   reads,
+  takes = { about: 'the peers (default: all)' },
   ...check
-}: CheckHead & {
+}: Omit<CheckHead, 'takes'> & {
+  readonly takes?: Check['takes'];
   /** Whose messages from peers must be readable for a pass, which is a silence. */
   readonly reads?: NodeRole;
   inspect(run: Run): Inspection | CheckResult;
 }): Check {
-  return checkOf({ ...check, holds: 'always' }, (run) => {
+  return checkOf({ ...check, takes, holds: 'always' }, (run) => {
     const found = inspect(run);
     if ('verdict' in found) return found;
     const { violations, passMessage, unknownMessage, missing } = found;

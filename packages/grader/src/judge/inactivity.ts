@@ -43,7 +43,7 @@ function hasLogged(run: Run, nodes: readonly NodeName[], ...events: LogEventName
 /** No peer has sent any gossip. Without neighbors, the messages that a peer logs go nowhere. */
 export function missingGossip(run: Run): CheckResult | undefined {
   const isActive =
-    run.peers.some((peer) => run.traces.firstGossip.has(peer)) ||
+    run.index.messages('gossip').some(({ from }) => run.peers.includes(from)) ||
     hasLogged(run, run.peers, 'received') ||
     (hasLogged(run, run.peers, 'made') && missingNeighbors(run) === undefined);
   if (isActive || !run.showsSenders) return undefined;

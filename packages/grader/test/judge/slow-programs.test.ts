@@ -3,14 +3,12 @@ import { expect, test } from 'vitest';
 import { tokensOf } from '../../src/judge/projections/text-tokens.js';
 import { chain, expectVerdict, HistoryBuilder } from './history-builder.js';
 
-function startLate(builder: HistoryBuilder): HistoryBuilder {
-  builder.start('seed 1', 'peer 1', 'peer 2').connect('peer 1', 'peer 2');
-  return builder.add({ kind: 'started', node: 'peer 3' }).wait(9_000);
-}
-
-expectVerdict('has-neighbors', 'unknown', 'one peer neither registers nor listens', startLate);
-expectVerdict('has-neighbors', 'fail', 'one peer registers and never listens', (builder) =>
-  startLate(builder).register('peer 3', 'seed 1'),
+expectVerdict('has-neighbors', 'unknown', 'only one peer never listens', (builder) => {
+  builder.start('peer 1', 'peer 2').connect('peer 1', 'peer 2');
+  builder.add({ kind: 'started', node: 'peer 3' }).wait(9_000);
+});
+expectVerdict('has-neighbors', 'fail', 'no peer ever listens', (builder) =>
+  builder.add({ kind: 'started', node: 'peer 3' }).wait(9_000),
 );
 
 test('no failure rests on an adapter that is not fit', () => {

@@ -3,11 +3,11 @@
 import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
-import type { FileMessageSummary, NodeName } from '../../history/run-event.js';
+import type { FileMessageSummary } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
 import { allMustPass, failed, formatNames, passed } from '../check-helpers.js';
 import { eventualCheck, invariantCheck } from '../check-kinds.js';
-import type { ObservedFileRequest, SentFileMessage } from '../projections/file-exchanges.js';
+import type { FileExchange, SentFileMessage } from '../projections/file-exchanges.js';
 import type { Run } from '../run.js';
 
 /**
@@ -21,33 +21,36 @@ const unverifiedAnswerBytesMax = 1_200;
  */
 const largeAnswerIntervalMs = 500;
 
+const asked = { about: 'the peers that are asked (default: all)' };
+
 /** The guests' requests to the checked nodes. */
-function guestRequestsOf(run: Run, what: FileMessageSummary['what']): ObservedFileRequest[] {
+function guestRequestsOf(run: Run, what: FileMessageSummary['what']): FileExchange[] {
   const nodes = run.checked('peer');
-  return run.files.requests.filter(
-    ({ from, to, message, event }) =>
-      message.what === what &&
-      !run.peers.includes(from) &&
-      nodes.includes(to) &&
-      event.lost !== true,
+  return run.files.all.filter(
+    ({ request: { from, to, message, lost } }) =>
+      message.what === what && !run.peers.includes(from) && nodes.includes(to) && !lost,
   );
+}
+
+function searchesOf(run: Run): SentFileMessage[] {
+  return run.index.messages('files').filter(({ message }) => message.what === 'search');
 }
 
 /** Checks the answer to each request of one kind. */
 function answerCheck(
   what: FileMessageSummary['what'],
   check: Pick<Check, 'expected' | 'takes'>,
-  judge: (request: ObservedFileRequest, answer: SentFileMessage, run: Run) => CheckResult,
+  judge: (request: SentFileMessage, answer: SentFileMessage, run: Run) => CheckResult,
 ): Check {
   return eventualCheck({
     ...check,
     rules: [],
     judge(run) {
-      const results = guestRequestsOf(run, what).map((request): CheckResult => {
-        const [answer] = request.answers;
-        if (answer !== undefined) return judge(request, answer, run);
-        return failed(`${request.to} did not answer \`${what}\``, request.event);
-      });
+      const results = guestRequestsOf(run, what).map(({ request, answers: [answer] }) =>
+        answer
+          ? judge(request, answer, run)
+          : failed(`${request.to} did not answer \`${what}\``, request),
+      );
       return allMustPass(results, `no guest has sent \`${what}\``);
     },
   });
@@ -55,29 +58,26 @@ function answerCheck(
 
 const pingsAnswered = answerCheck(
   'ping',
-  {
-    expected: 'A peer answers `ping` with `pong`.',
-    takes: { about: 'the peers that are asked (default: all)' },
+  { expected: 'A peer answers `ping` with `pong`.', takes: asked },
+  (request, answer) => {
+    const { from, message } = answer;
+    if (message.what === 'pong') return passed(`${from} answered`, answer);
+    return failed(`${from} answered \`ping\` with \`${message.what}\``, answer, request);
   },
-  ({ to, event }, answer) =>
-    answer.message.what === 'pong'
-      ? passed(`${to} answered`, answer.event)
-      : failed(`${to} answered \`ping\` with \`${answer.message.what}\``, answer.event, event),
 );
 
 const peersListed = answerCheck(
   'getpeerlist',
   {
     expected: 'A peer that is asked for its peers lists them, without the client itself.',
-    takes: {
-      about: 'the peers that are asked (default: all)',
-      count: 'the least number of peers in the answer (default: 1)',
-    },
+    takes: { ...asked, count: 'the least number of peers in the answer (default: 1)' },
   },
-  ({ from, to }, { message: { peers = [] }, event }, { count = 1 }) => {
-    if (peers.includes(from)) return failed(`${to} listed ${from} in its answer to ${from}`, event);
+  ({ from, to }, answer, { count = 1 }) => {
+    const { peers = [] } = answer.message;
+    if (peers.includes(from))
+      return failed(`${to} listed ${from} in its answer to ${from}`, answer);
     const saw = `${to} listed ${formatNames(peers)}`;
-    return new Set(peers).size >= count ? passed(saw, event) : failed(saw, event);
+    return new Set(peers).size >= count ? passed(saw, answer) : failed(saw, answer);
   },
 );
 
@@ -86,15 +86,14 @@ const holderFound = answerCheck(
   {
     expected:
       'A peer that is asked for a file names a node that has it, and asks other peers if necessary.',
-    takes: { about: 'the peers that are asked (default: all)' },
+    takes: asked,
   },
-  ({ to, message: { file = '' }, event }, answer, run) => {
+  (request, answer, run) => {
+    const { file = '' } = request.message;
     const [provider = 'no node'] = answer.message.peers ?? [];
-    const saw = `${to} said that ${provider} has ${file}`;
+    const saw = `${request.to} said that ${provider} has ${file}`;
     const isRight = run.files.providersOf(file).includes(provider);
-    return isRight
-      ? passed(saw, answer.event)
-      : failed(`${saw}, but it does not`, answer.event, event);
+    return isRight ? passed(saw, answer) : failed(`${saw}, but it does not`, answer, request);
   },
 );
 
@@ -102,38 +101,26 @@ const searchesPassedOn = eventualCheck({
   rules: [],
   expected:
     'A peer that does not have the file forwards the search, unless it knows a node that has it.',
-  takes: { about: 'the peers that are asked (default: all)' },
+  takes: asked,
   judge(run) {
-    const exchanges = run.files;
-    const withoutFile = guestRequestsOf(run, 'search').filter(
-      ({ to, message: { file = '' } }) => !exchanges.providersOf(file).includes(to),
-    );
-    const results = withoutFile.map(
-      ({ to, message: { file }, event, answers: [answer] }): CheckResult => {
-        const forwarded = exchanges.requests.find(
-          ({ from, message }) => from === to && message.what === 'search' && message.file === file,
-        );
-        if (forwarded !== undefined)
-          return passed(`${to} forwarded the search for ${file}`, forwarded.event);
-        if (answer !== undefined) return passed(`${to} knew who has ${file}`, answer.event);
-        return failed(`${to} does not have ${file} and did not forward the search`, event);
-      },
-    );
+    const results = guestRequestsOf(run, 'search').flatMap(({ request, answers: [answer] }) => {
+      const [{ to }, { file = '' }] = [request, request.message];
+      if (run.files.providersOf(file).includes(to)) return [];
+      const forwarded = searchesOf(run).find((one) => one.from === to && one.message.file === file);
+      if (forwarded) return passed(`${to} forwarded the search for ${file}`, forwarded);
+      if (answer) return passed(`${to} knew who has ${file}`, answer);
+      return failed(`${to} does not have ${file} and did not forward the search`, request);
+    });
     return allMustPass(results, 'no guest has searched for a file at a peer without it');
   },
 });
 
-/**
- * A search without an ID is identified by its file, so each new search for the file may be
- * forwarded again.
- */
+/** A search without an ID is known by its file, so each new one may be forwarded again. */
 function forwardsAllowed(run: Run, { search, file }: FileMessageSummary): number {
   if (search !== undefined) return 1;
-  const origins = run.files.requests.filter(
-    ({ from, message }) =>
-      message.what === 'search' && message.file === file && !run.peers.includes(from),
-  );
-  return origins.length + run.index.of('wants-file').filter((one) => one.file === file).length;
+  const ofGuests = searchesOf(run).filter(({ from }) => !run.peers.includes(from));
+  const origins = [...ofGuests.map(({ message }) => message), ...run.index.of('wants-file')];
+  return origins.filter((one) => one.file === file).length;
 }
 
 const searchesPassOnce = invariantCheck({
@@ -146,9 +133,7 @@ const searchesPassOnce = invariantCheck({
   inspect(run) {
     const nodes = run.checked('peer');
     const routes = groupBy(
-      run.files.requests.filter(
-        ({ from, message }) => message.what === 'search' && nodes.includes(from),
-      ),
+      searchesOf(run).filter(({ from }) => nodes.includes(from)),
       ({ from, to, message }) => JSON.stringify([from, to, message.search ?? message.file]),
     );
     const violations = [...routes.values()].flatMap((copies) => {
@@ -157,7 +142,7 @@ const searchesPassOnce = invariantCheck({
       const times = pluralize(copies.length, 'time');
       const { from, to, message } = first;
       const saw = `${from} forwarded a search for ${message.file} to ${to} ${times}`;
-      return failed(saw, ...copies.map(({ event }) => event));
+      return failed(saw, ...copies);
     });
     const passMessage = routes.size > 0 ? 'each search was forwarded once on each way' : undefined;
     return { violations, passMessage, unknownMessage: 'no search was forwarded' };
@@ -178,33 +163,28 @@ function escapesFolder(name: string): boolean {
 const onlySharedGiven = invariantCheck({
   rules: [],
   expected: 'No file outside the shared folder is sent, whatever name is requested.',
-  takes: { about: 'the peers that are asked (default: all)' },
+  takes: asked,
   isLoadIndependent: true,
   isConclusive: true,
   inspect(run) {
-    const attempts = guestRequestsOf(run, 'getfile').filter(({ message }) =>
-      escapesFolder(message.file ?? ''),
+    const attempts = guestRequestsOf(run, 'getfile').filter(({ request }) =>
+      escapesFolder(request.message.file ?? ''),
     );
-    const violations = attempts.flatMap(({ to, message, event, answers: given }) => {
-      const withContents = given.find((answer) => (answer.message.contentsBytes ?? 0) > 0);
-      return withContents ? failed(`${to} sent ${message.file}`, withContents.event, event) : [];
+    const violations = attempts.flatMap(({ request, answers }) => {
+      const sent = answers.find(({ message }) => (message.contentsBytes ?? 0) > 0);
+      return sent ? failed(`${request.to} sent ${request.message.file}`, sent, request) : [];
     });
     const passMessage = attempts.length > 0 ? 'no other file was sent' : undefined;
-    return {
-      violations,
-      passMessage,
-      unknownMessage: 'no guest has requested a file outside the shared folder',
-    };
+    const unknownMessage = 'no guest has requested a file outside the shared folder';
+    return { violations, passMessage, unknownMessage };
   },
 });
 
-/**
- * Whether a requester had proven its address to a node by then, with a token that was sent there.
- */
-function hasProvenAddress(run: Run, requester: NodeName, node: NodeName, atMs: number): boolean {
-  return run.files.requests.some(
-    ({ from, to, message, event }) =>
-      from === requester && to === node && message.isKnown === true && event.atMs <= atMs,
+/** Whether the receiver of an answer had proven its address, with a token that was sent there. */
+function hasProvenAddress(run: Run, answer: SentFileMessage): boolean {
+  return run.files.all.some(
+    ({ request: { from, to, message, atMs } }) =>
+      from === answer.to && to === answer.from && message.isKnown && atMs <= answer.atMs,
   );
 }
 
@@ -218,27 +198,18 @@ const largeAnswersRare = invariantCheck({
   inspect(run) {
     const nodes = run.checked('peer');
     const last = new Map<string, SentFileMessage>();
-    const violations: CheckResult[] = [];
-    for (const fileMessage of run.files.answers) {
-      const { from, to, message, event } = fileMessage;
+    for (const answer of run.files.answers) {
+      const { from, to, message, atMs } = answer;
       if (!nodes.includes(from) || message.datagramBytes <= unverifiedAnswerBytesMax) continue;
-      if (hasProvenAddress(run, to, from, event.atMs)) continue;
-      const route = `${from} → ${to}`;
-      const before = last.get(route);
-      last.set(route, fileMessage);
-      if (before === undefined || event.atMs - before.event.atMs >= largeAnswerIntervalMs) continue;
-      const after = formatSeconds(event.atMs - before.event.atMs);
-      const saw =
-        `${from} sent ${to} ${message.datagramBytes} bytes, ` +
-        `${after} after another large answer`;
-      violations.push(failed(saw, event, before.event));
+      if (hasProvenAddress(run, answer)) continue;
+      const before = last.get(`${from} ${to}`);
+      last.set(`${from} ${to}`, answer);
+      if (before === undefined || atMs - before.atMs >= largeAnswerIntervalMs) continue;
+      const after = `${formatSeconds(atMs - before.atMs)} after another large answer`;
+      return failed(`${from} sent ${to} ${message.datagramBytes} bytes, ${after}`, answer, before);
     }
     const passMessage = last.size > 0 ? 'large answers were at least a second apart' : undefined;
-    return {
-      violations: violations.slice(0, 1),
-      passMessage,
-      unknownMessage: 'no peer has sent a large answer',
-    };
+    return { violations: [], passMessage, unknownMessage: 'no peer has sent a large answer' };
   },
 });
 

@@ -14,9 +14,8 @@ const datagramFileBytesMax = 48_000;
  * never send a file's size.
  */
 function mayLackBlockSupport(run: Run, file: string): boolean {
-  const exchanges = run.files;
-  const isLarge = (exchanges.sizeOf(file) ?? 0) > datagramFileBytesMax;
-  return isLarge && exchanges.answers.every(({ message }) => message.fileBytes === undefined);
+  const isLarge = (run.files.sizeOf(file) ?? 0) > datagramFileBytesMax;
+  return isLarge && run.files.answers.every(({ message }) => message.fileBytes === undefined);
 }
 
 const requestedFileCheck = eachCheck(
@@ -34,9 +33,9 @@ const fileArrives = requestedFileCheck({
   judge(run, wanted) {
     const { count = Number.POSITIVE_INFINITY } = run;
     const { node, file, atMs } = wanted;
-    const received = run.files.owned.findLast(
-      (one) => one.node === node && one.file === file && one.atMs >= atMs,
-    );
+    const received = run.index
+      .of('has-file')
+      .findLast((one) => one.node === node && one.file === file && one.atMs >= atMs);
     if (received === undefined) {
       const missing = `${file} did not arrive at ${node}`;
       if (!mayLackBlockSupport(run, file)) return failed(missing, wanted);
@@ -62,11 +61,11 @@ const fileHalfThere = requestedFileCheck({
   judge(run, wanted) {
     const { answers } = run.files;
     const { node, file, atMs } = wanted;
-    const sent = answers.filter(({ to, event }) => to === node && event.atMs >= atMs);
+    const sent = answers.filter((one) => one.to === node && one.atMs >= atMs);
     const bytes = sent.reduce((sum, { message }) => sum + (message.contentsBytes ?? 0), 0);
     const saw = `${bytes} bytes of ${file} were sent to ${node}`;
     const half = (run.files.sizeOf(file) ?? Number.POSITIVE_INFINITY) / 2;
-    const last = sent.at(-1)?.event ?? wanted;
+    const last = sent.at(-1) ?? wanted;
     return bytes >= half ? passed(saw, last) : failed(saw, last);
   },
 });

@@ -81,7 +81,6 @@ const forwardsToNeighbors = invariantCheck({
   rules: ['A8'],
   expected: 'A peer forwards each new message to all its other neighbors.',
   reads: 'peer',
-  takes: { about: 'the peers (default: all)' },
   inspect: (run) => inspectMessages(run, (trace, peer) => missingForwards(run, trace, peer)),
 });
 
@@ -120,7 +119,6 @@ const notBackToSender = invariantCheck({
   rules: ['A8'],
   expected: 'A peer does not send a message back to the neighbor that it came from.',
   reads: 'peer',
-  takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
   inspect(run) {
     const found = inspectMessages(run, (trace, peer) => sentBack(run, trace, peer));
@@ -214,7 +212,6 @@ const forwardsUnchanged = invariantCheck({
   rules: ['A8'],
   expected: 'A peer forwards a message as it came, with the time of its author.',
   reads: 'peer',
-  takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
   inspect(run) {
     const violations = run.checked('peer').flatMap((peer) => {

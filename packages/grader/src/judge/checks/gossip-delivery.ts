@@ -53,14 +53,13 @@ const gossipReachesEveryone = eventualCheck({
       )
       .map((trace) => deliveryOf(run, trace, allPeers))
       .filter(({ authors }) => authors.some((author) => run.peers.includes(author)));
-    const disturbances = disturbanceTimes(run, allPeers);
     const graph = overlayGraphOf(run);
     const results = peers.map((peer) => {
       if (!allPeers.some((other) => other !== peer && graph.has(other)))
         return unsure(`${peer} is the only live peer`);
       // This costs other points.
       if (!run.availability.hasListened(peer)) return unsure(`${peer} never listened`);
-      const failure = judgeMissing(run, peer, deliveries, disturbances);
+      const failure = judgeMissing(run, peer, deliveries);
       return failure ?? judgeArrivals(run, peer, deliveries);
     });
     const result = allMustPass(results, 'no peer runs');
@@ -80,7 +79,6 @@ function judgeMissing(
   run: Run,
   peer: NodeName,
   deliveries: readonly MessageDelivery[],
-  disturbances: readonly number[],
 ): CheckResult | undefined {
   for (const { trace, authors, missingReceivers } of deliveries) {
     const madeMs = trace.first.atMs;
@@ -92,24 +90,19 @@ function judgeMissing(
       [one, ...authors].every((node) => run.wasUp(node, madeMs - joinMsMax, madeMs)),
     );
     const repairMs = (run.timing.strikes + repairIntervals) * run.timing.livenessMs;
+    const [fromMs, toMs] = [madeMs - repairMs, madeMs + deliveryMsMax];
+    // When peers exit or return, the others may have no path for some time.
     const isCalm =
-      !disturbances.some((atMs) => atMs >= madeMs - repairMs && atMs <= madeMs + deliveryMsMax) &&
-      !run.cuts.affected(undefined, madeMs - repairMs, madeMs + deliveryMsMax);
+      !run.peers
+        .flatMap((one) => run.availability.downtimesIn(one, fromMs, toMs))
+        .some(
+          (down) => down.event.kind !== 'started' && (down.fromMs >= fromMs || down.toMs <= toMs),
+        ) && !run.cuts.affected(undefined, fromMs, toMs);
     if (settled.length === 0 || !isCalm) continue;
     const what = `a message that ${formatNames(authors)} made at ${formatSeconds(madeMs)}`;
     return failed(`${what} did not reach ${formatNames(settled)}`, trace.first);
   }
   return undefined;
-}
-
-/** When peers exited or returned: the others may have had no path for some time. */
-function disturbanceTimes(run: Run, peers: readonly NodeName[]): number[] {
-  const downtimes = peers.flatMap((peer) =>
-    run.availability.downtimesIn(peer, Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY),
-  );
-  return downtimes.flatMap(({ event, fromMs, toMs }) =>
-    event.kind === 'started' ? [] : [fromMs, toMs],
-  );
 }
 
 /**
@@ -200,10 +193,11 @@ const guestMessagesArrive = eventualCheck({
   takes: { about: 'the peers that must get them (default: all)' },
   needs: deliveryUnobservable,
   judge(run) {
-    const results = run.traces.guestMessages.flatMap((trace, index) => {
+    const results = run.index.of('offered').flatMap(({ id, node }, index) => {
+      const trace = run.traces.of(id) as MessageTrace;
       const { atMs } = trace.first;
       const what = `the lab's message ${index + 1} (${formatSeconds(atMs)})`;
-      return run.floods.overlap(atMs, atMs) ? [] : judgeOffer(run, trace, what);
+      return run.floods.overlap(atMs, atMs) ? [] : judgeOffer(run, trace, node, what);
     });
     const result = allMustPass(results, 'no guest has sent a message');
     return (result.verdict === 'pass' && mostlyUnread(run, 'peer')) || result;
@@ -214,8 +208,8 @@ const guestMessagesArrive = eventualCheck({
  * Judges the peers that got a message directly from the node that offered it. Whether they forward
  * it is another question.
  */
-function judgeOffer(run: Run, trace: MessageTrace, what: string): CheckResult {
-  const { id, copies, first, offeredBy } = trace;
+function judgeOffer(run: Run, trace: MessageTrace, offeredBy: NodeName, what: string): CheckResult {
+  const { id, copies, first } = trace;
   const receivers = run.live('peer').filter(
     (peer) =>
       copies.some(({ from, to }) => from === offeredBy && to === peer) ||

@@ -140,7 +140,6 @@ function mayHaveUnseenMessages(run: Run, peer: NodeName, missing: number): boole
 const gossipAfterConnecting = invariantCheck({
   rules: ['A7'],
   expected: 'A peer that knows other peers connects to one before it generates its first message.',
-  takes: { about: 'the peers (default: all)' },
   inspect(run) {
     const firsts = run.checked('peer').flatMap((peer) => {
       const lines = run.lines.of(peer, 'made');

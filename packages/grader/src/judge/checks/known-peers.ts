@@ -25,7 +25,6 @@ const lossesLogged = deathCheck({
 const keepsNeighbors = invariantCheck({
   rules: ['A5'],
   expected: 'No peer loses a live neighbor that it can reach.',
-  takes: { about: 'the peers (default: all)' },
   needs: (run) => notObservable(run, 'lost', false),
   inspect(run) {
     const peers = run.checked('peer');

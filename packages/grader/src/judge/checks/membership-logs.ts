@@ -10,7 +10,7 @@ import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
 import { deathCheck, livePeerCheck, liveSeedCheck } from '../check-kinds.js';
 import { missingRegistrations } from '../inactivity.js';
 import { type DeadNode, deathClaimsIn } from '../projections/deaths.js';
-import { type LoggedLine, wordsIn } from '../projections/log-lines.js';
+import { type LoggedLine, logDelayMs, wordsIn } from '../projections/log-lines.js';
 import { receiptLogsOf } from '../projections/logged-receipts.js';
 import { overlayGraphOf } from '../projections/overlay-graph.js';
 import type { SentPeerList } from '../projections/peer-lists.js';
@@ -18,9 +18,6 @@ import type { Registration } from '../projections/registrations.js';
 import type { Run } from '../run.js';
 import { isByValue, lineUnfindable, logUnavailable, missingLine, noLineFound } from '../unseen.js';
 import { listsSentTo, seedsLeftAtOnce } from './peer-lists.js';
-
-/** The time until a line is written and the lab has read it. */
-const logDelayMs = 1_000;
 
 const registrationWords = /regist|connect|join|added|new (?:peer|node)/i;
 const deathWords = /dead|death|died|down|report|remov|delet/i;

@@ -114,7 +114,6 @@ function judgeRemoval(
 const livingStayListed = invariantCheck({
   rules: ['A12', 'A15', 'A16'],
   expected: 'No live peer is removed from a list.',
-  takes: { about: 'the peers (default: all)' },
   needsSeedLists: true,
   inspect(run) {
     const peers = run.checked('peer');
@@ -193,12 +192,12 @@ const seedsDoNotGossip = invariantCheck({
   isLoadIndependent: true,
   isConclusive: true,
   inspect(run) {
-    const { firstGossip } = run.traces;
+    const gossip = run.index.messages('gossip');
     const violations = run.checked('seed').flatMap((seed) => {
-      const copy = firstGossip.get(seed);
+      const copy = gossip.find(({ from }) => from === seed);
       return copy === undefined ? [] : failed(`${seed} sent gossip`, copy);
     });
-    const passMessage = firstGossip.size > 0 ? 'only peers sent gossip' : undefined;
+    const passMessage = gossip.length > 0 ? 'only peers sent gossip' : undefined;
     return { violations, passMessage, unknownMessage: 'no node has sent gossip' };
   },
 });

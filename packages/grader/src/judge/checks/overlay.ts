@@ -24,10 +24,9 @@ function missingNeighborResult(run: Run, saw: string, ...evidence: RunEvent[]): 
 function notListeningResult(run: Run, peer: NodeName): CheckResult {
   const event = run.availability.currentDowntime(peer)?.event;
   if (event?.kind !== 'started') return unsure(`${peer} did not run`);
-  // A peer that has not even registered, while others work, may have been started wrongly.
-  const isStuck = run.registrations.of(peer, event.atMs).some(({ isAnswered }) => isAnswered);
+  // All peers run the same program, so this one may be slow or may have been started wrongly.
   const doOthersListen = run.peers.some((other) => run.availability.hasListened(other));
-  return (doOthersListen && !isStuck ? unsure : failed)(`${peer} never listened`, event);
+  return (doOthersListen ? unsure : failed)(`${peer} never listened`, event);
 }
 
 /** Some programs wait before they connect. 0 if no peer has sent another anything. */
@@ -59,7 +58,6 @@ const hasNeighbors = livePeerCheck({
 const noSelfNeighbor = invariantCheck({
   rules: ['A5'],
   expected: 'No peer has itself as a neighbor.',
-  takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
   isConclusive: true,
   inspect(run) {

@@ -11,7 +11,7 @@ import type { Check, CheckResult } from '../check.js';
 import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
 import { invariantCheck, livePeerCheck } from '../check-kinds.js';
 import { missingGossip } from '../inactivity.js';
-import { type LoggedLine, wordsIn } from '../projections/log-lines.js';
+import { type LoggedLine, logDelayMs, wordsIn } from '../projections/log-lines.js';
 import { type Receipt, receiptLogsOf } from '../projections/logged-receipts.js';
 import { messagesIndistinct } from '../projections/message-delivery.js';
 import { type MessageCopy, mayContain } from '../projections/message-traces.js';
@@ -19,8 +19,6 @@ import { tokensOf } from '../projections/text-tokens.js';
 import type { Run } from '../run.js';
 import { isByValue, lineUnfindable, logUnavailable, missingLine, noLineFound } from '../unseen.js';
 
-/** The time until a line is written and the lab has read it. */
-const logDelayMs = 1_000;
 /** After a restart the lab may still read lines of the earlier process for this long. */
 const lateLineMs = 2_000;
 /** One sender may be misread, if its port has just been reused. */
@@ -176,7 +174,6 @@ function firstReceipts(run: Run, peer: NodeName): MessageCopy[] {
 const receiptsLoggedOnce = invariantCheck({
   rules: ['A8'],
   expected: 'A peer logs a message only once and ignores duplicates.',
-  takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
   isConclusive: true,
   inspect(run) {

@@ -74,7 +74,6 @@ const registersWithMajority = livePeerCheck({
 const keepsSeedConnections = invariantCheck({
   rules: ['A3'],
   expected: 'A peer keeps its connections to the seeds open after it has registered.',
-  takes: { about: 'the peers (default: all)' },
   inspect(run) {
     const all = run.checked('peer').flatMap((peer) => run.registrations.of(peer, 0));
     const violations = all.flatMap((one) => {

@@ -35,10 +35,10 @@ function minorityOf(
 ): string | undefined {
   const { seeds } = run;
   const isAbsent = (seed: NodeName): boolean =>
-    run.availability
-      .downtimesIn(seed, fromMs, toMs)
-      .some((downtime) => downtime.fromMs <= fromMs && downtime.toMs > toMs) ||
-    (newcomer !== undefined && run.cuts.separatedThroughout(seed, newcomer, fromMs, toMs));
+    [
+      ...run.availability.downtimesIn(seed, fromMs, toMs),
+      ...(newcomer === undefined ? [] : run.cuts.of(seed, newcomer)),
+    ].some((absence) => absence.fromMs <= fromMs && absence.toMs > toMs);
   const voters = seeds.filter((seed) => !isAbsent(seed)).length;
   return 2 * voters > seeds.length ? undefined : `only ${voters} of ${seeds.length} seeds`;
 }

@@ -18,34 +18,21 @@ export class Cuts {
       const { between, atMs: fromMs } = event;
       this.all.push({ between, fromMs, toMs: Number.POSITIVE_INFINITY });
     } else if (event.kind === 'healed') {
-      for (const cut of this.all) {
-        if (isBetween(cut, ...event.between)) cut.toMs = Math.min(cut.toMs, event.atMs);
-      }
+      for (const cut of this.of(...event.between)) cut.toMs = Math.min(cut.toMs, event.atMs);
     }
   }
 
   separated(one: NodeName, other: NodeName, fromMs: number, toMs: number): boolean {
-    return this.all.some((cut) => isBetween(cut, one, other) && overlaps(cut, fromMs, toMs));
-  }
-
-  separatedThroughout(one: NodeName, other: NodeName, fromMs: number, toMs: number): boolean {
-    return this.all.some(
-      (cut) => isBetween(cut, one, other) && cut.fromMs <= fromMs && cut.toMs > toMs,
-    );
+    return this.of(one, other).some((cut) => cut.fromMs <= toMs && cut.toMs > fromMs);
   }
 
   /** Whether any connection of a node was cut; without a node, any connection at all. */
   affected(node: NodeName | undefined, fromMs: number, toMs: number): boolean {
-    return this.all.some(
-      (cut) => (node === undefined || cut.between.includes(node)) && overlaps(cut, fromMs, toMs),
-    );
+    const cuts = node === undefined ? this.all : this.of(node);
+    return cuts.some((cut) => cut.fromMs <= toMs && cut.toMs > fromMs);
   }
-}
 
-function isBetween({ between }: Cut, one: NodeName, other: NodeName): boolean {
-  return between.includes(one) && between.includes(other);
-}
-
-function overlaps(cut: Cut, fromMs: number, toMs: number): boolean {
-  return cut.fromMs <= toMs && cut.toMs > fromMs;
+  of(...nodes: readonly NodeName[]): Cut[] {
+    return this.all.filter(({ between }) => nodes.every((node) => between.includes(node)));
+  }
 }

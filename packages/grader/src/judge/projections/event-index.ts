@@ -3,7 +3,7 @@
 import { append } from '@hearsay/common/group-by';
 import type { RunEvent, RunEventOf, WireMessage } from '../../history/run-event.js';
 
-type Said<K extends WireMessage['kind']> = RunEventOf<'said'> & {
+export type Said<K extends WireMessage['kind']> = RunEventOf<'said'> & {
   readonly message: Extract<WireMessage, { readonly kind: K }>;
 };
 

@@ -1,58 +1,45 @@
-/**
- * Requests to nodes that share files, the answers, and the files that were requested and received.
- */
-import type {
-  FileMessageSummary,
-  NodeName,
-  RunEvent,
-  RunEventOf,
-} from '../../history/run-event.js';
+/** Requests to nodes that share files, their answers, and the files that nodes have. */
 
-export interface SentFileMessage {
-  readonly from: NodeName;
-  readonly to: NodeName;
-  readonly message: FileMessageSummary;
-  readonly event: RunEventOf<'said'>;
-}
+import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
+import type { Said } from './event-index.js';
+
+export type SentFileMessage = Said<'files'>;
 
 /** A request and its answers so far. */
-export interface ObservedFileRequest extends SentFileMessage {
+export interface FileExchange {
+  readonly request: SentFileMessage;
   readonly answers: SentFileMessage[];
 }
 
-const requestKinds: ReadonlySet<FileMessageSummary['what']> = new Set([
-  ...(['ping', 'getpeerlist', 'search', 'getfile'] as const),
-]);
+const requestKinds: readonly string[] = ['ping', 'getpeerlist', 'search', 'getfile'];
 
 export class FileExchanges {
-  readonly requests: ObservedFileRequest[] = [];
+  readonly all: FileExchange[] = [];
   readonly answers: SentFileMessage[] = [];
-  /** Files that nodes have, or had at some time. */
-  readonly owned: RunEventOf<'has-file'>[] = [];
-  private readonly latestRequests = new Map<string, ObservedFileRequest>();
+  /** The files that nodes have, or had at some time, with the original contents. */
+  private readonly originals: RunEventOf<'has-file'>[] = [];
+  private readonly latest = new Map<string, FileExchange>();
 
   apply(event: RunEvent): void {
-    if (event.kind === 'has-file') this.owned.push(event);
+    if (event.kind === 'has-file' && event.isRight) this.originals.push(event);
     if (event.kind !== 'said' || event.message.kind !== 'files') return;
-    const { from, to, message } = event;
-    const fileMessage = { from, to, message, event };
-    if (requestKinds.has(message.what)) {
-      const request = { ...fileMessage, answers: [] };
-      this.requests.push(request);
-      this.latestRequests.set(`${from} ${to} ${message.id}`, request);
+    const sent = event as SentFileMessage;
+    const { from, to, message } = sent;
+    if (requestKinds.includes(message.what)) {
+      const exchange = { request: sent, answers: [] };
+      this.all.push(exchange);
+      this.latest.set(`${from} ${to} ${message.id}`, exchange);
     } else {
-      this.answers.push(fileMessage);
-      this.latestRequests.get(`${to} ${from} ${message.id}`)?.answers.push(fileMessage);
+      this.answers.push(sent);
+      this.latest.get(`${to} ${from} ${message.id}`)?.answers.push(sent);
     }
   }
 
-  /** The nodes with the original file. */
   providersOf(file: string): NodeName[] {
-    return this.owned.filter((one) => one.file === file && one.isRight).map(({ node }) => node);
+    return this.originals.filter((one) => one.file === file).map(({ node }) => node);
   }
 
-  /** The size of the original file. */
   sizeOf(file: string): number | undefined {
-    return this.owned.find((one) => one.file === file && one.isRight)?.bytes;
+    return this.originals.find((one) => one.file === file)?.bytes;
   }
 }

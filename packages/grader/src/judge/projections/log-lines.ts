@@ -12,6 +12,9 @@ import { tokensOf, wordingOf } from './text-tokens.js';
 
 export type LoggedLine = RunEventOf<'logged'>;
 
+/** The time until a line is written and the lab has read it. */
+export const logDelayMs = 1_000;
+
 export class LogLines {
   private readonly lines = new PairMap<LoggedLine[]>(() => []);
   private readonly latestMs = new Map<NodeName, number>();

@@ -3,10 +3,11 @@
  * has been up and not cut off since the message was made.
  */
 
-import type { NodeName } from '../../history/run-event.js';
+import type { MessageId, NodeName } from '../../history/run-event.js';
 import type { CheckResult } from '../check.js';
 import { unsure } from '../check-helpers.js';
 import type { Run } from '../run.js';
+import { logDelayMs } from './log-lines.js';
 import { isAmbiguous, type MessageTrace, mayContain, namesAuthor } from './message-traces.js';
 
 export interface MessageDelivery {
@@ -47,9 +48,6 @@ export function authorsOf(run: Run, { id, authors, madeLines }: MessageTrace): N
   return [...new Set([...wireAuthors, ...loggedAuthors])];
 }
 
-/** The time until a program has logged what it does. */
-const logDelayMs = 1_000;
-
 /**
  * Whether a peer may have made a message itself that it had already received. It then sends it to
  * all neighbors again, which is correct. Its log tells, or the sequence numbers of its other
@@ -64,7 +62,17 @@ export function mayBeCoAuthor(run: Run, trace: MessageTrace, peer: NodeName): bo
   const writtenMs = (copies.at(-1)?.atMs ?? 0) + logDelayMs;
   const lastLine = run.lines.of(peer, 'made').at(-1);
   const isSilent = lastLine !== undefined && lastLine.atMs >= writtenMs;
-  return !isSilent && !run.traces.usedNumberElsewhere(id, peer);
+  return !isSilent && !usedNumberElsewhere(run, id, peer);
+}
+
+/** Whether a peer that counts its messages has given the number of a message to another one. */
+function usedNumberElsewhere(run: Run, id: MessageId, peer: NodeName): boolean {
+  const numberOf = (one: MessageId) => (namesAuthor(one) ? undefined : one.split(' ')[2]);
+  const own = run.traces.all.filter(({ authors }) => authors.has(peer));
+  const numbers = new Set(own.flatMap((one) => numberOf(one.id) ?? []));
+  const isRestarted = own.some(({ first }) => first.atMs < run.startMs(peer));
+  const counts = numbers.size === own.length && !isRestarted && run.linesTypedAt(peer, 0) === 0;
+  return counts && numbers.size > 1 && numbers.has(numberOf(id) ?? '');
 }
 
 export function deliveryOf(

@@ -55,17 +55,10 @@ export function mayContain(text: string, id: MessageId): boolean {
   return text.endsWith('…') || needed.every(contains);
 }
 
-function sequenceNumberOf(id: MessageId): string | undefined {
-  const [, , number] = id.split(' ');
-  return namesAuthor(id) ? undefined : number;
-}
-
 export interface MessageTrace {
   readonly id: MessageId;
   /** The first event about the message, at about the time when it was made. */
   readonly first: RunEvent;
-  /** The node through which the lab has sent it. */
-  offeredBy?: NodeName;
   /** The nodes that sent it without having received it. Several may have made the same message. */
   readonly authors: Map<NodeName, MessageCopy>;
   /** The nodes that sent it and may have received it in an unreadable message. */
@@ -87,21 +80,13 @@ const unreadableMs = 10_000;
 export class MessageTraces {
   /** In the order in which they were first seen. */
   readonly all: MessageTrace[] = [];
-  /** In order of time. */
-  readonly guestMessages: MessageTrace[] = [];
   /**
    * Whether the sender of every message is known. Some programs cannot be told apart and appear as
    * addresses.
    */
   areSendersKnown = true;
-  readonly firstGossip = new Map<NodeName, MessageCopy>();
   private readonly byId = new Map<MessageId, MessageTrace>();
   private readonly byAuthor = new Map<NodeName, MessageCopy[]>();
-  private readonly idsByNumber = new Map<NodeName, Map<string | undefined, MessageId>>();
-  /**
-   * Nodes whose sequence numbers are not unique: they reused one, were restarted, or a user typed.
-   */
-  private readonly numberReusers = new Set<NodeName>();
   private readonly unreadable = new Map<NodeName, MessageCopy[]>();
 
   apply(event: RunEvent): void {
@@ -113,16 +98,7 @@ export class MessageTraces {
       if (event.event === 'made') setIfAbsent(this.traceOf(event.id, event).madeLines, event);
       if (event.event === 'received')
         setIfAbsent(this.traceOf(event.id, event).receivedLines, event);
-    } else if (event.kind === 'offered') {
-      const trace = this.traceOf(event.id, event);
-      trace.offeredBy = event.node;
-      this.guestMessages.push(trace);
-    } else if (
-      event.kind === 'typed' ||
-      (event.kind === 'started' && this.byAuthor.has(event.node))
-    ) {
-      this.numberReusers.add(event.node);
-    }
+    } else if (event.kind === 'offered') this.traceOf(event.id, event);
   }
 
   of(id: MessageId): MessageTrace | undefined {
@@ -136,17 +112,6 @@ export class MessageTraces {
 
   madeBy(node: NodeName): readonly MessageCopy[] {
     return this.byAuthor.get(node) ?? [];
-  }
-
-  /**
-   * Whether a node cannot have made a message, because it has used its sequence number for another
-   * one. Two messages show that a node counts.
-   */
-  usedNumberElsewhere(id: MessageId, node: NodeName): boolean {
-    const byNumber = this.idsByNumber.get(node);
-    if (byNumber === undefined || byNumber.size < 2 || this.numberReusers.has(node)) return false;
-    const numberedId = byNumber.get(sequenceNumberOf(id));
-    return numberedId !== undefined && numberedId !== id;
   }
 
   /** Whether a message may have reached a node in an unreadable message. */
@@ -184,26 +149,15 @@ export class MessageTraces {
     const { from, to, atMs } = copy;
     // An address has a colon, the name of a node does not.
     if (from.includes(':')) this.areSendersKnown = false;
-    else if (!this.firstGossip.has(from)) this.firstGossip.set(from, copy);
     if (!arrivals.has(from) && !authors.has(from)) {
       if (this.mayHaveArrivedUnread(id, from, atMs)) uncertainAuthors.add(from);
       else {
         authors.set(from, copy);
-        this.recordAuthor(id, copy);
+        append(this.byAuthor, from, copy);
       }
     }
     if (!arrivals.has(to) && !copy.lost) arrivals.set(to, copy);
     copies.push(copy);
-  }
-
-  private recordAuthor(id: MessageId, copy: MessageCopy): void {
-    const { from } = copy;
-    append(this.byAuthor, from, copy);
-    const byNumber = this.idsByNumber.get(from) ?? new Map();
-    this.idsByNumber.set(from, byNumber);
-    const number = sequenceNumberOf(id);
-    if (number === undefined || byNumber.has(number)) this.numberReusers.add(from);
-    byNumber.set(number, id);
   }
 }
 

@@ -69,30 +69,21 @@ export function lastNeighborLine(
     run.lines.of(node, eventName).findLast(({ about }) => about === other),
   );
   if (made === undefined || lost === undefined) return made ?? lost;
-  return isBefore(made, lost) ? lost : made;
-}
-
-/** Lines that were read at the same time are ordered by their numbers. */
-function isBefore(one: LoggedLine, other: LoggedLine): boolean {
-  return one.file === other.file ? one.line < other.line : one.atMs < other.atMs;
+  // Lines that were read at the same time are ordered by their numbers.
+  const isLost = made.file === lost.file ? made.line < lost.line : made.atMs < lost.atMs;
+  return isLost ? lost : made;
 }
 
 /** The connected components, the largest first. */
 export function componentsOf(graph: OverlayGraph): NodeName[][] {
-  const seen = new Set<NodeName>();
-  const components = [...graph.keys()].flatMap((start) => {
-    if (seen.has(start)) return [];
-    seen.add(start);
-    const component = [start];
+  const components: NodeName[][] = [];
+  for (const start of graph.keys()) {
+    if (components.some((component) => component.includes(start))) continue;
+    const component = new Set([start]);
     // The loop continues over the peers that it adds.
-    for (const one of component) {
-      for (const other of graph.get(one)?.keys() ?? []) {
-        if (seen.has(other)) continue;
-        seen.add(other);
-        component.push(other);
-      }
-    }
-    return [component];
-  });
+    for (const one of component)
+      for (const other of graph.get(one)?.keys() ?? []) component.add(other);
+    components.push([...component]);
+  }
   return components.sort((a, b) => b.length - a.length);
 }

@@ -11,16 +11,9 @@ export class PairMap<T> {
   }
 
   getOrCreate(from: NodeName, to: string): T {
-    let row = this.rows.get(from);
-    if (row === undefined) {
-      row = new Map();
-      this.rows.set(from, row);
-    }
-    let value = row.get(to);
-    if (value === undefined) {
-      value = this.create();
-      row.set(to, value);
-    }
+    const row = this.rows.get(from) ?? new Map<string, T>();
+    const value = row.get(to) ?? this.create();
+    this.rows.set(from, row.set(to, value));
     return value;
   }
 

@@ -88,34 +88,32 @@ export function loadRubric(file: string): Checked<Rubric> {
   if (!document.ok) return document;
   const { value, problemAt } = document.value;
   const folder = resolve(dirname(file), value.scenarios);
-  const scenarios = new Map<string, NamedScenario>();
-  const problems: Problem[] = [];
-  const broken = new Set<string>();
-  const check = (list: 'items' | 'advice', index: number, reference: string): void => {
-    const id = dirname(reference);
-    const name = basename(reference);
-    if (!scenarios.has(id) && !broken.has(id)) {
-      const loaded = loadScenario(join(folder, `${id}.yaml`));
-      if (loaded.ok) scenarios.set(id, { ...loaded.value, id });
-      else problems.push(...loaded.error);
-      if (!loaded.ok) broken.add(id);
-    }
-    const steps = scenarios.get(id)?.scenario.steps;
-    if (steps === undefined || steps.some((step) => (step.name ?? step.expect) === name)) return;
-    const fix = `${id}.yaml expects no \`${name}\``;
-    problems.push(problemAt([list, index, 'shown-by'], fix));
-  };
   const items = itemsOf(value);
-  for (const list of ['items', 'advice'] as const) {
-    for (const [index, item] of value[list].entries()) {
-      for (const reference of item['shown-by']) check(list, index, reference);
-      const place = list === 'items' ? index : value.items.length + index;
-      const fix = nameConflict(items[place] as RubricItem, items.toSpliced(place, 1));
-      if (fix !== undefined) problems.push(problemAt([list, index], fix));
-    }
+  const scenarios: NamedScenario[] = [];
+  const problems: Problem[] = [];
+  for (const id of scenarioIdsOf(items)) {
+    const loaded = loadScenario(join(folder, `${id}.yaml`));
+    if (loaded.ok) scenarios.push({ ...loaded.value, id });
+    else problems.push(...loaded.error);
   }
-  if (problems.length > 0) return failure(problems);
-  return success({ title: value.title, items, scenarios: [...scenarios.values()] });
+  for (const [index, item] of items.entries()) {
+    const path = item.points > 0 ? ['items', index] : ['advice', index - value.items.length];
+    for (const reference of item.shownBy) {
+      const [id, name] = [dirname(reference), basename(reference)];
+      const steps = scenarios.find((one) => one.id === id)?.scenario.steps;
+      if (steps?.every((step) => (step.name ?? step.expect) !== name))
+        problems.push(problemAt([...path, 'shown-by'], `${id}.yaml expects no \`${name}\``));
+    }
+    const fix = nameConflict(item, items.toSpliced(index, 1));
+    if (fix !== undefined) problems.push(problemAt(path, fix));
+  }
+  return problems.length > 0
+    ? failure(problems)
+    : success({ title: value.title, items, scenarios });
+}
+
+function scenarioIdsOf(items: readonly RubricItem[]): Set<string> {
+  return new Set(items.flatMap(({ shownBy }) => shownBy.map(dirname)));
 }
 
 /** The items of a rubric's file, followed by its advice. */
@@ -174,6 +172,6 @@ export function scoredExpectations({ items }: Rubric): ReadonlySet<string> {
 /** The items with points and the named advice, with only the scenarios that show these. */
 export function countedPart(rubric: Rubric, advice: readonly string[] = []): Rubric {
   const items = rubric.items.filter(({ item, points }) => points > 0 || advice.includes(item));
-  const needed = items.flatMap(({ shownBy }) => shownBy.map((reference) => dirname(reference)));
-  return { ...rubric, items, scenarios: rubric.scenarios.filter(({ id }) => needed.includes(id)) };
+  const needed = scenarioIdsOf(items);
+  return { ...rubric, items, scenarios: rubric.scenarios.filter(({ id }) => needed.has(id)) };
 }

@@ -66,7 +66,7 @@ export interface GradeView extends Grade, Points {
   readonly notGraded: readonly string[];
   /** The same lines with the advice for staff. */
   readonly notGradedForStaff: readonly string[];
-  readonly costs: PointCosts;
+  readonly costs: PointCosts<ItemView>;
   readonly replay: Replay;
 }
 

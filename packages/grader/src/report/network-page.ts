@@ -9,12 +9,11 @@ import {
   type RunHeader,
 } from '@hearsay/web/read/events-file';
 import { singleFile } from '@hearsay/web/single-file';
-import { PointCosts } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { ScenarioReport } from '../run/outcome.js';
 import { evidenceOf, sampleEvenly, selectEvents } from './event-selection.js';
 import { sawCharactersMax, truncate } from './event-text.js';
-import type { ItemView } from './grade-view.js';
+import type { GradeView, ItemView } from './grade-view.js';
 import { networkEventsOf, type TranslatedEvent } from './network-events.js';
 
 /** The page beside the report that shows the network through time. */
@@ -23,27 +22,26 @@ export const networkPageName = 'network.html';
 /** A scenario keeps so many copies of messages, liveness requests and lines that change nothing. */
 const routineEventsMax = 1_500;
 
-/** Throws if a file cannot be written. @param items of the rubric; empty without one. */
-export function writeNetworkPage(
-  subject: string,
-  reports: readonly ScenarioReport[],
-  folder: string,
-  items: readonly ItemView[],
-): void {
+/** A grade, or a run without a rubric, which has no costs. */
+export type ReportedRun = Pick<GradeView, 'submission' | 'reports'> & Partial<GradeView>;
+
+/** Throws if a file cannot be written. */
+export function writeNetworkPage(view: ReportedRun, folder: string): void {
+  const { submission, reports } = view;
   if (reports.length === 0) return;
   const file = join(folder, eventsFileName);
   writeFileSync(file, '');
   const runs: LabRun[] = [];
   for (const report of reports) {
     const { events, notes } = eventsOf(report);
-    const header = { ...headerOf(subject, report, events, items), notes };
+    const header = { ...headerOf(view, report, events), notes };
     const lines = [header, ...events.map(({ source: _, ...event }) => event)];
     appendFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
     const run = new LabRun(header);
     for (const event of events) run.add(event);
     runs.push(run);
   }
-  const page = singleFile(subject, runs);
+  const page = singleFile(submission, runs);
   if (!page.ok) throw new Error(page.error);
   writeFileSync(join(folder, networkPageName), page.value.html);
 }
@@ -78,12 +76,10 @@ function eventsOf(report: ScenarioReport): { events: TranslatedEvent[]; notes: s
 }
 
 function headerOf(
-  subject: string,
+  { submission: subject, costs }: ReportedRun,
   { id, title, folder, tookMs, outcomes }: ScenarioReport,
   events: readonly TranslatedEvent[],
-  items: readonly ItemView[],
 ): Omit<RunHeader, 'notes'> {
-  const costs = new PointCosts(items);
   const numbers = new Map(events.map(({ source }, index) => [source, index + 1]));
   return {
     ...eventsFormat,
@@ -97,8 +93,8 @@ function headerOf(
       verdict: outcome.verdict,
       expected: outcome.expected,
       saw: truncate(outcome.saw, sawCharactersMax),
-      points: items.length === 0 ? undefined : pointsOf(costs.itemsShowing(id, outcome)),
-      isFree: items.length > 0 && costs.isFree(id, outcome),
+      points: costs && pointsOf(costs.itemsShowing(id, outcome)),
+      isFree: costs?.isFree(id, outcome) ?? false,
       evidence: outcome.evidence.map((event) => numbers.get(event) as number),
     })),
   };

@@ -10,7 +10,7 @@ import { evidenceOf, selectEvents } from './event-selection.js';
 import { eventLine, truncate } from './event-text.js';
 import type { GradeView } from './grade-view.js';
 import { junitXml } from './junit.js';
-import { writeNetworkPage } from './network-page.js';
+import { type ReportedRun, writeNetworkPage } from './network-page.js';
 import { gradePage, runPage } from './page.js';
 import { classroom50Results, classroomResults, gradescopeResults } from './platform-results.js';
 
@@ -25,7 +25,6 @@ export function writeGrade(view: GradeView, folder: string): Result<string, stri
     [pageName]: gradePage(view),
     'results.json': jsonText(gradescopeResults(view)),
     'classroom.json': jsonText(classroomResults(view)),
-    'junit.xml': junitXml(view.submission, view.reports, view),
   });
 }
 
@@ -35,22 +34,22 @@ export function writeRun(
   reports: readonly ScenarioReport[],
   folder: string,
 ): Result<string, string> {
-  const files = { [pageName]: runPage(name, reports), 'junit.xml': junitXml(name, reports) };
-  return writeFiles(folder, { submission: name, reports, items: [] }, files);
+  return writeFiles(folder, { submission: name, reports }, { [pageName]: runPage(name, reports) });
 }
 
 function writeFiles(
   folder: string,
-  { submission, reports, items }: Pick<GradeView, 'submission' | 'reports' | 'items'>,
+  view: ReportedRun,
   files: Readonly<Record<string, string>>,
 ): Result<string, string> {
   try {
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+    writeFileSync(join(folder, 'junit.xml'), junitXml(view.submission, view.reports, view));
     // Write one scenario at a time, so that the whole text is never in memory.
     const timeline = join(folder, 'timeline.txt');
     writeFileSync(timeline, '');
-    for (const report of reports) appendFileSync(timeline, timelineOf(report));
-    writeNetworkPage(submission, reports, folder, items);
+    for (const report of view.reports) appendFileSync(timeline, timelineOf(report));
+    writeNetworkPage(view, folder);
   } catch (error) {
     return failure(`the report could not be written: ${(error as Error).message}`);
   }

@@ -56,13 +56,13 @@ export class CorrectionsFile {
     const bytes = bytesOf(this.path);
     const current = this.read();
     if (!current.ok) return current.error;
-    const wanted = flatten(current.value);
+    const wanted = this.byStudent(current.value);
     const edited = `${this.path} was changed meanwhile. The page now shows it: decide again.`;
     for (const { student, item, before, after } of changes) {
-      const key = keyOf(student, item.item);
-      if (!isDeepStrictEqual(wanted.get(key), before)) return edited;
-      if (after === undefined) wanted.delete(key);
-      else wanted.set(key, after);
+      const own = wanted.get(student);
+      if (!isDeepStrictEqual(own?.get(item.item), before)) return edited;
+      if (after === undefined) own?.delete(item.item);
+      else own?.set(item.item, after);
     }
     const { text } = decodeText(bytes);
     const changed = editCorrections(text, changes, this.submissionsIn(text));
@@ -73,7 +73,7 @@ export class CorrectionsFile {
       writeFileSync(copy, encodedLike(bytes, changed), { flush: true });
       if (existsSync(target)) chmodSync(copy, statSync(target).mode);
       const written = this.read(copy);
-      if (!written.ok || !isDeepStrictEqual(flatten(written.value), wanted))
+      if (!written.ok || !isDeepStrictEqual(this.byStudent(written.value), wanted))
         return `The page cannot make this change without changing others. Edit ${this.path}.`;
       if (!bytesOf(this.path).equals(bytes)) return edited;
       renameSync(copy, target);
@@ -81,6 +81,11 @@ export class CorrectionsFile {
     } finally {
       rmSync(copy, { force: true });
     }
+  }
+
+  /** A copy that has every student. */
+  private byStudent(corrections: Corrections): Map<string, Map<string, Correction>> {
+    return new Map(this.students.map((student) => [student, new Map(corrections.get(student))]));
   }
 
   /** Staff may call a student by the name of a submitted file. */
@@ -97,18 +102,6 @@ export class CorrectionsFile {
 
 function bytesOf(path: string): Buffer {
   return existsSync(path) ? readFileSync(path) : Buffer.alloc(0);
-}
-
-function keyOf(student: string, title: string): string {
-  return JSON.stringify([student, title]);
-}
-
-function flatten(corrections: Corrections): Map<string, Correction> {
-  return new Map(
-    [...corrections].flatMap(([student, decided]) =>
-      [...decided].map(([title, one]) => [keyOf(student, title), one] as const),
-    ),
-  );
 }
 
 /** The text in the encoding of the original, with a byte order mark if that has one. */

@@ -105,6 +105,15 @@ test('new lines have the line ends of the file, also if its last line has none',
   ]);
 });
 
+test('each item gets its own copy of a shared reason, on one line', () => {
+  const { file, text } = fileWith();
+  const after = { points: 1, because: `${'Very late. '.repeat(12)}\nSee task 3.` };
+  const student = 'Kim Jun';
+  file.write([logs, registers].map((item) => ({ student, item, before: undefined, after })));
+  const fields = `    points: 1\n    because: ${JSON.stringify(after.because)}\n`;
+  expect(text()).toBe(`Kim Jun:\n  logs:\n${fields}  registers:\n${fields}`);
+});
+
 test('any reason is read back as it was given', () => {
   const { decide, decisionOf } = fileWith(byStaff);
   fc.assert(

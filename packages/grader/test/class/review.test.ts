@@ -75,6 +75,7 @@ test('only a request with the token, from the own origin and for the own host co
     { path: '/' },
     { path: '/', method: 'GET' },
     { path: `/?token=${'0'.repeat(32)}` },
+    { method: 'PUT' },
     { headers: {} },
     { headers: { origin: 'http://127.0.0.1:1' } },
     { headers: { origin: 'http://other.example', host: 'other.example' } },

@@ -53,7 +53,7 @@ export function withoutTemplate(kind: MessageKind): [] | undefined {
 /** Whether a template matches almost any text, or cannot tell two gossip messages apart. */
 function saysTooLittle(kind: MessageKind, template: string): boolean {
   const isOpen = /^\W*\{\*\}\W*$/.test(template);
-  return isOpen || (kind === 'gossip' && !/\{(?:time|clock|number)\}/.test(template));
+  return isOpen || (kind === 'gossip' && !/\{(?:time|clock|number|text)\}/.test(template));
 }
 
 /** What a graded run would find in a message. A list counts only if all its peers are found. */

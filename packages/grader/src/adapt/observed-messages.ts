@@ -36,11 +36,10 @@ export function learnFraming(pieces: readonly TimedPiece[]): Framing {
   };
 }
 
-/** Whether a seed has sent a list with an address in each line. */
+/** Whether a seed has sent a list with a line for each peer, and maybe a title and a last line. */
 function isListInLines({ from, text }: TimedPiece): boolean {
-  const lines = text.trim().split('\n');
-  const isList = lines.length > 1 && lines.every((line) => findAddresses(line).length === 1);
-  return roleOf(from) === 'seed' && isList;
+  const lines = roleOf(from) === 'seed' ? text.trim().split('\n') : [];
+  return /^0?1{2,}0?$/.test(lines.map((line) => findAddresses(line).length).join(''));
 }
 
 /** Parts of one message follow each other faster than a node can answer. */
@@ -101,7 +100,8 @@ export function messagesIn(
     const splitter =
       splitters.get(key) ?? new MessageSplitter(codec, { from: roleOf(from), to: roleOf(to) });
     splitters.set(key, splitter);
-    const found = isListInLines(piece)
+    const isList = roleOf(from) === 'seed' && codec.spansLines && /\n./.test(piece.text);
+    const found = isList
       ? [{ text: piece.text.trimEnd(), raw: piece.text }]
       : splitter.split(piece.text);
     if (unended.has(piece)) found.push(...splitter.finish());

@@ -35,7 +35,7 @@ export function fieldNamer(kind: MessageKind, all: readonly MarkedMessage[]): Fi
   const wordings = groupBy(all, wordingKey);
   const subjects = new Map([...wordings].map(([key, some]) => [key, subjectsOf(kind, some)]));
   const hasAuthor = [...subjects.values()].some((one) => one.includes('third'));
-  const isAuthorless = kind === 'gossip' && !hasAuthor && isForwarded(all);
+  const isAuthorless = kind === 'gossip' && !hasAuthor && isForwarded(all, time, number);
   for (const [key, ofPorts] of subjects) {
     const marks = wordings.get(key)?.[0]?.marks ?? [];
     // In gossip that only its author sends, the sender's address is the author's.
@@ -47,7 +47,10 @@ export function fieldNamer(kind: MessageKind, all: readonly MarkedMessage[]): Fi
     if (timeAt !== undefined && kindsWithTime.includes(kind))
       fields[timeAt] = marks[timeAt]?.kind === 'clock' ? 'clock' : 'time';
     if (numbers[number] !== undefined) fields[numbers[number]] = 'number';
-    names.set(key, fields);
+    // Gossip without a time and a number may have a random ID.
+    const idAt =
+      kind === 'gossip' && timeAt === undefined && number < 0 ? marks.findIndex(isUnique) : -1;
+    names.set(key, idAt < 0 ? fields : marks.map((_, at) => (at === idAt ? 'text' : undefined)));
   }
   return (message) => names.get(wordingKey(message)) ?? [];
 }
@@ -114,9 +117,16 @@ function addressFields(
   return fields;
 }
 
-/** Whether several peers have sent a value that only one of them can have made. */
-function isForwarded(all: readonly MarkedMessage[]): boolean {
-  const copies = groupBy(all, ({ marks }) => marks.find(isUnique)?.text);
+/**
+ * Whether several peers have sent what only one of them can have made. Peers may share a whole
+ * second by chance, but then none of them uses a number again and again.
+ */
+function isForwarded(all: readonly MarkedMessage[], time: number, number: number): boolean {
+  const repeatsNumbers =
+    number >= 0 && pairsIn(all, isTime, time) > 1.5 * pairsIn(all, isCount, number);
+  const stampOf = ({ marks }: MarkedMessage) =>
+    repeatsNumbers ? marks.filter(isTime)[time] : marks.find(isUnique);
+  const copies = groupBy(all, (one) => stampOf(one)?.text);
   const shared = [...copies].filter(
     ([stamp, some]) => stamp !== undefined && some.some(({ from }) => from !== some[0]?.from),
   );

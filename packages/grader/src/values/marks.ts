@@ -22,7 +22,7 @@ export interface KnownValues {
 }
 
 const timeOfDay =
-  String.raw`\d\d?(?:(?<joint>[:.-])\d\d\k<joint>|->\d\d[:.])\d\d` +
+  String.raw`\d\d?(?::\d\d?:\d\d?|(?:(?<joint>[.-])\d\d\k<joint>|->\d\d[:.])\d\d)` +
   String.raw`(?:[.,]\d{1,9})?(?: ?[AaPp][Mm])?`;
 const date = String.raw`(?:\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?[-/.]\d\d?[-/.]\d{4})`;
 /** As C's `asctime` and Java's `Date` write it. */
@@ -97,7 +97,7 @@ function marksFor(
 function isNow(text: string, wallMs: number | undefined): boolean {
   if (wallMs === undefined) return true;
   const [, minutes, seconds] =
-    /\d(?:[:.-]|->)(\d\d)[:.-](\d\d)(?:[.,]\d+)?(?: ?[AaPp][Mm])?$/.exec(text) ??
+    /\d(?:[:.-]|->)(\d\d?)[:.-](\d\d?)(?:[.,]\d+)?(?: ?[AaPp][Mm])?$/.exec(text) ??
     /(\d\d)(\d\d)(?:\.\d+)?$/.exec(text) ??
     [];
   const read = Number(minutes) * 60 + Number(seconds);

@@ -1,7 +1,7 @@
 /**
- * Two gossip messages differ if their bytes differ, even if a template skips the part in which they
- * do. Each further message with the same fields gets a number behind its time, such as `~2`. Log
- * lines get the ID of the message that they quote.
+ * Two gossip messages without an exact time differ if their bytes differ, even if a template skips
+ * the part in which they do. Each further message with the same fields gets a number behind its
+ * time, such as `~2`. Log lines get the ID of the message that they quote.
  */
 import { append } from '@hearsay/common/group-by';
 import type { MessageId, NodeName, RunEvent, RunEventOf } from '../history/run-event.js';
@@ -87,7 +87,9 @@ export class MessageIdentities {
     const [first] = known;
     // A peer that sends another's message with other bytes has changed it, and not made a new one.
     const isForeign = /^\S+ (?:\S+ )?\d{4,5} \d/.test(fields) && first?.sender !== sender;
-    const found = known.find((one) => one.body === body) ?? (isForeign ? first : undefined);
+    const hasExactTime = /^\S*(?:\d{10}|:\d\d)\.\d*[1-9]/.test(fields);
+    const found =
+      known.find((one) => one.body === body) ?? (isForeign || hasExactTime ? first : undefined);
     if (found !== undefined) return found;
     const own = first === undefined ? fields : fields.replace(/^\S*/, `$&~${known.length + 1}`);
     const variant = { id: own, body, sender };

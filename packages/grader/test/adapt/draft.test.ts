@@ -274,3 +274,23 @@ test('gossip with a port names its author, even without a number and in whole se
   const { codec } = loadDraft(talkIn({ ...plain, gossip }));
   expect(codec.gossipId('News 1770000000 20139')).toBe('1770000000 127.0.0.1 20139 0');
 });
+
+test('a list may have a title and a last line', () => {
+  const list = (peers: readonly Address[]): string =>
+    ['MEMBERS', ...peers.map(({ ip, port }) => `${ip}:${port}`), 'DONE'].join('\n');
+  const text = 'MEMBERS\n127.0.0.1:30001\nDONE\n';
+  const { parsed } = loadDraft(talkIn({ ...plain, list })).textOf({
+    from: 'seed 1',
+    to: 'peer 1',
+    text,
+  });
+  expect(parsed).toEqual({ kind: 'list', peers: [{ ip: '127.0.0.1', port: 30_001 }] });
+});
+
+test('gossip without a time and a number is known by its random ID', () => {
+  const gossip: Notation['gossip'] = (_, { port }, number) =>
+    `news abc${port}0${number} by ${port}`;
+  expect(loadDraft(talkIn({ ...plain, gossip })).adapter.dialect.gossip).toEqual([
+    'news {text} by {*}',
+  ]);
+});

@@ -129,6 +129,18 @@ export const notations: Readonly<Record<string, Notation>> = {
     time: (wallMs) => `2026-02-02 ${clock(wallMs, '')}`,
     answer: (time, asker, own) => `Liveness Reply:${time}:${address(asker)}:${own.ip}${own.port}`,
   },
+  'times without leading zeros, and a length in ten digits': {
+    ...plain,
+    time: (wallMs) => clock(wallMs, ':').replace(/:0/g, ':'),
+    frame: (text) => String(text.length).padStart(10, '0') + text,
+  },
+  'the port of only the sender, and a length in eight bytes': {
+    ...plain,
+    time: (wallMs) => clock(wallMs, ':'),
+    gossip: (time, { ip }, number, sender) => `via ${sender.port} ${time}:${ip}:${number}`,
+    frame: (text) => `\0\0\0\0${withLength(text)}`,
+    received: (time, gossip, sender) => `${time} ${gossip.slice(10)} <- ${address(sender)}`,
+  },
   'messages that are padded to a kilobyte': { ...plain, frame: (text) => text.padEnd(1_024) },
   'a new sending time in each envelope, and lists with more than addresses': {
     ...plain,

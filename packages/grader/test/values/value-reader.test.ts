@@ -159,3 +159,10 @@ test('beside gossip that templates read, other news that peers pass on is no gos
   });
   expect(recordTalk(talk, { gossip: '{time}:{ip}:{port}:{number}' }).kinds).toEqual(talk.kinds);
 });
+
+test('copies with the same exact time are one message, whatever else differs', () => {
+  const gossip: Notation['gossip'] = (time, author, number, sender) =>
+    `${time}:${author.ip}:${number} ttl ${sender === author ? 5 : 4}`;
+  const { ids } = recordTalk(talkIn({ ...plain, gossip }), { gossip: '{time}:{ip}:{number} {*}' });
+  expect(new Set(ids).size).toBe(37);
+});

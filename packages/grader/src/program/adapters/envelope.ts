@@ -27,6 +27,31 @@ interface Framing {
   write(length: number, header: string): string;
 }
 
+/** A length in so many bytes. No text has a byte below 32 where such a length has its high ones. */
+function binaryFraming(size: number, order: 'big-endian' | 'little-endian'): Framing {
+  const inOrder = (bytes: string) =>
+    order === 'big-endian' ? bytes : [...bytes].reverse().join('');
+  return {
+    read(text) {
+      const bytes = inOrder(text.slice(0, size));
+      const isLength = size === 2 ? bytes < ' ' : bytes.startsWith('\0'.repeat(size - 2));
+      if (bytes.length < size || !isLength) return undefined;
+      return [size, Buffer.from(bytes, 'latin1').readUInt16BE(size - 2)];
+    },
+    write: (length) =>
+      inOrder(String.fromCharCode(length >> 8, length & 0xff).padStart(size, '\0')),
+  };
+}
+
+/** A length in so many digits, with zeros or blanks before it. */
+function decimalFraming(size: number): Framing {
+  return {
+    read: (text) =>
+      /^(?:0| +)\d+$/.test(text.slice(0, size)) ? [size, Number(text.slice(0, size))] : undefined,
+    write: (length, header) => String(length).padStart(size, header.charAt(0)),
+  };
+}
+
 const framings: readonly Framing[] = [
   // Python: f'{len(message):<10}'
   {
@@ -36,24 +61,11 @@ const framings: readonly Framing[] = [
     },
     write: (length, header) => String(length).padEnd(header.length),
   },
-  // Java: writeUTF(message). Text does not start with a byte below 32, so such a byte starts a
-  // length below 8192.
-  {
-    read: (text) => (text.length > 1 && text < ' ' ? [2, bytesOf(text).readUInt16BE()] : undefined),
-    write: (length) => String.fromCharCode(length >> 8, length & 0xff),
-  },
-  // Python: struct.pack('!I', len(message)); Java: writeInt(length)
-  {
-    read: (text) =>
-      text.length > 3 && text.startsWith('\0\0') ? [4, bytesOf(text).readUInt32BE()] : undefined,
-    write: (length) => `\0\0${String.fromCharCode(length >> 8, length & 0xff)}`,
-  },
-  // C: send(socket, &length, 4, 0)
-  {
-    read: (text) =>
-      text.length > 3 && text.startsWith('\0\0', 2) ? [4, bytesOf(text).readUInt32LE()] : undefined,
-    write: (length) => `${String.fromCharCode(length & 0xff, length >> 8)}\0\0`,
-  },
+  // Java: writeUTF(message), writeInt(length); Python: struct.pack('!I', len(message))
+  ...[2, 4, 8].map((size) => binaryFraming(size, 'big-endian')),
+  // C: send(socket, &length, sizeof length, 0)
+  ...[4, 8].map((size) => binaryFraming(size, 'little-endian')),
+  ...[4, 5, 6, 8, 10, 16].map(decimalFraming),
 ];
 
 /** Returns undefined if the data has no envelope. Texts hold one character per byte. */
@@ -147,10 +159,6 @@ function splitByLength(piece: string, { read }: Framing): Frame[] | undefined {
     at = end;
   }
   return frames.length === 0 ? undefined : frames;
-}
-
-function bytesOf(text: string): Buffer {
-  return Buffer.from(text.slice(0, 4), 'latin1');
 }
 
 /** The readable text of one message, whether it has an envelope or not. */

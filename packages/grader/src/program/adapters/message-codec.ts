@@ -271,7 +271,7 @@ export class MessageCodec {
 /** Some lists have only ports, or have them apart from the IPs. */
 function peersIn(text: string): PartialAddress[] {
   const found = findAddresses(text).map(({ ip, port }) => ({ ip, port }));
-  const ports = text.match(/(?<![\w./:-])\d{4,5}(?![\w./:-])|(?<=":)\d{4,5}(?![\d.])/g) ?? [];
+  const ports = text.match(/(?<![\da-z./:-])\d{4,5}(?![\da-z./:-])|(?<=":)\d{4,5}(?![\d.])/g) ?? [];
   if (ports.length === 0 || found.some(({ port }) => port !== undefined)) return found;
   return ports.flatMap((port, at) => localAddressOr(found[at]?.ip, port) ?? []);
 }

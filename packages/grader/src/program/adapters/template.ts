@@ -30,7 +30,7 @@ const openFields = {
   peers: 'a list of addresses in any format',
 } as const;
 
-const timeOfDay = String.raw`\d\d?(?:[:.-]|->)\d\d[:.-]\d\d(?:[.,]\d{1,9})?`;
+const timeOfDay = String.raw`\d\d?(?:(?:[:.-]|->)\d\d[:.-]\d\d|:\d\d?:\d\d?)(?:[.,]\d{1,9})?`;
 /** A date and a time of day without signs between its parts, such as `20260202_102030`. */
 export const compactTime = String.raw`20\d\d-?[01]\d-?[0-3]\d[T _-]?[0-2]\d[0-5]\d[0-5]\d(?:\.\d{1,9})?`;
 const clockForms = [

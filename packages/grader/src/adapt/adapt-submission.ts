@@ -86,5 +86,5 @@ async function rehearse({ yaml }: Draft, options: AdaptOptions): Promise<Misfit[
     ...{ adapter: adapter.value, submission, folder, signal, scenarios: rehearsals },
     ...{ callbacks: {}, processesMax: undefined, rng: 1, scored: new Set() },
   });
-  return reports.flatMap(misfitsIn);
+  return misfitsIn(reports);
 }

@@ -38,6 +38,7 @@ export const itemsOf: Partial<Record<Misfit['part'], readonly string[]>> = {
   'seed log': ['logs-membership'],
   'peer log': ['logs-first-receipt', 'logs-time', 'logs-sender', 'logs-membership'],
   'registers-with-majority': ['registers-with-majority', 'chooses-and-keeps-seeds', 'late-joiner'],
+  'keeps-running': ['overlay-connected', 'gossips-on-time', 'forwards-to-all', 'late-joiner'],
   'registrations-logged': ['logs-membership'],
   'has-neighbors': ['connects-to-peers', 'overlay-connected', 'power-law'],
   'messages-distinct': ['messages-distinct'],

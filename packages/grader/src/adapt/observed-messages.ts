@@ -1,8 +1,9 @@
 /** Finds how a program frames its messages, and divides what its nodes sent into messages. */
 
+import { groupBy } from '@hearsay/common/group-by';
 import { type NodeName, roleOf } from '../history/run-event.js';
 import { type Dialect, dialectSchema } from '../program/adapters/dialect.js';
-import type { EnvelopedMessage } from '../program/adapters/envelope.js';
+import { type EnvelopedMessage, unwrapMessages } from '../program/adapters/envelope.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
 import { MessageSplitter } from '../program/adapters/message-splitter.js';
 import { findAddresses } from '../program/adapters/partial-address.js';
@@ -39,27 +40,36 @@ export function learnFraming(pieces: readonly TimedPiece[]): Framing {
 /** Whether a seed has sent a list with a line for each peer, and maybe a title and a last line. */
 function isListInLines({ from, text }: TimedPiece): boolean {
   const lines = roleOf(from) === 'seed' ? text.trim().split('\n') : [];
-  return /^0?1{2,}0?$/.test(lines.map((line) => findAddresses(line).length).join(''));
+  return /^0?1{2,}0?$/.test(lines.map((line) => Math.min(2, findAddresses(line).length)).join(''));
 }
 
-/** Parts of one message follow each other faster than a node can answer. */
-const continuedMs = 20;
+/** Parts of one message follow each other within a delayed acknowledgment. */
+const continuedMs = 60;
 
-/**
- * The pieces whose last message is complete without an end. Programs that end most messages often
- * leave the first ones of a connection without.
- */
-function unendedAmong(pieces: readonly TimedPiece[], end: string): ReadonlySet<TimedPiece> {
-  const next = new Map<number, TimedPiece>();
-  const unended = new Set<TimedPiece>();
+interface JoinedPiece extends TimedPiece {
+  /** Whether its sender goes on at once. */
+  readonly isContinued: boolean;
+}
+
+/** Joins the parts of a message. Its words arrive more often as a whole than those of its end do. */
+function joined(pieces: readonly TimedPiece[]): JoinedPiece[] {
+  const wordsOf = (text: string): string => text.replace(/[^a-z]/gi, '');
+  const alike = groupBy(pieces, ({ text }) => wordsOf(text));
+  const countOf = (text: string): number => alike.get(wordsOf(text))?.length ?? 0;
+  const next = new Map<number, JoinedPiece>();
+  const all = new Set<JoinedPiece>();
   for (const piece of pieces.toReversed()) {
-    const { connection, isFromDialer, atMs, text } = piece;
-    const later = next.get(connection);
-    next.set(connection, piece);
-    const isContinued = later?.isFromDialer === isFromDialer && later.atMs - atMs < continuedMs;
-    if ((end === '' || !text.endsWith(end)) && !isContinued) unended.add(piece);
+    const later = next.get(piece.connection);
+    const isContinued =
+      later?.isFromDialer === piece.isFromDialer && later.atMs - piece.atMs < continuedMs;
+    const whole = piece.text + later?.text;
+    const isPart = isContinued && /[a-z]/i.test(piece.text) && countOf(whole) > countOf(later.text);
+    if (isPart) all.delete(later);
+    const one = isPart ? { ...later, atMs: piece.atMs, text: whole } : { ...piece, isContinued };
+    next.set(piece.connection, one);
+    all.add(one);
   }
-  return unended;
+  return [...all].reverse();
 }
 
 /** A piece between peers that is longer, without its padding, shows no single message. */
@@ -92,19 +102,22 @@ export function messagesIn(
 ): ObservedMessage[] {
   const codec = new MessageCodec(dialectSchema.parse({ ...silentDialect, ...dialect }));
   const splitters = new Map<string, MessageSplitter>();
-  const sample = withoutFlood(pieces);
-  const unended = unendedAmong(sample, codec.terminator);
-  return sample.flatMap((piece) => {
+  return joined(withoutFlood(pieces)).flatMap((piece) => {
     const { connection, isFromDialer, from, to, atMs } = piece;
     const key = `${connection} ${isFromDialer}`;
     const splitter =
       splitters.get(key) ?? new MessageSplitter(codec, { from: roleOf(from), to: roleOf(to) });
     splitters.set(key, splitter);
-    const isList = roleOf(from) === 'seed' && codec.spansLines && /\n./.test(piece.text);
+    const isList =
+      roleOf(from) === 'seed' &&
+      codec.spansLines &&
+      /\n./.test(piece.text) &&
+      !unwrapMessages(piece.text);
     const found = isList
       ? [{ text: piece.text.trimEnd(), raw: piece.text }]
       : splitter.split(piece.text);
-    if (unended.has(piece)) found.push(...splitter.finish());
+    // Programs that end most messages often leave the first ones of a connection without an end.
+    if (!piece.isContinued) found.push(...splitter.finish());
     const single = found.flatMap((one) => repetitionsIn(one.text, from) ?? one);
     return single.map(({ text, raw }) => ({
       ...{ atMs, isFromDialer, from, to, text },

@@ -40,19 +40,32 @@ export const rehearsals: readonly NamedScenario[] = [
   scenario: scenarioSchema.parse({ title, network: { seeds: 2, peers }, steps }),
 }));
 
-/** What a run has left open. A failure is a verdict, but a crash hides the other items. */
-export function misfitsIn({ id, outcomes, notes, wasCutShort }: ScenarioReport): Misfit[] {
-  if (id === 'guest') {
-    const { verdict, saw } = outcomes[0] ?? {};
-    const why = verdict === 'fail' ? saw : (notes.at(-1) ?? saw);
-    const line = `The lab's guest could not join the network: ${why}`;
-    return verdict === 'pass' ? [] : [{ part: 'guest', line }];
-  }
-  const fault = wasCutShort ? undefined : notes.find((note) => note.startsWith(noBlame));
-  if (fault !== undefined) return [{ part: 'start', line: `In a trial run, ${fault}.` }];
-  return outcomes.flatMap(({ check, verdict, saw, isCrash, isNotApplicable, isUnseen }) => {
-    const isOpen = verdict === 'unknown' && !isNotApplicable && !saw.includes(tooBusy);
-    const line = `A trial run left checks open: ${saw.split('; ')[0]}.`;
-    return isOpen || isCrash || isUnseen ? { part: check, line } : [];
+/** What the runs have left open. A fault that spoils each of several runs will spoil all. */
+export function misfitsIn(reports: readonly ScenarioReport[]): Misfit[] {
+  const [fault, ...more] = reports.map(faultIn);
+  if (fault !== undefined && more.length > 0 && !more.includes(undefined))
+    return [{ part: 'start', line: `In each trial run, ${fault}.` }];
+  return reports.flatMap((report) => (report.id === 'guest' ? guestMisfit : openChecks)(report));
+}
+
+/** Why no failure of a run counts, unless the machine was at fault. */
+function faultIn({ notes, wasCutShort }: ScenarioReport): string | undefined {
+  return wasCutShort ? undefined : notes.find((note) => note.startsWith(noBlame));
+}
+
+function guestMisfit({ outcomes: [outcome], notes }: ScenarioReport): Misfit[] {
+  const why = outcome?.verdict === 'fail' ? outcome.saw : (notes.at(-1) ?? outcome?.saw);
+  const line = `The lab's guest could not join the network: ${why?.trimEnd()}`;
+  return outcome?.verdict === 'pass' ? [] : [{ part: 'guest', line }];
+}
+
+/** A failure is a verdict. A crash is no fault of the adapter, but it hides other items. */
+function openChecks(report: ScenarioReport): Misfit[] {
+  return report.outcomes.flatMap(({ check, verdict, saw, isCrash, isNotApplicable, isUnseen }) => {
+    const isOpen = isCrash || isUnseen || (verdict === 'unknown' && !isNotApplicable);
+    const line = `A trial run left checks open: ${faultIn(report) ?? saw.split('; ')[0]}.`;
+    return isOpen && !saw.includes(tooBusy)
+      ? { part: isCrash ? 'keeps-running' : check, line }
+      : [];
   });
 }

@@ -294,3 +294,13 @@ test('gossip without a time and a number is known by its random ID', () => {
     'news {text} by {*}',
   ]);
 });
+
+test('the parts of a message that was written a few bytes at a time are no messages', () => {
+  const talk = talkIn({ ...plain, frame: (text) => text, accepted: () => 'Fine' });
+  const pieces = talk.pieces.flatMap((piece, index) =>
+    talk.kinds[index] === 'liveness-request' && index % 3 === 0
+      ? [piece.text.slice(0, 10), piece.text.slice(10)].map((text) => ({ ...piece, text }))
+      : piece,
+  );
+  expect(loadDraft({ ...talk, pieces }).yaml).toBe(loadDraft(talk).yaml);
+});

@@ -8,12 +8,13 @@ import { tooBusy } from '../../src/run/schedule.js';
 const { scenario } = rehearsals[0] as (typeof rehearsals)[number];
 const { steps } = scenario;
 
-function fitAfter(changes: Record<string, Partial<Outcome>>, notes: readonly string[] = []) {
+function fitAfter(changes: Record<string, Partial<Outcome>>, notesOfRuns: readonly string[][] = [[]]) {
   const outcomes = outcomesOf(scenario, (_, name) => {
     const change = changes[name] ?? changes.all;
     return { verdict: 'pass', saw: 'it was so', evidence: [], ...change };
   });
-  return fitOf(misfitsIn({ id: 'reading', outcomes, notes } as unknown as ScenarioReport));
+  const reports = notesOfRuns.map((notes) => ({ id: 'reading', outcomes, notes }));
+  return fitOf(misfitsIn(reports as unknown as ScenarioReport[]));
 }
 
 test('each rehearsed check has items', () => {
@@ -33,11 +34,13 @@ test.each<[string, Partial<Outcome>, string]>([
   ['do not apply', { verdict: 'unknown', isNotApplicable: true }, 'fit'],
   ['suffer from a busy machine', { verdict: 'unknown', saw: `late; ${tooBusy}` }, 'fit'],
   ['stay open', { verdict: 'unknown' }, 'not-fit'],
-  ['are hidden by a crash', { verdict: 'fail', isCrash: true }, 'not-fit'],
+  ['are hidden by a crash', { verdict: 'fail', isCrash: true }, 'fit-except'],
 ])('if all checks %s, the adapter is judged accordingly', (_, all, verdict) => {
   expect(fitAfter({ all }).verdict).toBe(verdict);
 });
 
-test('an adapter with which no failure counts is not fit', () => {
-  expect(fitAfter({}, [`${noBlame}: an address was not translated`]).verdict).toBe('not-fit');
+test('an adapter is not fit if no failure counts in any run', () => {
+  const notes = [`${noBlame}: an address was not translated`];
+  expect(fitAfter({}, [notes, notes]).verdict).toBe('not-fit');
+  expect(fitAfter({}, [notes, []]).verdict).toBe('fit');
 });

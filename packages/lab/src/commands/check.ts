@@ -73,7 +73,7 @@ export const checkCommand = labCommand(program, async (values, cli) => {
   const start = { part: 'start', line: `Correct how ${file} starts the program.` } as const;
   const runtime = (report.warnings ?? []).map((line) => ({ part: 'runtime', line }) as const);
   // An adapter that hides the messages from the lab is expected to leave checks open.
-  const open = adapter.relayed && !adapter.encrypted ? misfitsIn(report) : [];
+  const open = adapter.relayed && !adapter.encrypted ? misfitsIn([report]) : [];
   const misfits = startProblems.length > 0 ? [start] : [...misfitsOf(findings), ...open];
   const fit = fitOf([...misfits, ...runtime]);
   const run = `${formatSeconds(report.tookMs)}, ${relative('', report.folder)}`;

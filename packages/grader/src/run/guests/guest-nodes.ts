@@ -179,7 +179,8 @@ export class GuestNodes {
 
   /** Whether another node has forwarded a message, or has logged it in whatever words. */
   private isTakenUp(id: MessageId, sender: NodeName): boolean {
-    const values = id.split(/[ _]/);
+    // An ID may have an IP and a number that its message has not.
+    const values = id.split(/[ _]/).filter((value) => !/^(?:0|\d+(?:\.\d+){3})$/.test(value));
     return this.options.recorder.events.some((event) => {
       if (event.kind === 'logged' && event.node !== sender) {
         const line = event.ownText ?? event.text;

@@ -51,9 +51,9 @@ export function linesWritten(run: WatchedFolder): ObservedLine[] {
   const files = nodes.flatMap((node) =>
     filesBelow(join(folder, homeOf(node))).flatMap((file) => {
       const path = join(folder, homeOf(node), file);
-      const text = changed.includes(file) || isSource(file) ? undefined : readText(path);
-      if (text === undefined) return [];
-      return { node, file, text, before: readText(join(submission, file)) };
+      const text = changed.includes(file) || isSource(file) ? undefined : readStart(path);
+      if (text === undefined || text.includes('\0')) return [];
+      return { node, file, text, before: readStart(join(submission, file)) };
     }),
   );
   // What both a seed and a peer have comes from the build, or is a list of the seeds.
@@ -74,27 +74,21 @@ export function linesWritten(run: WatchedFolder): ObservedLine[] {
   return [
     ...[...written, ...untouched].flatMap((one) => read(one.node, one.file, one.text, one.before)),
     ...nodes.flatMap((node) =>
-      read(node, 'stdout', readText(join(folder, `${homeOf(node)}.output.txt`)) ?? ''),
+      read(node, 'stdout', readStart(join(folder, `${homeOf(node)}.output.txt`)) ?? ''),
     ),
   ];
 }
 
 const homeOf = (node: NodeName): string => node.replace(' ', '-');
 
-/** The beginning of a long text; undefined if the file is missing, or is not text. */
-function readText(path: string): string | undefined {
-  try {
-    const file = openSync(path, 'r');
-    try {
-      const buffer = Buffer.allocUnsafe(bytesMax);
-      const text = buffer.toString('utf8', 0, readSync(file, buffer, 0, bytesMax, 0));
-      return text.includes('\0') ? undefined : text;
-    } finally {
-      closeSync(file);
-    }
-  } catch {
-    return undefined;
-  }
+/** The beginning of a file; undefined if it is missing. */
+export function readStart(path: string): string | undefined {
+  const file = attempt(() => openSync(path, 'r'));
+  if (file === undefined) return undefined;
+  const buffer = Buffer.allocUnsafe(bytesMax);
+  const length = attempt(() => readSync(file, buffer, 0, bytesMax, 0));
+  closeSync(file);
+  return length === undefined ? undefined : buffer.toString('utf8', 0, length);
 }
 
 function filesBelow(folder: string, depth = 0): string[] {

@@ -2,6 +2,7 @@
  * The shape of a line or message: what is left when everything is folded that differs from one time
  * to the next. Thousands of lines have a dozen shapes, and these a person can read.
  */
+import { groupBy } from '@hearsay/common/group-by';
 
 /** Something that was written or said, and where it can be looked up. */
 export interface Sample {
@@ -16,8 +17,6 @@ export interface Shape {
   readonly times: number;
 }
 
-/** Shapes that are told apart; a program that writes binary must not fill the memory. */
-const shapesMax = 1_000;
 /** Characters of a text that make its shape. */
 const shapeCharactersMax = 200;
 /** Words of fewer letters, such as `to`, are in every line. */
@@ -36,15 +35,10 @@ function shapeOf(text: string): string {
 }
 
 /** The different shapes among samples, the most frequent first. */
-export function shapesAmong(samples: Iterable<Sample>): Shape[] {
-  const shapes = new Map<string, { first: Sample; times: number }>();
-  for (const first of samples) {
-    const shape = shapeOf(first.text);
-    const known = shapes.get(shape);
-    if (known !== undefined) known.times += 1;
-    else if (shapes.size < shapesMax) shapes.set(shape, { first, times: 1 });
-  }
-  return [...shapes.values()].sort((a, b) => b.times - a.times);
+export function shapesAmong(samples: readonly Sample[]): Shape[] {
+  return [...groupBy(samples, ({ text }) => shapeOf(text)).values()]
+    .map((alike) => ({ first: alike[0] as Sample, times: alike.length }))
+    .sort((a, b) => b.times - a.times);
 }
 
 /** The shapes that have most words in common with a template, best first. */

@@ -6,7 +6,7 @@ import { setTimeout as elapsed } from 'node:timers/promises';
 import type { Address } from '@hearsay/common/address';
 import { Random } from '@hearsay/common/random';
 import { failure, type Result, success } from '@hearsay/common/result';
-import type { NodeName } from '../history/run-event.js';
+import { type NodeName, roleOf } from '../history/run-event.js';
 import { assignmentTiming } from '../history/run-history.js';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { dialectSchema } from '../program/adapters/dialect.js';
@@ -17,7 +17,7 @@ import { ProgramBuilds } from '../program/submission/build.js';
 import { EventRecorder } from '../run/event-recorder.js';
 import { StepError } from '../run/scenario/scenario.js';
 import { ScenarioNetwork } from '../run/scenario-network.js';
-import { learnMessages } from './learn-messages.js';
+import { learnMessages, type Traffic } from './learn-messages.js';
 import { linesWritten } from './lines-written.js';
 import type { Observation, TimedPiece } from './observation.js';
 import { silentDialect } from './observed-messages.js';
@@ -45,7 +45,7 @@ const beforeDeathMs = 30_000;
 const afterDeathMs = 62_000;
 /** For the seeds to write down a report. */
 const settleMs = 3_000;
-const pollMs = 250;
+const pollMs = 2_000;
 
 /** The longest time that watching takes, without the starts. */
 export const watchMsMax = beforeDeathMs + afterDeathMs + settleMs;
@@ -96,23 +96,17 @@ export async function watchProgram(options: WatchOptions): Promise<Result<Observ
     // Some peers report a closed connection before the lab has seen the process end.
     killedAtMs = recorder.nowMs;
     await network.signal([killed], options.death);
-    const port = String(nodes.get(killed)?.port);
-    // Seeds name all peers to each other.
-    const reporters = watchedPeers.filter((name) => name !== killed);
-    const isReported = () =>
-      pieces.some(
-        ({ atMs, from, to, text }) =>
-          atMs > killedAtMs &&
-          reporters.includes(from) &&
-          watchedSeeds.includes(to) &&
-          text.includes(port),
-      );
-    const untilMs = killedAtMs + afterDeathMs;
-    while (recorder.nowMs < untilMs && !isReported() && !signal.aborted) await wait(pollMs, signal);
-    // Some programs begin to gossip late, and report a death at once.
     const seen = { nodes, killed, killedAtMs, pieces, beganWallMs: recorder.beganWallMs };
-    const leftMs = learnMessages(seen).groups.has('gossip') ? 0 : untilMs - recorder.nowMs;
-    await wait(Math.max(settleMs, leftMs), signal);
+    const untilMs = killedAtMs + afterDeathMs;
+    while (recorder.nowMs < untilMs && !signal.aborted) {
+      const known = pieces.length;
+      await wait(pollMs, signal);
+      // Learning takes time in which the proxy does not work, and a report may be in any words.
+      const isToSeed = ({ from, to }: TimedPiece) =>
+        roleOf(from) === 'peer' && roleOf(to) === 'seed';
+      if (pieces.slice(known).some(isToSeed) && isComplete(seen)) break;
+    }
+    await wait(settleMs, signal);
   } catch (error) {
     if (error instanceof StepError) return failure(error.message);
     throw error;
@@ -133,6 +127,12 @@ export async function watchProgram(options: WatchOptions): Promise<Result<Observ
     choosesPorts: adapter['chooses-ports'],
     pings: recorder.events.some(({ kind }) => kind === 'pinged'),
   });
+}
+
+/** Some programs begin to gossip late, and report a death at once. */
+function isComplete(traffic: Traffic): boolean {
+  const { groups } = learnMessages(traffic);
+  return groups.has('gossip') && (groups.get('dead-node')?.at(-1)?.atMs ?? 0) > traffic.killedAtMs;
 }
 
 function wait(ms: number, signal: AbortSignal): Promise<void> {

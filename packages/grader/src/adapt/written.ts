@@ -1,12 +1,10 @@
 /** The lines that programs have left in the folder of a run, in the files that an adapter names. */
-import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { matchingFiles } from '../program/sandbox/log-follower.js';
+import { readStart } from './lines-written.js';
 import type { Sample } from './shapes.js';
-
-/** Bytes of one file that are read: everything of a well-behaved program, and enough of others. */
-const fileBytesMax = 1_048_576;
 
 /** A line of a node's log. */
 export interface LogLine extends Sample {
@@ -31,22 +29,8 @@ export function linesBelow(folder: string, adapter: Adapter): LogLine[] {
 }
 
 function linesIn(folder: string, file: string, role: LogLine['role']): LogLine[] {
-  return textOf(join(folder, file))
+  return (readStart(join(folder, file)) ?? '')
     .split('\n')
     .map((text, index) => ({ role, where: `${file}:${index + 1}`, text: text.replace(/\r$/, '') }))
     .filter(({ text }) => text.trim() !== '');
-}
-
-function textOf(path: string): string {
-  const buffer = Buffer.alloc(fileBytesMax);
-  try {
-    const file = openSync(path, 'r');
-    try {
-      return buffer.subarray(0, readSync(file, buffer, 0, fileBytesMax, 0)).toString('utf8');
-    } finally {
-      closeSync(file);
-    }
-  } catch {
-    return ''; // It is no file, or gone.
-  }
 }

@@ -52,7 +52,7 @@ export const checkCommand = labCommand(program, async (values, cli) => {
   const longest = formatSeconds(trialMsMax(adapter));
   cli.progress.showEachSecond((ms) => `running: ${formatSeconds(ms)} of at most about ${longest}`);
   const [report] = await runSuite({
-    adapter,
+    adapter: { ...adapter, 'not-fit': false },
     submission,
     folder,
     scenarios: [trial],
@@ -78,6 +78,8 @@ export const checkCommand = labCommand(program, async (values, cli) => {
   const fit = fitOf([...misfits, ...runtime]);
   const run = `${formatSeconds(report.tookMs)}, ${relative('', report.folder)}`;
   cli.print(['', `checked ${file} (${run})`, ...verdictLines(fit, style)]);
+  if (adapter['not-fit'] && fit.verdict !== 'not-fit')
+    cli.print([`Delete the line \`not-fit: true\` from ${file}, or no failure counts.`]);
   const hasMiss = [...findings.messages, ...findings.lines].some(({ state }) => state === 'missed');
   return hasMiss || fit.verdict === 'not-fit' ? 1 : 0;
 });

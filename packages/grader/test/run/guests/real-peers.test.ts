@@ -1,6 +1,6 @@
 /** With a drafted adapter, the lab repeats what real peers said, or lets real peers play. */
 import { afterAll, expect, test } from 'vitest';
-import { guestProblemIn } from '../../../src/adapt/rehearsal.js';
+import { misfitsIn } from '../../../src/adapt/rehearsal.js';
 import type { ScenarioReport } from '../../../src/run/outcome.js';
 import { outcomeOf, ScenarioRunner } from '../scenario-runner.js';
 
@@ -146,6 +146,8 @@ test.concurrent('the rehearsal names a guest that no peer accepts', async () => 
     run('plain', small, [...started, ...steps]),
     run('plain', { seeds: 1, peers: 0 }, [{ start: 'seeds' }, ...steps]),
   ]);
-  expect(guestProblemIn(heard)).toBeUndefined();
-  expect(guestProblemIn(alone)).toBe('no peer accepted guest 1, so it could not send anything');
+  expect(misfitsIn([{ ...heard, id: 'guest' }])).toEqual([]);
+  expect(misfitsIn([{ ...alone, id: 'guest' }])[0]?.line).toMatch(
+    /: no peer accepted guest 1, so it could not send anything$/,
+  );
 });

@@ -286,6 +286,12 @@ describe('A6: degrees', () => {
   expectVerdict(unequal, 'fail', 'twenty peers form a ring', (builder) =>
     network(builder, 20, ring(20)),
   );
+  expectVerdict(unequal, 'fail', 'twenty peers form a ring, and one has no neighbor', (builder) =>
+    network(builder, 21, ring(20)),
+  );
+  expectVerdict(unequal, 'unknown', 'a third of the peers has no neighbor yet', (builder) =>
+    network(builder, 30, ring(20)),
+  );
   expectVerdict(unequal, 'unknown', 'five peers form a ring', (builder) =>
     network(builder, 5, ring(5)),
   );

@@ -53,3 +53,22 @@ expectVerdict('gossip-reaches-everyone', 'unknown', 'one peer has not begun yet'
 test.each(['2026-12-27 140325', '20261227_140325'])('%s is a date and a time', (text) => {
   expect(tokensOf({ text }).map(({ kind }) => kind)).toEqual(['date', 'time']);
 });
+
+test.each([
+  ['fail', 3],
+  ['unknown', 2],
+])('the union is a %s if %d of four peers dial, each from its last list', (verdict, count) => {
+  const builder = new HistoryBuilder({ peers: 4, guests: 3 }).start();
+  for (const peer of [1, 2, 3, 4]) {
+    for (const seed of [1, 2, 3]) builder.register(`peer ${peer}`, `seed ${seed}`, `guest ${seed}`);
+    if (peer <= count) builder.connect(`peer ${peer}`, 'guest 3');
+  }
+  expect(builder.verdict('takes-the-union')).toBe(verdict);
+});
+
+expectVerdict('guest-messages-arrive', 'pass', 'a glued message has got another ID', (builder) => {
+  const { left, right } = chain(builder);
+  const id = '1.5 ip 1 1';
+  builder.add({ kind: 'offered', node: 'peer 1', id: '1.5 ip', text: id });
+  builder.gossip('peer 1', 'peer 2', id, left).gossip('peer 2', 'peer 3', id, right);
+});

@@ -31,6 +31,8 @@ const ordinaryShareMin = 0.3;
 const manyPeers = 30;
 /** Fewer peers have too few different graphs. */
 const peersMin = 10;
+/** A few peers without a neighbor have another fault, and are left out. */
+const connectedShareMin = 0.9;
 /** The network may still be growing for this long after its last new edge. */
 const settledMs = 2_000;
 /** Fixed, so that the same graph always has the same result. */
@@ -75,7 +77,9 @@ const degreesUnequal = eventualCheck({
     const peers = run.live('peer');
     if (peers.length < peersMin)
       return unsure(`${pluralize(peers.length, 'peer')} are too few for a result`);
-    const neighbors = peers
+    const connected = peers.filter((peer) => graph.get(peer)?.size);
+    const isComplete = connected.length >= connectedShareMin * peers.length;
+    const neighbors = (isComplete ? connected : peers)
       .map((peer) => peers.flatMap((other) => graph.get(peer)?.get(other) ?? []))
       .sort((a, b) => b.length - a.length);
     const degrees = neighbors.map(({ length }) => length);

@@ -193,8 +193,14 @@ const guestMessagesArrive = eventualCheck({
   takes: { about: 'the peers that must get them (default: all)' },
   needs: deliveryUnobservable,
   judge(run) {
-    const results = run.index.of('offered').flatMap(({ id, node }, index) => {
-      const trace = run.traces.of(id) as MessageTrace;
+    const idsByText = new Map(
+      run.index
+        .messages('gossip')
+        .map(({ from, text, message }) => [`${from} ${text}`, message.id]),
+    );
+    const results = run.index.of('offered').flatMap(({ id, node, text }, index) => {
+      // The values of the run may give a message another ID than the template gave it.
+      const trace = run.traces.of(idsByText.get(`${node} ${text}`) ?? id) as MessageTrace;
       const { atMs } = trace.first;
       const what = `the lab's message ${index + 1} (${formatSeconds(atMs)})`;
       return run.floods.overlap(atMs, atMs) ? [] : judgeOffer(run, trace, node, what);

@@ -12,8 +12,8 @@ import type { Run } from '../run.js';
 const listMs = 2_000;
 /** The time in which a peer reads a list that has come. */
 const readingMs = 300;
-/** Fewer peers may use the same one of their lists by chance. */
-const agreeingPeersMin = 4;
+/** Fewer peers may use the same one of their lists by chance, even in a repeated run. */
+const agreeingPeersMin = 3;
 
 /** The lists that a peer got since its process started. */
 export function listsSentTo(run: Run, peer: NodeName): SentPeerList[] {
@@ -126,21 +126,22 @@ function judgeByDials(run: Run, peer: NodeName): CheckResult {
   if (missing !== undefined) return missing;
   const chance = unsure(`chance may explain it: ${peer} dialed ${dialText}`, ...events);
   // Each of the peers may choose one neighbor at random, but not each from the same list.
-  const place = run.peers.length >= agreeingPeersMin && sharedPlace(run);
+  const place = sharedPlace(run);
   return place
     ? failed(`each peer dialed only peers from the ${place} list that it got`, ...events)
     : chance;
 }
 
-/** Whether all peers have used only their first list, or only their last. */
+/** Whether all peers that have dialed have used only their first list, or only their last. */
 function sharedPlace(run: Run): 'first' | 'last' | undefined {
-  const places = run.peers.map((peer) => {
+  const places = run.peers.flatMap((peer) => {
     const only = [...peersNamedOnlyBy(listsSentTo(run, peer), peer).values()];
     const used = only.map((peers) => [...peers].some((other) => run.dials.firstFrom(peer, other)));
+    if (!used.includes(true)) return [];
     if (used.length < 3 || used.indexOf(true) !== used.lastIndexOf(true)) return undefined;
     return (used[0] && 'first') || (used.at(-1) && 'last') || undefined;
   });
-  return new Set(places).size === 1 ? places[0] : undefined;
+  return places.length >= agreeingPeersMin && new Set(places).size === 1 ? places[0] : undefined;
 }
 
 export const peerListChecks = {

@@ -54,8 +54,9 @@ export function isLateQuestion(said: string, given: readonly PromptedAnswer[]): 
     lastLineOf(said),
   );
   const wasGiven = (type: string): boolean => given.some((answer) => answer.type === type);
-  // A program that listens knows its own address, unless it runs several seeds.
-  const isWanted = /\{(?:ip|port)\}/.test(value) ? wasGiven('{seeds-count}') : !wasGiven(value);
+  // A program that listens knows its own address, so it can only want that of a seed.
+  const isOfSeed = wasGiven('{seeds-count}') || /seed/i.test(lastLineOf(said));
+  const isWanted = /\{(?:ip|port)\}/.test(value) ? isOfSeed : !wasGiven(value);
   return !isMenu && value !== 'y' && isWanted && isQuestion(said);
 }
 

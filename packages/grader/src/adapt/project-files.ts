@@ -252,7 +252,7 @@ export function quoted(word: string): string {
   return /^[\w./:*{}-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-function inShell(commands: readonly string[]): string {
+export function inShell(commands: readonly string[]): string {
   const line = commands.join(' && ');
   return /[*&|;<>$"]/.test(line) ? `sh -c ${quoted(line)}` : line;
 }

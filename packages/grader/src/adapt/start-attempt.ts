@@ -1,5 +1,7 @@
 /** Starts one node with a guessed command, answers its prompts, and watches where it listens. */
+import { readFileSync } from 'node:fs';
 import type { NodeRole } from '@hearsay/common/address';
+import { attempt } from '@hearsay/common/result';
 import { programOf } from '../program/adapters/adapter.js';
 import { createInvocation, fillPlaceholders } from '../program/adapters/placeholders.js';
 import { programEnvironment, resolveInterpreter } from '../program/sandbox/environment.js';
@@ -10,13 +12,14 @@ import {
   NodeFolders,
   type ProgramRun,
 } from '../program/submission/node-folders.js';
+import type { ProjectFiles } from '../program/submission/project-text.js';
 import { runnablePerCpu } from '../run/host-load.js';
 import { answerFor, isLateQuestion, isQuestion, type PromptedAnswer } from './answer-prompt.js';
+import { codeStartedBy } from './surroundings.js';
 
 export interface AttemptOptions extends ProgramRun, NodeFolderRequest {
   readonly role: NodeRole;
-  /** Whether its code reads what people type. */
-  readonly readsInput: boolean;
+  readonly files: ProjectFiles;
   /** Whether the command is the likeliest one, which gets more time. */
   readonly isLikeliest: boolean;
   readonly signal: AbortSignal;
@@ -34,6 +37,7 @@ export interface Attempt {
   readonly said: string;
   readonly hasEnded: boolean;
   readonly isSlow: boolean;
+  readonly hasReachedSeed: boolean;
 }
 
 /** How long the lab waits for each conclusion, where the program has a processor to itself. */
@@ -49,18 +53,41 @@ const waitMs = {
   /** The command is wrong. */
   givenUp: 4_000,
   likeliestGivenUp: 15_000,
+  /** A peer that listens will not connect to a seed. */
+  alone: 8_000,
 };
 /** On a busy machine, the waits are longer by at most these factors. */
 const slowdownMax = { loading: 10, up: 3 };
 const answersMax = 8;
 const pollMs = 100;
+/** How programs read what people type. */
+const inputPattern = /input\(|stdin|System\.(?:in\b|console)|\bcin\b|\bscanf\(|readline|fmt\.Scan/i;
+
+/** The ports on which a program listens. No program listens on port 0, so this waits in full. */
+export async function portsOf(program: SandboxedProgram): Promise<number[]> {
+  const ready = await waitUntilListening(program, [0], pollMs);
+  return 'at' in ready ? ready.at.map(({ port }) => port) : [];
+}
+
+/** The two ends of each connection with one of these ports, also if it has just been closed. */
+function connectionsWith(ports: readonly number[]): string[] {
+  const tables = ['tcp', 'tcp6'].map((one) => attempt(() => readFileSync(`/proc/net/${one}`)));
+  return [...tables.join('').matchAll(/: \w+:(\w+) \w+:(\w+) (?!0A)/g)]
+    .map((ends) => ends.slice(1).map((port) => Number.parseInt(port, 16)))
+    .flatMap((ends) => (ends.some((port) => ports.includes(port)) ? `${ends.toSorted()}` : []));
+}
 
 /** Throws a `SetupError` if the adapter does not fit the submission. */
 export async function attemptStart(options: AttemptOptions): Promise<Attempt> {
-  const { adapter, role, readsInput, signal } = options;
+  const { adapter, role, signal } = options;
   const values = await new NodeFolders(options).prepare(options);
   const { folder = '' } = values;
   const config = programOf(adapter, options.name);
+  const readsInput = codeStartedBy(config.run, options.files).some(([, code]) =>
+    inputPattern.test(code),
+  );
+  const seedPorts = (await options.seeds()).map(({ port }) => port);
+  const earlier = connectionsWith(seedPorts);
   const invocation = createInvocation(config, adapter, values);
   const [word = '', ...words] = invocation.command;
   const command = [await resolveInterpreter(word, options.submission), ...words];
@@ -80,16 +107,17 @@ export async function attemptStart(options: AttemptOptions): Promise<Attempt> {
   /** The time since the last answer or the last new port. Output does not reset it. */
   let steadyMs = 0;
   let isSlow = false;
+  let hasReachedSeed = false;
   while (program.exit === undefined && !signal.aborted) {
     const beganMs = performance.now();
-    // No program listens on port 0, so this takes the whole time and returns all ports.
-    const ready = await waitUntilListening(program, [0], pollMs);
+    const at = await portsOf(program);
+    if (role === 'peer')
+      hasReachedSeed ||= connectionsWith(seedPorts).some((one) => !earlier.includes(one));
     const slowdown = Math.min(runnablePerCpu(), slowdownMax[ports.length > 0 ? 'up' : 'loading']);
     const passedMs = (performance.now() - beganMs) / Math.max(1, slowdown);
     idleMs += passedMs;
     steadyMs += passedMs;
-    const at = 'at' in ready ? ready.at.map(({ port }) => port) : [];
-    isSlow ||= steadyMs > waitMs.givenUp;
+    isSlow ||= ports.length === 0 && steadyMs > waitMs.givenUp;
     if (at.some((port) => !ports.includes(port))) [ports, steadyMs] = [at, 0];
     const listens = ports.length > 0;
     const isTold = JSON.stringify([config.run, answers]).includes('{port}');
@@ -104,8 +132,12 @@ export async function attemptStart(options: AttemptOptions): Promise<Attempt> {
       program.type(fillPlaceholders(answer.type, values));
       [said, idleMs, steadyMs] = ['', 0, 0];
     }
-    const isComplete = isTold || role === 'peer' || ports.length >= Number(values['seeds-count']);
-    if (steadyMs > (listens ? waitMs[isComplete ? 'started' : 'allPorts'] : givenUpMs)) break;
+    const isComplete =
+      role === 'peer' ? hasReachedSeed : isTold || ports.length >= seedPorts.length;
+    const untilMs = role === 'peer' ? Math.max(waitMs.alone, givenUpMs) : waitMs.allPorts;
+    if (steadyMs > (!listens ? givenUpMs : isComplete ? waitMs.started : untilMs)) break;
+    if (role === 'peer' && ports.length > 2) break;
   }
-  return { answers, folder, ports, said, isSlow, hasEnded: program.exit !== undefined };
+  const hasEnded = program.exit !== undefined;
+  return { answers, folder, ports, said, isSlow, hasEnded, hasReachedSeed };
 }

@@ -2,12 +2,12 @@
  * What a program expects of its authors' machines: its list of seeds, its addresses, its paths and
  * its folders. Each becomes a key of the adapter, so that staff sees all that the lab changes.
  */
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, extname, join } from 'node:path';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { isDescription, type ProjectFiles } from '../program/submission/project-text.js';
 import { seedPartsIn, withSeeds } from '../program/submission/seed-list.js';
 import { isLauncher } from './described-commands.js';
-import { isSource, quoted } from './project-files.js';
+import { inShell, isSource, quoted } from './project-files.js';
 
 export type Replacement = Adapter['replace'][number];
 export type SeedListGuess = Partial<Adapter['config']> & { readonly file: string };
@@ -19,6 +19,18 @@ export function codeIn(files: ProjectFiles): [file: string, code: string][] {
       ([file, text]) => (isSource(file) || /\.h(?:pp)?$/.test(file)) && !isLauncher(file, text),
     )
     .map(([file, text]) => [file, text.replace(/^[ \t]*(?:#(?!define)|\/\/).*/gm, '')]);
+}
+
+/** The code that a command line names and what that uses; all code, if a script starts it. */
+export function codeStartedBy(run: string, files: ProjectFiles): [file: string, code: string][] {
+  const all = codeIn(files);
+  const namedIn = (text: string) => {
+    const words = new Set(text.split(/[^\w-]+/));
+    return all.filter(([file]) => words.has(basename(file, extname(file))));
+  };
+  const named = namedIn(run);
+  const used = namedIn(named.map(([, code]) => code).join(' '));
+  return named.length === 0 ? all : [...new Set([...named, ...used])];
 }
 
 function literalsIn(code: string): string[] {
@@ -50,7 +62,8 @@ export function guessSeedList(files: ProjectFiles): SeedListGuess | undefined {
     .filter(([file, text]) => rankOf(file) > 0 || /^[\d\s.:,]+$/.test(text))
     .toSorted(([a], [b]) => rankOf(b) - rankOf(a));
   const named = literals.find(
-    (text) => /^[\w./-]+\.(?:txt|csv|cfg|conf)$/.test(text) && listNamePattern.test(basename(text)),
+    (text) =>
+      /^[\w./-]+\.(?:txt|csv|cfg|conf|json)$/.test(text) && listNamePattern.test(basename(text)),
   );
   const [file, text = ''] = lists[0] ?? [];
   if (file !== undefined && (named === undefined || listNamePattern.test(basename(file)))) {
@@ -70,9 +83,54 @@ export function guessSeedList(files: ProjectFiles): SeedListGuess | undefined {
   const split = /[sS]plit\((?:\w+, )?["']([:,; ])["']/.exec(reader.slice(reader.indexOf(named)));
   const joint = (shown ?? split)?.[1] ?? (named.endsWith('.csv') ? ',' : ':');
   const existing = [...files.keys()].find((path) => lastName(path) === lastName(named));
-  const first = files.get(existing ?? '')?.trim();
+  const { ip, port } = keysIn(reader);
+  const header = /DictReader|read_csv(?!.*header=None)/.test(reader) ? `${ip},${port}` : undefined;
+  const first = /^[a-z][a-z_ ,;]*$/im.exec(files.get(existing ?? '') ?? '')?.[0] ?? header;
   const path = existing ?? join(named).replace(/^(?:\.*\/)+/, '');
   return { file: path, line: `{ip}${joint}{port}`, ...(first && { first }) };
+}
+
+/** The keys or columns under which code looks up the seeds, an IP address and a port. */
+function keysIn(code: string) {
+  const keys = [...code.matchAll(/(?:\[|get\w*\()["'](\w+)["']/g)].map(([, key = '']) => key);
+  const [seeds, ip, port] = [
+    /^seeds?(?:_?(?:node|list|addr)\w*)?$/i,
+    /ip\b|^ip|host/i,
+    /port/i,
+  ].map((name) => keys.find((key) => name.test(key)));
+  return { seeds, ip: ip ?? 'ip', port: port ?? 'port' };
+}
+
+/** Runs a Python script, which can then neither start or end a process nor open a socket. */
+const dryRun = [
+  'import os, runpy, socket, subprocess as s, sys, unittest.mock as m',
+  's.Popen = s.run = s.call = os.system = os.kill = os.killpg = socket.socket = m.Mock()',
+  'runpy.run_path(sys.argv.pop(), run_name="__main__")',
+].join('; ');
+
+/**
+ * Commands that write the list of seeds if the submission came without it: its authors' own script,
+ * or else a JSON example from the README or with the keys of the code.
+ */
+export function listWriters(files: ProjectFiles): string[] {
+  const { file, templates } = guessSeedList(files) ?? {};
+  if (file === undefined || templates !== undefined || /\d/.test(files.get(file) ?? '')) return [];
+  const scripts = [...files]
+    .filter(([path, text]) => path.endsWith('.py') && text.includes(basename(file)))
+    .filter(
+      ([, text]) =>
+        /to_csv|\.write|\.dump/.test(text) && !/socket\(|psutil|start_server/.test(text),
+    )
+    .map(([path]) => `yes 3 | timeout 20 python3 -c ${quoted(dryRun)} ${quoted(path)}`)
+    .map((command) => inShell([`${command}; test -s ${quoted(file)}`]));
+  if (!file.endsWith('.json')) return scripts;
+  const [shown] = [...files]
+    .flatMap(([path, text]) => (isDescription(path) && text.match(/^[[{]\s[^`]*?^[\]}]/gm)) || [])
+    .filter((text) => /seed/i.test(text) && portsIn(text).length > 0);
+  const { seeds, ip, port } = keysIn(codeIn(files).join('\n'));
+  const rows = [5_001, 5_002].map((number) => ({ [ip]: '127.0.0.1', [port]: number }));
+  const example = shown ?? JSON.stringify(seeds === undefined ? rows : { [seeds]: rows });
+  return [...scripts, inShell([`printf %s ${quoted(example)} > ${quoted(file)}`])];
 }
 
 /** The folders from which a path in the code leads to the list of seeds. */
@@ -97,6 +155,9 @@ const portableCode: readonly (readonly [code: RegExp, portable: string])[] = [
   [/(?<=["'])(?!127\.0\.0\.1\b|0\.|255\.)\d{1,3}(?:\.\d{1,3}){3}(?=["':])/g, '{ip}'],
 ];
 
+const isSeedList = (code: string): boolean =>
+  portsIn(code).length > 1 || (seedPartsIn(code).length > 1 && code.endsWith(']'));
+
 /** The changes that let the program run on this machine, in the order in which they apply. */
 export function portableChanges(files: ProjectFiles, list?: SeedListGuess): Replacement[] {
   const hasHome = homesOf(files, list).length > 0;
@@ -112,7 +173,7 @@ export function portableChanges(files: ProjectFiles, list?: SeedListGuess): Repl
       [...new Set(rest.match(pattern))]
         .toSorted((a, b) => b.length - a.length)
         .filter((find) => files.get(file)?.includes(find))
-        .filter((find) => portable !== '{seeds}' || portsIn(find).length > 1)
+        .filter((find) => portable !== '{seeds}' || isSeedList(find))
         .map((find) => {
           rest = rest.replaceAll(find, '');
           const filled = portable.includes('$') ? find.replace(pattern, portable) : portable;
@@ -151,10 +212,4 @@ export function missingFolders(files: ProjectFiles): string[] {
     )
     .filter((folder) => ![...files.keys()].some((file) => file.startsWith(folder)));
   return [...new Set(folders)].map((folder) => folder.slice(0, -1));
-}
-
-/** Adds folders to the adapter's `prepare` command. */
-export function withFolders(prepare: string | undefined, folders: readonly string[]) {
-  if (folders.length === 0) return {};
-  return { prepare: [prepare ?? 'mkdir -p', ...folders.map(quoted)].join(' ') };
 }

@@ -12,6 +12,7 @@ import type { Adapter } from '../program/adapters/adapter.js';
 import { dialectSchema } from '../program/adapters/dialect.js';
 import { MessageCodec } from '../program/adapters/message-codec.js';
 import { readCharactersMax } from '../program/adapters/template.js';
+import { reportsPortInUse } from '../program/sandbox/machine-fault.js';
 import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { ProgramBuilds } from '../program/submission/build.js';
 import { EventRecorder } from '../run/event-recorder.js';
@@ -87,7 +88,11 @@ export async function watchProgram(options: WatchOptions): Promise<Result<Observ
   let killedAtMs = 0;
   const nodes = new Map<NodeName, Address>();
   try {
-    await network.start([...watchedSeeds, ...watchedPeers]);
+    await network.start([...watchedSeeds, ...watchedPeers]).catch((error) => {
+      // A peer that crashes is a defect, and the others still show how the program talks.
+      const isFew = error instanceof StepError && error.kind === 'few';
+      if (!isFew || reportsPortInUse(error.message)) throw error;
+    });
     await wait(beforeDeathMs, signal);
     for (const name of [...watchedSeeds, ...watchedPeers]) {
       const address = proxy.addressOf(name);

@@ -30,7 +30,7 @@ export function sharesFiles(adapter: Adapter): boolean {
 
 /** Whether a seed is told its port or its number, by which it finds its row in the list. */
 export function isToldItsRow(adapter: Adapter): boolean {
-  const told = ['port', 'number', 'index'] as const;
+  const told = ['port', 'seed-port', 'number', 'index'] as const;
   return told.some((one) => usesPlaceholder(adapter, one, adapter.seed && [adapter.seed]));
 }
 

@@ -2,19 +2,24 @@
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterEach, expect, test } from 'vitest';
+import { afterAll, expect, test as sequential, vi } from 'vitest';
 import { findStart, type StartKeys, withOwnIps } from '../../src/adapt/find-start.js';
 import { ProcessSupervisor } from '../../src/program/sandbox/process-supervisor.js';
 import { readProject } from '../../src/program/submission/project-text.js';
 
+// The tests mostly wait for programs, and a refused start takes the longest wait.
+const test = sequential.concurrent;
+vi.setConfig({ testTimeout: 180_000 });
+
 const folders: string[] = [];
-const tried: string[] = [];
-afterEach(() => {
-  tried.length = 0;
+afterAll(() => {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
 });
 
-async function startOf(files: Readonly<Record<string, string>>): Promise<StartKeys | string> {
+async function startOf(
+  files: Readonly<Record<string, string>>,
+  tried: string[] = [],
+): Promise<StartKeys | string> {
   const folder = mkdtempSync(join(tmpdir(), 'start-'));
   folders.push(folder);
   const submission = join(folder, 'mine');
@@ -35,12 +40,18 @@ async function startOf(files: Readonly<Record<string, string>>): Promise<StartKe
 }
 
 const listen = "require('net').createServer(() => {}).listen";
+/** Connects to a port, and stays alive if that fails. */
+const dial = (port: string): string =>
+  `require('net').connect(Number(${port}), '127.0.0.1').on('error', () => {});`;
+const read = (file: string): string => `require('fs').readFileSync('${file}', 'utf8')`;
+const register = (file = 'config.txt'): string => dial(`/\\d{5}/.exec(${read(file)})`);
 const config = { 'config.txt': '10.0.0.1:4000\n10.0.0.1:4001\n' };
 
 test('options are found in the README, and prompts when they are asked', async () => {
   const asking = `
     process.stdout.write('On which port? ');
-    process.stdin.once('data', (port) => ${listen}(Number(port), '127.0.0.1'));`;
+    process.stdin.once('data', (port) => ${listen}(Number(port), '127.0.0.1'));
+    ${register()}`;
   const start = await startOf({
     ...config,
     'README.md': 'Start the seeds:\n\n    node src/run.js seed 4000\n',
@@ -57,7 +68,7 @@ test('a port in the source is replaced, and one that differs each time is the pr
   const start = await startOf({
     ...config,
     'seed.js': `const PORT = 45671;\n${listen}(PORT, '127.0.0.1');`,
-    'peer.js': `${listen}(0, '127.0.0.1');`,
+    'peer.js': `${register()}${listen}(0, '127.0.0.1');`,
   });
   expect(start).toMatchObject({
     'chooses-ports': true,
@@ -69,7 +80,7 @@ test('a seed whose variable lets the system choose its port is told a port', asy
   const start = await startOf({
     ...config,
     'seed.js': `const ownPort = 0;\n${listen}(ownPort, '127.0.0.1');`,
-    'peer.js': `${listen}(0, '127.0.0.1');`,
+    'peer.js': `${register()}${listen}(0, '127.0.0.1');`,
   });
   expect(start).toMatchObject({ replace: [{ in: 'seed.js', with: 'const ownPort = {port};' }] });
 });
@@ -80,7 +91,7 @@ test('a program that runs a peer for each row of a file gets one row', async () 
     'seed.js': `${listen}(Number(process.argv[2]), '127.0.0.1');`,
     'peers.csv': 'name,port\na,45681\nb,45682\nc,45683\n',
     'peer.js': `const rows = require('fs').readFileSync('peers.csv', 'utf8').match(/\\d+/g);
-      for (const port of rows) ${listen}(Number(port), '127.0.0.1');`,
+      for (const port of rows) ${listen}(Number(port), '127.0.0.1');${register()}`,
   });
   expect(start).toMatchObject({
     replace: [{ in: 'peers.csv', find: 'a,45681\nb,45682\nc,45683', with: 'a,{port}' }],
@@ -92,7 +103,7 @@ test('a script builds and starts the program', async () => {
     ...config,
     'readme.txt': '1. ./run.sh build\n2. ./run.sh seed 4000\n3. ./run.sh peer 5000\n',
     'run.sh': '#!/bin/sh\n[ "$1" = build ] && exec cp source built.js\nexec node built.js "$2"\n',
-    source: `${listen}(Number(process.argv[2]), '127.0.0.1');`,
+    source: `${register()}${listen}(Number(process.argv[2]), '127.0.0.1');`,
     'seed.js': '// main listen(',
     'peer.js': '// main listen(',
   });
@@ -115,11 +126,13 @@ test('an IP in the source of a node becomes its own, but not one in a script tha
   ]);
 });
 
-const toldPeer = { 'peer.js': `${listen}(Number(process.argv[2]), '127.0.0.1');` };
+const told = `${listen}(Number(process.argv[2]), '127.0.0.1');`;
+const toldPeer = { 'peer.js': told + register() };
+const toldSeed = { 'seed.js': told };
 
 test('one process runs all seeds of a JSON file, even if it opens them one by one', async () => {
   const start = await startOf({
-    ...toldPeer,
+    'peer.js': told + register('net.json'),
     'net.json':
       '{"seeds": [{"host": "10.0.0.1", "port": 4000}, {"host": "10.0.0.1", "port": 4001}]}',
     'seed.js': `require('./net.json').seeds.forEach(({ host, port }, index) =>
@@ -138,7 +151,7 @@ test('a seed takes its row from 0, and a peer its port from a file', async () =>
       const rows = require('fs').readFileSync('config.txt', 'utf8').split('\\n');
       ${listen}(Number(rows[index].split(':')[1]), '127.0.0.1');`,
     'peer_config.json': '{\n"port": 45672\n}',
-    'peer.js': `${listen}(require('./peer_config.json').port, '127.0.0.1');`,
+    'peer.js': `${register()}${listen}(require('./peer_config.json').port, '127.0.0.1');`,
   });
   expect(start).toMatchObject({
     seed: { run: 'node seed.js {index}' },
@@ -148,29 +161,33 @@ test('a seed takes its row from 0, and a peer its port from a file', async () =>
 
 test('a list of seeds in the source gets the addresses of the lab', async () => {
   const start = await startOf({
-    ...toldPeer,
+    'peer.js': `const seeds = [['10.0.0.1', 4000]];\n${told}${dial('seeds[2][1]')}`,
     'seed.js': `const seeds = [['10.0.0.1', 4000], ['10.0.0.2', 4001]];
       for (const [ip, port] of seeds) ${listen}(port, ip);`,
   });
   expect(start).toMatchObject({
-    replace: [{ in: 'seed.js', with: '{seeds}' }],
+    replace: ['peer.js', 'seed.js'].map((file) => ({ in: file, with: '{seeds}' })),
     'one-process-for-all-seeds': true,
   });
 });
 
 test('a missing folder is created, and each command is announced once', async () => {
-  const start = await startOf({
-    ...toldPeer,
-    'seed.js': `require('fs').writeFileSync(['kept', 'seeds', 'a'].join('/'), '');
+  const tried: string[] = [];
+  const start = await startOf(
+    {
+      ...toldPeer,
+      'seed.js': `require('fs').writeFileSync(['kept', 'seeds', 'a'].join('/'), '');
       ${listen}(Number(process.argv[2]), '127.0.0.1');`,
-  });
+    },
+    tried,
+  );
   expect(start).toMatchObject({ prepare: 'mkdir -p kept/seeds' });
   expect(tried).toEqual(['node seed.js {port}', 'node peer.js {port}']);
 });
 
 test('a program runs from the folder that make fills', async () => {
   const program = `require('fs').readFileSync(__dirname + '/config.txt');
-    ${listen}(Number(process.argv[2]), '127.0.0.1');`;
+    ${told}${register('run/config.txt')}`;
   const start = await startOf({
     ...config,
     Makefile: 'all:\n\tmkdir -p run\n\tcp src/*.js config.txt run\n',
@@ -201,5 +218,97 @@ servers = [socket.create_server(("", int(input(f"Port {n}: ")))) for n in range(
 time.sleep(60)`;
   expect(await startOf({ ...toldPeer, 'seed.py': seed })).toMatchObject({
     seed: { answers: [{ type: '1' }, { after: 'Port', type: '{port}' }] },
+  });
+});
+
+test.each([
+  [
+    'after',
+    'const port = process.argv[2];\nconst seedPort = process.argv[3];',
+    '{port} {seed-port}',
+  ],
+  [
+    'before',
+    'const seedPort = process.argv[2];\nconst port = process.argv[3];',
+    '{seed-port} {port}',
+  ],
+])('a peer gets the port of its only seed %s its own', async (_, code, list) => {
+  const peer = `${code}\n${listen}(Number(port));require('net').connect(Number(seedPort) + 0);`;
+  const start = await startOf({ ...toldSeed, 'peer.js': peer });
+  expect(start).toMatchObject({ peer: { run: `node peer.js ${list}` } });
+});
+
+test('the port of the only seed is replaced in a file that seeds and peers share', async () => {
+  const start = await startOf({
+    'common.js': 'exports.SEED_PORT = 45691;',
+    'seed.js': `${listen}(require('./common.js').SEED_PORT);`,
+    'peer.js': told + dial("require('./common.js').SEED_PORT"),
+  });
+  expect(start).toMatchObject({ replace: [{ with: 'exports.SEED_PORT = {seed-port};' }] });
+});
+
+test('a start with which the peers reach no seed is refused', async () => {
+  const start = await startOf({
+    ...toldSeed,
+    'config.txt': '10.0.0.1\n10.0.0.2\n',
+    'peer.js': `${listen}(0);${dial('45692')}`,
+  });
+  expect(start).toContain("node peer.js\n  connects to none of the lab's seeds");
+});
+
+test.each([
+  ['a list', 'const ports = [45701, 45702, 45703];', 'const ports = [{port}];'],
+  [
+    'a count',
+    'const numPeers = 3;\nconst ports = Array.from({ length: numPeers }, () => 0);',
+    'const numPeers = 1;',
+  ],
+])('a program that runs the peers of %s runs one', async (_, code, changed) => {
+  const peer = `${code}\nfor (const port of ports) ${listen}(port);${register()}`;
+  const start = await startOf({ ...config, ...toldSeed, 'peer.js': peer });
+  expect(start).toMatchObject({ replace: [{ in: 'peer.js', with: changed }] });
+});
+
+test('a start that runs several peers in one process is refused', async () => {
+  const peer = `for (const _ of 'abc') ${listen}(0);${register()}`;
+  const start = await startOf({ ...config, ...toldSeed, 'peer.js': peer });
+  expect(start).toContain('runs several peers in one process');
+});
+
+test('a launcher writes the missing list of seeds, and starts nothing', async () => {
+  const launcher = `import subprocess
+open("config.csv", "w").write("name,host,port\\ns0,10.0.0.1,4000\\ns1,10.0.0.1,4001\\n")
+subprocess.run(["python3", "-c", "import os; os.remove('config.csv')"])`;
+  const start = await startOf({
+    ...toldSeed,
+    'all.py': launcher,
+    'peer.js': told + register('config.csv'),
+  });
+  expect(start).toMatchObject({
+    build: expect.stringContaining('all.py'),
+    config: { templates: ['config.csv'] },
+  });
+});
+
+test('a missing JSON list gets the keys that the code looks up', async () => {
+  const seed = `JSON.parse(${read('config.json')})['seed_nodes'][2]['tcp_port']`;
+  const start = await startOf({ ...toldSeed, 'peer.js': told + dial(seed) });
+  expect(start).toMatchObject({ config: { templates: ['config.json'] } });
+});
+
+test('peers that count from 0 and need a file of the earlier peers share that file', async () => {
+  const start = await startOf({
+    ...config,
+    ...toldSeed,
+    'graph.txt': '',
+    'peer.js': `const id = process.argv[2];
+      if (${read('graph.txt')}.length !== Number(id)) process.exit(1);
+      require('fs').appendFileSync('graph.txt', 'x');
+      ${listen}(0);${register()}`,
+  });
+  expect(start).toMatchObject({
+    peer: { run: 'node peer.js {index}' },
+    prepare: expect.stringContaining('ln graph.txt'),
+    relayed: false,
   });
 });

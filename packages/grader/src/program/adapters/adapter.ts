@@ -34,6 +34,7 @@ export const placeholders = {
   seeds:
     'the seeds, as `IP:port,IP:port`. As the whole text of `replace.with`, the seeds in the ' +
     'notation of `replace.find`',
+  'seed-port': 'the port of the first seed, for peers that take only one. A seed gets its own',
   'seeds-count': 'number of seeds',
   'gossip-seconds': 'the gossip interval',
   'gossip-count': 'number of messages to generate',

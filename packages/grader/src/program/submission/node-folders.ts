@@ -8,7 +8,7 @@ import { mkdir, readFile, realpath, truncate, writeFile } from 'node:fs/promises
 import { dirname, join } from 'node:path';
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { unicodeEncodingOf } from '@hearsay/runtime/files/text-file';
-import type { NodeName } from '../../history/run-event.js';
+import { type NodeName, roleOf } from '../../history/run-event.js';
 import { type Adapter, programConfigsOf } from '../adapters/adapter.js';
 import {
   commandWords,
@@ -66,7 +66,9 @@ export class NodeFolders {
   }
 
   private async valuesOf({ name, values, seeds }: NodeFolderRequest): Promise<PlaceholderValues> {
-    const listed = usesPlaceholder(this.run.adapter, 'seeds') ? await seeds() : [];
+    const { adapter } = this.run;
+    const isTold = usesPlaceholder(adapter, 'seeds') || usesPlaceholder(adapter, 'seed-port');
+    const listed = isTold ? await seeds() : [];
     return { ...values, ...rosterValues(name, listed) };
   }
 
@@ -74,7 +76,7 @@ export class NodeFolders {
   private commonValues(values: PlaceholderValues): PlaceholderValues {
     if (this.run.adapter.folder === 'own') return values;
     const { ip, port, neighbors, 'neighbor-ports': neighborPorts, advertised, ...rest } = values;
-    const { number, index, seeds, ...common } = rest;
+    const { number, index, seeds, 'seed-port': seedPort, ...common } = rest;
     return common;
   }
 
@@ -140,8 +142,10 @@ export class NodeFolders {
 
 /** The values that say which node of the network a program is, and who its seeds are. */
 export function rosterValues(name: NodeName, seeds: readonly Address[]): PlaceholderValues {
-  const number = Number(/\d+$/.exec(name)?.[0] ?? 1);
-  const listed = seeds.length > 0 && { seeds: seeds.map(formatAddress).join(',') };
+  // A peer of the program may stand in for the lab or for a guest, and needs a number of its own.
+  const number = Number(/\d*$/.exec(name)?.[0]) + (/^(?:seed|peer) /.test(name) ? 0 : 90);
+  const seed = seeds[roleOf(name) === 'seed' ? number - 1 : 0];
+  const listed = seed && { seeds: seeds.map(formatAddress).join(','), 'seed-port': `${seed.port}` };
   return { number: `${number}`, index: `${number - 1}`, ...listed };
 }
 

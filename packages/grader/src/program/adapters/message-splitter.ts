@@ -17,6 +17,9 @@ const padding = ' '.repeat(32);
 /** A text that ends inside an address, or has just begun. */
 const incompletePattern = /^.$|(?<![\d.])\d{1,3}\.(?:\d{1,3}\.?){0,3}(?:[:,]\d{0,4})?$/s;
 
+/** No node listens on a port with fewer digits. */
+const portMin = 1_000;
+
 export interface CompleteMessage extends EnvelopedMessage {
   readonly parsed: ParsedMessage;
 }
@@ -65,12 +68,14 @@ export class MessageSplitter {
     const tail = this.hasEnd(last) ? '' : last;
     const rest = tail === piece ? this.pending + tail : tail;
     if (tail === '' || rest.length > readCharactersMax) return false;
+    const parsed = this.codec.read(rest, this.direction);
+    // The first part of a list is a list too, and the first digits of a port are a port.
+    if (parsed.kind === 'list') return /(?<!\d)\d{1,4}[.:]?$/.test(rest);
+    if (parsed.kind !== 'other')
+      return 'peer' in parsed && (parsed.peer?.port ?? portMin) < portMin;
+    if (this.codec.beginsLikeMessage(rest)) return true;
     if (this.codec.mayBeginGossip(rest)) return false;
-    const { kind } = this.codec.read(rest, this.direction);
-    // The first part of a list is a list, too.
-    if (kind !== 'other') return kind === 'list' && /(?<!\d)\d{1,4}[.:]?$/.test(rest);
-    const isBegun = incompletePattern.test(rest) || this.codec.beginsLikeMessage(rest);
-    return isBegun || this.hasLines || this.waitsForLineEnd;
+    return this.hasLines || this.waitsForLineEnd || incompletePattern.test(rest);
   }
 
   private hasEnd(line: string): boolean {

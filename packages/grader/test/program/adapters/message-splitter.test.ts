@@ -120,7 +120,7 @@ test('data that ends inside an address is incomplete', () => {
 
 test('the first bytes of a message, and a list that ends in its middle, are incomplete', () => {
   expect(createSplitter('nothing').isCutShort('Liveness R')).toBe(true);
-  expect(createSplitter('nothing').isCutShort('Liveness Request:')).toBe(true);
+  expect(createSplitter('nothing').isCutShort('Liveness Request:17.5:127.0.0.1:100')).toBe(true);
   const codec = new MessageCodec(dialectSchema.parse({ list: 'Members {peers}' }));
   const splitter = new MessageSplitter(codec, { from: 'seed', to: 'peer' });
   expect(splitter.isCutShort('Members 127.0.0.1:10001,1')).toBe(true);

@@ -69,13 +69,8 @@ function mergeResults(verdict: Verdict, all: readonly CheckResult[]): CheckResul
   const events = results.slice(0, evidenceMax).flatMap(({ evidence }) => evidence.slice(0, each));
   const evidence = [...new Set(events)].slice(0, evidenceMax);
   const idle = results.every(({ isIdle }) => isIdle) && { isIdle: true };
-  return {
-    verdict,
-    saw,
-    evidence,
-    ...idle,
-    ...(certain.length > 0 && { isLoadIndependent: true }),
-  };
+  const sure = certain.length > 0 && { isLoadIndependent: true };
+  return { verdict, saw, evidence, ...idle, ...sure };
 }
 
 /** Names as a sentence lists them: `peer 1, peer 2 and 4 more`. */

@@ -7,6 +7,7 @@
 import { pluralize } from '@hearsay/common/pluralize';
 import type { RunEvent } from '../history/run-event.js';
 import { type Check, type CheckResult, evidenceMax, type Rule } from './check.js';
+import { unsure } from './check-helpers.js';
 import { deadNodesOf, earliestReportMs } from './projections/deaths.js';
 import type { LoggedLine } from './projections/log-lines.js';
 import type { SentPeerList } from './projections/peer-lists.js';
@@ -17,30 +18,23 @@ type CheckHead = Omit<Check, 'judge'>;
 export function reviewed(run: Run, check: CheckHead, result: CheckResult): CheckResult {
   const { verdict, saw, evidence } = result;
   const isSilence = verdict === 'pass' && check.holds === 'always';
-  if (run.omittedEvents > 0 && (isSilence || (verdict === 'fail' && !check.isConclusive))) {
-    const gap = `${run.omittedEvents} events were not recorded`;
-    return { verdict: 'unknown', saw: `${saw}, but ${gap}`, evidence };
-  }
-  if (run.isUnfit && verdict === 'fail') {
-    const doubt = 'the adapter is marked `not-fit`';
-    return { verdict: 'unknown', saw: `${doubt}, so this is not certain: ${saw}`, evidence, doubt };
-  }
+  if (run.omittedEvents > 0 && (isSilence || (verdict === 'fail' && !check.isConclusive)))
+    return unsure(`${saw}, but ${run.omittedEvents} events were not recorded`, ...evidence);
+  if (run.isUnfit && verdict === 'fail') return doubted(result, 'the adapter is marked `not-fit`');
   const isObserved = verdict === 'fail' && (result.isLoadIndependent || check.isLoadIndependent);
   const crash = isObserved && !result.isOmission ? undefined : crashBehind(run, check, result);
   if (crash !== undefined || verdict !== 'fail') return crash ?? result;
   const [rule = 'A1'] = check.rules;
   for (const { rules, object } of objections) {
     const [doubt, event] = (rules.includes(rule) && object(run, result)) || [];
-    if (doubt === undefined || event === undefined) continue;
-    const shown = [event, ...evidence].slice(0, evidenceMax);
-    return {
-      verdict: 'unknown',
-      saw: `${doubt}, so this is not certain: ${saw}`,
-      evidence: shown,
-      doubt,
-    };
+    if (doubt !== undefined && event !== undefined) return doubted(result, doubt, event);
   }
   return result;
+}
+
+function doubted({ saw, evidence }: CheckResult, doubt: string, ...more: RunEvent[]): CheckResult {
+  const shown = [...more, ...evidence].slice(0, evidenceMax);
+  return { ...unsure(`${doubt}, so this is not certain: ${saw}`, ...shown), doubt };
 }
 
 /** The crash that kept the check from passing, or that helped it to pass. */

@@ -183,7 +183,9 @@ const receiptsLoggedOnce = invariantCheck({
       if (isByValue(run, 'peer', 'received') && !run.isComplete) return [];
       const logs = logsOf(run, peer, run.lines.of(peer, 'received'));
       for (const { id } of logs.flat()) if (id !== undefined) messages.add(`${peer} ${id}`);
-      return fewestRepeats(run, peer, logs);
+      const repeats = logs.map((log) => repeatedReceipts(run, log));
+      const [fewest = []] = repeats.sort((one, other) => one.length - other.length);
+      return isFault(run, fewest, Math.max(3, duplicatesAt(run, peer).length)) ? fewest : [];
     });
     const passMessage = `${pluralize(messages.size, 'message')} logged once each`;
     return {
@@ -194,12 +196,6 @@ const receiptsLoggedOnce = invariantCheck({
     };
   },
 });
-
-function fewestRepeats(run: Run, peer: NodeName, logs: readonly Receipt[][]): CheckResult[] {
-  const all = logs.map((log) => repeatedReceipts(run, log));
-  const fewest = all.toSorted((one, other) => one.length - other.length)[0] ?? [];
-  return isFault(run, fewest, Math.max(3, duplicatesAt(run, peer).length)) ? fewest : [];
-}
 
 /** The copies that reached a peer after the first. */
 function duplicatesAt(run: Run, peer: NodeName): MessageCopy[] {

@@ -53,13 +53,11 @@ export class UnreadMessages {
   between(
     senders: readonly NodeName[],
     receivers: readonly NodeName[],
-    sinceMs = Number.NEGATIVE_INFINITY,
+    sinceMs = 0,
   ): UnreadMessage[] {
-    return senders.flatMap((from) =>
-      receivers.flatMap((to) =>
-        (this.messages.get(from, to) ?? []).filter(({ atMs }) => atMs >= sinceMs),
-      ),
-    );
+    return senders
+      .flatMap((from) => receivers.flatMap((to) => this.messages.get(from, to) ?? []))
+      .filter(({ atMs }) => atMs >= sinceMs);
   }
 }
 

@@ -43,28 +43,17 @@ export class AdversarialClient {
   async send(what: AdversarialMessage, request: SendRequest): Promise<void> {
     const { guest, nextGossip } = this;
     const { count } = request;
-    switch (what) {
-      case 'gossip':
-        return this.repeat(count, () => guest.sendToNeighbors([nextGossip()]));
-      case 'glued':
-        return this.repeat(count, () => guest.sendToNeighbors([nextGossip(), nextGossip()]));
-      case 'halved':
-        return this.repeat(count, () => guest.sendHalvesToNeighbors(nextGossip()));
-      case 'flood':
-        return this.flood(count);
-      case 'garbage':
-        return this.dialEach(request, (socket) => socket.end(this.garbage()));
-      case 'silence':
-        return this.dialEach(request, () => {});
-      case 'dead-report':
-        return this.reportDead(request);
-      case 'hang-up':
-        await Promise.all(request.to.map((name) => this.hangUp(name, count)));
-    }
-  }
-
-  private async repeat(count: number, sendOnce: () => Promise<void>): Promise<void> {
-    for (let done = 0; done < count; done += 1) await sendOnce();
+    const senders = {
+      gossip: () => repeat(count, () => guest.sendToNeighbors([nextGossip()])),
+      glued: () => repeat(count, () => guest.sendToNeighbors([nextGossip(), nextGossip()])),
+      halved: () => repeat(count, () => guest.sendHalvesToNeighbors(nextGossip())),
+      flood: () => this.flood(count),
+      garbage: () => this.dialEach(request, (socket) => socket.end(this.garbage())),
+      silence: () => this.dialEach(request, () => {}),
+      'dead-report': () => this.reportDead(request),
+      'hang-up': () => Promise.all(request.to.map((name) => this.hangUp(name, count))),
+    };
+    await senders[what]();
   }
 
   private async flood(count: number): Promise<void> {
@@ -81,7 +70,7 @@ export class AdversarialClient {
   /** Opens `count` connections to each receiver, one after the other. */
   private async dialEach({ count, to }: SendRequest, use: (socket: Socket) => void): Promise<void> {
     for (const name of to) {
-      await this.repeat(count, async () => {
+      await repeat(count, async () => {
         const socket = await this.guest.dial(await this.addressOf(name), 'peer');
         if (socket !== undefined) use(socket);
       });
@@ -113,4 +102,8 @@ export class AdversarialClient {
       }
     }
   }
+}
+
+async function repeat(count: number, sendOnce: () => Promise<void>): Promise<void> {
+  for (let done = 0; done < count; done += 1) await sendOnce();
 }

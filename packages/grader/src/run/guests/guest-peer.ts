@@ -138,19 +138,11 @@ export class GuestPeer extends GuestClient {
   }
 
   protected handleMessage({ parsed, raw }: CompleteMessage, socket: Socket): void {
-    switch (parsed.kind) {
-      case 'connect':
-        return this.answerRequest(parsed.peer, socket);
-      case 'accepted':
-        return this.addNeighbor(socket, raw);
-      case 'liveness-request':
-        if (this.behavior === 'mute') return;
-        return this.answer(socket, 'liveness-reply', parsed.peer, parsed.time);
-      case 'gossip':
-        return this.forward(parsed.id, socket, raw);
-      default:
-        return;
-    }
+    if (parsed.kind === 'connect') this.answerRequest(parsed.peer, socket);
+    else if (parsed.kind === 'accepted') this.addNeighbor(socket, raw);
+    else if (parsed.kind === 'gossip') this.forward(parsed.id, socket, raw);
+    else if (parsed.kind === 'liveness-request' && this.behavior !== 'mute')
+      this.answer(socket, 'liveness-reply', parsed.peer, parsed.time);
   }
 
   private answerRequest(asker: PartialAddress | undefined, socket: Socket): void {

@@ -108,9 +108,6 @@ const rules: readonly Rule[] = [
 /** A program has a few wordings for one event, and a flood has thousands. */
 const templatesMax = 20;
 const messagesMax = 2_000;
-/** Another day has other ones. */
-const dayPattern =
-  /\b(?:(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)(?:[a-z]*day)?|Jan|Feb|Mar|Apr|May|June?|July?|Aug|Sept?|Oct|Nov|Dec|[A-Z][a-z]+(?:uary|ber)|March|April|August|[AP]M)\b/g;
 
 export function learnLog(
   role: NodeRole,
@@ -191,8 +188,6 @@ function templatesIn({ text, node }: ObservedLine, rule: Rule, known: KnownValue
     marksIn(part, known)
       .map((mark) => (mark.kind === 'words' ? literal(mark.text) : '{*}'))
       .join('')
-      .replace(dayPattern, '{*}')
-      .replace(/\d+/g, '{*}')
       .split(/\{\*\}(?:\W*\{\*\})*/);
   const around = (start: number, field: string, end = text.length): string[] => {
     const [before, after] = [piecesOf(text.slice(0, start)), piecesOf(text.slice(end))];

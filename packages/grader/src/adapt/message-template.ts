@@ -44,7 +44,7 @@ function textOf(marks: readonly Mark[], fields: readonly (string | undefined)[] 
 const days = 'Mon|Tues?|Wed(?:nes)?|Thu(?:rs)?|Fri|Sat(?:ur)?|Sun';
 const months = 'Jan|Feb|Ma[ry]|Apr|Ju[nl]|Aug|Sep|Oct|Nov|Dec';
 const changing = new RegExp(
-  String.raw`\{(?:\*|[a-z][a-z-]*)\}|\b(?:${days})(?:day)?\b|` +
+  String.raw`\{(?:\*|[a-z][a-z-]*)\}|\b(?:(?:${days})(?:day)?|[AP]M)\b|` +
     String.raw`\b(?:${months})(?:r?uary|ch|il|e|y|ust|(?:t?em|o)ber)?\b`,
   'g',
 );

@@ -51,7 +51,7 @@ interface JoinedPiece extends TimedPiece {
   readonly isContinued: boolean;
 }
 
-/** Joins the parts of a message. Its words arrive more often as a whole than those of its end do. */
+/** Joins two parts if their words arrive together more often than those of the second alone. */
 function joined(pieces: readonly TimedPiece[]): JoinedPiece[] {
   const wordsOf = (text: string): string => text.replace(/[^a-z]/gi, '');
   const alike = groupBy(pieces, ({ text }) => wordsOf(text));
@@ -63,7 +63,10 @@ function joined(pieces: readonly TimedPiece[]): JoinedPiece[] {
     const isContinued =
       later?.isFromDialer === piece.isFromDialer && later.atMs - piece.atMs < continuedMs;
     const whole = piece.text + later?.text;
-    const isPart = isContinued && /[a-z]/i.test(piece.text) && countOf(whole) > countOf(later.text);
+    // A list without words may follow a confirmation.
+    const mayBeCut =
+      wordsOf(later?.text ?? '') !== '' || /[a-z].*[\d.:]$/i.test(piece.text.slice(-64));
+    const isPart = isContinued && mayBeCut && countOf(whole) > countOf(later.text);
     if (isPart) all.delete(later);
     const one = isPart ? { ...later, atMs: piece.atMs, text: whole } : { ...piece, isContinued };
     next.set(piece.connection, one);

@@ -235,7 +235,7 @@ function isGossipInOtherWords(wording: Wording, { frames }: Context): boolean {
   return mayBeGossip(wording) && alike.some(({ kind }) => kind === 'gossip');
 }
 
-/** The peer that connects says it once or a few times. If it names itself, both peers may say it. */
+/** The peer that connects says it once or a few times. If it names its sender, both may say it. */
 function asHello(wording: Wording): number {
   const { messages } = wording;
   const isRare = pausesOf(messages).length < 0.75 * messages.length;

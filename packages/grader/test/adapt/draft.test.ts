@@ -53,6 +53,9 @@ describe.each(Object.entries(notations))('a program with %s', (_, notation) => {
     const { parsed } = textOf({ from: 'peer 2', to: 'peer 3', text: gossip ?? '' });
     expect(parsed).toMatchObject({ kind: 'gossip', number: expect.stringMatching(/3$/) });
 
+    // No template has an address of the watched run.
+    expect(JSON.stringify(adapter.dialect)).not.toMatch(/201\d\d/);
+
     const connect = writer.write('connect', { sender });
     expect(connect).toContain('30001');
     const peers = [{ ip: '127.0.0.1', port: 30_002 }];
@@ -303,4 +306,24 @@ test('the parts of a message that was written a few bytes at a time are no messa
       : piece,
   );
   expect(loadDraft({ ...talk, pieces }).yaml).toBe(loadDraft(talk).yaml);
+});
+
+test('a confirmation is not joined with the list that follows it at once', () => {
+  const talk = talkIn({
+    ...plain,
+    frame: (text) => text,
+    gossip: (...all) => `news ${plain.gossip(...all)}`,
+  });
+  const pieces = talk.pieces.flatMap((piece, index) =>
+    talk.kinds[index] === 'list'
+      ? [{ ...piece, text: 'OK' }, { ...piece, text: 'OK' }, piece]
+      : piece,
+  );
+  expect(loadDraft({ ...talk, pieces }).adapter.examples.list).toMatch(/^127/);
+});
+
+test('a list may have a sign between the IP and the port that the lab does not know', () => {
+  const { textOf } = loadDraft(talkIn(plain));
+  const { parsed } = textOf({ from: 'seed 1', to: 'peer 3', text: '127.0.0.1_30001\n' });
+  expect(parsed).toEqual({ kind: 'list', peers: [{ ip: '127.0.0.1', port: 30_001 }] });
 });

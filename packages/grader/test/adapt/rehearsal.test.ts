@@ -8,7 +8,10 @@ import { tooBusy } from '../../src/run/schedule.js';
 const { scenario } = rehearsals[0] as (typeof rehearsals)[number];
 const { steps } = scenario;
 
-function fitAfter(changes: Record<string, Partial<Outcome>>, notesOfRuns: readonly string[][] = [[]]) {
+function fitAfter(
+  changes: Record<string, Partial<Outcome>>,
+  notesOfRuns: readonly string[][] = [[]],
+) {
   const outcomes = outcomesOf(scenario, (_, name) => {
     const change = changes[name] ?? changes.all;
     return { verdict: 'pass', saw: 'it was so', evidence: [], ...change };

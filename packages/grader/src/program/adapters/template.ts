@@ -32,7 +32,7 @@ const openFields = {
 
 const timeOfDay = String.raw`\d\d?(?:(?:[:.-]|->)\d\d[:.-]\d\d|:\d\d?:\d\d?)(?:[.,]\d{1,9})?`;
 /** A date and a time of day without signs between its parts, such as `20260202_102030`. */
-export const compactTime = String.raw`20\d\d-?[01]\d-?[0-3]\d[T _-]?[0-2]\d[0-5]\d[0-5]\d(?:\.\d{1,9})?`;
+export const compactTime = String.raw`20\d\d-?[01]\d-?[0-3]\d[T _-]?[0-2]\d{5}(?:\.\d{1,9})?`;
 const clockForms = [
   String.raw`\d{4}[-/.]\d\d?[-/.]\d\d?[T ,_-]{1,2}${timeOfDay}(?:Z|[+-]\d\d:?\d\d)?`,
   String.raw`\d\d?[-/.]\d\d?[-/.]\d{4}[T ,_-]{1,2}${timeOfDay}(?: ?[AaPp][Mm])?`,

@@ -327,3 +327,8 @@ test('a list may have a sign between the IP and the port that the lab does not k
   const { parsed } = textOf({ from: 'seed 1', to: 'peer 3', text: '127.0.0.1_30001\n' });
   expect(parsed).toEqual({ kind: 'list', peers: [{ ip: '127.0.0.1', port: 30_001 }] });
 });
+
+test('a date with a time without signs is one value', () => {
+  const talk = talkIn(notations['times without signs, and a port that touches its IP'] as Notation);
+  expect(loadDraft(talk).adapter.dialect.gossip).toEqual(['{clock}:{ip}:{port}:{number}']);
+});

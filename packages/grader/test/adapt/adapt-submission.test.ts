@@ -1,0 +1,37 @@
+/** The runs from which an adapter is drafted. No program runs here. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { success } from '@hearsay/common/result';
+import { afterAll, expect, test, vi } from 'vitest';
+import { type AdaptOptions, adaptSubmission } from '../../src/adapt/adapt-submission.js';
+import type { Death } from '../../src/adapt/watch.js';
+import { type Notation, notations, talkIn } from './notations.js';
+
+const { isolated } = vi.hoisted(() => ({ isolated: vi.fn() }));
+vi.mock('../../src/program/sandbox/namespace.js', () => ({ isolated }));
+vi.mock('../../src/run/suite-run.js', () => ({ runSuite: async () => [] }));
+
+const folder = mkdtempSync(join(tmpdir(), 'hearsay-adapt-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const talk = talkIn(notations['lines with fractions of seconds'] as Notation);
+const silent = { ...talk, pieces: talk.pieces.filter((_, at) => talk.kinds[at] !== 'dead-node') };
+const start = { name: 'mine', seed: { run: './seed {port}' }, peer: { run: './peer {port}' } };
+
+test.each<[Death, Death[]]>([
+  ['kill', ['kill']],
+  ['suspend', ['kill', 'suspend']],
+])('a draft has a real report if peers send one only after: %s', async (reported, expected) => {
+  const deaths: Death[] = [];
+  isolated.mockImplementation(async (task: string, _, { death }: { death: Death }) => {
+    if (task === 'findStart') return success(start);
+    deaths.push(death);
+    return success(death === reported ? talk : silent);
+  });
+  const { signal } = new AbortController();
+  const options = { name: 'mine', submission: folder, folder, signal, onStep: () => {} };
+  const draft = await adaptSubmission(options as unknown as AdaptOptions);
+  expect(draft.ok && draft.value.yaml).toContain('dead-node: "Dead Node:127.0.0.1:20139');
+  expect(deaths).toEqual(expected);
+});

@@ -1,6 +1,6 @@
 edition: 2025
 language: Python
-about: "Four bytes of length, then a pickled tuple; one program for both (python3 gossip.py seed 5001, python3 gossip.py peer); peers take a random port and use the ping command."
+about: "Four bytes of length, then a pickled tuple; one program for both (python3 gossip.py seed 0, python3 gossip.py peer) with the seeds in its code; peers take a random port and use the ping command."
 defects:
   - what: It passes a message on to all neighbors, also to the one that it came from.
     loses: [not-back-to-sender]

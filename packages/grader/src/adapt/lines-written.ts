@@ -1,9 +1,10 @@
 /** What the nodes of a watched program have printed, and written into files. */
-import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import type { NodeName } from '../history/run-event.js';
 import { roleOf } from '../history/run-event.js';
+import { filesBelow } from '../program/submission/program-folder.js';
 import type { ObservedLine } from './observation.js';
 import { isSource } from './project-files.js';
 
@@ -22,8 +23,7 @@ export interface WatchedFolder {
 const linesMax = 3_000;
 const bytesMax = 1_048_576;
 
-const depthMax = 5;
-const skippedPattern = /^(?:\.|node_modules$|venv$|__pycache__$)/;
+const skippedPattern = /(?:^|\/)(?:\.[^/]*|__pycache__)\//;
 const logPattern = /(?:log|output)[^/]*\.txt$|\.(?:log|out)$/i;
 
 /** Stands for the node's folder, and is read as a value: it differs in each run. */
@@ -51,7 +51,8 @@ export function linesWritten(run: WatchedFolder): ObservedLine[] {
   const files = nodes.flatMap((node) =>
     filesBelow(join(folder, homeOf(node))).flatMap((file) => {
       const path = join(folder, homeOf(node), file);
-      const text = changed.includes(file) || isSource(file) ? undefined : readStart(path);
+      const isSkipped = changed.includes(file) || isSource(file) || skippedPattern.test(file);
+      const text = isSkipped ? undefined : readStart(path);
       if (text === undefined || text.includes('\0')) return [];
       return { node, file, text, before: readStart(join(submission, file)) };
     }),
@@ -89,15 +90,4 @@ export function readStart(path: string): string | undefined {
   const length = attempt(() => readSync(file, buffer, 0, bytesMax, 0));
   closeSync(file);
   return length === undefined ? undefined : buffer.toString('utf8', 0, length);
-}
-
-function filesBelow(folder: string, depth = 0): string[] {
-  // A seed has no folder if one process runs all seeds.
-  const entries = attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
-  return entries.flatMap((entry) => {
-    const { name } = entry;
-    if (entry.isFile()) return name;
-    if (!entry.isDirectory() || depth >= depthMax || skippedPattern.test(name)) return [];
-    return filesBelow(join(folder, name), depth + 1).map((file) => `${name}/${file}`);
-  });
 }

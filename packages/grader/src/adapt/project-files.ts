@@ -108,12 +108,12 @@ export function guessBuilds(files: ProjectFiles): (string | undefined)[] {
   const own = safeCommandsIn(files).filter(
     (one) => buildPattern.test(one) && !/\$[(<@^]/.test(one),
   );
-  const foldersWith = (name: RegExp): string[] =>
-    [...files.keys()].filter((file) => name.test(basename(file))).map(dirname);
   const described = [
-    ...foldersWith(/^makefile$/i).map((at) => (at === '.' ? 'make' : `make -C ${quoted(at)}`)),
+    ...foldersOf(files, /\bmakefile$/i).map((at) =>
+      at === '.' ? 'make' : `make -C ${quoted(at)}`,
+    ),
     ...(own.length > 0 ? [inShell(own)] : []),
-    ...foldersWith(/^CMakeLists\.txt$/)
+    ...foldersOf(files, /CMakeLists\.txt$/)
       .slice(0, 1)
       .map((at) => inShell([`cmake -S ${quoted(at)} -B built`, 'cmake --build built'])),
   ];

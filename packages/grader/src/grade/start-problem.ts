@@ -3,13 +3,10 @@
  * it gets no grade, and staff sees which commands were tried and which files the folder contains.
  */
 
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
 import { roleOf } from '../history/run-event.js';
 import type { ProgramRun } from '../program/submission/node-folders.js';
-import { adapterMisfit } from '../program/submission/program-folder.js';
-import { isSystemName } from '../program/submission/submission-files.js';
+import { adapterMisfit, filesBelow } from '../program/submission/program-folder.js';
 import { nodesWith, type ScenarioReport } from '../run/outcome.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { nodeNamesOf } from '../run/scenario/node-selection.js';
@@ -19,8 +16,6 @@ export type GradedProgram = Pick<ProgramRun, 'adapter' | 'submission'>;
 
 /** Files of a submission that are listed. */
 const filesMax = 12;
-/** Levels of folders that are searched for them. */
-const levelsMax = 2;
 
 /**
  * Why there is no grade, as lines: the cause, the commands, and the submission's files. Empty if in
@@ -79,24 +74,8 @@ function nodeStartsOf(report: ScenarioReport, scenarios: readonly NamedScenario[
 
 /** The names of the first files, which show if a path is wrong. */
 function listFiles(submission: string): string {
-  const files: string[] = [];
-  const collect = (below: string, level: number): void => {
-    const entries = readdirSync(join(submission, below), { withFileTypes: true })
-      .filter(({ name }) => !isSystemName(name))
-      .toSorted((a, b) => Number(a.isDirectory()) - Number(b.isDirectory()));
-    for (const entry of entries) {
-      if (files.length > filesMax) return;
-      const path = join(below, entry.name);
-      if (entry.isDirectory() && level < levelsMax) collect(path, level + 1);
-      else files.push(entry.isDirectory() ? `${path}/` : path);
-    }
-  };
-  try {
-    collect('', 0);
-  } catch (error) {
-    return `what cannot be read: ${(error as Error).message}`;
-  }
-  if (files.length === 0) return 'nothing';
+  const files = filesBelow(submission);
+  if (files.length === 0) return 'nothing that can be read';
   const more = files.length > filesMax ? ', …' : '';
   return files.slice(0, filesMax).join(', ') + more;
 }

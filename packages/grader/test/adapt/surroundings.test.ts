@@ -1,6 +1,11 @@
 /** What a program expects of its authors' machines. */
 import { expect, test } from 'vitest';
-import { guessSeedList, missingFolders, portableChanges } from '../../src/adapt/surroundings.js';
+import {
+  guessSeedList,
+  listWriters,
+  missingFolders,
+  portableChanges,
+} from '../../src/adapt/surroundings.js';
 
 const filesOf = (files: Record<string, string>) => new Map(Object.entries(files));
 const list = '10.0.0.1:4000\n10.0.0.1:4001\n';
@@ -16,6 +21,17 @@ test('a README shows the form of the seed list, and is not the list', () => {
 test('the code that reads an empty list tells its form', () => {
   const files = filesOf({ 'seeds.txt': '', 'peer.py': "open('seeds.txt').read().split(',')" });
   expect(guessSeedList(files)).toEqual({ file: 'seeds.txt', line: '{ip},{port}' });
+});
+
+test('the columns that the code looks up are the header of a missing list', () => {
+  const code = "for row in csv.DictReader(open('seeds.csv')): dial(row['Host'], row['Port'])";
+  expect(guessSeedList(filesOf({ 'peer.py': code }))?.first).toBe('Host,Port');
+});
+
+test('a missing JSON list is written as the README shows it', () => {
+  const shown = '{\n  "seeds": ["10.0.0.1:4000"]\n}';
+  const files = filesOf({ 'README.md': `Create:\n\n${shown}\n`, 'peer.py': 'open("config.json")' });
+  expect(listWriters(files)).toEqual([expect.stringContaining(shown)]);
 });
 
 test('each copy of the list is a template, and an old log or a list of peers is none', () => {

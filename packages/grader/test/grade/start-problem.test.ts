@@ -63,7 +63,7 @@ test('a program that never starts is reported with its command line and its file
     'not graded: it does not start with this adapter: ' +
       "seed 1 ended: can't open file 'src/seed.py'",
     'tried: python3 src/seed.py',
-    'the folder holds loop, seed.py, lib/util.py, lib/a/b/',
+    'the folder holds seed.py, lib/util.py, lib/a/b/c.py',
   ]);
 });
 

@@ -20,10 +20,10 @@ def output(filename, text):
 
 
 def send(sock, msg_type, **fields):
-    """Sends one JSON object. False if the other side is gone."""
+    """Sends one JSON object, filled up with spaces. False if the other side is gone."""
     fields["type"] = msg_type
     try:
-        sock.sendall(json.dumps(fields).encode())
+        sock.sendall(json.dumps(fields).ljust(200).encode())
         return True
     except OSError:
         return False

@@ -1,4 +1,5 @@
 import hashlib
+import json
 import random
 import socket
 import threading
@@ -22,16 +23,16 @@ lock = threading.RLock()
 
 
 def log(text):
-    output("peer-" + str(port) + ".txt", text)
+    output("logs/peer-" + str(port) + ".txt", text)
 
 
 # ---- seeds
 
 def connect_to_seeds():
-    with open("config.txt") as f:
-        lines = [line.replace(" ", "").strip() for line in f]
-    lines = [line for line in lines if line]
-    for name in random.sample(lines, len(lines) // 2 + 1):
+    with open("config.json") as f:
+        config = json.load(f)
+    names = [seed["address"] + ":" + str(seed["port"]) for seed in config["seeds"]]
+    for name in random.sample(names, config["total"] // 2 + 1):
         ip, seed_port = name.split(":")
         try:
             sock = socket.create_connection((ip, int(seed_port)), timeout=5)

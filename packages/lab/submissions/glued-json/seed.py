@@ -32,7 +32,7 @@ def client(conn):
 
 
 port = int(input("Enter port of this seed: "))
-filename = "seed-" + str(port) + ".txt"
+filename = "logs/seed-" + str(port) + ".txt"
 server = socket.socket()
 server.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
 server.bind((IP, port))

@@ -9,6 +9,7 @@ import threading
 import time
 
 HOST = "127.0.0.1"
+SEEDS = [("127.0.0.1", 5001), ("127.0.0.1", 5002), ("127.0.0.1", 5003)]
 PORT_RANGE = (6000, 9999)
 GOSSIP_SECONDS = 5
 MESSAGES = 10
@@ -107,11 +108,7 @@ class Peer(Node):
     # ---------- seeds and neighbours
 
     def register(self):
-        seeds = []
-        for line in open("config.txt"):
-            if ":" in line:
-                ip, port = line.strip().split(":")
-                seeds.append((ip, int(port)))
+        seeds = list(SEEDS)
         random.shuffle(seeds)
         for address in seeds[:len(seeds) // 2 + 1]:
             try:
@@ -279,8 +276,8 @@ def random_peer():
 
 
 if len(sys.argv) == 3 and sys.argv[1] == "seed":
-    Seed(int(sys.argv[2])).accept_all()
+    Seed(SEEDS[int(sys.argv[2])][1]).accept_all()
 elif len(sys.argv) == 2 and sys.argv[1] == "peer":
     random_peer().run()
 else:
-    print("python3 gossip.py seed PORT   or   python3 gossip.py peer")
+    print("python3 gossip.py seed INDEX   or   python3 gossip.py peer")

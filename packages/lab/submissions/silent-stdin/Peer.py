@@ -28,7 +28,7 @@ def write(text):
     line = "[" + datetime.now().strftime("%H:%M:%S") + "] " + text
     with lock:
         print(line, flush=True)
-        with open("outputpeer" + str(PORT) + ".txt", "a") as f:
+        with open("outputpeer.txt", "a") as f:
             f.write(line + "\n")
 
 
@@ -49,7 +49,7 @@ def send_slowly(sock, text):
 
 def read_seeds():
     with open("config.csv") as f:
-        return [(row[0], int(row[1])) for row in csv.reader(f) if row]
+        return [(row["Host"], int(row["Port"])) for row in csv.DictReader(f)]
 
 
 def register():

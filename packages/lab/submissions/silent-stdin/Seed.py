@@ -11,7 +11,7 @@ lock = threading.Lock()
 def write(text):
     line = "[" + datetime.now().strftime("%H:%M:%S") + "] " + text
     print(line, flush=True)
-    with open("outputseed" + str(PORT) + ".txt", "a") as f:
+    with open("outputseed.txt", "a") as f:
         f.write(line + "\n")
 
 

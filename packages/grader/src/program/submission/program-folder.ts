@@ -15,7 +15,7 @@ import { contentHash, isSystemName, libraryFolderNames } from './submission-file
  * which must not be graded as the student's.
  */
 const levelsMax = 2;
-/** Folders searched on each level. */
+/** A search stops after this many folders. */
 const foldersMax = 1_000;
 /** A word of a command line that is a file of the submission. */
 const filePattern = /^[\w-][\w./-]*\.[a-z]\w*$/i;
@@ -53,7 +53,8 @@ export function codeFolder(root: string): string {
 export function filesIn(folder: string): string[] {
   return entriesOf(folder)
     .filter((entry) => entry.isFile())
-    .map(({ name }) => name);
+    .map(({ name }) => name)
+    .toSorted();
 }
 
 /** The words of a command line that are files of the submission; the program comes first. */
@@ -106,8 +107,6 @@ function isFile(path: string): boolean {
 
 /** The lab or the program creates these. */
 const dataPattern = /\.(cfg|conf|csv|env|ini|json|log|txt|ya?ml)$/i;
-/** The search for a similar file stops after this many folders. */
-const searchedFoldersMax = 200;
 
 /**
  * Compares the files that an adapter names with those of the submission, before anything runs. If
@@ -146,12 +145,12 @@ function similarFiles(file: string, files: readonly string[]): readonly string[]
   return suggestNames(nameOf(file), [...new Set(alike)]).flatMap(named);
 }
 
-/** The paths of all files, from the folder on. */
-function filesBelow(root: string): string[] {
+/** The paths of all files from the folder on, the topmost first. Links are left out. */
+export function filesBelow(root: string): string[] {
   const folders = [root];
   // The loop also visits the folders that it adds.
   for (const folder of folders) {
-    if (folders.length < searchedFoldersMax) folders.push(...subfoldersOf(folder));
+    if (folders.length < foldersMax) folders.push(...subfoldersOf(folder));
   }
   return folders.flatMap((folder) =>
     filesIn(folder).map((name) => relative(root, join(folder, name))),

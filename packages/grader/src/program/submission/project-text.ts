@@ -1,45 +1,26 @@
 /** Reads the text files of a submission. */
 
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { attempt } from '@hearsay/common/result';
 import { decodeText } from '@hearsay/runtime/files/text-file';
-import { isSystemName, libraryFolderNames } from './submission-files.js';
+import { filesBelow } from './program-folder.js';
 
 /** The text files of a submission by their paths, with slashes. */
 export type ProjectFiles = ReadonlyMap<string, string>;
 
 const filesMax = 300;
 const bytesMax = 262_144;
-const depthMax = 6;
 
 export function readProject(folder: string): ProjectFiles {
-  const files = new Map<string, string>();
-  const visit = (below: string, depth: number): void => {
-    const entries = readdirSync(join(folder, below), { withFileTypes: true }).filter(
-      ({ name }) => !isSystemName(name) && !libraryFolderNames.has(name),
-    );
-    const pathOf = (name: string): string => (below === '' ? name : `${below}/${name}`);
-    for (const path of entries.map(({ name }) => pathOf(name)).sort()) {
-      const file = join(folder, path);
-      if (files.size < filesMax && statSync(file, { throwIfNoEntry: false })?.isFile())
-        files.set(path, textOf(file));
-    }
-    if (depth >= depthMax) return;
-    for (const entry of entries) if (entry.isDirectory()) visit(pathOf(entry.name), depth + 1);
-  };
-  visit('', 0);
-  return files;
+  const paths = filesBelow(folder).slice(0, filesMax);
+  return new Map(paths.map((path) => [path, attempt(() => textOf(join(folder, path))) ?? '']));
 }
 
-/** The text of a file; empty if it is too large, is no text or cannot be read. */
+/** The text of a file; empty if it is too large or is no text. */
 function textOf(path: string): string {
-  try {
-    if (statSync(path).size > bytesMax) return '';
-    const { text } = decodeText(readFileSync(path));
-    return text.includes('\0') ? '' : text;
-  } catch {
-    return '';
-  }
+  const text = statSync(path).size <= bytesMax ? decodeText(readFileSync(path)).text : '';
+  return text.includes('\0') ? '' : text;
 }
 
 /** Finds the command `ping`, its protocol, and the method of Java that uses it. */

@@ -16,7 +16,7 @@ import { success } from '@hearsay/common/result';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Adapter, adapterSchema } from '../../../src/program/adapters/adapter.js';
 import { setupFailure } from '../../../src/program/adapters/placeholders.js';
-import { createNodeFolder } from '../../../src/program/submission/node-folders.js';
+import { createNodeFolder, rosterValues } from '../../../src/program/submission/node-folders.js';
 import { copiedBytesMax } from '../../../src/program/submission/submission-files.js';
 
 let root: string;
@@ -189,4 +189,9 @@ test('a template without an address is an error that names it', async () => {
   expect(await createFolder({ config: { templates: ['config.txt'] } })).toMatchObject({
     error: { fix: expect.stringContaining("config.txt lists no seed's address") },
   });
+});
+
+test('a peer that stands in for the lab or a guest has a number that no other peer has', () => {
+  const numbers = ['peer 1', 'lab', 'guest 1'].map((name) => rosterValues(name, []).number);
+  expect(numbers).toEqual(['1', '90', '91']);
 });

@@ -47,7 +47,9 @@ describe.skipIf(!hasBrowser)('the review page', { timeout: 120_000 }, () => {
     await textOf(page, '[open] .log').toContain('</script><script>alert(1)</script>');
     await page.keyboard.press('G');
     await textOf(page, '#left').toBe('4');
-    await page.keyboard.press('t');
+    // The larger group without a grade comes last.
+    await textOf(page, '#selected').toBe('Bob · Seeds remove dead peers');
+    await page.keyboard.type('jjt');
     await textOf(page, '#selected').toBe('Wu Li · Seeds remove dead peers');
     await page.keyboard.press('e');
     await page.keyboard.type('Good: task #2');
@@ -97,10 +99,8 @@ describe.skipIf(!hasBrowser)('the review page', { timeout: 120_000 }, () => {
       const review = new Command('lab review class --rubric ours.yaml --web-port 0', course);
       await expect.poll(() => review.lines, patiently).toHaveLength(1);
       const page = await open(review.lines[0] ?? '');
-      await textOf(page, '#selected').toBe(
-        'Okafor Ada · It registers with a majority of the seeds',
-      );
-      await page.keyboard.type('Tg');
+      await textOf(page, '#selected').toBe('Garcia Maria · Peers log their lists');
+      await page.keyboard.type('gT');
       await textOf(page, '#left').toBe('0');
       const [, command = ''] = `${await page.locator('pre').textContent()}`.split('hearsay ');
       expect(command).toBe('lab grade-all class --rubric ours.yaml');

@@ -20,11 +20,12 @@ const classStyle = new Markup(`
 .fall li { flex: 1 1 0; text-align: center; font-size: 13px; color: var(--soft); }
 .fall i { display: block; background: var(--peer); border-radius: 4px 4px 0 0; margin: 2px 0 4px;
   min-height: 1px; }
+.sums, .costs { margin-top: 10px; }
 .costs li { display: grid; grid-template-columns: minmax(0, 1fr) 200px 120px; gap: 4px 16px;
   padding: 8px 0; border-top: 1px solid var(--line); align-items: center; }
 .costs code { display: block; width: fit-content; font-size: 13px; }
 .costs li > :last-child, table .number { text-align: right; font-variant-numeric: tabular-nums; }
-main .bar { gap: 2px; height: 12px; min-width: 120px; margin: 0; }
+.bar { gap: 2px; height: 12px; min-width: 120px; margin: 0; }
 table { width: 100%; border-collapse: collapse; margin-top: 12px; }
 th { text-align: left; font-weight: 500; color: var(--soft); font-size: 14px; }
 th, td { padding: 7px 18px 7px 0; border-bottom: 1px solid var(--line); vertical-align: baseline; }

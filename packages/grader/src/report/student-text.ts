@@ -10,6 +10,7 @@ const rewordings: readonly (readonly [RegExp, string])[] = [
   [/ with this adapter\b/g, ''],
   [/\bthe adapter says that /g, ''],
   [/\bthe adapter has no (?:pattern|template) for\b/g, 'the lab cannot read'],
+  [/\bthe adapter is marked `not-fit`/g, 'the lab may have misread the program'],
   // A clause ends at a semicolon.
   [/(?:^|[;:,] )(?:(?![;:,] ).){0,200}?(?:\b(?:the|this|its|an) |--)adapter\b[^;]*/gi, ''],
   [/^; /, ''],

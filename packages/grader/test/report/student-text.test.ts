@@ -16,6 +16,7 @@ test.each([
   ['it does not start with this adapter: seed 1 ended', 'it does not start: seed 1 ended'],
   ['it used 2 GB: raise `limits` in the adapter; peer 2 too', 'it used 2 GB; peer 2 too'],
   ['the scenario has no seeds: add --adapter a.yaml', 'the scenario has no seeds'],
+  ['the adapter is marked `not-fit`: no gossip', 'the lab may have misread the program: no gossip'],
   ['peer 1 printed "no network adapter"', 'peer 1 printed "no network adapter"'],
   [
     'the adapter does not say where the time is',

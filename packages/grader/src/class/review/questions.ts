@@ -29,6 +29,9 @@ export interface Question {
   readonly folder: string | undefined;
 }
 
+/** How the cause begins if the submission has no grade. */
+export const noGradeCause = 'No grade: ';
+
 export interface ClassQuestions {
   readonly students: readonly string[];
   readonly questions: readonly Question[];
@@ -73,7 +76,7 @@ export async function readQuestions(
     const grade = gradeOf(student, rubric, reports, undefined, why ? [why] : []);
     for (const item of grade.items.filter(({ points }) => points > 0)) {
       const doubts = why ? [why] : item.outcomes.flatMap((one) => doubtsOf(one, reports));
-      const cause = why ? `No grade: ${generalized(why)}` : causeOf(item, doubts, found?.isDraft);
+      const cause = why ? noGradeCause + generalized(why) : causeOf(item, doubts, found?.isDraft);
       if (cause) questions.push({ student, item, cause, doubts, folder: found?.folder });
     }
     students.push(student);

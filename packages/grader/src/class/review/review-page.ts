@@ -7,12 +7,11 @@ import { relative } from 'node:path';
 import { groupBy } from '@hearsay/common/group-by';
 import { html, Markup } from '@hearsay/common/html';
 import { pluralize } from '@hearsay/common/pluralize';
-import { formatPoints } from '../../grade/grade.js';
 import { stableName } from '../../grade/rubric.js';
 import { sawCharactersMax, truncate } from '../../report/event-text.js';
 import { verdictWords } from '../../report/grade-view.js';
 import { findingRows, pageOf } from '../../report/page-parts.js';
-import type { Question } from './questions.js';
+import { noGradeCause, type Question } from './questions.js';
 
 /** What the page says besides the questions. */
 export interface ReviewTexts {
@@ -65,8 +64,10 @@ export function reviewPage(
   active: { readonly script: string; readonly policy: string },
 ): string {
   const groups = groupBy(questions.entries(), ([, { cause }]) => cause);
+  // A submission without a grade has all items open and no evidence, so it would bury the others.
+  const isLast = (cause: string) => Number(cause.startsWith(noGradeCause));
   const sections = [...groups]
-    .sort(([, a], [, b]) => b.length - a.length)
+    .sort(([one, a], [other, b]) => isLast(one) - isLast(other) || b.length - a.length)
     .map(
       ([cause, group]) => html`<section><h2>${cause}</h2>
 <p class="soft">${pluralize(group.length, 'item')}</p>${group.map(questionBlock)}</section>`,
@@ -92,7 +93,7 @@ ${findingRows(one)}</dl>`,
  data-give="Staff reviewed this item and found it met."
  data-take="Staff reviewed this item and found it not met.${expected}">
 <summary><span class="sign"></span><h3><span><b><bdi>${student}</bdi></b> · ${item.item}</span
-><small></small></h3><span>${formatPoints(item.points)}</span></summary><div class="body">
+><small></small></h3><span>${pluralize(item.points, 'point')}</span></summary><div class="body">
 ${doubts.map((doubt) => html`<p class="outcome">${truncate(doubt, sawCharactersMax)}</p>`)}
 ${findings}
 <p class="soft">Item <code>${stableName(item)}</code>${

@@ -43,7 +43,7 @@ export interface TrialOptions extends Omit<ProgramRun, 'adapter'> {
 
 /** With these flaws, a scenario would not run the network that it describes. The worst is first. */
 const fatalFlaws = ['is-down', 'is-elsewhere', 'runs-many', 'is-alone'] as const;
-/** These may be habits or defects of the program, so a start with them is used if none is better. */
+/** These may be the program's habits or defects, so such a start is used if none is better. */
 const lesserFlaws = ['complains', 'later-fails', 'chooses-port', undefined] as const;
 const flaws = [...fatalFlaws, ...lesserFlaws];
 

@@ -72,7 +72,7 @@ ${content}${events.length > 0 && links}</div></details>
 `;
 }
 
-/** The failed expectations, the open ones, and then those that are met, folded if others are not. */
+/** Lists failed expectations, then open ones. Those that are met are folded unless all are met. */
 export function outcomeBlocks<T extends Outcome>(
   outcomes: readonly T[],
   blockOf: (outcome: T) => Content,

@@ -72,7 +72,8 @@ export function gradePage(view: GradeView): string {
     const style = `flex:${points} 1 0${label === 'part' ? colors : ''}`;
     return segmentOf(verdict, style, idOf(item), `${title}: ${pointsText}`);
   });
-  const openNote = html`<span class="unknown"><b>Open points are not lost:</b> staff decides.</span>`;
+  const openNote = html`<span class="unknown"><b>Open points are not lost:</b>
+staff decides.</span>`;
   const byCost = items.toSorted((a, b) => b.lost + b.open - (a.lost + a.open));
   return pageOf({ kind: rubric, title: submission, total }, [
     overviewOf(segments, open > 0 && openNote, reports),

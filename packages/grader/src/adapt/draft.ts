@@ -28,6 +28,11 @@ export interface Draft {
 const classic = dialectSchema.parse(undefined);
 const usualConfig = adapterSchema.shape.config.parse(undefined);
 
+const unseenMessages: Misfit = {
+  part: 'start',
+  line: 'The peers share a file, so the lab cannot see their messages. Add log templates.',
+};
+
 const unknownMax = 12;
 const exampleCharactersMax = 100;
 
@@ -45,12 +50,13 @@ export function draftAdapter(
     peer: learnLog('peer', observation, messages, codec),
   };
   const unknown = messages.wordings.filter(({ kind }) => kind === undefined);
-  const misfits = messageKinds.flatMap((part) => {
+  const absences = messageKinds.flatMap((part) => {
     const text = unknown.find(({ route }) => route === routeOf(part))?.messages[0].text;
     return messages.groups.has(part)
       ? []
       : absenceOf(part, observation.pings, text && shorten(text));
   });
+  const misfits = start.relayed === false ? [unseenMessages] : absences;
   const fit = fitOf([...misfits, ...logs.seed.misfits, ...logs.peer.misfits, ...others]);
   const notUnderstood = unknown
     .filter((one) => one.messages.length > 2)

@@ -24,6 +24,8 @@ const linesMax = 3_000;
 const bytesMax = 1_048_576;
 
 const skippedPattern = /(?:^|\/)(?:\.[^/]*|__pycache__)\//;
+/** A graded run empties the old logs, which must not happen to a table that the program reads. */
+const dataPattern = /^(?!.*(?:log|out)).*\.(?:[ct]sv|json|ya?ml|xml|dot|gml)$/i;
 const logPattern = /(?:log|output)[^/]*\.txt$|\.(?:log|out)$/i;
 
 /** Stands for the node's folder, and is read as a value: it differs in each run. */
@@ -51,8 +53,8 @@ export function linesWritten(run: WatchedFolder): ObservedLine[] {
   const files = nodes.flatMap((node) =>
     filesBelow(join(folder, homeOf(node))).flatMap((file) => {
       const path = join(folder, homeOf(node), file);
-      const isSkipped = changed.includes(file) || isSource(file) || skippedPattern.test(file);
-      const text = isSkipped ? undefined : readStart(path);
+      const isNoLog = isSource(file) || skippedPattern.test(file) || dataPattern.test(file);
+      const text = isNoLog || changed.includes(file) ? undefined : readStart(path);
       if (text === undefined || text.includes('\0')) return [];
       return { node, file, text, before: readStart(join(submission, file)) };
     }),

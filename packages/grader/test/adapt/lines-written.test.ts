@@ -32,11 +32,13 @@ test('a log that the submission contains goes on, and a flood is cut', () => {
   expect(lines.length).toBeLessThan(10_000);
 });
 
-test('files are found in any folder, and one that may still be in a buffer is marked', () => {
+test('logs are found in any folder, a table is none, and one in a buffer is marked', () => {
   const folder = mkdtempSync(join(tmpdir(), 'written-'));
   const files = {
     'seed-1/logs/seeds/all.log': 'whole\n',
     'seed-1/built.lst': 'the same\n',
+    'seed-1/degrees.csv': 'port,degree\n6001,2\n',
+    'seed-1/output.csv': 'registered,6001\n',
     'peer-1/built.lst': 'the same\n',
     'peer-1/empty.txt': '',
     'peer-1/half.txt': 'half a li',
@@ -51,6 +53,7 @@ test('files are found in any folder, and one that may still be in a buffer is ma
   });
   rmSync(folder, { recursive: true });
   expect(lines.map(({ file, isUnfinished }) => [file, isUnfinished])).toEqual([
+    ['output.csv', undefined],
     ['logs/seeds/all.log', undefined],
     ['empty.txt', true],
     ['half.txt', true],

@@ -1,5 +1,6 @@
 /** A draft is tested against the run from which it was learned. */
 import { expect, test } from 'vitest';
+import { draftAdapter } from '../../src/adapt/draft.js';
 import { learnMessages } from '../../src/adapt/learn-messages.js';
 import { doubtfulKinds } from '../../src/adapt/message-fit.js';
 import { type Notation, notations, talkIn, talkWith } from './notations.js';
@@ -28,6 +29,13 @@ test('a draft without gossip says which message may have been gossip', () => {
   const { fit } = loadDraft(talkIn({ ...plain, gossip: () => 'good morning' }));
   expect(fit.verdict).toBe('not-fit');
   expect(fit.lines[0]).toMatch(/^No peer sent a gossip .* did not understand `good morning`/);
+});
+
+test('a draft does not blame the program for messages that passed the lab by', () => {
+  const start = { name: 'mine', seed: { run: './seed' }, peer: { run: './peer' }, relayed: false };
+  const { fit } = draftAdapter(start, { ...talk, pieces: [] });
+  expect(fit.verdict).toBe('not-fit');
+  expect(fit.lines).toEqual([expect.stringContaining('the lab cannot see their messages')]);
 });
 
 test('a doubtful template is left out of the draft, which says so', () => {

@@ -22,7 +22,7 @@ export const repairsOf: Repair = (trial, files) =>
   ].flatMap((repair) => repair(trial, files));
 
 /** Adds a command to the adapter's `prepare`. */
-export function withPrepared(keys: StartKeys, command: string): StartKeys {
+function withPrepared(keys: StartKeys, command: string): StartKeys {
   return { ...keys, prepare: keys.prepare ? inShell([keys.prepare, command]) : command };
 }
 

@@ -11,6 +11,7 @@ const oneValue = 'checks the value of one flag by a fixed pattern or another par
 const exceptions: Readonly<Record<string, string>> = {
   'common/src/options/node-options.ts parseHttpEndpoint': oneValue,
   'common/src/options/node-options.ts parseNetworkName': oneValue,
+  'grader/src/adapt/start-repairs.ts withField': 'reads the JSON that it has just written',
   'grader/src/class/prepared-submission.ts formerTexts': 'reads a file that comes with the lab',
   'grader/src/grade/shipped-names.ts readShippedItems': 'reads the rubrics that come with the lab',
   'grader/src/selftest/submission-selftest.ts loadKnownSubmissions':

@@ -219,7 +219,7 @@ function asProbeReply(wording: Wording, { of }: Context): number {
   return (wording.messages.length * (isNamed ? 10 : 1)) / Math.max(3, anchorsOf(wording));
 }
 
-/** For programs that never forward: a peer sends ever new values. */
+/** For programs that never forward, or stamp what they forward: a peer sends ever new values. */
 function asUnforwardedGossip(wording: Wording, { frames }: Context): number {
   if (!mayBeGossip(wording) || isOnlyAnswer(wording) || says(wording, 'liveness')) return 0;
   const alike = frames.get(frameOf(wording)) ?? [];
@@ -227,7 +227,8 @@ function asUnforwardedGossip(wording: Wording, { frames }: Context): number {
   const texts = new Set(messages.map(({ from, text }) => `${from} ${text}`)).size;
   if (/gossip/i.test(leadOf(wording))) return 10 * texts;
   const isEverNew = texts > 2 * new Set(messages.map(({ from }) => from)).size;
-  return isEverNew && isPeriodic({ messages }) && !says(wording, 'reply') ? texts : 0;
+  const isLikely = isPeriodic({ messages }) || (says(wording, 'gossip') && hasStamp(wording));
+  return isEverNew && isLikely && !says(wording, 'reply') ? texts : 0;
 }
 
 function isGossipInOtherWords(wording: Wording, { frames }: Context): boolean {

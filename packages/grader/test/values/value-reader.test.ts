@@ -81,6 +81,19 @@ test('gossip is known in a program that sends no hello, never forwards and never
   expect(new Set(ids).size).toBe(37);
 });
 
+test('gossip is known by its words if each copy has a new time, and copies come in bursts', () => {
+  const pieces = plainTalk.pieces.flatMap((piece, index) =>
+    plainTalk.kinds[index] !== 'gossip'
+      ? piece
+      : [1, 2, 3, 4].map((copy) => ({
+          ...piece,
+          text: `gmessage:${1770027600 + index}.${copy}25:127.0.0.1:${portOf(piece.from)}:1\n`,
+        })),
+  );
+  const kinds = plainTalk.kinds.flatMap((kind) => (kind === 'gossip' ? Array(4).fill(kind) : kind));
+  expect(recordTalk({ ...plainTalk, pieces, kinds }).kinds).toEqual(kinds);
+});
+
 test('two messages that arrived as one stay unread', () => {
   const talk = talkWith(plainTalk, (piece, kind) =>
     kind === 'gossip' && piece.text.endsWith(':3\n')

@@ -174,7 +174,7 @@ export class ProxyConnection {
         this.dialer === undefined
           ? 0
           : proxy.conditions.delayMs(...this.inOrder(isFromDialer, this.dialer)),
-      partsOf: (piece) => this.partsOf(from, to, piece),
+      partsOf: (piece) => this.partsOf(from, to, piece, isFirstPiece && isFromDialer),
       holdMs: (piece) => {
         const holdMs = proxy.holdMs?.(from, to, this.ownText(isFromDialer, piece)) ?? 0;
         // A dialer that opens a connection for each message may wait for an answer.
@@ -210,19 +210,32 @@ export class ProxyConnection {
   }
 
   /**
-   * An overloaded lab reads messages together that were sent one by one, and many programs fail on
-   * that. So it writes messages without a terminator apart, as TCP might have delivered them.
+   * While it accepts a connection or is overloaded, the lab reads messages together that were sent
+   * one by one, and many programs fail on that. So it then writes messages without a terminator
+   * apart, as TCP might have delivered them.
    */
-  private partsOf(from: NodeName, to: NodeName, piece: Buffer): Buffer[] {
+  private partsOf(from: NodeName, to: NodeName, piece: Buffer, isOpening: boolean): Buffer[] {
     const isFramed = this.proxy.options.codec.terminator !== '';
     if (isFramed || piece.length > unframedBytesMax || from.startsWith('guest')) return [piece];
     const text = piece.toString('latin1');
     const splitter = this.proxy.splitterFor({ from: roleOf(from), to: roleOf(to) });
-    const firsts = (splitter?.split(text) ?? []).slice(0, -1).map((message) => message.text);
+    const hello = isOpening ? this.helloAtStart(from, to, text) : '';
+    const messages = (splitter?.split(text.slice(hello.length)) ?? []).slice(0, -1);
+    const firsts = [hello, ...messages.map((message) => message.text)].filter(Boolean);
     const start = firsts.join('');
     const isUnframed = start !== '' && text.startsWith(start) && text.charAt(start.length) > ' ';
-    if (!isUnframed || !this.proxy.options.isOverloaded?.()) return [piece];
+    if (!isUnframed || !(isOpening || this.proxy.options.isOverloaded?.())) return [piece];
     return [...firsts, text.slice(start.length)].map((part) => Buffer.from(part, 'latin1'));
+  }
+
+  /** Only the dialer's address shows where a bare port ends and the time of a message begins. */
+  private helloAtStart(from: NodeName, to: NodeName, text: string): string {
+    const { codec } = this.proxy.options;
+    const own = this.proxy.addressOf(from);
+    const hello = own && codec.write('connect', { ip: own.ip, port: String(own.port) });
+    if (!hello || roleOf(to) !== 'peer' || !text.startsWith(hello)) return '';
+    const [next = ''] = codec.splitMessages(text.slice(hello.length), { from: 'peer', to: 'peer' });
+    return codec.read(next, { from: 'peer', to: 'peer' }).kind === 'other' ? '' : hello;
   }
 
   /** A piece with the own addresses of the nodes that its reader is told of. */

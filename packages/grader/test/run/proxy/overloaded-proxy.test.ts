@@ -1,4 +1,4 @@
-/** An overloaded lab reads messages in one piece that were sent one by one. */
+/** A lab that is overloaded, or accepts a connection, reads messages in one piece that were sent one by one. */
 import { expect, onTestFinished, test } from 'vitest';
 import { ProxyHarness, waitUntil } from './proxy-harness.js';
 
@@ -12,7 +12,21 @@ test.each([
   onTestFinished(() => harness.close());
   for (const name of ['peer 1', 'peer 2']) await harness.start(name);
   const [one, two] = await harness.connect('peer 1', 'peer 2');
+  one.send('hello');
+  await waitUntil('the first piece arrives', () => two.receivedText === 'hello');
   one.send(texts.join(''));
-  await waitUntil('both arrive', () => two.receivedText === texts.join(''));
-  expect(two.pieces.map(String)).toEqual(expected);
+  await waitUntil('both arrive', () => two.receivedText.endsWith(texts.join('')));
+  expect(two.pieces.map(String)).toEqual(['hello', ...expected]);
+});
+
+test('a bare port and the first gossip message are written apart on an idle machine', async () => {
+  const dialect = { connect: '{port}', gossip: '{*}-Time-{clock}:{ip}:{number}' };
+  const harness = await ProxyHarness.open(['peer 1', 'peer 2'], dialect);
+  onTestFinished(() => harness.close());
+  for (const name of ['peer 1', 'peer 2']) await harness.start(name);
+  const [one, two] = await harness.connect('peer 1', 'peer 2');
+  const gossip = '2026-Time-01:47:02:127.0.0.1:0';
+  one.send(`${harness.proxy.addressOf('peer 1')?.port}${gossip}`);
+  await waitUntil('both arrive', () => two.receivedText.endsWith(gossip));
+  expect(two.pieces.map(String)).toEqual([expect.stringMatching(/^\d+$/), gossip]);
 });

@@ -116,7 +116,11 @@ export class ProxyConnection {
     }
     this.targetSocket = socket;
     socket.on('close', () => this.close());
-    new ProxyStream(dialerSocket, socket, handler, isSentEarly ? undefined : early);
+    const stream = new ProxyStream(dialerSocket, socket, handler, isSentEarly ? undefined : early);
+    // A peer that awaits no answer to its hello may have sent more while the lab was dialing.
+    const { codec } = proxy.options;
+    const awaitsNothing = codec.has('connect') && !codec.has('accepted') && codec.terminator === '';
+    if (early && awaitsNothing && roleOf(target) === 'peer') stream.pause();
     new ProxyStream(socket, dialerSocket, this.streamHandlerFor(false));
     dialerSocket.resume();
   }

@@ -56,6 +56,11 @@ export class ProxyStream {
     else if (source.errored) this.finish('reset');
   }
 
+  /** Gives the receiver time to read what has been forwarded, before more follows. */
+  pause(): void {
+    this.forwarded = this.forwarded.then(() => elapsed(partsApartMs));
+  }
+
   private receive(piece: Buffer): void {
     const combined =
       this.partialPiece === undefined ? piece : Buffer.concat([this.partialPiece, piece]);
@@ -75,7 +80,7 @@ export class ProxyStream {
     const holdMs = this.handler.holdMs(piece);
     if (holdMs === 0) {
       for (const [index, part] of this.handler.partsOf(piece).entries()) {
-        if (index > 0) this.forwarded = this.forwarded.then(() => elapsed(partsApartMs));
+        if (index > 0) this.pause();
         this.forward(part);
       }
     } else if (this.heldPiece !== undefined) this.release(piece);

@@ -30,3 +30,17 @@ test('a bare port and the first gossip message are written apart on an idle mach
   await waitUntil('both arrive', () => two.receivedText.endsWith(gossip));
   expect(two.pieces.map(String)).toEqual([expect.stringMatching(/^\d+$/), gossip]);
 });
+
+test('what follows a hello that needs no answer waits, so that the hello is read alone', async () => {
+  const harness = await ProxyHarness.open(['peer 1', 'peer 2'], { connect: 'hi', accepted: [] });
+  onTestFinished(() => harness.close());
+  for (const name of ['peer 1', 'peer 2']) await harness.start(name);
+  const one = await harness.dial('peer 1', 'peer 2');
+  const received = () => harness.accepted.get('peer 2')?.[0]?.receivedText;
+  const beganMs = performance.now();
+  one.send('hi');
+  await waitUntil('the hello arrives', () => received() === 'hi');
+  one.send(texts.join(''));
+  await waitUntil('the rest arrives', () => received() === `hi${texts.join('')}`);
+  expect(performance.now() - beganMs).toBeGreaterThan(49);
+});

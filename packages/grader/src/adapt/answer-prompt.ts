@@ -13,6 +13,7 @@ const promptCharactersMax = 60;
 const valuesByWords: readonly (readonly [words: RegExp, value: string])[] = [
   [/\b(?:ip|host|address)\W*:\W*port/, '{ip}:{port}'],
   [/\b(?:ip|host|address)\b.*(?:and|&) port/, '{ip} {port}'],
+  [/\bport (?:number|num|no)\b/, '{port}'],
   [/\b(?:number of|how many|num|no\W* of|total) seed|seeds? count/, '{seeds-count}'],
   [/\bmax.*(?:peer|conn|neighb|degree)|(?:number of|how many).*(?:connect|neighb)/, '4'],
   [/\b(?:number of|how many|num) (?:peer|node)/, '1'],

@@ -87,7 +87,8 @@ export function guessSeedList(files: ProjectFiles): SeedListGuess | undefined {
   const header = /DictReader|read_csv(?!.*header=None)/.test(reader) ? `${ip},${port}` : undefined;
   const first = /^[a-z][a-z_ ,;]*$/im.exec(files.get(existing ?? '') ?? '')?.[0] ?? header;
   const path = existing ?? join(named).replace(/^(?:\.*\/)+/, '');
-  return { file: path, line: `{ip}${joint}{port}`, ...(first && { first }) };
+  const line = /\bint\(line(?:\.strip\(\))?\)/.test(reader) ? '{port}' : `{ip}${joint}{port}`;
+  return { file: path, line, ...(first && { first }) };
 }
 
 /** The keys or columns under which code looks up the seeds, an IP address and a port. */

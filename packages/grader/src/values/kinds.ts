@@ -198,9 +198,15 @@ function isPassedOn(wording: Wording, { all }: Context): boolean {
   return mayBeGossip(wording) && (hasStamp(wording) || !all.some(isTimed));
 }
 
+/** Peers may ask each other whether a third one is alive. */
+function isAboutSuspect(wording: Wording): boolean {
+  return /suspect/i.test(wording.messages[0].text) && namesOthers(wording);
+}
+
 function asProbe(wording: Wording, { all }: Context): number {
   const { length } = wording.messages;
   const isNamed = says(wording, 'liveness');
+  if (isAboutSuspect(wording)) return 0;
   if (!isNamed && (says(wording, 'gossip', 'chatter', 'connect') || !isPeriodic(wording))) return 0;
   const counts = all.map((one) =>
     one.kind || one === wording ? 0 : (one.follows.get(wording) ?? 0),
@@ -267,7 +273,8 @@ function asAcceptance(wording: Wording, { of }: Context): number {
 /** Questions, answers and acknowledgments that carry no message of their own. */
 function isSmallTalk(wording: Wording, { of }: Context): boolean {
   const isAnswer = (kind: ValueKind) => shareAfter(wording, of(kind), 'answers') > 0.8;
-  if (says(wording, 'liveness') || of('gossip').length === 0) return false;
+  const isProbe = says(wording, 'liveness') && !isAboutSuspect(wording);
+  if (isProbe || of('gossip').length === 0) return false;
   const { marks, text } = wording.messages[0];
   // A time may be that of a gossip message that is glued to the words.
   const isSingle = marks.filter(isTime).length <= Number(otherThanGossip.test(leadOf(wording)));

@@ -3,6 +3,8 @@ import { answerFor, isLateQuestion } from '../../src/adapt/answer-prompt.js';
 
 test.each([
   ['Port number of this seed: ', '{port}'],
+  ['Enter port number of seed : ', '{port}'],
+  ['Port no. of peer: ', '{port}'],
   ['Host ID = ', '{ip}'],
   ['Your IP (without a port): ', '{ip}'],
   ['Address (ip:port): ', '{ip}:{port}'],

@@ -28,6 +28,11 @@ test('the columns that the code looks up are the header of a missing list', () =
   expect(guessSeedList(filesOf({ 'peer.py': code }))?.first).toBe('Host,Port');
 });
 
+test('an empty list gets bare ports if the code reads each line as a number', () => {
+  const code = "ports = [int(line.strip()) for line in open('config.txt')]";
+  expect(guessSeedList(filesOf({ 'peer.py': code, 'config.txt': '' }))?.line).toBe('{port}');
+});
+
 test('a missing JSON list is written as the README shows it', () => {
   const shown = '{\n  "seeds": ["10.0.0.1:4000"]\n}';
   const files = filesOf({ 'README.md': `Create:\n\n${shown}\n`, 'peer.py': 'open("config.json")' });

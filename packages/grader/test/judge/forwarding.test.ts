@@ -121,6 +121,11 @@ describe('A8, A9: forwarding a message', () => {
     builder
       .gossip('peer 2', 'peer 3', `1700000008 ip ${one}`)
       .gossip('peer 2', 'peer 3', `1700000009 ip ${other}`);
+  expectVerdict(link, 'unknown', 'its author forwards the same one of another peer', (builder) => {
+    chain(builder);
+    builder.gossip('peer 2', 'peer 3', common).gossip('peer 1', 'peer 2', common);
+    builder.gossip('peer 2', 'peer 3', common);
+  });
   for (const message of [common, commonDate, '1700000007.0 ip 1', '1700000007000 ip 1']) {
     expectVerdict(link, 'unknown', `its sender may have created '${message}' itself`, (builder) => {
       chain(builder);

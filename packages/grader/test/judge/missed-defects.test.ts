@@ -122,6 +122,20 @@ describe('half a registration (A3, A4)', () => {
   expectVerdict(
     'takes-the-union',
     'unknown',
+    'the peer asks another seed for the list than the one that it registered with',
+    (builder) => {
+      const first = builder.start().dial('peer 1', 'seed 3');
+      builder.send('peer 1', 'seed 3', { kind: 'register', peer: 'peer 1' }, first);
+      builder.send('seed 3', 'peer 1', { kind: 'registered' }, first);
+      const connection = builder.dial('peer 1', 'seed 2');
+      builder.send('peer 1', 'seed 2', { kind: 'list-request' }, connection);
+      builder.send('seed 2', 'peer 1', { kind: 'list', peers: ['peer 2'] }, connection).wait(5_000);
+    },
+    about,
+  );
+  expectVerdict(
+    'takes-the-union',
+    'unknown',
     'one of the seeds never answers',
     (builder) => {
       begin(builder);

@@ -72,3 +72,13 @@ expectVerdict('guest-messages-arrive', 'pass', 'a glued message has got another 
   builder.add({ kind: 'offered', node: 'peer 1', id: '1.5 ip', text: id });
   builder.gossip('peer 1', 'peer 2', id, left).gossip('peer 2', 'peer 3', id, right);
 });
+
+expectVerdict('guest-messages-arrive', 'pass', 'its author gets unread answers', (builder) => {
+  const { left, right } = chain(builder);
+  const id = '1700000007 ip 1 1';
+  builder.log('peer 1', 'received', { id: '1700000001 ip 2 1' });
+  builder.send('peer 2', 'peer 1', { kind: 'other' }, left, 'thanks at 1700000007');
+  builder.add({ kind: 'offered', node: 'peer 1', id, text: id });
+  builder.gossip('peer 1', 'peer 2', id, left).gossip('peer 2', 'peer 3', id, right);
+  builder.log('peer 1', 'received', { id: '1700000008 ip 2 2' });
+});

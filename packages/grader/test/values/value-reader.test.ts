@@ -55,6 +55,16 @@ test('degree questions, votes, acknowledgments and signs of life to seeds are ch
   expect(recordTalk(talk).kinds).toEqual(talk.kinds);
 });
 
+test('a question whether a suspect is alive is no liveness request', () => {
+  const silent = without(plainTalk, (index) => /^liveness/.test(plainTalk.kinds[index] ?? ''));
+  const question = `suspect ${portOf('peer 1')} alive?\n`;
+  const talk = talkWith(silent, ({ from, to }, kind) =>
+    kind === 'gossip' && from === 'peer 2' && to === 'peer 3' ? [{ text: question }] : [],
+  );
+  expect(talk.pieces.length).toBeGreaterThan(silent.pieces.length);
+  expect(recordTalk(talk).kinds).toEqual(talk.kinds);
+});
+
 test('a report without a telling word is known by naming the peer that is down', () => {
   const talk = talkIn({ ...plain, dead: ({ port }) => `weg ${port}` });
   const { said, kinds } = recordTalk(talk);

@@ -188,7 +188,9 @@ const oncePerLink = invariantCheck({
   takes: { about: 'the peers that send (default: all)' },
   isLoadIndependent: true,
   inspect: (run) =>
-    inspectMessages(run, ({ copies }, peer) => {
+    inspectMessages(run, ({ copies, authors }, peer) => {
+      // Its own message and that of another peer can be alike only because they share an IP.
+      if (authors.size > 1 && authors.has(peer)) return undefined;
       const latest = new Map<string, MessageCopy>();
       return copies.flatMap((copy) => {
         const { from, to, atMs, text } = copy;

@@ -216,7 +216,8 @@ const guestMessagesArrive = eventualCheck({
  */
 function judgeOffer(run: Run, trace: MessageTrace, offeredBy: NodeName, what: string): CheckResult {
   const { id, copies, first } = trace;
-  const receivers = run.live('peer').filter(
+  const others = run.live('peer').filter((peer) => peer !== offeredBy);
+  const receivers = others.filter(
     (peer) =>
       copies.some(({ from, to }) => from === offeredBy && to === peer) ||
       // Some programs close the connection after the first half.

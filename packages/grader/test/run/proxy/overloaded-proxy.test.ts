@@ -1,5 +1,6 @@
 /** A lab that is overloaded, or accepts a connection, reads messages in one piece that were sent one by one. */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ProxyStream } from '../../../src/run/proxy/proxy-stream.js';
 import { ProxyHarness, waitUntil } from './proxy-harness.js';
 
 const texts = ['Liveness Request:1770000000:127.0.0.1', '1770000001:127.0.0.1:7'];
@@ -35,12 +36,13 @@ test('what follows a hello that needs no answer waits, so that the hello is read
   const harness = await ProxyHarness.open(['peer 1', 'peer 2'], { connect: 'hi', accepted: [] });
   onTestFinished(() => harness.close());
   for (const name of ['peer 1', 'peer 2']) await harness.start(name);
+  const pause = vi.spyOn(ProxyStream.prototype, 'pause');
+  onTestFinished(() => pause.mockRestore());
   const one = await harness.dial('peer 1', 'peer 2');
-  const received = () => harness.accepted.get('peer 2')?.[0]?.receivedText;
-  const beganMs = performance.now();
   one.send('hi');
-  await waitUntil('the hello arrives', () => received() === 'hi');
+  await waitUntil('the lab pauses', () => pause.mock.calls.length > 0);
   one.send(texts.join(''));
-  await waitUntil('the rest arrives', () => received() === `hi${texts.join('')}`);
-  expect(performance.now() - beganMs).toBeGreaterThan(49);
+  const pieces = () => harness.accepted.get('peer 2')?.[0]?.pieces.map(String) ?? [];
+  await waitUntil('the rest arrives', () => pieces().join('').length > 'hi'.length);
+  expect(pieces()).toEqual(['hi', texts.join('')]);
 });

@@ -31,7 +31,7 @@ def client(conn):
     conn.close()
 
 
-port = int(input("Enter port of this seed: "))
+port = int(input("Enter port number of seed: "))
 filename = "logs/seed-" + str(port) + ".txt"
 server = socket.socket()
 server.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)

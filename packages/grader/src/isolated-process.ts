@@ -1,6 +1,6 @@
 /**
  * The process that runs one task inside its namespaces (program/sandbox/namespace.ts). It exits
- * as soon as the lab disconnects or dies, which ends all of its programs.
+ * as soon as the lab tells it to or dies, which ends all of its programs.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,7 +22,11 @@ const tasks = {
 const usageIntervalMs = 500;
 
 const interruption = new AbortController();
-const callLab = connectTo(process, { run, abort: () => interruption.abort() });
+const callLab = connectTo(process, {
+  run,
+  abort: () => interruption.abort(),
+  exit: () => process.exit(),
+});
 
 /** A message does not keep the class of an error. */
 async function folderFor(...values: unknown[]): Promise<Result<string, SetupError>> {

@@ -101,7 +101,8 @@ async function runInChild<Value>(
     const result = call<Value>('run', task, data, Object.keys(callbacks), builds !== undefined);
     return await Promise.race([result, endedEarly]);
   } finally {
-    if (child.connected) child.disconnect();
+    // `disconnect` would never take effect if a message of the child has arrived in part.
+    void call('exit');
     await exited;
     signal.removeEventListener('abort', abort);
     ended.abort();

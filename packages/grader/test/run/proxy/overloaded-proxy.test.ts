@@ -1,4 +1,4 @@
-/** A lab that is overloaded, or accepts a connection, reads messages in one piece that were sent one by one. */
+/** A lab that is overloaded, or accepts a connection, reads separate messages in one piece. */
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ProxyStream } from '../../../src/run/proxy/proxy-stream.js';
 import { ProxyHarness, waitUntil } from './proxy-harness.js';

@@ -75,10 +75,11 @@ function judgeMissingList(run: Run, peer: NodeName): CheckResult | undefined {
       run.unread.between([seed], [peer], sinceMs).length === 0 &&
       run.unread.between([peer], [seed], sinceMs).length === 0,
   );
+  if (missing === undefined) return undefined;
   // Some peers draw their seeds a second time for the lists.
   const asked = new Set(listsSentTo(run, peer).map(({ seed }) => seed));
   const joined = new Set(all.filter(({ isAnswered }) => isAnswered).map(({ seed }) => seed));
-  if (missing === undefined || asked.size >= joined.size) return undefined;
+  if (asked.size >= joined.size) return undefined;
   const { seed, event } = missing;
   return failed(`${peer} registered with ${seed} and never asked for its list`, event);
 }

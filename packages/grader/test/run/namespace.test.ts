@@ -171,3 +171,22 @@ describe.runIf(hasNamespaces)('in a network namespace', () => {
     await waitUntil(() => left().length === 0);
   });
 });
+
+test.runIf(hasNamespaces)('a scenario ends though half a message follows its result', async () => {
+  // The length of a further message arrives together with the result, and the message never does.
+  const preload = `const send = process.send;
+    let isDone = false;
+    if (send) process.send = (message, ...rest) => {
+      if (isDone || !('value' in message)) return isDone || send.call(process, message, ...rest);
+      isDone = true;
+      const body = require('node:v8').serialize(message);
+      const length = Buffer.alloc(4);
+      length.writeUInt32BE(body.length);
+      require('node:fs').writeSync(3, Buffer.concat([length, body, length]));
+      require('node:fs').writeFileSync(__filename + '.used', '');
+    };`;
+  const file = join(folderWith({ 'preload.cjs': preload }), 'preload.cjs');
+  vi.stubEnv('NODE_OPTIONS', `--require "${file}"`);
+  expect(await run('up();')).toMatchObject([passed('namespace')]);
+  expect(existsSync(`${file}.used`)).toBe(true);
+});

@@ -13,6 +13,8 @@ steps:
   - expect: reports-well-formed
     rule: A11
     points: 2
+  # Just after a request, a report after one miss would come as late as the earliest correct one.
+  - wait: 0.3 liveness
   - kill: peer 1
   - expect: three-misses-first
     about: peer 1

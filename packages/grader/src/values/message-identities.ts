@@ -20,7 +20,12 @@ interface Variant {
   readonly body: string;
   /** The first node that has sent it. */
   readonly sender: NodeName;
+  readonly atMs: number;
+  readonly receivers: Set<NodeName>;
 }
+
+/** A peer sends one message to all its neighbors within this time. */
+const roundMs = 200;
 
 export class MessageIdentities {
   private seen = 0;
@@ -32,6 +37,9 @@ export class MessageIdentities {
   /** By the ID that the templates have given them. */
   private variants = new Map<string, Variant[]>();
   private lines = new Map<string, Line[]>();
+
+  /** @param guests the nodes of the lab, whose copies do not show what the program changes. */
+  constructor(private readonly guests: ReadonlySet<NodeName>) {}
 
   /**
    * Reads the events that are new since the last call, or all again if older ones have changed.
@@ -59,7 +67,7 @@ export class MessageIdentities {
     const fields = fieldsOf(event.message.id);
     const got = this.received.get(`${from} ${fields}`)?.slice(0, 8);
     append(this.received, `${to} ${fields}`, text);
-    if (got === undefined) return;
+    if (got === undefined || this.guests.has(from)) return;
     this.forwards.all += 1;
     const isSame = got.includes(text);
     this.forwards.unchanged = comparisons.map((bodyOf, at) => {
@@ -75,12 +83,14 @@ export class MessageIdentities {
       return [fieldsOf(event.id)];
     }
     if (event.kind !== 'said' || event.message.kind !== 'gossip') return [];
-    const { id } = this.variantOf(event.message.id, event.text, event.from);
+    const { id, receivers } = this.variantOf(event.message.id, event);
+    receivers.add(event.to);
     Object.assign(event.message, { id });
     return [fieldsOf(id)];
   }
 
-  private variantOf(id: MessageId, text: string, sender: NodeName): Variant {
+  private variantOf(id: MessageId, copy: RunEventOf<'said'>): Variant {
+    const { text, from: sender, to, atMs } = copy;
     const fields = fieldsOf(id);
     const body = comparisons[this.comparison]?.(text) ?? '';
     const known = this.variants.get(fields) ?? [];
@@ -88,11 +98,15 @@ export class MessageIdentities {
     // A peer that sends another's message with other bytes has changed it, and not made a new one.
     const isForeign = /^\S+ (?:\S+ )?\d{4,5} \d/.test(fields) && first?.sender !== sender;
     const hasExactTime = /^\S*(?:\d{10}|:\d\d)\.\d*[1-9]/.test(fields);
+    // Each neighbor may get other bytes, such as its own address or a signature.
+    const isSameRound = (one: Variant): boolean =>
+      one.sender === sender && !one.receivers.has(to) && atMs - one.atMs <= roundMs;
     const found =
-      known.find((one) => one.body === body) ?? (isForeign || hasExactTime ? first : undefined);
+      known.find((one) => one.body === body) ??
+      (isForeign || hasExactTime ? first : known.find(isSameRound));
     if (found !== undefined) return found;
     const own = first === undefined ? fields : fields.replace(/^\S*/, `$&~${known.length + 1}`);
-    const variant = { id: own, body, sender };
+    const variant = { id: own, body, sender, atMs, receivers: new Set<NodeName>() };
     append(this.variants, fields, variant);
     return variant;
   }

@@ -47,12 +47,16 @@ export class ValueReader {
   /** The gossip that templates have read, by its time. */
   private readonly knownIds = new Map<string, Set<string>>();
   private fieldCount = 0;
-  private readonly identities = new MessageIdentities();
+  private readonly guests: ReadonlySet<NodeName>;
+  private readonly identities: MessageIdentities;
 
   constructor(
     private readonly nodes: readonly HistoryNode[],
     private readonly directory: Directory,
-  ) {}
+  ) {
+    this.guests = new Set(nodes.filter(({ isGuest }) => isGuest).map(({ name }) => name));
+    this.identities = new MessageIdentities(this.guests);
+  }
 
   /** Reads the events that are new since the last call. Returns whether an older one changed. */
   update(events: readonly RunEvent[]): boolean {
@@ -116,10 +120,9 @@ export class ValueReader {
     const { peers, seeds } = this.samples;
     const all = wordingsOf([...peers, ...seeds].map((event) => this.markedOf(event)));
     // Guests send garbage on purpose, and peers may pass it on.
-    const guests = new Set(this.nodes.filter(({ isGuest }) => isGuest).map(({ name }) => name));
     const firsts = new Map(peers.toReversed().map(({ text, from }) => [text, from]));
     const isOwn = ({ from, text }: MarkedMessage): boolean =>
-      roleOf(from) === 'seed' || !guests.has(firsts.get(text) ?? from);
+      roleOf(from) === 'seed' || !this.guests.has(firsts.get(text) ?? from);
     const candidates = all.filter((one) => one.kind === undefined && one.messages.some(isOwn));
     const isDown = (node: NodeName, atMs: number): boolean => {
       const last = this.changes.findLast(

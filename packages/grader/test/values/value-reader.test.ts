@@ -168,6 +168,36 @@ describe('if a template skips the part in which messages differ', () => {
     }
   });
 
+  /** Counts the messages among copies with one time. A copy has its sender, receiver and text. */
+  function messageCountOf(copies: [number, number, string][], guests: string[] = []): number {
+    const pieces = copies.map(([from, to, text], index) => ({
+      ...{ atMs: index, connection: index + 1, isFromDialer: true },
+      ...{ from: `peer ${from}`, to: `peer ${to}`, text: `1770000001:${text}\n` },
+    }));
+    const { ids } = recordTalk({ ...plainTalk, pieces }, templates, guests);
+    expect(ids).toHaveLength(copies.length);
+    return new Set(ids).size;
+  }
+
+  test('the unchanged copies of a guest do not hide that the peers sign each copy', () => {
+    const copies: [number, number, string][] = [
+      [4, 2, 'hi'],
+      [2, 1, 'hi'],
+      [1, 3, 'hi ab'],
+      [2, 4, 'hi'],
+    ];
+    expect(messageCountOf(copies, ['peer 2'])).toBe(1);
+  });
+
+  test('a signature for each neighbor makes no new message, even if nobody forwards it', () => {
+    const round = (a: string, b: string): [number, number, string][] => [
+      [1, 2, a],
+      [1, 3, b],
+    ];
+    expect(messageCountOf(round('hi ab', 'hi cd'))).toBe(1);
+    expect(messageCountOf([...round('hi ab', 'hi cd'), ...round('ho ef', 'ho gh')])).toBe(2);
+  });
+
   test('messages with the same bytes stay the same', () => {
     const same: Notation['gossip'] = (_time, _author, number) => `${1_770_000_000 + number}:hi`;
     expect(new Set(recordTalk(talkIn({ ...plain, gossip: same }), templates).ids).size).toBe(10);

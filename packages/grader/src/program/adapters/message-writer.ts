@@ -12,7 +12,7 @@ import type { MessageKind, SingleKind } from './dialect.js';
 import { changeTexts, unwrapMessage } from './envelope.js';
 import type { MessageCodec } from './message-codec.js';
 import { applyChanges, type PartialAddress } from './partial-address.js';
-import { compactTime, type FieldName, type Fields } from './template.js';
+import { compactTime, type FieldName, type FieldPlace, type Fields } from './template.js';
 
 /** What a message says; what a program's format lacks is left out. */
 export interface MessageValues {
@@ -85,27 +85,21 @@ export class MessageWriter {
     const hasDigest = kind === 'gossip' && digestPattern.test(text);
     if (places === undefined || hasDigest) return undefined;
     const fields = fieldsOf(values);
-    const changes = places.flatMap(({ field, start, end }) => {
+    const changes = [...places, ...repeatedPorts(text, places)].flatMap(({ field, start, end }) => {
       const before = text.slice(start, end);
       const after = newValue(field, before, fields);
-      return after === undefined ? [] : [{ field, start, end, before, text: after }];
+      return after === undefined ? [] : [{ start, end, before, text: after }];
     });
-    // The sender's port may stand in a message once more, such as that of the last forwarder.
-    const port = changes.find(({ field }) => field === 'port');
-    const changeWhole = (one: string): string => {
-      const changed = applyChanges(one, changes);
-      return port === undefined ? changed : changed.replace(portPattern(port.before), port.text);
-    };
     if (text === withoutEnd(example)) {
       // A padded message keeps its length.
       const end = example.slice(text.length);
-      const changed = changeWhole(text);
+      const changed = applyChanges(text, changes);
       return /[ \0]{2}$/.test(end) ? changed.padEnd(example.length, end.at(-1)) : changed + end;
     }
     // Inside an envelope each value is found by its text; those of a pickled object stand alone.
     const pending = [...changes];
     return changeTexts(example, (one) => {
-      if (one === text) return changeWhole(one);
+      if (one === text) return applyChanges(one, changes);
       const whole = pending.findIndex(({ before }) => before === one);
       if (whole >= 0) return pending.splice(whole, 1)[0]?.text ?? one;
       return pending
@@ -139,8 +133,14 @@ function fieldsOf({ sender, time, number, dead, asker }: MessageValues): Fields 
   return Object.fromEntries(given.map(([name, value]) => [name, String(value)]));
 }
 
-function portPattern(port: string | number): RegExp {
-  return new RegExp(`(?<!\\d)${port}(?!\\d)`, 'g');
+/** A port may stand in a message once more, in a part that the template skips. */
+function repeatedPorts(text: string, places: readonly FieldPlace[]): FieldPlace[] {
+  const ports = places.filter(({ field }) => field.endsWith('port'));
+  return [...text.matchAll(/\d+/g)].flatMap(({ 0: digits, index }) => {
+    const port = ports.find(({ start, end }) => text.slice(start, end) === digits);
+    const isSkipped = places.every(({ start, end }) => index < start || index >= end);
+    return port && isSkipped ? { ...port, start: index, end: index + digits.length } : [];
+  });
 }
 
 /** The value of a field, in the form that it had in the example. */

@@ -61,6 +61,16 @@ describe('a repeated message', () => {
     );
   });
 
+  test('names the dead peer wherever the program does', () => {
+    const dialect = { 'dead-node': 'Dead:{dead-ip}:{dead-port}:{time}:{port} drop={*} by={*}.' };
+    const example = 'Dead:127.0.0.1:20002:1770000000.20002:20001 drop=20002 by=20001.';
+    const dead = { ip: '127.0.0.1', port: 20_001 };
+    const writer = writerFor(dialect, { 'dead-node': example });
+    expect(writer.write('dead-node', { sender, dead, time: '1770000009' })).toBe(
+      'Dead:127.0.0.1:20001:1770000009:30001 drop=20001 by=30001.',
+    );
+  });
+
   test('has the right length before it, and stays a pickled tuple', () => {
     const dialect = { connect: '["CONNECT","{ip}",{port}]' };
     const pickled = '\x80\x04\x8c\x07CONNECT\x94\x8c\t127.0.0.1\x94M\x21\x4e\x87\x94.';

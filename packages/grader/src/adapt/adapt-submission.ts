@@ -58,7 +58,7 @@ export async function adaptSubmission(options: AdaptOptions): Promise<Result<Dra
   if (!first.ok) return first;
   let best = first.value;
   const isReported = best.kinds.has('dead-node');
-  if (best.seen.pings) {
+  if (best.seen.pinged.length > 0) {
     // `ping` knows no ports, so it tells nodes apart only if each has its own IP.
     const again = await watch(withOwnIps(best.keys, files), 'watched-again');
     if (again.ok && (again.value.kinds.has('dead-node') || !isReported)) best = again.value;

@@ -33,6 +33,11 @@ const unseenMessages: Misfit = {
   line: 'The peers share a file, so the lab cannot see their messages. Add log templates.',
 };
 
+const blindPings = (['liveness-request', 'dead-node'] as const).map((part) => ({
+  part,
+  line: 'The peers ping an IP that all nodes share. Use `own-ips`, and give each node its `{ip}`.',
+}));
+
 const unknownMax = 12;
 const exampleCharactersMax = 100;
 
@@ -54,9 +59,13 @@ export function draftAdapter(
     const text = unknown.find(({ route }) => route === routeOf(part))?.messages[0].text;
     return messages.groups.has(part)
       ? []
-      : absenceOf(part, observation.pings, text && shorten(text));
+      : absenceOf(part, observation.pinged.length > 0, text && shorten(text));
   });
-  const misfits = start.relayed === false ? [unseenMessages] : absences;
+  const arePingsBlind = observation.pinged.some((whom) => !observation.nodes.has(whom));
+  const misfits =
+    start.relayed === false
+      ? [unseenMessages]
+      : [...(arePingsBlind ? blindPings : []), ...absences];
   const fit = fitOf([...misfits, ...logs.seed.misfits, ...logs.peer.misfits, ...others]);
   const notUnderstood = unknown
     .filter((one) => one.messages.length > 2)

@@ -60,9 +60,7 @@ export function withOwnIps(start: StartKeys, files: ProjectFiles): StartKeys {
   // Such a peer looks for its seed at its own IP address.
   if (JSON.stringify(start).includes('{seed-port}')) return start;
   const { replace = [] } = start;
-  const changes = surroundings
-    .loopbackChanges(files)
-    .filter((change) => !replace.some((one) => one.in === change.in && one.with === '{seeds}'));
+  const changes = surroundings.loopbackChanges(files, replace);
   return { ...start, 'own-ips': true, replace: [...replace, ...changes] };
 }
 

@@ -12,7 +12,7 @@ import {
   type ObservedMessage,
 } from './observed-messages.js';
 
-export type Traffic = Omit<Observation, 'lines' | 'tookMs' | 'choosesPorts' | 'pings'>;
+export type Traffic = Omit<Observation, 'lines' | 'tookMs' | 'choosesPorts' | 'pinged'>;
 
 export interface LearnedMessages {
   readonly framing: Framing;

@@ -15,8 +15,8 @@ export interface Observation {
   readonly lines: readonly ObservedLine[];
   /** Whether peers chose their ports. */
   readonly choosesPorts: boolean;
-  /** Whether peers asked the `ping` command about one another. */
-  readonly pings: boolean;
+  /** Whom the peers asked the `ping` command about: nodes, or IPs that identify no node. */
+  readonly pinged: readonly string[];
 }
 
 export interface TimedPiece extends WirePiece {

@@ -193,10 +193,15 @@ export function portableChanges(files: ProjectFiles, list?: SeedListGuess): Repl
   });
 }
 
-/** Gives each node its own IP address in place of 127.0.0.1. */
-export function loopbackChanges(files: ProjectFiles): Replacement[] {
+/** Gives each node its own IP address wherever the earlier changes leave 127.0.0.1. */
+export function loopbackChanges(
+  files: ProjectFiles,
+  earlier: readonly Replacement[],
+): Replacement[] {
+  const restOf = (file: string, code: string): string =>
+    earlier.reduce((rest, one) => (one.in === file ? rest.replaceAll(one.find, '') : rest), code);
   return codeIn(files)
-    .filter(([, code]) => literalsIn(code).includes('127.0.0.1'))
+    .filter(([file, code]) => literalsIn(restOf(file, code)).includes('127.0.0.1'))
     .map(([file]) => ({ in: file, find: '127.0.0.1', with: '{ip}' }));
 }
 

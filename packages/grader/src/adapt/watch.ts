@@ -130,7 +130,7 @@ export async function watchProgram(options: WatchOptions): Promise<Result<Observ
       changed: [config.file, ...(config.templates ?? []), ...replace.map((one) => one.in)],
     }),
     choosesPorts: adapter['chooses-ports'],
-    pings: recorder.events.some(({ kind }) => kind === 'pinged'),
+    pinged: recorder.events.flatMap((event) => (event.kind === 'pinged' ? event.whom : [])),
   });
 }
 

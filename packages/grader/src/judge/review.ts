@@ -68,6 +68,8 @@ const objections: readonly {
 }[] = [
   { rules: ['A2', 'A3', 'A4'], object: unseenRegistration },
   { rules: ['A5', 'A6', 'A7', 'A8'], object: unseenReceipt },
+  { rules: ['A10'], object: blindPing },
+  { rules: ['A11'], object: (run) => (run.reports.length > 0 ? undefined : blindPing(run)) },
   { rules: ['A11'], object: unseenReport },
   { rules: ['A2', 'A4', 'A12'], object: misreadList },
 ];
@@ -91,6 +93,14 @@ function unseenReceipt(run: Run): Objection {
     }
   }
   return undefined;
+}
+
+/** `ping` knows no ports, so it cannot tell whom a peer means if the nodes share an IP. */
+function blindPing(run: Run): Objection {
+  const ping = run.index
+    .of('pinged')
+    .find(({ whom }) => run.nodes.every(({ name }) => name !== whom));
+  return ping && [`${ping.node} pings ${ping.whom}, which is not the IP of one node`, ping];
 }
 
 /** The wire shows no report, but a seed names a dead peer at the time when one was due. */

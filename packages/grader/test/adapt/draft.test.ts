@@ -332,3 +332,12 @@ test('a date with a time without signs is one value', () => {
   const talk = talkIn(notations['times without signs, and a port that touches its IP'] as Notation);
   expect(loadDraft(talk).adapter.dialect.gossip).toEqual(['{clock}:{ip}:{port}:{number}']);
 });
+
+test('a draft is not called fit while the peers ping an IP that all nodes share', () => {
+  const talk = talkIn(notations['lines with fractions of seconds'] as Notation);
+  expect(loadDraft({ ...talk, pinged: ['peer 2'] }).fit.verdict).toBe('fit');
+  expect(loadDraft({ ...talk, pinged: ['127.0.0.1'] }).fit).toMatchObject({
+    verdict: 'fit-except',
+    items: expect.arrayContaining(['probes-and-answers', 'reports-frozen-neighbor']),
+  });
+});

@@ -126,6 +126,20 @@ test('an IP in the source of a node becomes its own, but not one in a script tha
   ]);
 });
 
+test('beside a list of seeds in the source, only an IP outside of the list becomes its own', () => {
+  const seeds = 'SEEDS = [("127.0.0.1", 5001), ("127.0.0.1", 5002)]';
+  const files = new Map([
+    ['peer.py', `HOST = "127.0.0.1"\n${seeds}\n`],
+    ['seed.py', `${seeds}\n`],
+  ]);
+  const node = { run: 'python3 peer.py {port}' };
+  const replace = [...files.keys()].map((file) => ({ in: file, find: seeds, with: '{seeds}' }));
+  expect(withOwnIps({ name: 'a', seed: node, peer: node, replace }, files).replace).toEqual([
+    ...replace,
+    { in: 'peer.py', find: '127.0.0.1', with: '{ip}' },
+  ]);
+});
+
 const told = `${listen}(Number(process.argv[2]), '127.0.0.1');`;
 const toldPeer = { 'peer.js': told + register() };
 const toldSeed = { 'seed.js': told };

@@ -258,7 +258,7 @@ export function talkIn(notation: Notation): Talk {
     .sort((a, b) => a.piece.atMs - b.piece.atMs);
   return {
     ...{ nodes, killed: 'peer 1', killedAtMs, beganWallMs, tookMs: 70_000, lines },
-    ...{ choosesPorts: false, pings: false, receipts },
+    ...{ choosesPorts: false, pinged: [], receipts },
     pieces: inOrder.map(({ piece }) => piece),
     kinds: inOrder.map(({ kind }) => kind),
   };

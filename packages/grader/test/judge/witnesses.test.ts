@@ -36,6 +36,35 @@ describe('a second witness', () => {
     });
   }
 
+  for (const check of ['asks-neighbors', 'reports-dead'] as const) {
+    test(`${check} is open if the peers ping an IP that all nodes share`, () => {
+      const builder = new HistoryBuilder();
+      chain(builder);
+      builder.kill('peer 3').wait(20_000);
+      expect(builder.judge(check).verdict).toBe('fail');
+      builder.add({ kind: 'pinged', node: 'peer 2', whom: '127.0.0.1', answered: true });
+      expect(builder.judge(check)).toMatchObject({
+        verdict: 'unknown',
+        doubt: 'peer 2 pings 127.0.0.1, which is not the IP of one node',
+      });
+    });
+  }
+
+  for (const [verdict, reporter, other] of [
+    ['unknown', 'guest 1', []],
+    ['fail', 'peer 2', []],
+    ['fail', 'guest 1', ['peer 1']],
+  ] as const) {
+    const when = `one seed ignores ${reporter}, and the other lists ${other[0] ?? 'no peer'}`;
+    expectVerdict('removed', verdict, when, (builder) => {
+      builder.start().register('peer 1', 'seed 1');
+      builder.register('peer 1', 'seed 2');
+      builder.kill('peer 1').report(reporter, 'seed 1', 'peer 1');
+      builder.report('peer 2', 'seed 2', 'peer 1').wait(9_000);
+      builder.requestList('seed 1', 'peer 1').requestList('seed 2', ...other);
+    });
+  }
+
   const listed = (builder: HistoryBuilder): HistoryBuilder => {
     builder.start().register('peer 1', 'seed 1');
     return builder.requestList('seed 1', 'peer 1').wait(3_000);

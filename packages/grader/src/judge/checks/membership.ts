@@ -66,7 +66,10 @@ const removed = deathCheck({
     const { count } = run;
     // Only the seeds that got a report can be judged.
     const seeds = run.seeds.filter((seed) => run.wasUp(seed, atMs));
-    const seedResults = seeds.flatMap((seed) => judgeRemoval(run, node, seed, atMs) ?? []);
+    const seedResults = unlessOnlyGuestIgnored(
+      run,
+      seeds.flatMap((seed) => judgeRemoval(run, node, seed, atMs) ?? []),
+    );
     if (seedResults.length === 0) return unsure(`no seed got a report of ${node}`);
     if (count === undefined) return seedResults;
     const removals = seedResults.filter(({ verdict }) => verdict === 'pass');
@@ -76,6 +79,23 @@ const removed = deathCheck({
     return possible >= count || seedResults.length < count ? unsure(saw) : seedResults;
   },
 });
+
+/**
+ * The lab only imitates a report. If one seed removes a peer, and another that has heard only the
+ * lab does not, the imitation may be at fault.
+ */
+function unlessOnlyGuestIgnored(run: Run, results: CheckResult[]): CheckResult[] {
+  if (results.every(({ verdict }) => verdict !== 'pass')) return results;
+  return results.map((result) => {
+    const seed = run.reports.find((report) => result.evidence.includes(report))?.to;
+    const hasHeardPeer = run.reports.some(
+      ({ from, to }) => to === seed && run.peers.includes(from),
+    );
+    return result.verdict !== 'fail' || hasHeardPeer
+      ? result
+      : unsure(`only the lab's guest has told ${seed}: ${result.saw}`, ...result.evidence);
+  });
+}
 
 /** Whether a seed has removed a dead node; undefined if it got no report. */
 function judgeRemoval(

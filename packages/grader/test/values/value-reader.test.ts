@@ -189,7 +189,7 @@ describe('if a template skips the part in which messages differ', () => {
     expect(messageCountOf(copies, ['peer 2'])).toBe(1);
   });
 
-  test('a signature for each neighbor makes no new message, even if nobody forwards it', () => {
+  test('a signature for each neighbor makes no new message, even if no peer forwards it', () => {
     const round = (a: string, b: string): [number, number, string][] => [
       [1, 2, a],
       [1, 3, b],

@@ -42,7 +42,8 @@ const clockOf = (number: number): string => `10:00:${10 + 5 * number}`;
 function receive(lineFor: (one: Arrival) => string, textOf = exact, logs = new Logs()): Logs {
   for (let number = 1; number <= 6; number += 1) {
     const message = textOf(number);
-    const gossip = { kind: 'gossip', id: `${number}.5 ip 6003 ${number}` } as const;
+    const time = message.startsWith('10:') ? clockOf(number) : `${number}.5`;
+    const gossip = { kind: 'gossip', id: `${time} ip 6003 ${number}` } as const;
     logs.send('peer 3', 'peer 1', gossip, undefined, message);
     for (const from of ['peer 1', 'peer 3']) {
       logs.send(from, 'peer 2', gossip, undefined, message);
@@ -63,6 +64,16 @@ function verdictsOf(logs: Logs): string {
 const once = (lineFor: (one: Arrival) => string) => (one: Arrival) =>
   one.isFirst ? lineFor(one) : '';
 const whole = ({ clock, message }: Arrival) => `[${clock}] got ${message} from 127.0.0.1:6001`;
+
+test('the whole second of a bare message may be the local time of a peer that forwards it', () => {
+  const coarse = (number: number) => `${clockOf(number)}:127.0.0.1:6003:M${number}`;
+  const [bare, worded] = [
+    ({ message }: Arrival) => message,
+    (one: Arrival) => `got ${one.message}`,
+  ];
+  expect(verdictsOf(receive(once(bare), coarse))).toBe('pass pass unknown fail');
+  expect(verdictsOf(receive(once(worded), coarse))).toBe('pass pass fail fail');
+});
 
 describe('receipts without a template', () => {
   const cases: Record<string, [lineFor: (one: Arrival) => string, verdicts: string]> = {

@@ -9,7 +9,7 @@ import { type NodeName, roleOf } from '../../history/run-event.js';
 import { findAddress } from '../../program/adapters/partial-address.js';
 import type { Run } from '../run.js';
 import type { LoggedLine } from './log-lines.js';
-import type { MessageCopy, MessageTrace } from './message-traces.js';
+import { hasSubsecondTime, type MessageCopy, type MessageTrace } from './message-traces.js';
 import { type Token, tokensOf, wordingOf } from './text-tokens.js';
 
 /** `mayHaveTime`: a part of the line may be a local time that the lab cannot read. */
@@ -178,7 +178,10 @@ function receiptsAmong(
       senderIn([line, ...beside], others, message.trace) ??
       (isForwarded ? undefined : authorIn(line, message.copy));
     const time = others.find(({ kind }) => kind === 'time')?.text;
-    const mayHaveTime = hasCounter || run.restamping.areNamed || isTimeDetached(line, message.copy);
+    // A bare message may be the one that the peer forwards, with its own time in the same second.
+    const mayBeRestamped = isForwarded && rest.length === 0 && !hasSubsecondTime(message.trace.id);
+    const mayHaveTime =
+      hasCounter || mayBeRestamped || run.restamping.areNamed || isTimeDetached(line, message.copy);
     const found = { ...(from !== undefined && { from }), ...(time !== undefined && { time }) };
     return { ...line, ...found, id: message.trace.id, mayHaveTime };
   });

@@ -27,13 +27,14 @@ export function namesAuthor(id: MessageId): boolean {
  * second.
  */
 export function isAmbiguous(id: MessageId): boolean {
-  const [time = '', ...more] = id.split(' ');
+  const [, ...more] = id.split(' ');
   // A message with a text is unique.
   const isText = !/^\d/.test(id) || (more.length === 1 && !/^[\d.:a-f]+$/.test(more[0] ?? ''));
-  return !namesAuthor(id) && !isText && !hasSubsecondTime(time);
+  return !namesAuthor(id) && !isText && !hasSubsecondTime(id);
 }
 
-function hasSubsecondTime(time: string): boolean {
+export function hasSubsecondTime(id: MessageId): boolean {
+  const [time = ''] = id.split(' ');
   const fraction = /(?:^\d+|:\d\d)[.,](\d+)/.exec(time)?.[1];
   // Some programs print zeros after whole seconds.
   return fraction === undefined ? /^\d{10,}(?!000)\d{3}$/.test(time) : /[1-9]/.test(fraction);

@@ -40,7 +40,7 @@ const program = {
     'lab selftest': 'all of them (about 25 minutes)',
     'lab selftest --only no-forwarding': 'one mutant',
     'lab selftest --submissions':
-      'programs like those of students, with drafted adapters (about 40 minutes)',
+      'programs like those of students, with drafted adapters (about 20 minutes)',
   },
   options: {
     reference: shippedOption(

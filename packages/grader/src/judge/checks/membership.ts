@@ -66,10 +66,7 @@ const removed = deathCheck({
     const { count } = run;
     // Only the seeds that got a report can be judged.
     const seeds = run.seeds.filter((seed) => run.wasUp(seed, atMs));
-    const seedResults = unlessOnlyGuestIgnored(
-      run,
-      seeds.flatMap((seed) => judgeRemoval(run, node, seed, atMs) ?? []),
-    );
+    const seedResults = judgeRemovals(run, node, seeds, atMs);
     if (seedResults.length === 0) return unsure(`no seed got a report of ${node}`);
     if (count === undefined) return seedResults;
     const removals = seedResults.filter(({ verdict }) => verdict === 'pass');
@@ -81,20 +78,23 @@ const removed = deathCheck({
 });
 
 /**
- * The lab only imitates a report. If one seed removes a peer, and another that has heard only the
- * lab does not, the imitation may be at fault.
+ * The lab only imitates a report. If a seed removes the node after a peer's report, and another
+ * that has heard only the lab does not, the imitation may be at fault.
  */
-function unlessOnlyGuestIgnored(run: Run, results: CheckResult[]): CheckResult[] {
-  if (results.every(({ verdict }) => verdict !== 'pass')) return results;
-  return results.map((result) => {
-    const seed = run.reports.find((report) => result.evidence.includes(report))?.to;
-    const hasHeardPeer = run.reports.some(
-      ({ from, to }) => to === seed && run.peers.includes(from),
-    );
-    return result.verdict !== 'fail' || hasHeardPeer
-      ? result
-      : unsure(`only the lab's guest has told ${seed}: ${result.saw}`, ...result.evidence);
+function judgeRemovals(run: Run, node: NodeName, seeds: NodeName[], diedMs: number): CheckResult[] {
+  const all = seeds.flatMap((seed) => {
+    const result = judgeRemoval(run, node, seed, diedMs);
+    const heardPeer = run.reports.some(({ from, to }) => to === seed && run.peers.includes(from));
+    return result === undefined ? [] : { seed, result, heardPeer };
   });
+  const arePeersObeyed = all.some(
+    ({ result, heardPeer }) => heardPeer && result.verdict === 'pass',
+  );
+  return all.map(({ seed, result, heardPeer }) =>
+    arePeersObeyed && !heardPeer && result.verdict === 'fail'
+      ? unsure(`only the lab's guest has told ${seed}: ${result.saw}`, ...result.evidence)
+      : result,
+  );
 }
 
 /** Whether a seed has removed a dead node; undefined if it got no report. */

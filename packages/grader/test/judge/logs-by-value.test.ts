@@ -75,6 +75,19 @@ test('the whole second of a bare message may be the local time of a peer that fo
   expect(verdictsOf(receive(once(worded), coarse))).toBe('pass pass fail fail');
 });
 
+test('a bare message has no local time where no peer forwards it', () => {
+  const logs = new Logs();
+  for (let number = 1; number <= 6; number += 1) {
+    const message = `${clockOf(number)}:127.0.0.1:6003:M${number}`;
+    const gossip = { kind: 'gossip', id: `${clockOf(number)} ip 6003 ${number}` } as const;
+    logs.send('peer 3', 'peer 2', gossip, undefined, message).write('peer 2', message).wait(5_000);
+  }
+  expect(logs.judge('receipts-have-time', { about: ['peer 2'] })).toMatchObject({
+    verdict: 'fail',
+    saw: 'peer 2 does not log the time of a message',
+  });
+});
+
 describe('receipts without a template', () => {
   const cases: Record<string, [lineFor: (one: Arrival) => string, verdicts: string]> = {
     'has all in one line': [once(whole), 'pass pass pass pass'],

@@ -50,6 +50,17 @@ describe('a second witness', () => {
     });
   }
 
+  expectVerdict(
+    'not-reported',
+    'fail',
+    'a peer that pings a shared IP reports a live one',
+    (builder) => {
+      chain(builder);
+      builder.add({ kind: 'pinged', node: 'peer 2', whom: '127.0.0.1', answered: true });
+      builder.wait(20_000).report('peer 2', 'seed 1', 'peer 3');
+    },
+  );
+
   for (const [verdict, reporter, other] of [
     ['unknown', 'guest 1', []],
     ['fail', 'peer 2', []],

@@ -169,9 +169,13 @@ describe('if a template skips the part in which messages differ', () => {
   });
 
   /** Counts the messages among copies with one time. A copy has its sender, receiver and text. */
-  function messageCountOf(copies: [number, number, string][], guests: string[] = []): number {
+  function messageCountOf(
+    copies: [number, number, string][],
+    guests: string[] = [],
+    apartMs = 1,
+  ): number {
     const pieces = copies.map(([from, to, text], index) => ({
-      ...{ atMs: index, connection: index + 1, isFromDialer: true },
+      ...{ atMs: index * apartMs, connection: index + 1, isFromDialer: true },
       ...{ from: `peer ${from}`, to: `peer ${to}`, text: `1770000001:${text}\n` },
     }));
     const { ids } = recordTalk({ ...plainTalk, pieces }, templates, guests);
@@ -196,6 +200,13 @@ describe('if a template skips the part in which messages differ', () => {
     ];
     expect(messageCountOf(round('hi ab', 'hi cd'))).toBe(1);
     expect(messageCountOf([...round('hi ab', 'hi cd'), ...round('ho ef', 'ho gh')])).toBe(2);
+  });
+
+  test('other bytes are a new message if they come after 200 ms, or from another peer', () => {
+    const first: [number, number, string] = [1, 2, 'hi ab'];
+    expect(messageCountOf([first, [1, 3, 'hi cd']], [], 200)).toBe(1);
+    expect(messageCountOf([first, [1, 3, 'hi cd']], [], 201)).toBe(2);
+    expect(messageCountOf([first, [4, 3, 'hi cd']])).toBe(2);
   });
 
   test('messages with the same bytes stay the same', () => {

@@ -73,6 +73,11 @@ const replacements = {
 const workspaceSources = {
   name: 'workspace-sources',
   setup({ onResolve, onLoad, initialOptions }) {
+    // The links in node_modules are not followed alike on all systems, and `replacements` needs the
+    // real paths.
+    onResolve({ filter: /^@hearsay\// }, ({ path }) => ({
+      path: sourceOf(path.replace('@hearsay/', '')),
+    }));
     // The writer of certificates is loaded from a file of its own, at the first call.
     const loadX509 =
       initialOptions.outdir === undefined
@@ -162,8 +167,7 @@ function bundle(options) {
     target: 'node20.12',
     // Of ES modules only what is used is bundled.
     mainFields: ['module', 'main'],
-    // With the first condition, `@hearsay/…` means the sources and not the compiler's output.
-    conditions: ['hearsay-source', 'module'],
+    conditions: ['module'],
     // Leaves out winston's debugging of itself.
     define: { 'process.env.NODE_ENV': '"production"' },
     // yaml's build for Node reads an environment variable for each token, to debug itself.

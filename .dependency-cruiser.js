@@ -7,7 +7,7 @@
 export const layers = {
   '': 'common runtime seed peer simulator library web cluster studies grader lab bench *',
   'common/src': '* protocol log options node',
-  'runtime/src': 'version process files keys cli log sockets control *',
+  'runtime/src': 'version system process files keys cli log sockets control *',
   'seed/src': '* store membership voting seed seed-monitor cli',
   'peer/src':
     '* trust settings context neighbors discovery gossip liveness udp files streams ' +

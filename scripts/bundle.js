@@ -1,6 +1,6 @@
 // Builds dist/ from the TypeScript sources: the commands and the library with all that they use,
 // the library's types, and the licences of the bundled packages. CONTRIBUTING.md has the why.
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -108,25 +108,28 @@ const workspaceSources = {
 const results = await Promise.all(bundles.map(bundle));
 const outputs = results.flatMap(({ outputFiles }) => outputFiles).map(compacted);
 const [nodesCode, libraryCode] = outputs.map(({ contents }) => contents);
+// The option tables write the declaration of the library's options that follow from the flags.
+const { shippedDeclaration } = await loadSource('library/flag-options');
 const files = [
   ...outputs,
   { path: nodes.cacheFile, contents: compiledCodeOf(nodesCode) },
   ...entryFilesOf(libraryCode),
   { path: join(dist, 'library', 'package.json'), contents: '{ "type": "commonjs" }\n' },
   ...publicTypes.map(declarationOf),
-  { path: join(dist, 'library', 'flag-options.d.ts'), contents: await flagDeclaration() },
+  { path: join(dist, 'library', 'flag-options.d.ts'), contents: shippedDeclaration() },
   { path: join(dist, 'THIRD-PARTY-LICENSES.txt'), contents: licenses() },
   // Last, so that an interrupted build is repeated.
   { path: join(root, bundleStamp), contents: '' },
 ];
+const { removePath, renamePath } = await loadSource('runtime/system/files');
 // Commands may be starting from dist/ meanwhile, so no file is ever missing or half written.
 for (const { path, contents } of files) {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(`${path}.new`, contents);
-  renameSync(`${path}.new`, path);
+  renamePath(`${path}.new`, path);
 }
 const current = new Set(files.map(({ path }) => path));
-for (const path of filesBelow(dist)) if (!current.has(path)) rmSync(path);
+for (const path of filesBelow(dist)) if (!current.has(path)) removePath(path);
 
 /** One file that exports a function for each entry. An entry runs when its function is called. */
 function commonJs(outfile, entries) {
@@ -234,10 +237,10 @@ function declarationOf(name) {
   };
 }
 
-/** The library's options that follow from the flags. The option tables write it themselves. */
-async function flagDeclaration() {
-  const { outputFiles } = await bundle(commonJs('flags.cjs', { flags: 'library/flag-options' }));
-  return loadersIn(outputFiles[0].text).flags().shippedDeclaration();
+/** Returns the exports of a TypeScript source, which need not have been compiled. */
+async function loadSource(name) {
+  const { outputFiles } = await bundle(commonJs('source.cjs', { source: name }));
+  return loadersIn(outputFiles[0].text).source();
 }
 
 /** Runs a file that `commonJs` has described, and returns its exports. */

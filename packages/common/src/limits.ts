@@ -97,6 +97,11 @@ export const LIMITS = {
    */
   dialMs: 1_500,
   /**
+   * Milliseconds for which the system repeats a refused dial before it reports the refusal. The
+   * runtime sets it on Windows, and makes `dialMs` long enough for it.
+   */
+  refusalMs: 0,
+  /**
    * Milliseconds for the TLS handshake of an incoming connection. The client gives up after
    * `dialMs`.
    */

@@ -22,9 +22,10 @@ import { discardInput, isInteractive, makeNonBlocking, Prompt, Screen } from './
 import type { ControlSocket } from './control/listen-for-control.js';
 import { type LogFormat, NodeLog } from './log/node-log.js';
 import { bindHttp, bindPorts, type NodeSetup } from './node-setup.js';
-import { endBySignal, hasTerminal, isStartedByNpm, onParentExit } from './process/other-process.js';
+import { hasTerminal, isStartedByNpm, onParentExit } from './process/parent-process.js';
 import { SocketRuntime } from './sockets/socket-runtime.js';
 import { orExit } from './start-error.js';
+import { endBySignal } from './system/processes.js';
 
 export interface RunOptions<N extends Node = Node> {
   /** An empty text means that there is no log file. */

@@ -4,20 +4,22 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, rm, rmSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { Shell, ShellCommand, ShellListener, ShellProcess } from '@hearsay/common/node/shell';
 import { attempt } from '@hearsay/common/result';
+import { errorCodeOf } from './files/system-error.js';
+import { launchFor } from './system/command-line.js';
+import { groupOptions, ownVariables, signalGroup } from './system/processes.js';
+import { system } from './system/system.js';
 
 /** Between SIGTERM and SIGKILL. */
 const graceMs = 1_000;
 /** The wait for output after the shell has exited, if a background process keeps a pipe open. */
 const lastOutputMs = 100;
-
-const isWindows = process.platform === 'win32';
 
 /**
  * Not inherited: a peer that a handler starts would take the former for its options, and would
@@ -78,20 +80,24 @@ class SystemProcess implements ShellProcess {
   }
 
   abandon(): void {
-    if (this.killTimer !== undefined) this.signal('SIGKILL');
-    else if (!this.hasExited) this.signal('SIGTERM');
+    if (this.killTimer !== undefined) this.signal('SIGKILL', true);
+    else if (!this.hasExited) this.signal('SIGTERM', true);
     this.release();
   }
 
   private start({ text, variables, input, file }: ShellCommand): void {
     this.folder = mkdtempSync(guardedPrefix());
-    const inherited = Object.entries(process.env).filter(([key]) => !ownVariablePattern.test(key));
-    const env = { ...Object.fromEntries(inherited), ...variables };
-    if (file !== undefined) env[file.variable] = writeFile(this.folder, 'message', file.content);
+    const own = Object.fromEntries(ownVariables().filter(([key]) => !ownVariablePattern.test(key)));
+    if (file !== undefined) own[file.variable] = writeFile(this.folder, 'message', file.content);
+    const { file: program, args, warning, ...options } = launchFor(text, own, variables);
+    if (warning !== undefined) this.listener.output('stderr', Buffer.from(`${warning}\n`));
     const stdin = openSync(writeFile(this.folder, 'event.json', input), 'r');
     try {
-      const options = { env, shell: true, detached: !isWindows, windowsHide: true };
-      this.child = spawn(text, { ...options, stdio: [stdin, 'pipe', 'pipe'] });
+      this.child = spawn(program, args, {
+        ...options,
+        ...groupOptions,
+        stdio: [stdin, 'pipe', 'pipe'],
+      });
     } finally {
       closeSync(stdin);
     }
@@ -138,21 +144,17 @@ class SystemProcess implements ShellProcess {
     clearTimeout(this.killTimer);
     this.child?.unref();
     for (const stream of [this.child?.stdout, this.child?.stderr]) if (stream) discard(stream);
-    // On Windows, a background process keeps its input from being removed.
-    attempt(() => this.folder && rmSync(this.folder, { recursive: true, force: true }));
+    // On Windows, a virus scanner or a background process may hold a file. The peer does not wait.
+    const { folder } = this;
+    const whole = { recursive: true, force: true };
+    if (folder !== undefined && errorCodeOf(() => rmSync(folder, whole)))
+      rm(folder, { ...whole, maxRetries: 5 }, () => {});
   }
 
   /** @returns whether the group has a process. */
-  private signal(signal: NodeJS.Signals | 0): boolean {
+  private signal(signal: NodeJS.Signals | 0, isExiting = false): boolean {
     const pid = this.child?.pid;
-    if (pid === undefined || (isWindows && this.hasExited)) return false;
-    try {
-      if (!isWindows) return process.kill(-pid, signal);
-      spawn('taskkill', ['/pid', `${pid}`, '/t', '/f'], { stdio: 'ignore' }).on('error', () => {});
-      return true;
-    } catch {
-      return false;
-    }
+    return pid !== undefined && signalGroup(pid, signal, isExiting);
   }
 }
 
@@ -166,7 +168,7 @@ const guardedPrefixes = new Set<string>();
  */
 function guardedPrefix(): string {
   const prefix = resolve(tmpdir(), folderName);
-  if (isWindows || guardedPrefixes.has(prefix)) return prefix;
+  if (!system.hasUnixTools || guardedPrefixes.has(prefix)) return prefix;
   const script = 'trap "" HUP INT TERM; read -r _; rm -rf -- "$1"*';
   const guard = spawn('/bin/sh', ['-c', script, 'hearsay-cleanup', prefix], {
     stdio: ['pipe', 'ignore', 'ignore'],
@@ -192,7 +194,7 @@ function writeFile(folder: string, name: string, content: string | Uint8Array): 
  */
 function discard(stream: Readable): void {
   stream.removeAllListeners('data');
-  if (isWindows || stream.destroyed || stream.readableEnded) return void stream.resume();
+  if (!system.hasUnixTools || stream.destroyed || stream.readableEnded) return void stream.resume();
   // If no further process can be started, the writer loses its pipe.
   const reader = attempt(() =>
     spawn('cat', { stdio: [stream, 'ignore', 'ignore'], detached: true, cwd: '/' }),

@@ -1,6 +1,6 @@
 /** Which nodes end when their terminal is closed or their parent process ends. */
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { isAlive } from '../src/process/other-process.js';
+import { isAlive } from '../src/system/processes.js';
 import { until } from './observed-node.js';
 import {
   canOpenTerminal,

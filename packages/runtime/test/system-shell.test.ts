@@ -3,8 +3,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ShellCommand } from '@hearsay/common/node/shell';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { isAlive } from '../src/process/other-process.js';
 import { readProcess } from '../src/process/process-entry.js';
+import { isAlive } from '../src/system/processes.js';
 import { systemShell } from '../src/system-shell.js';
 import { scratchFolder } from './scratch.js';
 

@@ -11,6 +11,7 @@ import { formatEndpoint, isLoopbackIp, isWildcardIp } from '@hearsay/common/addr
 import type { Values } from '@hearsay/common/options/builders';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { codeOf } from '@hearsay/runtime/files/system-error';
+import { listenProblem } from '@hearsay/runtime/system/ports';
 import { z } from 'zod';
 import { flightsMax } from './model/flights.js';
 import { pageDocument } from './page-document.js';
@@ -102,7 +103,7 @@ export async function listen(
   const bind = (port: number) =>
     once(server.listen(port, ip), 'listening').then(() => undefined, codeOf);
   let code = await bind(port ?? defaultWebPort);
-  if (code === 'EADDRINUSE' && port === undefined) code = await bind(0);
+  if (code !== undefined && port === undefined) code = await bind(0);
   if (code !== undefined) throw new UsageError(listenErrorText(code, ip, port));
   const shownIp = isWildcardIp(ip) ? '127.0.0.1' : ip;
   return {
@@ -111,11 +112,10 @@ export async function listen(
   };
 }
 
-function listenErrorText(code: string, ip: string, port: number | undefined): string {
-  if (code === 'EADDRINUSE') return `port ${port} is taken: choose another --web-port`;
-  if (code === 'EACCES') return `port ${port} needs root rights: choose a --web-port from 1024 on`;
-  if (code !== 'EADDRNOTAVAIL') return `cannot serve the page on ${ip} (${code})`;
-  return `${ip} is not an address of this machine: choose another --web-host`;
+function listenErrorText(code: string, ip: string, port = defaultWebPort): string {
+  const { cause, choice, isOfIp } = listenProblem(code, { ip, port });
+  if (isOfIp) return `${ip} ${cause}: choose another --web-host`;
+  return `port ${port} ${cause}: choose ${choice} with --web-port`;
 }
 
 /**

@@ -2,8 +2,8 @@
  * A `seed` or `peer` process.
  *
  * It runs in its own session, so that Ctrl-C reaches only the lab, which then ends its nodes in
- * order. It also holds an IPC channel to the lab and exits when that closes
- * (`bin/end-with-parent.cjs`); only a suspended process cannot notice.
+ * order. It also holds an IPC channel to the lab, and exits when it is asked there or the channel
+ * closes (`bin/end-with-parent.cjs`); only a suspended process cannot notice.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
@@ -94,7 +94,9 @@ export class NodeProcess extends RunningProcess {
   }
 
   protected signal(signal: NodeJS.Signals): void {
-    this.child.kill(signal);
+    // Sending fails if the node has just exited.
+    if (signal === 'SIGTERM' && this.child.connected) this.child.send('stop', () => {});
+    else this.child.kill(signal);
   }
 
   private watchExit({ onStderr }: NodeProcessOptions): Promise<ExitStatus> {

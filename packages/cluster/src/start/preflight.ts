@@ -4,11 +4,12 @@
  */
 import { lstatSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Address, formatAddress } from '@hearsay/common/address';
+import { type Address, addressOf, formatAddress, type NodeId } from '@hearsay/common/address';
 import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import { unwritableReason } from '@hearsay/runtime/files/make-folder';
 import { errorCodeOf } from '@hearsay/runtime/files/system-error';
 import { readConfigFile } from '@hearsay/runtime/node-config';
+import { listenProblem } from '@hearsay/runtime/system/ports';
 import { portState } from '../ports/port-state.js';
 
 export interface PreflightResult {
@@ -26,6 +27,8 @@ const defaultSeedsText = `# Written by each \`hearsay start\` that finds no conf
 127.0.0.1:5002
 127.0.0.1:5003
 `;
+
+const otherSeedsFix = 'write other seeds into a config.txt, one per line, like 127.0.0.1:15001';
 
 /** Throws a `UsageError`. @param given the config that the user has named. */
 export async function preflight(
@@ -50,11 +53,13 @@ export async function preflight(
     const state = await portState(seed);
     if (state === 'taken') throw new UsageError(portTakenMessage(address, { config, isDefault }));
     if (state === 'not-allowed') {
-      const fix = `use a port from 1024 on in ${config}`;
-      throw new UsageError(`port ${seed.port} of seed ${address} needs root rights: ${fix}`);
+      const { cause, choice } = listenProblem('EACCES', seed);
+      const fix = isDefault ? otherSeedsFix : `use ${choice} in ${config}`;
+      throw new UsageError(`port ${seed.port} of seed ${address} ${cause}: ${fix}`);
     }
+    const { cause } = listenProblem('EADDRNOTAVAIL', seed);
     if (state === 'free') localSeeds.push(seed);
-    else notes.push(`seed ${address} is not an address of this machine, so it is not started here`);
+    else notes.push(`seed ${address} ${cause}, so it is not started here`);
   }
   if (localSeeds.length === 0) {
     throw new UsageError(
@@ -74,11 +79,10 @@ export async function preflight(
 }
 
 export function portTakenMessage(
-  address: string,
+  address: NodeId,
   { config, isDefault }: Pick<PreflightResult, 'config' | 'isDefault'>,
 ): string {
-  const fix = isDefault
-    ? 'write other seeds into a config.txt, one per line, like 127.0.0.1:15001'
-    : `change the port in ${config}`;
-  return `the port of seed ${address} is in use: stop the other program, or ${fix}`;
+  const fix = isDefault ? otherSeedsFix : `change the port in ${config}`;
+  const { cause } = listenProblem('EADDRINUSE', addressOf(address));
+  return `the port of seed ${address} ${cause}: stop it, or ${fix}`;
 }

@@ -15,6 +15,7 @@ import { type Result, success } from '@hearsay/common/result';
 import { type Cli, jsonOption } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
 import { type Columns, formatTable } from '@hearsay/runtime/cli/text-table';
+import { system } from '@hearsay/runtime/system/system';
 import type { LocalCluster, StartError } from '../processes/local-cluster.js';
 import { startTemporaryCluster } from '../processes/temporary-cluster.js';
 
@@ -46,10 +47,12 @@ export async function soak(options: SoakOptions, cli: Cli): Promise<number> {
       `liveness interval ${formatDuration(intervalMs)}: one peer is killed or stopped, and ` +
       `must be removed within ${bound}.`,
   ]);
+  if (!system.canSuspend)
+    cli.tell(`${system.name} cannot freeze a process, so each run kills its peer`);
   const results: SoakRun[] = [];
   while (results.length < runs) {
     const number = results.length + 1;
-    const how = number % 2 === 1 ? 'killed' : 'stopped';
+    const how = number % 2 === 1 || !system.canSuspend ? 'killed' : 'stopped';
     const folder = join(logDir, `run-${number}`);
     const result = await runSoakOnce({ peers, intervalMs, how, logDir: folder, signal });
     if (signal.aborted) break;

@@ -24,10 +24,10 @@ import { decideOption } from '@hearsay/common/options/node-options';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Cli } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
-import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { makeNonBlocking } from '@hearsay/runtime/cli/terminal';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
+import { typedPath } from '@hearsay/runtime/system/command-line';
 import { webOptions } from '@hearsay/web/web-options';
 import { LocalCluster, type StartError } from '../processes/local-cluster.js';
 import type { LocalNode, NetworkState } from '../state/network-state.js';
@@ -94,7 +94,7 @@ export async function start(options: StartOptions, cli: Cli): Promise<number> {
   cli.atEnd(() => page?.close());
   const pageLines = page === undefined ? [] : [`see it in the browser: ${page.url}`];
   const code = await new LiveNetwork(options, checked, pageLines, cli).run();
-  const folder = shellWord(displayPath(options.logDir));
+  const folder = typedPath(displayPath(options.logDir));
   if (page && code === 0) cli.tell(`to see it again: ${typedCommand('lab watch')} ${folder}`);
   return code;
 }
@@ -330,7 +330,7 @@ function defaultSeedLines({ isDefault, config }: PreflightResult, options: Start
   const tls = transportOf(options) === 'tls' ? ' --transport tls' : '';
   return [
     'no config.txt here: using the three default seeds, 127.0.0.1:5001 to 5003',
-    `to join: ${typedCommand('peer')} --config ${shellWord(displayPath(config))}${tls}`,
+    `to join: ${typedCommand('peer')} --config ${typedPath(displayPath(config))}${tls}`,
   ];
 }
 

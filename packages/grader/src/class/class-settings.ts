@@ -6,7 +6,7 @@
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { attempt } from '@hearsay/common/result';
-import { shellWord } from '@hearsay/runtime/cli/shell-word';
+import { typedPath } from '@hearsay/runtime/system/command-line';
 import { parse } from 'csv-parse/sync';
 import { z } from 'zod';
 import { classFiles } from './class-overview.js';
@@ -59,7 +59,7 @@ export function lastClassFolder(folder: string): string | undefined {
 export function lastSettingsLines(given: ClassSettings, used: ClassSettings): string[] {
   const options = names.flatMap((name) => {
     const path = used[name];
-    return given[name] === undefined && path !== undefined ? `--${name} ${shellWord(path)}` : [];
+    return given[name] === undefined && path !== undefined ? `--${name} ${typedPath(path)}` : [];
   });
   return options.length === 0 ? [] : [`as the last time: ${options.join(' ')}`];
 }

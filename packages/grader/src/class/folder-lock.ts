@@ -2,11 +2,12 @@
  * Prevents two labs from grading a class into the same folder, where each would delete the other's
  * work as leftovers. The lock is a file that names the process.
  */
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { isAlive } from '@hearsay/runtime/process/other-process';
 import { readProcess } from '@hearsay/runtime/process/process-entry';
+import { removePath } from '@hearsay/runtime/system/files';
+import { isAlive } from '@hearsay/runtime/system/processes';
 
 const fileName = 'grading.pid';
 
@@ -18,11 +19,11 @@ export function lockFolder(folder: string): Result<() => void, number> {
   const file = join(folder, fileName);
   const owner = lockOwnerOf(file);
   if (owner !== undefined) return failure(owner);
-  if (existsSync(file)) rmSync(file, { force: true });
+  if (existsSync(file)) removePath(file);
   // If two start at the same moment, one fails here. Both could continue only if they found the
   // lock of a dead process.
   writeFileSync(file, processSignature(process.pid), { flag: 'wx' });
-  return success(() => rmSync(file, { force: true }));
+  return success(() => removePath(file));
 }
 
 function lockOwnerOf(file: string): number | undefined {

@@ -4,9 +4,10 @@
  */
 
 import { existsSync } from 'node:fs';
-import { lstat, mkdir, readdir, rename, rm, rmdir, truncate } from 'node:fs/promises';
+import { lstat, mkdir, readdir, rmdir, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { removePath, renamePath } from '@hearsay/runtime/system/files';
 import { durationOf } from '../grade/grade.js';
 import { scoredExpectations, withoutIds } from '../grade/rubric.js';
 import type { GradedProgram } from '../grade/start-problem.js';
@@ -175,8 +176,8 @@ function gradingHashOf(
 async function replaceFolder(old: string, by: string): Promise<void> {
   const aside = `${by}.old`;
   await mkdir(dirname(old), { recursive: true });
-  if (existsSync(old)) await rename(old, aside);
-  await rename(by, old);
+  if (existsSync(old)) renamePath(old, aside);
+  renamePath(by, old);
   await removeFolder(aside);
 }
 
@@ -198,7 +199,8 @@ async function prune(folder: string, submission: string): Promise<void> {
     const status = await lstat(path);
     const first = original === undefined ? undefined : await lstat(original).catch(() => undefined);
     const isCopy = first?.size === status.size;
-    if (isCopy || !status.isFile() || status.size === 0 || kept >= filesMax) return rm(path);
+    if (isCopy || !status.isFile() || status.size === 0 || kept >= filesMax)
+      return removePath(path);
     kept += 1;
     if (status.size > fileBytesMax) await truncate(path, fileBytesMax);
   };

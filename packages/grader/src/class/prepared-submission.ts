@@ -3,10 +3,11 @@
  * earlier runs. One that cannot be run is included too, so that its student is in the table.
  */
 
-import { readdirSync, readFileSync, renameSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { renamePath } from '@hearsay/runtime/system/files';
 import type { GradedProgram } from '../grade/start-problem.js';
 import { loadAdapter } from '../program/adapters/load-adapter.js';
 import { findProgramFolder, ownAdapterFile } from '../program/submission/program-folder.js';
@@ -122,7 +123,7 @@ async function adoptFormerReport(
   await removeFolder(reportFolder);
   // In the meantime another student with the same files may have taken it.
   const found = former.find(isGraded);
-  if (found !== undefined) renameSync(found, reportFolder);
+  if (found !== undefined) renamePath(found, reportFolder);
 }
 
 /** The adapter that staff has put beside a submission, named after the student or the file. */

@@ -9,8 +9,8 @@ import { pluralize } from '@hearsay/common/pluralize';
 import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { clip } from '@hearsay/runtime/cli/printable';
 import type { LineStream } from '@hearsay/runtime/cli/progress-line';
-import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
+import { typedPath } from '@hearsay/runtime/system/command-line';
 import { formatPoints, hasGrade } from '../grade/grade.js';
 import { classFiles } from './class-overview.js';
 import { formatRoughly } from './duration-estimator.js';
@@ -181,7 +181,7 @@ function rowLine(
 /** What is said at the end: how many have no grade, and where the marks are. */
 export function closingLines(rows: readonly ClassRow[], out: string): string[] {
   const ungraded = ungradedCount(rows);
-  const review = `${typedCommand('lab review')} ${shellWord(relative('', out) || '.')}`;
+  const review = `${typedCommand('lab review')} ${typedPath(relative('', out) || '.')}`;
   const places = Object.values(classFiles).map((file) => relative('', join(out, file)));
   return [
     ...(ungraded > 0 ? [`${pluralize(ungraded, 'submission')} without a grade`] : []),

@@ -9,7 +9,6 @@ import {
   createWriteStream,
   mkdirSync,
   readFileSync,
-  renameSync,
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -18,6 +17,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import { attempt } from '@hearsay/common/result';
+import { renamePath } from '@hearsay/runtime/system/files';
 import type { RunEvent } from '../history/run-event.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
@@ -87,7 +87,7 @@ export function saveGrading(folder: string, saved: SavedGrading): void {
 export function replaceFile(path: string, text: string): void {
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(`${path}.new`, text);
-  renameSync(`${path}.new`, path);
+  renamePath(`${path}.new`, path);
 }
 
 /** The file in the submission's report folder. */

@@ -10,7 +10,7 @@ import { ownIpsFor } from '@hearsay/cluster/ports/run-ports';
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { failure, type Result } from '@hearsay/common/result';
-import { shellWord } from '@hearsay/runtime/cli/shell-word';
+import { shellWord } from '@hearsay/runtime/system/command-line';
 import { type NodeName, roleOf } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 import { type Adapter, type ProgramConfig, programOf } from '../program/adapters/adapter.js';

@@ -1,8 +1,9 @@
 /** Creates the folder of a run, `runs/<time>-<name>/`, and updates the link `latest`. */
 
-import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { attempt } from '@hearsay/common/result';
+import { removePath } from '@hearsay/runtime/system/files';
 
 /** Runs with the same name that start within a second. */
 const sameNameMax = 100;
@@ -24,7 +25,7 @@ export function createRunFolder(runsFolder: string, name: string, wallMs: number
     }
     // Some systems have no symbolic links, and another run may be creating this one.
     const link = join(runsFolder, 'latest');
-    attempt(() => rmSync(link, { force: true }));
+    attempt(() => removePath(link));
     attempt(() => symlinkSync(basename(folder), link));
     return folder;
   }

@@ -305,7 +305,7 @@ export class ScenarioNetwork {
     this.isClosing = true;
     await Promise.all([...this.nodes.values()].map((node) => node.end()));
     this.guests.close();
-    await this.files.close();
+    this.files.close();
     this.fakePing.close();
     await this.proxy.close();
     this.ports.release();

@@ -1,8 +1,8 @@
 /** What a report says about the steps of a scenario, and how to repeat them at home. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { shellWord } from '@hearsay/runtime/system/command-line';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { RunEvent } from '../../src/history/run-event.js';

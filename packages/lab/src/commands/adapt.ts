@@ -17,9 +17,9 @@ import { ProcessSupervisor } from '@hearsay/grader/program/sandbox/process-super
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { terminalStyleOf } from '@hearsay/runtime/cli/colors';
 import { type Cli, interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
-import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
+import { typedPath } from '@hearsay/runtime/system/command-line';
 import { isFolder, runsOption } from './grading.js';
 import { labCommand } from './lab-command.js';
 
@@ -87,10 +87,10 @@ export const adaptCommand = labCommand(program, async ({ out, runs, json }, cli)
     else if (!json) process.stdout.write(yaml);
     cli.printJson({ name, file: out, yaml, fit });
     // `lab check` takes only folders.
-    const checked = shellWord(opened === undefined ? given : relative('', root));
+    const checked = typedPath(opened === undefined ? given : relative('', root));
     cli.note([
       'To see what each template matches, run:',
-      `${typedCommand('lab check')} ${checked} --adapter ${shellWord(out ?? 'FILE')}`,
+      `${typedCommand('lab check')} ${checked} --adapter ${typedPath(out ?? 'FILE')}`,
       '',
       ...verdictLines(fit, terminalStyleOf(process.stderr, process.env)),
     ]);
@@ -150,7 +150,7 @@ function printClass(given: string, drafts: readonly ClassDraft[], cli: Cli): num
   cli.note([
     'Correct the adapters that are not fit. Adapters on one line need the same correction.',
     'Then grade the class with the rubric for your edition of the assignment, for example:',
-    `${typedCommand('lab grade-all')} ${shellWord(given)} --rubric rubrics/2025.yaml`,
+    `${typedCommand('lab grade-all')} ${typedPath(given)} --rubric rubrics/2025.yaml`,
   ]);
   return missing.length > 0 || drafts.some(({ fit }) => fit?.verdict === 'not-fit') ? 1 : 0;
 }

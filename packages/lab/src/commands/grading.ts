@@ -9,10 +9,10 @@ import {
   findProgramFolder,
   ownAdapterFile,
 } from '@hearsay/grader/program/submission/program-folder';
-import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { typedPath } from '@hearsay/runtime/system/command-line';
 import { loaded } from './lab-command.js';
 
 const shippedPattern = /^(scenarios|adapters|rubrics|packages[/\\]lab)([/\\]|$)/;
@@ -80,7 +80,7 @@ export async function loadSubmission(given: string, adapterGiven: string | undef
   }
   const adapterFile = adapterGiven ?? (await ownAdapterFile(folder));
   if (adapterFile === undefined) {
-    const fix = `use --adapter, or draft one: ${typedCommand('lab adapt')} ${shellWord(given)}`;
+    const fix = `use --adapter, or draft one: ${typedCommand('lab adapt')} ${typedPath(given)}`;
     throw new UsageError(`${given} has no adapter.yaml: ${fix}`);
   }
   const adapter = loaded(loadAdapter(adapterFile));

@@ -13,9 +13,9 @@ import { readQuestions } from '@hearsay/grader/class/review/questions';
 import { serveReview } from '@hearsay/grader/class/review/review-server';
 import { defaultCorrectionsFile } from '@hearsay/grader/grade/corrections';
 import { loadRubric } from '@hearsay/grader/grade/rubric';
-import { shellWord } from '@hearsay/runtime/cli/shell-word';
 import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
+import { typedPath } from '@hearsay/runtime/system/command-line';
 import { webOptions } from '@hearsay/web/web-options';
 import { classFolder, classOptions } from './grade-all.js';
 import { rubricOption } from './grading.js';
@@ -70,7 +70,7 @@ export const reviewCommand = labCommand(program, async (values, cli) => {
     ...(values.corrections ? ['--corrections', values.corrections] : []),
     ...(isDraft ? ['--quick'] : []),
   ];
-  const command = `${typedCommand('lab grade-all')} ${words.map(shellWord).join(' ')}`;
+  const command = `${typedCommand('lab grade-all')} ${words.map(typedPath).join(' ')}`;
   const title = basename(resolve(submissions ?? out));
   const server = await serveReview(questions, file, { title, command }, values.webPort);
   cli.catchInterrupt();

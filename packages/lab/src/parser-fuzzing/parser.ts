@@ -1,8 +1,9 @@
 /** What the fuzzer knows of a parser, and what the lists of parsers share. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { keyFromSecret, signerOf } from '@hearsay/common/signatures';
+import { removePath } from '@hearsay/runtime/system/files';
 
 export interface Parser {
   readonly name: string;
@@ -45,12 +46,12 @@ export function scratchFolder(): string {
 export function scratchFile(name: string, content: string | Uint8Array): string {
   const path = join(scratchFolder(), name);
   // Some file systems wait for the disk when a file is overwritten.
-  rmSync(path, { force: true });
+  removePath(path);
   writeFileSync(path, content, { mode: 0o600 });
   return path;
 }
 
 export function removeScratchFolder(): void {
-  if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
+  if (folder !== undefined) removePath(folder, { recursive: true });
   folder = undefined;
 }

@@ -1,6 +1,5 @@
 /** The parsers of what students hand in, and of what their programs send and print. */
 
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { unpackSubmission } from '@hearsay/grader/class/uploads/unpack-submission';
@@ -16,6 +15,7 @@ import { MessageSplitter } from '@hearsay/grader/program/adapters/message-splitt
 import { unpickle } from '@hearsay/grader/program/adapters/pickle';
 import { OutputLimiter, OutputSplitter } from '@hearsay/grader/program/sandbox/output-recorder';
 import { findMentions, translateAddresses } from '@hearsay/grader/run/proxy/node-directory';
+import { removePath } from '@hearsay/runtime/system/files';
 import { Header } from 'tar';
 import {
   bytesOf,
@@ -155,7 +155,7 @@ async function acceptsArchive(text: string): Promise<boolean> {
   const bytes = bytesOf(text);
   const path = scratchFile('upload.zip', text.startsWith('PK') ? bytes : tarWith(bytes));
   const folder = join(scratchFolder(), 'unpacked');
-  rmSync(folder, { recursive: true, force: true });
+  removePath(folder, { recursive: true });
   const upload = { path, kind: 'archive', file: 'upload.zip', canvasNumber: 0 } as const;
   return (await unpackSubmission([upload], folder)).ok;
 }

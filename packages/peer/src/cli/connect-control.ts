@@ -5,12 +5,14 @@ import {
   folderProblem,
   folderVariable,
   isSocketOf,
+  likelySockets,
   portOrAddress,
   removeIfStale,
   type SocketFile,
   searchedFolders,
   socketsIn,
 } from '@hearsay/runtime/control/socket-files';
+import { system } from '@hearsay/runtime/system/system';
 import type { Greeting } from '../control/protocol.js';
 import { ControlClient, ControlError } from './control-client.js';
 
@@ -38,8 +40,8 @@ export async function connectControl({
   peer,
   silenceMs = defaultSilenceMs,
 }: ConnectOptions = {}): Promise<ControlClient> {
-  const { files, problems } = findSockets();
   const wanted = portOrAddress(peer ?? '');
+  const { files, problems } = findSockets(wanted);
   const sockets = files.filter(({ alias }) => alias === undefined);
   const isWanted = ({ address, name }: Greeting) =>
     peer === undefined || name === peer || address === wanted;
@@ -80,10 +82,13 @@ export async function connectControl({
     throw new ControlError('NO_PEER', `no peer matches ${quote(peer ?? '')}; ${choices(others)}`);
   }
   const places = problems.length > 0 ? problems : [`no socket in ${searchedFolders().join(', ')}`];
+  const fix = system.usesPipes
+    ? 'give its port with --peer'
+    : `set ${folderVariable} as it is set for the peer`;
   throw new ControlError(
     'NO_PEER',
     `no peer of this user runs here (${places.join('; ')}): start one with "hearsay peer", ` +
-      `or set ${folderVariable} as it is set for the peer and run this command as the peer's ` +
+      `or ${fix} and run this command as the peer's ` +
       "user. A peer of the library needs the option control: 'on'",
   );
 }
@@ -93,7 +98,7 @@ function listensEverywhere({ listen }: SocketFile, address: string): boolean {
   return ['0.0.0.0', '::'].includes(listen.ip) && address.endsWith(`:${listen.port}`);
 }
 
-function findSockets(): { files: SocketFile[]; problems: string[] } {
+function findSockets(wanted: string | undefined): { files: SocketFile[]; problems: string[] } {
   const files: SocketFile[] = [];
   const problems: string[] = [];
   for (const folder of searchedFolders()) {
@@ -104,7 +109,8 @@ function findSockets(): { files: SocketFile[]; problems: string[] } {
       else problems.push(problem);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      if (code !== 'ENOENT') problems.push(`${folder} cannot be read (${code})`);
+      if (system.usesPipes && wanted !== undefined) files.push(...likelySockets(folder, wanted));
+      else if (code !== 'ENOENT') problems.push(`${folder} cannot be read (${code})`);
     }
   }
   return { files: files.sort((a, b) => a.listen.port - b.listen.port), problems };

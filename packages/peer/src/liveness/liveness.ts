@@ -19,7 +19,7 @@
  * Deadlines use the monotonic clock. A process that was paused counts no strikes for that time.
  */
 import type { NodeId } from '@hearsay/common/address';
-import type { OneShotRequest } from '@hearsay/common/node/one-shot-request';
+import type { OneShotRequest, OneShotRequestOutcome } from '@hearsay/common/node/one-shot-request';
 import type { Timer } from '@hearsay/common/node/timers';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
@@ -32,6 +32,9 @@ import {
   probeAddress,
 } from '../neighbors/probe.js';
 import { Suspicions, UdpWitnesses } from './indirect-probes.js';
+
+/** Windows sends at least three packets before it reports a refusal from another machine. */
+const repeatedRefusalStrikes = 3;
 
 export interface LivenessEvents {
   struck(neighbor: Neighbor): void;
@@ -114,11 +117,17 @@ export class Liveness {
   private probeFast(watch: Watch, refusals: number, attemptsLeft: number): void {
     const { runtime, timers, settings, limits } = this.context;
     const { neighbor } = watch;
-    const request = probeAddress(this.context, neighbor.address, (outcome) => {
+    const startMs = runtime.monotonicMs();
+    const done = (outcome: OneShotRequestOutcome): void => {
       const reason = outcome.kind === 'failed' ? outcome.reason : undefined;
       if (reason !== 'refused' && reason !== 'closed' && reason !== 'hung-up') return;
-      const strikes = reason === 'refused' ? refusals + 1 : refusals;
-      if (strikes > refusals) runtime.record({ event: 'strike', neighbor: neighbor.id, strikes });
+      // If the system has repeated the dial, the neighbor's machine has refused it several times.
+      const tookMs = runtime.monotonicMs() - startMs;
+      const wasRepeated = limits.refusalMs > 0 && tookMs >= limits.refusalMs / 2;
+      const counted = reason !== 'refused' ? 0 : wasRepeated ? repeatedRefusalStrikes : 1;
+      const strikes = Math.min(refusals + counted, settings.strikesMax);
+      for (let strike = refusals + 1; strike <= strikes; strike += 1)
+        runtime.record({ event: 'strike', neighbor: neighbor.id, strikes: strike });
       if (strikes >= settings.strikesMax) {
         // If the witnesses do not find it silent, the intervals decide.
         if (!this.suspicions?.ask(neighbor)) this.events.dead(neighbor);
@@ -127,7 +136,9 @@ export class Liveness {
         retryTimer.after(limits.quickLookPauseMs);
         watch.cancelFastProbe = () => retryTimer.clear();
       }
-    });
+    };
+    const connectTimeoutMs = settings.livenessIntervalMs + limits.refusalMs;
+    const request = probeAddress(this.context, neighbor.address, done, { connectTimeoutMs });
     watch.cancelFastProbe = () => request.cancel();
   }
 

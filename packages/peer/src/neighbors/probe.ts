@@ -20,18 +20,21 @@ export function isLivenessReply(text: string): boolean {
   return text.startsWith('Liveness Reply');
 }
 
-export type ProbeOptions = Partial<Pick<OneShotRequestOptions, 'answerTimeoutMs' | 'isLineFramed'>>;
+export type ProbeOptions = Partial<
+  Pick<OneShotRequestOptions, 'answerTimeoutMs' | 'connectTimeoutMs' | 'isLineFramed'>
+>;
 
 /** Sends a liveness request: by default as to a Hearsay peer, with a timeout of one interval. */
 export function probeAddress(
   context: PeerContext,
   to: Address,
   done: (outcome: OneShotRequestOutcome) => void,
-  { answerTimeoutMs = context.settings.livenessIntervalMs, isLineFramed = true }: ProbeOptions = {},
+  options: ProbeOptions = {},
 ): OneShotRequest {
   const text = livenessRequest(context);
-  const options = { to, text, isLineFramed, answerTimeoutMs, isAnswer: isLivenessReply };
-  return new OneShotRequest(context, options, done);
+  const answerTimeoutMs = context.settings.livenessIntervalMs;
+  const usual = { to, text, isLineFramed: true, answerTimeoutMs, isAnswer: isLivenessReply };
+  return new OneShotRequest(context, { ...usual, ...options }, done);
 }
 
 /**

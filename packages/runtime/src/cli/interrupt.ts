@@ -4,7 +4,8 @@
  * is discarded, so that it does not delay Ctrl-C.
  */
 
-import { endBySignal, hasTerminal, onParentExit } from '../process/other-process.js';
+import { hasTerminal, onParentExit } from '../process/parent-process.js';
+import { endBySignal } from '../system/processes.js';
 import { discardInput } from './terminal.js';
 
 /**

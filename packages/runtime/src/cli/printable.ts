@@ -5,6 +5,7 @@
  */
 import { escapeCharacter, escapeControlCharacters } from '@hearsay/common/control-characters';
 import stringWidth from 'string-width';
+import { system } from '../system/system.js';
 
 /** Everything except ASCII and the symbols that this program prints in any locale. */
 const nonAsciiPattern = /[^\x20-\x7e·…⌊⌋±×≤≥→]/gu;
@@ -16,7 +17,7 @@ const nonAsciiPattern = /[^\x20-\x7e·…⌊⌋±×≤≥→]/gu;
 function supportsUnicode(): boolean {
   const { LC_ALL, LC_CTYPE, LANG } = process.env;
   const locale = LC_ALL || LC_CTYPE || LANG || '';
-  return process.platform === 'win32' || locale === '' || /utf-?8/i.test(locale);
+  return !system.hasLocaleVariables || locale === '' || /utf-?8/i.test(locale);
 }
 
 /** Escapes everything that the terminal cannot show. */

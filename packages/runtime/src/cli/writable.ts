@@ -1,8 +1,9 @@
 /** Checks that results can be written before a run of minutes begins. */
 
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { writeErrorOf } from '../files/make-folder.js';
+import { removePath } from '../system/files.js';
 import { UsageError } from './usage-error.js';
 
 /** Throws unless files can be written to the folder. The error names the flag for another. */
@@ -12,7 +13,7 @@ export function requireWritable(folder: string, flag: string): void {
   if (code !== undefined)
     throw new UsageError(`nothing can be written to ${folder} (${code}): name another ${flag}`);
   // A new folder is deleted again, so that a command that is stopped early leaves nothing.
-  if (made !== undefined) rmSync(made, { recursive: true });
+  if (made !== undefined) removePath(made, { recursive: true });
 }
 
 function topmostMissing(path: string): string | undefined {

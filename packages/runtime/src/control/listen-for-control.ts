@@ -6,21 +6,21 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync, renameSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import { dirname } from 'node:path';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { errorCodeOf } from '../files/system-error.js';
+import { system } from '../system/system.js';
 import {
   folderProblem,
   folderVariable,
   identityOf,
-  pathBytesMax,
   peerFolders,
   removeIfStale,
   type SocketName,
   socketPath,
   socketsIn,
-  usesPipes,
 } from './socket-files.js';
 
 export interface ControlSocket {
@@ -50,6 +50,13 @@ const cleanUpDelayMs = 1_000;
 /** Sockets that one peer checks: fifty peers that start together must not all dial each other. */
 const checkedSocketsMax = 16;
 
+/**
+ * Windows lets every user open a pipe for reading. Such a client cannot send a request, and must not
+ * use up the places of the owner's clients. Beyond this number, the oldest silent one is closed.
+ */
+const silentPipeClientsMax = 32;
+
+const { usesPipes, socketPathBytesMax: pathBytesMax } = system;
 const openSockets = new Set<ControlSocket>();
 
 /**
@@ -62,10 +69,16 @@ export async function listenForControl(
 ): Promise<Result<ControlSocket, string>> {
   const folders = peerFolders();
   const clients = new Set<Socket>();
+  const silent = new BoundedMap<Socket, true>(silentPipeClientsMax, (_, oldest) =>
+    oldest.destroy(),
+  );
   const listen = () =>
     listenInFirst(folders, name, (socket) => {
       clients.add(socket.on('close', () => clients.delete(socket)));
       serve(socket, owner);
+      if (!usesPipes) return;
+      silent.set(socket, true);
+      for (const event of ['data', 'close']) socket.once(event, () => silent.delete(socket));
     });
   const first = await listen();
   return first.ok ? success(new WatchedSocket(first.value, listen, clients, owner)) : first;
@@ -148,16 +161,16 @@ async function listenInFirst(
     // Without file descriptors, accepting fails. The client sees that; the peer goes on.
     server.on('error', () => {});
     const problem = await bind(server, folder, path).catch(
-      ({ code }: NodeJS.ErrnoException) => `${folder} cannot be used (${code})`,
+      ({ code }: NodeJS.ErrnoException) => `${usesPipes ? path : folder} cannot be used (${code})`,
     );
     if (problem === undefined) return success({ server, path, identity: identityOf(path) });
     server.close();
     problems.push(problem);
   }
-  return failure(
-    `no control socket, since ${problems.join(', and ')}: ` +
-      `set ${folderVariable} to a private folder, or use --control off`,
-  );
+  const fix = usesPipes
+    ? 'end the program that has this pipe, because commands would reach it instead of this peer'
+    : `set ${folderVariable} to a private folder, or use --control off`;
+  return failure(`no control socket, since ${problems.join(', and ')}: ${fix}`);
 }
 
 /** @returns why the path cannot be used. Throws system errors. */

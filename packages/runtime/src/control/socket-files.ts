@@ -8,13 +8,11 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Address, formatAddress, parseAddress, parsePort } from '@hearsay/common/address';
 import { attempt } from '@hearsay/common/result';
+import { system } from '../system/system.js';
 
-export const usesPipes = process.platform === 'win32';
+const { usesPipes } = system;
 
 export const folderVariable = 'HEARSAY_CONTROL_DIR';
-
-/** `sun_path` without its final zero. Node would cut a longer path off. */
-export const pathBytesMax = process.platform === 'linux' ? 107 : 103;
 
 const pipeFolder = '\\\\.\\pipe\\';
 const namePattern = /^([\da-f.-]+)_(\d{1,5})(?:@(.+))?\.sock$/;
@@ -84,6 +82,19 @@ export function socketsIn(folder: string): SocketFile[] {
     const listen = { ip: ip.replaceAll('-', ':'), port: Number(port) };
     return [{ path: pathIn(folder, name), listen, alias: alias?.replaceAll('-', ':') }];
   });
+}
+
+/**
+ * Where the peer with a port or an address would have its socket, for a system that does not let
+ * its pipes be listed.
+ *
+ * @param wanted a result of {@link portOrAddress}.
+ */
+export function likelySockets(folder: string, wanted: string): SocketFile[] {
+  const address = parseAddress(wanted);
+  const { ip, port } = address.ok ? address.value : { ip: '127.0.0.1', port: Number(wanted) };
+  const names = [...new Set([ip, '0.0.0.0', '::'])].map((one) => ({ listen: { ip: one, port } }));
+  return names.map((name) => ({ ...name, path: socketPath(folder, name) }));
 }
 
 /** Removes the socket of a process that was killed. @returns whether the path is free now. */

@@ -10,8 +10,6 @@ import {
   linkSync,
   lstatSync,
   openSync,
-  renameSync,
-  rmSync,
   type Stats,
   statfsSync,
   statSync,
@@ -26,8 +24,10 @@ import type {
   RemoteFile,
 } from '@hearsay/common/node/file-store';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
+import { isSameFile, removePath, renamePath } from '../system/files.js';
+import { system } from '../system/system.js';
 import { FileDigest } from './file-digest.js';
-import { isSameFile, splitPlainName } from './folder-file.js';
+import { splitPlainName } from './folder-file.js';
 
 const defaultAlternative = 'name another file with -o';
 
@@ -172,7 +172,7 @@ class DiskPartialFile implements PartialFile {
         await fsyncAsync(this.file);
         this.state = this.moveIntoPlace();
       } else {
-        if (this.isAt(this.path)) rmSync(this.path);
+        if (this.isAt(this.path)) removePath(this.path);
         this.state = 'wrong';
       }
     } catch (error) {
@@ -203,7 +203,7 @@ function openPartial(path: string, sizeMax: number): number {
   const stats = lstatSync(path, { throwIfNoEntry: false });
   // Anything else, such as a file with another hard link, must not be changed.
   const isThere = stats !== undefined && isPartial(stats, sizeMax);
-  if (stats !== undefined && !isThere) rmSync(path);
+  if (stats !== undefined && !isThere) removePath(path);
   // A provider must not be able to fill the disk with a file that does not fit.
   if (sizeMax - (isThere ? stats.size : 0) > freeBytes(dirname(path))) {
     throw Object.assign(new Error('no room'), { code: 'ENOSPC' });
@@ -220,10 +220,10 @@ function linkIntoPlace(from: string, to: string): void {
   try {
     // Unlike `rename`, `link` never replaces an existing file.
     linkSync(from, to);
-    rmSync(from);
+    removePath(from);
   } catch {
     // Some file systems (FAT) do not support hard links.
-    if (lstatSync(to, { throwIfNoEntry: false }) === undefined) renameSync(from, to);
+    if (lstatSync(to, { throwIfNoEntry: false }) === undefined) renamePath(from, to);
   }
 }
 
@@ -312,13 +312,10 @@ const dfTimeoutMs = 2_000;
  * of `frsize`, which older versions of Node do not report. Usually `bsize` is the same, but on
  * container mounts it can be 256 times larger: then `df` is used.
  */
-export function freeBytes(folder: string, system: FileSystem = statfsSync(folder)): number {
-  const { bavail, bsize, frsize } = system;
+export function freeBytes(folder: string, disk: FileSystem = statfsSync(folder)): number {
+  const { bavail, bsize, frsize } = disk;
   if (frsize !== undefined) return bavail * frsize;
-  // Only Linux distinguishes them.
-  return bsize > commonBlockBytes && process.platform === 'linux'
-    ? freeByDf(folder)
-    : bavail * bsize;
+  return bsize > commonBlockBytes && system.hasTwoBlockSizes ? freeByDf(folder) : bavail * bsize;
 }
 
 function freeByDf(folder: string): number {

@@ -17,9 +17,10 @@ import {
   realpathSync,
   type Stats,
 } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { join, relative } from 'node:path';
 import type { FileList, ListedFile } from '@hearsay/common/node/file-store';
 import { attempt } from '@hearsay/common/result';
+import { isReservedName, withSlashes } from '../system/files.js';
 
 /** The caller closes it. */
 export interface OpenFile {
@@ -48,7 +49,7 @@ function findWithin(root: string, name: string): FoundFile | undefined {
   const parts = splitPlainName(name);
   if (parts === undefined) return undefined;
   const path = realpathSync.native(join(root, ...parts));
-  const realName = relative(root, path).split(sep).join('/');
+  const realName = withSlashes(relative(root, path));
   if (splitPlainName(realName) === undefined) return undefined;
   const stats = lstatSync(path);
   return stats.isFile() ? { path, stats } : undefined;
@@ -129,28 +130,16 @@ function sortedList(files: readonly ListedFile[], isComplete: boolean): FileList
  */
 const forbiddenCharacters = /[\\\p{Cc}\p{Cs}\u202a-\u202e\u2066-\u2069]/u;
 
-/**
- * Windows reserves device names in every folder, uses `:` for drives and streams, and removes
- * trailing dots and spaces.
- */
-const forbiddenOnWindowsPattern =
-  /[<>:"|?*]|[. ]$|^(con|prn|aux|nul|com[\d¹²³]|lpt[\d¹²³]|conin\$|conout\$) *(\.|$)/i;
-
 /** The components of a plain name; undefined if any of them is not plain. */
 export function splitPlainName(
   name: string,
-  platform: NodeJS.Platform = process.platform,
+  platform?: NodeJS.Platform,
 ): readonly string[] | undefined {
   const parts = name.split('/');
   return parts.every((part) => isPlainPart(part, platform)) ? parts : undefined;
 }
 
-function isPlainPart(part: string, platform: NodeJS.Platform): boolean {
+function isPlainPart(part: string, platform?: NodeJS.Platform): boolean {
   if (part === '' || part.startsWith('.') || forbiddenCharacters.test(part)) return false;
-  return platform !== 'win32' || !forbiddenOnWindowsPattern.test(part);
-}
-
-/** Whether two `stat` results describe the same file. */
-export function isSameFile(a: Stats | undefined, b: Stats): boolean {
-  return a?.dev === b.dev && a.ino === b.ino;
+  return !isReservedName(part, platform);
 }

@@ -14,16 +14,14 @@ import {
   openSync,
   readFileSync,
   realpathSync,
-  renameSync,
-  rmSync,
   statSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Journal } from '@hearsay/common/node/journal';
 import type { LineProblem } from '@hearsay/common/result';
 import { failure, type Result, success } from '@hearsay/common/result';
-import { hasFileOpen } from '../process/other-process.js';
-import { isSameFile } from './folder-file.js';
+import { isSameFile, removePath, renamePath, syncFolder } from '../system/files.js';
+import { hasFileOpen } from '../system/processes.js';
 import { makeFolder } from './make-folder.js';
 import { describeError } from './system-error.js';
 import { toUtf8 } from './text-file.js';
@@ -64,23 +62,30 @@ export function readJournal(
   return success({ path, text });
 }
 
-/** Writes a new file and renames it. Throws system errors. @returns the open file. */
+/**
+ * Writes a new file and renames it. Throws system errors.
+ *
+ * @param closeOld is called just before the rename, since Windows replaces no open file.
+ * @returns the open file.
+ */
 export function replaceJournal(
   path: string,
+  closeOld: () => void,
   header: string,
   ...parts: (string | Buffer)[]
 ): number {
   const temporaryPath = `${path}.new`;
   // It may be left over from a crash; a link must not be followed.
-  rmSync(temporaryPath, { force: true });
+  removePath(temporaryPath);
   const file = openSync(temporaryPath, 'ax+', 0o600);
   try {
     for (const part of [header + writerLine, ...parts]) appendFileSync(file, part);
     fsyncSync(file);
-    renameSync(temporaryPath, path);
+    closeOld();
+    renamePath(temporaryPath, path);
   } catch (error) {
     closeSync(file);
-    rmSync(temporaryPath, { force: true });
+    removePath(temporaryPath);
     throw error;
   }
   return file;
@@ -97,7 +102,9 @@ export function describeProblem(path: string, { line, text, fix }: LineProblem):
 }
 
 export class JournalFile implements Journal {
+  /** Undefined after a failed rename, until `replace` succeeds. */
   private file: number | undefined;
+  private isClosed = false;
   private isFailing = false;
 
   /**
@@ -115,13 +122,13 @@ export class JournalFile implements Journal {
   }
 
   append(lines: string): boolean {
-    return this.attempt((file) => appendFileSync(file, lines));
+    return this.attempt(() => appendFileSync(this.openFile, lines));
   }
 
   sync(): boolean {
-    return this.attempt((file) => {
-      fdatasyncSync(file);
-      checkSameFile(this.path, file);
+    return this.attempt(() => {
+      fdatasyncSync(this.openFile);
+      checkSameFile(this.path, this.openFile);
     });
   }
 
@@ -130,30 +137,31 @@ export class JournalFile implements Journal {
   }
 
   close(): void {
+    this.isClosed = true;
+    this.closeFile();
+  }
+
+  private get openFile(): number {
+    if (this.file === undefined) throw new Error('the file could not be replaced');
+    return this.file;
+  }
+
+  private closeFile(): void {
     if (this.file !== undefined) closeSync(this.file);
     this.file = undefined;
   }
 
   private write(lines: string): void {
     makeFolder(dirname(this.path));
-    const file = replaceJournal(this.path, this.header, lines);
-    this.close();
-    this.file = file;
-    // The new name is lost in a power failure unless its folder is synced. Windows cannot do that.
-    if (process.platform === 'win32') return;
-    const folder = openSync(dirname(this.path), 'r');
-    try {
-      fsyncSync(folder);
-    } finally {
-      closeSync(folder);
-    }
+    this.file = replaceJournal(this.path, () => this.closeFile(), this.header, lines);
+    syncFolder(dirname(this.path));
   }
 
-  private attempt(work: (file: number) => void): boolean {
-    if (this.file === undefined) return false;
+  private attempt(work: () => void): boolean {
+    if (this.isClosed) return false;
     let problem: string | undefined;
     try {
-      work(this.file);
+      work();
     } catch (error) {
       problem = describeError(error);
     }

@@ -3,7 +3,7 @@
  * µs), so killing the process loses nothing. From time to time the file is replaced by a new one
  * without outdated entries.
  */
-import { appendFileSync, closeSync, fstatSync, readSync } from 'node:fs';
+import { appendFileSync, closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { NodeId } from '@hearsay/common/address';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { KnownPeer, PeerStore, StoredMessage } from '@hearsay/common/node/peer-store';
@@ -16,6 +16,7 @@ import {
   removedPeerLine,
 } from '@hearsay/common/node/peer-store';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { isHeld } from '../system/files.js';
 import { checkSameFile, describeProblem, readJournal, replaceJournal } from './journal-file.js';
 import { describeError } from './system-error.js';
 
@@ -103,11 +104,14 @@ class PeerStoreFile implements PeerStore {
 
   /** Whether all messages from before the last rewrite can be removed. */
   private get isRewriteDue(): boolean {
-    const { memoryFileBytesMax, messageWindowMs, clockSkewMs } = this.limits;
+    const { messageWindowMs, clockSkewMs } = this.limits;
     // The author's clock may be ahead, and so may the clock that checks the age.
     const oldMs = messageWindowMs + 2 * clockSkewMs;
-    const isFull = this.bytes - this.rewrittenBytes > memoryFileBytesMax / 3;
-    return isFull || Date.now() - this.rewrittenAtMs > oldMs;
+    return this.isFull || Date.now() - this.rewrittenAtMs > oldMs;
+  }
+
+  private get isFull(): boolean {
+    return this.bytes - this.rewrittenBytes > this.limits.memoryFileBytesMax / 3;
   }
 
   /** Removes old messages. The rest is copied without parsing, so that the peer is not blocked. */
@@ -115,14 +119,20 @@ class PeerStoreFile implements PeerStore {
     checkSameFile(this.path, file);
     const recent = Buffer.allocUnsafe(this.bytes - this.rewrittenBytes);
     readSync(file, recent, 0, recent.length, this.rewrittenBytes);
-    this.replace(recent);
-    closeSync(file);
+    try {
+      this.replace(recent);
+    } catch (error) {
+      if (!isHeld(error) || this.isFull) throw error;
+      // Another program keeps the file open, so the old file serves until the next rewrite.
+      this.file ??= openSync(this.path, 'a+');
+      this.rewrittenAtMs = Date.now();
+    }
   }
 
   /** Writes a new file with the known peers and these lines, then renames it. */
   private replace(lines: Buffer): void {
     const peers = this.currentStore.currentPeers.map(peerLine).join('');
-    const file = replaceJournal(this.path, peerStoreHeader, peers, lines);
+    const file = replaceJournal(this.path, () => this.close(), peerStoreHeader, peers, lines);
     this.file = file;
     this.bytes = fstatSync(file).size;
     this.rewrittenBytes = this.bytes;

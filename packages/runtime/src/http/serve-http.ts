@@ -11,6 +11,7 @@ import type { Monitor } from '@hearsay/common/node/monitor';
 import type { Endpoint } from '@hearsay/common/options/parsers';
 import { codeOf } from '../files/system-error.js';
 import { StartError } from '../start-error.js';
+import { listenProblem } from '../system/ports.js';
 import { metricsText } from './metrics.js';
 
 export interface HttpServer {
@@ -25,11 +26,6 @@ type Answer = readonly [status: number, text: string];
 const clientsMax = 32;
 /** A connection serves one request, and ends after the default scrape timeout of Prometheus. */
 const clientMs = 10_000;
-
-const listenProblems: Record<string, string> = {
-  EADDRINUSE: 'the port is in use: choose another one, or stop the program that uses it',
-  EACCES: 'the port requires more permissions: choose one from 1024 on',
-};
 
 /** Throws a {@link StartError}. */
 export async function serveHttp(
@@ -61,7 +57,10 @@ export async function serveHttp(
   server.listen({ host: parseIp(host) ?? host, port, exclusive: true });
   const code = await once(server, 'listening').then(() => undefined, codeOf);
   if (code !== undefined) {
-    const problem = listenProblems[code] ?? `${code}: use an IP of this machine, or 0.0.0.0`;
+    const { cause, choice } = listenProblem(code, { ip: host, port });
+    const problem = ['EADDRINUSE', 'EACCES'].includes(code)
+      ? `the port ${cause}: choose ${choice}`
+      : `${code}: use an IP of this machine, or 0.0.0.0`;
     const line = `--http cannot listen on ${host}:${port}: ${problem}`;
     throw new StartError(code === 'EADDRINUSE' ? 'ADDRESS_IN_USE' : 'CANNOT_LISTEN', line);
   }

@@ -3,12 +3,14 @@
  */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import { accessSync, closeSync, constants, openSync, rmSync, statSync, writeSync } from 'node:fs';
+import { accessSync, closeSync, constants, openSync, statSync, writeSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { errorCodeOf } from '../files/system-error.js';
 import { type FileUse, readTextFile } from '../files/text-file.js';
 import { typedCommand } from '../process/typed-command.js';
+import { removePath } from '../system/files.js';
+import { system } from '../system/system.js';
 import { type Credentials, credentialsOf, verifyCertificate } from './credentials.js';
 
 const keygenHint = `create a pair with ${typedCommand('peer keygen')}`;
@@ -114,7 +116,7 @@ function isOnReadOnlyMount(path: string): boolean {
 function isWorldReadable(path: string): Result<boolean, string> {
   // A file that is being renewed may be gone again.
   const { mode = 0, uid } = attempt(() => statSync(path)) ?? {};
-  if (process.platform === 'win32' || (mode & 0o077) === 0) return success(false);
+  if (!system.hasFileModes || (mode & 0o077) === 0) return success(false);
   const isOwn = uid === process.getuid?.();
   if ((isOwn || (mode & 0o022) !== 0) && !isOnReadOnlyMount(path)) {
     const fix = isOwn ? `chmod 600 ${path}` : `copy it with install -m 600 ${path} my.key`;
@@ -145,7 +147,7 @@ export function writeNewFiles(files: readonly NewFile[]): Result<void, string> {
         closeSync(file);
       }
     } catch (error) {
-      for (const other of written) rmSync(other, { force: true });
+      for (const other of written) removePath(other);
       const { code } = error as NodeJS.ErrnoException;
       const use = code === 'EEXIST' ? 'use it, or ' : '';
       return failure(`${resolve(path)}: ${causeOf(code)}: ${use}name another with ${flag}`);

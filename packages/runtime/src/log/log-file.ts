@@ -18,9 +18,9 @@ import {
   write,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { isSameFile } from '../files/folder-file.js';
 import { makeFolder } from '../files/make-folder.js';
 import { describeError } from '../files/system-error.js';
+import { isSameFile } from '../system/files.js';
 import { findLogOwner, isRegularFile, rotateLog } from './log-rotation.js';
 
 /** Milliseconds between checks whether the file still exists and can be written. */

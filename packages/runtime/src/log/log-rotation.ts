@@ -3,10 +3,11 @@
  * running node: two nodes on different IPs with the same port use the same file name.
  */
 
-import { existsSync, lstatSync, readdirSync, renameSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type LogEntry, parseLogLine } from '@hearsay/common/log/log-line';
-import { hasFileOpen } from '../process/other-process.js';
+import { renamePath } from '../system/files.js';
+import { hasFileOpen } from '../system/processes.js';
 import { LogBlocks } from './log-reader.js';
 
 const logPattern = /^((?:seed|peer)log_\d+\.txt)(?:\.\d)?$/;
@@ -21,10 +22,10 @@ const oldLogsMax = 5;
 export function rotateLog(path: string): void {
   try {
     // Must be first, so that no older log moves if it fails.
-    if (isRegularFile(path)) renameSync(path, `${path}.0`);
+    if (isRegularFile(path)) renamePath(path, `${path}.0`);
     for (let number = oldLogsMax - 1; number >= 0; number -= 1) {
       const from = `${path}.${number}`;
-      if (isRegularFile(from)) renameSync(from, `${path}.${number + 1}`);
+      if (isRegularFile(from)) renamePath(from, `${path}.${number + 1}`);
     }
   } catch {
     // Opening the file will show whether it can be written.

@@ -1,6 +1,8 @@
 /** Reads what Linux tells about one process in /proc/PID/stat. Other systems tell nothing. */
 import { readFileSync } from 'node:fs';
 import { attempt } from '@hearsay/common/result';
+import { readProc } from '../system/files.js';
+import { system } from '../system/system.js';
 
 export interface ProcessEntry {
   readonly pid: number;
@@ -26,7 +28,7 @@ const ticksPerSecondKey = 17n;
 function systemNumbers(): { readonly pageBytes: number; readonly ticksPerSecond: number } {
   const numbers = new Map<bigint, number>();
   // Other systems have no such file, and there the values are not used.
-  const pairs = attempt(() => readFileSync('/proc/self/auxv')) ?? Buffer.alloc(0);
+  const pairs = Buffer.from(readProc('self/auxv'), 'latin1');
   for (let at = 0; at + 16 <= pairs.length; at += 16) {
     numbers.set(pairs.readBigUInt64LE(at), Number(pairs.readBigUInt64LE(at + 8)));
   }
@@ -48,6 +50,7 @@ export function readProcess(
   pid: number,
   guard = (read: () => string) => read(),
 ): ProcessEntry | undefined {
+  if (!system.hasProc) return undefined;
   const line = attempt(() => guard(() => readFileSync(`/proc/${pid}/stat`, 'latin1')));
   if (line === undefined) return undefined;
   // The name in parentheses may contain anything; the third field follows it.

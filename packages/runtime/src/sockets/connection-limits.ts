@@ -1,15 +1,12 @@
-/**
- * Adapts the connection limits to the number of files that the process may open. Otherwise an
- * attacker could use up all files with silent connections: the system would then refuse every new
- * client, and no connection would be evicted.
- */
-import { readFileSync } from 'node:fs';
 import type { NodeRole } from '@hearsay/common/address';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
-import { attempt } from '@hearsay/common/result';
+import { readProc } from '../system/files.js';
+import { system } from '../system/system.js';
 
 /** For Node itself, the terminal, the log and the listening socket. */
 const reservedFiles = 64;
+/** Time for the round trips of a refused dial that the system repeats. */
+const refusalSpareMs = 1_000;
 
 /**
  * Half of the files are for connections, a quarter for closing ones and TLS handshakes, and a
@@ -35,12 +32,12 @@ export function limitsForOpenFiles(openFilesMax: number | undefined): Limits {
  * The soft limit on Linux, which Node has already raised to the hard limit; undefined elsewhere.
  */
 export function openFilesMax(): number | undefined {
-  const limits = attempt(() => readFileSync('/proc/self/limits', 'utf8')) ?? '';
+  const limits = readProc('self/limits');
   const [, soft] = /^Max open files +(\d+)/m.exec(limits) ?? [];
   return soft === undefined ? undefined : Number(soft);
 }
 
-/** Warns if the process can accept fewer connections than usual. */
+/** The limits on this system. Warns if the process can accept fewer connections than usual. */
 export function limitsOrWarn(role: NodeRole, warn: (line: string) => void): Limits {
   const openFiles = openFilesMax();
   const limits = limitsForOpenFiles(openFiles);
@@ -53,5 +50,6 @@ export function limitsOrWarn(role: NodeRole, warn: (line: string) => void): Limi
         'raise the limit with ulimit -n',
     );
   }
-  return limits;
+  const { refusalMs } = system;
+  return { ...limits, refusalMs, dialMs: Math.max(limits.dialMs, refusalMs + refusalSpareMs) };
 }

@@ -7,6 +7,7 @@ import { type AddressInfo, createServer, type Server } from 'node:net';
 import { type Address, formatAddress } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { codeOf } from '../files/system-error.js';
+import { listenProblem } from '../system/ports.js';
 import { DatagramSocket } from './datagram-socket.js';
 import { socketIp } from './socket-address.js';
 
@@ -90,33 +91,22 @@ async function listenOn(address: Address): Promise<Result<Listening, ListenError
   return success({ server, listenAddress: { ip: socketIp(ip), port } });
 }
 
-const notPermitted = { cause: 'requires more permissions', fix: 'higher-port' } as const;
-
-/** What each error code of the system means for an address, and what the user should change. */
-const meanings: Record<string, { cause: string; fix?: 'other-host' | 'higher-port' }> = {
-  EADDRINUSE: { cause: 'is in use by another program' },
-  EADDRNOTAVAIL: { cause: 'is not an address of this machine', fix: 'other-host' },
-  // The system refuses `fe80::…` without its interface.
-  EINVAL: { cause: 'is a link-local address, which is not supported', fix: 'other-host' },
-  EACCES: notPermitted,
-  EPERM: notPermitted,
-};
-
 /** One line with all causes and the fix. */
 export function describeListenErrors(errors: readonly ListenError[], inUseFix?: string): string {
   const causes = errors.map(({ address, datagramPort, code }) => {
     const use = datagramPort === undefined ? '' : ' for datagrams (UDP)';
-    return `${formatAddress(address)} ${meanings[code]?.cause ?? `failed (${code})`}${use}`;
+    return `${formatAddress(address)} ${listenProblem(code, address).cause}${use}`;
   });
   return `cannot listen: ${causes.join(', ')}; ${fixFor(errors, inUseFix)}`;
 }
 
 function fixFor(errors: readonly ListenError[], inUseFix: string | undefined): string {
-  const fixes = errors.map(({ code }) => meanings[code]?.fix);
-  if (fixes.every((fix) => fix === 'other-host')) return 'choose one of its addresses with --host';
-  if (inUseFix !== undefined && errors.some(({ code }) => code === 'EADDRINUSE')) return inUseFix;
+  const problems = errors.map(({ code, address }) => listenProblem(code, address));
+  const { choice } = problems.find(({ isOfIp }) => !isOfIp) ?? {};
+  if (choice === undefined) return 'choose one of its addresses with --host';
+  const isInUse = errors.some(({ code }) => code === 'EADDRINUSE');
+  if (inUseFix !== undefined && isInUse) return inUseFix;
   const isSeparatePort = errors.every(({ datagramPort = 'same' }) => datagramPort !== 'same');
   const flag = isSeparatePort ? '--share-port' : '--port';
-  if (fixes.every((fix) => fix === 'higher-port')) return `choose a port from 1024 on with ${flag}`;
-  return `choose another port with ${flag}, or stop the program that uses it`;
+  return `choose ${choice} with ${flag}${isInUse ? ', or stop the program that uses it' : ''}`;
 }

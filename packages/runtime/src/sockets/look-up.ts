@@ -10,6 +10,7 @@ import { readFile } from 'node:fs/promises';
 import { parseIp } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { codeOf } from '../files/system-error.js';
+import { system } from '../system/system.js';
 
 /** The error is a code such as `ENOTFOUND`. */
 export type FoundIps = Result<readonly string[], string>;
@@ -47,7 +48,7 @@ const canonical = (ip: string) => parseIp(ip) ?? ip;
 const isUnanswered = (code: unknown) => code === 'ETIMEOUT' || code === 'ECANCELLED';
 
 async function namesToAsk(host: string): Promise<string[]> {
-  if (process.platform !== 'linux' || notInDns.test(host)) return [];
+  if (!system.usesResolvConf || notInDns.test(host)) return [];
   const read = (path: string) => readFile(path, 'utf8').catch(() => '');
   const [hosts, resolvConf] = await Promise.all([read('/etc/hosts'), read('/etc/resolv.conf')]);
   const listed = hosts.replaceAll(/#.*/g, '').toLowerCase().split(/\s+/);

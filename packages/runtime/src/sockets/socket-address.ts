@@ -1,6 +1,7 @@
 /** Converts socket addresses and error codes of the operating system. */
 import { type Address, isWildcardIp, parseIp } from '@hearsay/common/address';
 import type { DialFailure } from '@hearsay/common/reasons';
+import { system } from '../system/system.js';
 
 /**
  * The canonical IP. A socket on `::` reports IPv4 clients as `::ffff:1.2.3.4`; nodes use the IPv4
@@ -30,7 +31,7 @@ export function sourceIp(listeningIp: string, to: Address): string | undefined {
  */
 function isDefaultSource(ownIp: string, to: string): boolean {
   if (ownIp === to) return ownIp === '127.0.0.1' || ownIp === '::1';
-  return ownIp === '127.0.0.1' && to.startsWith('127.') && process.platform === 'linux';
+  return ownIp === '127.0.0.1' && to.startsWith('127.') && system.hasOneLoopbackSource;
 }
 
 /** The reason for an error code of `connect`, `bind` or `socket`. */

@@ -6,7 +6,7 @@
  * of open connections waits until the cut is healed.
  */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
-import { LIMITS } from '@hearsay/common/limits';
+import { LIMITS, type Limits } from '@hearsay/common/limits';
 import type { Random } from '@hearsay/common/random';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { type Cut, Cuts } from './cuts.js';
@@ -51,6 +51,8 @@ export class SimulatedNetwork {
   readonly hostNames = new Map<string, readonly string[]>();
   /** Answers a lookup. The default reads `hostNames`. */
   ipsOf = (host: string): readonly string[] | undefined => this.hostNames.get(host);
+  /** How long a dial may take, and how late a refusal is reported. Windows has other values. */
+  dialLimits: Pick<Limits, 'dialMs' | 'refusalMs'> = LIMITS;
   streamTap: StreamTap | undefined;
   delayTap: DelayTap | undefined;
   private datagramTap: DatagramTap | undefined;
@@ -126,7 +128,7 @@ export class SimulatedNetwork {
     const socket = this.createSocket(owner, 'out', local, to);
     owner.sockets.set(socket.id, socket);
     this.clock.at(this.handshakeMs(socket), () => this.receiveSyn(socket));
-    this.clock.after(LIMITS.dialMs, () => socket.fail('timed-out'));
+    this.clock.after(this.dialLimits.dialMs, () => socket.fail('timed-out'));
     return socket;
   }
 
@@ -187,8 +189,9 @@ export class SimulatedNetwork {
     if (this.poweredOff.has(to) || this.cuts.blocks(from, to) || this.cuts.blocks(to, from)) return;
     if (this.firewalled.has(to)) return;
     const listener = this.listeners.get(to);
+    const { refusalMs } = this.dialLimits;
     if (listener === undefined)
-      return this.clock.at(this.handshakeMs(dialer), () => dialer.fail('refused'));
+      return this.clock.at(this.handshakeMs(dialer) + refusalMs, () => dialer.fail('refused'));
     if (listener.trust === undefined && dialer.owner.trust === undefined)
       return this.accept(dialer, listener);
     // The process decides about admission, so a dial to a suspended one times out.

@@ -2,16 +2,10 @@
  * Writes the log files of a run, and its faults in `story.txt`. Formats and file names are the
  * normal ones, so that all log tools can read them.
  */
-import {
-  appendFileSync,
-  existsSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeFolder } from '@hearsay/runtime/files/make-folder';
+import { removePath } from '@hearsay/runtime/system/files';
 import type { RunObserver } from '../simulation-run.js';
 
 /** Characters buffered per file, since thousands of files cannot all stay open. */
@@ -38,7 +32,7 @@ export class RunLogFolder implements RunObserver {
   constructor(private readonly folder: string) {
     makeFolder(folder);
     for (const file of readdirSync(folder)) {
-      if (runFilePattern.test(file)) rmSync(join(folder, file));
+      if (runFilePattern.test(file)) removePath(join(folder, file));
     }
     this.write('story.txt', storyHeading);
   }

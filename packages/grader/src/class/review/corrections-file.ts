@@ -8,14 +8,13 @@ import {
   existsSync,
   readFileSync,
   realpathSync,
-  renameSync,
-  rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { decodeText, unicodeEncodingOf } from '@hearsay/runtime/files/text-file';
+import { removePath, renamePath } from '@hearsay/runtime/system/files';
 import {
   type CorrectableSubmissions,
   type Corrections,
@@ -76,10 +75,10 @@ export class CorrectionsFile {
       if (!written.ok || !isDeepStrictEqual(this.byStudent(written.value), wanted))
         return `The page cannot make this change without changing others. Edit ${this.path}.`;
       if (!bytesOf(this.path).equals(bytes)) return edited;
-      renameSync(copy, target);
+      renamePath(copy, target);
       return undefined;
     } finally {
-      rmSync(copy, { force: true });
+      removePath(copy);
     }
   }
 

@@ -3,9 +3,10 @@
  * always succeed, since every loopback address answers. The lab says which addresses do not answer,
  * and records each call (`bin/ping.sh`).
  */
-import { chmodSync, copyFileSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { renamePath } from '@hearsay/runtime/system/files';
 import { LogFollower } from './log-follower.js';
 
 export interface PingCall {
@@ -48,7 +49,7 @@ export class FakePing {
     const file = join(this.folder, 'dead');
     // Renamed into place, so that a reader never sees half a list.
     writeFileSync(`${file}.new`, ips.map((ip) => `${ip}\n`).join(''));
-    renameSync(`${file}.new`, file);
+    renamePath(`${file}.new`, file);
   }
 
   /** Reports the last calls. */

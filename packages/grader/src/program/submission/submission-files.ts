@@ -144,7 +144,8 @@ export async function removeFolder(folder: string): Promise<void> {
     await rm(folder, { recursive: true, force: true });
   } catch {
     await makeWritable(folder);
-    await rm(folder, { recursive: true, force: true });
+    // On Windows, a virus scanner may hold a file for a moment.
+    await rm(folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 

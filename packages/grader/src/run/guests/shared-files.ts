@@ -5,9 +5,10 @@
  */
 
 import { createHash } from 'node:crypto';
-import { mkdir, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as elapsed } from 'node:timers/promises';
+import { removePath } from '@hearsay/runtime/system/files';
 import { generateContent } from '@hearsay/simulator/cluster/generated-content';
 import type { NodeName } from '../../history/run-event.js';
 import { fileHash } from '../../program/submission/submission-files.js';
@@ -73,9 +74,9 @@ export class SharedFiles {
    * Removes correct files, which may be large and can be generated again. Wrong files are kept for
    * inspection.
    */
-  async close(): Promise<void> {
+  close(): void {
     this.abortController.abort();
-    await Promise.all(this.correctPaths.map((path) => rm(path, { force: true })));
+    for (const path of this.correctPaths) removePath(path);
   }
 
   private async watchFile(node: NodeName, file: string, path: string): Promise<void> {

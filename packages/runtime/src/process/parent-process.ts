@@ -1,0 +1,48 @@
+import { isatty } from 'node:tty';
+import { isParent } from '../system/processes.js';
+import { readProcess } from './process-entry.js';
+
+/**
+ * Whether any standard stream is a terminal. Checked at the start, since a closed terminal is not
+ * recognized later.
+ */
+export const hasTerminal = [0, 1, 2].some((file) => isatty(file));
+
+/** Each check wakes an idle node. */
+const checkMs = 500;
+/** A SIGHUP that ended the parent has arrived after this time. */
+const hangUpMs = 250;
+
+/** Whether npm or npx runs only this program. */
+export function isStartedByNpm(program: string): boolean {
+  const script = process.env.npm_lifecycle_script ?? '';
+  return new RegExp(`^['"]?${program}['"]?( [^&|;]*)?$`).test(script);
+}
+
+/**
+ * Whether the parent ended before this process could check it: then the new parent belongs to
+ * another session. A session leader (setsid) always differs from its parent, which proves nothing.
+ */
+function isOrphaned(): boolean {
+  const session = readProcess(process.pid)?.session;
+  return session !== process.pid && session !== readProcess(process.ppid)?.session;
+}
+
+/** Calls back once when the parent process has ended. Returns a function that stops this. */
+export function onParentExit(callback: () => void): () => void {
+  const parent = isOrphaned() ? undefined : process.ppid;
+  let checking = setInterval(() => {
+    if (isParent(parent)) return;
+    clearInterval(checking);
+    checking = setTimeout(() => {
+      stop();
+      callback();
+    }, hangUpMs).unref();
+  }, checkMs).unref();
+  const stop = (): void => {
+    clearInterval(checking);
+    process.off('SIGHUP', stop);
+  };
+  if (!hasTerminal) process.on('SIGHUP', stop);
+  return stop;
+}

@@ -1,0 +1,46 @@
+/** Explains why the system refuses to let a program listen, and what to choose instead. */
+import type { Address } from '@hearsay/common/address';
+import { isMacOs, isWindows } from './system.js';
+
+export interface ListenProblem {
+  /** Continues a sentence that begins with the address. */
+  readonly cause: string;
+  /** What to choose instead, such as `another port`. */
+  readonly choice: string;
+  /** Whether the IP is at fault, and not the port. */
+  readonly isOfIp?: boolean;
+}
+
+const airPlayPorts = [5_000, 7_000];
+
+/** @param code the system's error code, such as `EADDRINUSE`. */
+export function listenProblem(code: string, { ip, port }: Address): ListenProblem {
+  const otherIp = { choice: 'one of its addresses', isOfIp: true };
+  switch (code) {
+    case 'EADDRINUSE': {
+      const user =
+        isMacOs && airPlayPorts.includes(port)
+          ? ' (probably the AirPlay Receiver, which you can turn off in System Settings)'
+          : '';
+      return { cause: `is in use by another program${user}`, choice: 'another port' };
+    }
+    case 'EACCES':
+    case 'EPERM':
+      if (isWindows) {
+        const list = 'netsh interface ipv4 show excludedportrange protocol=tcp';
+        const cause = `is reserved by Windows, often for Hyper-V or WSL ("${list}" lists such ports)`;
+        return { cause, choice: 'another port' };
+      }
+      return { cause: 'requires more permissions', choice: 'a port from 1024 on' };
+    case 'EADDRNOTAVAIL': {
+      const alias =
+        isMacOs && ip.startsWith('127.') ? ` (add it with "sudo ifconfig lo0 alias ${ip}")` : '';
+      return { cause: `is not an address of this machine${alias}`, ...otherIp };
+    }
+    // The system refuses `fe80::…` without its interface.
+    case 'EINVAL':
+      return { cause: 'is a link-local address, which is not supported', ...otherIp };
+    default:
+      return { cause: `failed (${code})`, choice: 'another port' };
+  }
+}

@@ -1,0 +1,39 @@
+/**
+ * What differs between Linux, macOS and Windows. Only this folder asks which system it runs on. All
+ * other code calls its functions, or asks this table for an ability.
+ */
+
+export const isWindows = process.platform === 'win32';
+export const isMacOs = process.platform === 'darwin';
+const isLinux = process.platform === 'linux';
+
+export const system = {
+  name: isWindows ? 'Windows' : isMacOs ? 'macOS' : isLinux ? 'Linux' : process.platform,
+  /** What to do about a feature that needs Linux, as the end of a sentence. */
+  linuxAdvice: isWindows ? 'run this command in WSL' : 'run this command on Linux',
+  /** Whether /proc describes processes and sockets, with their use of processors and memory. */
+  hasProc: isLinux,
+  hasNamespaces: isLinux,
+  /** Whether LD_PRELOAD loads a library into a program. */
+  canPreload: isLinux,
+  /** Whether there are /bin/sh and tools such as `cat`, `du` and `mkfifo`. */
+  hasUnixTools: !isWindows,
+  /** Whether a process can be frozen and continued, with SIGSTOP and SIGCONT. */
+  canSuspend: !isWindows,
+  /** Whether the mode of a file says who may read or run it. */
+  hasFileModes: !isWindows,
+  /** Whether `statfs` may count in other blocks than those whose size it reports. */
+  hasTwoBlockSizes: isLinux,
+  /** Whether the variables of the locale tell the encoding of the terminal. */
+  hasLocaleVariables: !isWindows,
+  /** Whether /etc/resolv.conf describes how the system resolves names. */
+  usesResolvConf: isLinux,
+  /** Whether a connection to any address of 127.0.0.0/8 comes from 127.0.0.1 by default. */
+  hasOneLoopbackSource: isLinux,
+  /** Whether local sockets are named pipes instead of files. */
+  usesPipes: isWindows,
+  /** `sun_path` without its final zero. Node would cut a longer path off. */
+  socketPathBytesMax: isLinux ? 107 : 103,
+  /** Windows repeats a dial that another machine has refused four times, half a second apart. */
+  refusalMs: isWindows ? 2_000 : 0,
+} as const;

@@ -4,6 +4,7 @@ import { success } from '@hearsay/common/result';
 import { command, interruptedCode, jsonOption } from '@hearsay/runtime/cli/command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { requireWritable } from '@hearsay/runtime/cli/writable';
+import { system } from '@hearsay/runtime/system/system';
 import { closest } from 'fastest-levenshtein';
 import { benchmarks } from './benchmarks.js';
 import { evaluateGoal } from './goals.js';
@@ -49,6 +50,8 @@ const bench = command(program, async (values, cli) => {
       `there is no benchmark \`${unknown}\`; is it \`${closest(unknown, names)}\`?`,
     );
   }
+  if (!system.hasProc)
+    throw new UsageError(`the benchmarks read their figures from /proc: ${system.linuxAdvice}`);
   requireWritable(values.out, '--out');
   const size = values.quick ? 'quick' : 'full';
   const isWhole = values.only.length === 0;

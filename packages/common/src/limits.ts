@@ -97,11 +97,6 @@ export const LIMITS = {
    */
   dialMs: 1_500,
   /**
-   * Milliseconds for which the system repeats a refused dial before it reports the refusal. The
-   * runtime sets it on Windows, and makes `dialMs` long enough for it.
-   */
-  refusalMs: 0,
-  /**
    * Milliseconds for the TLS handshake of an incoming connection. The client gives up after
    * `dialMs`.
    */
@@ -357,6 +352,11 @@ export const LIMITS = {
    * second.
    */
   quickLookPauseMs: 100,
+  /**
+   * Milliseconds from which a refusal counts as three strikes. Only Windows reports one so late: it
+   * repeats a refused dial for two seconds, so the runtime raises `dialMs` there.
+   */
+  repeatedRefusalMs: 1_750,
   /** Burst of fast probes, which equals the default maximum number of neighbors. */
   quickLooksMax: 64,
   /**

@@ -3,10 +3,9 @@
  * before the node listens, so the caller must check again if the node fails to start.
  */
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import type { Address } from '@hearsay/common/address';
-import { attempt } from '@hearsay/common/result';
+import { readProc } from '@hearsay/runtime/system/files';
 
 /**
  * `not-here`: the IP does not belong to this machine. `not-allowed`: the port needs more rights.
@@ -38,7 +37,7 @@ export async function portState(address: Address): Promise<PortState> {
  * the set is empty.
  */
 export function connectionPorts(): Set<number> {
-  const table = attempt(() => readFileSync('/proc/net/tcp', 'latin1')) ?? '';
+  const table = readProc('net/tcp');
   const portOf = (line: string) => Number.parseInt(/:\s\w+:(\w+)\s/.exec(line)?.[1] ?? '0', 16);
   return new Set(table.split('\n').slice(1).map(portOf));
 }

@@ -110,12 +110,9 @@ export class RunPorts {
   ): Promise<Result<RunPorts, string>> {
     const range = portRanges[digits];
     const ips = ownIps ? ownIpsFor(names) : new Map<string, string>();
-    const [ip = labIp] = ips.values();
-    if ((await portState({ ip, port: 0 })) === 'not-here') {
-      return failure(
-        `Only Linux has a loopback IP for each node: ${ip} does not belong to this machine.`,
-      );
-    }
+    const ip = [...ips.values()].at(-1) ?? labIp;
+    if ((await portState({ ip, port: 0 })) === 'not-here')
+      return failure(`Each node needs a loopback IP, but ${ip} does not belong to this machine.`);
     const places = slotsIn(range) - slotsFor(names.length) + 1;
     if (places < 1) return failure(`There are not enough ports for ${names.length} nodes.`);
     const untilMs = performance.now() + rememberedMs;

@@ -4,6 +4,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { system } from '@hearsay/runtime/system/system';
 import { adapterSchema } from '../program/adapters/adapter.js';
 import { parseAdapter } from '../program/adapters/load-adapter.js';
 import { isolated } from '../program/sandbox/namespace.js';
@@ -62,7 +63,7 @@ export async function adaptSubmission(options: AdaptOptions): Promise<Result<Dra
     // `ping` knows no ports, so it tells nodes apart only if each has its own IP.
     const again = await watch(withOwnIps(best.keys, files), 'watched-again');
     if (again.ok && (again.value.kinds.has('dead-node') || !isReported)) best = again.value;
-  } else if (!isReported && best.kinds.has('gossip')) {
+  } else if (!isReported && best.kinds.has('gossip') && system.canSuspend) {
     // Some peers forget a neighbor that closes its connection, and report only a silent one.
     const again = await watch(best.keys, 'watched-again', 'suspend');
     if (again.ok && again.value.kinds.has('dead-node')) best = again.value;

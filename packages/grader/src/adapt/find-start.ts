@@ -6,6 +6,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeRole } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { system } from '@hearsay/runtime/system/system';
 import { adapterSchema } from '../program/adapters/adapter.js';
 import { setupFailure } from '../program/adapters/placeholders.js';
 import { ProgramBuilds } from '../program/submission/build.js';
@@ -52,6 +53,10 @@ export async function findStart(search: StartSearch): Promise<Result<StartKeys, 
   const tried = [...problems].map(([problem, command]) => `${command}\n  ${problem}`);
   const cause = missingIn(tried.join('\n')) ?? oldRuntimeWarning(files);
   const first = `${submission} could not be started${cause === undefined ? '' : `: ${cause}`}`;
+  if (!system.hasProc) {
+    const limit = `On ${system.name}, the lab finds only programs that are told their port`;
+    tried.push(`${limit}: for other programs, ${system.linuxAdvice}.`);
+  }
   return failure([first, ...tried].join('\n'));
 }
 
@@ -85,8 +90,9 @@ async function findWith(build: string | undefined, search: Search) {
       statSync(join(at, file), { throwIfNoEntry: false }),
     );
     const isProgram = all.get(file) === '' && !/\.(?!bin|out|exe)\w+$|CMakeFiles/.test(file);
+    const canRun = !system.hasFileModes || ((now?.mode ?? 0) & 0o100) !== 0;
     // A program that came compiled may not be that of the sources.
-    return isProgram && now?.size !== before?.size && ((now?.mode ?? 0) & 0o100) !== 0;
+    return isProgram && canRun && now?.size !== before?.size;
   });
   const built = { executables, homes: surroundings.homesOf(all, config) };
   const folders = surroundings.missingFolders(all).map(quoted);

@@ -2,7 +2,7 @@
  * What the files of a submission say about building and starting it. Running it shows which of
  * these guesses are right.
  */
-import { basename, dirname, extname, join, relative } from 'node:path';
+import { basename, dirname, extname, join, relative } from 'node:path/posix';
 import type { NodeRole } from '@hearsay/common/address';
 import type { ProjectFiles } from '../program/submission/project-text.js';
 import { valueFor } from './answer-prompt.js';

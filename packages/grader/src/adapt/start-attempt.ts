@@ -1,11 +1,11 @@
 /** Starts one node with a guessed command, answers its prompts, and watches where it listens. */
-import { readFileSync } from 'node:fs';
+import { setTimeout as elapsed } from 'node:timers/promises';
 import type { NodeRole } from '@hearsay/common/address';
-import { attempt } from '@hearsay/common/result';
+import { listSockets } from '@hearsay/runtime/system/socket-table';
 import { programOf } from '../program/adapters/adapter.js';
 import { createInvocation, fillPlaceholders } from '../program/adapters/placeholders.js';
 import { programEnvironment, resolveInterpreter } from '../program/sandbox/environment.js';
-import { waitUntilListening } from '../program/sandbox/listening-ports.js';
+import { listeningAddresses } from '../program/sandbox/listening-ports.js';
 import { SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
 import {
   type NodeFolderRequest,
@@ -63,17 +63,16 @@ const pollMs = 100;
 /** How programs read what people type. */
 const inputPattern = /input\(|stdin|System\.(?:in\b|console)|\bcin\b|\bscanf\(|readline|fmt\.Scan/i;
 
-/** The ports on which a program listens. No program listens on port 0, so this waits in full. */
-export async function portsOf(program: SandboxedProgram): Promise<number[]> {
-  const ready = await waitUntilListening(program, [0], pollMs);
-  return 'at' in ready ? ready.at.map(({ port }) => port) : [];
+/** The ports on which a program listens after a short wait. */
+export async function portsOf(program: SandboxedProgram, likely: readonly number[]) {
+  await elapsed(pollMs);
+  return (await listeningAddresses(program, likely)).map(({ port }) => port);
 }
 
 /** The two ends of each connection with one of these ports, also if it has just been closed. */
-function connectionsWith(ports: readonly number[]): string[] {
-  const tables = ['tcp', 'tcp6'].map((one) => attempt(() => readFileSync(`/proc/net/${one}`)));
-  return [...tables.join('').matchAll(/: \w+:(\w+) \w+:(\w+) (?!0A)/g)]
-    .map((ends) => ends.slice(1).map((port) => Number.parseInt(port, 16)))
+async function connectionsWith(ports: readonly number[]): Promise<string[]> {
+  return (await listSockets('tcp'))
+    .flatMap(({ port, remotePort }) => (remotePort === 0 ? [] : [[port, remotePort]]))
     .flatMap((ends) => (ends.some((port) => ports.includes(port)) ? `${ends.toSorted()}` : []));
 }
 
@@ -87,7 +86,9 @@ export async function attemptStart(options: AttemptOptions): Promise<Attempt> {
     inputPattern.test(code),
   );
   const seedPorts = (await options.seeds()).map(({ port }) => port);
-  const earlier = connectionsWith(seedPorts);
+  const earlier = await connectionsWith(seedPorts);
+  // The first seed may open the ports of all seeds.
+  const likelyPorts = options.name === 'seed 1' ? seedPorts : [Number(values.port)];
   const invocation = createInvocation(config, adapter, values);
   const [word = '', ...words] = invocation.command;
   const command = [await resolveInterpreter(word, options.submission), ...words];
@@ -110,9 +111,9 @@ export async function attemptStart(options: AttemptOptions): Promise<Attempt> {
   let hasReachedSeed = false;
   while (program.exit === undefined && !signal.aborted) {
     const beganMs = performance.now();
-    const at = await portsOf(program);
+    const at = await portsOf(program, likelyPorts);
     if (role === 'peer')
-      hasReachedSeed ||= connectionsWith(seedPorts).some((one) => !earlier.includes(one));
+      hasReachedSeed ||= (await connectionsWith(seedPorts)).some((one) => !earlier.includes(one));
     const slowdown = Math.min(runnablePerCpu(), slowdownMax[ports.length > 0 ? 'up' : 'loading']);
     const passedMs = (performance.now() - beganMs) / Math.max(1, slowdown);
     idleMs += passedMs;

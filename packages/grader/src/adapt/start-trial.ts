@@ -124,7 +124,7 @@ export async function tryStart(tested: NodeRole, guess: StartKeys, options: Tria
       if (hasEnded || ports.length === 0) flaw = 'later-fails';
     }
     // A program that runs many peers may pause between them.
-    const ports = await portsOf(program);
+    const ports = await portsOf(program, first.ports);
     return ports.length > first.ports.length
       ? { ...first, ports, flaw: 'runs-many' }
       : { ...first, flaw };

@@ -2,7 +2,7 @@
  * What a program expects of its authors' machines: its list of seeds, its addresses, its paths and
  * its folders. Each becomes a key of the adapter, so that staff sees all that the lab changes.
  */
-import { basename, dirname, extname, join } from 'node:path';
+import { basename, dirname, extname, join } from 'node:path/posix';
 import type { Adapter } from '../program/adapters/adapter.js';
 import { isDescription, type ProjectFiles } from '../program/submission/project-text.js';
 import { seedPartsIn, withSeeds } from '../program/submission/seed-list.js';

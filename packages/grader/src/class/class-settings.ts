@@ -7,6 +7,7 @@ import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { typedPath } from '@hearsay/runtime/system/command-line';
+import { withSlashes } from '@hearsay/runtime/system/files';
 import { parse } from 'csv-parse/sync';
 import { z } from 'zod';
 import { classFiles } from './class-overview.js';
@@ -42,9 +43,14 @@ export function withLastSettings(given: ClassSettings, folder: string): ClassSet
 export function saveSettings(settings: ClassSettings, folder: string, submissions: string): void {
   // Relative, so that the folders can be moved together.
   const [adapter, rubric, corrections] = names.map(
-    (name) => settings[name] && relative(folder, settings[name]),
+    (name) => settings[name] && withSlashes(relative(folder, settings[name])),
   );
-  const files = { adapter, rubric, corrections, submissions: relative(folder, submissions) };
+  const files = {
+    adapter,
+    rubric,
+    corrections,
+    submissions: withSlashes(relative(folder, submissions)),
+  };
   const saved = { version: formatVersion, ...files };
   replaceFile(join(folder, settingsFile), `${JSON.stringify(saved, undefined, 2)}\n`);
 }

@@ -8,6 +8,7 @@ import { join, relative, resolve } from 'node:path';
 import { pluralize } from '@hearsay/common/pluralize';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { joinShards, type Shard } from '@hearsay/runtime/cli/shard';
+import { withSlashes } from '@hearsay/runtime/system/files';
 import type { Corrections } from '../grade/corrections.js';
 import type { Correction } from '../grade/grade.js';
 import type { Rubric } from '../grade/rubric.js';
@@ -63,7 +64,7 @@ export function writeClassShard(
       folderName,
       otherAttempts,
       runnable: withSubmissionFolder(runnable, (folder) =>
-        isInside(out, folder) ? relative(out, folder) : folder,
+        isInside(out, folder) ? withSlashes(relative(out, folder)) : folder,
       ),
       problem,
       isGraded: saved?.graded !== undefined,

@@ -109,7 +109,7 @@ export function warningsOf(reports: readonly ScenarioReport[]): string[] {
 
 /** The sentence about the weakest protection that a scenario had; none if no program ran. */
 export function protectionOf(reports: readonly ScenarioReport[]): string[] {
-  const used = (['limits', 'namespace'] as const).filter((one) =>
+  const used = (['none', 'limits', 'namespace'] as const).filter((one) =>
     reports.some(({ protection }) => protection === one),
   );
   return used.slice(0, 1).map((one) => protectionTexts[one]);

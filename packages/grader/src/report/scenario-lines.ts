@@ -16,9 +16,10 @@ import type { Verdict } from '../judge/check.js';
 import { isOverloaded } from '../run/host-load.js';
 import {
   countOf,
+  isSkipped,
   type Outcome,
   type ScenarioReport,
-  verdictOfAll,
+  verdictOfTested,
   wasNeverChecked,
 } from '../run/outcome.js';
 import { formatEvent, truncate } from './event-text.js';
@@ -35,8 +36,10 @@ export function colorize(text: string, verdict: Verdict, colors: Colors): string
   return { pass: colors.green, fail: colors.red, unknown: colors.yellow }[verdict](text);
 }
 
-function labelOf(verdict: Verdict, colors: Colors): string {
-  return colorize(verdictLabels[verdict], verdict, colors);
+function labelOf(outcomes: readonly Outcome[], colors: Colors): string {
+  const verdict = verdictOfTested(outcomes);
+  const areSkipped = outcomes.length > 0 && outcomes.every(isSkipped);
+  return colorize(areSkipped ? 'SKIP' : verdictLabels[verdict], verdict, colors);
 }
 
 /** A scenario that has just ended: its name, and its expectations grouped by verdict. */
@@ -45,7 +48,7 @@ export function scenarioLines(
   { columns, colors }: TerminalStyle,
 ): string[] {
   const { id, title, outcomes, notes, tookMs } = report;
-  const verdict = verdictOfAll(outcomes);
+  const verdict = verdictOfTested(outcomes);
   const time = `  ${formatSeconds(tookMs)}`;
   const head = `${verdictLabels[verdict]}  ${id}`;
   const about = clip(`  ${title}`, Math.max(0, columns - widthOf(head) - time.length));
@@ -56,12 +59,12 @@ export function scenarioLines(
   // Results with the same sentence, as of a program that did not start, share one line.
   const byReason = [...groupBy(others, ({ verdict, saw }) => `${verdict} ${saw}`).values()];
   return [
-    `${labelOf(verdict, colors)}  ${colors.bold(id)}${about}${colors.dim(time)}`,
+    `${labelOf(outcomes, colors)}  ${colors.bold(id)}${about}${colors.dim(time)}`,
     ...(passed.length === 0 ? [] : below(namesOf(passed), '      met: ')).map(colors.dim),
     ...byReason.flatMap((group) => {
-      const { saw, verdict } = group[0] as Outcome;
+      const { saw } = group[0] as Outcome;
       const [first = '', ...more] = below(`${namesOf(group)}: ${saw}`, ' '.repeat(12));
-      return [`      ${labelOf(verdict, colors)}  ${first.trimStart()}`, ...more];
+      return [`      ${labelOf(group, colors)}  ${first.trimStart()}`, ...more];
     }),
     ...notes
       .filter((note) => !others.some(({ saw }) => saw === note))
@@ -79,6 +82,7 @@ export function failureLines(reports: readonly ScenarioReport[], style: Terminal
     reports.flatMap((report) =>
       report.outcomes
         .filter((outcome) => outcome.verdict === verdict && !wasNeverChecked(report, outcome))
+        .filter((outcome) => !isSkipped(outcome))
         .flatMap((outcome) => ['', ...detailLines(report, outcome, style)]),
     ),
   );
@@ -95,7 +99,7 @@ function detailLines(report: ScenarioReport, outcome: Outcome, style: TerminalSt
   const events = evidence.map((event) => truncate(formatEvent(event), evidenceCharactersMax));
   const hasLogLine = evidence.some(({ kind }) => kind === 'logged');
   return [
-    `${labelOf(verdict, colors)}  ${colors.bold(first.trimStart())}`,
+    `${labelOf([outcome], colors)}  ${colors.bold(first.trimStart())}`,
     ...more.map(colors.bold),
     ...wrap(printable(expected), columns, '  expected  '),
     ...wrap(printable(saw), columns, '  saw       '),
@@ -114,17 +118,20 @@ export function summaryLines(
   { columns, colors }: TerminalStyle,
 ): string[] {
   const outcomes = reports.flatMap((report) => report.outcomes);
-  const count = (wanted: Verdict): number => countOf(outcomes, wanted);
+  const tested = outcomes.filter((outcome) => !isSkipped(outcome));
+  const skipped = outcomes.length - tested.length;
+  const count = (wanted: Verdict): number => countOf(tested, wanted);
   const parts = [
     `${count('pass')} of ${pluralize(outcomes.length, 'expectation')} met`,
     ...pointsOfRun(outcomes),
     ...(count('fail') === 0 ? [] : [`${count('fail')} failed`]),
     ...(count('unknown') === 0 ? [] : [`${count('unknown')} open`]),
+    ...(skipped === 0 ? [] : [`${skipped} skipped`]),
     pluralize(reports.length, 'scenario'),
     formatSeconds(tookMs),
   ];
   const lines = wrap(parts.join(' · '), columns);
-  return lines.map((line) => colorize(line, verdictOfAll(outcomes), colors));
+  return lines.map((line) => colorize(line, verdictOfTested(outcomes), colors));
 }
 
 /** `21 of 24 points`; nothing if each expectation is worth one point, as that repeats the count. */

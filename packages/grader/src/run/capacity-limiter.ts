@@ -4,6 +4,7 @@
  * scenarios start one after the other, as long as those that are running leave room.
  */
 import { availableParallelism, freemem } from 'node:os';
+import { system } from '@hearsay/runtime/system/system';
 import type { Adapter } from '../program/adapters/adapter.js';
 import type { Usage } from '../program/sandbox/process-supervisor.js';
 import { shortenableIntervals } from './own-intervals.js';
@@ -35,7 +36,9 @@ export const startIntervalMs = 2_000 / availableParallelism();
 export function processLimitFor(adapter: Adapter, isUnchanged = false): number {
   const slow = hasLongIntervals(adapter, isUnchanged);
   const perCpu = slow ? slowProcessesPerCpu : quickProcessesPerCpu;
-  return availableParallelism() * (sharesFiles(adapter) ? sharingProcessesPerCpu : perCpu);
+  // Where the lab cannot measure the load of the programs, it leaves more room.
+  const processors = availableParallelism() / (system.hasProc ? 1 : 2);
+  return processors * (sharesFiles(adapter) ? sharingProcessesPerCpu : perCpu);
 }
 
 /** Programs that share files have no intervals. */

@@ -4,11 +4,11 @@
  * does a busy processor as such: some programs spin, and the system still schedules the others.
  */
 
-import { readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setImmediate as turn } from 'node:timers/promises';
-import { attempt } from '@hearsay/common/result';
+import { readProc } from '@hearsay/runtime/system/files';
+import { system } from '@hearsay/runtime/system/system';
 import { type CpuLoad, type RunEvent, spinningCpuShare } from '../history/run-event.js';
 import type { Timing } from '../history/run-history.js';
 
@@ -79,7 +79,7 @@ function answerDelayMs({ share, waitedMs, turnWaitMs = 0 }: CpuLoad): number {
 /** Runnable threads per processor, without the one that asks. */
 export function runnablePerCpu(): number {
   const processors = availableParallelism();
-  const running = attempt(() => readFileSync('/proc/loadavg', 'latin1'))?.split(' ')[3];
+  const running = readProc('loadavg').split(' ')[3];
   // Other systems only provide the average of a minute.
   if (running === undefined) return (loadavg()[0] ?? 0) / processors;
   return Math.max(0, Number.parseInt(running, 10) - 1) / processors;
@@ -90,7 +90,7 @@ export function isOverloaded({ lagMs, delayMs = 0, deadlineMs }: HostLoad): bool
   return Math.max(lagMs, delayMs) > (deadlineMs ?? shortestDeadlineMs);
 }
 
-/** Whether other scenarios may have delayed a program. */
+/** Whether other scenarios may have delayed a program. Only /proc can rule that out. */
 export function mayHaveDelayedPrograms(strain: HostLoad): boolean {
-  return isOverloaded(strain) || strain.heldUp > heldUpMax;
+  return isOverloaded(strain) || strain.heldUp > heldUpMax || !system.hasProc;
 }

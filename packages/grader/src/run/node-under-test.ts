@@ -5,7 +5,6 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as elapsed } from 'node:timers/promises';
 import { connectionPorts } from '@hearsay/cluster/ports/port-state';
 import type { Address, NodeRole } from '@hearsay/common/address';
 import { failure, type Result, success } from '@hearsay/common/result';
@@ -20,7 +19,11 @@ import {
   setupFailure,
 } from '../program/adapters/placeholders.js';
 import { brakeLibrary } from '../program/sandbox/brake.js';
-import { programEnvironment, resolveInterpreter } from '../program/sandbox/environment.js';
+import {
+  mayHoldBackOutput,
+  programEnvironment,
+  resolveInterpreter,
+} from '../program/sandbox/environment.js';
 import { callerVariable } from '../program/sandbox/fake-ping.js';
 import { type Readiness, waitUntilListening } from '../program/sandbox/listening-ports.js';
 import { LogFollower } from '../program/sandbox/log-follower.js';
@@ -32,9 +35,6 @@ import { CrashMessage } from './crash-message.js';
 import type { EventRecorder } from './event-recorder.js';
 import type { SharedFiles } from './guests/shared-files.js';
 import { sharesFiles } from './startup-addresses.js';
-
-/** Share of the start timeout to wait if the system does not show which ports are open. */
-const assumedStartShare = 0.2;
 
 /** On a busy machine, the start timeout is extended by at most this factor. */
 const startTimeoutFactorMax = 6;
@@ -110,7 +110,6 @@ export class NodeUnderTest {
   /** Resolves when the program listens. The error says why it does not. */
   async start(): Promise<Result<void, string>> {
     const { name, onListening } = this.spec;
-    const { adapter } = this.context;
     if (this.isRunning) return failure(`${name} is already running`);
     const program = await this.launch().then(success, setupFailure);
     if (!program.ok) return failure(`${name} could not be started: ${program.error.fix}`);
@@ -120,8 +119,8 @@ export class NodeUnderTest {
     const exitHandled = program.value.exited.then(() => this.handleExit(program.value));
     // Callers that wait for it still get the error; this only prevents an unhandled rejection.
     exitHandled.catch(() => {});
-    // The command runs in a shell, so a failed start means that the machine has no process or
-    // memory left, unless the program has removed its own folder.
+    // A failed start means that the machine has no process or memory left, or on Windows lacks the
+    // command, unless the program has removed its own folder.
     if (program.value.pid === undefined && existsSync(this.folder)) {
       await exitHandled;
       throw new Error(`no process could be started for ${name}${this.exitDetails}`);
@@ -132,7 +131,6 @@ export class NodeUnderTest {
       if (ready.kind === 'exited') await exitHandled;
       return failure(problem);
     }
-    if (ready.kind === 'unknown') await elapsed(adapter['starts-within'] * assumedStartShare);
     this.hasListened = true;
     await onListening(ready.kind === 'listening' ? ready.at : []);
     this.recordEvent('listening');
@@ -241,6 +239,7 @@ export class NodeUnderTest {
     const [word = '', ...words] = invocation.command;
     const command = [await resolveInterpreter(word, submission, environment), ...words];
     if (this.isOver) throw new SetupError('the scenario is over');
+    if (logsToStdout && mayHoldBackOutput(word)) this.hasSkippedOutput = true;
     const { folder } = this;
     this.followLogs(invocation, folder);
     this.startCount += 1;

@@ -24,6 +24,7 @@ export interface Outcome extends CheckResult {
 export const protectionTexts = {
   namespace: 'The programs ran with resource limits, and without access to any outside network.',
   limits: "The programs ran with resource limits, but with access to the machine's network.",
+  none: "The programs ran without resource limits, and with access to the machine's network.",
 };
 
 type Protection = keyof typeof protectionTexts;
@@ -58,6 +59,18 @@ export interface ScenarioReport {
 
 /** The beginning of a note about a fault of the machine or of a guest. */
 export const noBlame = 'no failure counts';
+
+/** The beginning of what an expectation saw if this system cannot test it. */
+export const skippedPrefix = 'skipped, because';
+
+export function isSkipped({ saw }: Outcome): boolean {
+  return saw.startsWith(skippedPrefix);
+}
+
+/** The verdict of what this system could test. */
+export function verdictOfTested(outcomes: readonly Outcome[]): Verdict {
+  return verdictOfAll(outcomes.filter((outcome) => !isSkipped(outcome)));
+}
 
 /** The outcome of each expectation. `judgementOf` is given the index of its step, and its name. */
 export function outcomesOf(

@@ -23,10 +23,11 @@ export function createRunFolder(runsFolder: string, name: string, wallMs: number
       if (isThere && count < sameNameMax) continue;
       throw error;
     }
-    // Some systems have no symbolic links, and another run may be creating this one.
+    // Some file systems have no links, and another run may be creating this one. Windows needs an
+    // administrator for any link but a junction.
     const link = join(runsFolder, 'latest');
     attempt(() => removePath(link));
-    attempt(() => symlinkSync(basename(folder), link));
+    attempt(() => symlinkSync(basename(folder), link, 'junction'));
     return folder;
   }
 }

@@ -10,6 +10,7 @@ import { join, relative } from 'node:path';
 import { Random } from '@hearsay/common/random';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { system } from '@hearsay/runtime/system/system';
 import { roleOf } from '../history/run-event.js';
 import {
   assignmentTiming,
@@ -35,6 +36,7 @@ import { linksOf, type Scenario } from './scenario/scenario.js';
 import { ScenarioNetwork } from './scenario-network.js';
 import { sharesFiles } from './startup-addresses.js';
 import { type StepResults, StepRunner } from './step-runner.js';
+import { systemWarnings } from './system-gaps.js';
 
 /**
  * A report keeps this many events, of half a kilobyte each. A typical scenario has a few thousand,
@@ -142,9 +144,11 @@ export async function runScenario(
     const { beganWallMs, nowMs: tookMs, inputs } = recorder;
     const strain = await meter.finish(events, timing);
     const excerpt = eventsForReport(recorder);
-    const protection = options.supervisor.runOutside ? 'namespace' : 'limits';
+    const limited = system.hasUnixTools ? 'limits' : 'none';
+    const protection = options.supervisor.runOutside ? 'namespace' : limited;
     const facts = { strain, protection, tookMs, beganWallMs, factsLeftOut: 0 } as const;
-    const warned = options.oldRuntime !== undefined && { warnings: [options.oldRuntime] };
+    const warnings = [options.oldRuntime ?? [], systemWarnings()].flat();
+    const warned = warnings.length > 0 && { warnings };
     const report = { id, title, about, folder, ...facts, ...warned };
     // Another run may show more than one that was cut short, so that leaves no recording.
     if (recording && inputs && !results.wasCutShort && !signal.aborted) {

@@ -33,7 +33,7 @@ import { type NodeSpec, NodeUnderTest, type RunContext } from './node-under-test
 import { ProxyNetwork } from './proxy/proxy-network.js';
 import { type Step, StepError } from './scenario/scenario.js';
 import { ScenarioLinks } from './scenario-links.js';
-import { proxyModeFor, StartupValues } from './startup-addresses.js';
+import { needsOwnIps, proxyModeFor, StartupValues } from './startup-addresses.js';
 
 export interface ScenarioNetworkOptions extends ProgramRun {
   readonly recorder: EventRecorder;
@@ -141,7 +141,7 @@ export class ScenarioNetwork {
   static async open(options: ScenarioNetworkOptions): Promise<Result<ScenarioNetwork, string>> {
     const { seeds, peers, guests, adapter } = options;
     const names = [...seeds, ...peers, ...guests, labName];
-    const ownIps = adapter['own-ips'] || proxyModeFor(adapter).hasSharedEndpoints;
+    const ownIps = needsOwnIps(adapter);
     const digits = adapter['port-digits'];
     // Not the run's own random source: consecutive runs would get the same ports, and programs that
     // do not reuse addresses could not listen there for a minute.

@@ -8,7 +8,7 @@
 import type { Check } from '../judge/check.js';
 import { checks } from '../judge/check-registry.js';
 import { isOverloaded, mayHaveDelayedPrograms } from './host-load.js';
-import { noBlame, type Outcome, type ScenarioReport } from './outcome.js';
+import { isSkipped, noBlame, type Outcome, type ScenarioReport } from './outcome.js';
 
 export interface Job {
   /** Unique. */
@@ -150,6 +150,7 @@ function dependsOnTiming({ verdict, check, isUnseen, isLoadIndependent }: Outcom
 
 /** Whether a run on an idle machine may have another result. */
 function mayChange(outcome: Outcome): boolean {
+  if (isSkipped(outcome)) return false;
   return dependsOnTiming(outcome) || (outcome.verdict === 'unknown' && !outcome.isNotApplicable);
 }
 

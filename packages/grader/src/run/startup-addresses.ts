@@ -116,3 +116,7 @@ export class StartupValues {
     return Promise.all(listed.map(addressOf));
   }
 }
+
+export function needsOwnIps(adapter: Adapter): boolean {
+  return adapter['own-ips'] || proxyModeFor(adapter).hasSharedEndpoints;
+}

@@ -23,6 +23,7 @@ import {
 } from './scenario/node-selection.js';
 import { isFileRequestKind, type Scenario, type Step, StepError } from './scenario/scenario.js';
 import type { ScenarioNetwork } from './scenario-network.js';
+import { withSkippedChecks } from './system-gaps.js';
 
 /** Checks take processor time, so a slow network is checked less often. */
 const pollIntervalsMs = { shortest: 100, longest: 400 };
@@ -102,7 +103,7 @@ export class StepRunner {
     if (this.stepError === undefined) await this.judgePermanentExpectations();
     const unreached = this.judgementIfNotReached();
     const outcomes = outcomesOf(this.scenario, (step) => this.judgements.get(step) ?? unreached);
-    return { outcomes, notes: this.notes, wasCutShort };
+    return { outcomes: withSkippedChecks(outcomes), notes: this.notes, wasCutShort };
   }
 
   private get isOver(): boolean {

@@ -4,13 +4,14 @@
  */
 
 import { setMaxListeners } from 'node:events';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { projectFolder } from '@hearsay/runtime/project-folder';
 import type { Verdict } from '../judge/check.js';
 import { isolated } from '../program/sandbox/namespace.js';
 import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
 import { laterBuildsFolder, ProgramBuilds } from '../program/submission/build.js';
 import type { ProgramRun } from '../program/submission/node-folders.js';
-import { mayPing, readProject } from '../program/submission/project-text.js';
+import { mayPing, readProject, runsPing } from '../program/submission/project-text.js';
 import { oldRuntimeWarning } from '../program/submission/runtime-needs.js';
 import { contentHash, removeFolder } from '../program/submission/submission-files.js';
 import { CapacityLimiter, hasLongIntervals, processLimitFor } from './capacity-limiter.js';
@@ -22,6 +23,7 @@ import { runScenario } from './run-scenario.js';
 import type { NamedScenario } from './scenario/load-scenarios.js';
 import { estimateScenarioMs } from './scenario-duration.js';
 import { type Job, runSchedule, type ScheduleCallbacks } from './schedule.js';
+import { reasonToSkip } from './system-gaps.js';
 
 /** Each scenario gets a subfolder of `folder`. */
 export interface SuiteRun extends Omit<ProgramRun, 'builds' | 'supervisor'> {
@@ -103,6 +105,7 @@ async function createJobs(
   // Read once, before anything runs: a large project keeps the lab busy for half a second.
   const files = readProject(submission);
   const known = { mayPing: mayPing(files), oldRuntime: oldRuntimeWarning(files) };
+  const isPinging = submission !== resolve(projectFolder) && runsPing(files);
   const content = isRecorded ? await contentHash(submission) : '';
   const kept = (report: ScenarioReport) =>
     name === undefined ? report : { ...report, events: [] };
@@ -127,6 +130,8 @@ async function createJobs(
             earlier &&
             (await replayRun(earlier, folder, runName, { ...played, ...known, content }));
           if (replayed) return kept(replayed);
+          const skipped = await reasonToSkip(adapter, scenario, isPinging);
+          if (skipped) return reportWithoutRun(named, 'unknown', skipped, runFolder);
           if (isConfirmation && isFirstConfirmation) await builds?.forgetFailures();
           isFirstConfirmation &&= !isConfirmation;
           const built = await buildUnchanged();

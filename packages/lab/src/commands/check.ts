@@ -12,11 +12,13 @@ import { trialFor, trialMsMax } from '@hearsay/grader/adapt/trial';
 import { linesBelow } from '@hearsay/grader/adapt/written';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folder';
-import type { ScenarioReport } from '@hearsay/grader/run/outcome';
+import { isSkipped, type ScenarioReport } from '@hearsay/grader/run/outcome';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import type { NamedScenario } from '@hearsay/grader/run/scenario/load-scenarios';
 import { runSuite } from '@hearsay/grader/run/suite-run';
+import { systemWarnings } from '@hearsay/grader/run/system-gaps';
 import { interruptedCode } from '@hearsay/runtime/cli/command';
+import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { adapterOption, loadSubmission, runsOption } from './grading.js';
 import { labCommand } from './lab-command.js';
 
@@ -63,6 +65,8 @@ export const checkCommand = labCommand(program, async (values, cli) => {
     scored: new Set(),
   });
   if (signal.aborted || report === undefined) return interruptedCode;
+  const skipped = report.outcomes.find(isSkipped);
+  if (skipped !== undefined) throw new UsageError(`the check was ${skipped.saw}`);
   const written = existsSync(report.folder) ? linesBelow(report.folder, adapter) : [];
   const findings = findingsOf(adapter, report.events, written);
   const startProblems = startProblemsOf(trial, report);
@@ -71,7 +75,9 @@ export const checkCommand = labCommand(program, async (values, cli) => {
   if (startProblems.length === 0) cli.print(findingLines(findings, style));
   const file = relative('', adapterFile);
   const start = { part: 'start', line: `Correct how ${file} starts the program.` } as const;
-  const runtime = (report.warnings ?? []).map((line) => ({ part: 'runtime', line }) as const);
+  const runtime = (report.warnings ?? [])
+    .filter((line) => !systemWarnings().includes(line))
+    .map((line) => ({ part: 'runtime', line }) as const);
   // An adapter that hides the messages from the lab is expected to leave checks open.
   const open = adapter.relayed && !adapter.encrypted ? misfitsIn([report]) : [];
   const misfits = startProblems.length > 0 ? [start] : [...misfitsOf(findings), ...open];

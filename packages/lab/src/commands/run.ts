@@ -8,9 +8,10 @@ import {
   ownAdapterFile,
 } from '@hearsay/grader/program/submission/program-folder';
 import { formatEvent } from '@hearsay/grader/report/event-text';
+import { warningsOf } from '@hearsay/grader/report/grade-view';
 import { failureLines, scenarioLines, summaryLines } from '@hearsay/grader/report/scenario-lines';
 import { writeRun } from '@hearsay/grader/report/write-report';
-import { exitCodeOf, type ScenarioReport, verdictOfAll } from '@hearsay/grader/run/outcome';
+import { exitCodeOf, type ScenarioReport, verdictOfTested } from '@hearsay/grader/run/outcome';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { loadScenarios } from '@hearsay/grader/run/scenario/load-scenarios';
 import { runSuite } from '@hearsay/grader/run/suite-run';
@@ -64,12 +65,13 @@ export const runCommand = labCommand(program, async (values, cli) => {
   });
   cli.print(failureLines(reports, cli.style));
   cli.print(summaryLines(reports, performance.now() - beganMs, cli.style));
+  cli.note(warningsOf(reports));
   const written = writeRun(adapter.name, reports, folder);
   if (written.ok) cli.print([`report: ${relative('', written.value)}`]);
   else cli.tell(written.error);
   if (values.json) cli.printJson(summaryOf(reports));
   const outcomes = reports.flatMap((report) => report.outcomes);
-  return exitCodeOf(verdictOfAll(outcomes));
+  return exitCodeOf(verdictOfTested(outcomes));
 });
 
 async function defaultAdapter(submission: string): Promise<string> {

@@ -122,8 +122,9 @@ export class Liveness {
       const reason = outcome.kind === 'failed' ? outcome.reason : undefined;
       if (reason !== 'refused' && reason !== 'closed' && reason !== 'hung-up') return;
       // If the system has repeated the dial, the neighbor's machine has refused it several times.
-      const tookMs = runtime.monotonicMs() - startMs;
-      const wasRepeated = limits.refusalMs > 0 && tookMs >= limits.refusalMs / 2;
+      // Time beyond `dialMs` only shows that this process was paused.
+      const tookMs = Math.min(runtime.monotonicMs() - startMs, limits.dialMs);
+      const wasRepeated = tookMs >= limits.repeatedRefusalMs;
       const counted = reason !== 'refused' ? 0 : wasRepeated ? repeatedRefusalStrikes : 1;
       const strikes = Math.min(refusals + counted, settings.strikesMax);
       for (let strike = refusals + 1; strike <= strikes; strike += 1)
@@ -137,7 +138,7 @@ export class Liveness {
         watch.cancelFastProbe = () => retryTimer.clear();
       }
     };
-    const connectTimeoutMs = settings.livenessIntervalMs + limits.refusalMs;
+    const connectTimeoutMs = Math.max(settings.livenessIntervalMs, limits.dialMs);
     const request = probeAddress(this.context, neighbor.address, done, { connectTimeoutMs });
     watch.cancelFastProbe = () => request.cancel();
   }

@@ -10,6 +10,7 @@ import { flag, type Options, type Values } from '@hearsay/common/options/builder
 import { type TerminalStyle, terminalStyleOf } from './colors.js';
 import { type Program, readCommandLine } from './command-line.js';
 import { endNow, onInterrupt } from './interrupt.js';
+import { withNpmFlags } from './npm-flags.js';
 import { ProgressLine } from './progress-line.js';
 import { UsageError } from './usage-error.js';
 
@@ -35,7 +36,12 @@ export function command<O extends Options>(
   prefix = program.name,
 ): Command {
   const run = async (words: readonly string[]) => {
-    const read = readCommandLine(program, words);
+    const typed = withNpmFlags(program, words);
+    if (!typed.ok) {
+      writeIfRead(process.stderr, `${prefix}: ${typed.error}\n`);
+      return 2;
+    }
+    const read = readCommandLine(program, typed.value);
     writeIfRead(process.stderr, read.stderr);
     if (read.kind === 'run') {
       const cli = new Cli(prefix, read.args, read.values.json === true);

@@ -51,8 +51,8 @@ const cleanUpDelayMs = 1_000;
 const checkedSocketsMax = 16;
 
 /**
- * Windows lets every user open a pipe for reading. Such a client cannot send a request, and must not
- * use up the places of the owner's clients. Beyond this number, the oldest silent one is closed.
+ * Windows lets every user open a pipe for reading. Such a client cannot send a request, and must
+ * not crowd out the owner's clients. Beyond this number, the oldest silent one is closed.
  */
 const silentPipeClientsMax = 32;
 

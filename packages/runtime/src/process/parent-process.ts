@@ -1,3 +1,11 @@
+/**
+ * Notices the end of the parent process.
+ *
+ * `npx seed` runs npx, a shell and the node. A signal to npx ends npx and the shell, but the node
+ * would keep its port. So a node started by npm ends when its parent does. An exception is `nohup
+ * npx seed &`: closing the terminal ends npx, but the node must continue. It is recognized by the
+ * missing terminal.
+ */
 import { isatty } from 'node:tty';
 import { isParent } from '../system/processes.js';
 import { readProcess } from './process-entry.js';

@@ -1,3 +1,8 @@
+/**
+ * Adapts the connection limits to the number of files that the process may open. Otherwise an
+ * attacker could use up all files with silent connections: the system would then refuse every new
+ * client, and no connection would be evicted.
+ */
 import type { NodeRole } from '@hearsay/common/address';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import { readProc } from '../system/files.js';
@@ -51,5 +56,5 @@ export function limitsOrWarn(role: NodeRole, warn: (line: string) => void): Limi
     );
   }
   const { refusalMs } = system;
-  return { ...limits, refusalMs, dialMs: Math.max(limits.dialMs, refusalMs + refusalSpareMs) };
+  return { ...limits, dialMs: Math.max(limits.dialMs, refusalMs + refusalSpareMs) };
 }

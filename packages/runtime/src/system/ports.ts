@@ -28,7 +28,7 @@ export function listenProblem(code: string, { ip, port }: Address): ListenProble
     case 'EPERM':
       if (isWindows) {
         const list = 'netsh interface ipv4 show excludedportrange protocol=tcp';
-        const cause = `is reserved by Windows, often for Hyper-V or WSL ("${list}" lists such ports)`;
+        const cause = `is reserved by Windows, often for Hyper-V or WSL (see "${list}")`;
         return { cause, choice: 'another port' };
       }
       return { cause: 'requires more permissions', choice: 'a port from 1024 on' };

@@ -89,6 +89,16 @@ export function signalGroup(leader: number, signal: NodeJS.Signals | 0, isExitin
   return true;
 }
 
+interface Exit {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+}
+
+/** How a process ended after {@link signalGroup}. Windows reports a kill as exit code 1. */
+export function exitAfter(sent: NodeJS.Signals | undefined, exit: Exit): Exit {
+  return isWindows && sent !== undefined ? { code: null, signal: sent } : exit;
+}
+
 /** The variables of this process. Windows ignores the case of their names, and writes `Path`. */
 export function ownVariables(): [name: string, value: string][] {
   const all = Object.entries(process.env);

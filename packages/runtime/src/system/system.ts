@@ -20,6 +20,10 @@ export const system = {
   hasUnixTools: !isWindows,
   /** Whether a process can be frozen and continued, with SIGSTOP and SIGCONT. */
   canSuspend: !isWindows,
+  /** Other names of Python. On Windows, `python3` is often only a link to the Microsoft Store. */
+  otherPythons: isWindows ? ['python', 'py'] : [],
+  /** Without them, Python would write a legacy encoding to pipes and files on Windows. */
+  pythonVariables: isWindows ? { PYTHONUTF8: '1' } : undefined,
   /** Whether the mode of a file says who may read or run it. */
   hasFileModes: !isWindows,
   /** Whether `statfs` may count in other blocks than those whose size it reports. */

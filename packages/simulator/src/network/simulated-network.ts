@@ -6,7 +6,7 @@
  * of open connections waits until the cut is healed.
  */
 import { type Address, formatAddress, type NodeId } from '@hearsay/common/address';
-import { LIMITS, type Limits } from '@hearsay/common/limits';
+import { LIMITS } from '@hearsay/common/limits';
 import type { Random } from '@hearsay/common/random';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { type Cut, Cuts } from './cuts.js';
@@ -52,7 +52,7 @@ export class SimulatedNetwork {
   /** Answers a lookup. The default reads `hostNames`. */
   ipsOf = (host: string): readonly string[] | undefined => this.hostNames.get(host);
   /** How long a dial may take, and how late a refusal is reported. Windows has other values. */
-  dialLimits: Pick<Limits, 'dialMs' | 'refusalMs'> = LIMITS;
+  dialLimits: { dialMs: number; refusalMs: number } = { dialMs: LIMITS.dialMs, refusalMs: 0 };
   streamTap: StreamTap | undefined;
   delayTap: DelayTap | undefined;
   private datagramTap: DatagramTap | undefined;

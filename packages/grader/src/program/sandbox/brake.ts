@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { system } from '@hearsay/runtime/system/system';
 
 const source = join(projectFolder, 'packages/lab/bin/brake.c');
 
@@ -13,7 +14,7 @@ const source = join(projectFolder, 'packages/lab/bin/brake.c');
  * lab's child processes inherit the answer, so that it is compiled only once.
  */
 export function brakeLibrary(): string {
-  process.env.HEARSAY_BRAKE ??= process.platform === 'linux' ? compile() : '';
+  process.env.HEARSAY_BRAKE ??= system.canPreload ? compile() : '';
   return process.env.HEARSAY_BRAKE;
 }
 

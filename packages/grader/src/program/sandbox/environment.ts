@@ -5,11 +5,13 @@
 
 import { execFile, execFileSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { attempt } from '@hearsay/common/result';
 import { folderVariable } from '@hearsay/runtime/control/socket-files';
 import { readUpTo } from '@hearsay/runtime/files/text-file';
+import { ownVariables } from '@hearsay/runtime/system/processes';
+import { system } from '@hearsay/runtime/system/system';
 
 /** Variables for the lab's own tools, and everything that looks like a secret of the grader. */
 const privatePattern =
@@ -42,18 +44,24 @@ export function programEnvironment(
   lineBuffering ??= findLineBuffering();
   // A Hearsay peer under test must keep to the folder of control sockets that the user has chosen.
   const isInherited = (name: string) => name === folderVariable || !privatePattern.test(name);
-  const inherited = Object.entries(process.env).filter(([name]) => isInherited(name));
+  const inherited = ownVariables().filter(([name]) => isInherited(name));
   const variables: Record<string, string> = {
-    ...(Object.fromEntries(inherited) as Record<string, string>),
+    ...Object.fromEntries(inherited),
     ...lineBuffering,
     ...(library !== '' && { LD_PRELOAD: `${library} ${lineBuffering.LD_PRELOAD ?? ''}`.trim() }),
     PYTHONUNBUFFERED: '1',
+    ...system.pythonVariables,
     // A plot must not open a window, which would block its program.
     MPLBACKEND: 'Agg',
     ...overrides,
   };
   const path = [...pathFolders, variables.PATH ?? '/usr/local/bin:/usr/bin:/bin'];
   return { ...variables, PATH: path.join(delimiter) };
+}
+
+/** Whether a program may keep its last lines in a buffer, as C does where `stdbuf` cannot work. */
+export function mayHoldBackOutput(program: string): boolean {
+  return !system.canPreload && !/^(py|node|java|go\b)/i.test(basename(program));
 }
 
 const pythonPattern = /^python[\d.]*$/;
@@ -70,7 +78,7 @@ const resolvedInterpreters = new Map<string, Promise<string>>();
  * longer than Python itself needs to start (104 ms instead of 39, measured), and the lab starts
  * hundreds of processes, so it looks once.
  *
- * Returns the command itself if it is not such a script.
+ * It also finds a Python that has another name on this system. Any other command is returned.
  *
  * @param overrides the adapter's variables; if they select a Python, the command is not resolved.
  */
@@ -88,10 +96,15 @@ export function resolveInterpreter(
 }
 
 async function askInterpreter(word: string, cwd: string): Promise<string> {
-  if (!isScript(word)) return word;
+  if (system.otherPythons.length === 0 && !isScript(word)) return word;
   const words = ['-c', printExecutableScript];
-  const asked = promisify(execFile)(word, words, { cwd, timeout: answerTimeoutMs });
-  return (await asked.catch(() => undefined))?.stdout.trim() || word;
+  const env = { ...process.env, ...system.pythonVariables };
+  for (const name of new Set([word, ...system.otherPythons])) {
+    const asked = promisify(execFile)(name, words, { cwd, env, timeout: answerTimeoutMs });
+    const path = (await asked.catch(() => undefined))?.stdout.trim();
+    if (path) return path;
+  }
+  return word;
 }
 
 function isScript(word: string): boolean {

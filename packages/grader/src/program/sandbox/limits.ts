@@ -7,6 +7,7 @@ import { execFile } from 'node:child_process';
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
+import { system } from '@hearsay/runtime/system/system';
 import type { CpuLoad } from '../../history/run-event.js';
 import type { Adapter } from '../adapters/adapter.js';
 import { readSchedulingTimes, type SchedulingTimes } from './process-table.js';
@@ -44,6 +45,7 @@ shift 4
 exec nice -n 5 "$@"`;
 
 export function withLimits(command: readonly string[], limits: Limits): string[] {
+  if (!system.hasUnixTools) return [...command];
   const bounds = [
     ((limits.disk + diskSpareMiB) * mebibyte) / blockBytes,
     limits['open-files'],
@@ -132,6 +134,7 @@ const kibibyte = 1_024;
  */
 export function diskUsage(folders: Iterable<string>): Promise<ReadonlyMap<string, number>> {
   return new Promise((resolve) => {
+    if (!system.hasUnixTools) return resolve(new Map());
     const words = ['-sk', '--', ...new Set(folders)];
     execFile('du', words, { timeout: countTimeoutMs, killSignal: 'SIGKILL' }, (_error, counted) => {
       // Errors only mean that a file disappeared, or that there is no `du`.

@@ -1,11 +1,14 @@
 /**
  * Finds the ports that a program listens on without connecting to them: many programs treat any
- * connection as a peer, and some exit when it closes. Only Linux provides this information.
+ * connection as a peer, and some exit when it closes. Only Linux tells whose a socket is. On other
+ * systems, the lab looks whether the ports that it has given to the program are open.
  */
 
 import { closeSync, openSync, readdirSync, readlinkSync, readSync } from 'node:fs';
-import { type Address, parseIp } from '@hearsay/common/address';
+import { setTimeout as elapsed } from 'node:timers/promises';
+import type { Address } from '@hearsay/common/address';
 import { attempt } from '@hearsay/common/result';
+import { addressInProc, listSockets } from '@hearsay/runtime/system/socket-table';
 import { hasProcessTable } from './process-table.js';
 import type { SandboxedProgram } from './sandboxed-program.js';
 
@@ -13,16 +16,8 @@ import type { SandboxedProgram } from './sandboxed-program.js';
 const listeningStates = { tcp: '0A', udp: '07' } as const;
 
 export type SocketType = keyof typeof listeningStates;
-const pollIntervalMs = 50;
-
-/** /proc/net writes an IP as 32-bit words with reversed bytes. */
-function readIp(hex: string): string {
-  const words = hex.match(/.{8}/g) ?? [];
-  const bytes = words.flatMap((word) => [...Buffer.from(word, 'hex')].reverse());
-  if (bytes.length === 4) return bytes.join('.');
-  const groups = Buffer.from(bytes).toString('hex').match(/.{4}/g) ?? [];
-  return parseIp(groups.join(':')) ?? '::';
-}
+/** Without a process table, each poll may start a process. */
+const pollIntervalMs = hasProcessTable ? 50 : 100;
 
 /** One read takes only a few lines of a table. */
 const readBuffer = Buffer.alloc(1_500);
@@ -67,10 +62,7 @@ function addressesOf(inodes: readonly string[], type: SocketType, family: 'ipv4'
     for (const [, address = '', state, inode = ''] of readTable(name).matchAll(socketPattern))
       if (state === listeningStates[type]) table.addressByInode.set(inode, address);
   }
-  return inodes.flatMap((inode): Address[] => {
-    const [ip, port = ''] = table.addressByInode.get(inode)?.split(':') ?? [];
-    return ip === undefined ? [] : [{ ip: readIp(ip), port: Number.parseInt(port, 16) }];
-  });
+  return inodes.flatMap((inode) => table.addressByInode.get(inode) ?? []).map(addressInProc);
 }
 
 /** Inodes of the process's open sockets. */
@@ -90,14 +82,22 @@ function listeningAt(processes: readonly number[], socketType: SocketType): Addr
   return addresses.length > 0 ? addresses : addressesOf(sockets, socketType, 'ipv6');
 }
 
-/**
- * `silent`: timed out; `at` lists the addresses it does listen on. `unknown`: the system does not
- * provide this information, so the caller should just wait.
- */
+/** @param likelyPorts the only ports that are found on a system without a process table. */
+export async function listeningAddresses(
+  program: SandboxedProgram,
+  likelyPorts: readonly number[],
+  socketType: SocketType = 'tcp',
+): Promise<Address[]> {
+  if (hasProcessTable) return listeningAt(program.processes, socketType);
+  return (await listSockets(socketType))
+    .filter(({ port, remotePort }) => remotePort === 0 && likelyPorts.includes(port))
+    .map(({ ip, port }) => ({ ip, port }));
+}
+
+/** `silent`: timed out; `at` lists the addresses it does listen on. */
 export type Readiness =
   | { readonly kind: 'listening' | 'silent'; readonly at: readonly Address[] }
-  | { readonly kind: 'exited' }
-  | { readonly kind: 'unknown' };
+  | { readonly kind: 'exited' };
 
 /**
  * Waits until a program listens on all these ports, or on any port if there are none.
@@ -114,11 +114,10 @@ export async function waitUntilListening(
   const deadlineMs = performance.now() + withinMs;
   for (;;) {
     if (program.exit !== undefined) return { kind: 'exited' };
-    if (!hasProcessTable) return { kind: 'unknown' };
-    const at = listeningAt(program.processes, socketType);
+    const at = await listeningAddresses(program, ports, socketType);
     const open = new Set(at.map(({ port }) => port));
     if (at.length > 0 && ports.every((port) => open.has(port))) return { kind: 'listening', at };
     if (performance.now() >= deadlineMs + extensionMs()) return { kind: 'silent', at };
-    await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
+    await elapsed(pollIntervalMs);
   }
 }

@@ -9,6 +9,7 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { LogReader } from '@hearsay/runtime/log/log-reader';
+import { withSlashes } from '@hearsay/runtime/system/files';
 import {
   lineText,
   OutputLimiter,
@@ -39,7 +40,7 @@ export function matchingFiles(name: string, folder: string): string[] {
   // The program may not have created the folder yet.
   const names = attempt(() => readdirSync(join(folder, below))) ?? [];
   const matches = (one: string) => new RegExp(`^${pattern}$`, 's').test(one);
-  return names.filter(matches).map((one) => join(below, one));
+  return names.filter(matches).map((one) => withSlashes(join(below, one)));
 }
 
 interface FollowedFile {

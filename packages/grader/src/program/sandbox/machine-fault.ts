@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { freemem, totalmem } from 'node:os';
 import { attempt } from '@hearsay/common/result';
 
-const addressPattern = /EADDRINUSE|address (is )?already in use/i;
+const addressPattern = /EADDRINUSE|address (is )?already in use|WinError 10048/i;
 const diskPattern = /ENOSPC|EDQUOT|no space left on device|disk quota exceeded/i;
 const processPattern =
   /(fork|thread|spawn|clone|exec).*(EAGAIN|temporarily unavailable)|can't start new thread|unable to create (new )?native thread|failed to create new OS thread/i;

@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { system } from '@hearsay/runtime/system/system';
 import { brakeLibrary } from './brake.js';
 import { isolatedEntry } from './isolated-entry.js';
 import type { ProcessSupervisor, Usage } from './process-supervisor.js';
@@ -35,7 +36,7 @@ const knownFlags = new Map<string | undefined, string[] | undefined>();
 
 function workingFlags(): string[] | undefined {
   const { PATH, HEARSAY_NO_NAMESPACES } = process.env;
-  if (process.platform !== 'linux' || HEARSAY_NO_NAMESPACES) return undefined;
+  if (!system.hasNamespaces || HEARSAY_NO_NAMESPACES) return undefined;
   // In a user namespace, root would lose its access to the files of other users.
   const network = process.getuid?.() === 0 ? ['--net'] : ['--user', '--map-root-user', '--net'];
   // Some containers allow a network namespace, but no new /proc.

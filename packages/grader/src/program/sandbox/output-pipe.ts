@@ -5,10 +5,13 @@
  * wake the reader at each one, so a spinning program would occupy the lab's processor. A real pipe
  * holds 64 KiB of writes of any size, and can wait a few milliseconds.
  */
-import { execFileSync } from 'node:child_process';
+import { type ChildProcess, execFileSync } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Readable } from 'node:stream';
+import { finished } from 'node:stream/promises';
+import { system } from '@hearsay/runtime/system/system';
 import { nextPoll } from './shared-timer.js';
 
 /** Polling interval while there is output. */
@@ -25,7 +28,7 @@ const chunk = Buffer.allocUnsafeSlow(65_536);
 
 /** The file descriptors of a pipe. */
 interface PipeEnds {
-  /** The caller closes this end once the program has it. */
+  /** This end is closed once the program has it. */
   readonly writeFd: number;
   readonly readFd: number;
 }
@@ -53,20 +56,50 @@ function createPipes(): PipeEnds[] {
   }
 }
 
-export class OutputPipe {
-  readonly ends: PipeEnds;
+export interface OutputPipe {
+  /** What `spawn` takes for the program's stdout and stderr. */
+  readonly stdio: number | 'pipe';
+  /**
+   * Passes on all output; resolves when every writer has exited. The buffer is valid only during
+   * the call.
+   */
+  read(child: ChildProcess, onPiece: (piece: Buffer) => void): Promise<void>;
+  /** Stops reading, even if a process can still write. */
+  close(): void;
+}
+
+export function openOutputPipe(): OutputPipe {
+  return system.hasUnixTools ? new PolledPipe() : new ChildStreams();
+}
+
+/** Without `mkfifo`, Node's own pipes serve. They keep no order between stdout and stderr. */
+class ChildStreams implements OutputPipe {
+  readonly stdio = 'pipe';
+  private streams: Readable[] = [];
+
+  async read({ stdout, stderr }: ChildProcess, onPiece: (piece: Buffer) => void): Promise<void> {
+    this.streams = [stdout, stderr].flatMap((stream) => stream ?? []);
+    await Promise.allSettled(this.streams.map((stream) => finished(stream.on('data', onPiece))));
+  }
+
+  close(): void {
+    for (const stream of this.streams) stream.destroy();
+  }
+}
+
+class PolledPipe implements OutputPipe {
+  readonly stdio: number;
+  private readonly ends: PipeEnds;
   private isOpen = true;
 
   constructor() {
     if (pipePool.length === 0) pipePool.push(...createPipes());
     this.ends = pipePool.pop() as PipeEnds;
+    this.stdio = this.ends.writeFd;
   }
 
-  /**
-   * Passes on all output; resolves when every writer has exited. The buffer is valid only during
-   * the call.
-   */
-  async read(onPiece: (piece: Buffer) => void): Promise<void> {
+  async read(_: ChildProcess, onPiece: (piece: Buffer) => void): Promise<void> {
+    closeSync(this.ends.writeFd);
     let delayMs = busyMs;
     while (this.isOpen) {
       const bytes = this.readAvailable(onPiece);
@@ -76,7 +109,6 @@ export class OutputPipe {
     }
   }
 
-  /** Stops reading, even if a process can still write. */
   close(): void {
     if (this.isOpen) closeSync(this.ends.readFd);
     this.isOpen = false;

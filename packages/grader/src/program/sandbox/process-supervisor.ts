@@ -7,8 +7,8 @@
  */
 
 import { append } from '@hearsay/common/group-by';
-import { attempt } from '@hearsay/common/result';
 import type { ProcessEntry } from '@hearsay/runtime/process/process-entry';
+import { signalGroup } from '@hearsay/runtime/system/processes';
 import { type CpuLoad, spinningCpuShare } from '../../history/run-event.js';
 import { CpuLoadMeter, diskUsage, diskUsageIfSmall, exceededLimit, type Limits } from './limits.js';
 import { hasProcessTable, lowerPriority, setSessionPriority } from './process-table.js';
@@ -81,11 +81,6 @@ class SupervisedEntry {
     /** Size of its folder at the last check; undefined before the first check of a large folder. */
     public folderBytes: number | undefined,
   ) {}
-}
-
-function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
-  // It fails if the group has already exited.
-  return attempt(() => process.kill(-group, signal)) ?? false;
 }
 
 export class ProcessSupervisor {

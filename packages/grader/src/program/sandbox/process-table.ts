@@ -3,8 +3,9 @@ import { closeSync, openSync, readdirSync, readFileSync, writeFileSync } from 'n
 import { setPriority } from 'node:os';
 import { attempt } from '@hearsay/common/result';
 import * as entries from '@hearsay/runtime/process/process-entry';
+import { system } from '@hearsay/runtime/system/system';
 
-export const hasProcessTable = process.platform === 'linux';
+export const hasProcessTable = system.hasProc;
 
 /** The IDs of all processes, in ascending order; empty if the system does not list them. */
 export function processIds(): number[] {

@@ -8,13 +8,14 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync } from 'node:fs';
 import { type ExitStatus, RunningProcess } from '@hearsay/runtime/process/running-process';
+import { exitAfter, groupOptions } from '@hearsay/runtime/system/processes';
+import { system } from '@hearsay/runtime/system/system';
 import type { CpuLoad } from '../../history/run-event.js';
 import type { ProgramConfig } from '../adapters/adapter.js';
 import { programEnvironment } from './environment.js';
 import { diskLimitText, type Limits, withLimits } from './limits.js';
-import { OutputPipe } from './output-pipe.js';
+import { type OutputPipe, openOutputPipe } from './output-pipe.js';
 import { type OutputLine, OutputRecorder } from './output-recorder.js';
 import type { ProcessSupervisor, SupervisedNode } from './process-supervisor.js';
 
@@ -59,6 +60,7 @@ export class SandboxedProgram extends RunningProcess {
   private readonly output: OutputRecorder;
   private readonly prompts: PromptAnswerer;
   private child!: ChildProcess;
+  private lastSignal: NodeJS.Signals | undefined;
 
   constructor(
     private readonly options: SandboxedProgramOptions,
@@ -68,7 +70,7 @@ export class SandboxedProgram extends RunningProcess {
     super(graceMs);
     this.output = new OutputRecorder(options.output, (line) => callbacks.onLine?.(line));
     this.prompts = new PromptAnswerer(options.answers);
-    const pipe = new OutputPipe();
+    const pipe = openOutputPipe();
     const supervised = {
       ...options,
       onLimitExceeded: (limit: string) => this.reportExceededLimit(limit),
@@ -76,17 +78,16 @@ export class SandboxedProgram extends RunningProcess {
       isUp: () => callbacks.isUp?.() ?? false,
     };
     this.node = supervisor.start(supervised, (markerVariables) => {
-      const [shell = '', ...words] = withLimits(options.command, options.limits);
-      this.child = spawn(shell, words, {
+      const [file = '', ...words] = withLimits(options.command, options.limits);
+      this.child = spawn(file, words, {
         cwd: options.folder,
         env: { ...options.environment, ...markerVariables },
         // Many programs exit or spin when their input is closed.
-        stdio: ['pipe', pipe.ends.writeFd, pipe.ends.writeFd],
-        detached: true,
+        stdio: ['pipe', pipe.stdio, pipe.stdio],
+        ...groupOptions,
       });
       return this.child.pid;
     });
-    closeSync(pipe.ends.writeFd);
     this.pid = this.child.pid;
     this.exited = this.watchExit(pipe);
     // Some programs read their input without asking.
@@ -118,15 +119,18 @@ export class SandboxedProgram extends RunningProcess {
   }
 
   protected signal(signal: NodeJS.Signals): void {
+    this.lastSignal = signal;
     this.supervisor.signal(this.node, signal);
   }
 
   private async watchExit(pipe: OutputPipe): Promise<ExitStatus> {
-    const outputRead = pipe.read((piece) => this.handleOutput(piece));
+    const outputRead = pipe.read(this.child, (piece) => this.handleOutput(piece));
     this.child.stdin?.on('error', () => {}); // It closed its input, or has exited.
-    const [code, signal] = await once(this.child, 'exit').catch((error: Error) => {
+    const [code, signal] = await once(this.child, 'exit').catch((error: NodeJS.ErrnoException) => {
       // No process could be started.
-      this.output.write(Buffer.from(`${error.message}\n`));
+      const isMissing = error.code === 'ENOENT' && !system.hasUnixTools;
+      const missing = `there is no program ${error.path}: install it, or ${system.linuxAdvice}`;
+      this.handleOutput(Buffer.from(`${isMissing ? missing : error.message}\n`));
       return [127, null];
     });
     // The system itself enforces the limit on the size of a file.
@@ -138,7 +142,7 @@ export class SandboxedProgram extends RunningProcess {
     clearTimeout(timer);
     this.output.finish();
     this.child.stdin?.destroy();
-    this.exit = { code, signal, wallMs: Date.now() };
+    this.exit = { ...exitAfter(this.lastSignal, { code, signal }), wallMs: Date.now() };
     return this.exit;
   }
 

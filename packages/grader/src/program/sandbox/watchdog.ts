@@ -1,10 +1,11 @@
 /**
  * Kills the remaining nodes if the lab itself dies, even by SIGKILL. It is one small process per
- * lab process (`bin/watchdog.sh`).
+ * lab process (`bin/watchdog.sh`). Windows needs none, since it ends the lab's children itself.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { system } from '@hearsay/runtime/system/system';
 
 const script = join(projectFolder, 'packages/lab/bin/watchdog.sh');
 
@@ -17,7 +18,7 @@ export class Watchdog {
 
   /** Call it before each node starts. */
   start(): void {
-    if (this.child !== undefined) return;
+    if (this.child !== undefined || !system.hasUnixTools) return;
     const child = spawn('/bin/sh', [script, this.marker], {
       stdio: ['pipe', 'ignore', 'ignore'],
       detached: true,

@@ -100,10 +100,10 @@ export function outsideFolderError(path: string): SetupError {
   return new SetupError(`${path} lies outside the folder: name a file of the submission`);
 }
 
-/** Whether a path, with links resolved, lies in the folder. */
+/** Whether a path, with links resolved, lies in the folder. On macOS, /tmp is a link itself. */
 export async function resolvesInside(folder: string, path: string): Promise<boolean> {
   const real = await realpath(path).catch(() => realpath(dirname(path)).catch(() => undefined));
-  return real !== undefined && isInside(folder, real);
+  return real !== undefined && isInside(await realpath(folder), real);
 }
 
 /** Applies the `replace` of an adapter to a copy of the program. Throws a `SetupError`. */

@@ -6,6 +6,7 @@ import { type Dirent, readdirSync, statSync } from 'node:fs';
 import { basename, extname, join, relative } from 'node:path';
 import { attempt } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
+import { withSlashes } from '@hearsay/runtime/system/files';
 import { type Adapter, programConfigsOf } from '../adapters/adapter.js';
 import { splitShellWords } from '../adapters/shell-words.js';
 import { contentHash, isSystemName, libraryFolderNames } from './submission-files.js';
@@ -153,6 +154,6 @@ export function filesBelow(root: string): string[] {
     if (folders.length < foldersMax) folders.push(...subfoldersOf(folder));
   }
   return folders.flatMap((folder) =>
-    filesIn(folder).map((name) => relative(root, join(folder, name))),
+    filesIn(folder).map((name) => withSlashes(relative(root, join(folder, name)))),
   );
 }

@@ -33,8 +33,19 @@ export const isDescription = (path: string): boolean => /readme|\.(?:md|html?)$/
  * library. Only a program whose source is there can be known not to.
  */
 export function mayPing(files: ProjectFiles): boolean {
-  const sources = [...files].filter(
-    ([path, text]) => text !== '' && !/\.txt$/i.test(path) && !isDescription(path),
+  const sources = sourcesIn(files);
+  return sources.length === 0 || sources.some((text) => pingPattern.test(text));
+}
+
+/** Whether a program seems to run the command `ping`, which needs a flag for the count. */
+export function runsPing(files: ProjectFiles): boolean {
+  return sourcesIn(files).some(
+    (text) => /["'`/]ping\b/.test(text) && /["' ]-[cn](?![a-z])/.test(text),
   );
-  return sources.length === 0 || sources.some(([, text]) => pingPattern.test(text));
+}
+
+function sourcesIn(files: ProjectFiles): string[] {
+  return [...files].flatMap(([path, text]) =>
+    text !== '' && !/\.txt$/i.test(path) && !isDescription(path) ? text : [],
+  );
 }

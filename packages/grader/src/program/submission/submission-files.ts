@@ -18,6 +18,7 @@ import {
 } from 'node:fs/promises';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
+import { withSlashes } from '@hearsay/runtime/system/files';
 import { SetupError, setupFailure } from '../adapters/placeholders.js';
 
 /** The most files and folders that are copied. Submissions of courses have a few dozen. */
@@ -65,7 +66,10 @@ export async function copySubmission(from: string, to: string): Promise<Result<v
       if (status.isSymbolicLink()) {
         await copyLink(source, target);
       } else if (status.isDirectory()) {
-        await (libraryFolderNames.has(name) ? symlink(source, target) : copyFolder(path));
+        // On Windows, only this kind of link needs no administrator.
+        await (libraryFolderNames.has(name)
+          ? symlink(source, target, 'junction')
+          : copyFolder(path));
       } else if (status.isFile()) {
         bytes += status.size;
         if (bytes > copiedBytesMax) throw tooLarge(`${copiedBytesMax / 1_048_576} MiB`);
@@ -115,7 +119,7 @@ export async function contentHash(folder: string): Promise<string> {
     const entries = await readdir(join(folder, below), { withFileTypes: true });
     for (const entry of entries.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
       if (isSystemName(entry.name) || generatedNames.has(entry.name)) continue;
-      const path = join(below, entry.name);
+      const path = withSlashes(join(below, entry.name));
       hash.update(`${JSON.stringify(path)}\n`);
       if (entry.isDirectory()) await add(path);
       else if (entry.isSymbolicLink()) hash.update(await readlink(join(folder, path)));

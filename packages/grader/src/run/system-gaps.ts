@@ -1,0 +1,49 @@
+/**
+ * What the lab cannot test on Windows or macOS. It is named as skipped and stays open, so that a
+ * program never loses points for the system on which it was checked.
+ */
+import { portState } from '@hearsay/cluster/ports/port-state';
+import { ownIpsFor } from '@hearsay/cluster/ports/run-ports';
+import { canListSockets } from '@hearsay/runtime/system/socket-table';
+import { system } from '@hearsay/runtime/system/system';
+import type { Adapter } from '../program/adapters/adapter.js';
+import { type Outcome, skippedPrefix } from './outcome.js';
+import type { Scenario } from './scenario/scenario.js';
+import { needsOwnIps } from './startup-addresses.js';
+
+function skippedBecause(lack: string): string {
+  return `${skippedPrefix} ${system.name} ${lack}: ${system.linuxAdvice}`;
+}
+
+/** Says why this system cannot play a scenario with this program, or is undefined if it can. */
+export async function reasonToSkip(adapter: Adapter, { steps }: Scenario, runsPing: boolean) {
+  if (!system.canSuspend && steps.some((step) => step.stop ?? step.continue))
+    return skippedBecause('cannot freeze a process');
+  if (!(await canListSockets())) return skippedBecause('does not list open ports with `netstat`');
+  if (!system.hasProc && adapter['chooses-ports'])
+    return skippedBecause('does not tell the lab which port a program has chosen');
+  if (!system.hasUnixTools && runsPing && steps.some(({ kill }) => kill))
+    return skippedBecause('answers the `ping` command even for a killed node');
+  const [ip = ''] = ownIpsFor(['any node']).values();
+  if (needsOwnIps(adapter) && (await portState({ ip, port: 0 })) === 'not-here')
+    return skippedBecause('has no loopback IP for each node');
+  return undefined;
+}
+
+/** Marks the expectations that need a measurement of processor time. */
+export function withSkippedChecks(outcomes: readonly Outcome[]): Outcome[] {
+  const saw = skippedBecause("does not tell the lab a program's use of the processor");
+  return outcomes.map((one) =>
+    one.check === 'stays-calm' && !one.isUnseen && !system.hasProc ? { ...one, saw } : one,
+  );
+}
+
+/** Names the limits of an adapter that this system does not enforce, if there are any. */
+export function systemWarnings(): string[] {
+  if (system.hasProc) return [];
+  const limits = system.hasUnixTools ? 'the limits on memory and processes' : 'all resource limits';
+  return [
+    `on ${system.name}, the lab has skipped ${limits}, and cannot see whether a busy machine ` +
+      `has delayed a program: for a final grade, ${system.linuxAdvice}`,
+  ];
+}

@@ -196,7 +196,10 @@ function compacted(file) {
   const text = file.text.replace(/^ +\/\*\*(?:[^*]|\*(?!\/))*\*\/\n/gm, '');
   if (/(nodes|library)\.cjs$/.test(file.path)) {
     const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
-    return { path: file.path, contents: text.replace(/[\x80-\uffff]/g, escaped) };
+    // The library repeats most of nodes.cjs, so it keeps its names but not its layout.
+    const dense = { minifyWhitespace: true, lineLimit: 200, target: 'node20.12' };
+    const code = file.path.endsWith('library.cjs') ? transformSync(text, dense).code : text;
+    return { path: file.path, contents: code.replace(/[\x80-\uffff]/g, escaped) };
   }
   const count = (pattern) => text.match(pattern)?.length ?? 0;
   const isOurs = count(/^\/\/ node_modules\//gm) <= count(/^\/\/ packages\//gm);

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseConfig } from '@hearsay/common/config-text';
+import { withSlashes } from '@hearsay/runtime/system/files';
 import { expect, test } from 'vitest';
 import { isForLogrotate, platformScripts, runElsewhere } from './document-blocks.js';
 import { type Block, documents, type Markdown, root } from './markdown.js';
@@ -96,6 +97,8 @@ test('every file in examples/ is named by a test or a tested command, or importe
   const isUsed = (path: string): boolean =>
     tests.includes(path.replace(/^seeing\/(.+)\.yaml$/, "'$1'")) ||
     examples.includes(`from './${path}'`);
-  const paths = readdirSync(join(root, 'examples'), { recursive: true }).map(String);
+  const paths = readdirSync(join(root, 'examples'), { recursive: true })
+    .map(String)
+    .map(withSlashes);
   expect(paths.filter((path) => path.includes('.') && !isUsed(path))).toEqual([]);
 });

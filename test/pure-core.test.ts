@@ -2,8 +2,7 @@
  * The compiler refuses what would make the core impure. `npm run types` compiles the core itself.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
@@ -31,11 +30,12 @@ const impure = [
 ];
 
 test('clocks, timers, chance, sockets and files do not compile in the pure core', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'pure-'));
+  // Below the project, the compiler finds the packages. Git and the other tests ignore `runs`.
+  mkdirSync(join(root, 'runs'), { recursive: true });
+  const folder = mkdtempSync(join(root, 'runs', 'pure-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const sources = [...pure, ...impure];
   for (const [index, text] of sources.entries()) writeFileSync(join(folder, `${index}.mts`), text);
-  symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'), 'junction');
   const settings = {
     extends: join(root, 'tsconfig.pure.json'),
     include: ['*.mts', join(root, 'packages/common/pure.d.ts')],

@@ -61,6 +61,11 @@ test('the page makes no markup from text', () => {
   expect(findings(page, /\b(innerHTML|outerHTML|insertAdjacentHTML)\b/)).toEqual([]);
 });
 
+test('only the folder runtime/src/system asks which system this is: add an ability there', () => {
+  const others = sources.filter(({ path }) => !path.startsWith('packages/runtime/src/system/'));
+  expect(findings(others, /process\.platform|\bis(Windows|MacOs)\b/)).toEqual([]);
+});
+
 test('no line is over 100 columns: break the text or the expression', () => {
   // A regular expression and the name of a test cannot be broken without harm.
   const unbreakable =

@@ -11,6 +11,7 @@ import type { NodeProcess } from '@hearsay/cluster/processes/node-process';
 import { formatJsonLine, formatLogLine, type LogEntry } from '@hearsay/common/log/log-line';
 import type { EventName, RecordOf } from '@hearsay/common/log/records';
 import type { Result } from '@hearsay/common/result';
+import { groupOptions, ownVariables, signalGroup } from '@hearsay/runtime/system/processes';
 import { root } from '../markdown.js';
 import { freePort } from '../ports.js';
 import { pollUntil } from './classic-harness.js';
@@ -63,7 +64,7 @@ class RunningCommand {
   ) {
     const stdio: ['ignore', 'pipe', 'pipe'] = ['ignore', 'pipe', 'pipe'];
     // In a process group of its own, which is what a terminal sends Ctrl-C to.
-    const child = spawn('sh', ['-c', command], { ...options, stdio, detached: true });
+    const child = spawn(command, { ...options, ...groupOptions, stdio, shell: true });
     this.child = child;
     // Simulations must not delay the nodes of tests beside them.
     const isPatient = / (fuzz|sim|study)\b/.test(command) && child.pid !== undefined;
@@ -114,11 +115,7 @@ class RunningCommand {
   }
 
   private signal(signal: NodeJS.Signals): void {
-    try {
-      process.kill(-(this.child.pid as number), signal);
-    } catch {
-      // It has just ended, and will say so.
-    }
+    signalGroup(this.child.pid as number, signal);
   }
 }
 
@@ -206,8 +203,8 @@ export class Session {
 
   /** The environment of a person who has set nothing but where config, logs and sockets are. */
   private environment(): NodeJS.ProcessEnv {
-    const set = Object.entries(process.env).filter(
-      ([name]) => !/^HEARSAY_|_COLOR$|^npm_(lifecycle|command)/.test(name),
+    const set = ownVariables().filter(
+      ([name]) => !/^HEARSAY_|_COLOR$|^npm_(lifecycle|command)/i.test(name),
     );
     return {
       ...Object.fromEntries(set),

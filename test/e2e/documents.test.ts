@@ -10,6 +10,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseLogLine } from '@hearsay/common/log/log-line';
+import { isWindows } from '@hearsay/runtime/system/system';
 import { describe, expect, test } from 'vitest';
 import { commandsOf, isForLogrotate, startsOwnNode } from '../document-blocks.js';
 import { documents } from '../markdown.js';
@@ -110,10 +111,12 @@ describe('the commands', () => {
         expect(exit, transcript).toBe(0);
       }
       // Without a shell between, which no terminal puts into the command's process group.
-      const running = session.start(`exec ${command}`);
+      // A program cannot type Ctrl-C on Windows, so there `npm start` is told when to end.
+      const running = session.start(isWindows ? `${command} -- --for 15s` : `exec ${command}`);
       await running.untilPrinted(sign.works);
       expect(running.exit, running.transcript()).toBeUndefined();
-      expect(await running.interrupt(), running.transcript()).toBe(0);
+      const exit = await (isWindows ? running.untilExit(40_000) : running.interrupt());
+      expect(exit, running.transcript()).toBe(0);
       if (!sign.seeds)
         expect(session.nodesCutShort(), 'every node writes its last records').toEqual([]);
       expect(running.transcript()).toMatch(new RegExp(sign.ends, 'm'));

@@ -2,7 +2,8 @@
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { peerFolders, socketPath } from '@hearsay/runtime/control/socket-files';
+import { system } from '@hearsay/runtime/system/system';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { scratchFolder } from '../../runtime/test/scratch.js';
 import { ConnectError, type ConnectedPeer, connectPeer, type Message } from '../src/index.js';
@@ -16,6 +17,11 @@ beforeEach(() => {
   vi.stubEnv('HEARSAY_CONTROL_DIR', folder);
 });
 afterEach(() => void vi.unstubAllEnvs());
+
+const pathFor = (ip: string, port: number) =>
+  socketPath(peerFolders()[0] as string, { listen: { ip, port } });
+/** Named pipes have no folder in which this test's peer would be the only one. */
+const connectToOnly = (peer: number) => connectPeer(system.usesPipes ? { peer } : {});
 
 async function connected() {
   const peer = await real.createPeer({ overlay: 'mesh', control: 'on', name: 'a', topics: ['t'] });
@@ -83,28 +89,31 @@ async function hangingUp(ip: string, port: number, address = `${ip}:${port}`) {
     client.write(`${JSON.stringify({ protocol: 1, address, name: 'other' })}\n`);
   });
   onTestFinished(() => void server.close());
-  await once(server.listen(join(folder, `${ip}_${port}.sock`)), 'listening');
+  await once(server.listen(pathFor(ip, port)), 'listening');
   return visits;
 }
 
-test('a port or an address leads to its peer without touching any other socket', async () => {
-  const visits = await hangingUp('127.0.0.1', 1);
-  const advertise = '127.0.0.2:2';
-  const peer = await real.createPeer({ noSeeds: true, control: 'on', advertise, name: '3' });
-  const [, port] = /_(\d+)@/.exec(readdirSync(folder).join()) as string[];
-  for (const one of [port, `127.0.0.1:${port}`, advertise, 3]) {
-    const client = await connectPeer({ peer: one });
-    await client.close();
-    expect(client.address).toBe(advertise);
-  }
-  for (const one of [4, '127.0.0.1:4', '127.0.0.3:1']) {
-    await expect(connectPeer({ peer: one })).rejects.toThrow(/no peer matches .* 127.0.0.1:1, /);
-  }
-  expect(visits).toEqual([]);
-  await expect(connectPeer()).rejects.toThrow('2 peers run');
-  await peer.close();
-  expect(readdirSync(folder)).toEqual(['127.0.0.1_1.sock']);
-});
+test.runIf(!system.usesPipes)(
+  'a port or an address leads to its peer without touching any other socket',
+  async () => {
+    const visits = await hangingUp('127.0.0.1', 1);
+    const advertise = '127.0.0.2:2';
+    const peer = await real.createPeer({ noSeeds: true, control: 'on', advertise, name: '3' });
+    const [, port] = /_(\d+)@/.exec(readdirSync(folder).join()) as string[];
+    for (const one of [port, `127.0.0.1:${port}`, advertise, 3]) {
+      const client = await connectPeer({ peer: one });
+      await client.close();
+      expect(client.address).toBe(advertise);
+    }
+    for (const one of [4, '127.0.0.1:4', '127.0.0.3:1']) {
+      await expect(connectPeer({ peer: one })).rejects.toThrow(/no peer matches .* 127.0.0.1:1, /);
+    }
+    expect(visits).toEqual([]);
+    await expect(connectPeer()).rejects.toThrow('2 peers run');
+    await peer.close();
+    expect(readdirSync(folder)).toEqual(['127.0.0.1_1.sock']);
+  },
+);
 
 test('an older peer that listens on all IPs is found by its advertised address', async () => {
   await hangingUp('0.0.0.0', 1, '127.0.0.2:1');
@@ -120,7 +129,7 @@ test.each<[string, boolean, (client: ConnectedPeer) => Promise<unknown>]>([
   ['fetchMembers', false, (client) => client.fetchMembers()],
 ])('%s without a reply rejects with unconfirmed: %s', async (_, unconfirmed, call) => {
   await hangingUp('127.0.0.1', 1);
-  await expect(call(await connectPeer())).rejects.toMatchObject({ code: 'CLOSED', unconfirmed });
+  await expect(call(await connectToOnly(1))).rejects.toMatchObject({ code: 'CLOSED', unconfirmed });
 });
 
 test('a query that an embedded peer has sent before it closes is unconfirmed', async () => {
@@ -133,7 +142,7 @@ test('a query that an embedded peer has sent before it closes is unconfirmed', a
 test('a program and the clients of its control socket share one allowance', async () => {
   const peer = await real.createPeer({ overlay: 'mesh', control: 'on', publishRate: 1 });
   await real.createPeer({ overlay: 'mesh', connect: [peer.address] });
-  const client = await connectPeer();
+  const client = await connectToOnly(portOf(peer));
   onTestFinished(() => client.close());
   await Promise.all(numbers(400).map((text) => peer.publish(text)));
   // On a slow machine, the allowance has grown by a few messages meanwhile.
@@ -145,7 +154,7 @@ test('a connected program sends requests, and keeps its default for receipts und
   const lan = { profile: 'lan', host: '127.0.0.1' } as const;
   const peer = await real.createPeer({ ...lan, control: 'on' });
   const other = await real.createPeer({ ...lan, connect: [peer.address], name: 'b' });
-  const client = await connectPeer();
+  const client = await connectToOnly(portOf(peer));
   onTestFinished(() => client.close());
   other.respond(({ data }) => (data === undefined ? new Promise(() => {}) : data.join()));
   const answer = await client.request('b', Uint8Array.of(0, 255), { timeout: '20s' });
@@ -172,8 +181,8 @@ test.each([true, false])(
         });
     });
     onTestFinished(() => void server.close());
-    await once(server.listen(join(folder, '127.0.0.1_1.sock')), 'listening');
-    const client = await connectPeer();
+    await once(server.listen(pathFor('127.0.0.1', 1)), 'listening');
+    const client = await connectToOnly(1);
     onTestFinished(() => client.close());
     if (!listens) client.on('message', () => {});
     const [event] = await once(client, listens ? 'gap' : 'warning');

@@ -1,7 +1,9 @@
 /** The option `http`, with real sockets. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { request } from 'node:http';
 import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { PeerMonitor } from '@hearsay/peer/monitoring/peer-monitor';
 import { serveHttp } from '@hearsay/runtime/http/serve-http';
 import { expect, onTestFinished, test } from 'vitest';
@@ -9,8 +11,10 @@ import { freePort } from '../../../test/ports.js';
 import { real } from './nodes.js';
 
 async function get(port: number, path: string, method = 'GET'): Promise<string> {
-  const response = await fetch(`http://127.0.0.1:${port}${path}`, { method });
-  return `${response.status} ${await response.text()}`.trim();
+  // `fetch` turns on TCP keep-alive with options that Wine lacks.
+  const sent = request({ host: '127.0.0.1', port, path, method, agent: false }).end();
+  const [response] = await once(sent, 'response');
+  return `${response.statusCode} ${await text(response)}`.trim();
 }
 
 async function servingPeer() {

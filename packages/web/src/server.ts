@@ -11,7 +11,7 @@ import { formatEndpoint, isLoopbackIp, isWildcardIp } from '@hearsay/common/addr
 import type { Values } from '@hearsay/common/options/builders';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { codeOf } from '@hearsay/runtime/files/system-error';
-import { listenProblem } from '@hearsay/runtime/system/ports';
+import { likelyUser, listenProblem } from '@hearsay/runtime/system/ports';
 import { z } from 'zod';
 import { flightsMax } from './model/flights.js';
 import { pageDocument } from './page-document.js';
@@ -113,6 +113,8 @@ export async function listen(
 }
 
 function listenErrorText(code: string, ip: string, port = defaultWebPort): string {
+  if (code === 'EADDRINUSE')
+    return `port ${port} is taken${likelyUser(port)}: choose another --web-port`;
   const { cause, choice, isOfIp } = listenProblem(code, { ip, port });
   if (isOfIp) return `${ip} ${cause}: choose another --web-host`;
   return `port ${port} ${cause}: choose ${choice} with --web-port`;

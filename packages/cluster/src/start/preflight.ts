@@ -9,7 +9,7 @@ import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import { unwritableReason } from '@hearsay/runtime/files/make-folder';
 import { errorCodeOf } from '@hearsay/runtime/files/system-error';
 import { readConfigFile } from '@hearsay/runtime/node-config';
-import { listenProblem } from '@hearsay/runtime/system/ports';
+import { likelyUser, listenProblem } from '@hearsay/runtime/system/ports';
 import { portState } from '../ports/port-state.js';
 
 export interface PreflightResult {
@@ -83,6 +83,6 @@ export function portTakenMessage(
   { config, isDefault }: Pick<PreflightResult, 'config' | 'isDefault'>,
 ): string {
   const fix = isDefault ? otherSeedsFix : `change the port in ${config}`;
-  const { cause } = listenProblem('EADDRINUSE', addressOf(address));
-  return `the port of seed ${address} ${cause}: stop it, or ${fix}`;
+  const user = likelyUser(addressOf(address).port);
+  return `the port of seed ${address} is in use${user}: stop the other program, or ${fix}`;
 }

@@ -38,7 +38,8 @@ export function processLimitFor(adapter: Adapter, isUnchanged = false): number {
   const perCpu = slow ? slowProcessesPerCpu : quickProcessesPerCpu;
   // Where the lab cannot measure the load of the programs, it leaves more room.
   const processors = availableParallelism() / (system.hasProc ? 1 : 2);
-  return processors * (sharesFiles(adapter) ? sharingProcessesPerCpu : perCpu);
+  const limit = processors * (sharesFiles(adapter) ? sharingProcessesPerCpu : perCpu);
+  return Math.min(limit, system.labNodesMax);
 }
 
 /** Programs that share files have no intervals. */

@@ -16,7 +16,10 @@ function skippedBecause(lack: string): string {
 }
 
 /** Says why this system cannot play a scenario with this program, or is undefined if it can. */
-export async function reasonToSkip(adapter: Adapter, { steps }: Scenario, runsPing: boolean) {
+export async function reasonToSkip(adapter: Adapter, scenario: Scenario, runsPing: boolean) {
+  const { steps, network } = scenario;
+  if (network.seeds + network.peers > system.labNodesMax)
+    return skippedBecause(`needs too many sockets for more than ${system.labNodesMax} nodes`);
   if (!system.canSuspend && steps.some((step) => step.stop ?? step.continue))
     return skippedBecause('cannot freeze a process');
   if (!(await canListSockets())) return skippedBecause('does not list open ports with `netstat`');

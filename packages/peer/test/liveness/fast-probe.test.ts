@@ -211,3 +211,16 @@ test('A11: a neighbor that closes its connection in good order is neither probed
   expect(recordsOf(peer, 'dead-reported')).toEqual([]);
   expect(removalReasonsOf(peer)).toEqual(['refused: surplus']);
 });
+
+test('A11, repeatedRefusalMs: a refusal that Windows reports after two seconds is three strikes', () => {
+  const dialMs = 3_000;
+  const peer = { ...fastDetection, livenessIntervalMs: 1_000 };
+  const { simulator, peers } = peerPair({ peer, limits: { dialMs } });
+  const [watcher, victim] = peers;
+  simulator.dialLimits = { dialMs, refusalMs: 2_000 };
+  victim.kill('reset');
+  simulator.run({ forMs: 2_000 });
+  expect(recordsOf(watcher, 'dead-reported')).toEqual([]);
+  simulator.run({ forMs: 10 });
+  expect(recordsOf(watcher, 'dead-reported')).toHaveLength(1);
+});

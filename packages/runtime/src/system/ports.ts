@@ -13,17 +13,19 @@ export interface ListenProblem {
 
 const airPlayPorts = [5_000, 7_000];
 
+/** Names the part of the system that often has this port, in parentheses. Otherwise it is empty. */
+export function likelyUser(port: number): string {
+  return isMacOs && airPlayPorts.includes(port)
+    ? ' (probably the AirPlay Receiver, which you can turn off in System Settings)'
+    : '';
+}
+
 /** @param code the system's error code, such as `EADDRINUSE`. */
 export function listenProblem(code: string, { ip, port }: Address): ListenProblem {
   const otherIp = { choice: 'one of its addresses', isOfIp: true };
   switch (code) {
-    case 'EADDRINUSE': {
-      const user =
-        isMacOs && airPlayPorts.includes(port)
-          ? ' (probably the AirPlay Receiver, which you can turn off in System Settings)'
-          : '';
-      return { cause: `is in use by another program${user}`, choice: 'another port' };
-    }
+    case 'EADDRINUSE':
+      return { cause: `is in use by another program${likelyUser(port)}`, choice: 'another port' };
     case 'EACCES':
     case 'EPERM':
       if (isWindows) {

@@ -38,6 +38,11 @@ export const system = {
   usesPipes: isWindows,
   /** `sun_path` without its final zero. Node would cut a longer path off. */
   socketPathBytesMax: isLinux ? 107 : 103,
+  /**
+   * The nodes that the lab may run at once. It listens on a port for each pair of nodes in a
+   * network, and on Windows, Node keeps 32 sockets ready for each port.
+   */
+  labNodesMax: isWindows ? 40 : Number.POSITIVE_INFINITY,
   /** Windows repeats a dial that another machine has refused four times, half a second apart. */
   refusalMs: isWindows ? 2_000 : 0,
 } as const;

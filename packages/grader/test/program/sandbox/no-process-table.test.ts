@@ -1,5 +1,6 @@
 /** Systems such as macOS have no /proc, so the lab knows a program only by its process group. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { freePort } from '../../../../../test/ports.js';
 import { waitUntilListening } from '../../../src/program/sandbox/listening-ports.js';
 import { ProgramRunner, waitUntil } from './program-runner.js';
 
@@ -21,7 +22,7 @@ const onLinux = test.runIf(process.platform === 'linux');
 onLinux('a program is killed together with its children', async () => {
   const { program, observed } = runner.start(['sh', '-c', 'sleep 99 & echo up; wait']);
   await waitUntil(() => observed.lines.length > 0);
-  expect(await waitUntilListening(program, [1], 0)).toEqual({ kind: 'unknown' });
+  expect(await waitUntilListening(program, [1], 0)).toEqual({ kind: 'silent', at: [] });
   program.kill();
   expect(await program.exited).toMatchObject({ signal: 'SIGKILL' });
   expect(runner.remainingPids).toEqual([]);
@@ -31,4 +32,15 @@ onLinux('a program runs until its last process has exited', async () => {
   const { program, observed } = runner.start(['sh', '-c', '(sleep 1.5; echo late) &']);
   await program.exited;
   expect(observed.texts).toEqual(['late']);
+});
+
+onLinux('a program listens as soon as the port that it was given is open', async () => {
+  const port = await freePort();
+  const { program } = runner.start([
+    'node',
+    '-e',
+    `net.createServer().listen(${port}, '127.0.0.1')`,
+  ]);
+  const at = [{ ip: '127.0.0.1', port }];
+  expect(await waitUntilListening(program, [port], 30_000)).toEqual({ kind: 'listening', at });
 });

@@ -6,7 +6,7 @@
 
 import { readFile, realpath, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Address } from '@hearsay/common/address';
 import { type Result, success } from '@hearsay/common/result';
 import type { Adapter } from '../adapters/adapter.js';
@@ -100,10 +100,12 @@ export function outsideFolderError(path: string): SetupError {
   return new SetupError(`${path} lies outside the folder: name a file of the submission`);
 }
 
-/** Whether a path, with links resolved, lies in the folder. On macOS, /tmp is a link itself. */
+/** Whether a path, with links resolved, lies in the folder. */
 export async function resolvesInside(folder: string, path: string): Promise<boolean> {
   const real = await realpath(path).catch(() => realpath(dirname(path)).catch(() => undefined));
-  return real !== undefined && isInside(await realpath(folder), real);
+  // On macOS, /tmp is a link. The folder itself must be none, since a program can replace it.
+  const parent = await realpath(dirname(folder));
+  return real !== undefined && isInside(join(parent, basename(folder)), real);
 }
 
 /** Applies the `replace` of an adapter to a copy of the program. Throws a `SetupError`. */

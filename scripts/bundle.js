@@ -90,6 +90,15 @@ const workspaceSources = {
     }));
     // zod's messages in sixty other languages would be half of its code, and slow every start.
     onLoad({ filter: /zod.v4.locales.index\.js$/ }, () => ({ contents: 'export {};' }));
+    // The log uses only winston's logger. Its transports and formats would be shipped three times.
+    onLoad({ filter: /winston.lib.winston\.js$/ }, () => ({
+      contents:
+        "exports.createLogger = require('./winston/create-logger.js');\n" +
+        "exports.format = require('logform/format.js');",
+    }));
+    onLoad({ filter: /winston.config.index\.js$/ }, () => ({
+      contents: "exports.npm = require('triple-beam').configs.npm;",
+    }));
     // string-width prepares its tables of emoji when it loads, which is a third of a command's
     // start. esbuild loads a module that is required within a function only at the first call.
     onResolve({ filter: /^string-width$/ }, ({ kind, path }) =>

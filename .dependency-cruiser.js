@@ -10,7 +10,7 @@ export const layers = {
   'runtime/src': 'version system process files keys cli log sockets control *',
   'seed/src': '* store membership voting seed seed-monitor cli',
   'peer/src':
-    '* trust settings context neighbors discovery gossip liveness udp files streams ' +
+    '* trust settings context neighbors discovery gossip liveness udp files streams maps ' +
     'agent control handlers console peer monitoring start-peer cli',
   'simulator/src':
     '* network plans simulator cluster faults properties workloads testing ' +

@@ -19,6 +19,7 @@ const runIn: Readonly<Record<string, readonly string[]>> = {
   'README.md': ['sh installed'],
   'docs/guides/library.md': ['ts', 'js receiver.mjs', 'js sender.mjs', 'js service.mjs'],
   'docs/guides/members-topics-queries.md': ['sh daily'],
+  'docs/guides/shared-state.md': ['ts', 'sh daily'],
   'docs/guides/other-languages.md': ['sh daily', 'python'],
   'docs/guides/production.md': ['sh hosts', 'js service.mjs'],
   'docs/guides/learning-platforms.md': Object.values(platformScripts),

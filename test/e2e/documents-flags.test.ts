@@ -20,6 +20,7 @@ async function helpText([program, ...words]: readonly string[]): Promise<string>
 
 const peerCommands = ['peer keygen', 'peer search', 'peer get'];
 const controlCommands = ['members', 'publish', 'ask', 'monitor', 'tag', 'leave', 'forget'];
+const mapCommands = ['get', 'set', 'delete', 'list', 'watch'].map((part) => `map ${part}`);
 
 const labCommands = [
   ...['start', 'watch', 'graph', 'soak'],
@@ -31,7 +32,7 @@ const labCommands = [
 const programs = await Promise.all(
   [
     ...[
-      ...controlCommands.map((part) => ['hearsay', part]),
+      ...[...controlCommands, ...mapCommands, 'map'].map((part) => ['hearsay', ...part.split(' ')]),
       ['hearsay', 'mesh'],
       ['hearsay', 'secret'],
       ['hearsay'],
@@ -85,7 +86,7 @@ ${rowsOf(['seed', 'peer', 'hearsay mesh', 'hearsay secret', ...peerCommands])}
 
 ## Talking to a running peer
 
-${rowsOf(controlCommands.map((part) => `hearsay ${part}`))}
+${rowsOf([...controlCommands, ...mapCommands].map((part) => `hearsay ${part}`))}
 
 ## The lab
 

@@ -17,6 +17,7 @@ const timeout = 60_000;
 /** Without a host, the first peer of this profile listens on the machine's network. */
 const local = { profile: 'lan', host: '127.0.0.1' } as const;
 const peerCommand = join(root, 'packages/peer/bin/peer.js');
+const hearsayCommand = join(root, 'packages/lab/bin/hearsay.js');
 
 /** Rejects unless the program exits by itself, with 0. */
 function node(words: readonly string[], cwd = root) {
@@ -34,7 +35,7 @@ function start(...words: string[]) {
     await expect.poll(() => stdout, { timeout }).toMatch(pattern);
     return pattern.exec(stdout)?.[0] as string;
   };
-  return { child, printed };
+  return { child, printed, stdout: () => stdout };
 }
 
 /** A folder with `program.mjs`. */
@@ -137,6 +138,40 @@ test('example: the presence list follows processes that come, are killed and lea
   third.child.kill('SIGINT');
   expect(await once(third.child, 'exit')).toEqual([0, null]);
   await first.printed(/online: a\n$/);
+});
+
+test('example: a service that starts later has the flag, also after all were killed', async () => {
+  const [one, other] = [scratchFolder(), scratchFolder()];
+  const first = start('examples/feature-flags.js', one);
+  const address = await first.printed(/127\S+/);
+  await first.printed(/checkout: old\n$/);
+  await node([hearsayCommand, 'map', 'set', 'flags', 'new-checkout', 'true', '--peer', address]);
+  await first.printed(/checkout: new\n$/);
+  const second = start('examples/feature-flags.js', other, address);
+  expect(await second.printed(/checkout: \w+/)).toBe('checkout: new');
+  for (const { child } of [first, second]) if (child.kill('SIGKILL')) await once(child, 'exit');
+  const restarted = start('examples/feature-flags.js', other);
+  expect(await restarted.printed(/checkout: \w+/)).toBe('checkout: new');
+  restarted.child.kill('SIGINT');
+  expect(await once(restarted.child, 'exit')).toEqual([0, null]);
+});
+
+test('example: another worker takes the job over, but a worker that is alone does not', async () => {
+  const first = start('examples/scheduled-job.js');
+  const contact = await first.printed(/127\S+/);
+  const workers = new Map([[contact, first]]);
+  while (workers.size < 3) {
+    const worker = start('examples/scheduled-job.js', contact);
+    workers.set(await worker.printed(/127\S+/), worker);
+  }
+  while (workers.size > 1) {
+    const writes = () => [...workers].filter(([, one]) => /(writing.*\n){3}$/.test(one.stdout()));
+    await expect.poll(writes, { timeout }).toHaveLength(1);
+    const [[address, owner]] = writes() as [[string, typeof first]];
+    owner.child.kill('SIGKILL');
+    workers.delete(address);
+  }
+  for (const { printed } of workers.values()) await printed(/owner: none\n$/);
 });
 
 test('example: the test with a partition passes', async () => {

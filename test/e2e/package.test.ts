@@ -142,12 +142,14 @@ describe.each([
     await expect(npx('hearsay strat')).rejects.toThrow('Did you mean hearsay start?');
   });
 
-  test('the examples of library.md pass the type checker and print what is shown', async () => {
-    const { blocks } = new Markdown('docs/guides/library.md');
+  test('the examples of the guides pass the type checker and print what is shown', async () => {
+    const blocks = ['library', 'shared-state'].flatMap(
+      (name) => new Markdown(`docs/guides/${name}.md`).blocks,
+    );
     const examples = blocks.flatMap(({ info, lines }, at) =>
       info === 'ts' ? [{ file: `example-${at}`, lines, output: blocks[at + 1]?.lines }] : [],
     );
-    expect(examples).toHaveLength(2);
+    expect(examples).toHaveLength(3);
     for (const { file, lines } of examples)
       writeFileSync(join(project, `${file}.ts`), lines.join('\n'));
     // Fails if the types are `any`.

@@ -1,6 +1,7 @@
 /**
  * A cluster of six machines that all run the command line of the production guide. It starts,
  * moves, changes its secret, splits and heals, while outsiders keep trying to join and to publish.
+ * A shared map must survive all of that.
  * The environment variable RNG chooses another random order.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -230,18 +231,45 @@ async function rotateSecret(cluster: Cluster, oldSecret: string, secret: string)
   }
 }
 
+/** Waits until each of these members has exactly these keys in the map `m`. */
+function untilKeys(cluster: Cluster, group: readonly Run[], keys: readonly string[]) {
+  return cluster.until(async () => {
+    for (const { name, control } of group) {
+      const entries: { key: string }[] = await control.request('mapList', { map: 'm' });
+      expect(
+        entries.map(({ key }) => key),
+        `the keys at ${name}`,
+      ).toEqual(keys.toSorted());
+    }
+  });
+}
+
+async function setKey(run: Run | undefined, key: string, ephemeral = false): Promise<void> {
+  await run?.control.request('mapSet', { map: 'm', key, value: 1, ephemeral });
+}
+
 /** The half that is moved to another switch loses the name server too. */
 async function splitAndHeal(cluster: Cluster): Promise<void> {
   const { members, lan } = cluster;
   const [near, far] = [members.slice(0, 3), members.slice(3)] as [Run[], Run[]];
   const plugInto = (bridge: string) =>
     lan.hub.sh(far.map(({ number }) => `ip link set host${number} master ${bridge}`).join('\n'));
+  const namesOf = (group: Run[]) => group.map(({ name }) => name);
+  for (const run of members) await setKey(run, run.name, true);
+  // The key `early` has outlived every process that had it at first.
+  await untilKeys(cluster, members, ['early', ...names]);
   lan.hub.sh('ip link add island up type bridge');
   plugInto('island');
   await cluster.untilTogether(near);
   await cluster.untilTogether(far);
+  await near[0]?.control.request('mapDelete', { map: 'm', key: 'early' });
+  await setKey(far[0], 'far');
+  await untilKeys(cluster, near, namesOf(near));
+  await untilKeys(cluster, far, ['early', 'far', ...namesOf(far)]);
   plugInto('switch');
   await cluster.untilTogether();
+  await untilKeys(cluster, members, ['far', ...names]);
+  await untilKeys(cluster, cluster.outsiders, []);
 }
 
 async function expectOutsidersGotNothing(cluster: Cluster): Promise<void> {
@@ -282,6 +310,8 @@ test('six hosts start, move, rotate their secret and heal a split, and outsiders
   await cluster.startOutsider('open-tls', `${openLine} --transport tls`);
   await cluster.startOutsider('plain-text', openLine);
   await startInRandomOrder(cluster, oldSecret);
+  await setKey(cluster.members[0], 'early');
+  await untilKeys(cluster, cluster.members, ['early']);
   await moveEveryMember(cluster, oldSecret);
   await rotateSecret(cluster, oldSecret, secret);
   await cluster.startOutsider('removed-secret', commandLine, oldSecret);

@@ -16,6 +16,9 @@ export interface Peer {
   readonly address: string;
   on(event: 'message', listener: (message: Message) => void): void;
   on(event: 'gap', listener: (gap: object) => void): void;
+  on(event: 'warning', listener: (warning: string) => void): void;
+  /** Only today's peers have maps. */
+  map(name: string): { set(key: string, value: unknown): Promise<void>; get(key: string): unknown };
   publish(content: string | Uint8Array, options: object): Promise<object>;
   neighbors(): unknown[];
   fetchMembers(): Promise<unknown[]>;

@@ -2,11 +2,13 @@
  * Real peers of e2d085bd, which has no numbered streams, share a network with today's peers. All
  * peers get every message once, and today's peers get those of today's authors in order.
  */
+import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, type TestContext, test } from 'vitest';
-import { patiently } from './harness.js';
+import { patiently, root } from './harness.js';
 import { isInHistory, type Library, libraryOf, type Peer, todaysLibrary } from './libraries.js';
 
 const release = 'e2d085bd';
@@ -151,4 +153,27 @@ test.concurrent('an old peer with history gets what was published before any old
   await network.expectAllDelivered();
   await network.add('old', { topics: ['news'], history: true });
   await network.expectAllDelivered();
+});
+
+test.concurrent('new peers share a map beside an old peer, which is not disturbed by that', async (context) => {
+  const { expect } = context;
+  const network = new Network(context, { shape: 'mesh', transport: 'tcp', profile: 'lan' });
+  const old = await network.add('old', { topics: ['news'], control: 'on' });
+  const [author, reader] = [await network.add('new'), await network.add('new')];
+  const warnings: string[] = [];
+  author.peer.on('warning', (warning) => warnings.push(warning));
+  await author.peer.map('m').set('key', 1);
+  await expect.poll(() => reader.peer.map('m').get('key'), patiently).toBe(1);
+  await expect.poll(() => `${warnings}`, patiently).toContain('not all members share the maps');
+  await network.untilAllAreKnown();
+  await network.publish(network.nodes);
+  await network.expectAllDelivered();
+  const command = [
+    join(root, 'packages/lab/bin/hearsay.js'),
+    'map',
+    'list',
+    '--peer',
+    old.peer.address,
+  ];
+  await expect(promisify(execFile)(process.execPath, command)).rejects.toThrow('an older version');
 });

@@ -108,6 +108,30 @@ test('a handler gets a message as text, whatever it would mean to a shell', asyn
   assert.equal(/handler-failed .*cmd does not get HEARSAY_MESSAGE_TEXT/.test(log()), isWindows);
 });
 
+test('a peer saves a change after it has compacted its maps, and has it after a kill', async () => {
+  const startPeer = async () => {
+    const peer = hearsay('peer --overlay mesh --port 6015 --data-dir maps');
+    await until(() => peer.printed.includes('peer-started'));
+    return peer;
+  };
+  const peer = await startPeer();
+  writeFileSync(
+    'fill.mjs',
+    `import { createPeer } from 'hearsay';
+    const peer = await createPeer({ overlay: 'mesh', connect: [6015] });
+    await peer.map('m').ready();
+    for (let turn = 0; turn < 30; turn += 1) await peer.map('m').set('large', 'x'.repeat(50_000));
+    await peer.close();`,
+  );
+  await outputOf(node('fill.mjs'));
+  await outputOf(hearsay('map set m größe {"a":"ü"} --peer 6015'));
+  await kill(peer);
+  assert.ok(read('maps/maps_6015.txt').length < 1_000_000);
+  await startPeer();
+  assert.equal(await outputOf(hearsay('map get m größe --peer 6015')), '{"a":"ü"}\n');
+  assert.match(await outputOf(hearsay('map list --peer 6015')), /^m +2$/m);
+});
+
 test('a shared file arrives whole', async () => {
   const content = randomBytes(100_000).toString('hex');
   mkdirSync('shared');

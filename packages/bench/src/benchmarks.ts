@@ -13,6 +13,7 @@ import { detection } from './questions/detection.js';
 import { dissemination } from './questions/dissemination.js';
 import { encryption } from './questions/encryption.js';
 import { files } from './questions/files.js';
+import { maps } from './questions/maps.js';
 import { parts } from './questions/parts.js';
 import { processes } from './questions/processes.js';
 import { pubsub } from './questions/pubsub.js';
@@ -22,6 +23,7 @@ import { seeds } from './questions/seeds.js';
 
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
   pubsub,
+  maps,
   dissemination,
   encryption,
   datagrams,

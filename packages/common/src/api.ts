@@ -192,6 +192,28 @@ export interface MemberEvents {
   'member-left': [member: MemberInfo];
 }
 
+export interface MapChange<T = unknown> {
+  readonly map: string;
+  readonly key: string;
+  /** It is undefined if the key is gone. */
+  readonly value: T | undefined;
+  /** The address of the member that wrote or deleted the entry, or held it until now. */
+  readonly author: string;
+  readonly ephemeral: boolean;
+}
+
+export interface MapSetOptions {
+  /** Whether the entry ends when this member leaves or dies. Default: it lasts. */
+  readonly ephemeral?: boolean | undefined;
+}
+
+export interface OwnerOptions {
+  /** Only members with all these tags can be the owner. Default: all members. */
+  readonly tags?: Tags | undefined;
+  /** There is no owner unless this many of those members are alive. Default: no minimum. */
+  readonly quorum?: number | undefined;
+}
+
 /** The figures of a node. A counter begins at 0 when the node starts. */
 export interface NodeStats {
   /** Whether `/readyz` would succeed. */

@@ -620,6 +620,23 @@ export const LIMITS = {
   /** Milliseconds for which a message is still flooded to an old node that has just appeared. */
   lateFloodMs: 2_000,
 
+  // Shared maps
+
+  /** Bytes of a key, as JSON writes it. */
+  mapKeyBytesMax: 512,
+  /** Bytes of a value: its Base64 fits into one frame behind `framePartBytesMax` other bytes. */
+  mapValueBytesMax: 65_536,
+  /** Levels of nesting in a value. Thousands would overflow the stack of `JSON.stringify`. */
+  mapValueLevelsMax: 64,
+  /** Entries of all maps together. */
+  mapEntriesMax: 250_000,
+  /** Bytes of their lines. */
+  mapBytesMax: 67_108_864,
+  /** Tombstones of lasting entries, and again of ephemeral ones. The oldest is forgotten first. */
+  mapTombstonesMax: 10_000,
+  /** Writers whose last numbers are remembered although none of their writes is left. */
+  mapIdleWritersMax: 10_000,
+
   // Queries
 
   /** Milliseconds for which a query waits by default; a user may choose up to the next value. */

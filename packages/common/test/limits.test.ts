@@ -37,6 +37,10 @@ const units = [
     'Fetches',
     'Streams',
     'Topics',
+    'Levels',
+    'Entries',
+    'Tombstones',
+    'Writers',
   ],
 ];
 

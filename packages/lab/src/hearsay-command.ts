@@ -9,6 +9,7 @@ const controlCommands = {
   publish: 'sends a text or a file',
   ask: 'sends a query, and prints the answers',
   monitor: 'prints messages and member changes as they come',
+  map: 'reads and changes the shared maps',
   tag: "changes a running peer's tags",
   leave: 'makes a running peer leave the network',
   forget: 'lets a member with a new TLS key return',

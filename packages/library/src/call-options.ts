@@ -5,8 +5,17 @@ import { duration, integer } from '@hearsay/common/options/parsers';
 import type { Result } from '@hearsay/common/result';
 import type * as agent from '@hearsay/peer/agent/types';
 import { ControlError } from '@hearsay/peer/cli/control-client';
+import { tagsProblem } from '@hearsay/peer/settings/profile';
 import type { Environment } from './environment.js';
-import { ConfigError, ConnectError, HearsayError, PublishError, TimeoutError } from './errors.js';
+import {
+  ConfigError,
+  ConnectError,
+  HearsayError,
+  MapError,
+  PublishError,
+  TimeoutError,
+} from './errors.js';
+import { refuseOption } from './node-options.js';
 import { checkNames, invalidOption, readValue } from './option-reader.js';
 import type * as api from './types.js';
 
@@ -30,6 +39,10 @@ export function errorOf(error: agent.AgentError | ControlError): Error {
     case 'UNKNOWN_MEMBER':
     case 'MEMBER_UNAVAILABLE':
       return new HearsayError(code, message, { unconfirmed });
+    case 'INVALID_ENTRY':
+    case 'MAPS_FULL':
+    case 'NOT_SAVED':
+      return new MapError(code, message, { unconfirmed });
     case 'TOO_MANY_REQUESTS':
       return new PublishError('TOO_MANY_MESSAGES', message, { unconfirmed });
     default:
@@ -79,6 +92,17 @@ export function readReadyOptions(given: api.ReadyOptions) {
   const timeoutMs =
     timeout === undefined ? Infinity : readValue('timeout', timeout, readyTimeouts, 'ms');
   return { members: readValue('members', members, memberCounts), timeoutMs, signal };
+}
+
+export function readOwnerOptions(key: string, given: api.OwnerOptions): api.OwnerOptions {
+  if (typeof key !== 'string') throw invalidOption('key', key, 'Use a string.');
+  checkNames(given, ['tags', 'quorum']);
+  const { tags = {}, quorum } = given;
+  refuseOption(tagsProblem(tags));
+  return {
+    tags: { ...tags },
+    quorum: quorum === undefined ? 0 : readValue('quorum', quorum, memberCounts),
+  };
 }
 
 function msOf(timeout: api.Duration | undefined): number | undefined {

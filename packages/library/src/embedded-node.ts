@@ -112,7 +112,7 @@ export abstract class EmbeddedNode<
     if (logEvents === 'operator') this.#filter = new OperatorEvents();
     try {
       signal?.throwIfAborted();
-      if (knownPeers !== undefined) this.#claimFile(knownPeers, '--known-peers');
+      if (knownPeers !== undefined) this.claimFile(knownPeers, '--known-peers');
       const Log = logDir === undefined ? undefined : await environment.waitForDisk(loadNodeLog());
       this.#setup = await setUp(environment.machine((line) => this.warn(line), signal));
       this.fingerprint = this.#setup.credentials?.fingerprint;
@@ -206,10 +206,10 @@ export abstract class EmbeddedNode<
       wallMs: () => this.environment.wallMs(),
       warn: (line) => this.warn(line),
     });
-    this.#claimFile(this.#log.path, '--log-dir');
+    this.claimFile(this.#log.path, '--log-dir');
   }
 
-  #claimFile(path: string, flag: string): void {
+  protected claimFile(path: string, flag: string): void {
     const file = resolve(path);
     if (filesInUse.has(file)) {
       const line = `${path}: another node of this process writes it: name another with ${flag}`;

@@ -7,9 +7,12 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { LIMITS } from '@hearsay/common/limits';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { closedBy } from '@hearsay/common/options/node-options';
+import { bytesIn } from '@hearsay/common/protocol/map-delta';
 import { failure, type Result, success } from '@hearsay/common/result';
+import type { Maps } from '@hearsay/peer/agent/maps';
 import { isLive } from '@hearsay/peer/agent/member-entry';
 import type { AgentError, AgentEvent, Done, Reply } from '@hearsay/peer/agent/types';
+import { mapFileOf } from '@hearsay/peer/cli/map-store';
 import { setUpPeer } from '@hearsay/peer/cli/setup';
 import { joinMs, PeerMonitor } from '@hearsay/peer/monitoring/peer-monitor';
 import type { Peer } from '@hearsay/peer/peer';
@@ -17,6 +20,7 @@ import {
   errorOf,
   orThrow,
   readAskOptions,
+  readOwnerOptions,
   readPublishOptions,
   readReadyOptions,
   readRequest,
@@ -27,6 +31,7 @@ import { AbortError, TimeoutError } from './errors.js';
 import { MessageQueue } from './message-queue.js';
 import { type EmbeddedPeerValues, readPeerOptions, readTopicLimits } from './node-options.js';
 import { invalidOption } from './option-reader.js';
+import { type MapCall, SharedMap } from './shared-map.js';
 import type * as api from './types.js';
 import { gapWarning } from './warnings.js';
 
@@ -53,6 +58,8 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   readonly #handlers = new Map<string, readonly api.TopicHandler[]>();
   /** These subscriptions outlast their handlers. */
   readonly #lastingTopics: Set<string>;
+  readonly #sharedMaps = new Map<string, SharedMap<unknown>>();
+  #maps: Maps | undefined;
   #backlogBytes = 0;
   #isBusy = false;
   #removeResponder: (() => void) | undefined;
@@ -61,9 +68,11 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   static async start(environment: Environment, options: api.PeerOptions): Promise<api.Peer> {
     const peer = new EmbeddedPeer(environment, options);
     const givenIp = options.host === undefined ? {} : { ipToward: undefined };
-    return peer.start(peer.#values, (machine) =>
-      setUpPeer(peer.#values, { ...machine, ...givenIp }),
-    );
+    return peer.start(peer.#values, (machine) => {
+      const mapFile = mapFileOf(peer.#values);
+      if (mapFile) peer.claimFile(mapFile, '--data-dir');
+      return setUpPeer(peer.#values, { ...machine, ...givenIp });
+    });
   }
 
   private constructor(environment: Environment, options: api.PeerOptions) {
@@ -228,6 +237,45 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       this.#pendingCalls.add(done);
       this.environment.passTimeUntil?.(this.#isIdle);
     });
+  }
+
+  // Shared state
+
+  map<T>(name: string): api.SharedMap<T> {
+    if (!this.#sharedMaps.has(name)) {
+      const maps = orThrow(this.#openAgent.useMaps(name));
+      const isWatched = (one: string) =>
+        Boolean(this.#sharedMaps.get(one)?.listenerCount('change'));
+      if (this.#maps === undefined) maps.watch(isWatched, (changes) => this.#emitChanges(changes));
+      this.#maps = maps;
+      const call: MapCall = (start) => this.#call((done) => start(this.#openAgent, done), true);
+      this.#sharedMaps.set(name, new SharedMap(name, maps, call));
+    }
+    return this.#sharedMaps.get(name) as api.SharedMap<T>;
+  }
+
+  #emitChanges(changes: readonly api.MapChange[]): void {
+    if (this.closed) return;
+    for (const change of changes) {
+      const bytes = 1_000 + bytesIn(change.value ?? null);
+      this.#addBacklog(bytes);
+      this.notify(() => {
+        this.#addBacklog(-bytes);
+        this.#sharedMaps.get(change.map)?.emit('change', change);
+      });
+    }
+  }
+
+  owner(key: string, given: api.OwnerOptions = {}): api.MemberInfo | undefined {
+    const options = readOwnerOptions(key, given);
+    return this.closed ? undefined : this.node.agent.useOwners().of(key, options);
+  }
+
+  watchOwner(key: string, listener: api.OwnerListener, given: api.OwnerOptions = {}) {
+    if (typeof listener !== 'function')
+      throw invalidOption('listener', listener, 'Use a function.');
+    const tell: api.OwnerListener = (owner) => this.notify(() => listener(owner));
+    return this.#openAgent.useOwners().watch(key, readOwnerOptions(key, given), tell);
   }
 
   // Responders and validators
@@ -398,6 +446,8 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
       await this.environment.waitUntil(() => running.hasExited || agent.isSent, sendMs);
     if (!running.hasExited && agent.hasLaggingNeighbor)
       this.warn('this peer leaves before a slow neighbor has all messages: use `receipts`', true);
+    if (!running.hasExited && this.#maps?.hasOnlyCopy)
+      this.warn('no other member has the last changes of the maps: keep them with `dataDir`', true);
     if (!running.hasExited) {
       agent.flush();
       // After the goodbye, a neighbor refuses the datagrams that are still on their way.

@@ -22,7 +22,7 @@ export class HearsayError<Code extends string = string> extends Error {
  *
  * - `INVALID_OPTION`: a name is unknown, a value is wrong, or two options exclude each other.
  * - `INVALID_CONFIG`: the list of seeds cannot be read or resolved.
- * - `INVALID_FILE`: `key`, `cert`, `knownPeers`, `share` or `logDir` cannot be used.
+ * - `INVALID_FILE`: `key`, `cert`, `knownPeers`, `share`, `dataDir` or `logDir` cannot be used.
  * - `UNKNOWN_HOST`: a name in `neighbors` has no IP after 10 seconds.
  */
 export class ConfigError extends HearsayError<
@@ -51,6 +51,17 @@ export class PublishError extends HearsayError<
   'TEXT_TOO_LONG' | 'INVALID_TEXT' | 'TOO_MANY_MESSAGES' | 'CLOSED'
 > {
   override readonly name: string = 'PublishError';
+}
+
+/**
+ * A change of a shared map has failed.
+ *
+ * - `INVALID_ENTRY`: the key or the value is too large or has the wrong type. Nothing has changed.
+ * - `MAPS_FULL`: the maps have no room for the entry. Nothing has changed.
+ * - `NOT_SAVED`: the change was made and sent, but the file in `dataDir` cannot be written.
+ */
+export class MapError extends HearsayError<'INVALID_ENTRY' | 'MAPS_FULL' | 'NOT_SAVED'> {
+  override readonly name: string = 'MapError';
 }
 
 /**

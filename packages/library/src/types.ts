@@ -183,6 +183,37 @@ export interface SeedEvents extends NodeEvents {
   'peer-removed': [peer: api.LostMember];
 }
 
+export interface MapEvents<T> {
+  /** This includes the changes of this peer. A peer that catches up skips the steps in between. */
+  change: [change: api.MapChange<T>];
+}
+
+/**
+ * A map that all members share. Reads are local and return copies, and iteration is in the order of
+ * the keys. The last writer of a key wins. See docs/guides/shared-state.md.
+ */
+export interface SharedMap<T = unknown> extends EventEmitter<MapEvents<T>>, Iterable<[string, T]> {
+  readonly name: string;
+  readonly size: number;
+  /** Resolves when this peer has caught up with a neighbor, or is alone. */
+  ready(): Promise<void>;
+  get(key: string): T | undefined;
+  has(key: string): boolean;
+  /**
+   * Sets a key of up to 512 bytes to JSON or bytes of up to 64 KiB, which `get` sees at once. It
+   * resolves when the change is saved in `dataDir` and sent to a neighbor, if the peer has these.
+   * Rejects with a `MapError`.
+   */
+  set(key: string, value: T, options?: api.MapSetOptions): Promise<void>;
+  /** Removes the lasting value and the ephemeral entry of this peer, but not those of others. */
+  delete(key: string): Promise<void>;
+  keys(): IterableIterator<string>;
+  values(): IterableIterator<T>;
+  entries(): IterableIterator<[string, T]>;
+}
+
+export type OwnerListener = (owner: api.MemberInfo | undefined) => unknown;
+
 interface Node extends AsyncDisposable {
   /** `IP:port` at which other nodes reach this one. */
   readonly address: string;
@@ -256,6 +287,15 @@ export interface Peer
    * of the peers on the seeds' lists, which can be 65 seconds old.
    */
   members(): api.MemberInfo[];
+  /** The shared map with this name, which follows the rules for topics. Throws a `ConfigError`. */
+  map<T = unknown>(name: string): SharedMap<T>;
+  /**
+   * The live member that is responsible for a key, or undefined if none qualifies. This is not a
+   * lock: without a `quorum`, each side of a partition has an owner.
+   */
+  owner(key: string, options?: api.OwnerOptions): api.MemberInfo | undefined;
+  /** Calls the listener with the first owner and each new one. The returned function ends that. */
+  watchOwner(key: string, listener: OwnerListener, options?: api.OwnerOptions): () => void;
   /** The peers that this one is connected to. */
   neighbors(): api.Neighbor[];
   /**

@@ -73,6 +73,12 @@ export function warningOf(record: LogRecord, hint: () => string): Warning | unde
       const problem = 'a member runs an older version, so this peer publishes at most';
       return { text: `${problem} ${record.perSecond} messages a second: ${record.remedy}` };
     }
+    case 'maps-full': {
+      const loss = `the newest entries of ${record.author} are lost (${record.evicted})`;
+      return { text: `the maps are full, so ${loss}: delete some keys`, subject: record.event };
+    }
+    case 'maps-unsupported':
+      return { text: `not all members share the maps: ${record.remedy}` };
     case 'control-lost':
       return { text: `the control socket ${record.path} is lost: ${record.reason}` };
     default:

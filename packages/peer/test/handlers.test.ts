@@ -262,3 +262,29 @@ test('a peer that ends also ends its handlers, and says which events were not ru
   expect(started).toMatchObject([{ isAbandoned: true }]);
   expect(reasons()).toEqual(['ended with the peer', 'not run: the peer has ended']);
 });
+
+test('a handler for changes gets those of its map, with a text, JSON, bytes or a deletion', () => {
+  const { client, run, started } = network(['change:flags=apply']);
+  const contents = [{ value: 'a "text"' }, { value: { on: [1] } }, { value: Buffer.of(255) }, {}];
+  for (const content of contents) {
+    for (const map of ['other', 'flags'])
+      client.node.agent.writeMap({ map, key: '$(key)', ...content }, () => {});
+    run(1_000);
+    started.at(-1)?.ended(undefined);
+  }
+  const subject = {
+    HEARSAY_EVENT: 'change',
+    HEARSAY_PEER: '127.0.0.1:6001',
+    HEARSAY_PEER_NAME: 'server',
+    HEARSAY_CHANGE_MAP: 'flags',
+    HEARSAY_CHANGE_KEY: '$(key)',
+    HEARSAY_CHANGE_AUTHOR: '127.0.0.1:6002',
+    HEARSAY_CHANGE_EPHEMERAL: 'false',
+  };
+  expect(started.map(({ variables }) => variables)).toEqual([
+    { ...subject, HEARSAY_CHANGE_VALUE: 'a "text"' },
+    { ...subject, HEARSAY_CHANGE_VALUE: '{"on":[1]}' },
+    { ...subject, HEARSAY_CHANGE_BASE64: '/w==' },
+    { ...subject, HEARSAY_CHANGE_DELETED: 'true' },
+  ]);
+});

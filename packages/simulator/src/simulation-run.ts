@@ -28,6 +28,7 @@ import { Simulator } from './simulator.js';
 import { TraceHash } from './trace-hash.js';
 import { AgentWorkload } from './workloads/agent-workload.js';
 import { FileWorkload } from './workloads/file-workload.js';
+import { MapWorkload } from './workloads/map-workload.js';
 
 /** Observes a run. All methods are optional. */
 export interface RunObserver {
@@ -96,6 +97,7 @@ export class SimulationRun {
   readonly detectionTimesMs = new Histogram();
   /** Removals of running peers. */
   falseRemovals = 0;
+  private readonly maps: MapWorkload | undefined;
   private readonly checkMs: number;
   private readonly simulator: Simulator;
   private readonly faultInjector: FaultInjector;
@@ -120,6 +122,7 @@ export class SimulationRun {
     this.oracle = oracle;
     this.files = plan.files && new FileWorkload(this.cluster, plan.files, report);
     this.agent = plan.agent && new AgentWorkload(this.cluster, plan.agent, this.safetyChecker);
+    this.maps = plan.maps && new MapWorkload(this.cluster, plan.maps, report);
     this.faultInjector = new FaultInjector(
       this.cluster,
       (text) => this.announce(text),
@@ -163,9 +166,13 @@ export class SimulationRun {
     }
   }
 
+  private get hadWrongClock(): boolean {
+    return this.faults.some(({ kind }) => kind === 'clock');
+  }
+
   private schedule(): void {
     const { peers, seeds } = this.cluster;
-    const { rng, joinMs, forMs, files, agent } = this.plan;
+    const { rng, joinMs, forMs, files, agent, maps } = this.plan;
     for (const seed of seeds) this.cluster.start(seed);
     const ordered = this.cluster.lan ? new Random(rng).shuffle(peers) : peers;
     ordered.forEach((peer, n) => {
@@ -182,6 +189,8 @@ export class SimulationRun {
       const call = () => this.agent?.makeRandomCall();
       this.repeat(agent.callIntervalMs, new Random(rng ^ 0xca11), call);
     }
+    if (maps !== undefined)
+      this.repeat(maps.callIntervalMs, new Random(rng ^ 0x3a9), () => this.maps?.makeRandomCalls());
   }
 
   /** Repeats an action at random intervals, until the faults end. */
@@ -204,7 +213,7 @@ export class SimulationRun {
 
   /** The rest of the run. After each `yield` it goes on only when that demand is met. */
   private *demands(): Generator<Demand> {
-    const { cluster, files, agent, plan } = this;
+    const { cluster, files, agent, maps, plan } = this;
     const { abstainMs, repairWindowMs } = cluster.limits;
     this.phase = 'recovery';
     this.faultInjector.heal();
@@ -245,6 +254,11 @@ export class SimulationRun {
       yield { withinMs: callMs, unmet: () => checks.flatMap((check) => check()) };
     }
 
+    if (maps !== undefined) {
+      const unmet = () => components.flatMap((one) => maps.unmet(one, this.hadWrongClock));
+      yield { withinMs, unmet };
+    }
+
     this.phase = 'final messages';
     this.sendFinalMessages(components);
     const unmet = () => components.flatMap((one) => this.withoutFinalMessages(one));
@@ -278,8 +292,7 @@ export class SimulationRun {
    */
   private missingMessages(sinceMs: number): ReturnType<Demand['unmet']> {
     // With a wrong clock, messages fall outside the repair window.
-    const hadWrongClock = this.faults.some(({ kind }) => kind === 'clock');
-    const components = hadWrongClock ? [] : this.cluster.connectedComponents();
+    const components = this.hadWrongClock ? [] : this.cluster.connectedComponents();
     const unmet = components.flatMap((component): UnmetProperty[] => {
       const missing = this.oracle.findMissing(component, sinceMs, this.nowMs - deliveryMs);
       if (missing === undefined) return [];

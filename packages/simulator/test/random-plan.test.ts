@@ -11,6 +11,7 @@ import {
 import {
   randomLanPlan,
   randomMajorityPlan,
+  randomMapsPlan,
   randomPlan,
   randomStreamsPlan,
 } from '@hearsay/simulator/plans/random-plan';
@@ -21,7 +22,7 @@ import { faultScheduleOf } from '../src/plans/fault-schedule.js';
 const plans = Array.from({ length: 500 }, (_, rng) => randomPlan(rng));
 const allPlans = [
   ...plans,
-  ...[randomMajorityPlan, randomLanPlan, randomStreamsPlan].flatMap((planOf) =>
+  ...[randomMajorityPlan, randomLanPlan, randomStreamsPlan, randomMapsPlan].flatMap((planOf) =>
     Array.from({ length: 50 }, (_, rng) => planOf(rng)),
   ),
 ];

@@ -1,7 +1,7 @@
 /** The adapters of `node.ts`: Hearsay's public API, and bare sockets. The others are in rivals/. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import type { PeerOptions } from '../../../library/src/index.js';
+import type { PeerOptions, SharedMap } from '../../../library/src/index.js';
 import { importLibrary } from '../installed.js';
 import type { Content } from '../measuring/numbered-messages.js';
 
@@ -27,6 +27,7 @@ export interface Client {
   flush?(): Promise<unknown>;
   /** Resolves with the number of answers. */
   ask?(timeoutMs: number): Promise<number>;
+  map?(): SharedMap<Content>;
 }
 
 export type StartClient = (
@@ -52,6 +53,7 @@ export const hearsay: StartClient = async (options, onMessage, onGap) => {
     isReady: () => peer.neighbors().length >= neighborsMin,
     neighbors: () => peer.neighbors().length,
     publish: (content) => peer.publish(content, { topic }),
+    map: () => peer.map(topic),
     ask: async (timeout) => {
       const { answers } = await peer.ask('ready?', { timeout });
       return answers.filter(({ text }) => text === 'ok').length;

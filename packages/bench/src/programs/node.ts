@@ -4,7 +4,8 @@
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { setTimeout as elapsed } from 'node:timers/promises';
-import { rivalModule } from '../installed.js';
+import type { SharedMap } from '../../../library/src/index.js';
+import { importLibrary, rivalModule } from '../installed.js';
 import { type Content, numberedMessage, Tally } from '../measuring/numbered-messages.js';
 import { type Client, type ClientOptions, hearsay, type StartClient, sockets } from './clients.js';
 
@@ -21,6 +22,8 @@ const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 const tally = new Tally();
 let client: Client;
 let isText: boolean;
+/** While this is set, each message travels as the value of a new key. */
+let carrier: SharedMap<Content> | undefined;
 let filler: string | Buffer;
 let [published, refused] = [0, 0];
 /** The last message that this node has sent or received. */
@@ -51,7 +54,7 @@ async function publishAtOnce(count: number): Promise<void> {
   for (const end = published + count; published < end; published += 1) {
     last = numberedMessage(Number(author), published, filler);
     timesMs?.push(nowMs());
-    const result = client.publish(last);
+    const result = carrier?.set(`${published}`, last) ?? client.publish(last);
     if (result !== undefined) results.push(result);
   }
   const outcomes = await Promise.allSettled(results);
@@ -59,7 +62,14 @@ async function publishAtOnce(count: number): Promise<void> {
   if (count > 1) await client.flush?.();
 }
 
+async function readyMap(): Promise<SharedMap<Content>> {
+  const map = client.map?.() as SharedMap<Content>;
+  await map.ready();
+  return map;
+}
+
 const calls = {
+  load: async () => void (await importLibrary()),
   async start(options: ClientOptions) {
     isText = options.isText;
     client = await startClient(options, onMessage, onGap);
@@ -105,6 +115,23 @@ const calls = {
     for (let n = 0; n < 2; n += 1) globalThis.gc?.();
     const { heapUsed, external, rss } = process.memoryUsage();
     return { live: heapUsed + external, resident: rss };
+  },
+  async useMap(isUsed: boolean) {
+    carrier?.removeAllListeners();
+    carrier = isUsed ? await readyMap() : undefined;
+    carrier?.on('change', (one) => one.author !== client.address && onMessage(one.value ?? ''));
+  },
+  /** Sets the keys from 0 on. @returns the address of this node. */
+  async fillMap(count: number, value: string) {
+    const map = await readyMap();
+    await Promise.all(Array.from({ length: count }, (_, key) => map.set(`key-${key}`, value)));
+    return client.address as string;
+  },
+  mapSize: async () => (await readyMap()).size,
+  async awaitValues(count: number, value: string) {
+    const map = await readyMap();
+    for (let key = 0; key < count; key += 1)
+      while (map.get(`key-${key}`) !== value) await elapsed(10);
   },
   async ask(timeoutMs: number) {
     const beganMs = nowMs();

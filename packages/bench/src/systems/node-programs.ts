@@ -63,7 +63,7 @@ export const hearsayPrograms: System<'ask'> = async (graph) => {
 };
 
 /** The program inherits Node's flags, such as `--cpu-prof`. If it ends, the trial fails. */
-function startProgram(system: string, node: number) {
+export function startProgram(system: string, node: number) {
   const child = fork(new URL('../programs/node.js', import.meta.url), [system, String(node)], {
     execArgv: [...process.execArgv, '--expose-gc'],
   });

@@ -22,7 +22,7 @@ const timeoutMs = 30_000;
 const authorsMax = 4;
 
 /** Some programs, and what each of them has published so far. */
-class Group {
+export class Group {
   private readonly sent = new Map<NodeProgram, { published: number; refused: number }>();
 
   /** The faults of all receivers, as of the last call of `deliver`. */
@@ -57,9 +57,9 @@ class Group {
   }
 
   /** The median time from sending until the last receiver has a message; null if one is missing. */
-  async delayMs(author: NodeProgram, bytes: number, count: number): Promise<number | null> {
+  async delayMs(author: NodeProgram, bytes: number, count: number, gapMs = pauseMs) {
     await this.each(({ call }) => call('prepare', bytes, true));
-    await this.deliver(author, await author.call('publishSingly', count, pauseMs));
+    await this.deliver(author, await author.call('publishSingly', count, gapMs));
     const { timesMs: sentMs = [], lastDigest } = await author.call('timed');
     const all = await this.each(({ call }) => call('timed'));
     if (all.some((one) => one.timesMs?.length !== count || one.lastDigest !== lastDigest))

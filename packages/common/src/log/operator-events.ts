@@ -41,6 +41,7 @@ const rules: Partial<Record<EventName, Rule>> = {
   evicted: 'limited',
   'gossip-refused': 'limited',
   'message-refused': 'limited',
+  'maps-full': 'limited',
   'answer-failed': 'limited',
   'neighbor-refused': 'limited',
   // The peer deals with these warnings itself, or a later record has their outcome.

@@ -360,6 +360,10 @@ export const RECORDS = {
   gap: warning({ author: 'text', missed: 'number', atMost: 'text?', reason: 'text' }),
   /** An older version is in the network, so the peer publishes at most `perSecond` messages. */
   'old-version': warning({ perSecond: 'number', remedy: 'text' }),
+  /** The maps were over their limits, so the peer removed the newest entries of an author. */
+  'maps-full': warning({ evicted: 'number', author: 'text' }),
+  /** Maps are in use, but an older version or a classic program is in the network. */
+  'maps-unsupported': warning({ remedy: 'text' }),
   /** The peer refused a query, topic message or large message. */
   'message-refused': warning({
     topic: 'text?',

@@ -1,4 +1,7 @@
 /** A file of lines that grows at its end, and is replaced when most lines are outdated. */
+import type { NodeRole } from '../address.js';
+import type { NodeContext } from './base-node.js';
+import type { Timer } from './timers.js';
 
 /** The methods return false if the file cannot be written, and never throw. */
 export interface Journal {
@@ -8,4 +11,75 @@ export interface Journal {
   sync(): boolean;
   /** Replaces all lines after the header, or leaves the file as it is. Includes a sync. */
   replace(lines: string): boolean;
+}
+
+export interface ParsedJournal<Data> {
+  readonly data: Data;
+  /** The line at which a change begins that a crash has cut off. It was never acknowledged. */
+  readonly tornLine?: number | undefined;
+}
+
+/** Checks the first line of a data file. @returns the cause and the remedy, if it is wrong. */
+export function formatProblem(line: string, role: NodeRole, known: number): string | undefined {
+  const version = Number(new RegExp(`^# Hearsay ${role} data, format (\\d+)$`).exec(line)?.[1]);
+  if (version === known) return undefined;
+  return version > known
+    ? `a later version of Hearsay wrote it, and this one reads format ${known}; update Hearsay`
+    : `this is not the data file of a ${role}; move it away`;
+}
+
+interface JournalContent {
+  /** All lines of a new file. */
+  text(): string;
+  /** @param appended the characters since the file was last written anew. */
+  isWorthRewriting(appended: number): boolean;
+  /** This follows each sync, and each error. */
+  finished?(isSaved: boolean): void;
+}
+
+/**
+ * A change is appended at once, and the file is synced once per batch of input. After an error the
+ * data stays in memory, and the whole file is written anew until that works.
+ */
+export class JournalWriter {
+  /** Whether the file lacks changes because of an error. */
+  isFailing = false;
+  private needsSync = false;
+  private appended = 0;
+  private readonly retryTimer: Timer;
+
+  constructor(
+    private readonly context: Pick<NodeContext, 'runtime' | 'timers' | 'limits'>,
+    private readonly file: Journal,
+    private readonly content: JournalContent,
+  ) {
+    this.retryTimer = context.timers.create(() => this.rewrite());
+  }
+
+  append(lines: string): void {
+    if (this.isFailing) return;
+    this.appended += lines.length;
+    this.needsSync = true;
+    if (this.file.append(lines)) this.context.runtime.requestBatchEnd();
+    else this.finish(false);
+  }
+
+  /** This must be called at the end of a batch. */
+  sync(): void {
+    if (!this.needsSync) return;
+    if (this.content.isWorthRewriting(this.appended)) this.rewrite();
+    else this.finish(this.file.sync());
+  }
+
+  private rewrite(): void {
+    this.appended = 0;
+    this.finish(this.file.replace(this.content.text()));
+  }
+
+  private finish(isSaved: boolean): void {
+    this.isFailing = !isSaved;
+    this.needsSync = false;
+    if (!isSaved) this.retryTimer.after(this.context.limits.saveAgainMs);
+    this.content.finished?.(isSaved);
+  }
 }

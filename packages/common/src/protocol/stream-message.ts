@@ -61,7 +61,21 @@ export interface Data {
   readonly more?: true | undefined;
 }
 
+const mapKinds = ['note', 'push', 'missed', 'fetch', 'audit', 'answer', 'unfollow'] as const;
+
+/** The lines of a delta of the shared maps follow it. */
+export interface MapFrame {
+  readonly type: 'map';
+  readonly kind: (typeof mapKinds)[number];
+  /** The request or the answer goes on in the next frame. */
+  readonly more?: true;
+  readonly sum?: number;
+  readonly level?: number;
+  readonly horizon?: number | undefined;
+}
+
 export type StreamMessage =
+  | MapFrame
   | { readonly type: 'hello'; readonly uptimeMs: number }
   | { readonly type: 'notes'; readonly notes: readonly Note[] }
   | Want
@@ -70,7 +84,7 @@ export type StreamMessage =
   | Base
   | End
   | Data
-  /** The sender has read this many bytes of `base` and `data` frames over this connection. */
+  /** The sender has read this many bytes of `base`, `data` and `map` frames. */
   | { readonly type: 'ack'; readonly bytes: number };
 
 type Check = (value: unknown) => boolean;
@@ -108,6 +122,12 @@ const fieldChecks: Record<StreamMessage['type'], Record<string, Check>> = {
   end: positionChecks,
   data: { stream: isKey, last: isCount, ageMs: isCount, refused: optional(listOf(isCount)) },
   ack: { bytes: isCount },
+  map: {
+    kind: (value) => mapKinds.some((kind) => kind === value),
+    sum: optional(isCount),
+    level: optional(isCount),
+    horizon: optional(isCount),
+  },
 };
 
 /** @returns the whole frame. */

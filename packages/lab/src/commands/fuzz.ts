@@ -50,8 +50,10 @@ const program = {
       ...decideOption,
       help: 'alone: networks of every kind; majority: seeds that vote, lie and restart',
     },
-    profile: choice('--profile NAME', 'course', ['course', 'lan', 'streams'], {
-      help: 'lan: closed clusters that move and replace their secret; streams: order and gaps',
+    profile: choice('--profile NAME', 'course', ['course', 'lan', 'streams', 'maps'], {
+      help:
+        'lan: closed clusters that move and replace their secret; streams: order and gaps; ' +
+        'maps: shared state',
     }),
     threads: threadsOption,
     shard: shardOption,

@@ -1,5 +1,6 @@
 /** The parsers of what nodes receive from other nodes. */
 import { parseNodeIds } from '@hearsay/common/address';
+import { LIMITS } from '@hearsay/common/limits';
 import { decodeAgentMessage } from '@hearsay/common/protocol/agent-message';
 import { decodeBatch } from '@hearsay/common/protocol/batch';
 import { decode } from '@hearsay/common/protocol/codec';
@@ -25,6 +26,7 @@ import {
 } from '@hearsay/common/protocol/voting-message';
 import { readSigned } from '@hearsay/common/signatures';
 import { FileMessageReader } from '@hearsay/grader/run/proxy/datagram-proxy';
+import { mapFileHeader, parseMapFile } from '@hearsay/peer/maps/map-file';
 import { bytesOf, fingerprint, halvesOf, type Parser, sign, stamp, textOf } from './parser.js';
 
 const messages = [
@@ -162,6 +164,15 @@ export const wireParsers: readonly Parser[] = [
         encodeStreamMessage({ type: 'data', stream, last: 2, ageMs: 5 }, bytesOf(batch)),
       ),
     ].map(textOf),
+  },
+  {
+    // Frames have the same lines as the data file.
+    name: 'map delta',
+    accepts: (text) => parseMapFile(bytesOf(text), LIMITS).ok,
+    samples: [
+      `${mapFileHeader}["writer","10.0.0.1:7000/17/a",2,5,1]\n[3,9,"m","k",{"a":[1]}]\n` +
+        '[4,10,"m","b","AAE=","base64"]\n[5,11,"m","k"]\n["outdated",1,2]\n["end",3]\n',
+    ],
   },
   {
     name: 'file message',

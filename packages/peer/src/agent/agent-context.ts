@@ -5,6 +5,7 @@ import type { Profile } from '@hearsay/common/protocol/agent-message';
 import { readSigned, type Signer } from '@hearsay/common/signatures';
 import type { PeerContext } from '../context.js';
 import type { Gossip, GossipParts } from '../gossip/gossip.js';
+import type { MapStore } from '../maps/map-file.js';
 import type { Neighbor } from '../neighbors/neighbor.js';
 import type { UdpGossip } from '../udp/udp-gossip.js';
 import type { AgentEvent } from './types.js';
@@ -19,6 +20,8 @@ export interface AgentParts extends GossipParts {
 export interface AgentOptions {
   /** What the peer says about itself on the member list. */
   readonly profile?: Profile | undefined;
+  /** The maps of an earlier process, and the file that keeps them. */
+  readonly mapStore?: MapStore | undefined;
   /** Only a peer with TLS signs its messages. */
   readonly signer?: Signer | undefined;
   /** Reads signed messages; a cache can replace it where many peers run in one process. */

@@ -21,6 +21,7 @@ import { Answers } from './answers.js';
 import { Bridge } from './bridge.js';
 import { Broadcasts } from './broadcasts.js';
 import { Delivery } from './delivery.js';
+import { Maps } from './maps.js';
 import { Members } from './members.js';
 import { OldNodes } from './old-nodes.js';
 import { Queries } from './queries.js';
@@ -34,13 +35,18 @@ export class AgentExtension implements ProtocolExtension {
   readonly oldNodes: OldNodes;
   readonly queries: Queries;
   readonly broadcasts: Broadcasts;
+  /** This is undefined until a user or a neighbor uses a map. */
+  maps: Maps | undefined;
   isStopped = false;
   onStop: (() => void) | undefined;
   readonly context: AgentContext;
   readonly answers: Answers;
   private readonly topicLists: TopicLists;
 
-  constructor(parts: AgentParts, options: AgentOptions) {
+  constructor(
+    parts: AgentParts,
+    private readonly options: AgentOptions,
+  ) {
     const context = new AgentContext(parts, options);
     this.context = context;
     this.members = new Members(context, options.profile ?? { version: 'unknown' }, () => {
@@ -55,11 +61,15 @@ export class AgentExtension implements ProtocolExtension {
     const { broadcasts, answers, delivery } = this;
     this.streams = new Streams(context.peer, parts.neighbors, {
       reader: delivery,
+      receiveMap: (...frame) => this.useMaps().replication.receive(...frame),
       sign: options.signer && ((text) => context.signed(text)),
       verify: options.signer && ((...args) => context.forgeryReason(...args)),
     });
     this.bridge = new Bridge(context, list, broadcasts, answers, delivery, this.streams);
-    this.oldNodes = new OldNodes(context, list, this.streams, () => this.bridge.backfill());
+    this.oldNodes = new OldNodes(context, list, this.streams, () => {
+      this.bridge.backfill();
+      this.maps?.reportOldNodes();
+    });
     this.queries = new Queries(context, this.members, this.broadcasts, this.answers);
   }
 
@@ -68,6 +78,15 @@ export class AgentExtension implements ProtocolExtension {
     const { name, tags = {}, topics = {} } = this.members.list.profile;
     const isDescribed = name !== undefined || Object.keys({ ...tags, ...topics }).length > 0;
     if (isDescribed || this.context.peer.settings.preset === 'lan') this.members.list.activate();
+    if (this.options.mapStore?.data.writers.size) this.useMaps();
+  }
+
+  useMaps(): Maps {
+    if (this.maps !== undefined) return this.maps;
+    this.maps = new Maps(this, this.options.mapStore);
+    if (!this.isStopped) this.members.list.activate();
+    this.context.peer.runtime.requestBatchEnd();
+    return this.maps;
   }
 
   /** Ends all calls that wait. */
@@ -75,6 +94,7 @@ export class AgentExtension implements ProtocolExtension {
     this.isStopped = true;
     this.onStop?.();
     this.flush();
+    this.maps?.stop();
     this.members.stop();
     this.answers.endAll();
   }
@@ -82,10 +102,12 @@ export class AgentExtension implements ProtocolExtension {
   /** Sends what this turn has brought. A flooded line goes ahead of its copy in the stream. */
   flush(): void {
     this.broadcasts.forwardPending();
+    this.maps?.flush();
     this.streams.flush();
   }
 
   leave(): void {
+    this.maps?.flush();
     this.streams.leave();
     this.members.list.leave();
     this.stop();

@@ -1,5 +1,5 @@
 /**
- * What a program can ask of a peer: members, topics, queries and messages of any size. The agent
+ * What a program can ask of a peer: members, maps, topics, queries and messages. The agent
  * checks these calls for the library, the control socket and the handlers. A message then waits in
  * the `PublishQueue` and travels in this peer's stream, a query is flooded by `Broadcasts`, and
  * `Answers` brings the replies back.
@@ -16,10 +16,12 @@ import type { Profile, TopicLimits } from '@hearsay/common/protocol/agent-messag
 import { decode } from '@hearsay/common/protocol/codec';
 import { failure, type Result, success } from '@hearsay/common/result';
 import type { EncodedMessage } from '../gossip/message-format.js';
-import { profileProblem, tagsProblem, topicProblem } from '../settings/profile.js';
+import { mapNameProblem, profileProblem, tagsProblem, topicProblem } from '../settings/profile.js';
 import type { AgentParts } from './agent-context.js';
 import type { AgentExtension } from './agent-extension.js';
 import * as checks from './checks.js';
+import type { Maps } from './maps.js';
+import { Owners } from './owners.js';
 import { PublishQueue, type RateOptions } from './publish-queue.js';
 import type * as types from './types.js';
 
@@ -29,6 +31,7 @@ export class Agent {
   /** Counts the liveness requests of nodes that are not neighbors. */
   probesAnswered = 0;
   private readonly queue: PublishQueue;
+  private readonly owners: Owners;
   private headerBytes: number | undefined;
 
   /** @param timersChanged must follow each call that may have set a timer. */
@@ -39,6 +42,7 @@ export class Agent {
     private readonly timersChanged: () => void,
   ) {
     this.queue = new PublishQueue(extension, () => this.neighbors().length > 0 && this.hasJoined);
+    this.owners = new Owners(extension.context, extension.members);
     extension.onStop = () => this.queue.refuseAll(ended);
   }
 
@@ -101,12 +105,41 @@ export class Agent {
     if (this.extension.isStopped) return failure(ended);
     const isSame = JSON.stringify(partOf(profile)) === JSON.stringify(partOf(this.profile));
     if (!isSame) this.run(() => this.extension.members.list.setProfile(profile));
+    if (!isSame) this.owners.check();
     return success(result);
   }
 
   /** The messages that this peer has published and delivered, apart from gossip. */
   get counts() {
     return this.extension.context.counts;
+  }
+
+  // Shared state
+
+  /** Starts the exchange of maps in the whole network. @param names are checked first. */
+  useMaps(...names: unknown[]): Result<Maps, types.AgentError> {
+    const problem = names.map(mapNameProblem).find(Boolean);
+    if (problem !== undefined) return checks.invalidOption(problem);
+    const maps = this.extension.useMaps();
+    this.timersChanged();
+    return success(maps);
+  }
+
+  writeMap(write: types.MapWrite, done: types.Done<undefined>): void {
+    const problem = checks.entryProblem(write);
+    if (problem !== undefined) return done(checks.refusal('INVALID_ENTRY', problem));
+    if (this.parts.context.settings.diffusionMs !== undefined) {
+      const cause = 'an entry names its author, which --diffusion hides';
+      return done(checks.invalidOption(`${cause}: use a peer without it`));
+    }
+    const maps = this.extension.isStopped ? failure(ended) : this.useMaps(write.map);
+    if (maps.ok) maps.value.write(write, done);
+    else done(maps);
+  }
+
+  useOwners(): Owners {
+    this.watchMembers();
+    return this.owners;
   }
 
   // Receiving
@@ -142,7 +175,8 @@ export class Agent {
 
   /** Whether no message waits in this peer, except for neighbors that have stopped reading. */
   get isSent(): boolean {
-    return this.queue.bytes === 0 && !this.extension.streams.own?.unsentBytes;
+    const { streams, maps } = this.extension;
+    return this.queue.bytes === 0 && !streams.own?.unsentBytes && maps?.isSent !== false;
   }
 
   /** Responders are tried in turn. @returns a function that removes this one. */

@@ -6,10 +6,11 @@
 import type { TagChanges, Tags } from '@hearsay/common/api';
 import { LIMITS, type Limits } from '@hearsay/common/limits';
 import { isIntegerUpTo } from '@hearsay/common/protocol/agent-message';
+import { bytesIn, isMapKey, notJsonIn } from '@hearsay/common/protocol/map-delta';
 import { type Failure, failure } from '@hearsay/common/result';
 import { tagsProblem, topicProblem } from '../settings/profile.js';
 import { exactBytesText } from '../sizes.js';
-import type { AgentError, PublishOptions, QueryOptions } from './types.js';
+import type { AgentError, MapWrite, PublishOptions, QueryOptions } from './types.js';
 
 export const ended = { code: 'CLOSED', message: 'the peer has ended meanwhile' } as const;
 
@@ -78,6 +79,20 @@ export function lineRefusal(text: string, isDecodable: () => boolean) {
   // Printable ASCII is always accepted, and the check would cost a second signature.
   if (Buffer.byteLength(text) === text.length || isDecodable()) return undefined;
   return refusal('INVALID_TEXT', `the text has too many invisible characters: ${remedy}`);
+}
+
+export function entryProblem(write: MapWrite): string | undefined {
+  const { key, value } = write;
+  if (!isMapKey(key))
+    return `the key is invalid: use a string of 1 to ${LIMITS.mapKeyBytesMax} bytes`;
+  if (!('value' in write)) return undefined;
+  if (value === undefined) return 'the value is undefined: use null, or delete the key';
+  const found = value instanceof Uint8Array ? undefined : notJsonIn(value);
+  if (found !== undefined)
+    return `JSON cannot hold ${found}: convert it, or give the whole value as bytes`;
+  if (bytesIn(value) <= LIMITS.mapValueBytesMax) return undefined;
+  const limit = exactBytesText(LIMITS.mapValueBytesMax);
+  return `the value has ${bytesIn(value)} bytes, but the limit is ${limit}: use several keys`;
 }
 
 function characterAt(text: string, index: number): string {

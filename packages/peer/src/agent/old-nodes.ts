@@ -33,6 +33,10 @@ export class OldNodes {
     return this.check();
   }
 
+  has(neighbor: Neighbor): boolean {
+    return this.neighbors.has(neighbor);
+  }
+
   /** Decides about a neighbor by what it has sent so far. */
   look(neighbor: Neighbor): void {
     const { streams, context } = this;

@@ -10,6 +10,9 @@ export interface AgentError {
     | 'INVALID_OPTION'
     | 'UNKNOWN_MEMBER'
     | 'MEMBER_UNAVAILABLE'
+    | 'INVALID_ENTRY'
+    | 'MAPS_FULL'
+    | 'NOT_SAVED'
     | 'TIMEOUT'
     | 'CLOSED';
   /** The message names the cause and the remedy. */
@@ -31,6 +34,13 @@ export interface PublishOptions extends InMs<Omit<api.PublishOptions, 'receipts'
   readonly receipts?: boolean | 'large' | undefined;
   /** If true, a message that comes too early waits in a queue. Otherwise it is refused. */
   readonly waitsForTurn?: boolean;
+}
+
+export interface MapWrite extends api.MapSetOptions {
+  readonly map: string;
+  readonly key: string;
+  /** A deletion lacks this field. */
+  readonly value?: unknown;
 }
 
 export type MemberEventName = 'join' | 'update' | 'suspect' | 'dead' | 'left';

@@ -21,6 +21,7 @@ import {
   encodeLine,
   eventFromJson,
   type Greeting,
+  type JsonChange,
   type Method,
   type Params,
   protocolVersion,
@@ -57,7 +58,15 @@ const textCharactersMax = 1_000_000;
 const greetingId = 0;
 
 /** These requests change something, so a user must check before repeating them. */
-const actions: readonly Method[] = ['publish', 'ask', 'request', 'setTags', 'leave'];
+const actions: readonly Method[] = [
+  'publish',
+  'ask',
+  'request',
+  'setTags',
+  'leave',
+  'mapSet',
+  'mapDelete',
+];
 
 /** Methods reject with a {@link ControlError}. Callbacks must not throw. */
 export class ControlClient {
@@ -69,6 +78,7 @@ export class ControlClient {
   private readonly pending = new Map<unknown, PendingRequest>();
   private readonly listeners = new Set<(event: AgentEvent) => void>();
   private readonly checkTimer: NodeJS.Timeout;
+  private onChange: ((change: JsonChange) => void) | undefined;
   private lastId = greetingId;
   private silentChecks = 0;
   private endReason: ControlError | undefined;
@@ -138,6 +148,12 @@ export class ControlClient {
     return this.request('monitor', {});
   }
 
+  /** Resolves when the listener has got the present entries. */
+  watchMap(map: string, listener: (change: JsonChange) => void): Promise<unknown> {
+    this.onChange = listener;
+    return this.request('mapWatch', { map });
+  }
+
   /** Resolves when the peer has left the network and closed its socket. */
   async leave(): Promise<void> {
     await this.request('leave', {});
@@ -198,6 +214,7 @@ export class ControlClient {
   }
 
   private settle(line: ControlLine): void {
+    if ('change' in line) return this.onChange?.(line.change);
     if ('event' in line) {
       const event = eventFromJson(line);
       for (const listener of this.listeners) listener(event);

@@ -29,6 +29,8 @@ const refusals: readonly ControlError['code'][] = [
   'INVALID_REQUEST',
   'TOO_MANY_MESSAGES',
   'SEVERAL_PEERS',
+  'INVALID_ENTRY',
+  'MAPS_FULL',
 ];
 
 const lastOptions = {
@@ -111,6 +113,8 @@ export function controlCommand<O extends Options>(
       if (!(error instanceof ControlError)) throw error;
       const { code, message, unconfirmed } = error;
       tell(program.acts && !unconfirmed ? `not sent: ${message}` : message);
+      // The released versions have no code of their own for an unknown method.
+      if (message.startsWith('"method" must')) tell('the peer runs an older version: upgrade it');
       if (unconfirmed) return exitCodes.unconfirmed;
       return refusals.includes(code) ? exitCodes.refused : exitCodes.noPeer;
     } finally {

@@ -6,6 +6,7 @@ import { mergeTags, parseTag, tagsProblem, unless } from '../settings/profile.js
 import { ask } from './ask.js';
 import { ControlError } from './control-client.js';
 import { controlCommand, exitCodes, tagTexts } from './control-command.js';
+import { map } from './map.js';
 import { members } from './members.js';
 import { monitor } from './monitor.js';
 import { publish } from './publish.js';
@@ -88,6 +89,6 @@ const forget = controlCommand(
 delete process.env.HEARSAY_TAG;
 delete process.env.HEARSAY_TOPIC;
 
-const commands = { members, publish, ask, monitor, tag, leave, forget };
+const commands = { members, publish, ask, monitor, map, tag, leave, forget };
 const [name, ...words] = process.argv.slice(2);
 process.exitCode = await commands[name as keyof typeof commands].run(words);

@@ -43,7 +43,7 @@ export const publish = controlCommand(
     }
     const source = text === '-' ? text : path;
     if (source === '-' && process.stdin.isTTY) tell('type the message, then press Ctrl-D');
-    const content = source === undefined ? (text as string) : await readBytes(source);
+    const content = source === undefined ? (text as string) : await readMessage(source);
     const client = await connect();
     const onProgress = (progress: PublishProgress) => cli.progress.show(progressText(progress));
     process.once('SIGINT', () => {
@@ -63,16 +63,17 @@ export const publish = controlCommand(
   },
 );
 
-/** Stops at the limit: the file may be huge or endless. */
-async function readBytes(file: string): Promise<Buffer> {
-  const name = file === '-' ? 'standard input' : file;
+const nameOf = (file: string) => (file === '-' ? 'standard input' : file);
+
+/** @returns undefined beyond the limit, where it stops: the file may be huge or endless. */
+export async function readBytes(file: string, bytesMax: number): Promise<Buffer | undefined> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   try {
     for await (const chunk of file === '-' ? process.stdin : createReadStream(file)) {
       chunks.push(chunk);
       bytes += chunk.length;
-      if (bytes > LIMITS.contentBytesMax) break;
+      if (bytes > bytesMax) return undefined;
     }
   } catch (error) {
     const { code = '' } = error as NodeJS.ErrnoException;
@@ -81,10 +82,19 @@ async function readBytes(file: string): Promise<Buffer> {
       EISDIR: 'it is a folder; pack it into one file with tar',
       EACCES: 'permission denied; check its mode',
     };
-    throw new ControlError('INVALID_OPTION', `cannot read ${name}: ${causes[code] ?? code}`);
+    throw new ControlError(
+      'INVALID_OPTION',
+      `cannot read ${nameOf(file)}: ${causes[code] ?? code}`,
+    );
   }
-  if (bytes > LIMITS.contentBytesMax) throw tooLargeError(`${name} is too large`);
-  if (bytes > 0) return Buffer.concat(chunks);
+  return Buffer.concat(chunks);
+}
+
+async function readMessage(file: string): Promise<Buffer> {
+  const name = nameOf(file);
+  const bytes = await readBytes(file, LIMITS.contentBytesMax);
+  if (bytes === undefined) throw tooLargeError(`${name} is too large`);
+  if (bytes.length > 0) return bytes;
   throw new ControlError('INVALID_TEXT', `${name} is empty: a message needs at least one byte`);
 }
 

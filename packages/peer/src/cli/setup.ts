@@ -23,6 +23,7 @@ import { conflictIn, type PeerValues } from '../settings/options.js';
 import { mergeTags, mergeTopics, profileProblem } from '../settings/profile.js';
 import { startPeer } from '../start-peer.js';
 import { locatePeer } from './contacts.js';
+import { openMapStore } from './map-store.js';
 
 /** Throws a {@link StartError}. */
 export async function setUpPeer(
@@ -51,6 +52,7 @@ export async function setUpPeer(
       : valueOrThrow(openPeerStoreFile(knownPeers, machine.warn, limits), 'INVALID_FILE');
   const rng = values.rng ?? machine.randomSeed();
   const secret = machine.secret();
+  let mapStore: ReturnType<typeof openMapStore>;
   return {
     role: 'peer',
     listen: [listen],
@@ -58,7 +60,13 @@ export async function setUpPeer(
     credentials,
     advertise: (bound) => values.advertise ?? bound,
     limits,
-    close: () => peerStore?.close(),
+    open: () => {
+      mapStore = openMapStore(values, machine);
+    },
+    close: () => {
+      peerStore?.close();
+      mapStore?.file.close();
+    },
     makeNode: (runtime, self, logFile) => {
       const sharePort = values.sharePort ?? self.port;
       // With diffusion the name must not show the address.
@@ -72,6 +80,7 @@ export async function setUpPeer(
         udp: { secret, name, utcOffsetMsAt: machine.utcOffsetMsAt },
         signer: credentials && signerOf(credentials.signingKey ?? credentials.privateKey),
         peerStore,
+        mapStore,
         files: folder && { ...folder, port: sharePort, namedPeers, secret },
         limits,
         logFile,
@@ -110,9 +119,13 @@ function profileOf({ name, tags, topics, on }: PeerValues, { warn }: Machine): P
   return profile;
 }
 
-function openFolder(dir: string, { logDir, key, knownPeers }: PeerValues, { warn }: Machine) {
+function openFolder(
+  dir: string,
+  { logDir, key, knownPeers, dataDir }: PeerValues,
+  { warn }: Machine,
+) {
   const store = valueOrThrow(openSharedFolder(dir, warn), 'INVALID_FILE');
-  for (const own of [logDir, key, knownPeers]) {
+  for (const own of [logDir, key, knownPeers, dataDir]) {
     if (!own || !isInside(dir, own)) continue;
     warn(`${own} is in the --share folder, so others can fetch it: move one of them`);
   }

@@ -8,9 +8,10 @@ import { parseObject } from '@hearsay/common/json';
 import { splitterOfSingleLines } from '@hearsay/common/line-splitter';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { ControlChannel, ControlListener } from '@hearsay/common/node/control-channel';
-import { failure, type Result, success } from '@hearsay/common/result';
+import { type Result, success } from '@hearsay/common/result';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent/agent.js';
+import { handleMapRequest } from './map-requests.js';
 import {
   CONTROL_LIMITS,
   type ControlFailure,
@@ -87,11 +88,6 @@ export class ControlServer {
       case 'request': {
         const { text, base64 = '', ...options } = params;
         const content = text ?? Buffer.from(base64, 'base64');
-        // Node skips what is not Base64, which would send other bytes in silence.
-        if (typeof content !== 'string' && content.toString('base64') !== base64) {
-          const message = '"base64" is invalid: use standard Base64 with padding, in one line';
-          return done(failure({ code: 'INVALID_REQUEST', message }));
-        }
         if (method === 'request') return agent.request(params.member ?? '', content, options, done);
         return agent.publish(content, { receipts: 'large', ...options, onProgress: update }, done);
       }
@@ -108,6 +104,8 @@ export class ControlServer {
       case 'leave':
         done(success({}));
         return this.peer.leave();
+      default:
+        return handleMapRequest(agent, method, params, session, done);
     }
   }
 
@@ -129,6 +127,7 @@ export class ControlServer {
 /** Reads the requests of one client, and queues the lines that it has not read yet. */
 class ControlSession implements ControlListener {
   wantsGaps = false;
+  readonly mapWatches = new Map<string, () => void>();
   private readonly splitter = splitterOfSingleLines((line) => {
     if (!this.isClosed) this.readLine(line);
   });
@@ -137,7 +136,7 @@ class ControlSession implements ControlListener {
   private requestsInFlight = 0;
   private isFull = false;
   private hasEnded = false;
-  private isClosed = false;
+  isClosed = false;
 
   constructor(
     private readonly channel: ControlChannel,
@@ -185,6 +184,7 @@ class ControlSession implements ControlListener {
     this.isClosed = true;
     this.unread = [];
     this.splitter.reset();
+    for (const stop of this.mapWatches.values()) stop();
     this.server.remove(this, reason);
   }
 

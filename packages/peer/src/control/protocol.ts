@@ -3,7 +3,7 @@
  * of the agent. docs/reference/protocol-extensions.md describes it.
  */
 import { isUtf8 } from 'node:buffer';
-import type { Gap, Message, Tags } from '@hearsay/common/api';
+import type { Gap, MapChange, Message, Tags } from '@hearsay/common/api';
 import { quote } from '@hearsay/common/control-characters';
 import { type Fields, isObject } from '@hearsay/common/json';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -59,6 +59,10 @@ const parameters = {
   monitor: { gaps: 'boolean' },
   leave: {},
   forget: { address: 'string' },
+  mapList: { map: 'string', key: 'string' },
+  mapSet: { map: 'string', key: 'string', value: 'any', base64: 'string', ephemeral: 'boolean' },
+  mapDelete: { map: 'string', key: 'string' },
+  mapWatch: { map: 'string' },
 } as const;
 
 /** A request must have exactly one of these parameters. */
@@ -68,11 +72,13 @@ const required: Partial<Record<Method, readonly string[]>> = {
   request: ['text', 'base64'],
   setTags: ['tags'],
   forget: ['address'],
+  mapSet: ['value', 'base64'],
+  mapWatch: ['map'],
 };
 
 type Declared = typeof parameters;
 export type Method = keyof Declared;
-type Types = { string: string; number: number; boolean: boolean; object: Tags };
+type Types = { string: string; number: number; boolean: boolean; object: Tags; any: unknown };
 
 export type Params<M extends Method> = {
   [Name in keyof Declared[M]]?: Types[Declared[M][Name] & keyof Types] | undefined;
@@ -97,13 +103,18 @@ export function readRequest(fields: Fields): Result<Request, string> {
       return failure(`${method} has no parameter ${shown(name)}: it takes ${known}`);
     }
     const isValid = types[name] === 'object' ? isObject(value) : typeof value === types[name];
-    if (!isValid) return failure(`"${name}" must be a JSON ${types[name]}`);
+    if (!isValid && types[name] !== 'any')
+      return failure(`"${name}" must be a JSON ${types[name]}`);
   }
   const needed = required[method as Method];
   if (needed !== undefined && needed.filter((name) => name in params).length !== 1) {
     const names = needed.map((name) => `"${name}"`).join(' or ');
     return failure(`${method} needs ${needed.length > 1 ? 'either ' : ''}${names} in "params"`);
   }
+  const { base64 = '' } = params as { base64?: string };
+  // Node skips what is not Base64, which would send other bytes in silence.
+  if (Buffer.from(base64, 'base64').toString('base64') !== base64)
+    return failure('"base64" is invalid: use standard Base64 with padding, in one line');
   return success({ method, params } as Request);
 }
 
@@ -112,7 +123,20 @@ export type ControlLine =
   | { readonly id: unknown; readonly result: unknown }
   | { readonly id: unknown; readonly update: unknown }
   | { readonly id?: unknown; readonly error: ControlFailure }
-  | JsonEvent;
+  | JsonEvent
+  | ChangeEvent;
+
+/** It has one of `value`, `base64` and `deleted`. */
+export interface JsonChange extends Omit<MapChange, 'value'> {
+  readonly value?: unknown;
+  readonly base64?: string;
+  readonly deleted?: true;
+}
+
+export interface ChangeEvent {
+  readonly event: 'change';
+  readonly change: JsonChange;
+}
 
 /** A large message has `bytes`, and either `text` or `base64`. */
 interface JsonMessage extends Omit<Message, 'text' | 'data'> {
@@ -149,6 +173,16 @@ export function eventFromJson(event: JsonEvent): AgentEvent {
   if (bytes === undefined) return { event: 'message', message: { ...rest, text } };
   const data = base64 === undefined ? Buffer.from(text) : Buffer.from(base64, 'base64');
   return { event: 'message', message: { ...rest, text: data.toString(), data } };
+}
+
+export function changeToJson({ map, key, value, ...rest }: MapChange): JsonChange {
+  const content = value instanceof Uint8Array ? { base64: base64Of(value) } : { value };
+  return { map, key, ...(value === undefined ? { deleted: true } : content), ...rest };
+}
+
+/** A shell gets a text without its quotes. */
+export function valueText(value: unknown): string {
+  return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
 export function gapText({ author, missed, exact, reason }: Gap): string {

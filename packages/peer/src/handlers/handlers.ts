@@ -10,7 +10,7 @@ import { TokenBucket } from '@hearsay/common/token-bucket';
 import type { Agent } from '../agent/agent.js';
 import type { AgentEvent, Reply } from '../agent/types.js';
 import type { PeerContext } from '../context.js';
-import { eventToJson } from '../control/protocol.js';
+import { type ChangeEvent, changeToJson, eventToJson, valueText } from '../control/protocol.js';
 import type { Handler } from '../settings/handler.js';
 
 export const HANDLER_LIMITS = {
@@ -26,8 +26,10 @@ export const HANDLER_LIMITS = {
   lineCharactersMax: 1_000,
 } as const;
 
+type HandledEvent = AgentEvent | ChangeEvent;
+
 interface Job {
-  readonly event: AgentEvent;
+  readonly event: HandledEvent;
   readonly bytes: number;
   readonly arrivedMs: number;
   readonly reply: ((reply: Reply) => void) | undefined;
@@ -68,6 +70,18 @@ export class Handlers {
     if (handlers.some(({ event }) => !['message', 'query', 'gap'].includes(event))) {
       agent.watchMembers();
     }
+    for (const queue of this.queues) {
+      const { event, filter } = queue.handler;
+      const maps = event === 'change' ? agent.useMaps() : undefined;
+      if (!maps?.ok) continue;
+      maps.value.watch(
+        (map) => map === (filter ?? map),
+        (changes) => {
+          for (const one of changes)
+            this.add(queue, { event: 'change', change: changeToJson(one) });
+        },
+      );
+    }
   }
 
   /** Ends all commands. The peer calls this before it writes its last record. */
@@ -81,7 +95,7 @@ export class Handlers {
     }
   }
 
-  private handle(event: AgentEvent): void {
+  private handle(event: HandledEvent): void {
     if (event.event === 'query') return;
     const topic = event.event === 'message' ? event.message.topic : undefined;
     for (const queue of this.queues) {
@@ -100,10 +114,10 @@ export class Handlers {
   }
 
   /** A full queue drops its oldest event, because the newest configuration is what counts. */
-  private add(queue: Queue, event: AgentEvent, reply?: Job['reply']): void {
+  private add(queue: Queue, event: HandledEvent, reply?: Job['reply']): void {
     if (this.isStopped) return;
     const content = event.event === 'message' ? (event.message.data ?? event.message.text) : '';
-    const bytes = Buffer.byteLength(content);
+    const bytes = Buffer.byteLength(event.event === 'change' ? JSON.stringify(event) : content);
     queue.jobs.push({ event, bytes, arrivedMs: this.context.runtime.monotonicMs(), reply });
     queue.bytes += bytes;
     const { waitingEventsMax, waitingBytesMax } = HANDLER_LIMITS;
@@ -266,8 +280,8 @@ class HandlerOutput {
  * A handler gets the event as `hearsay monitor` prints it in JSON, and each of its fields in a
  * variable. The topic of a message is HEARSAY_MESSAGE_TOPIC, since HEARSAY_TOPIC is an option.
  */
-function commandFor(text: string, event: AgentEvent, self: NamedMember): ShellCommand {
-  const json = eventToJson(event);
+function commandFor(text: string, event: HandledEvent, self: NamedMember): ShellCommand {
+  const json = event.event === 'change' ? event : eventToJson(event);
   const { event: name, ...subjects } = json;
   // `hearsay publish` and the like take HEARSAY_PEER for `--peer`.
   const all = { event: name, peer: self.address, peerName: self.name, ...subjects };
@@ -290,9 +304,9 @@ function variablesOf(prefix: string, fields: object): [string, string][] {
     }
     if (key === 'topics') return [[`${prefix}_TOPICS`, JSON.stringify(value)]];
     const name = `${prefix}_${key.replace(/[A-Z]/g, '_$&').toUpperCase()}`;
-    if (typeof value === 'object') return variablesOf(name, value);
+    if (typeof value === 'object' && key !== 'value') return variablesOf(name, value);
     // A value that does not fit is left out, since half a text would be worse than none.
-    const text = `${value}`;
+    const text = key === 'value' ? valueText(value) : `${value}`;
     const fits = Buffer.byteLength(text) <= HANDLER_LIMITS.variableBytesMax && !text.includes('\0');
     return value !== undefined && fits ? [[name, text]] : [];
   });
@@ -304,8 +318,9 @@ function takeOldest(queue: Queue): Job {
   return job;
 }
 
-function subjectOf(event: AgentEvent): string {
+function subjectOf(event: HandledEvent): string {
   if (event.event === 'message') return messageIdOf(event.message.id);
   if (event.event === 'gap') return event.gap.author;
+  if (event.event === 'change') return event.change.map;
   return event.event === 'query' ? event.query.id : event.member.address;
 }

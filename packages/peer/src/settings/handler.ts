@@ -1,9 +1,19 @@
 /** A handler, as `--on EVENT=COMMAND` declares it. */
 import { failure, type Result } from '@hearsay/common/result';
 import { suggestNames } from '@hearsay/common/suggest-names';
-import { topicProblem, unless } from './profile.js';
+import { mapNameProblem, topicProblem, unless } from './profile.js';
 
-const events = ['message', 'query', 'join', 'update', 'suspect', 'dead', 'left', 'gap'] as const;
+const events = [
+  'message',
+  'query',
+  'join',
+  'update',
+  'suspect',
+  'dead',
+  'left',
+  'gap',
+  'change',
+] as const;
 
 /** What serf calls `member-failed` and `member-leave`, and its `user` events. */
 const otherNames = new Map([
@@ -16,7 +26,7 @@ export interface Handler {
   /** The text before the `=`. */
   readonly on: string;
   readonly event: (typeof events)[number];
-  /** The topic of messages, or the first word of queries. */
+  /** The topic of messages, the first word of queries, or the name of a map. */
   readonly filter: string | undefined;
   /** The user's own shell text. */
   readonly command: string;
@@ -39,6 +49,8 @@ export function parseHandler(text: string): Result<readonly Handler[], string> {
 function filterProblem(event: Handler['event'], filter: string | undefined): string | undefined {
   if (filter === undefined) return undefined;
   if (event === 'message') return topicProblem(filter);
-  if (event !== 'query') return `only message and query take a filter: write ${event}=COMMAND`;
+  if (event === 'change') return mapNameProblem(filter);
+  if (event !== 'query')
+    return `only message, query and change take a filter: write ${event}=COMMAND`;
   return /^\S+$/.test(filter) ? undefined : 'use one word after the colon, like query:load=uptime';
 }

@@ -86,7 +86,8 @@ export const peerOptions = {
   on: repeatable('--on EVENT=COMMAND', parseHandler, {
     help:
       'shell command to run on message, message:TOPIC, query, query:WORD, join, update, suspect, ' +
-      'dead, left or gap; it gets the event as JSON on standard input and in HEARSAY_ variables',
+      'dead, left, gap, change or change:MAP; it gets the event as JSON on standard input and ' +
+      'in HEARSAY_ variables',
   }),
   handlerTimeoutMs: time('--handler-timeout TIME', '1m', ['10ms', '24h'], {
     help: 'time after which a handler is ended',
@@ -95,6 +96,9 @@ export const peerOptions = {
   handlersMax: count('--handlers-max N', '4', [1, 64], {
     help: 'handlers that run at once; as many again for queries',
     isNeverGuessed: true,
+  }),
+  dataDir: file('--data-dir DIR', unset('none'), {
+    help: 'folder that keeps the shared maps across restarts',
   }),
   retentionBytes: option('--retention-size SIZE', '128MB', parseRetention, {
     help: 'memory for published messages, from which other peers catch up',

@@ -132,6 +132,10 @@ export function topicProblem(topic: unknown, limits: TopicLimits = {}): string |
   return `the topic ${topic} has an invalid size: use 1 byte to ${sizeMax}`;
 }
 
+export function mapNameProblem(name: unknown): string | undefined {
+  return isTopic(name) ? undefined : `${shown(name)} cannot be the name of a map: ${topicRule}`;
+}
+
 /** Checks the name, the tags and the number of topics. `topicProblem` checks each topic. */
 export function profileProblem({ version, name, tags, topics = {} }: Profile): string | undefined {
   const problem = (name === undefined ? undefined : nameProblem(name)) ?? tagsProblem(tags ?? {});

@@ -63,6 +63,10 @@ export class Channel {
     while ((this.watchers.at(0)?.bytes ?? Infinity) <= bytes) this.watchers.shift()?.notify();
   }
 
+  close(): void {
+    this.context.connections.closeAndNotify(this.connection, 'evicted');
+  }
+
   // Receiving
 
   /** Counts a frame against the window. @returns false if the neighbor has ignored the window. */

@@ -19,6 +19,7 @@ import {
   type Base,
   type Data,
   type End,
+  type MapFrame,
   streamKeyOf,
 } from '@hearsay/common/protocol/stream-message';
 import type { PeerContext } from '../context.js';
@@ -77,12 +78,21 @@ export class Receiver {
   }
 
   /** @returns why the frame was dropped, if the neighbor is to blame. */
-  receive(channel: Channel, message: Base | Data, part: Buffer, bytes: number): string | undefined {
+  receive(
+    channel: Channel,
+    message: Base | Data | MapFrame,
+    part: Buffer,
+    bytes: number,
+  ): string | undefined {
     const { limits, runtime } = this.context;
     if (!channel.count(bytes)) return 'more data than the window allows';
     if (channel.unacknowledgedBytes >= limits.streamWindowBytes / 4) {
       this.owing.add(channel);
       runtime.requestBatchEnd();
+    }
+    if (message.type === 'map') {
+      this.charge(channel, 1);
+      return this.streams.receiveMap(channel, message, part) ? undefined : 'malformed map message';
     }
     if (message.type === 'base') return this.receiveBase(channel, message);
     channel.parts.push(part);

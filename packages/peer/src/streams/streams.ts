@@ -12,6 +12,7 @@ import type { Timer } from '@hearsay/common/node/timers';
 import type { Batch } from '@hearsay/common/protocol/batch';
 import {
   decodeStreamMessage,
+  type MapFrame,
   type Note,
   parseStreamKey,
   type StreamKey,
@@ -34,6 +35,8 @@ import type { Stored } from './stream-log.js';
 
 export interface StreamsOptions {
   readonly reader: StreamReader;
+  /** The shared maps use the same channels. This returns false for an invalid frame. */
+  receiveMap(channel: Channel, frame: MapFrame, body: Buffer): boolean;
   /** Both are given only in a network that signs its messages. */
   readonly sign: ((text: string) => string) | undefined;
   readonly verify: Verifier | undefined;
@@ -53,7 +56,10 @@ export class Streams implements ProtocolExtension {
   readonly receiver: Receiver;
   readonly reader: StreamReader;
   readonly sign: StreamsOptions['sign'];
+  readonly receiveMap: StreamsOptions['receiveMap'];
   readonly startMs: number;
+  /** This number grows whenever a channel opens or closes. */
+  channelRevision = 0;
   unjudgedBytes = 0;
   forgottenAt = Number.NEGATIVE_INFINITY;
   isActive = false;
@@ -75,6 +81,7 @@ export class Streams implements ProtocolExtension {
     const { runtime, limits, timers } = context;
     this.reader = options.reader;
     this.sign = options.sign;
+    this.receiveMap = options.receiveMap;
     this.startMs = runtime.monotonicMs();
     this.retention = new Retention(context);
     this.receiver = new Receiver(this, options.verify);
@@ -228,6 +235,7 @@ export class Streams implements ProtocolExtension {
     const { streamRequestsMax, streamRequestsPerSecondMax } = limits;
     this.requestRates.set(channel, new TokenBucket(streamRequestsMax, streamRequestsPerSecondMax));
     this.senders.set(neighbor, sender);
+    this.channelRevision += 1;
     channel.send({ type: 'hello', uptimeMs: Math.ceil(runtime.monotonicMs() - this.startMs) });
     for (const stream of this.streamsToAnnounce(neighbor.id)) sender.noteSoon(stream);
     sender.flush();
@@ -247,6 +255,7 @@ export class Streams implements ProtocolExtension {
     this.offeredMs.delete(neighbor);
     if (channel === undefined) return;
     this.senders.delete(neighbor);
+    this.channelRevision += 1;
     for (const { source } of this.all.values()) source.removed(channel);
   }
 
@@ -255,7 +264,8 @@ export class Streams implements ProtocolExtension {
     if (sender === undefined) return;
     const { channel } = sender;
     const { message, part = payload } = decodeStreamMessage(payload) ?? {};
-    const isCounted = message?.type === 'data' || message?.type === 'base';
+    const isCounted =
+      message?.type === 'data' || message?.type === 'base' || message?.type === 'map';
     const problem = isCounted
       ? this.receiver.receive(channel, message, part, payload.length)
       : this.handle(sender, message);

@@ -348,3 +348,64 @@ describe('a full socket', () => {
     expect(received.slice(399).map(({ text }) => text)).toEqual(['the 400th', 'typed']);
   });
 });
+
+describe('the methods for maps', () => {
+  const entry = { map: 'm', key: 'k', author: '127.0.0.1:6001', ephemeral: false };
+
+  function setUpMaps() {
+    const { connect, run, ...rest } = setUp();
+    const client = connect();
+    const call = (method: string, params?: object) => {
+      client.request(method, params);
+      run(3_000);
+      return client.last;
+    };
+    return { call, connect, run, ...rest };
+  }
+
+  test('set, list and delete JSON and bytes', () => {
+    const { call } = setUpMaps();
+    const [json, bytes] = [
+      { ...entry, value: null },
+      { ...entry, key: 'b', base64: 'AP8=' },
+    ];
+    expect(call('mapSet', { map: 'm', key: 'k', value: null })?.result).toEqual([json]);
+    expect(call('mapSet', { map: 'm', key: 'b', base64: 'AP8=' })?.result).toEqual([bytes]);
+    expect(call('mapList', { map: 'm' })?.result).toEqual([bytes, json]);
+    expect(call('mapList')?.result).toEqual([{ map: 'm', size: 2 }]);
+    expect(call('mapDelete', { map: 'm', key: 'k' })?.result).toEqual([]);
+    expect(call('mapList', { map: 'm', key: 'k' })?.result).toEqual([]);
+  });
+
+  test('mapWatch sends the entries and then each change once, until its client is gone', () => {
+    const { call, connect, run } = setUpMaps();
+    call('mapSet', { map: 'm', key: 'k', value: 1 });
+    const watcher = connect().request('mapWatch', { map: 'm' });
+    run(10);
+    call('mapSet', { map: 'other', key: 'k', value: 2 });
+    call('mapDelete', { map: 'm', key: 'k' });
+    watcher.session.closed();
+    call('mapSet', { map: 'm', key: 'k', value: 3 });
+    expect(watcher.lines.slice(1)).toEqual([
+      { event: 'change', change: { ...entry, value: 1 } },
+      { id: 1, result: {} },
+      { event: 'change', change: { ...entry, deleted: true } },
+    ]);
+  });
+
+  test('mapSet accepts the largest exact integer, but not the next', () => {
+    const { call } = setUpMaps();
+    const set = (id: number) => call('mapSet', { map: 'm', key: 'k', value: [{ id }] });
+    expect(set(Number.MAX_SAFE_INTEGER)).toHaveProperty('result');
+    expect(set(-(2 ** 53))).toMatchObject(errorOf('INVALID_ENTRY', 'put it in quotes'));
+  });
+
+  test.each<[string, object, string, string]>([
+    ['mapSet', { map: 'm', key: 'k' }, 'INVALID_REQUEST', 'either "value" or "base64"'],
+    ['mapSet', { map: 'm', key: 'k', base64: '???' }, 'INVALID_REQUEST', 'standard Base64'],
+    ['mapSet', { key: 'k', value: 1 }, 'INVALID_OPTION', 'the name of a map'],
+    ['mapDelete', { map: 'm' }, 'INVALID_ENTRY', 'the key is invalid'],
+  ])('%s with %j is refused', (method, params, code, message) => {
+    expect(setUpMaps().call(method, params)).toMatchObject(errorOf(code, message));
+  });
+});

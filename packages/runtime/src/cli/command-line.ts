@@ -146,7 +146,8 @@ function createCommand(program: Program): Command {
     const isOptional = usage.startsWith('[');
     // `parseArgs` reports a missing argument, since Commander's message does not explain it.
     command.argument(isOptional ? usage : `[${usage}]`, help);
-    command.usage(`[options] ${isOptional ? usage : `<${usage}>`}`);
+    const words = usage.split(' ').map((word) => (word.startsWith('[') ? word : `<${word}>`));
+    command.usage(`[options] ${words.join(' ')}`);
   }
   return (
     command
@@ -195,8 +196,8 @@ function parseArgs(
   const { args } = program;
   const { operands, unknown } = command.parseOptions([...typed]);
   const known = knownFlags(program);
-  const argsMax =
-    args === undefined ? 0 : args.usage.includes('...') ? Number.POSITIVE_INFINITY : 1;
+  const names = args?.usage.split(' ') ?? [];
+  const argsMax = args?.usage.includes('...') ? Number.POSITIVE_INFINITY : names.length;
   const pasted = operands.find((word) => isPastedFlag(word, known));
   const misplaced = operands.find((word) => Object.hasOwn(program.commands ?? {}, word));
   // Operands are the words before the first unknown option, so this is the first mistake.
@@ -220,8 +221,9 @@ function parseArgs(
     }
     return command.error(lines.join('\n'));
   }
-  if (args === undefined || args.usage.startsWith('[') || operands.length > 0) return operands;
-  return command.error(`error: ${args.usage.replace('...', '')} is missing: ${args.help}`);
+  const next = names[operands.length];
+  if (next === undefined || next.startsWith('[')) return operands;
+  return command.error(`error: ${next.replace('...', '')} is missing: ${args?.help}`);
 }
 
 function knownFlags({ options }: Program): KnownFlag[] {

@@ -8,14 +8,13 @@ import { LIMITS } from '@hearsay/common/limits';
 import { closedBy } from '@hearsay/common/options/node-options';
 import { Random } from '@hearsay/common/random';
 import { keyFromSecret, signerOf } from '@hearsay/common/signatures';
-import { describeProblem, JournalFile, readJournal } from '@hearsay/runtime/files/journal-file';
-import { describeError } from '@hearsay/runtime/files/system-error';
+import { type DataFile, openDataFile } from '@hearsay/runtime/data-file';
 import { type Credentials, credentialsOf } from '@hearsay/runtime/keys/credentials';
 import { type Machine, processFacts } from '@hearsay/runtime/machine';
 import type { SeedSource } from '@hearsay/runtime/node-config';
 import { credentialsFor } from '@hearsay/runtime/node-credentials';
 import type { NodeSetup } from '@hearsay/runtime/node-setup';
-import { StartError, valueOrThrow } from '@hearsay/runtime/start-error';
+import { StartError } from '@hearsay/runtime/start-error';
 import { type Seed, startSeed } from '../seed.js';
 import type { SeedSettings } from '../settings.js';
 import { parseSeedData, type SeedData, seedDataHeader } from '../store/seed-data.js';
@@ -37,7 +36,7 @@ export async function setUpSeed(
     );
   }
   const limits = machine.limitsFor('seed');
-  let store: DataFile | undefined;
+  let store: DataFile<SeedData> | undefined;
   return {
     role: 'seed',
     listen,
@@ -47,11 +46,13 @@ export async function setUpSeed(
     open: ({ port }) => {
       if (values.dataDir === undefined) return;
       const path = resolve(join(values.dataDir, `seed_${port}.txt`));
-      store = openDataFile(path, machine, (data) => {
+      const textOf = (data: SeedData) => {
         // In a closed network the TLS key may change, and the saved key only signs votes.
         if (isClosed) keepKey(data, undefined, machine);
         else if (values.key === undefined) credentials = keepKey(data, credentials, machine);
-      });
+        return data.text();
+      };
+      store = openDataFile(path, machine.warn, { ...dataFormat, textOf });
     },
     close: () => store?.file.close(),
     advertise: (bound) => {
@@ -97,45 +98,16 @@ function refuseConflicts({ decide, trustReports, dataDir, port }: SeedSettings):
   }
 }
 
-interface DataFile {
-  readonly path: string;
-  readonly data: SeedData;
-  readonly file: JournalFile;
-}
-
-/** Throws a {@link StartError}. @param prepare changes the data before it is written. */
-function openDataFile(
-  path: string,
-  { warn }: Machine,
-  prepare: (data: SeedData) => void,
-): DataFile {
-  const alternative = 'name another folder with --data-dir';
-  try {
-    const read = readJournal(path, LIMITS.dataFileBytesMax, alternative);
-    const found = valueOrThrow(read, 'INVALID_FILE');
-    const parsed = parseSeedData(found.text?.toString() ?? '');
-    if (!parsed.ok) throw new StartError('INVALID_FILE', describeProblem(path, parsed.error));
-    const { data, tornLine } = parsed.value;
-    if (found.text?.length === 0) {
-      const remedy = 'if it had data, stop this seed and restore a copy';
-      warn(`${path}: the file is empty, so no peers and no key are restored: ${remedy}`);
-    }
-    prepare(data);
-    const file = new JournalFile(found.path, seedDataHeader, data.text(), (error) => {
-      const effect = 'new peers are refused until the file can be written';
-      warn(`${path}: ${error === undefined ? 'it can be written again' : `${error}: ${effect}`}`);
-    });
-    if (tornLine !== undefined) {
-      const effect = 'it is left out, and all acknowledged registrations are kept';
-      warn(`${path}:${tornLine}: a crash or a full disk has cut off the last line: ${effect}`);
-    }
-    return { path, data, file };
-  } catch (error) {
-    if (error instanceof StartError) throw error;
-    const line = `${path}: ${describeError(error)}: change that, or ${alternative}`;
-    throw new StartError('INVALID_FILE', line);
-  }
-}
+const dataFormat = {
+  header: seedDataHeader,
+  bytesMax: LIMITS.dataFileBytesMax,
+  parse: (text: Buffer) => parseSeedData(text.toString()),
+  effects: {
+    empty: 'no peers and no key are restored: if it had data, stop this seed and restore a copy',
+    torn: 'the last line: it is left out, and all acknowledged registrations are kept',
+    unwritable: 'new peers are refused',
+  },
+};
 
 /**
  * Saves a new key in the data, unless it has one that fits the transport.

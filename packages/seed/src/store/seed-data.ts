@@ -5,6 +5,7 @@
 import { type Address, addressOf } from '@hearsay/common/address';
 import { isFingerprint } from '@hearsay/common/fingerprint';
 import { LIMITS } from '@hearsay/common/limits';
+import { formatProblem, type ParsedJournal } from '@hearsay/common/node/journal';
 import {
   decodeRequest,
   isNodeId,
@@ -14,7 +15,6 @@ import {
 import { failure, type LineProblem, type Result, success } from '@hearsay/common/result';
 
 const formatVersion = 1;
-const headerPattern = /^# Hearsay seed data, format (\d+)$/;
 
 /** The first line identifies the format. */
 export const seedDataHeader = `# Hearsay seed data, format ${formatVersion}
@@ -92,27 +92,16 @@ export class SeedData {
   }
 }
 
-export interface ParsedSeedData {
-  readonly data: SeedData;
-  /** The number of the last line, if a crash has cut it off. It was never acknowledged. */
-  readonly tornLine?: number;
-}
-
 /** Reads the text of a data file. Never throws. */
-export function parseSeedData(text: string): Result<ParsedSeedData, LineProblem> {
+export function parseSeedData(text: string): Result<ParsedJournal<SeedData>, LineProblem> {
   const data = new SeedData();
   const lines = text.split(/\r\n?|\n/).map((line) => line.trim());
   const problem = (index: number, fix: string) => {
     const quoted = (lines[index] ?? '').slice(0, LIMITS.quotedCharactersMax);
     return failure({ line: index + 1, text: quoted.replace(/(?<=^own key ).*/, '…'), fix });
   };
-  const version = Number(headerPattern.exec(lines[0] ?? '')?.[1]);
-  if (version > formatVersion) {
-    const known = `this one reads format ${formatVersion}`;
-    return problem(0, `a later version of Hearsay wrote it, and ${known}; update Hearsay`);
-  }
-  if (version !== formatVersion && text !== '')
-    return problem(0, 'this is not the data file of a seed; move it away');
+  const fix = text === '' ? undefined : formatProblem(lines[0] ?? '', 'seed', formatVersion);
+  if (fix !== undefined) return problem(0, fix);
   for (const [index, line] of lines.entries()) {
     if (line === '' || line.startsWith('#') || readLine(line, data)) continue;
     if (index === lines.length - 1) return success({ data, tornLine: index + 1 });

@@ -2,12 +2,9 @@
  * Keeps the data file of a seed up to date. A change is appended at once, so a killed process loses
  * nothing. The file is synced once per batch of input, and only then is a registration answered, so
  * a power failure loses none that was acknowledged.
- *
- * After an error the data stays in memory, and the whole file is written anew until that works.
  */
 import type { NodeContext } from '@hearsay/common/node/base-node';
-import type { Journal } from '@hearsay/common/node/journal';
-import type { Timer } from '@hearsay/common/node/timers';
+import { type Journal, JournalWriter } from '@hearsay/common/node/journal';
 import { deleted, type Section, type SeedData } from './seed-data.js';
 
 export interface SeedStore {
@@ -21,25 +18,33 @@ const outdatedLinesMin = 1_000;
 
 export class StoreWriter {
   readonly data: SeedData;
-  /** Whether the file lacks changes because of an error. */
-  isFailing = false;
-  private readonly file: Journal;
+  private readonly journal: JournalWriter;
   private lineCount: number;
-  /** Whether lines were appended since the last sync; deletions count too. */
-  private needsSync = false;
   /** Entries that have changed since the last sync, as `section name`. */
   private readonly unsynced = new Set<string>();
   private readonly waiting: ((isSaved: boolean) => void)[] = [];
-  private readonly retryTimer: Timer;
 
   constructor(
-    private readonly context: Pick<NodeContext, 'runtime' | 'timers' | 'limits'>,
+    context: Pick<NodeContext, 'runtime' | 'timers' | 'limits'>,
     { data, file }: SeedStore,
   ) {
     this.data = data;
-    this.file = file;
     this.lineCount = data.size;
-    this.retryTimer = context.timers.create(() => this.finish(this.rewrite()));
+    this.journal = new JournalWriter(context, file, {
+      text: () => {
+        this.lineCount = data.size;
+        return data.text();
+      },
+      isWorthRewriting: () => this.lineCount > 2 * data.size + outdatedLinesMin,
+      finished: (isSaved) => {
+        if (isSaved) this.unsynced.clear();
+        for (const done of this.waiting.splice(0)) done(isSaved);
+      },
+    });
+  }
+
+  get isFailing(): boolean {
+    return this.journal.isFailing;
   }
 
   save(section: Section, name: string, value: string): void {
@@ -47,11 +52,8 @@ export class StoreWriter {
     const line = this.data.set(section, name, value);
     if (value === deleted) this.unsynced.delete(`${section} ${name}`);
     else this.unsynced.add(`${section} ${name}`);
-    if (this.isFailing) return;
     this.lineCount += 1;
-    this.needsSync = true;
-    if (this.file.append(line)) this.context.runtime.requestBatchEnd();
-    else this.finish(false);
+    this.journal.append(line);
   }
 
   delete(section: Section, name: string): void {
@@ -67,21 +69,6 @@ export class StoreWriter {
 
   /** Called at the end of a batch. */
   sync(): void {
-    if (this.isFailing || !this.needsSync) return;
-    const isMostlyOutdated = this.lineCount > 2 * this.data.size + outdatedLinesMin;
-    this.finish(isMostlyOutdated ? this.rewrite() : this.file.sync());
-  }
-
-  private rewrite(): boolean {
-    this.lineCount = this.data.size;
-    return this.file.replace(this.data.text());
-  }
-
-  private finish(isSaved: boolean): void {
-    this.isFailing = !isSaved;
-    this.needsSync = false;
-    if (isSaved) this.unsynced.clear();
-    else this.retryTimer.after(this.context.limits.saveAgainMs);
-    for (const done of this.waiting.splice(0)) done(isSaved);
+    this.journal.sync();
   }
 }

@@ -43,7 +43,7 @@ export class ClusterMember<Role extends NodeRole, N extends Peer | Seed> {
   peerStore: InMemoryPeerStore | undefined;
   /** The shared folder of a peer, if the plan has files. It outlives the process. */
   folder: InMemoryFileStore | undefined;
-  /** The data file of a seed, if the plan gives it one. */
+  /** Its data file, if the plan gives it one. */
   disk: SimulatedDisk | undefined;
   /** The key with which a seed votes. */
   votingKey: Signer | undefined;

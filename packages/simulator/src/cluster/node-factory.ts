@@ -102,6 +102,7 @@ export class NodeFactory {
       readSigned: this.readSigned,
       hashCache: this.hashCache,
       peerStore: member.peerStore,
+      mapStore: member.disk?.openMaps(limits),
       lastMessageNumber,
       files: folder && {
         store: folder,

@@ -9,6 +9,7 @@ import { InMemoryPeerStore } from '@hearsay/common/node/peer-store';
 import type { Runtime } from '@hearsay/common/node/runtime';
 import { Random } from '@hearsay/common/random';
 import type { Signer } from '@hearsay/common/signatures';
+import { mapFileHeader } from '@hearsay/peer/maps/map-file';
 import type { Peer } from '@hearsay/peer/peer';
 import type { Seed } from '@hearsay/seed/seed';
 import type { SimulatedProcess } from '../network/simulated-process.js';
@@ -237,6 +238,8 @@ export class SimulatedCluster {
   }
 
   private startPeer(peer: PeerMember, keepsState: boolean): void {
+    if (this.plan.maps?.dataDir && !(keepsState && peer.disk))
+      peer.disk = new SimulatedDisk(mapFileHeader);
     const previousStore = keepsState ? peer.peerStore : undefined;
     // A store does not recognize a message in the line that is written later for old peers.
     if (previousStore === undefined || this.plan.agent?.old)

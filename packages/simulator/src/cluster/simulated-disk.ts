@@ -1,19 +1,34 @@
-/** The data file of a simulated seed. A power failure loses any part of what is not synced. */
+/** The data file of a simulated node. A power failure loses any part of what is not synced. */
+import type { Limits } from '@hearsay/common/limits';
 import type { Journal } from '@hearsay/common/node/journal';
 import type { Random } from '@hearsay/common/random';
+import type { Result } from '@hearsay/common/result';
+import { type MapStore, parseMapFile, replicaText } from '@hearsay/peer/maps/map-file';
 import { parseSeedData, seedDataHeader } from '@hearsay/seed/store/seed-data';
 import type { SeedStore } from '@hearsay/seed/store/store-writer';
 
 export class SimulatedDisk implements Journal {
-  text = seedDataHeader;
+  text: string;
   isFull = false;
-  private syncedLength = this.text.length;
+  private syncedLength: number;
+
+  constructor(private readonly header = seedDataHeader) {
+    this.text = header;
+    this.syncedLength = header.length;
+  }
 
   /** Reads and replaces the file, as the start of a seed does. Throws if it is invalid. */
   open(): SeedStore {
-    const parsed = parseSeedData(this.text);
+    return this.rewritten(parseSeedData(this.text), (data) => data.text());
+  }
+
+  openMaps(limits: Limits): MapStore {
+    return this.rewritten(parseMapFile(Buffer.from(this.text), limits), replicaText);
+  }
+
+  private rewritten<T>(parsed: Result<{ data: T }, unknown>, textOf: (data: T) => string) {
     if (!parsed.ok) throw new Error(`the data file is invalid: ${JSON.stringify(parsed.error)}`);
-    this.replace(parsed.value.data.text());
+    this.replace(textOf(parsed.value.data));
     return { data: parsed.value.data, file: this };
   }
 
@@ -34,7 +49,7 @@ export class SimulatedDisk implements Journal {
 
   replace(lines: string): boolean {
     if (this.isFull) return false;
-    this.text = seedDataHeader + lines;
+    this.text = this.header + lines;
     return this.sync();
   }
 }

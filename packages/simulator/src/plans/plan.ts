@@ -169,6 +169,12 @@ const agent = z.strictObject({
     .describe('`--retention-size`, `--retention-time` and `--message-rate` of all peers'),
 });
 
+const maps = z.strictObject({
+  keys: z.int().min(1).default(10).describe('number of keys in each map'),
+  callIntervalMs: agent.shape.callIntervalMs,
+  dataDir: z.boolean().default(false).describe('whether peers have a `--data-dir`; not with `lan`'),
+});
+
 const atMs = time.describe('time at which the fault starts');
 const forMs = time.describe('duration of the fault');
 const away = time.nullable().describe('time until the restart; null: never');
@@ -396,6 +402,7 @@ export const planSchema = z
       .nullable()
       .default(null)
       .describe('simulated users who subscribe, change tags, publish and send queries at random'),
+    maps: maps.optional().describe('simulated users who change shared maps at random'),
     troublesPerMinute: z.number().min(0).default(0).describe('number of random faults per minute'),
     faults: z
       .array(

@@ -18,7 +18,12 @@ import {
 } from './plan.js';
 
 /** By the value of `lab fuzz --profile`. */
-export const randomPlans = { course: randomPlan, lan: randomLanPlan, streams: randomStreamsPlan };
+export const randomPlans = {
+  course: randomPlan,
+  lan: randomLanPlan,
+  streams: randomStreamsPlan,
+  maps: randomMapsPlan,
+};
 
 /** Limits that a small network can reach, with ranges that still let it connect. */
 const lowLimits: Partial<Record<keyof Limits, readonly [min: number, max: number]>> = {
@@ -329,5 +334,30 @@ export function randomStreamsPlan(rng: number): Plan {
       },
     },
     faults: some(oneOf(2, 6, 12), fault).filter(({ kind }) => kind !== 'clock'),
+  });
+}
+
+/** Users change shared maps. With few tombstones, a short partition acts like a long one. */
+export function randomMapsPlan(rng: number): Plan {
+  const { random, oneOf, between } = drawsFrom(rng ^ 0x3a95);
+  const plan = rng % 4 === 0 ? randomLanPlan(rng) : randomStreamsPlan(rng);
+  const { peers, forMs, faults } = plan;
+  const from = random.shuffle(nodeNames('peer', peers));
+  const to = from.splice(between(1, peers - 1));
+  const split = { kind: 'cut', atMs: between(0, forMs), forMs, from, to } as const;
+  return parsePlan({
+    ...plan,
+    agent: null,
+    maps: {
+      keys: oneOf(1, 3, 20),
+      callIntervalMs: [10, Math.round(forMs / oneOf(5, 20))],
+      dataDir: oneOf(true, false),
+    },
+    limits: {
+      ...oneOf({}, { mapTombstonesMax: between(1, 3) }),
+      ...oneOf({}, {}, {}, {}, { mapEntriesMax: between(2, 10) }),
+      ...oneOf({}, { framePartBytesMax: 100, streamWindowBytes: 1_000 }),
+    },
+    faults: rng % 2 === 0 ? faults : [...faults, split],
   });
 }

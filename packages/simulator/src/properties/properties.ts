@@ -45,6 +45,7 @@ export const properties = {
     "a subscriber gets an author's messages in order, and a gap in place of those that it misses",
   // This is skipped if the plan limits the retention or has old peers.
   'no-needless-gap': 'only a validator causes a gap while the author runs',
+  'deleted-stays-deleted': 'a value that a peer has seen deleted or replaced never returns to it',
   // The exceptions are those of `removed-if-unreachable`. A firewall, a new secret and a pause of
   // up to five seconds are no exceptions.
   'dead-if-unreachable': 'with `lan`, a member is reported dead only if it was unreachable',
@@ -73,6 +74,12 @@ export const properties = {
   'members-agree': 'every member list shows exactly the running peers as alive, with their tags',
   // At no time may a member report the death of a former run if it knows the present one.
   'last-event-true': 'with `lan`, the last event about each name says whether that member runs',
+  'maps-agree': 'all running peers have the same maps, and their writes have ended',
+  // Of the next two, the check for missing entries is skipped if the plan lowers `mapEntriesMax`.
+  'ephemeral-if-held': 'an ephemeral key exists exactly while a running peer holds it',
+  'last-writer-wins':
+    'a write beats all that its peer has seen, and only a later write replaces it while its peer ' +
+    'or its data file exists',
   'agent-reaches-all':
     'a new message on a topic, a large message and a query reach every running peer, and each ' +
     'receipt and answer comes back',

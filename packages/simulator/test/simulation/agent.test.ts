@@ -14,6 +14,7 @@ import { breachLines, type Property } from '@hearsay/simulator/properties/proper
 import { runOutcomeOf } from '@hearsay/simulator/run-outcome';
 import { SimulationRun } from '@hearsay/simulator/simulation-run';
 import { afterEach, expect, test, vi } from 'vitest';
+import { play, replace } from './defects.js';
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -37,12 +38,6 @@ function planWith(input: PlanInput = {}): Plan {
   });
 }
 
-function play(plan: Plan): SimulationRun {
-  const run = new SimulationRun(plan);
-  while (!run.isOver && run.breaches.length === 0) run.advance(1_000);
-  return run;
-}
-
 test.each<PlanInput>([{}, { transport: 'udp' }, { transport: 'tls', overlay: 'mesh' }])(
   'users publish and ask during faults, and all properties hold: %j',
   (input) => {
@@ -55,22 +50,6 @@ test.each<PlanInput>([{}, { transport: 'udp' }, { transport: 'tls', overlay: 'me
 test('the same plan gives the same calls', () => {
   expect(runOutcomeOf(play(planWith()))).toEqual(runOutcomeOf(play(planWith())));
 });
-
-// biome-ignore lint/suspicious/noExplicitAny: the defects change arguments of private methods.
-type Call = (...args: any[]) => unknown;
-
-/** Replaces a method, even a private one, until the test ends. It gets the true one first. */
-function replace(
-  prototype: object,
-  name: string,
-  method: (real: Call, ...args: never[]) => unknown,
-) {
-  const methods = prototype as Record<string, Call>;
-  const real = methods[name] as Call;
-  vi.spyOn(methods, name).mockImplementation(function (this: object, ...args) {
-    return (method as Call)(real.bind(this), ...args);
-  });
-}
 
 const deliverEveryTopic = () => replace(Delivery.prototype, 'subscribes', () => true);
 

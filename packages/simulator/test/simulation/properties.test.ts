@@ -199,6 +199,8 @@ test('every property has a test that violates it', () => {
   const ofStreams = ['in-order-or-gap', 'no-needless-gap', 'nothing-unreported'];
   // Tested in lan.test.ts.
   const ofLan = ['dead-if-unreachable', 'no-flapping', 'strangers-stay-out', 'last-event-true'];
+  // Tested in maps.test.ts.
+  const ofMaps = ['maps-agree', 'deleted-stays-deleted', 'ephemeral-if-held', 'last-writer-wins'];
   const tested = new Set([
     ...Object.keys(breakingActions),
     ...others,
@@ -208,6 +210,7 @@ test('every property has a test that violates it', () => {
     ...ofAgent,
     ...ofStreams,
     ...ofLan,
+    ...ofMaps,
   ]);
   expect(tested).toEqual(new Set(Object.keys(properties)));
 });

@@ -1,0 +1,76 @@
+/** Runs in which users change shared maps, and defects of the maps that such runs find. */
+import { Maps } from '@hearsay/peer/agent/maps';
+import { Replica } from '@hearsay/peer/maps/replica';
+import { Replication } from '@hearsay/peer/maps/replication';
+import { type Plan, parsePlan } from '@hearsay/simulator/plans/plan';
+import { randomMapsPlan } from '@hearsay/simulator/plans/random-plan';
+import { breachLines, type Property } from '@hearsay/simulator/properties/properties';
+import { afterEach, expect, test, vi } from 'vitest';
+import { play, replace } from './defects.js';
+
+afterEach(() => vi.restoreAllMocks());
+
+/** Peer 1 is cut off for a while, peer 3 restarts, and peer 4 dies for good. */
+const plan: Plan = parsePlan({
+  peers: 4,
+  seeds: 1,
+  forMs: 30_000,
+  talkers: 0,
+  peer: { livenessIntervalMs: 1_000 },
+  maps: { keys: 20, callIntervalMs: 200, dataDir: true },
+  limits: { mapTombstonesMax: 2 },
+  faults: [
+    {
+      kind: 'cut',
+      atMs: 10_000,
+      forMs: 15_000,
+      from: ['peer 1'],
+      to: ['peer 2', 'peer 3', 'peer 4'],
+    },
+    { kind: 'crash', atMs: 16_000, forMs: 1_000, node: 'peer 3' },
+    { kind: 'crash', atMs: 29_000, forMs: null, node: 'peer 4', death: 'silent' },
+  ],
+});
+
+test('all properties hold in a plan with a partition and crashes, and in random plans', () => {
+  for (const one of [plan, ...[1, 2, 3, 4, 5].map(randomMapsPlan)])
+    expect(play(one).breaches.flatMap(breachLines)).toEqual([]);
+});
+
+test.each<[Property, string, () => void]>([
+  ['maps-agree', 'never fetch', () => replace(Replication.prototype, 'dueMsOf', () => Infinity)],
+  [
+    'maps-agree',
+    'ignore the deletions that others have forgotten',
+    () => replace(Replica.prototype, 'removeRanges', () => {}),
+  ],
+  [
+    'deleted-stays-deleted',
+    'rely on tombstones alone',
+    () => {
+      replace(Replica.prototype, 'deltaAfter', (real) => real(new Map()));
+      replace(Replica.prototype, 'lastOf', () => 0);
+      const { merge } = Replica.prototype;
+      vi.spyOn(Replica.prototype, 'merge').mockImplementation(function (this: Replica, delta) {
+        for (const writer of this.writers.values()) writer.last = 0;
+        merge.call(this, delta);
+      });
+    },
+  ],
+  [
+    'ephemeral-if-held',
+    'keep the entries of dead members',
+    () => replace(Maps.prototype, 'accepts', () => true),
+  ],
+  [
+    'last-writer-wins',
+    'keep the first value of a key',
+    () =>
+      replace(Replica.prototype, 'add', (real, entry: { write: { stamp: number } }) =>
+        real({ ...entry, write: { ...entry.write, stamp: -entry.write.stamp } }),
+      ),
+  ],
+])('%s finds peers that %s', (property, _, addDefect) => {
+  addDefect();
+  expect(play(plan).breaches[0]?.property).toBe(property);
+});

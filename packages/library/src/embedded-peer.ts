@@ -257,7 +257,8 @@ export class EmbeddedPeer extends EmbeddedNode<Peer, api.PeerEvents> implements 
   #emitChanges(changes: readonly api.MapChange[]): void {
     if (this.closed) return;
     for (const change of changes) {
-      const bytes = 1_000 + bytesIn(change.value ?? null);
+      const { value = '' } = change;
+      const bytes = 1_000 + (typeof value === 'string' ? value.length : bytesIn(value));
       this.#addBacklog(bytes);
       this.notify(() => {
         this.#addBacklog(-bytes);

@@ -17,7 +17,7 @@ import {
 import { Group } from '../systems/pubsub-trials.js';
 
 const amounts = {
-  full: { nodes: 50, turns: 8, singles: 25, pauseMs: 40, keys: 100_000, idleMs: 5_000 },
+  full: { nodes: 50, turns: 16, singles: 25, pauseMs: 40, keys: 100_000, idleMs: 5_000 },
   quick: { nodes: 3, turns: 2, singles: 2, pauseMs: 1, keys: 500, idleMs: 50 },
 };
 type Amounts = typeof amounts.full;

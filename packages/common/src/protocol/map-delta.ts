@@ -83,7 +83,9 @@ export function valueIn({ line }: Pick<Write, 'line'>): unknown {
 }
 
 export function isMapKey(key: unknown): key is string {
-  return typeof key === 'string' && key !== '' && bytesIn(key) - 2 <= LIMITS.mapKeyBytesMax;
+  if (typeof key !== 'string' || key === '') return false;
+  // JSON writes at most six bytes for a character, so most keys need not be measured.
+  return 6 * key.length <= LIMITS.mapKeyBytesMax || bytesIn(key) - 2 <= LIMITS.mapKeyBytesMax;
 }
 
 export function bytesIn(value: unknown): number {

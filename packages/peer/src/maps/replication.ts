@@ -57,6 +57,8 @@ export class Replication {
   private readonly patience: Backoff;
   /** The neighbor that pushes the writes of each writer. */
   private readonly sources = new WeakMap<Writer, Channel>();
+  /** The writers that any neighbor has fetched. */
+  private readonly followed = new WeakSet<Writer>();
   private readonly unnoted = new Set<Writer>();
   private noteMs = Number.POSITIVE_INFINITY;
   private changedMs = Number.NEGATIVE_INFINITY;
@@ -234,6 +236,8 @@ export class Replication {
     this.updateLinks();
     const link = this.links.get(channel) as MapLink;
     const isValid = this.handle(link, frame, body);
+    // Most frames are pushes, which call for a fetch only if they leave a gap.
+    if (frame.kind === 'push' && link.due !== atOnce) return isValid;
     const concernsAll = frame.kind === 'answer' || this.level < readyLevel;
     this.lookAt(concernsAll ? this.nowMs : this.dueMsOf(link));
     return isValid;
@@ -274,9 +278,9 @@ export class Replication {
       this.sources.set(writer, channel);
     if (this.sources.get(writer) !== channel)
       link.send(frameOf({ kind: 'unfollow' }, linesOf(positionsOf([writer]))));
-    if (!isNews) return true;
     // In a mesh the author reaches all members itself, except those that ask for help.
     const byDefault = this.context.settings.overlay !== 'mesh';
+    if (!isNews || !(byDefault || this.followed.has(writer))) return true;
     let frame: Buffer | undefined;
     for (const other of this.links.values()) {
       if (other === link || !(other.follows.get(writer) ?? byDefault)) continue;
@@ -295,7 +299,10 @@ export class Replication {
     const delta = replica.deltaAfter(link.seen, kind === 'audit');
     // The neighbor has lacked these writers, so it gets their next writes from this peer too.
     const lacked = delta.parts.filter(({ after, last }) => after < last);
-    for (const writer of this.writersOf(lacked)) link.follows.set(writer, true);
+    for (const writer of this.writersOf(lacked)) {
+      link.follows.set(writer, true);
+      this.followed.add(writer);
+    }
     link.seen = new WeakMap();
     link.missed = undefined;
     link.answerMark = replica.removedBytes;

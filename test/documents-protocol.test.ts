@@ -121,6 +121,19 @@ const extensionPassages = [
   rate(publishing.burst, 'messages', publishing.usual),
 ];
 
+const securityPassages = [
+  `${count(2 * LIMITS.mapTombstonesMax)} tombstones, and ${mebibytes(2 * LIMITS.mapBytesMax)}`,
+];
+
+const mapPassages = [
+  `${count(LIMITS.mapTombstonesMax)} further keys`,
+  bytes(LIMITS.mapKeyBytesMax),
+  `${LIMITS.mapValueBytesMax / 1_024} KiB of bytes or of JSON`,
+  `at most ${LIMITS.mapValueLevelsMax} levels`,
+  `${count(LIMITS.mapEntriesMax)} entries and ${mebibytes(LIMITS.mapBytesMax)}`,
+  `the last ${count(LIMITS.mapIdleWritersMax)} processes`,
+];
+
 /** The lengths of some fields belong to the format, and are not among the limits. */
 const fieldLengths =
   /64 characters (of printable|without)|any type and up to 64 bytes|22 characters/g;
@@ -130,7 +143,8 @@ test.each([
   { page: protocol, passages: protocolPassages },
   { page: extensions, passages: extensionPassages },
   { page: events, passages: [] },
-  { page: security, passages: [] },
+  { page: security, passages: securityPassages },
+  { page: new Markdown('docs/guides/shared-state.md'), passages: mapPassages },
 ])('every limit that $page.path states has the value of the code', ({ page, passages }) => {
   const text = ` ${plain(page.prose).replaceAll(/\s+/g, ' ')}`;
   expect(passages.filter((passage) => !text.includes(` ${passage}`))).toEqual([]);

@@ -26,7 +26,7 @@ export class MapLink {
   audited: readonly (number | undefined)[] = [];
   /** The numbers in the request that is arriving. */
   seen = new WeakMap<Writer, number>();
-  /** Whether this peer forwards a writer's pushes to the neighbor, where that is not the default. */
+  /** Whether the neighbor gets the pushes of a writer, if that differs from the default. */
   readonly follows = new WeakMap<Writer, boolean>();
   /** The `removedBytes` of the replica at the start of the answer that is being sent. */
   answerMark: number | undefined;

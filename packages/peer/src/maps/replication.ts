@@ -37,7 +37,7 @@ export interface ReplicationHost {
 /**
  * A peer has caught up once it has the state of a neighbor at this level. If there is none, as in a
  * new network, its level is one above the lowest of its neighbors. So new peers that meet each
- * other first still wait for the state of a member that is up to four hops away.
+ * other first still wait for the state of a member that is up to three hops away.
  */
 const readyLevel = 3;
 /** With more changed writers than this, a note has only the checksum. */

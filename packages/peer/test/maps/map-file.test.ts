@@ -1,4 +1,4 @@
-/** The data file of a peer, in format 1. Never change `saved`: later versions must still read it. */
+/** The data file of a peer, in format 1. Later versions must still read `saved` as it is. */
 import { LIMITS } from '@hearsay/common/limits';
 import { DeltaReader, valueIn } from '@hearsay/common/protocol/map-delta';
 import { mapFileHeader, parseMapFile, replicaText } from '@hearsay/peer/maps/map-file';

@@ -1,8 +1,8 @@
 /** What travels between peers that share maps, and how they recover from what they have missed. */
 import { LIMITS } from '@hearsay/common/limits';
-import { recordsOf } from '@hearsay/simulator/testing/test-cluster';
+import { idAt, recordsOf } from '@hearsay/simulator/testing/test-cluster';
 import { describe, expect, test } from 'vitest';
-import { MapCluster, sendFrame } from '../helpers/map-cluster.js';
+import { MapCluster, sendFrame, writerRow } from '../helpers/map-cluster.js';
 import { numbered, subscriber } from '../helpers/stream-cluster.js';
 
 const patient = { peer: { livenessIntervalMs: 60_000 } };
@@ -103,6 +103,53 @@ describe('a slow or silent neighbor', () => {
   });
 });
 
+test('in a mesh, a member that cannot reach the author soon gets its changes from another', () => {
+  const cluster = new MapCluster(patient);
+  for (const port of [1, 2, 3]) cluster.startInMesh(port, port === 1 ? [] : [1]);
+  cluster.wait(3_000).write(1, ['key'], 0).wait(3_000).cut([1], [3]);
+  cluster.write(1, ['key'], 1).wait(3_000);
+  expect(cluster.write(1, ['key'], 2).wait(20).entriesAt(3)).toEqual({ key: 2 });
+});
+
+test('an audit removes a write that only the neighbor knows to be outdated', () => {
+  const cluster = new MapCluster(patient).line({}, {});
+  const script = cluster.script(9, 1, 'streams');
+  sendFrame(script, { kind: 'push' }, [writerRow('x', 0, 1), [1, 1, 'm', 'key', 1]]);
+  expect(cluster.wait(5_000).entriesAt(2)).toEqual({ key: 1 });
+  sendFrame(script, { kind: 'push' }, [writerRow('x', 1, 1), ['outdated', 1, 1]]);
+  expect(cluster.wait(10_000).entriesAt(2)).toEqual({});
+});
+
+test("an ephemeral entry that arrives before its author's record appears with that record", () => {
+  const cluster = new MapCluster().line({}, {}, {}).write(2, ['lasting'], 1).wait(3_000);
+  cluster.memberListAt(3).entries.delete(idAt(1));
+  cluster.agent(1).writeMap({ map: 'm', key: 'held', value: 1, ephemeral: true }, () => {});
+  expect(cluster.wait(100).entriesAt(3)).toEqual({ lasting: 1 });
+  cluster.agent(1).setTags({ announced: 'again' });
+  expect(cluster.wait(100).entriesAt(3)).toEqual({ held: 1, lasting: 1 });
+});
+
+test('new peers up to three hops away are not ready until a slow member has answered', () => {
+  const cluster = new MapCluster(patient).line({}, {}, {}, { name: 'last' });
+  const ready: number[] = [];
+  cluster.peerAt(1).suspend();
+  for (const port of [2, 3, 4]) cluster.maps(port).whenReady(() => ready.push(port));
+  cluster.wait(10_000);
+  expect(ready).toEqual([]);
+  cluster.peerAt(1).resume();
+  cluster.wait(1_000);
+  expect(ready.sort()).toEqual([2, 3, 4]);
+});
+
+test('a peer that has written alone counts as the only copy until a neighbor has fetched', () => {
+  const cluster = new MapCluster(patient).start(1).write(1, ['key'], 1).wait(3_000);
+  const script = cluster.script(9, 1, 'streams');
+  sendFrame(script, { kind: 'note', sum: 0, level: 0 });
+  expect(cluster.wait(1_000).maps(1).hasOnlyCopy).toBe(true);
+  sendFrame(script, { kind: 'fetch' });
+  expect(cluster.wait(10).maps(1).hasOnlyCopy).toBe(false);
+});
+
 describe('with mapTombstonesMax at one', () => {
   /** Peer 3 is cut off while peer 1 deletes two keys, and so forgets the first deletion. */
   function afterForgottenDeletion() {
@@ -130,6 +177,24 @@ describe('with mapTombstonesMax at one', () => {
     expect(cluster.entriesAt(4)).toHaveProperty('deleted');
     cluster.start(5, [4, 1]).wait(10_000);
     for (const port of cluster.ports) expect(cluster.entriesAt(port)).toEqual({ kept: 1 });
+  });
+
+  test('it does not return with a late copy of its write', () => {
+    const cluster = new MapCluster({ limits: { mapTombstonesMax: 1 } }).start(1);
+    const script = cluster.script(9, 1, 'streams');
+    const first = [1, 1, 'm', 'deleted', 1];
+    sendFrame(script, { kind: 'push' }, [writerRow('x', 0, 1), first]);
+    cluster.wait(10).write(1, ['deleted', 'other'], undefined).wait(10);
+    sendFrame(script, { kind: 'push' }, [writerRow('x', 0, 2), first, [2, 2, 'm', 'new', 1]]);
+    expect(cluster.wait(10).entriesAt(1)).toEqual({ new: 1 });
+  });
+
+  test('a slow clock can set the key again, although another peer still has the tombstone', () => {
+    const cluster = new MapCluster({ limits: { mapTombstonesMax: 1 } }).line({}, {}, {});
+    cluster.peerAt(2).clock.jump(-3_600_000);
+    cluster.write(1, ['key'], undefined).wait(3_000).cut([1, 2], [3]).wait(10_000);
+    cluster.write(1, ['other'], undefined).wait(100).write(2, ['key'], 1).wait(100);
+    expect(cluster.start(4, [3]).start(5, [4, 1]).wait(10_000).entriesAt(3)).toEqual({ key: 1 });
   });
 
   test('a write that the deletion has not seen wins once the tombstone is forgotten', () => {

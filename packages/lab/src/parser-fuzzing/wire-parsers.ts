@@ -13,6 +13,7 @@ import {
 } from '@hearsay/common/protocol/file-message';
 import { FrameDecoder } from '@hearsay/common/protocol/framing';
 import { isLocalTime, localTimeLength, parseLocalTime } from '@hearsay/common/protocol/local-time';
+import { valueIn } from '@hearsay/common/protocol/map-delta';
 import {
   decodeStreamMessage,
   encodeStreamMessage,
@@ -168,7 +169,13 @@ export const wireParsers: readonly Parser[] = [
   {
     // Frames have the same lines as the data file.
     name: 'map delta',
-    accepts: (text) => parseMapFile(bytesOf(text), LIMITS).ok,
+    accepts: (text) => {
+      const parsed = parseMapFile(bytesOf(text), LIMITS);
+      if (!parsed.ok) return false;
+      for (const map of parsed.value.data.maps.values())
+        for (const { write } of map.values()) valueIn(write);
+      return true;
+    },
     samples: [
       `${mapFileHeader}["writer","10.0.0.1:7000/17/a",2,5,1]\n[3,9,"m","k",{"a":[1]}]\n` +
         '[4,10,"m","b","AAE=","base64"]\n[5,11,"m","k"]\n["outdated",1,2]\n["end",3]\n',

@@ -5,20 +5,14 @@ import { join } from 'node:path';
 import type { LogRecord } from '@hearsay/common/log/records';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { scratchFolder } from '../../runtime/test/scratch.js';
-import { connectPeer, type LogDetails, type Peer } from '../src/index.js';
+import { connectPeer, type LogDetails } from '../src/index.js';
 import { createNetwork } from '../src/testing/index.js';
 import { warningOf } from '../src/warnings.js';
-import { portOf, real } from './nodes.js';
+import { portOf, real, warningsOf } from './nodes.js';
 
 /** Without a host, the first peer of this profile listens on the machine's network. */
 const local = { profile: 'lan', host: '127.0.0.1' } as const;
 const newSecret = () => randomBytes(32).toString('hex');
-
-function warningsOf(peer: Peer): string[] {
-  const warnings: string[] = [];
-  peer.on('warning', (text) => warnings.push(text));
-  return warnings;
-}
 
 test('with the profile lan, the logger and the file get member changes, and nothing while idle', async () => {
   const [network, logDir] = [createNetwork(), scratchFolder()];

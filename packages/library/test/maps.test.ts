@@ -14,7 +14,7 @@ import {
   type SharedMap,
 } from '../src/index.js';
 import { createNetwork, type Network } from '../src/testing/index.js';
-import { modes, numbers, pair, real } from './nodes.js';
+import { modes, numbers, pair, real, warningsOf } from './nodes.js';
 
 const lan: PeerOptions = { profile: 'lan', host: '127.0.0.1' };
 const ephemeral = { ephemeral: true };
@@ -41,12 +41,6 @@ function changesOf(map: SharedMap): MapChange[] {
   const changes: MapChange[] = [];
   map.on('change', (change) => changes.push(change));
   return changes;
-}
-
-function warningsOf(peer: Peer): string[] {
-  const warnings: string[] = [];
-  peer.on('warning', (warning) => warnings.push(warning));
-  return warnings;
 }
 
 describe.each([

@@ -45,6 +45,13 @@ export function textsOf(peer: Peer): string[] {
   return texts;
 }
 
+/** Grows with each warning. */
+export function warningsOf(peer: Peer): string[] {
+  const warnings: string[] = [];
+  peer.on('warning', (text) => warnings.push(text));
+  return warnings;
+}
+
 export function numbers(count: number): string[] {
   return Array.from({ length: count }, (_, index) => `${index}`);
 }

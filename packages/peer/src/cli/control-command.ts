@@ -1,5 +1,6 @@
 /** What the commands that talk to a running peer have in common: options, output, exit codes. */
 
+import { once } from 'node:events';
 import type { Tags } from '@hearsay/common/api';
 import { LIMITS } from '@hearsay/common/limits';
 import {
@@ -127,6 +128,16 @@ function exitCodesHelp({ incomplete, acts }: ControlProgram<Options>): string {
   const one = incomplete === undefined ? '' : `1 ${incomplete}; `;
   const four = acts ? '; 4 sent, but not confirmed. After 2 and 3 nothing was sent' : '';
   return `Exit codes: 0 done; ${one}2 invalid or refused; 3 the peer cannot be reached${four}.`;
+}
+
+/** Unread events then wait in the peer, which has a limit for them. */
+export function pauseWhileOutputIsFull(client: ControlClient): void {
+  if (process.stdout.writableNeedDrain) void client.pauseUntil(() => once(process.stdout, 'drain'));
+}
+
+/** Ctrl-C is the normal end of a command that watches a peer. */
+export function succeedOnInterrupt(): void {
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(0));
 }
 
 export function tagTexts(tags: Tags): string[] {

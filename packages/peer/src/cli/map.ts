@@ -1,5 +1,4 @@
 /** The commands of `hearsay map`, which read and change the shared maps through a running peer. */
-import { once } from 'node:events';
 import { LIMITS } from '@hearsay/common/limits';
 import { file, flag, unset } from '@hearsay/common/options/builders';
 import { attempt } from '@hearsay/common/result';
@@ -8,7 +7,12 @@ import { clip, printable, widthOf } from '@hearsay/runtime/cli/printable';
 import { base64Of, type JsonChange, valueText } from '../control/protocol.js';
 import { bytesText } from '../sizes.js';
 import { ControlError } from './control-client.js';
-import { controlCommand, exitCodes } from './control-command.js';
+import {
+  controlCommand,
+  exitCodes,
+  pauseWhileOutputIsFull,
+  succeedOnInterrupt,
+} from './control-command.js';
 import { readBytes } from './publish.js';
 
 const mapAndKey = { usage: 'MAP KEY', help: 'name of the map, and the key' };
@@ -125,13 +129,12 @@ const watch = controlCommand(
   },
   async ({ json }, { cli, connect, tell }) => {
     const client = await connect();
-    for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(0));
+    succeedOnInterrupt();
     await client.watchMap(cli.args[0] as string, (change) => {
       const what = change.deleted ? 'is gone' : `= ${shown(change)}`;
       if (json) cli.printJson(change);
       else cli.print([printable(`${change.key} ${what} (${change.author})`)]);
-      if (process.stdout.writableNeedDrain)
-        void client.pauseUntil(() => once(process.stdout, 'drain'));
+      pauseWhileOutputIsFull(client);
     });
     tell(`watching ${cli.args[0]} at ${client.address}; Ctrl-C ends it`);
     throw await client.closed;

@@ -1,13 +1,18 @@
 /** The `hearsay monitor` command: prints the events of a running peer as they come. */
 
-import { once } from 'node:events';
 import { repeatable } from '@hearsay/common/options/builders';
 import { asList } from '@hearsay/common/options/parsers';
 import { printable } from '@hearsay/runtime/cli/printable';
 import { eventToJson, gapText, type JsonEvent } from '../control/protocol.js';
 import { parseTopicName } from '../settings/profile.js';
 import { bytesText } from '../sizes.js';
-import { controlCommand, exitCodes, tagTexts } from './control-command.js';
+import {
+  controlCommand,
+  exitCodes,
+  pauseWhileOutputIsFull,
+  succeedOnInterrupt,
+  tagTexts,
+} from './control-command.js';
 
 /** The text output shows only this much of a large message. */
 const shownCharactersMax = 200;
@@ -38,16 +43,14 @@ export const monitor = controlCommand(
       const shown = eventToJson(event);
       if (json) cli.printJson({ time, ...shown });
       else cli.print([printable(`${time.replace('T', ' ')} ${shown.event} ${describe(shown)}`)]);
-      // Unread events then wait in the peer, which has a limit for them.
-      if (process.stdout.writableNeedDrain)
-        void client.pauseUntil(() => once(process.stdout, 'drain'));
+      pauseWhileOutputIsFull(client);
     });
     const topic = wanted.find((one) => !topics.includes(one));
     if (topic !== undefined) {
       tell(`${client.address} does not subscribe to ${topic}: start it with --topic ${topic}`);
       return exitCodes.refused;
     }
-    for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(0));
+    succeedOnInterrupt();
     tell(`watching ${client.address}; Ctrl-C ends it`);
     throw await client.closed;
   },

@@ -20,6 +20,18 @@ export function roleOf(name: NodeName): NodeRole {
 /** The identifying fields of a gossip message, however a program wraps or logs it. */
 export type MessageId = string;
 
+/** An error that a program's runtime has reported. */
+export interface ProgramError {
+  /** Such as `NameError: name 'mesage' is not defined`; escaped and shortened. */
+  readonly text: string;
+  /** The innermost frame in the submission's own files, such as `peer.py:143`. */
+  readonly place?: string;
+  /** The source line at that place. */
+  readonly code?: string;
+  /** The file and line of the output that has the error, in the scenario's folder. */
+  readonly printedAt: string;
+}
+
 /** Actions of the lab, and changes of processes. */
 export type LabEvent =
   | { readonly kind: 'started'; readonly node: NodeName }
@@ -31,6 +43,8 @@ export type LabEvent =
       readonly asked: boolean;
       readonly how: string;
     }
+  /** It printed a traceback or the like, whether or not it then exited. */
+  | ({ readonly kind: 'errored'; readonly node: NodeName } & ProgramError)
   /** SIGSTOP and SIGCONT. */
   | { readonly kind: 'stopped' | 'continued'; readonly node: NodeName }
   /** It was killed for exceeding a limit, such as `more than 512 MiB of memory`. */

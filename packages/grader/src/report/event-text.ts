@@ -79,6 +79,8 @@ function descriptionOf(event: RunEvent): string {
       if (!event.asked) return `${event.node} ended by itself (${event.how})`;
       if (event.how === 'SIGKILL') return `the lab killed ${event.node}`;
       return `the lab ended ${event.node} (${event.how})`;
+    case 'errored':
+      return `${event.node} had an error${event.place ? ` at ${event.place}` : ''}`;
     case 'stopped':
       return `the lab suspended ${event.node}`;
     case 'continued':

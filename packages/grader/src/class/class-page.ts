@@ -8,8 +8,9 @@ import { type Content, html, Markup } from '@hearsay/common/html';
 import { pluralize } from '@hearsay/common/pluralize';
 import { formatPoints, hasGrade, type Points, sumOf } from '../grade/grade.js';
 import type { RubricItem } from '../grade/rubric.js';
+import { linesOf } from '../report/event-text.js';
 import { fold, pageOf, totalOf } from '../report/page-parts.js';
-import type { ClassRow } from './marks-table.js';
+import { type ClassRow, classRulingHint } from './marks-table.js';
 
 /** Bars of the histogram of points. */
 const barCount = 10;
@@ -61,10 +62,12 @@ export function classPage(
       : html`<b>${formatPoints(median)}</b> of ${formatPoints(possible)}, the median`;
   const openNote = html`<span class="unknown"><b>${openCount}</b> with open points: decide them with
 <code>hearsay lab review</code></span>`;
+  const hint = classRulingHint(rows, items);
   const body = [
     html`<p class="sums"
 ><span><b>${graded.length}</b> of ${pluralize(rows.length, 'submission')} graded</span>
 ${openCount > 0 && openNote}</p>`,
+    hint.length > 0 && fold('Some items do not apply', html`<pre>${linesOf(hint)}</pre>`),
     graded.length > 0 && [
       html`<h2>Distribution of points</h2>
 ${openCount > 0 && html`<p class="soft">Open points are not counted yet.</p>`}

@@ -9,7 +9,7 @@ import { pluralize } from '@hearsay/common/pluralize';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { joinShards, type Shard } from '@hearsay/runtime/cli/shard';
 import { withSlashes } from '@hearsay/runtime/system/files';
-import type { Corrections } from '../grade/corrections.js';
+import { type Corrections, correctionsOf } from '../grade/corrections.js';
 import type { Correction } from '../grade/grade.js';
 import type { Rubric } from '../grade/rubric.js';
 import { isInside, removeFolder } from '../program/submission/submission-files.js';
@@ -68,7 +68,7 @@ export function writeClassShard(
       ),
       problem,
       isGraded: saved?.graded !== undefined,
-      corrections: [...(corrections.get(student) ?? [])],
+      corrections: [...correctionsOf(corrections, student)],
     };
   });
   const job = { class: title, rubric, students };

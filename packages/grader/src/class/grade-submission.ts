@@ -8,6 +8,7 @@ import { lstat, mkdir, readdir, rmdir, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { removePath, renamePath } from '@hearsay/runtime/system/files';
+import { correctionsOf } from '../grade/corrections.js';
 import { durationOf } from '../grade/grade.js';
 import { scoredExpectations, withoutIds } from '../grade/rubric.js';
 import type { GradedProgram } from '../grade/start-problem.js';
@@ -37,9 +38,9 @@ export interface GradingOptions extends OverviewOptions, Omit<ScheduleOptions, '
 }
 
 /** Increase it to recalculate the points of all graded submissions without running them again. */
-const gradingVersion = 7;
+const gradingVersion = 8;
 /** Versions with the same points as today, whose reports were only worded differently. */
-const samePointsVersions = [5, 6, gradingVersion];
+const samePointsVersions = [5, 6, 7, gradingVersion];
 
 /**
  * The folder in which submissions run. A folder that is left there shows that the lab ended during
@@ -169,7 +170,7 @@ function gradingHashOf(
 ): string {
   const { title } = rubric;
   const items = withoutIds(rubric.items);
-  const decided = [...(corrections.get(student) ?? [])];
+  const decided = [...correctionsOf(corrections, student)];
   return jsonHash({ student, title, items, corrections: decided, weighing });
 }
 

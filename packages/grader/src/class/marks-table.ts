@@ -6,7 +6,9 @@
 
 import { escapeName } from '@hearsay/common/control-characters';
 import { stringify } from 'csv-stringify/sync';
+import { rulingHint } from '../grade/corrections.js';
 import { formatPoints, type Grade, hasGrade, type Points, roundPoints } from '../grade/grade.js';
+import type { RubricItem } from '../grade/rubric.js';
 import { sawCharactersMax, truncate } from '../report/event-text.js';
 import { gradeView } from '../report/grade-view.js';
 
@@ -37,6 +39,8 @@ interface RowItem extends Points {
   readonly isCorrected: boolean;
   /** Why it is open, with the advice for staff. */
   readonly openBecause?: string;
+  /** It is open, and a ruling for the course would decide it. */
+  readonly isNotApplicable?: true;
 }
 
 /** The marks of one submission. */
@@ -63,12 +67,21 @@ export function rowOf(grade: Grade): ClassRow {
   const { submission, scored, score, earned, open, possible } = gradeView(grade);
   const why = score === undefined && allOpenNote;
   const note = grade.notGraded?.join(' · ') ?? why;
-  const items = scored.map(({ earned, lost, open, item, points, correction }) => {
+  const items = scored.map(({ earned, lost, open, item, points, correction, label }) => {
     const { outcomes = [] } = grade.items.find((one) => one.item === item) ?? {};
     const unknown =
       open > 0 && !grade.notGraded && outcomes.find(({ verdict }) => verdict === 'unknown');
-    const reason = unknown && { openBecause: truncate(unknown.saw, sawCharactersMax) };
+    const reason = unknown && {
+      openBecause: truncate(unknown.saw, sawCharactersMax),
+      ...(label === 'inapplicable' && { isNotApplicable: true as const }),
+    };
     return { earned, lost, open, item, points, isCorrected: correction !== undefined, ...reason };
   });
   return { student: submission, earned, open, possible, items, ...(note && { note }) };
+}
+
+/** Tells staff how to rule on the items that are open in a class because they do not apply. */
+export function classRulingHint(rows: readonly ClassRow[], items: readonly RubricItem[]): string[] {
+  const open = rows.flatMap((row) => row.items.filter(({ isNotApplicable }) => isNotApplicable));
+  return rulingHint(items.filter(({ item }) => open.some((one) => one.item === item)));
 }

@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { failure, success } from '@hearsay/common/result';
 import { closest } from 'fastest-levenshtein';
+import { stringify } from 'yaml';
 import { z } from 'zod';
 import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
@@ -35,6 +36,33 @@ export const correctionsSchema = z.record(
 
 /** Corrections by the submission's student, then by the item's current title. */
 export type Corrections = ReadonlyMap<string, ReadonlyMap<string, Correction>>;
+
+/** In place of a student, this key holds the rulings. No submission has a slash in its name. */
+export const rulingsKey = 'N/A';
+
+/** The rulings of the course, and the student's own corrections, which override them. */
+export function correctionsOf(all: Corrections, student: string): ReadonlyMap<string, Correction> {
+  const rulings = [...(all.get(rulingsKey) ?? [])].map(([title, ruling]): [string, Correction] => [
+    title,
+    { ...ruling, isRuling: true },
+  ]);
+  return new Map([...rulings, ...(all.get(student) ?? [])]);
+}
+
+/** Tells staff how to rule on these items; nothing if there are none. */
+export function rulingHint(items: readonly RubricItem[]): string[] {
+  if (items.length === 0) return [];
+  return [
+    'To decide once for all students to whom an item does not apply, add this to the',
+    `file of corrections (${defaultCorrectionsFile}), with your own points and reason:`,
+    `${rulingsKey}:`,
+    ...items.flatMap((item) => [
+      `  ${escapeControlCharacters(stringify(stableName(item), { lineWidth: 0 }).trim())}:`,
+      `    points: ${item.points}`,
+      '    because: This situation cannot arise in your program.',
+    ]),
+  ];
+}
 
 /** The corrections of a file. */
 export interface LoadedCorrections {
@@ -77,7 +105,7 @@ export function loadCorrections(
   const { value, problemAt } = document.value;
   const all = Object.values(value).flatMap((corrections) => Object.entries(corrections));
   const problems = Object.entries(value).flatMap(([name, corrections]) => {
-    const student = findStudent(name, submissions);
+    const student = name.toUpperCase() === rulingsKey ? rulingsKey : findStudent(name, submissions);
     if (student === undefined && areAll)
       return problemAt([name], unknownStudentFix(name, submissions));
     const decided = found.get(student ?? name) ?? new Map<string, Correction>();

@@ -26,6 +26,8 @@ export interface GradedItem extends RubricItem {
 export interface Correction {
   readonly points: number;
   readonly because: string;
+  /** A ruling is for the whole course, and counts only where its item does not apply. */
+  readonly isRuling?: true;
 }
 
 /** The grade of one submission. */
@@ -74,7 +76,9 @@ export function gradeOf(
     const outcomes = item.shownBy.flatMap((reference) => outcomesByReference.get(reference) ?? []);
     const isWhole = outcomes.length === item.shownBy.length;
     const verdict = verdictOfAll(isWhole ? outcomes : [...outcomes, { verdict: 'unknown' }]);
-    const correction = corrections.get(item.item);
+    const decision = corrections.get(item.item);
+    const takesRuling = notGraded.length === 0 && isInapplicable({ ...item, outcomes });
+    const correction = decision?.isRuling && !takesRuling ? undefined : decision;
     const earned = correction?.points ?? (verdict === 'pass' ? item.points : 0);
     return { ...item, verdict, outcomes, earned, ...(correction && { correction }) };
   });
@@ -92,6 +96,19 @@ export function gradeOf(
     // When staff has decided every item, there is a grade.
     ...(notGraded.length > 0 && open > 0 && { notGraded }),
   };
+}
+
+/** Whether an item is open only because its situation cannot arise in the program. */
+export function isInapplicable({
+  outcomes,
+  shownBy,
+}: Pick<GradedItem, 'outcomes' | 'shownBy'>): boolean {
+  const unmet = outcomes.filter(({ verdict }) => verdict !== 'pass');
+  return (
+    outcomes.length === shownBy.length &&
+    unmet.length > 0 &&
+    unmet.every(({ verdict, isNotApplicable }) => verdict === 'unknown' && isNotApplicable)
+  );
 }
 
 function showsGossip({ evidence }: Outcome): boolean {

@@ -12,6 +12,7 @@ import {
   type GradedItem,
   hasGrade,
   type ItemOutcome,
+  isInapplicable,
   PointCosts,
   type Points,
   sumOf,
@@ -133,7 +134,8 @@ function itemView(item: GradedItem, replay: Replay): ItemView {
   const open = verdict === 'unknown' ? points : 0;
   const share = `${formatPoints(earned)} of ${formatPoints(points)}`;
   const reason = correction?.because.trim().replace(/\s+/g, ' ');
-  const staffNote = correction && escapeControlCharacters(`Decided by staff: ${reason}`);
+  const scope = correction?.isRuling ? ' for all programs to which this does not apply' : '';
+  const staffNote = correction && escapeControlCharacters(`Decided by staff${scope}: ${reason}`);
   const unchecked = shownBy.length - outcomes.length;
   const why = 'could not be checked, since the scenario did not run.';
   const uncheckedNote = unchecked > 0 ? `${pluralize(unchecked, 'expectation')} ${why}` : undefined;
@@ -145,13 +147,12 @@ function itemView(item: GradedItem, replay: Replay): ItemView {
     return [staffNote ?? openNotes(open), texts, uncheckedNote ?? []].flat().join('\n\n');
   };
   const unmet = outcomes.filter((one) => one.verdict !== 'pass');
-  const isInapplicable =
-    verdict === 'unknown' && unmet.length > 0 && unmet.every((one) => one.isNotApplicable);
+  const plainLabel = verdict === 'unknown' && isInapplicable(item) ? 'inapplicable' : verdict;
   return {
     ...item,
     title: escapeControlCharacters(item.item),
     verdict,
-    label: earned > 0 && earned < points ? 'part' : isInapplicable ? 'inapplicable' : verdict,
+    label: earned > 0 && earned < points ? 'part' : plainLabel,
     open,
     lost: Math.max(0, points - earned - open),
     pointsText: points === 0 ? 'advice' : open > 0 ? `${formatPoints(open)} open` : share,

@@ -7,6 +7,7 @@ import { success } from '@hearsay/common/result';
 import {
   type CorrectableSubmissions,
   type Corrections,
+  correctionsOf,
   type LoadedCorrections,
   loadCorrections,
 } from '../grade/corrections.js';
@@ -55,7 +56,7 @@ export function gradeAndWrite(
   folder: string,
 ) {
   const notGraded = startProblem(reports, rubric.scenarios, program);
-  const grade = gradeOf(name, rubric, reports, corrections.get(name), notGraded);
+  const grade = gradeOf(name, rubric, reports, correctionsOf(corrections, name), notGraded);
   const view = gradeView(grade, { adapter: program.adapter, scenarios: rubric.scenarios });
   return { grade, view, page: writeGrade(view, folder) };
 }

@@ -35,10 +35,15 @@ export function junitXml(
   const caseOf = (id: string, outcome: Outcome): TestCase => {
     const { name, verdict, saw, evidence } = outcome;
     const isFree = verdict === 'fail' && costs?.isFree(id, outcome);
+    // A grade leaves some failures open, such as those that a crash has caused.
+    const graded = items
+      .flatMap(({ outcomes }) => outcomes)
+      .filter((one) => one.scenario === id && one.name === name);
+    const open = graded.every((one) => one.verdict === 'unknown') ? graded[0] : undefined;
     return {
       name,
-      verdict: isFree ? 'unknown' : verdict,
-      message: isFree ? `not met, but costs no points: ${saw}` : saw,
+      verdict: isFree || open ? 'unknown' : verdict,
+      message: isFree ? `not met, but costs no points: ${saw}` : (open?.saw ?? saw),
       lines: findingLines(outcome, replay?.doneBefore(outcome, id)),
       output: verdict === 'pass' ? [] : evidence.map(formatEvent),
     };

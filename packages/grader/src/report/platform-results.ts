@@ -13,7 +13,7 @@ const visibleText = { output_format: 'text', visibility: 'visible' } as const;
 /**
  * Writes a grade in the format that Gradescope reads from `results.json`
  * (gradescope-autograders.readthedocs.io/en/latest/specs). Gradescope knows only passed and failed,
- * so an open item has no points there, and its name and text say that it is open.
+ * and takes a score below the maximum for a failure. So an open item has no status or maximum.
  *
  * A submission without a grade has neither a score nor tests. Gradescope then reports that the
  * autograder failed; a number or an empty list of tests would count as a zero.
@@ -44,16 +44,22 @@ function noGradeLines(notGraded: readonly string[]): string[] {
   ];
 }
 
+/** No platform has a status for an open item, so the name says it. */
+function testName({ title, verdict, label, points }: ItemView): string {
+  if (label === 'inapplicable') return `OPEN, not applicable: ${title}`;
+  if (verdict === 'unknown') return `OPEN: ${title}`;
+  return points === 0 ? `Advice: ${title}` : title;
+}
+
 /** One box in the student's list. */
-function testOf({ title, verdict, label, earned, points, fullExplanation }: ItemView) {
+function testOf(item: ItemView) {
+  const { verdict, earned, points, fullExplanation } = item;
   const isOpen = verdict === 'unknown';
-  const openMark = label === 'inapplicable' ? 'OPEN, not applicable: ' : 'OPEN: ';
-  const mark = isOpen ? openMark : points === 0 ? 'Advice: ' : '';
+  const status = verdict === 'pass' ? 'passed' : 'failed';
   return {
-    name: `${mark}${title}`,
+    name: testName(item),
     score: roundPoints(earned),
-    max_score: points,
-    status: verdict === 'pass' ? 'passed' : 'failed',
+    ...(!isOpen && { max_score: points, status }),
     output: fullExplanation,
     ...visibleText,
     tags: [...(isOpen ? ['open'] : []), ...(points === 0 ? ['advice'] : [])],
@@ -74,7 +80,7 @@ const statuses = { pass: 'pass', fail: 'fail', unknown: 'error' } as const;
  */
 export function classroomResults({ scored, score, possible, notGraded }: GradeView) {
   const tests = scored.map((item) => ({
-    name: item.title,
+    name: testName(item),
     status: statuses[item.verdict],
     message: [...(item.open > 0 ? notGraded : []), item.explanation].join('\n\n') || null,
     test_code: item.shownBy.join(' '),
@@ -113,7 +119,7 @@ export function classroom50Results(
   if (score === undefined) return undefined;
   const factor = factorFor(scored.flatMap((item) => [item.points, item.earned]));
   const tests = scored.map((item) => ({
-    'test-name': item.title,
+    'test-name': testName(item),
     passed: item.verdict === 'pass',
     score: Math.round(item.earned * factor),
     'max-score': Math.round(item.points * factor),

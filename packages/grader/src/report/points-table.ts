@@ -6,6 +6,7 @@ import type { TerminalStyle } from '@hearsay/runtime/cli/colors';
 import { clip, printable } from '@hearsay/runtime/cli/printable';
 import { type Columns, formatTable, type Variant } from '@hearsay/runtime/cli/text-table';
 import { wrap } from '@hearsay/runtime/cli/wrap';
+import { rulingHint } from '../grade/corrections.js';
 import { formatPoints, type Points } from '../grade/grade.js';
 import { stableName } from '../grade/rubric.js';
 import { type GradeView, openNotes, warningsOf } from './grade-view.js';
@@ -71,6 +72,9 @@ export function pointsTable(
     ]
       .flatMap(wrapped)
       .map(colors.yellow),
+    ...rulingHint(
+      score === undefined ? [] : view.scored.filter(({ label }) => label === 'inapplicable'),
+    ),
     `report: ${page}`,
   ];
 }

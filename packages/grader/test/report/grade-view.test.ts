@@ -82,8 +82,10 @@ describe.each([
   test('Gradescope gets the points and the reason', () => {
     const { score, tests = [] } = gradescopeResults(view);
     expect(score).toBe(earned + 1);
-    expect(tests[0]).toMatchObject({ score: earned, max_score: 4, output: explanation });
-    expect(tests[0]?.status).toBe(isPassed ? 'passed' : 'failed');
+    expect(tests[0]).toMatchObject({ score: earned, output: explanation });
+    expect([tests[0]?.status, tests[0]?.max_score]).toEqual(
+      word === 'open' ? [undefined, undefined] : [isPassed ? 'passed' : 'failed', 4],
+    );
   });
 
   test('Classroom 50 gets them', () => {

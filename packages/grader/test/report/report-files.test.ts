@@ -44,18 +44,18 @@ test('Gradescope gets the points of each item, and reads which of them are open'
   const { tests = [], ...results } = gradescopeResults(gradeView(sampleGrade()));
   expect(results.score).toBe(10);
   expect(sum(tests.map(({ score }) => score))).toBe(results.score);
-  expect(sum(tests.map(({ max_score }) => max_score))).toBeCloseTo(21.3);
+  expect(sum(tests.map(({ max_score = 0 }) => max_score))).toBeCloseTo(21.3 - 5);
   expect(results.execution_time).toBe(14);
   expect(results.output).toMatch(
     /^10 points earned, 6.3 lost, 5 open .*\nOpen points are not lost/,
   );
   const open = tests.filter(({ tags }) => tags.includes('open'));
   expect(open.map(({ name, score, max_score }) => [name, score, max_score])).toEqual([
-    ['OPEN: Each message is logged when it comes first', 0, 3],
-    ['OPEN: A peer that only pauses is not reported', 0, 2],
+    ['OPEN: Each message is logged when it comes first', 0, undefined],
+    ['OPEN: A peer that only pauses is not reported', 0, undefined],
   ]);
   expect(tests.map(({ status }) => status)).toEqual([
-    ...['passed', 'passed', 'failed', 'failed', 'failed', 'failed', 'failed'],
+    ...['passed', 'passed', 'failed', 'failed', undefined, undefined, 'failed'],
   ]);
 });
 
@@ -76,8 +76,8 @@ const gradescopeSchema = z.strictObject({
         ...shown,
         name: z.string(),
         score: z.number(),
-        max_score: z.number(),
-        status: z.enum(['passed', 'failed']),
+        max_score: z.number().optional(),
+        status: z.enum(['passed', 'failed']).optional(),
         tags: z.array(z.string()),
       }),
     )

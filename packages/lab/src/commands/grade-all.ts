@@ -13,6 +13,7 @@ import {
 } from '@hearsay/grader/class/class-settings';
 import { lockFolder } from '@hearsay/grader/class/folder-lock';
 import { gradeClass } from '@hearsay/grader/class/grade-class';
+import { classRulingHint } from '@hearsay/grader/class/marks-table';
 import {
   loadWorksheet,
   oldWorksheetLines,
@@ -171,6 +172,7 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     progress.printCorrected(rows);
     progress.print([
       ...(signal.aborted ? ['interrupted: the same command continues'] : []),
+      ...classRulingHint(rows, setup.rubric.items),
       ...closingLines(rows, out),
       ...(worksheet === undefined
         ? oldWorksheetLines(moodleFile)

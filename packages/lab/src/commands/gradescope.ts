@@ -3,17 +3,19 @@
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { file, list } from '@hearsay/common/options/builders';
+import { pluralize } from '@hearsay/common/pluralize';
 import { failure, success } from '@hearsay/common/result';
 import {
   type ArchiveFile,
   autograderFiles,
   scenariosWithClassic,
 } from '@hearsay/grader/class/platforms/gradescope-archive';
-import { loadRubric } from '@hearsay/grader/grade/rubric';
+import { rulingsKey } from '@hearsay/grader/grade/corrections';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
+import { loadGradingSetup } from '@hearsay/grader/report/grading-setup';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { ZipFile } from 'yazl';
-import { adapterOption, rubricOption } from './grading.js';
+import { adapterOption, correctionsOption, rubricOption } from './grading.js';
 import { labCommand, loaded } from './lab-command.js';
 
 const packagesPattern = /^[a-z\d][a-z\d+.-]*(?: +[a-z\d][a-z\d+.-]*)*$/;
@@ -34,6 +36,7 @@ const program = {
   options: {
     rubricFile: rubricOption,
     adapterFile: adapterOption("each submission's own adapter.yaml", 'adapter for all submissions'),
+    corrections: correctionsOption('corrections.yaml, if it exists; only `N/A` is included'),
     packages: list('--packages NAMES', "those that the adapter's commands need", parsePackages, {
       help: 'more Ubuntu packages to install, separated by spaces',
     }),
@@ -43,16 +46,22 @@ const program = {
 
 export const gradescopeCommand = labCommand(program, async (values, cli) => {
   const { rubricFile, adapterFile, packages, out } = values;
-  const rubric = loaded(loadRubric(rubricFile));
+  const noStudents = { submissions: [], areAll: false };
+  const { rubric, corrections } = loaded(
+    loadGradingSetup(rubricFile, values.corrections, noStudents),
+  );
+  const rulings = corrections.get(rulingsKey);
   const adapter = adapterFile
     ? { file: adapterFile, value: loaded(loadAdapter(adapterFile)) }
     : undefined;
   try {
-    await writeArchive(autograderFiles({ rubricFile, rubric, adapter, packages }), out);
+    await writeArchive(autograderFiles({ rubricFile, rubric, adapter, packages, rulings }), out);
   } catch (error) {
     throw new UsageError(`the archive cannot be written: ${(error as Error).message}`);
   }
   cli.print([`${out}: upload it to Gradescope (Configure Autograder)`]);
+  if (rulings)
+    cli.print([`it has ${pluralize(rulings.size, 'ruling')} on items that do not apply`]);
   cli.note(contentsWarning(scenariosWithClassic(rubric)));
   return 0;
 });

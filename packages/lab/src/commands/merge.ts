@@ -5,6 +5,7 @@ import { basename, join, relative, resolve } from 'node:path';
 import { file, unset, type Values } from '@hearsay/common/options/builders';
 import { type ClassShard, mergeClass, unfinishedLines } from '@hearsay/grader/class/class-shard';
 import { lockFolder } from '@hearsay/grader/class/folder-lock';
+import { classRulingHint } from '@hearsay/grader/class/marks-table';
 import { loadWorksheet, writeMoodleGrades } from '@hearsay/grader/class/platforms/moodle-grades';
 import { closingLines, ungradedCount } from '@hearsay/grader/class/progress';
 import { type FoundShards, readShards } from '@hearsay/grader/class/shard-file';
@@ -71,7 +72,11 @@ async function mergeClassShards(found: FoundShards, values: MergeValues, cli: Cl
   cli.atEnd(lock.value);
   try {
     const rows = orThrow(await mergeClass(shards, out, corrections?.corrections));
-    cli.print([...unfinishedLines(shards), ...closingLines(rows, out)]);
+    cli.print([
+      ...unfinishedLines(shards),
+      ...classRulingHint(rows, rubric.items),
+      ...closingLines(rows, out),
+    ]);
     if (worksheet)
       cli.print(writeMoodleGrades(worksheet, rows, submissions, join(out, 'moodle.csv')));
     cli.printJson(rows);

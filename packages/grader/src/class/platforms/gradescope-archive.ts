@@ -6,8 +6,10 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { parseDocument } from 'yaml';
-import type { Rubric } from '../../grade/rubric.js';
+import { parseDocument, stringify } from 'yaml';
+import { defaultCorrectionsFile, rulingsKey } from '../../grade/corrections.js';
+import type { Correction } from '../../grade/grade.js';
+import { type Rubric, stableName } from '../../grade/rubric.js';
 import { type Adapter, programConfigsOf } from '../../program/adapters/adapter.js';
 
 /** A file of the archive. */
@@ -26,6 +28,8 @@ export interface AutograderParts {
   readonly adapter: { readonly file: string; readonly value: Adapter } | undefined;
   /** More Ubuntu packages, besides those that the adapter's commands need. */
   readonly packages: readonly string[];
+  /** By the item's title. Students can read the archive, so it has no other corrections. */
+  readonly rulings?: ReadonlyMap<string, Correction> | undefined;
 }
 
 /** What `lab grade` needs besides its modules. */
@@ -62,7 +66,7 @@ export function autograderFiles(parts: AutograderParts): ArchiveFile[] {
     ...shippedScenarios,
     ...(needsClassic ? classicFiles : []),
   ];
-  const project = [...paths.flatMap(filesAt), ...courseFiles(parts)];
+  const project = [...paths.flatMap(filesAt), ...courseFiles(parts), ...rulingFiles(parts)];
   return [
     { path: 'setup.sh', content: setupScript([...needed, ...packages]), isProgram: true },
     { path: 'run_autograder', content: runScript(adapter !== undefined), isProgram: true },
@@ -117,6 +121,15 @@ function courseFiles({ rubricFile, rubric, adapter }: AutograderParts): ArchiveF
     })),
   ];
   return files.map((file) => ({ ...file, path: `${courseFolder}/${file.path}`, isProgram: false }));
+}
+
+/** Every platform runs `lab grade` in the project's folder, where it finds this file by itself. */
+function rulingFiles({ rubric, rulings }: AutograderParts): ArchiveFile[] {
+  if (rulings === undefined) return [];
+  const ruled = rubric.items.filter(({ item }) => rulings.has(item));
+  const byName = new Map(ruled.map((one) => [stableName(one), rulings.get(one.item)]));
+  const content = stringify({ [rulingsKey]: byName });
+  return [{ path: defaultCorrectionsFile, content, isProgram: false }];
 }
 
 /** Where Gradescope unpacks the archive; the project has a folder of its own there. */

@@ -178,3 +178,12 @@ test('the script for each submission passes the result on, and fails without one
   execFileSync('rm', [join(root, 'submission/seed.py')]);
   expect(run()).toBe(1);
 });
+
+test('the archive has the rulings where `lab grade` finds them, and no correction of a student', () => {
+  const decision = '  not-back-to-sender:\n    points: 4\n    because: Fine.\n';
+  const cwd = folderWith({ 'corrections.yaml': `student-a:\n${decision}N/A:\n${decision}` });
+  const lab = join(projectFolder, 'packages/lab/bin/lab.js');
+  execFileSync(process.execPath, [lab, 'gradescope'], { cwd, stdio: 'pipe' });
+  execFileSync('python3', ['-m', 'zipfile', '-e', 'autograder.zip', '.'], { cwd });
+  expect(readFileSync(join(cwd, 'hearsay/corrections.yaml'), 'utf8')).toBe(`N/A:\n${decision}`);
+});

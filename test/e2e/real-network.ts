@@ -57,8 +57,12 @@ export class RealNetwork {
     return seed.value;
   }
 
-  async startPeers(count: number, flags: readonly string[]): Promise<NodeProcess[]> {
-    const place = { ip: '127.0.0.1', portFrom: await freePort() };
+  async startPeers(
+    count: number,
+    flags: readonly string[],
+    hasOwnIps = false,
+  ): Promise<NodeProcess[]> {
+    const place = { ip: '127.0.0.1', portFrom: await freePort(), hasOwnIps };
     const peers = await this.cluster.startPeers(count, place, flags);
     if (!peers.ok) throw new Error(`${peers.error.code}: ${peers.error.stderr}`);
     this.peers.push(...peers.value);

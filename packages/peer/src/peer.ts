@@ -27,7 +27,12 @@ import { NeighborLists } from './discovery/neighbor-lists.js';
 import { SeedDiscovery } from './discovery/seed-discovery.js';
 import { FileSharing, type FileSharingOptions } from './files/file-sharing.js';
 import { Gossip } from './gossip/gossip.js';
-import { datedFormat, numberedFormat, signedFormat } from './gossip/message-format.js';
+import {
+  datedFormat,
+  literalFormat,
+  numberedFormat,
+  signedFormat,
+} from './gossip/message-format.js';
 import { MessageList } from './gossip/message-list.js';
 import { Repair, type WithheldFilter } from './gossip/repair.js';
 import { MessageHashCache } from './gossip/seen-messages.js';
@@ -183,7 +188,8 @@ export class Peer extends BaseNode {
       dead: (neighbor) => this.removeDead(neighbor),
     });
 
-    const streamFormat = signer === undefined ? numberedFormat : signedFormat(signer, readSigned);
+    const plainFormat = settings.format === 'literal' ? literalFormat : numberedFormat;
+    const streamFormat = signer === undefined ? plainFormat : signedFormat(signer, readSigned);
     const format = udp === undefined ? streamFormat : datedFormat(udp.utcOffsetMsAt, udp.name);
     const hashCache = options.hashCache ?? new MessageHashCache(limits.recentTextsMin);
     const messages = new MessageList(limits, hashCache, peerStore);
@@ -293,9 +299,10 @@ export class Peer extends BaseNode {
     if (message.kind !== 'liveness-request') {
       return this.log.recordDropped(`${message.kind} at a peer`, text, source.from);
     }
-    this.selfCheck.livenessRequested(formatEndpoint(message.ip, message.port), message);
+    this.selfCheck.livenessRequested(message, source);
     if (source.neighbor === undefined) this.agent.probesAnswered += 1;
-    this.connections.send(source.connection, encodeLivenessReply(message, this.context.self));
+    const { self, settings } = this.context;
+    this.connections.send(source.connection, encodeLivenessReply(message, self, settings.format));
   }
 
   /** Handles a message over a connection that belongs to no neighbor. */

@@ -33,7 +33,7 @@ export function startPeer(values: PeerValues, start: PeerStart): Peer {
     ...start.settings,
   });
   const { config, transport, overlay, alpha, detect, indirectProbes, diffusionMs } = settings;
-  const { gossipIntervalMs, gossipCount, preset, network } = settings;
+  const { gossipIntervalMs, gossipCount, preset, network, format } = settings;
   const closure = closedBy(settings);
   runtime.record({
     event: 'peer-started',
@@ -44,6 +44,7 @@ export function startPeer(values: PeerValues, start: PeerStart): Peer {
     ...(closure !== undefined && { closedBy: closure }),
     ...(network !== undefined && { network }),
     ...(preset !== 'course' && { profile: preset }),
+    ...(format === 'literal' && { format }),
     ...(overlay === 'mesh' ? { overlay } : { alpha }),
     ...(diffusionMs !== undefined && { diffusionMs }),
     ...(!settings.forwardsOnly && { gossipIntervalMs, gossipCount }),

@@ -172,11 +172,11 @@ export class Seed extends BaseNode {
         return this.register(connection, message, text, registration);
       case 'dead-node':
         if (this.voting && isGreeting(message)) return this.voting.accept(connection, message);
-        return this.handleReport(connection, message, text);
+        return this.handleReport(connection, message, text, registration?.peer);
       case 'liveness-request':
         return void this.connections.send(
           connection,
-          encodeLivenessReply(message, this.options.self),
+          encodeLivenessReply(message, this.options.self, this.settings.format),
         );
       case 'extensions':
         return; // A seed uses none of the extensions that other nodes offer.
@@ -275,14 +275,20 @@ export class Seed extends BaseNode {
 
   // Dead reports
 
-  private handleReport(connection: Connection, report: DeadNodeMessage, text: string): void {
+  private handleReport(
+    connection: Connection,
+    report: DeadNodeMessage,
+    text: string,
+    sender?: RegisteredPeer,
+  ): void {
     this.reports += 1;
     // A seed that tags its report does not know yet that this is a Hearsay seed. A line tells it.
     if (report.isTagged)
       this.connections.send(connection, encode({ kind: 'extensions', names: [] }));
     const peer = formatEndpoint(report.ip, report.port);
     this.log.writeRequired({ event: 'dead-reported', peer, message: text, from: connection.from });
-    this.membership.examineReport(report, connection.from);
+    const isFromHearsay = report.isTagged || report.isForwarded || sender?.isTagged === true;
+    this.membership.examineReport(report, connection.from, isFromHearsay);
   }
 
   private writeStatus(): void {

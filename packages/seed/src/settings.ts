@@ -26,6 +26,7 @@ export const seedOptions = {
   }),
   config: shared.config,
   network: shared.network,
+  format: shared.format,
   transport: choice('--transport HOW', 'tcp', ['tcp', 'tls'], {
     help: 'tcp, or tls: encrypted; all nodes must use the same',
   }),

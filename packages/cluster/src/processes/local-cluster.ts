@@ -48,6 +48,8 @@ export interface AddressRange {
   readonly ip: string;
   /** The first port to try. */
   readonly portFrom: number;
+  /** Whether each port goes with another IP: 127.0.0.2 and up, in place of `ip`. */
+  readonly hasOwnIps?: boolean;
 }
 
 export interface StartError {
@@ -69,6 +71,11 @@ const pollIntervalMs = 100;
 const startTimeoutMs = 20_000;
 /** A peer tries this many ports if other programs take them first. */
 const portAttemptsMax = 20;
+
+/** Counts from 127.0.0.2, and leaves out the IPs that end with 0, 1 or 255. */
+export function loopbackIp(index: number): string {
+  return `127.0.${Math.floor(index / 253)}.${2 + (index % 253)}`;
+}
 
 export class LocalCluster {
   /** Nodes that have exited stay in this list. */
@@ -116,12 +123,14 @@ export class LocalCluster {
   }
 
   /** Starts a peer on the first free port of the range. */
-  async startPeer({ ip, portFrom }: AddressRange, flags?: Flags): Started {
-    const node = formatAddress({ ip, port: portFrom });
+  async startPeer(range: AddressRange, flags?: Flags): Started {
+    const { portFrom, hasOwnIps } = range;
+    const node = formatAddress({ ip: range.ip, port: portFrom });
     let lastError: StartError = { code: 'no-port', node, stderr: '' };
     let attempts = 0;
     for (let port = portFrom; port <= portMax && attempts < portAttemptsMax; port += 1) {
       if (this.usedPorts.has(port)) continue;
+      const ip = hasOwnIps ? loopbackIp(port - portFrom) : range.ip;
       const state = await portState({ ip, port });
       if (state === 'not-here') break;
       // Another start may have taken the port in the meantime.

@@ -20,7 +20,7 @@ import {
   unset,
   type Values,
 } from '@hearsay/common/options/builders';
-import { decideOption } from '@hearsay/common/options/node-options';
+import { decideOption, format } from '@hearsay/common/options/node-options';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { Cli } from '@hearsay/runtime/cli/command';
 import { onInterrupt } from '@hearsay/runtime/cli/interrupt';
@@ -29,7 +29,8 @@ import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { typedCommand } from '@hearsay/runtime/process/typed-command';
 import { typedPath } from '@hearsay/runtime/system/command-line';
 import { webOptions } from '@hearsay/web/web-options';
-import { LocalCluster, type StartError } from '../processes/local-cluster.js';
+import { portState } from '../ports/port-state.js';
+import { LocalCluster, loopbackIp, type StartError } from '../processes/local-cluster.js';
 import type { LocalNode, NetworkState } from '../state/network-state.js';
 import { type LiveView, PlainTextView, renderTables, TerminalView } from './live-view.js';
 import { type Notice, noticeFor } from './notice.js';
@@ -55,6 +56,7 @@ export const startOptions = {
   transport: choice('--transport HOW', unset('tcp, or tls in a mesh'), ['tcp', 'tls'], {
     help: 'tcp, or tls for encrypted connections',
   }),
+  format,
   decide: decideOption,
   config: file('--config FILE', unset('config.txt, or three local seeds if there is none'), {
     help: 'file that lists the seeds',
@@ -87,6 +89,8 @@ export async function start(options: StartOptions, cli: Cli): Promise<number> {
     throw new UsageError('a mesh needs at least one peer: use --peers 1 or more');
   if (isMesh && options.decide === 'majority')
     throw new UsageError('a mesh has no seeds that could vote: leave out --decide');
+  if (options.format === 'literal' && transportOf(options) === 'tls')
+    throw new UsageError('TLS signs each message, so it cannot be literal: use --transport tcp');
   const checked = await preflight(options.config, options.logDir, !isMesh);
   for (const note of [...checked.notes, ...defaultSeedLines(checked, options)]) cli.tell(note);
   const page =
@@ -127,6 +131,7 @@ class LiveNetwork {
   /** Whether the mesh was complete at the last tick. */
   private wasComplete = false;
   private hasKilledPeer = false;
+  private hasOwnIps = false;
 
   constructor(
     private readonly options: StartOptions,
@@ -210,6 +215,7 @@ class LiveNetwork {
     const { decide = 'alone', peers } = this.options;
     for (const line of [`log files are in ${this.logDir}`, ...this.pageLines])
       this.notify('plain', line);
+    if (this.options.format === 'literal') await this.findOwnIps();
     const seedFlags = [...this.commonFlags, '--decide', decide];
     const error = await this.cluster.startSeeds(this.checked.seeds, seedFlags);
     if (error !== undefined) return error;
@@ -221,8 +227,18 @@ class LiveNetwork {
     return undefined;
   }
 
+  /** Literal messages name no ports. Linux and Windows have all loopback IPs, but macOS has one. */
+  private async findOwnIps(): Promise<void> {
+    const { ip } = this.checked.seeds[0] ?? meshAddresses;
+    const last = { ip: loopbackIp(this.options.peers), port: 0 };
+    this.hasOwnIps = ip.startsWith('127.') && (await portState(last)) === 'free';
+    if (!this.hasOwnIps)
+      this.notify('plain', `all peers share the IP ${ip}, so all messages name it`);
+  }
+
   private get commonFlags(): string[] {
-    return ['--quiet', '--status-interval', '1s', '--transport', transportOf(this.options)];
+    const wireFlags = ['--transport', transportOf(this.options), '--format', this.options.format];
+    return ['--quiet', '--status-interval', '1s', ...wireFlags];
   }
 
   private startPeers(count: number) {
@@ -233,16 +249,17 @@ class LiveNetwork {
       ...['--gossip-interval', gossip, '--gossip-count', messages, '--strikes', '3'],
     ];
     const [seed] = this.checked.seeds;
+    const { hasOwnIps } = this;
     if (seed === undefined) {
       flags.push('--overlay', 'mesh', '--period', liveness);
       if (member !== undefined) flags.push('--connect', member.name);
-      return this.cluster.startPeers(count, meshAddresses, flags);
+      return this.cluster.startPeers(count, { ...meshAddresses, hasOwnIps }, flags);
     }
     const { ip, port } = seed;
     const portFrom =
       port + (port + 2 * peerPortOffset > portMax ? -peerPortOffset : peerPortOffset);
     flags.push('--liveness-interval', liveness);
-    return this.cluster.startPeers(count, { ip, portFrom }, flags);
+    return this.cluster.startPeers(count, { ip, portFrom, hasOwnIps }, flags);
   }
 
   private tick(): void {
@@ -328,9 +345,10 @@ class LiveNetwork {
 function defaultSeedLines({ isDefault, config }: PreflightResult, options: StartOptions) {
   if (!isDefault) return [];
   const tls = transportOf(options) === 'tls' ? ' --transport tls' : '';
+  const literal = options.format === 'literal' ? ' --format literal' : '';
   return [
     'no config.txt here: using the three default seeds, 127.0.0.1:5001 to 5003',
-    `to join: ${typedCommand('peer')} --config ${typedPath(displayPath(config))}${tls}`,
+    `to join: ${typedCommand('peer')} --config ${typedPath(displayPath(config))}${tls}${literal}`,
   ];
 }
 

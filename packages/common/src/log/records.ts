@@ -78,6 +78,7 @@ export const RECORDS = {
     closedBy: 'text?',
     network: 'text?',
     profile: 'text?',
+    format: 'text?',
     overlay: 'text?',
     given: 'list?',
     connect: 'list?',

@@ -60,6 +60,10 @@ export const network = option('--network NAME', unset('none'), parseNetworkName,
   isNeverGuessed: true,
 });
 
+export const format = choice('--format WHICH', 'ports', ['ports', 'literal'], {
+  help: "ports: messages name nodes by IP and port; literal: the assignment's, with IPs only",
+});
+
 function parseHttpEndpoint(text: string) {
   const parsed = parseEndpoints(text);
   const [endpoint, ...others] = parsed.ok ? parsed.value : [];

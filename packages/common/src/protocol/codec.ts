@@ -7,6 +7,7 @@
  */
 
 import {
+  type Address,
   formatAddress,
   formatEndpoint,
   parseAddress,
@@ -30,6 +31,7 @@ import {
   type Message,
   type MessageRange,
   messageIdDigits,
+  type WireFormat,
 } from './message.js';
 import { respell } from './spellings.js';
 
@@ -244,8 +246,11 @@ export function encode(message: Message): string {
       return `New Connect Refused:${message.reason}`;
     case 'liveness-request':
       return `Liveness Request:${message.timestamp}:${formatEndpoint(message.ip, message.port)}`;
-    case 'liveness-reply':
-      return encodeLivenessReply(message, { ip: message.ownIp, port: message.ownPort });
+    case 'liveness-reply': {
+      const { timestamp, ip, port, ownIp, ownPort } = message;
+      const responder = formatEndpoint(ownIp, ownPort);
+      return `Liveness Reply:${timestamp}:${formatEndpoint(ip, port)}:${responder}`;
+    }
     case 'gossip':
       return encodeGossip(message);
     case 'dated-gossip':
@@ -276,10 +281,11 @@ export function encode(message: Message): string {
 /** Repeats the request's fields and adds the responder's address (A10). */
 export function encodeLivenessReply(
   { timestamp, ip, port }: Pick<LivenessRequest, 'timestamp' | 'ip' | 'port'>,
-  responder: { readonly ip: string; readonly port: number | undefined },
+  responder: Address,
+  format: WireFormat,
 ): string {
-  const responderText = formatEndpoint(responder.ip, responder.port);
-  return `Liveness Reply:${timestamp}:${formatEndpoint(ip, port)}:${responderText}`;
+  const reply = { kind: 'liveness-reply', timestamp, ip, ownIp: responder.ip } as const;
+  return encode(format === 'literal' ? reply : { ...reply, port, ownPort: responder.port });
 }
 
 function rangeText({ from, to, prefix }: MessageRange): string {

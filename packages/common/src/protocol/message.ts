@@ -140,6 +140,14 @@ export interface DeadNodeMessage {
   readonly isTagged: boolean;
 }
 
+/** The value of `--format`. */
+export type WireFormat = 'ports' | 'literal';
+
+/** The assignment's literal messages name a node by its IP alone. */
+export function nameIn(format: WireFormat, address: Address): { ip: string; port?: number } {
+  return format === 'literal' ? { ip: address.ip } : address;
+}
+
 /** A report as its first sender writes it. */
 export function deadReport(dead: Address, reporter: Address, wallMs: number): DeadNodeMessage {
   const by = { reporterIp: reporter.ip, reporterPort: reporter.port };

@@ -25,6 +25,8 @@ export type RegistrationState = 'unused' | 'connecting' | 'registering' | 'regis
 export class Registration implements ConnectionHandler {
   state: RegistrationState = 'unused';
   kind: 'hearsay' | 'classic' | 'unknown' = 'unknown';
+  /** Whether the seed has probed this peer. Such a seed also checks a report with a probe. */
+  hasProbed = false;
   /** The seed's last list. */
   readonly peerList: ReceivedPeerList;
   private connection: Connection | undefined;

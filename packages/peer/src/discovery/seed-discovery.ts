@@ -3,13 +3,17 @@
  * one fails, it is replaced by another, and retried with growing pauses. The merged lists of the
  * seeds are the known peers (A4).
  */
-import { addressOf, type NodeId } from '@hearsay/common/address';
+import { addressOf, formatEndpoint, type NodeId } from '@hearsay/common/address';
 import { Backoff } from '@hearsay/common/backoff';
 import type { Contact } from '@hearsay/common/node/host-name';
 import { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { Timer } from '@hearsay/common/node/timers';
 import { encode } from '@hearsay/common/protocol/codec';
-import { deadReport } from '@hearsay/common/protocol/message';
+import {
+  type DeadNodeMessage,
+  deadReport,
+  type LivenessRequest,
+} from '@hearsay/common/protocol/message';
 import type { SeedLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import { confirmedIds, type Discovery, type DiscoveryEvents } from '../neighbors/discovery.js';
@@ -107,6 +111,15 @@ export class SeedDiscovery implements Discovery {
     const soonMs = runtime.monotonicMs() + random.jitter(limits.refreshFirstMs);
     // Other peers can trigger a refresh, so it comes no sooner than a regular one could.
     this.earlyRefreshTimer.set(Math.max(soonMs, this.refreshedAtMs + limits.refreshFewMs));
+  }
+
+  probedBy({ ip, port }: LivenessRequest): readonly NodeId[] {
+    const name = formatEndpoint(ip, port);
+    const named = this.registrations.filter(({ seed }) =>
+      port === undefined ? seed.startsWith(`${name}:`) : seed === name,
+    );
+    for (const registration of named) registration.hasProbed = true;
+    return named.filter(({ state }) => state === 'registered').map(({ seed }) => seed);
   }
 
   reportDead(deadPeer: NodeId): void {
@@ -247,10 +260,24 @@ export class SeedDiscovery implements Discovery {
     this.events.knownPeersChanged();
   }
 
+  private reportAbout(deadPeer: NodeId, seeds: readonly Registration[]): DeadNodeMessage {
+    const { runtime, self, selfId, settings } = this.context;
+    const dead = addressOf(deadPeer);
+    const report = deadReport(dead, self, runtime.wallMs());
+    if (settings.format !== 'literal') return report;
+    const peers = [selfId, ...this.knownPeers, ...this.events.neighborIds()];
+    const isIpShared = peers.some((id) => id !== deadPeer && addressOf(id).ip === dead.ip);
+    // Only the ports tell a peer that leaves from a peer that reports another one at its IP.
+    if (isIpShared && deadPeer === selfId) return report;
+    // A seed that does not probe would remove live peers at a shared IP, so it needs the port.
+    const needsPort = isIpShared && !seeds.every(({ hasProbed }) => hasProbed);
+    return { ...report, port: needsPort ? dead.port : undefined, reporterPort: undefined };
+  }
+
   private sendDeadReport(deadPeer: NodeId): void {
-    const { runtime, self } = this.context;
+    const { runtime } = this.context;
     const seeds = this.inState('registered');
-    const message = encode(deadReport(addressOf(deadPeer), self, runtime.wallMs()));
+    const message = encode(this.reportAbout(deadPeer, seeds));
     for (const seed of seeds) seed.send(message);
     const informedSeeds = seeds.map(({ seed }) => seed);
     runtime.record({ event: 'dead-reported', peer: deadPeer, message, seeds: informedSeeds });

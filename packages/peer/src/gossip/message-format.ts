@@ -1,6 +1,6 @@
 /**
- * Formats of gossip: numbered messages with their author (A7), the same with a signature, and
- * messages with a local time, as the classic UDP program writes them.
+ * Formats of gossip: numbered messages with their author (A7), the same without ports or with a
+ * signature, and messages with a local time, as the classic UDP program writes them.
  */
 import { type Address, formatEndpoint, type NodeId } from '@hearsay/common/address';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
@@ -77,6 +77,27 @@ export const numberedFormat: MessageFormat = {
     const author = formatEndpoint(ip, port);
     // Messages of three fields make a classic peer close its connection.
     return { stampMs: timestampMs(timestamp), author, isClassicSafe: port !== undefined };
+  },
+};
+
+/** The assignment's `ts:ip:n`. It has no place for a text, so a text keeps the numbered format. */
+export const literalFormat: MessageFormat = {
+  timestampStepMs: numberedFormat.timestampStepMs,
+
+  write(own, isKnown) {
+    if (own.text !== undefined) return numberedFormat.write(own, isKnown);
+    const { self, number, wallMs } = own;
+    // Two peers at one IP may send the same number in the same millisecond. Their messages would
+    // count as one, so the digits below the millisecond are those of the port.
+    const timestamp = formatTimestamp(wallMs) + String(self.port).padStart(5, '0');
+    const message = encode({ kind: 'gossip', timestamp, ip: self.ip, number, isTitled: false });
+    return { message, stampMs: timestampMs(timestamp), isClassicSafe: true };
+  },
+
+  read(message, text, wallMs) {
+    const info = numberedFormat.read(message, text, wallMs);
+    // The user has chosen this format, so the classic programs of this network read it too.
+    return info && { ...info, isClassicSafe: true };
   },
 };
 

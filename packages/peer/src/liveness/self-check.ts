@@ -5,10 +5,11 @@
  * - An unreachable address, because of which no seed lists it. A seed connects to a new peer; if
  *   none does, the peer tries to connect to itself.
  */
-import type { NodeId } from '@hearsay/common/address';
+import { formatEndpoint, type NodeId } from '@hearsay/common/address';
 import { type LivenessRequest, timestampMs } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
 import type { Discovery } from '../neighbors/discovery.js';
+import type { ConnectionSource } from '../neighbors/neighbor.js';
 import type { Neighbors } from '../neighbors/neighbors.js';
 import { probeAddress } from '../neighbors/probe.js';
 
@@ -36,11 +37,14 @@ export class SelfCheck {
     this.checkAddress(this.context.settings.strikesMax);
   }
 
-  livenessRequested(requester: NodeId, { timestamp }: LivenessRequest): void {
-    const isSeed = this.seeds.includes(requester);
-    if (isSeed) this.addressCheckAtMs = undefined;
-    const theirMs = timestampMs(timestamp);
-    if (!(isSeed || this.neighbors.has(requester)) || Number.isNaN(theirMs)) return;
+  livenessRequested(request: LivenessRequest, { neighbor, connection }: ConnectionSource): void {
+    const mayBeProbe = neighbor === undefined && connection.isLineFramed;
+    const seeds = (mayBeProbe && this.discovery.probedBy?.(request)) || [];
+    if (seeds.length > 0) this.addressCheckAtMs = undefined;
+    const requester = neighbor?.id ?? seeds[0] ?? formatEndpoint(request.ip, request.port);
+    const isKnown = this.seeds.includes(requester) || this.neighbors.has(requester);
+    const theirMs = timestampMs(request.timestamp);
+    if (!isKnown || Number.isNaN(theirMs)) return;
     this.clockAheadMs.set(requester, this.context.runtime.wallMs() - theirMs);
   }
 

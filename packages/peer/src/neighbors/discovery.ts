@@ -3,6 +3,7 @@
  * ways: through seeds, through members of the network, and as a full mesh.
  */
 import type { NodeId } from '@hearsay/common/address';
+import type { LivenessRequest } from '@hearsay/common/protocol/message';
 import type { PeerContext } from '../context.js';
 import type { ProtocolExtension } from './neighbor.js';
 
@@ -33,6 +34,8 @@ export interface Discovery {
   setNeedsPeers?(needsPeers: boolean): void;
   /** Requests a new list soon. @param peerId a peer that connected but is not in any list yet. */
   refreshSoon(peerId?: NodeId): void;
+  /** A liveness request has come over a new connection. @returns the registered seeds it names. */
+  probedBy?(request: LivenessRequest): readonly NodeId[];
   reportDead?(deadPeer: NodeId): void;
   leave(): void;
   /** Called before the process ends. */

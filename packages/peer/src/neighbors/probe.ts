@@ -6,13 +6,13 @@ import {
   type OneShotRequestOutcome,
 } from '@hearsay/common/node/one-shot-request';
 import { encode } from '@hearsay/common/protocol/codec';
-import { formatTimestamp } from '@hearsay/common/protocol/message';
+import { formatTimestamp, nameIn } from '@hearsay/common/protocol/message';
 import { RateLimiter, TokenBucket } from '@hearsay/common/token-bucket';
 import type { PeerContext } from '../context.js';
 
-export function livenessRequest({ runtime, self }: PeerContext): string {
+export function livenessRequest({ runtime, self, settings }: PeerContext): string {
   const timestamp = formatTimestamp(runtime.wallMs());
-  return encode({ kind: 'liveness-request', timestamp, ...self });
+  return encode({ kind: 'liveness-request', timestamp, ...nameIn(settings.format, self) });
 }
 
 /** The fields do not matter: any reply shows that the node is alive. */

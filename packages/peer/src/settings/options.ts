@@ -54,6 +54,7 @@ export const peerOptions = {
   }),
   config: shared.config,
   network: shared.network,
+  format: shared.format,
   transport: choice('--transport HOW', 'tcp', ['tcp', 'tls', 'udp'], {
     help: 'tcp; tls: encrypted, with signed messages; udp: datagrams, without seeds',
   }),
@@ -261,6 +262,10 @@ export function conflictIn(values: PeerValues): string | undefined {
     const flag = isUdp(values) ? '--transport udp' : '--share';
     return `${flag} is not encrypted, so a closed network cannot use it: leave it out`;
   }
+  if (values.format === 'literal' && shared.closedBy(values) !== undefined)
+    return 'a closed network signs its messages, so they cannot be literal: leave --format out';
+  if (values.format === 'literal' && values.transport !== 'tcp')
+    return `with --transport ${values.transport}, messages cannot be literal: leave --format out`;
   const neighborsMax = neighborsMaxOf(values);
   if (!isMesh(values) && neighborsMin > neighborsMax) {
     const cause = `--neighbors-min ${neighborsMin} is more than --neighbors-max ${neighborsMax}`;

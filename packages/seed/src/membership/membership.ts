@@ -79,9 +79,12 @@ export class Membership {
   /**
    * Finds the peers that a dead report (A12) accuses.
    * @param from the connection that brought it.
+   * @param isFromHearsay whether a Hearsay node sent it. Such a node leaves out the port even at a
+   * shared IP, because it relies on the seed to find the dead peer with probes.
    */
-  examineReport(report: DeadNodeMessage, from: string): void {
-    const { trustReports } = this.context.settings;
+  examineReport(report: DeadNodeMessage, from: string, isFromHearsay = false): void {
+    const needsProbes = isFromHearsay && report.port === undefined;
+    const trustReports = this.context.settings.trustReports && !needsProbes;
     const id = formatEndpoint(report.ip, report.port);
     const reporter = formatEndpoint(report.reporterIp, report.reporterPort);
     const accusation: Accusation = { reporter, from, report, isPassedOn: false };
@@ -97,7 +100,7 @@ export class Membership {
     } else if (trustReports) {
       this.rejectReport(id, 'several peers at this IP', accusation);
     } else {
-      this.accuseAllAt(report.ip, accusation);
+      this.accuseAllAt(report.ip, { ...accusation, isAmbiguous: needsProbes });
     }
   }
 
@@ -119,6 +122,9 @@ export class Membership {
   private accuseAllAt(ip: string, accusation: Accusation): void {
     const peers = this.list.listedAt(ip);
     if (!this.bulkProbes.start(ip, peers, accusation)) {
+      // The report may be about a second peer, which has died since it answered.
+      if (accusation.isAmbiguous)
+        return this.bulkProbes.afterRest(ip, () => this.accuseAllAt(ip, accusation));
       return this.rejectReport(formatIp(ip), 'the peers at this IP were just probed', accusation);
     }
     for (const peer of [...peers])
@@ -135,8 +141,10 @@ export class Membership {
     // Reports that another seed forwarded are not forwarded again.
     const firsthand = accusations.find(({ report }) => !report.isForwarded && !report.isTagged);
     if (firsthand === undefined || firsthand.isPassedOn) return;
-    firsthand.isPassedOn = true;
-    for (const forwarder of this.forwarders) forwarder.forward(firsthand.report);
+    firsthand.isPassedOn = !firsthand.isAmbiguous;
+    // The other seeds may not probe, so they are told which of the peers at the IP is dead.
+    const report = { ...firsthand.report, ...(firsthand.isAmbiguous && peer.address) };
+    for (const forwarder of this.forwarders) forwarder.forward(report);
   }
 
   private rejectReport(peer: string, reason: ReportRefusal, { reporter, from }: Accusation): void {
@@ -200,7 +208,7 @@ export class Membership {
     outcome: ProbeOutcome,
     fingerprint?: Fingerprint,
   ): void {
-    const { runtime, random, limits } = this.context;
+    const { runtime, random, limits, settings } = this.context;
     // This says nothing about the peer: the seed had no resources, or was paused.
     if (outcome === 'unknown') return peer.probeTimer.after(limits.probeAgainMs);
     const accusations = peer.accusations;
@@ -220,6 +228,10 @@ export class Membership {
     } else if (runtime.monotonicMs() >= peer.dialBackUntilMs) {
       this.remove(peer, 'never answered');
     } else {
+      // Some programs read only one of the two formats, so the seed tries them in turn.
+      const wasLiteral = (peer.probeFormat ?? settings.format) === 'literal';
+      if (outcome === 'silent' && !peer.isTagged)
+        peer.probeFormat = wasLiteral ? 'ports' : 'literal';
       peer.probeTimer.after(random.jitter(peer.dialBackPauses.next()));
     }
   }

@@ -14,15 +14,17 @@ import {
   type OneShotRequestOutcome,
 } from '@hearsay/common/node/one-shot-request';
 import { decode, encode } from '@hearsay/common/protocol/codec';
-import { formatTimestamp } from '@hearsay/common/protocol/message';
+import { formatTimestamp, nameIn } from '@hearsay/common/protocol/message';
 import type { ReportRefusal } from '@hearsay/common/reasons';
+import type { SeedSettings } from '../settings.js';
 import type { Accusation, RegisteredPeer } from './registered-peer.js';
 
 /** The outcome is `unknown` if the seed had no resources for the probe, or was paused. */
 export type ProbeOutcome = 'alive' | 'refused' | 'silent' | 'unknown';
 
 export type ProbeTarget = Readonly<
-  Pick<RegisteredPeer, 'address' | 'kind' | 'isListed' | 'accusations' | 'answeredAtMs'>
+  Pick<RegisteredPeer, 'address' | 'kind' | 'isListed' | 'accusations' | 'answeredAtMs'> &
+    Partial<Pick<RegisteredPeer, 'probeFormat'>>
 >;
 
 /** @param fingerprint the key that answered, with TLS. */
@@ -39,7 +41,7 @@ export class Prober<T extends ProbeTarget> {
 
   /** @param isAccused whether a listed peer gets the timeout that follows a report. */
   constructor(
-    private readonly context: NodeContext,
+    private readonly context: NodeContext & { readonly settings: SeedSettings },
     private readonly onOutcome: ProbeCallback<T>,
     private readonly isAccused: (peer: T) => boolean = () => true,
   ) {}
@@ -122,7 +124,8 @@ export class Prober<T extends ProbeTarget> {
   }
 
   private start(peer: T): void {
-    const { runtime, health, limits, self } = this.context;
+    const { runtime, health, limits, self, settings } = this.context;
+    const sender = nameIn(peer.probeFormat ?? settings.format, self);
     const timestamp = formatTimestamp(runtime.wallMs());
     const isUrgent = !peer.isListed || this.isAccused(peer);
     const urgentMs =
@@ -131,7 +134,7 @@ export class Prober<T extends ProbeTarget> {
       this.context,
       {
         to: peer.address,
-        text: encode({ kind: 'liveness-request', timestamp, ...self }),
+        text: encode({ kind: 'liveness-request', timestamp, ...sender }),
         isLineFramed: peer.kind === 'hearsay',
         // A listed peer gets time for a lost first packet, which TCP sends again after a second.
         connectTimeoutMs: peer.isListed ? limits.dialMs : limits.probeMs,
@@ -182,12 +185,13 @@ interface BulkProbe {
   readonly unanswered: Set<RegisteredPeer>;
   readonly probedCount: number;
   answeredCount: number;
+  onRested?: () => void;
 }
 
 /**
  * Dead reports without a port concern all listed peers at an IP. All of them are probed, and those
  * that do not answer are removed. Meanwhile, and for a moment afterwards, further reports on that
- * IP are rejected: a short message must not cause many probes again and again.
+ * IP wait or are rejected: a short message must not cause many probes again and again.
  */
 export class BulkProbes {
   private readonly byIp = new Map<string, BulkProbe>();
@@ -205,8 +209,15 @@ export class BulkProbes {
   start(ip: string, peers: Iterable<RegisteredPeer>, accusation: Accusation): boolean {
     if (this.byIp.has(ip)) return false;
     const unanswered = new Set(peers);
+    if (unanswered.size === 0) return true;
     this.byIp.set(ip, { accusation, unanswered, probedCount: unanswered.size, answeredCount: 0 });
     return true;
+  }
+
+  /** Calls back when the IP may be probed again. All reports that wait share the last callback. */
+  afterRest(ip: string, onRested: () => void): void {
+    const bulkProbe = this.byIp.get(ip);
+    if (bulkProbe !== undefined) bulkProbe.onRested = onRested;
   }
 
   accusationAgainst(peer: RegisteredPeer): Accusation | undefined {
@@ -225,7 +236,11 @@ export class BulkProbes {
     const reason = `${answeredCount} of ${probedCount} peers at this IP answered` as const;
     if (answeredCount > 0) this.rejectReport(ip, reason, accusation);
     const { timers, limits } = this.context;
-    timers.create(() => this.byIp.delete(ip)).after(limits.inquiryRestMs);
+    const restTimer = timers.create(() => {
+      this.byIp.delete(ip);
+      bulkProbe.onRested?.();
+    });
+    restTimer.after(limits.inquiryRestMs);
   }
 }
 

@@ -5,7 +5,11 @@ import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { NodeContext } from '@hearsay/common/node/base-node';
 import type { Connection } from '@hearsay/common/node/connections';
 import type { Timer } from '@hearsay/common/node/timers';
-import type { DeadNodeMessage } from '@hearsay/common/protocol/message';
+import {
+  type DeadNodeMessage,
+  endsWithTag,
+  type WireFormat,
+} from '@hearsay/common/protocol/message';
 import type { PeerKind } from '@hearsay/common/protocol/voting-message';
 import { TokenBucket } from '@hearsay/common/token-bucket';
 
@@ -14,6 +18,8 @@ export interface Accusation {
   readonly reporter: string;
   readonly from: string;
   readonly report: DeadNodeMessage;
+  /** Whether a Hearsay node has left out the port, although several peers share the IP. */
+  readonly isAmbiguous?: boolean;
   isPassedOn: boolean;
 }
 
@@ -23,6 +29,10 @@ export class RegisteredPeer {
   /** The key that has answered at the address. It is undefined before that, and without TLS. */
   fingerprint: Fingerprint | undefined;
   isListed = false;
+  /** Whether the peer has registered with the Hearsay tag. */
+  isTagged = false;
+  /** The format of the probes that this peer gets, if it is not the seed's own. */
+  probeFormat: WireFormat | undefined;
   /** Whether the peer registered with an earlier run of the seed, so that it has no connection. */
   isRestored = false;
   /** The open connections, oldest first, each with the text of its registration. */
@@ -64,6 +74,7 @@ export class RegisteredPeer {
   attach(connection: Connection, message: string): void {
     const { connections, limits, log } = this.context;
     this.connections.set(connection, message);
+    this.isTagged ||= endsWithTag(message);
     if (this.isListed) connections.retain(connection);
     const [, secondOldest] = this.connections.keys();
     if (secondOldest === undefined || this.connections.size <= limits.linksPerPeerMax) return;

@@ -3,7 +3,7 @@
  * is probably in this seed or its network, and the seed abstains (Dadgar, Phillips and Currey,
  * "Lifeguard", DSN-W 2018). A refused connection shows that the network works.
  */
-import type { NodeContext } from '@hearsay/common/node/base-node';
+import type { SeedContext } from '../membership/membership.js';
 import type { PeerList } from '../membership/peer-list.js';
 import { type ProbeOutcome, Prober, type ProbeTarget } from '../membership/prober.js';
 
@@ -22,7 +22,7 @@ export class HealthCheck {
   private silentSinceMs: number | undefined;
 
   constructor(
-    private readonly context: NodeContext,
+    private readonly context: SeedContext,
     private readonly list: PeerList,
   ) {
     this.prober = new Prober(context, (_, outcome) => this.count(outcome));

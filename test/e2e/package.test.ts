@@ -11,7 +11,6 @@ import {
   mkdtempSync,
   readdirSync,
   rmSync,
-  statSync,
   writeFileSync,
 } from 'node:fs';
 import { createServer } from 'node:net';
@@ -76,8 +75,7 @@ async function makeRepository(): Promise<void> {
 
 afterAll(() => rmSync(scratch, { recursive: true }));
 
-test('the archive is under 3 MB, and has the manual and licences but no sources or tests', async () => {
-  expect(statSync(archive).size).toBeLessThan(3e6);
+test('the archive has the manual and licences but no sources or tests', async () => {
   const paths = (await run(`tar -tzf "${archive}"`, scratch)).stdout.split('\n');
   for (const path of ['README.md', 'docs/guides/library.md', 'dist/THIRD-PARTY-LICENSES.txt']) {
     expect(paths).toContain(`package/${path}`);

@@ -16,8 +16,10 @@ import {
   readLines,
   releases,
   releasesWith,
+  reportOf,
   root,
   run,
+  studentsOf,
 } from './harness.js';
 
 const out = 'runs/class-class';
@@ -25,28 +27,32 @@ const gradeAll = 'lab grade-all class --rubric ours.yaml --json';
 /** One student has no adapter, and so no grade. */
 const someWithoutGrade = 1;
 
-const marks = [
-  '\ufeffstudent,It registers with a majority of the seeds (7),Seeds log each registration (2),' +
-    'Peers log their lists (1),total,open,corrected,note',
-  'Garcia Maria,7,2,,9,1,0,',
-  'Kim Jun,2.5,2,0,4.5,0,2,',
-  expect.stringMatching(/^Okafor Ada,,,,,10,0,.*no adapter/),
-];
+function marksOf(release: string) {
+  const { good, faulty, ungraded } = studentsOf(release);
+  return [
+    '\ufeffstudent,It registers with a majority of the seeds (7),Seeds log each registration (2),' +
+      'Peers log their lists (1),total,open,corrected,note',
+    `${good},7,2,,9,1,0,`,
+    `${faulty},2.5,2,0,4.5,0,2,`,
+    expect.stringMatching(`^${ungraded},,,,,10,0,.*no adapter`),
+  ];
+}
 
-/** What the release saw in Kim Jun's run. Ports differ from run to run. */
+/** What the release saw in the faulty program's run. Ports differ from run to run. */
 function evidenceIn(text: string): string[] {
   return [...new Set(text.match(/peer \d → seed \d \(connection \d\): [\d.:]+\d/g))].sort();
 }
 
 describe.each(releases)('the class that %s graded', (release) => {
   const released = join(files, release, 'course');
-  const report = `${out}/reports/Kim-Jun`;
+  const { good, faulty } = studentsOf(release);
+  const report = `${out}/${reportOf(faulty)}`;
 
   test('keeps its marks, and no submission runs again', async () => {
     const folder = copyOf(release, 'course');
     const { json } = await run(gradeAll, folder, someWithoutGrade);
     expect(json()).toMatchObject(readJson(released, 'printed.json'));
-    expect(readLines(folder, out, 'marks.csv')).toEqual(marks);
+    expect(readLines(folder, out, 'marks.csv')).toEqual(marksOf(release));
     for (const path of filesIn(released, out).filter((path) => /\/joining|\.gz$/.test(path)))
       expect(readFileSync(join(folder, out, path)), path).toEqual(
         readFileSync(join(released, out, path)),
@@ -58,8 +64,10 @@ describe.each(releases)('the class that %s graded', (release) => {
     const corrections = read(folder, 'corrections.yaml').replace('2.5', '6');
     writeFileSync(join(folder, 'corrections.yaml'), corrections);
     const { stdout } = await run(gradeAll.replace(' --json', ''), folder, someWithoutGrade);
-    expect(stdout.match(/^ +\d+ of 10 .*/gm)).toEqual(['    8 of 10  Kim Jun']);
-    expect(readLines(folder, out, 'marks.csv')).toEqual(marks.with(2, 'Kim Jun,6,2,0,8,0,2,'));
+    expect(stdout.match(/^ +\d+ of 10 .*/gm)).toEqual([`    8 of 10  ${faulty}`]);
+    expect(readLines(folder, out, 'marks.csv')).toEqual(
+      marksOf(release).with(2, `${faulty},6,2,0,8,0,2,`),
+    );
     const results = readJson(folder, report, 'results.json');
     expect(results).toMatchObject({
       score: 8,
@@ -87,22 +95,39 @@ describe.each(releases)('the class that %s graded', (release) => {
     await expect.poll(() => review.lines, patiently).toHaveLength(1);
     const page = await (await fetch(review.lines[0] ?? '')).text();
     expect(page).toContain('hearsay lab grade-all class</pre>');
-    expect(page).toContain('<bdi>Garcia Maria</bdi></b> · Peers log their lists');
+    expect(page).toContain(`<bdi>${good}</bdi></b> · Peers log their lists`);
   });
 
   test('gets the same verdicts if its scenario, adapter and rubric are used anew', async () => {
     const folder = copyOf(release, 'course');
     rmSync(join(folder, 'runs'), { recursive: true });
-    const grade = ['lab', 'grade', 'class/Garcia Maria', '--rubric', 'ours.yaml'];
+    const grade = ['lab', 'grade', `class/${good}`, '--rubric', 'ours.yaml'];
     rmSync(join(folder, 'corrections.yaml'));
     await run(grade, folder);
     const scores = (path: string) =>
       readJson(path, 'results.json').tests.map(({ name, score }: never) => [name, score]);
     expect(scores(join(folder, 'runs/latest'))).toEqual(
-      scores(join(released, out, 'reports/Garcia-Maria')),
+      scores(join(released, out, reportOf(good))),
     );
   });
 });
+
+test.each(releasesWith(`course/${out}/reports/student-b/recordings`))(
+  'the recordings of %s are judged again with a changed adapter, and no program runs',
+  async (release) => {
+    const folder = copyOf(release, 'course');
+    const report = join(folder, out, 'reports/student-b');
+    const evidence = evidenceIn(read(report, 'results.json'));
+    expect(evidence).toHaveLength(2);
+    // Now only the recordings have this evidence, and a new run would have other ports.
+    for (const name of ['results.json', 'reports.jsonl.gz']) rmSync(join(report, name));
+    const adapter = join(folder, 'class/student-b.yaml');
+    writeFileSync(adapter, read(adapter).replace(/^lines:.*/ms, ''));
+    await run(gradeAll, folder, someWithoutGrade);
+    expect(evidenceIn(read(report, 'results.json'))).toEqual(evidence);
+    expect(readLines(folder, out, 'marks.csv')).toEqual(marksOf(release));
+  },
+);
 
 test.each(releasesWith(`course/${out}/settings.json`))(
   'the class that %s graded remembers its rubric',
@@ -110,7 +135,7 @@ test.each(releasesWith(`course/${out}/settings.json`))(
     const folder = copyOf(release, 'course');
     rmSync(join(folder, out, 'marks.csv'));
     await run('lab grade-all class', folder, someWithoutGrade);
-    expect(readLines(folder, out, 'marks.csv')).toEqual(marks);
+    expect(readLines(folder, out, 'marks.csv')).toEqual(marksOf(release));
   },
 );
 
@@ -120,8 +145,8 @@ test.each(releasesWith(`course/${out}-1-of-2`))(
     const folder = copyOf(release, 'course');
     for (const path of [out, 'corrections.yaml']) rmSync(join(folder, path), { recursive: true });
     await run(`lab merge ${out}-1-of-2 ${out}-2-of-2`, folder, someWithoutGrade);
-    expect(readLines(folder, out, 'marks.csv')).toEqual(marks);
-    const results = 'reports/Kim-Jun/results.json';
+    expect(readLines(folder, out, 'marks.csv')).toEqual(marksOf(release));
+    const results = `${reportOf(studentsOf(release).faulty)}/results.json`;
     const evidence = evidenceIn(read(folder, out, results));
     expect(evidence).toHaveLength(2);
     expect(evidence).toEqual(evidenceIn(read(files, release, 'course', `${out}-2-of-2`, results)));
@@ -131,15 +156,16 @@ test.each(releasesWith(`course/${out}-1-of-2`))(
 describe.each(releases)('the rubrics that came with %s', (release) => {
   /** Its student has no adapter, so only corrections give points, and no program runs. */
   const edition = () => copyOf(release, 'edition');
+  const { faulty } = studentsOf(release);
 
   test('a correction of an item that was split since keeps its points', async () => {
     const folder = edition();
     const [decided] = Object.values<{ points: number }>(
-      parse(read(folder, 'corrections.yaml'))['Kim Jun'],
+      parse(read(folder, 'corrections.yaml'))[faulty],
     );
     const { json } = await run('lab grade-all class --json', folder);
     const points = decided?.points ?? Number.NaN;
-    expect(json()).toMatchObject([{ student: 'Kim Jun', earned: points, open: 100 - points }]);
+    expect(json()).toMatchObject([{ student: faulty, earned: points, open: 100 - points }]);
     expect(readLines(folder, out, 'marks.csv')[1]).toContain(`,${points},${100 - points},`);
   });
 
@@ -169,7 +195,7 @@ describe.each(releases)('the rubrics that came with %s', (release) => {
       const total = items.reduce((sum, { points }) => sum + points, 0);
       for (const rubric of [`rubrics/${name}`, join(shipped, 'rubrics', name)]) {
         const folder = edition();
-        const corrections = stringify({ 'Kim Jun': Object.fromEntries(decided) });
+        const corrections = stringify({ [faulty]: Object.fromEntries(decided) });
         writeFileSync(join(folder, 'corrections.yaml'), corrections);
         const { json } = await run(
           ['lab', 'grade-all', 'class', '--rubric', rubric, '--json'],

@@ -69,12 +69,12 @@ test.each(commands.filter((command) => !aliases.test(command)))(
     const released = helpsOf(command);
     const names = new Set(released.flatMap(({ help }) => [...flagsIn(help).keys()]));
     const without = ['--help', '--version', ...(command === 'peer' ? [] : onlyForPeer)];
-    const needsArgument = released.some(({ help }) => /^Usage: .* <\S+>$/m.test(help));
+    const needed = /^Usage: .*/m.exec(released[0]?.help ?? '')?.[0].match(/ <\S+>/g) ?? [];
     const folder = emptyFolder();
     for (const name of [...names].filter((name) => !without.includes(name))) {
       const variable = `HEARSAY_${name.slice(2).replaceAll('-', '_').toUpperCase()}`;
       // No flag takes this value, so the command ends at once, and names where it came from.
-      const words = needsArgument ? `${command} missing` : command;
+      const words = command + ' missing'.repeat(needed.length);
       const started = new Command(words, folder, { [variable]: '--wrong' });
       const guard = setTimeout(() => started.end(), 30_000);
       const code = await started.exitCode;

@@ -1,4 +1,4 @@
-/** The control socket, the commands that use it and handlers work as e2d085bd released them. */
+/** The control socket, the commands that use it and handlers work as they were released. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -100,6 +100,43 @@ test('monitor reports what publish, ask, setTags and leave do', async () => {
   expect((await client.request('leave')).result).toEqual({});
   expect(await admin.exitCode).toBe(0);
   await monitor.received({ event: 'left', member: { ...member, status: 'left' } });
+});
+
+test('the socket answers request and forget, and gives receipts', async () => {
+  const { client } = await startTwo();
+  const requests: [method: string, params: object, result: object][] = [
+    ['request', { member: 'web', text: 'load', timeoutMs: 30_000 }, { name: 'web', text: 'low' }],
+    ['forget', { address: '127.0.0.1:9' }, { address: '127.0.0.1:9', wasKnown: false }],
+    ['publish', { text: 'green', receipts: true }, { deliveredTo: 1, missing: [] }],
+    ['monitor', { gaps: true }, { topics: [] }],
+  ];
+  for (const [method, params, result] of requests)
+    expect(await client.request(method, params)).toMatchObject({ result });
+});
+
+test('the socket and the commands set, list, watch and delete the entries of maps', async () => {
+  const { folder, admin, web, client, clientOf } = await startTwo();
+  const watcher = clientOf(web);
+  expect((await watcher.request('mapWatch', { map: 'flags' })).result).toEqual({});
+  const entries = [
+    { map: 'flags', key: 'a', value: { on: true }, ephemeral: false },
+    { map: 'flags', key: 'b', base64: 'AAH/', ephemeral: true },
+  ];
+  for (const entry of entries) {
+    expect((await client.request('mapSet', entry)).result).toMatchObject([entry]);
+    await watcher.received({ event: 'change', change: { ...entry, author: admin.address } });
+  }
+  expect((await watcher.request('mapList')).result).toMatchObject([{ map: 'flags', size: 2 }]);
+  expect((await watcher.request('mapList', { map: 'flags' })).result).toMatchObject(entries);
+  expect((await client.request('mapDelete', { map: 'flags', key: 'a' })).result).toEqual([]);
+  await watcher.received({ event: 'change', change: { key: 'a', deleted: true } });
+
+  const map = (words: string, exitCode = 0) =>
+    run(`hearsay map ${words} --peer web`, folder, exitCode);
+  await map('get flags a', 1);
+  await map('delete flags b', 1);
+  expect((await map('set flags a 5 --json')).json()).toMatchObject({ key: 'a', value: 5 });
+  expect((await map('get flags a')).stdout).toBe('5');
 });
 
 test('wrong requests get the released error codes, and a client may end its input', async () => {

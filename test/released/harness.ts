@@ -51,6 +51,18 @@ export function readJson(...path: string[]) {
   return JSON.parse(read(...path));
 }
 
+/** The three students of a release's class. The last one has no adapter. */
+export function studentsOf(release: string) {
+  const rows = readLines(files, release, 'course/runs/class-class/marks.csv');
+  const [, good = '', faulty = '', ungraded = ''] = rows.map((row) => row.split(',')[0]);
+  return { good, faulty, ungraded };
+}
+
+/** The folder of a student's report within the results of a class. */
+export function reportOf(student: string): string {
+  return `reports/${student.replace(' ', '-')}`;
+}
+
 /** A folder that is removed after the test. */
 export function emptyFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'released-'));

@@ -11,12 +11,19 @@ const strictly =
   '--strict --exactOptionalPropertyTypes --noUncheckedIndexedAccess --verbatimModuleSyntax ' +
   '--module nodenext --target es2022 --lib es2023 --types node';
 
+function programsOf(release: string): string[] {
+  return filesIn(files, release, 'library').filter((path) => !path.startsWith('dist/'));
+}
+
 describe.each(releasesWith('library'))('the programs for the library of %s', (release) => {
   const library = join(files, release, 'library');
-  const programs = filesIn(library).filter((path) => !path.startsWith('dist/'));
+  const programs = programsOf(release);
 
   test('use every released export, option, method, event and value', () => {
-    const paths = programs.map((name) => join(library, name));
+    // The programs of all releases keep running, so a release has programs only for what it added.
+    const paths = releasesWith('library').flatMap((one) =>
+      programsOf(one).map((name) => join(files, one, 'library', name)),
+    );
     expect(unusedParts(paths, join(library, 'dist'))).toEqual([]);
   });
 

@@ -2,7 +2,17 @@
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { copyOf, filesIn, read, readLines, releases, releasesWith, root, run } from './harness.js';
+import {
+  copyOf,
+  filesIn,
+  read,
+  readLines,
+  releases,
+  reportOf,
+  root,
+  run,
+  studentsOf,
+} from './harness.js';
 import { eventsOf, linesIn, recordOf } from './log-reader.js';
 
 /** Saves the page of a folder, and gives the values of each list and object in its data. */
@@ -84,10 +94,13 @@ describe.each(releases)('the log of %s', (release) => {
   });
 });
 
-test.each(releasesWith('course/runs/class-class/reports/Kim-Jun/events.ndjson'))(
+test.each(releases.filter((release) => release !== 'f7b051c'))(
   'events.ndjson of %s opens, with every verdict and event',
   async (release) => {
-    const folder = copyOf(release, 'course/runs/class-class/reports/Kim-Jun');
+    const folder = copyOf(
+      release,
+      `course/runs/class-class/${reportOf(studentsOf(release).faulty)}`,
+    );
     const [header, ...events] = readLines(folder, 'events.ndjson').map((line) => JSON.parse(line));
     const rows = await shownOf('.', folder);
     expect(header.verdicts).toHaveLength(4);

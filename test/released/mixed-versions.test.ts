@@ -3,23 +3,13 @@
  * peers get every message once, and today's peers get those of today's authors in order.
  */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, beforeEach, type TestContext, test } from 'vitest';
+import { type TestContext, test } from 'vitest';
 import { patiently, root } from './harness.js';
-import { isInHistory, type Library, libraryOf, type Peer, todaysLibrary } from './libraries.js';
+import { type Peer, releasedLibrary, todaysLibrary } from './libraries.js';
 
-const release = 'e2d085bd';
-const folder = mkdtempSync(join(tmpdir(), 'released-'));
-let oldLibrary: Library | undefined;
-
-beforeAll(async () => {
-  if (isInHistory(release)) oldLibrary = await libraryOf(release, folder);
-});
-beforeEach(({ skip }) => skip(!oldLibrary, `Git's history lacks the commit ${release}`));
-afterAll(() => rmSync(folder, { recursive: true }));
+const oldLibrary = releasedLibrary('e2d085bd');
 
 type Version = 'old' | 'new';
 type Kind = 'plain' | 'topic' | 'bytes' | 'large';
@@ -56,7 +46,7 @@ class Network {
     const isMesh = shape === 'mesh';
     const previous = this.nodes.at(-1)?.peer.address;
     const link = previous ? { [isMesh ? 'connect' : 'neighbors']: [previous] } : { noSeeds: true };
-    const peer = await ((version === 'new' ? todaysLibrary : oldLibrary) as Library).createPeer({
+    const peer = await (version === 'new' ? todaysLibrary : oldLibrary).createPeer({
       host: '127.0.0.1',
       transport,
       overlay: isMesh ? 'mesh' : 'ranked',

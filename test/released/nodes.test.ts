@@ -14,6 +14,7 @@ import {
   readLines,
   releases,
   releasesWith,
+  run,
   startNode,
   takeFixedPorts,
 } from './harness.js';
@@ -156,5 +157,49 @@ describe.each(releasesWith('voting'))('the data files of the seeds of %s', (rele
     // A seed writes its file anew when it starts.
     await seed.end();
     for (const entry of entries) expect(read(folder, data)).toContain(entry.split(' ')[2]);
+  });
+});
+
+describe.each(releasesWith('closed'))('the closed network of %s', (release) => {
+  const closed = '--secret-file public-test.secret --network shop';
+  const member = `peer ${closed} --profile lan --config config.txt --port 9315`;
+
+  function closedFolder(): string {
+    const folder = copyOf(release, 'closed');
+    chmodSync(join(folder, 'public-test.secret'), 0o600);
+    return folder;
+  }
+
+  test('a peer has the lasting entries of its data file, also after it has rewritten it', async () => {
+    const folder = closedFolder();
+    const entries = readLines(folder, 'flags.ndjson').map((line) => JSON.parse(line));
+    expect(entries).toHaveLength(3);
+    for (let start = 0; start < 2; start += 1) {
+      const peer = await startNode(`${member} --data-dir data`, folder);
+      const { stdout } = await run('hearsay map list flags --json', folder);
+      expect(stdout.split('\n').map((line) => JSON.parse(line))).toMatchObject(entries);
+      await peer.end('SIGKILL');
+    }
+  });
+
+  test('a seed and a peer serve the health checks, and each metric with its type and labels', async () => {
+    const folder = closedFolder();
+    await startNode(`seed ${closed} --http 9303`, folder);
+    await startNode(`${member} --http 9317`, folder);
+    const seriesIn = (text: string) =>
+      text.replace(/version="[^"]*"/g, 'version').match(/^# TYPE .*|^hearsay_\S+/gm) ?? [];
+    for (const [role, port] of Object.entries({ seed: 9303, peer: 9317 })) {
+      const get = (path: string) => fetch(`http://127.0.0.1:${port}/${path}`);
+      const statuses = () =>
+        Promise.all(
+          ['healthz', 'readyz', 'readyz?members=2'].map(async (path) => (await get(path)).status),
+        );
+      await expect.poll(statuses, patiently).toEqual([200, 200, 503]);
+      const released = seriesIn(read(folder, `${role}-metrics.txt`));
+      expect(released.length).toBeGreaterThan(20);
+      expect(seriesIn(await (await get('metrics')).text())).toEqual(
+        expect.arrayContaining(released),
+      );
+    }
   });
 });

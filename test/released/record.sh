@@ -19,7 +19,7 @@ end_all() { kill "$1" $(jobs -pr); wait || true; }
 show() { node --input-type=module -e "$1"; }
 
 print_help() { printf '$ %s\n%s\n\n' "$*" "$(run "$@" --help)"; }
-parts_of() { run "$1" --help | sed -n '/^Commands:/,/^$/s/^  \([a-z][a-z-]*\) .*/\1/p'; }
+parts_of() { run "$@" --help | sed -n '/^Commands:/,/^$/s/^  \([a-z][a-z-]*\) .*/\1/p'; }
 
 record_surfaces() {
   {
@@ -30,6 +30,9 @@ record_surfaces() {
     if [ -f "$(launcher hearsay)" ]; then
       print_help hearsay
       for part in $(parts_of hearsay); do print_help hearsay "$part"; done
+    fi
+    if has '^$ hearsay map'; then
+      for part in $(parts_of hearsay map); do print_help hearsay map "$part"; done
     fi
   } > help.txt
   node -p "const { bin, scripts } = require('$checkout/package.json');
@@ -91,6 +94,33 @@ record_voting() {
   end_all -KILL
 }
 
+# A closed network in the middle of replacing its secret. Two peers write maps, and one saves them.
+record_closed() {
+  for _ in 1 2; do run hearsay secret; done > public-test.secret
+  chmod 600 public-test.secret
+  echo 127.0.0.1:9302 > config.txt
+  local closed=(--secret-file public-test.secret --network shop --log-dir "$work/unused")
+  local member=(peer "${closed[@]}" --profile lan --config config.txt)
+  start seed "${closed[@]}" --http 9303
+  logged seed-started "$work/unused/seedlog_9302.txt"
+  start "${member[@]}" --port 9315 --http 9317 --data-dir data
+  start "${member[@]}" --port 9316
+  for port in 9315 9316; do logged peer-started "$work/unused/peerlog_$port.txt"; done
+  run hearsay map set flags limits '{"rate":[1,2.5,null],"on":true}' --peer 9316
+  logged limits data/maps_9315.txt
+  map() { run hearsay map "$@" --peer 9315; }
+  for key in 'Grüße, "all"' deleted; do map set flags "$key" replaced; done
+  map set flags 'Grüße, "all"' $'two\nlines'
+  map delete flags deleted
+  printf '\0\1\377' | map set flags bytes --file -
+  map set online web true --ephemeral
+  map list flags --json > flags.ndjson
+  metrics() { show "console.log(await (await fetch('http://127.0.0.1:$1/metrics')).text())"; }
+  metrics 9303 > seed-metrics.txt
+  metrics 9317 > peer-metrics.txt
+  end_all -KILL
+}
+
 record_course() {
   run lab grade-all class --rubric ours.yaml --json > printed.json || [ $? = 1 ]
   has --shard || return 0
@@ -112,7 +142,8 @@ record_plans() {
 }
 
 record_surfaces
-for part in network keys $(has --data-dir && echo voting) course edition plans; do
+for part in network keys $(has --data-dir && echo voting) $(has --secret-file && echo closed) \
+  course edition plans; do
   mkdir -p "$work/$part"
   cd "$work/$part"
   "record_$part"

@@ -33,11 +33,20 @@ export function unusedParts(programs: readonly string[], declarations: string): 
   const symbols = written.flatMap((node) => symbolsUsedBy(node, checker) ?? []);
   const used = new Set<Node>(symbols.flatMap((symbol) => symbol.declarations ?? []));
   const texts = new Set(written.filter(ts.isStringLiteral).map(({ text }) => text));
-  return offered.flatMap((node) => {
+  // The interfaces of the flags are not exported, and the settings replace some of their members.
+  const settings = offered.filter(isMember).map(nameOf);
+  const isHidden = (name: string) =>
+    /^(Peer|Seed)Flags$/.test(name) ||
+    (/^(Peer|Seed)Flags\./.test(name) &&
+      ['$1Settings', 'NodeSettings'].some((own) =>
+        settings.includes(name.replace(/^(\w+)Flags/, own)),
+      ));
+  const unused = offered.flatMap((node) => {
     if (ts.isLiteralTypeNode(node) && ts.isStringLiteral(node.literal))
       return texts.has(node.literal.text) || isUnit(node) ? [] : node.getText();
     return isExport(node) || isMember(node) ? (used.has(node) ? [] : nameOf(node)) : [];
   });
+  return unused.filter((name) => !isHidden(name));
 }
 
 function descendantsOf(node: Node): Node[] {
@@ -78,8 +87,10 @@ function symbolsUsedBy(node: Node, checker: TypeScript.TypeChecker) {
   if (ts.isStringLiteral(node) && ts.isCallExpression(parent)) {
     const callee = parent.expression;
     if (!ts.isPropertyAccessExpression(callee) || callee.name.text !== 'on') return undefined;
-    const bases = checker.getTypeAtLocation(callee.expression).getBaseTypes() ?? [];
+    const { symbol } = checker.getTypeAtLocation(callee.expression);
+    const bases = (symbol && checker.getDeclaredTypeOfSymbol(symbol).getBaseTypes()) ?? [];
     const emitter = bases.find(({ symbol }) => symbol.name === 'EventEmitter');
+    if (emitter === undefined) return undefined;
     const [events] = checker.getTypeArguments(emitter as TypeScript.TypeReference);
     return membersOf(events, node.text);
   }

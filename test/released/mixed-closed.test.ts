@@ -1,0 +1,133 @@
+/** Real nodes of 29134f90 share a closed network with today's, as during a rolling upgrade. */
+import { chmodSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { copyOf, patiently, readLines } from './harness.js';
+import { type Peer, releasedLibrary, todaysLibrary } from './libraries.js';
+
+const release = '29134f90';
+const libraries = { old: releasedLibrary(release), new: todaysLibrary };
+type Version = keyof typeof libraries;
+
+const slowly = { timeout: '30s' };
+
+/** Old nodes have only the second secret of the file that today's nodes read. */
+function optionsOf(version: Version): object {
+  const secretFile = join(copyOf(release, 'closed'), 'public-test.secret');
+  chmodSync(secretFile, 0o600);
+  const secret = version === 'new' ? { secretFile } : { secret: readLines(secretFile)[1] };
+  return { host: '127.0.0.1', network: 'shop', ...secret };
+}
+
+async function start(version: Version, name: string, options: object = {}) {
+  const peer = await libraries[version].createPeer({
+    ...optionsOf(version),
+    profile: 'lan',
+    name,
+    topics: ['news'],
+    ...options,
+  });
+  onTestFinished(() => peer.close());
+  const heard: (string | object)[] = [];
+  peer.on('message', ({ text }) => heard.push(text));
+  peer.on('gap', (gap) => heard.push(gap));
+  peer.respond(({ text }) => `${text} of ${name}`);
+  return Object.assign(peer, { heard });
+}
+
+function untilListed(peer: Peer, member: object): Promise<void> {
+  return expect
+    .poll(() => peer.fetchMembers(), patiently)
+    .toContainEqual(expect.objectContaining(member));
+}
+
+describe.each<[Version, Version]>([
+  ['old', 'new'],
+  ['new', 'old'],
+])('%s nodes, joined by one %s peer,', (ours, theirs) => {
+  async function joinedTo(first: Peer, options: object = { connect: [first.address] }) {
+    const second = await start(theirs, 'second', options);
+    await untilListed(first, { name: 'second', status: 'alive' });
+    await untilListed(second, { name: 'first', status: 'alive' });
+    return second;
+  }
+
+  test('meet it through a seed, and see its tags and its departure', async () => {
+    const seed = await libraries[ours].createSeed({ ...optionsOf(ours), port: 0 });
+    onTestFinished(() => seed.close());
+    const first = await start(ours, 'first', { seeds: [seed.address] });
+    const second = await joinedTo(first, { seeds: [seed.address] });
+    await second.setTags({ role: 'web' });
+    await untilListed(first, { name: 'second', tags: { role: 'web' } });
+    await second.close();
+    await untilListed(first, { name: 'second', status: 'left' });
+  });
+
+  test('send it earlier and new messages once and in order, and get its receipt', async () => {
+    const first = await start(ours, 'first');
+    await first.publish('earlier', {});
+    const second = await joinedTo(first, { connect: [first.address], history: true });
+    await expect.poll(() => second.heard, patiently).toEqual(['earlier']);
+    const texts = Array.from({ length: 1_000 }, (_, index) => `${index}`).with(
+      500,
+      'large'.repeat(40_000),
+    );
+    await Promise.all(
+      texts.map((text, index) => first.publish(text, index % 3 ? { topic: 'news' } : {})),
+    );
+    await first.publish('not subscribed', { topic: 'other' });
+    expect(await first.publish(Buffer.from('bytes'), { receipts: true })).toMatchObject({
+      deliveredTo: 1,
+    });
+    await expect.poll(() => second.heard, patiently).toEqual(['earlier', ...texts, 'bytes']);
+  });
+
+  test('reach each other through it', async () => {
+    const first = await start(ours, 'first', { overlay: 'ranked' });
+    const behind = ({ address }: Peer) => ({ overlay: 'ranked', neighbors: [address] });
+    const third = await start(ours, 'third', behind(await joinedTo(first, behind(first))));
+    await untilListed(first, { name: 'third' });
+    await first.publish('passed on', { topic: 'news' });
+    await first.map('flags').set('key', 1);
+    await expect
+      .poll(() => [third.heard, third.map('flags').get('key')], patiently)
+      .toEqual([['passed on'], 1]);
+    expect(third.neighbors()).toHaveLength(1);
+  });
+
+  test('get its answers to queries and requests', async () => {
+    const first = await start(ours, 'first');
+    await joinedTo(first);
+    const { answers } = await first.ask('load', slowly);
+    expect(answers.map(({ text }) => text).sort()).toEqual(['load of first', 'load of second']);
+    expect(await first.request('second', 'disk', slowly)).toMatchObject({ text: 'disk of second' });
+  });
+
+  test('share maps with it, and drop its ephemeral entry when it leaves', async () => {
+    const first = await start(ours, 'first');
+    const expectFlags = (peer: Peer, flags: object) =>
+      expect.poll(() => Object.fromEntries(peer.map('flags')), patiently).toEqual(flags);
+    for (const key of ['replaced', 'deleted']) await first.map('flags').set(key, { on: true });
+    const second = await joinedTo(first);
+    await expectFlags(second, { replaced: { on: true }, deleted: { on: true } });
+    const bytes = Buffer.of(0, 255);
+    await second.map('flags').set('replaced', bytes);
+    await second.map('flags').delete('deleted');
+    await second.map('flags').set('online', true, { ephemeral: true });
+    await expectFlags(first, { replaced: bytes, online: true });
+    await second.close();
+    await expectFlags(first, { replaced: bytes });
+  });
+
+  test('agree with it on the owner of each key', async () => {
+    const first = await start(ours, 'first');
+    const second = await joinedTo(first);
+    const ownersAt = (peer: Peer) =>
+      Array.from({ length: 64 }, (_, key) => peer.owner(`job ${key}`)?.name);
+    for (const peer of [first, second])
+      await expect
+        .poll(() => new Set(ownersAt(peer)), patiently)
+        .toEqual(new Set(['first', 'second']));
+    expect(ownersAt(second)).toEqual(ownersAt(first));
+  });
+});

@@ -2,6 +2,7 @@
 import { needlessReports, type RemovalReason } from '@hearsay/common/reasons';
 import { isUp, lifeText, type Network } from './network.js';
 import { type EventKind, forwarded, isRefutation, onPurpose } from './network-event.js';
+import { isBareIp } from './portless-reports.js';
 import { entryOf, type ListEntry, seedsOf } from './seed-lists.js';
 import type { Mark } from './source.js';
 
@@ -13,9 +14,6 @@ export interface Accusation {
 
 /** After this time without a strike in progress, the next strike or report is a new accusation. */
 const pauseMs = 2_000;
-
-/** A seed decides on a report within so many marks, unless the network is very busy. */
-const decisionMarksMax = 200;
 
 const accusingKinds: readonly EventKind[] = ['strike', 'report', 'arrival'];
 
@@ -33,11 +31,10 @@ export function accusationsIn(network: Network): Accusation[] {
     network.downTimesOf(peer).some(([downMs, upMs]) => downMs <= fromMs && toMs < upMs);
   const causes = causesIn(marks);
   const homes = new Map<Mark, Accusation>();
-  for (const [index, mark] of marks.entries()) {
+  for (const mark of marks) {
     if (causes.has(mark)) continue;
-    const { kind, node, atMs } = mark;
+    const { kind, node, other: peer, atMs } = mark;
     if (kind === 'start' && atMs > (current.get(node)?.untilMs ?? 0)) current.delete(node);
-    const peer = kind === 'arrival' ? accusedAt(marks, index) : mark.other;
     const isAccusing = accusingKinds.includes(kind);
     if (peer === undefined || !(isAccusing || kind === 'refusal' || kind === 'remove')) continue;
     let open = current.get(peer);
@@ -90,18 +87,6 @@ function causesIn(marks: readonly Mark[]): Map<Mark, Mark> {
   return causes;
 }
 
-/** A report may name only an IP. Then the seed's decision shows which peer it was about. */
-function accusedAt(marks: readonly Mark[], index: number): string | undefined {
-  const { node, other, reporter } = marks[index] as Mark;
-  if (/:\d+$/.test(other ?? '')) return other;
-  const isDecision = (mark: Mark) =>
-    mark.kind !== 'arrival' &&
-    mark.node === node &&
-    mark.reporter === reporter &&
-    `${mark.other}:`.startsWith(`${other}:`);
-  return marks.slice(index, index + decisionMarksMax).find(isDecision)?.other ?? other;
-}
-
 /** Finds the first report in the log of a peer, or else the first line of a seed about one. */
 export function reportOf({ marks }: Accusation): Mark | undefined {
   return (
@@ -126,6 +111,8 @@ export function judge(network: Network, accusation: Accusation): Judgement {
     return result('unreported', `No log has a report of ${title} at that time.`);
   const node = network.stateAt(report.atMs).get(peer);
   const isRefuted = marks.some(isRefutation);
+  if (isBareIp(peer) && !isRefuted)
+    return result('unknown', `Unknown which peer was reported: the report names only ${peer}.`);
   // Any sender can put the name of the accused peer under a report.
   if (report.node === peer || (report.reporter === peer && node?.life !== 'running' && !isRefuted))
     return result('left', `No death: ${title} left, and told its seeds.`);
@@ -157,7 +144,8 @@ export function originOf(network: Network, accusation: Accusation): string | und
   const arrived = reason === forwarded ? 'was forwarded' : 'came';
   const socket = from === undefined ? '' : ` from ${from}`;
   const hasLog = network.nodes.some(({ name, hasLog }) => name === reporter && hasLog);
-  const log = hasLog ? 'whose log has no such report at that time' : 'which has no log here';
+  const ofNode = hasLog ? 'whose log has no such report at that time' : 'which has no log here';
+  const log = isBareIp(reporter) ? 'and no log from that IP has such a report' : ofNode;
   return (
     `The report ${arrived} to ${network.titleOf(node)}${socket}. ` +
     `It names ${network.titleOf(reporter)} as its sender, ${log}.`
@@ -185,7 +173,8 @@ export function decisionsOf(network: Network, accusation: Accusation) {
     const removal = own.find(({ kind }) => kind === 'remove');
     const mark = removal ?? own.find(isRefutation) ?? own.find(({ kind }) => kind === 'refusal');
     const result = (text: string) => ({ seed: seed.name, mark, text });
-    if (mark === undefined) return result(entryTexts[entryOf(seed, peer)]);
+    if (mark === undefined)
+      return result(entryTexts[isBareIp(peer) ? 'unknown' : entryOf(seed, peer)]);
     const { reason = reported } = mark;
     if (removal === undefined)
       return result(needlessReports.get(reason)?.[0] ?? `refused: ${reason}`);

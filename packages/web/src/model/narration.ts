@@ -2,6 +2,7 @@
 import { pluralize } from '@hearsay/common/pluralize';
 import { byName, type Network } from './network.js';
 import { type EventKind, forwarded, isRefutation } from './network-event.js';
+import { isBareIp } from './portless-reports.js';
 import type { Mark } from './source.js';
 import type { Spread } from './spread.js';
 
@@ -33,9 +34,8 @@ export function notableMarks({ marks, overview }: Network): Mark[] {
     // Most refusals only say that another seed was first.
     if (kind === 'refusal') return isRefutation(mark);
     // A peer that leaves reports itself.
-    return (
-      (kind !== 'report' && kind !== 'arrival') || (reporter !== other && reason !== forwarded)
-    );
+    const isLeave = reporter === other && !isBareIp(other);
+    return (kind !== 'report' && kind !== 'arrival') || (!isLeave && reason !== forwarded);
   };
   const silences = overview.silences.map(
     ({ node, fromMs }): Mark => ({ kind: 'kill', node, atMs: fromMs, line: '' }),

@@ -2,6 +2,7 @@
 import type { NodeRole } from '@hearsay/common/address';
 import { append } from '@hearsay/common/group-by';
 import { pluralize } from '@hearsay/common/pluralize';
+import { withPorts } from './portless-reports.js';
 import {
   type LifeKind,
   lifeKinds,
@@ -39,6 +40,8 @@ export class Network {
   /** The marks are sorted by time. */
   readonly marks: readonly Mark[];
   readonly nodes: Overview['nodes'];
+  /** These lack some ports, which later lines may reveal. */
+  private readonly loggedMarks: readonly Mark[];
   private readonly spansById: ReadonlyMap<number, Span>;
   private readonly downTimes = new Map<string, [number, number][]>();
   private readonly labels: ReadonlyMap<string, string>;
@@ -56,7 +59,10 @@ export class Network {
     for (const { kind, node, fromMs, toMs = Number.POSITIVE_INFINITY } of this.spans) {
       if (isLife(kind) && kind !== 'running') append(this.downTimes, node, [fromMs, toMs]);
     }
-    this.marks = [...(known?.marks ?? []), ...overview.marks].sort((a, b) => a.atMs - b.atMs);
+    this.loggedMarks = [...(known?.loggedMarks ?? []), ...overview.marks].sort(
+      (a, b) => a.atMs - b.atMs,
+    );
+    this.marks = withPorts(this.loggedMarks, this.spans);
     this.nodes = overview.nodes.toSorted(
       (a, b) => byName(b.role, a.role) || byName(a.name, b.name),
     );

@@ -10,13 +10,16 @@ import { Session } from './documents-harness.js';
 
 const { blocks } = new Markdown('docs/learn/getting-started.md');
 const patiently = { timeout: 30_000 };
+/** Lets a node print to its pipe what it prints to a wide terminal. */
+const asInTerminal =
+  'NO_COLOR=1 NODE_OPTIONS=--import=data:text/javascript,process.stdout.isTTY=true';
 
 /** A log line without what differs between runs: its numbers, hash, paths and length of a list. */
 function shapeOf(line: string): string {
   return line
     .replace(/ config=\S+/, '')
     .replace(/\b[0-9a-f]{64}\b/, 'HASH')
-    .replace(/ list peers=\S+/, ' list peers=PEERS')
+    .replace(/ list from .+/, ' list from SEED: PEERS')
     .replace(/\d+/g, 'N');
 }
 
@@ -48,7 +51,7 @@ test('each step of the lesson prints the lines that the lesson shows', async () 
     expect((await session.run(`${clean.lines[0]} && mkfifo keyboard`, folder)).exit).toBe(0);
 
     for (const command of seeds.lines) {
-      const seed = session.start(`exec ${command}`, folder);
+      const seed = session.start(`${asInTerminal} exec ${command}`, folder);
       await seed.untilPrinted(/ seed-started /);
       expect(seed.stdout.trim().split('\n').map(shapeOf)).toEqual(shownBelow(seeds));
     }
@@ -56,7 +59,10 @@ test('each step of the lesson prints the lines that the lesson shows', async () 
     const terminals = [];
     for (const command of peers.lines) {
       const keyboard = terminals.length === 0 ? '--stdin <> keyboard' : '';
-      const peer = session.start(`exec ${command} --liveness-interval 1s ${keyboard}`, folder);
+      const peer = session.start(
+        `${asInTerminal} exec ${command} --liveness-interval 1s ${keyboard}`,
+        folder,
+      );
       await peer.untilPrinted(/ majority-reached /);
       // Like a reader, the test starts the next peer only after the seeds have listed this one.
       const listings = `grep -l ' listed peer=127.0.0.1:${command.slice(-4)}' logs/seedlog_*.txt`;

@@ -75,7 +75,7 @@ export class Screen {
   private prompt: Interface | undefined;
 
   /** @param out standard output, except in tests. */
-  constructor(readonly out: Writable & { readonly isTTY?: boolean }) {
+  constructor(readonly out: Writable & { readonly isTTY?: boolean; readonly columns?: number }) {
     // EPIPE, or EIO if the terminal is closed.
     out.on('error', () => {
       this.isClosed = true;

@@ -18,7 +18,7 @@ import Transport from 'winston-transport';
 import type { Colors } from '../cli/colors.js';
 import type { Screen } from '../cli/terminal.js';
 import { LogFile } from './log-file.js';
-import { ScreenView } from './screen-view.js';
+import { type LogLine, ScreenView } from './screen-view.js';
 
 export type LogFormat = 'text' | 'json';
 
@@ -111,13 +111,13 @@ export class NodeLog {
   }
 
   private openScreen(screen: Screen): void {
-    const { format, colors, advice, showsAll = false } = this.options;
-    const view = new ScreenView(colors, screen.out.isTTY === true, advice);
-    const render = ({ record, text }: LogLine) =>
-      format === 'json' ? text : view.render(record, text);
+    const { format, showsAll = false } = this.options;
+    const view = new ScreenView(screen.out, { ...this.options, path: this.path });
     this.addOutput('the output is read too slowly or not at all', {
-      render: (lines) =>
-        lines.filter(({ record }) => showsAll || isForScreen(record)).flatMap(render),
+      render: (lines) => {
+        const shown = lines.filter(({ record }) => showsAll || isForScreen(record));
+        return format === 'json' ? shown.map(({ text }) => text) : view.render(shown);
+      },
       write: (lines) => screen.print(lines),
       waitingBytes: () => screen.waitingBytes,
       end: () => screen.flushed(),
@@ -127,7 +127,7 @@ export class NodeLog {
   private toLine(record: LogRecord): LogLine {
     const { role, address, wallMs = Date.now } = this.options;
     const entry = { wallMs: wallMs(), role, address, record: withNote(record) };
-    return { record, text: this.formatLine(entry) };
+    return { record, wallMs: entry.wallMs, text: this.formatLine(entry) };
   }
 
   /** If lines are omitted, it warns on stderr at once, and marks the gap in the output later. */
@@ -200,12 +200,6 @@ export class LineTransport extends Transport {
   }
 }
 
-export interface LogLine {
-  readonly record: LogRecord;
-  /** Without the line end. */
-  readonly text: string;
-}
-
 /**
  * Larger batches are written early: V8 stores strings above 128 KiB separately, and joining lines
  * is then four times slower.
@@ -228,7 +222,8 @@ export class LineBatcher {
     this.flushTimer ??= setTimeout(() => this.flush(), LIMITS.gatheredLinesMs);
     this.lines.push(line);
     this.characters += line.text.length;
-    if (this.characters >= charactersMax) this.flush();
+    // The screen must get a peer's last Message List together with `stopped`, which follows it.
+    if (this.characters >= charactersMax && line.record.event !== 'ml-entry') this.flush();
   }
 
   flush(): void {

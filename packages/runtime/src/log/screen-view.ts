@@ -1,61 +1,98 @@
 /**
  * How a node's log lines look on its standard output. A program that reads a pipe gets the lines of
- * the file. A person at a terminal gets typed messages first, short hashes, and plain words for
- * normal events.
+ * the file. A person at a terminal gets short lines with the local time, typed messages first, and
+ * plain words for normal events.
  */
-import { escapeControlCharacters, quote } from '@hearsay/common/control-characters';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import type { EventName, LogRecord } from '@hearsay/common/log/records';
 import { noteFor, severityOf } from '@hearsay/common/log/severity';
 import type { Colors } from '../cli/colors.js';
+import { widthOf } from '../cli/printable.js';
+import type { Screen } from '../cli/terminal.js';
+import { withoutSignature, wordsOf } from './screen-words.js';
 
 const colorNames = { death: 'red', warning: 'yellow', normal: 'cyan' } as const;
 
-/** Enough to tell messages and keys apart, and to find them in the file. */
-const shownCharacters = 9;
-
-const signaturePattern = /:Signed:[\w-]{43}:[\w-]{86}$/;
 /** `ts:ip:port:GOSSIPn:text` */
 const typedPattern = /^[\d.]+:((?:[\d.]+|\[[^\]]*\])(?::\d+)?):GOSSIP\d+:(.+)$/s;
+
+export interface LogLine {
+  readonly record: LogRecord;
+  readonly wallMs: number;
+  /** The line in the file, without the line end. */
+  readonly text: string;
+}
+
+interface ViewOptions {
+  readonly address: string;
+  /** The log file, which has the fields that a terminal leaves out. Empty if there is none. */
+  readonly path: string;
+  readonly colors: Colors;
+  /** What a person can do after an event; shown below its line. */
+  readonly advice?: Partial<Record<EventName, string>> | undefined;
+}
 
 export class ScreenView {
   /** The note of the last line, not counting dead reports. */
   private lastNote: string | undefined;
 
-  /** @param advice what a person can do after an event; shown below its line. */
   constructor(
-    private readonly colors: Colors,
-    private readonly isTerminal: boolean,
-    private readonly advice: Partial<Record<EventName, string>> = {},
+    private readonly out: Screen['out'],
+    private readonly options: ViewOptions,
   ) {}
 
-  /** The lines to show for a record. @param text its line in the file. */
-  render(record: LogRecord, text: string): string[] {
-    const lines = this.isTerminal ? this.forPerson(record, text) : [this.colorize(record, text)];
-    const advice = this.advice[record.event];
-    return advice === undefined ? lines : [...lines, this.colors.bold(advice)];
+  render(batch: readonly LogLine[]): string[] {
+    const { colors, advice, path } = this.options;
+    // The Message List that a peer logs at its end would push all other lines off the screen.
+    const hidesList = path !== '' && batch.some(({ record }) => record.event === 'stopped');
+    return batch.flatMap((line) => {
+      const { record, text } = line;
+      const rows = this.out.isTTY
+        ? this.forPerson(line, hidesList)
+        : [text.replace(`] ${record.event}`, `] ${this.paint(record, record.event)}`)];
+      const hint = advice?.[record.event];
+      return hint === undefined ? rows : [...rows, colors.bold(hint)];
+    });
   }
 
-  private forPerson(record: LogRecord, text: string): string[] {
-    const note = noteFor(record);
+  private forPerson({ record, wallMs }: LogLine, hidesList: boolean): string[] {
+    const { colors, address, path } = this.options;
+    if (hidesList && record.event === 'ml-entry') return [];
+    const isHiddenList = hidesList && record.event === 'ml-size';
+    const note = isHiddenList ? `the Message List is in ${path}` : noteFor(record);
     // Each neighbor of a dead peer reports it, and the other seeds pass the reports on.
     const isRepeated = note !== undefined && note === this.lastNote;
     if (record.event !== 'dead-reported') this.lastNote = note;
     if (isRepeated) return [];
     if (note !== undefined) {
-      const header = text.slice(0, text.indexOf(`] ${record.event}`) + 1);
       // The assignment wants each dead-node message on the screen (A13, A14).
-      const message = 'message' in record ? `: ${quote(record.message)}` : '';
-      return [`${header} ${escapeControlCharacters(note)}${message}`];
+      const words =
+        'message' in record ? [...`${note}:`.split(' '), record.message] : note.split(' ');
+      return this.rowsOf(wallMs, words.map(escapeControlCharacters));
     }
-    const line = shortened(record, text);
+    const words = wordsOf(record, address, path !== '');
+    const rows = this.rowsOf(wallMs, words);
     const typed = typedMessageIn(record);
-    if (typed === undefined) return [this.colorize(record, line)];
-    return [this.colors.bold(escapeControlCharacters(typed)), this.colors.dim(`  ${line}`)];
+    if (typed !== undefined)
+      return [colors.bold(escapeControlCharacters(typed)), ...rows.map((row) => colors.dim(row))];
+    const [first = '', ...rest] = rows;
+    return [first.replace(/[a-z-]+/, (title) => this.paint(record, title)), ...rest];
   }
 
-  private colorize(record: LogRecord, line: string): string {
-    const paint = this.colors[colorNames[severityOf(record)]];
-    return line.replace(`] ${record.event}`, `] ${paint(record.event)}`);
+  /** Breaks a line only between its phrases, so that a message or an address can be copied. */
+  private rowsOf(wallMs: number, words: readonly string[]): string[] {
+    const { columns } = this.out;
+    const time = new Date(wallMs).toTimeString().slice(0, 8);
+    const rows = [time];
+    for (const word of words) {
+      const fits = !columns || widthOf(`${rows.at(-1)} ${word}`) <= columns;
+      rows.push(`${fits ? rows.pop() : ' '.repeat(time.length)} ${word}`);
+    }
+    return rows;
+  }
+
+  private paint(record: LogRecord, title: string): string {
+    return this.options.colors[colorNames[severityOf(record)]](title);
   }
 }
 
@@ -70,25 +107,4 @@ function typedMessageIn(record: LogRecord): string | undefined {
   if (record.sentAt !== undefined) return `via ${record.from}: ${record.text}`;
   const [, author, text] = typedPattern.exec(withoutSignature(record.message)) ?? [];
   return text === undefined ? undefined : `${author}: ${text}`;
-}
-
-/** The line of a gossip record without the signature and the text's copy, and with short hashes. */
-function shortened(record: LogRecord, text: string): string {
-  if (!('hash' in record && 'message' in record)) return text;
-  let line = text;
-  const replace = (name: string, value: string | undefined, shown: (value: string) => string) => {
-    if (value === undefined) return;
-    line = line.replace(` ${name}=${quote(value)}`, () => shown(value));
-  };
-  if (record.event === 'gossip-received') {
-    replace('text', record.text, () => '');
-    replace('signer', record.signer, (key) => ` signer=${key.slice(0, shownCharacters)}…`);
-  }
-  replace('message', record.message, (message) => ` message=${quote(withoutSignature(message))}`);
-  replace('hash', record.hash, (hash) => ` hash=${hash.slice(0, shownCharacters)}…`);
-  return line;
-}
-
-function withoutSignature(message: string): string {
-  return message.replace(signaturePattern, '');
 }

@@ -18,13 +18,18 @@ function createTransport() {
     onFallenBehind: () => {
       complaints += 1;
     },
-    gapLine: (count) => ({ record: { event: 'left-out', count }, text: `${count} missing` }),
+    gapLine: (count) => ({
+      record: { event: 'left-out', count },
+      wallMs: 0,
+      text: `${count} missing`,
+    }),
   });
   const batcher = new LineBatcher((lines) => transport.log({ lines }, () => {}));
   return {
     written,
     complaints: () => complaints,
-    log: (text: string) => batcher.add({ record: { event: 'stopped', reason: text }, text }),
+    log: (text: string) =>
+      batcher.add({ record: { event: 'stopped', reason: text }, wallMs: 0, text }),
     pass: () => vi.advanceTimersByTime(LIMITS.gatheredLinesMs),
     taken: (bytes: number) => {
       waiting = Math.max(0, waiting - bytes);

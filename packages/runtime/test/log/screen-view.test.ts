@@ -10,12 +10,13 @@ import { scratchFolder } from '../scratch.js';
 import { linesOf, openLog } from './open-log.js';
 
 async function outputOf(records: readonly LogRecord[], isTTY = true, hasColors = false) {
-  const out = Object.assign(new PassThrough(), { isTTY });
+  const out = Object.assign(new PassThrough({ highWaterMark: 1_000_000 }), { isTTY });
   const colors = colorsFor({ isTTY: hasColors }, {});
   const log = openLog(scratchFolder(), { screen: new Screen(out), colors });
   for (const record of records) log.record(record);
   await log.close();
-  const withoutHeader = (line: string) => line.replace(/\d{4}-\S+Z \[peer \S+\] /, '');
+  const withoutHeader = (line: string) =>
+    line.replace(/\d{4}-\S+Z \[peer \S+\] |^\d\d:\d\d:\d\d /, '');
   return {
     screen: `${out.read() ?? ''}`.split('\n').slice(0, -1).map(withoutHeader),
     file: linesOf(log.path).map(withoutHeader),
@@ -40,7 +41,7 @@ describe('messages', () => {
     const fields = `gossip-received message="${header}:see you: $& at 5"`;
     expect(screen).toEqual([
       '127.0.0.1:6002: see you: $& at 5',
-      `  ${fields} hash=012345678… from=${from}`,
+      `received "${header}:see you: $& at 5" from ${from}`,
     ]);
     expect(file).toEqual([`${fields} hash=${hash} from=${from}`]);
   });
@@ -50,13 +51,13 @@ describe('messages', () => {
     const more = { text: 'hi', signer: 'QT2S-FRAK-FX2V-VIJO' };
     expect((await outputOf([received(message, more)])).screen).toEqual([
       '127.0.0.1:6002: hi',
-      `  gossip-received signer=QT2S-FRAK… message=${header}:hi hash=012345678… from=${from}`,
+      `received ${header}:hi from ${from} signer=QT2S-FRAK…`,
     ]);
   });
 
   test('an automatic message has one line, so that typed ones stand out', async () => {
     expect((await outputOf([received(header)])).screen).toEqual([
-      `gossip-received message=${header} hash=012345678… from=${from}`,
+      `received ${header} from ${from}`,
     ]);
   });
 
@@ -71,7 +72,10 @@ describe('messages', () => {
       { event: 'delivered', topic: 'builds', text: 'done', bytes: 4, id: 'a', author: peer },
     ],
   ])('other kinds of messages begin the same way, as text: %s', async (first, record) => {
-    expect((await outputOf([record])).screen).toEqual([first, expect.stringMatching(/^ {2}\w/)]);
+    expect((await outputOf([record])).screen).toEqual([
+      first,
+      expect.stringMatching(/^(received|delivered) [ -~]+$/),
+    ]);
   });
 
   test('a pipe gets the lines of the file', async () => {
@@ -90,7 +94,62 @@ test('liveness messages and new rows of the message list are only in the file', 
     row,
   ]);
   expect(file).toHaveLength(4);
-  expect(screen).toEqual([`ml-entry hash=012345678… message=${header} sentTo="" from=${from}`]);
+  expect(screen).toEqual([`ml-entry 012345678… ${header} from ${from} to no peer`]);
+});
+
+describe('a terminal of 80 columns', () => {
+  async function rowsOf(record: LogRecord, dir = scratchFolder()) {
+    const out = Object.assign(new PassThrough(), { isTTY: true, columns: 80 });
+    const wallMs = () => new Date(2026, 1, 1, 9, 30, 5).getTime();
+    const log = openLog(dir, { screen: new Screen(out), wallMs });
+    log.record(record);
+    await log.close();
+    return `${out.read()}`.trimEnd().split('\n');
+  }
+
+  test.each(['1770000000.100:127.0.0.1:46002:GOSSIP10', '1770000000.10046002:192.168.1.10:10'])(
+    'A14: shows the local time, the message %s and its sender in one row',
+    async (message) => {
+      expect(await rowsOf(received(message, { from: '127.0.0.1:46004' }))).toEqual([
+        `09:30:05 received ${message} from 127.0.0.1:46004`,
+      ]);
+    },
+  );
+
+  const peers = Array.from({ length: 20 }, (_, index) => `192.168.1.${index}:6001`);
+  const message = `Dead Node:${peer}:1770000000.100:${from}:Hearsay/1`;
+  test.each<[LogRecord, string[]]>([
+    [{ event: 'list', peers, from }, [from, ...peers]],
+    [{ event: 'dead-reported', peer, message, from }, [message]],
+    [{ event: 'registered', peer, kind: 'classic', message: peer, from }, [peer, from]],
+  ])('A13, A14: splits and omits no address or message (%#)', async (record, demanded) => {
+    const rows = await rowsOf(record);
+    expect(rows.filter(({ length }) => length > 80)).toEqual([]);
+    for (const text of demanded) expect(rows.join('\n')).toContain(text);
+  });
+
+  test('gets no control characters from a report', async () => {
+    expect(`${await rowsOf({ event: 'dead-reported', peer, message: '\x1b[2J' })}`).toContain(
+      '\\u{1b}[2J',
+    );
+  });
+
+  test('shows all fields if there is no log file', async () => {
+    expect(`${await rowsOf(received(header), '')}`).toContain(`hash=${hash}`);
+  });
+});
+
+test("at a peer's end, a terminal only says where the Message List is, but a pipe gets it", async () => {
+  const row = { event: 'ml-entry', hash, message: header.padEnd(1_000, '0'), sentTo: [], from };
+  const records: LogRecord[] = [
+    { event: 'ml-size', entries: 100, shown: 100, windowMs: 1 },
+    ...Array(100).fill(row),
+    { event: 'stopped', reason: 'SIGINT' },
+  ];
+  const { screen, file } = await outputOf(records);
+  expect(screen).toEqual([expect.stringContaining('peerlog_6001.txt'), 'stopped reason=SIGINT']);
+  expect(file).toHaveLength(102);
+  expect((await outputOf(records, false)).screen).toEqual(file);
 });
 
 describe('deaths and leaves', () => {
@@ -107,7 +166,8 @@ describe('deaths and leaves', () => {
     const pair = [report(`Dead Node:${peer}:1:${from}`), refusal('not on the list')];
     const { screen, file } = await outputOf([...pair, ...pair]);
     const note = `nothing to do: ${peer} is not on this seed's list`;
-    expect(screen).toEqual([file[0], note, file[0]]);
+    const shown = `dead-reported Dead Node:${peer}:1:${from} from ${from}`;
+    expect(screen).toEqual([shown, note, shown]);
     const fields = `peer=${peer} reason="not on the list" reporter=${from}`;
     expect(file[3]).toBe(`report-refused ${fields} note="${note}" from=${from}`);
   });
@@ -122,7 +182,7 @@ describe('deaths and leaves', () => {
       { event: 'neighbor-refused', neighbor: peer, reason: 'leaving', by: peer },
     ],
     [
-      `a report in the name of ${peer} says that it leaves: "Dead Node:${peer}:1:${peer}:Hearsay/1"`,
+      `a report in the name of ${peer} says that it leaves: Dead Node:${peer}:1:${peer}:Hearsay/1`,
       report(`Dead Node:${peer}:1:${peer}:Hearsay/1`),
     ],
     [

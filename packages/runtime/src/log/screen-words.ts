@@ -1,0 +1,76 @@
+/**
+ * What a terminal shows of a record: a title and some phrases, between which a line may break. The
+ * usual records are cut down to fit 80 columns, but keep what the assignment demands (A13, A14).
+ */
+import { escapeControlCharacters, quote } from '@hearsay/common/control-characters';
+import { fieldsOf, type LogRecord } from '@hearsay/common/log/records';
+import { pluralize } from '@hearsay/common/pluralize';
+
+/** Enough to tell messages and keys apart, and to find them in the file. */
+const shownCharacters = 9;
+
+/** These settings say which network a node belongs to. */
+const startFields = /^(process|config|format|decide|transport|fingerprint|closedBy|network)=/;
+
+/** @param hasFile whether a log file has the record. Otherwise the screen keeps all its fields. */
+export function wordsOf(record: LogRecord, ownAddress: string, hasFile: boolean): string[] {
+  if (record.event !== 'seed-started' && record.event !== 'peer-started')
+    return hasFile ? briefWordsOf(record) : allWordsOf(record);
+  const [, ...fields] = allWordsOf(record);
+  return [record.event, ownAddress, ...fields.filter((one) => !hasFile || startFields.test(one))];
+}
+
+function allWordsOf(record: LogRecord): string[] {
+  const values: Readonly<Record<string, unknown>> = record;
+  const given = fieldsOf(record.event).filter(([name]) => values[name] !== undefined);
+  return [record.event, ...given.map(([name]) => `${name}=${quote(String(values[name]))}`)];
+}
+
+function briefWordsOf(record: LogRecord): string[] {
+  const { event } = record;
+  const words = (...all: (string | undefined)[]) =>
+    all.flatMap((word) => (word ? escapeControlCharacters(word) : []));
+  const from = 'from' in record ? record.from && `from ${record.from}` : undefined;
+  const message = 'message' in record ? quote(withoutSignature(record.message)) : undefined;
+  switch (event) {
+    case 'registered':
+      return record.seed
+        ? words(event, `with seed ${record.seed}`)
+        : words(event, record.peer, from);
+    case 'list':
+      return words(event, `${from}:`, ...orNone(record.peers));
+    case 'union':
+      return words(event, ...orNone(record.peers));
+    case 'majority-reached':
+      return words(event, `registered=${record.registered}`, `needed=${record.needed}`);
+    case 'neighbor':
+      return words(event, record.neighbor, `kind=${record.kind}`, `dialedBy=${record.dialedBy}`);
+    case 'gossip-made':
+      return words('sent', message, `to ${pluralize(record.neighbors, 'neighbor')}`);
+    case 'gossip-received':
+      return words('received', message, from, record.signer && `signer=${startOf(record.signer)}`);
+    case 'ml-entry':
+      return words(event, startOf(record.hash), message, from, 'to', ...orNone(record.sentTo));
+    case 'dead-reported':
+      return words(event, record.message, from);
+    case 'report-forwarded':
+      return words(event, `about ${record.peer}`, `to seed ${record.seed}`);
+    case 'report-refused':
+    case 'removed':
+      return words(event, record.peer, `(${record.reason})`);
+    default:
+      return allWordsOf(record);
+  }
+}
+
+export function withoutSignature(message: string): string {
+  return message.replace(/:Signed:[\w-]{43}:[\w-]{86}$/, '');
+}
+
+function startOf(text: string): string {
+  return `${text.slice(0, shownCharacters)}…`;
+}
+
+function orNone(peers: readonly string[]): readonly string[] {
+  return peers.length === 0 ? ['no peer'] : peers;
+}

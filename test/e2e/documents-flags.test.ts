@@ -11,10 +11,10 @@ import { expect, test } from 'vitest';
 import { codeIn, documents, root } from '../markdown.js';
 
 /** What a program's `--help` prints. */
-async function helpText([program, ...words]: readonly string[]): Promise<string> {
+async function helpText([program, ...words]: readonly string[], flag = '--help'): Promise<string> {
   const workspace = program === 'hearsay' ? 'lab' : `${program}`;
   const launcher = join(root, 'packages', workspace, 'bin', `${program}.js`);
-  const { stdout } = await promisify(execFile)(process.execPath, [launcher, ...words, '--help']);
+  const { stdout } = await promisify(execFile)(process.execPath, [launcher, ...words, flag]);
   return stdout;
 }
 
@@ -72,7 +72,7 @@ function rowsOf(commands: readonly string[]): string {
 
 const commandsPage = `# Commands
 
-This page lists all commands. Add \`--help\` to a command to see its options and some examples.
+This page lists all commands. Add \`-h\` to a command for its common options, or \`--help\` for all.
 
 - Times are written \`500ms\`, \`5s\` or \`2m\`. A number without a unit means seconds.
 - Every option has an environment variable. For example, \`HEARSAY_LOG_DIR\` sets \`--log-dir\`. If
@@ -174,4 +174,17 @@ test.each(helps)('every example of %s --help can be typed as it stands', (_, hel
     help.split('\n').filter((line) => line.length > 80),
     'wider than 80',
   ).toEqual([]);
+});
+
+test.each([
+  ['peer', '--port --host --config --format --gossip-interval --gossip-count --liveness-interval'],
+  ['seed', '--port --host --config --format --decide --trust-reports --log-dir'],
+  ['lab start', '--peers --for --kill-one --timing --format --web'],
+  ['lab sim', '--peers --seeds'],
+  ['hearsay publish', '--peer --topic'],
+])('%s -h fits on one screen with its common flags, and points to --help', async (name, flags) => {
+  const help = await helpText(name.split(' '), '-h');
+  expect(help).toMatch(/^(.{0,80}\n){1,23}$/);
+  expect(flagsOf(help)).toEqual(expect.arrayContaining(flags.split(' ')));
+  expect(help).toContain(`${name} --help`);
 });

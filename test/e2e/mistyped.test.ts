@@ -36,7 +36,7 @@ test.each([
 });
 
 test('lab help soak is lab soak --help, and lab alone lists its commands with exit code 2', () => {
-  const help = run('lab', 'soak', '-h');
+  const help = run('lab', 'soak', '--help');
   expect(help).toMatchObject({ status: 0, stdout: expect.stringContaining('Usage: lab soak') });
   expect(run('lab', 'help', 'soak').stdout).toBe(help.stdout);
   expect(run('lab')).toMatchObject({ status: 2, stderr: expect.stringMatching(/\n {2}soak /) });

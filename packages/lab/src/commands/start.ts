@@ -6,6 +6,7 @@ import { labCommand } from './lab-command.js';
 const program = {
   name: 'lab start',
   summary: 'Starts the seeds of config.txt and some peers, and shows the network live.',
+  commonFlags: ['--peers', '--for', '--kill-one', '--timing', '--format', '--web'],
   examples: {
     'hearsay start': 'five peers, until Ctrl-C',
     'npm start': 'the same in the checkout of Hearsay',

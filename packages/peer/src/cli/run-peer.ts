@@ -36,6 +36,15 @@ export const peerProgram = {
     get: 'fetches a file that peers share',
   },
   options: peerOptions,
+  commonFlags: [
+    '--port',
+    '--host',
+    '--config',
+    '--format',
+    '--gossip-interval',
+    '--gossip-count',
+    '--liveness-interval',
+  ],
   notes: [lanHelp()],
 };
 

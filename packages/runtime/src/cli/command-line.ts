@@ -16,10 +16,8 @@ import {
 import { typedCommand } from '../process/typed-command.js';
 import { version } from '../version.js';
 import { isPastedFlag, type KnownFlag, suggestReplacement, suggestValue } from './did-you-mean.js';
+import { descriptionOf, helpColumns, helpRows, shortHelp } from './short-help.js';
 import { wrap } from './wrap.js';
-
-/** The minimum width of terminals. */
-const helpColumns = 80;
 
 export interface Program<O extends Options = Options> {
   readonly name: string;
@@ -34,6 +32,8 @@ export interface Program<O extends Options = Options> {
   /** Subcommands, such as `keygen`, each with its summary. */
   readonly commands?: Readonly<Record<string, string>>;
   readonly options: O;
+  /** The flags that `-h` shows if the whole help is too long. Default: the first that fit. */
+  readonly commonFlags?: readonly string[];
   /** Paragraphs of the help, between the options and the examples. */
   readonly notes?: readonly string[];
 }
@@ -107,6 +107,10 @@ export function readCommandLine<O extends Options>(
     return { kind: 'run', values: Object.fromEntries(values), setByUser, args: given, stderr };
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
+    // A program without options lists only its commands, which are all needed.
+    const isLong = rows.length > 0 && output.stdout.split('\n').length - 1 > helpRows;
+    if (isLong && args.includes('-h') && !args.includes('--help'))
+      output.stdout = shortHelpOf(program, command.usage());
     return { kind: 'exit', code: error.exitCode === 0 ? 0 : 2, ...output };
   }
 }
@@ -163,6 +167,14 @@ function createCommand(program: Program): Command {
       .allowUnknownOption()
       .allowExcessArguments()
   );
+}
+
+function shortHelpOf(program: Program, usage: string): string {
+  const all = Object.values(program.options);
+  const common = program.commonFlags?.flatMap((name) => all.filter(({ flag }) => flag === name));
+  const examples = Object.fromEntries(Object.entries(program.examples).slice(0, 1));
+  const example = exampleLines({ ...program, examples });
+  return shortHelp({ ...program, usage, options: common ?? all, example });
 }
 
 function paragraphOf(text: string): string {
@@ -253,10 +265,10 @@ function replacementWarning({ flag, kind }: Option, texts: readonly string[]): s
 
 /** @param texts receives each text that was given, the last one last, and its value. */
 function toCommander(option: Option, texts: Map<string, unknown>): CommanderOption {
-  const { kind, flag, short, placeholder, help, parse, fallback, fallbackText } = option;
+  const { kind, flag, short, placeholder, help, parse, fallback } = option;
   if (kind === 'switch') return new CommanderOption(flag, help);
   const names = short === undefined ? flag : `${short}, ${flag}`;
-  return new CommanderOption(`${names} <${placeholder}>`, `${help} (default: ${fallbackText})`)
+  return new CommanderOption(`${names} <${placeholder}>`, descriptionOf(option))
     .default(fallback)
     .argParser((text: string) => {
       if (text.startsWith('--')) {

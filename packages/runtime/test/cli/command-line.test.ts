@@ -242,8 +242,8 @@ describe('positional arguments', () => {
 });
 
 describe('help', () => {
-  test.each(['--help', '-h'])('%s: shows flags with defaults, then examples', (flag) => {
-    const line = read(flag);
+  test('--help shows flags with defaults, then examples', () => {
+    const line = read('--help');
     if (line.kind !== 'exit') throw new Error('it ran');
     expect(line).toMatchObject({ code: 0, stderr: '' });
     expect(line.stdout).toContain(`\nExamples:\n  ${typedCommand('peer')}`);

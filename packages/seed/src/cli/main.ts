@@ -20,6 +20,15 @@ const flags = commandLineOrExit({
     'seed --log-format json': 'log as JSON lines',
   },
   options: seedOptions,
+  commonFlags: [
+    '--port',
+    '--host',
+    '--config',
+    '--format',
+    '--decide',
+    '--trust-reports',
+    '--log-dir',
+  ],
 });
 const values = { ...flags, ...secretFromEnvironment() };
 

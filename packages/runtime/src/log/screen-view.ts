@@ -83,10 +83,12 @@ export class ScreenView {
   private rowsOf(wallMs: number, words: readonly string[]): string[] {
     const { columns } = this.out;
     const time = new Date(wallMs).toTimeString().slice(0, 8);
+    const indent = ' '.repeat(time.length);
     const rows = [time];
     for (const word of words) {
-      const fits = !columns || widthOf(`${rows.at(-1)} ${word}`) <= columns;
-      rows.push(`${fits ? rows.pop() : ' '.repeat(time.length)} ${word}`);
+      const fitsAfter = (start = '') => !columns || widthOf(`${start} ${word}`) <= columns;
+      if (fitsAfter(rows.at(-1))) rows.push(`${rows.pop()} ${word}`);
+      else rows.push(`${fitsAfter(indent) ? indent : ' '} ${word}`);
     }
     return rows;
   }

@@ -119,6 +119,7 @@ describe('a terminal of 80 columns', () => {
   const peers = Array.from({ length: 20 }, (_, index) => `192.168.1.${index}:6001`);
   const message = `Dead Node:${peer}:1770000000.100:${from}:Hearsay/1`;
   test.each<[LogRecord, string[]]>([
+    [{ event: 'moved', peer, before: from, fingerprint: hash }, [hash]],
     [{ event: 'list', peers, from }, [from, ...peers]],
     [{ event: 'dead-reported', peer, message, from }, [message]],
     [{ event: 'registered', peer, kind: 'classic', message: peer, from }, [peer, from]],

@@ -1,5 +1,8 @@
 /** The `lab` command, with one file in `commands/` for each subcommand. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { type Command, printHelpOrError } from '@hearsay/runtime/cli/command';
+import { projectFolder } from '@hearsay/runtime/project-folder';
 
 /** The commands are loaded on demand, since all of their libraries together take half a second. */
 const loaders: Readonly<Record<string, () => Promise<Command>>> = {
@@ -22,28 +25,41 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   soak: async () => (await import('./commands/soak.js')).soakCommand,
 };
 
+/** The archive of `lab gradescope` has no node of Hearsay, and only the command `grade`. */
+const isAutograder = !existsSync(join(projectFolder, 'dist/nodes.cjs'));
+const isIncluded = (command: string) => !isAutograder || command === 'grade';
+const gradeExample = 'lab grade ../submission --rubric course/rubric.yaml';
+
 const typed = process.argv.slice(2);
 // `lab help start` is `lab start --help`.
 const args = typed[0] === 'help' ? [...typed.slice(1, 2), '--help'] : typed;
 const [name = '', ...rest] = args;
 const load = Object.hasOwn(loaders, name) ? loaders[name] : undefined;
-process.exitCode =
-  load === undefined ? printHelpOrError(await describeLab(), args) : await (await load()).run(rest);
+if (load === undefined) {
+  process.exitCode = printHelpOrError(await describeLab(), args);
+} else if (isIncluded(name)) {
+  process.exitCode = await (await load()).run(rest);
+} else {
+  const fix = `install Hearsay to use \`lab ${name}\``;
+  process.stderr.write(`lab: this autograder archive has only \`lab grade\`: ${fix}\n`);
+  process.exitCode = 2;
+}
 
 async function describeLab() {
-  const summaries = Object.entries(loaders).map(async ([one, load]) => [
-    one,
-    (await load()).summary,
-  ]);
+  const summaries = Object.entries(loaders)
+    .filter(([one]) => isIncluded(one))
+    .map(async ([one, load]) => [one, (await load()).summary]);
   return {
     name: 'lab',
     summary: 'Starts, tests and grades networks of the assignment.',
-    examples: {
-      'lab start': 'starts a network and shows it live',
-      'lab run scenarios/gossip.yaml': 'tests a network',
-      'lab soak --runs 4': 'kills peers and checks the others',
-      'lab start --help': 'the flags of a command',
-    },
+    examples: isAutograder
+      ? { [gradeExample]: "grades by the course's rubric" }
+      : {
+          'lab start': 'starts a network and shows it live',
+          'lab run scenarios/gossip.yaml': 'tests a network',
+          'lab soak --runs 4': 'kills peers and checks the others',
+          'lab start --help': 'the flags of a command',
+        },
     commands: Object.fromEntries(await Promise.all(summaries)),
     options: {},
   };

@@ -3,9 +3,11 @@
  * course's rubric, scenarios and adapter. Some platforms publish the archive, so it has only what
  * grading needs. Hearsay's own seed and peer and the reference programs would be solutions.
  */
+
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
+import { version } from '@hearsay/runtime/version';
 import { parseDocument, stringify } from 'yaml';
 import { defaultCorrectionsFile, rulingsKey } from '../../grade/corrections.js';
 import type { Correction } from '../../grade/grade.js';
@@ -34,7 +36,6 @@ export interface AutograderParts {
 
 /** What `lab grade` needs besides its modules. */
 const projectFiles = [
-  'package.json',
   'dist/page',
   'dist/THIRD-PARTY-LICENSES.txt',
   'packages/runtime/bin/launch.cjs',
@@ -66,7 +67,12 @@ export function autograderFiles(parts: AutograderParts): ArchiveFile[] {
     ...shippedScenarios,
     ...(needsClassic ? classicFiles : []),
   ];
-  const project = [...paths.flatMap(filesAt), ...courseFiles(parts), ...rulingFiles(parts)];
+  const project = [
+    ...paths.flatMap(filesAt),
+    ...packageFiles(),
+    ...courseFiles(parts),
+    ...rulingFiles(parts),
+  ];
   return [
     { path: 'setup.sh', content: setupScript([...needed, ...packages]), isProgram: true },
     { path: 'run_autograder', content: runScript(adapter !== undefined), isProgram: true },
@@ -92,6 +98,20 @@ function gradingModules(): string[] {
     }
   }
   return [...names].map((name) => `dist/tools/${name}`);
+}
+
+/** The package offers no script that the archive lacks. The help says `npx hearsay lab grade`. */
+function packageFiles(): ArchiveFile[] {
+  const bin = { hearsay: 'packages/lab/bin/hearsay.js', lab: 'packages/lab/bin/lab.js' };
+  const manifest = { name: 'hearsay', version, private: true, type: 'module', bin };
+  const launcher = `#!/usr/bin/env node
+if (process.argv[2] === 'lab') process.argv.splice(2, 1);
+await import('./lab.js');
+`;
+  return [
+    { path: 'package.json', content: JSON.stringify(manifest, undefined, 2), isProgram: false },
+    { path: bin.hearsay, content: launcher, isProgram: true },
+  ];
 }
 
 /** The files at a path of the project. */

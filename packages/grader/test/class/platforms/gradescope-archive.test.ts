@@ -187,3 +187,22 @@ test('the archive has the rulings where `lab grade` finds them, and no correctio
   execFileSync('python3', ['-m', 'zipfile', '-e', 'autograder.zip', '.'], { cwd });
   expect(readFileSync(join(cwd, 'hearsay/corrections.yaml'), 'utf8')).toBe(`N/A:\n${decision}`);
 });
+
+test('in the archive, the help lists only `grade`, and other commands are refused in a line', () => {
+  const root = folderWith();
+  unpack(archiveFor(join(projectFolder, 'rubrics/2025.yaml')), root);
+  const hearsay = join(root, 'source/hearsay/packages/lab/bin/hearsay.js');
+  const run = (...words: string[]) =>
+    spawnSync(process.execPath, [hearsay, 'lab', ...words], { encoding: 'utf8' });
+  const help = run('--help');
+  expect(help).toMatchObject({ status: 0, stdout: expect.stringContaining('lab grade') });
+  expect(help.stdout).not.toContain('soak');
+  for (const words of [
+    ['adapt', '.'],
+    ['help', 'run'],
+  ])
+    expect(run(...words)).toMatchObject({
+      status: 2,
+      stderr: expect.stringMatching(/^.*only `lab grade`.*\n$/),
+    });
+});

@@ -2,10 +2,12 @@
  * Writes a grade as Markdown for the page that GitHub Actions shows of each run. GitHub names a
  * file for it in the variable `GITHUB_STEP_SUMMARY`.
  */
+
 import { appendFileSync } from 'node:fs';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { truncate } from './event-text.js';
 import { type GradeView, type ItemView, openNotes, runNotes, verdictWords } from './grade-view.js';
+import { faultLines } from './program-faults.js';
 
 /** A summary has room for 1 MiB. */
 const lineCharactersMax = 500;
@@ -26,7 +28,7 @@ export function jobSummary(view: GradeView): string {
   const parts = [
     `## ${markdownText(submission)}: ${scoreText}`,
     markdownText(rubric),
-    ...(notGraded.length > 0 ? [markdownBlock(notGraded)] : []),
+    ...[faultLines(view.reports), notGraded].filter((lines) => lines.length > 0).map(markdownBlock),
     ...runNotes(view.reports).map(markdownText),
     ...openNotes(open),
     ['| points | | requirement |', '| ---: | --- | --- |', ...rows].join('\n'),

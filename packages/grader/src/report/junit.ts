@@ -12,6 +12,7 @@ import type { Verdict } from '../judge/check.js';
 import { countOf, type Outcome, type ScenarioReport } from '../run/outcome.js';
 import { findingLines, formatEvent, linesOf, truncate } from './event-text.js';
 import type { GradeView, ItemView } from './grade-view.js';
+import { errorLines } from './program-faults.js';
 
 /** Characters of a message, which CI systems show in one line. */
 const messageCharactersMax = 200;
@@ -32,7 +33,8 @@ export function junitXml(
   reports: readonly ScenarioReport[],
   { costs, replay, items = [] }: Partial<GradeView> = {},
 ): string {
-  const caseOf = (id: string, outcome: Outcome): TestCase => {
+  const caseOf = (report: ScenarioReport, outcome: Outcome): TestCase => {
+    const { id } = report;
     const { name, verdict, saw, evidence } = outcome;
     const isFree = verdict === 'fail' && costs?.isFree(id, outcome);
     // A grade leaves some failures open, such as those that a crash has caused.
@@ -44,11 +46,11 @@ export function junitXml(
       name,
       verdict: isFree || open ? 'unknown' : verdict,
       message: isFree ? `not met, but costs no points: ${saw}` : (open?.saw ?? saw),
-      lines: findingLines(outcome, replay?.doneBefore(outcome, id)),
+      lines: [...errorLines([report]), ...findingLines(outcome, replay?.doneBefore(outcome, id))],
       output: verdict === 'pass' ? [] : evidence.map(formatEvent),
     };
   };
-  const cases = reports.map(({ id, outcomes }) => outcomes.map((one) => caseOf(id, one)));
+  const cases = reports.map((report) => report.outcomes.map((one) => caseOf(report, one)));
   const decided = items.filter(({ staffNote }) => staffNote !== undefined).map(decisionCase);
   const suites = reports.map((report, index) => suiteOf(report.id, cases[index] ?? [], report));
   return html`<?xml version="1.0" encoding="UTF-8"?>
@@ -80,6 +82,8 @@ function suiteOf(id: string, cases: readonly TestCase[], report?: ScenarioReport
       output.length > 0 && html`<system-out>${linesOf(output)}</system-out>`,
     ]}</testcase>\n`;
   });
+  const errors = report ? errorLines([report]) : [];
+  if (errors.length > 0) blocks.push(html`<system-err>${linesOf(errors)}</system-err>\n`);
   const timestamp = began && html`\n timestamp="${began}"`;
   return html`<testsuite name="${id}" ${totalsOf(cases, report?.tookMs)}${timestamp}>
 ${notes.length > 0 && html`<properties>${notes}</properties>\n`}${blocks}</testsuite>\n`;

@@ -8,10 +8,11 @@ import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { formatPoints } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
-import type { Outcome } from '../run/outcome.js';
+import type { Outcome, ScenarioReport } from '../run/outcome.js';
 import { eventTextOf, sawCharactersMax, truncate } from './event-text.js';
 import type { Totals } from './grade-view.js';
 import { style } from './page-style.js';
+import { errorGroups, errorsTitle, missingLines } from './program-faults.js';
 
 const noScripts =
   "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
@@ -45,6 +46,21 @@ export function totalOf({ earned, open, possible }: Totals): Markup {
   if (open === 0) return html`${earnedText} of ${formatPoints(possible)} points`;
   return html`${earnedText} earned <b class="fail">${formatPoints(possible - earned - open)}</b>
 lost <b class="unknown">${formatPoints(open)}</b> open`;
+}
+
+/** The program's own errors and its missing parts. */
+export function faultBoxes(reports: readonly ScenarioReport[]): Content {
+  const box = (title: string, content: Content) =>
+    html`<div class="first"><section class="fail wide"><h2>${title}</h2>${content}</section></div>`;
+  const { groups, more } = errorGroups(reports);
+  const errors = groups.map(
+    ({ head, code, origin }) => html`<li><b>${head}</b>${code && html`<pre>${code}</pre>`}
+<p class="soft">${origin}</p></li>`,
+  );
+  return [
+    errors.length > 0 && box(errorsTitle, html`<ul>${errors}</ul>${more}`),
+    missingLines(reports).map((line) => box('What is missing', line)),
+  ];
 }
 
 /** Content that a click unfolds. */

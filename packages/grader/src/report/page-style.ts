@@ -46,6 +46,7 @@ header > div { flex: 1 1 300px; }
 .first section { background: var(--sheet); border: 1px solid var(--line); border-radius: 10px;
   padding: 12px 16px; }
 .first .advice { grid-column: 1 / -1; --tone: var(--peer); }
+.first .wide { grid-column: 1 / -1; }
 .first h2 { font-size: 16px; margin: 0 0 6px; }
 .first h2, .first b { color: var(--tone); }
 .first li { margin-bottom: 6px; }

@@ -1,7 +1,7 @@
 /** The first screen of a student's report: what works, what does not, and what to try. */
 
 import { type Content, html, type Markup } from '@hearsay/common/html';
-import { formatPoints } from '../grade/grade.js';
+import { formatPoints, sumOf } from '../grade/grade.js';
 import type { CheckName } from '../judge/check-registry.js';
 import { truncate } from './event-text.js';
 import type { GradeView, ItemView } from './grade-view.js';
@@ -50,7 +50,7 @@ const hints: Readonly<Partial<Record<CheckName, string>>> = {
 
 /** @param linkOf a link to an item further down. */
 export function summaryOf(view: GradeView, linkOf: (item: ItemView) => Markup): Content {
-  const { scored, open } = view;
+  const { scored } = view;
   const works = scored.filter(({ label }) => label === 'pass').sort((a, b) => b.points - a.points);
   const fails = scored.filter(({ lost }) => lost > 0).sort((a, b) => b.lost - a.lost);
   const failureOf = (item: ItemView) => item.outcomes.find(({ verdict }) => verdict === 'fail');
@@ -63,12 +63,18 @@ export function summaryOf(view: GradeView, linkOf: (item: ItemView) => Markup): 
     return failure ? (hints[failure.check] ?? `Make sure of this: ${failure.expected}`) : [];
   });
   const hinted = [...new Set(tries)].slice(0, listedMax.hints);
-  const noLoss = open > 0 ? 'The lab found no fault in what it could judge.' : 'Nothing failed.';
+  const unconfirmed = scored
+    .filter(({ label }) => label === 'unknown')
+    .sort((a, b) => b.open - a.open);
+  const isMuchOpen = sumOf(unconfirmed, ({ open }) => open) > view.lost;
+  const failList = listOf(fails.map(failLine), listedMax.fails, 'No item lost points.');
+  const openList = html`<p>The lab could not confirm these items, so they may not work:</p>
+${listOf(unconfirmed.map(linkOf), listedMax.fails, '')}`;
   return html`<div class="first">
 <section class="pass"><h2>What works</h2>
 ${listOf(works.map(linkOf), listedMax.works, 'The lab could not confirm any item.')}</section>
 <section class="fail"><h2>What does not work</h2>
-${listOf(fails.map(failLine), listedMax.fails, noLoss)}</section>
+${(fails.length > 0 || !isMuchOpen) && failList}${isMuchOpen && openList}</section>
 ${
   hinted.length > 0 &&
   html`<section class="advice"><h2>What to try</h2>${listOf(hinted, listedMax.hints, '')}

@@ -17,7 +17,7 @@ import {
   verdictWords,
   warningsOf,
 } from './grade-view.js';
-import { pageOf, totalOf } from './page-parts.js';
+import { faultBoxes, pageOf, totalOf } from './page-parts.js';
 import {
   gradedScenarioBlock,
   outcomeBlock,
@@ -118,14 +118,15 @@ function segmentOf(verdict: Verdict, style: string, id: string, title: string): 
  aria-label="${title}"></a>`;
 }
 
-/** The bar and its sums, when and how the scenarios ran, and the warnings. */
+/** The bar and its sums, when and how the scenarios ran, the warnings and the program's errors. */
 function overviewOf(segments: Content, sums: Content, reports: readonly ScenarioReport[]): Markup {
   const began = new Date(Math.min(...reports.map(({ beganWallMs }) => beganWallMs)));
   const time = reports.length > 0 && `${began.toISOString().slice(0, 16).replace('T', ' ')} UTC, `;
   const text = `${pluralize(reports.length, 'scenario')} in ${formatSeconds(durationOf(reports))}`;
   return html`<nav class="bar" aria-label="All parts">${segments}</nav>
 <p class="sums">${sums} <span class="soft">${time}${text}. ${protectionOf(reports)}</span></p>
-${warningsOf(reports).map((warning) => html`<p class="sums unknown"><b>${warning}</b></p>`)}`;
+${warningsOf(reports).map((warning) => html`<p class="sums unknown"><b>${warning}</b></p>`)}
+${faultBoxes(reports)}`;
 }
 
 function sectionOf({ points, label }: ItemView): Section {

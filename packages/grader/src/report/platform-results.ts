@@ -7,6 +7,7 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { durationOf, roundPoints, sumOf } from '../grade/grade.js';
 import { verdictOfAll } from '../run/outcome.js';
 import { type GradeView, type ItemView, runNotes } from './grade-view.js';
+import { faultLines } from './program-faults.js';
 
 const visibleText = { output_format: 'text', visibility: 'visible' } as const;
 
@@ -29,7 +30,9 @@ export function gradescopeResults(view: GradeView) {
   return {
     ...(score !== undefined && { score: roundPoints(score), tests: items.map(testOf) }),
     execution_time: Math.round(durationOf(reports) / 1_000),
-    output: [...lines, ...runNotes(reports)].map(escapeControlCharacters).join('\n'),
+    output: [...faultLines(reports), ...lines, ...runNotes(reports)]
+      .map(escapeControlCharacters)
+      .join('\n'),
     ...visibleText,
   };
 }
@@ -66,6 +69,13 @@ function testOf(item: ItemView) {
   };
 }
 
+/** Where a format has only tests, the first one that is not met begins with the program's errors. */
+function withFaults({ scored, reports }: Pick<GradeView, 'scored' | 'reports'>): ItemView[] {
+  const first = scored.find(({ verdict }) => verdict !== 'pass') ?? scored[0];
+  const explanation = [...faultLines(reports), '', first?.explanation].join('\n').trim();
+  return scored.map((item) => (item === first ? { ...item, explanation } : item));
+}
+
 /** The reporter has no status for an open item, so it becomes an `error`. */
 const statuses = { pass: 'pass', fail: 'fail', unknown: 'error' } as const;
 
@@ -78,8 +88,9 @@ const statuses = { pass: 'pass', fail: 'fail', unknown: 'error' } as const;
  * Without a grade there is no `max_score`: the reporter then skips the runner, where it would turn
  * any other value into a zero.
  */
-export function classroomResults({ scored, score, possible, notGraded }: GradeView) {
-  const tests = scored.map((item) => ({
+export function classroomResults(view: GradeView) {
+  const { scored, score, possible, notGraded } = view;
+  const tests = withFaults(view).map((item) => ({
     name: testName(item),
     status: statuses[item.verdict],
     message: [...(item.open > 0 ? notGraded : []), item.explanation].join('\n\n') || null,
@@ -118,7 +129,7 @@ export function classroom50Results(
   }
   if (score === undefined) return undefined;
   const factor = factorFor(scored.flatMap((item) => [item.points, item.earned]));
-  const tests = scored.map((item) => ({
+  const tests = withFaults({ scored, reports }).map((item) => ({
     'test-name': testName(item),
     passed: item.verdict === 'pass',
     score: Math.round(item.earned * factor),

@@ -10,6 +10,7 @@ import { rulingHint } from '../grade/corrections.js';
 import { formatPoints, type Points } from '../grade/grade.js';
 import { stableName } from '../grade/rubric.js';
 import { type GradeView, openNotes, warningsOf } from './grade-view.js';
+import { errorGroups, missingLines } from './program-faults.js';
 import { colorize, verdictLabels } from './scenario-lines.js';
 
 /** Columns for everything but the items' texts, and the least width of those texts. */
@@ -66,6 +67,9 @@ export function pointsTable(
         : [...wrapped(item), ...wrap(printable(staffNote), columns, '  ')],
     ),
     ...[
+      // The details have scrolled away by now.
+      ...errorGroups(view.reports).groups.map(({ head }) => `error: ${head}`),
+      ...missingLines(view.reports),
       ...warningsOf(view.reports),
       ...notGradedForStaff,
       ...openNotes(open).map((note) => note + remedy),

@@ -24,6 +24,7 @@ import {
 } from '../run/outcome.js';
 import { formatEvent, truncate } from './event-text.js';
 import { pointsText } from './grade-view.js';
+import { errorGroups, faultLines } from './program-faults.js';
 
 /** A verdict in four letters. */
 export const verdictLabels = { pass: 'PASS', fail: 'FAIL', unknown: 'OPEN' } as const;
@@ -60,6 +61,9 @@ export function scenarioLines(
   const byReason = [...groupBy(others, ({ verdict, saw }) => `${verdict} ${saw}`).values()];
   return [
     `${labelOf(outcomes, colors)}  ${colors.bold(id)}${about}${colors.dim(time)}`,
+    ...errorGroups([report])
+      .groups.flatMap(({ head }) => below(head, '      error: '))
+      .map(colors.red),
     ...(passed.length === 0 ? [] : below(namesOf(passed), '      met: ')).map(colors.dim),
     ...byReason.flatMap((group) => {
       const { saw } = group[0] as Outcome;
@@ -71,6 +75,17 @@ export function scenarioLines(
       .flatMap((note) => below(note, '      note: '))
       .map(colors.dim),
   ];
+}
+
+/** The program's own errors and its missing parts, after an empty line. */
+export function programFaultLines(
+  reports: readonly ScenarioReport[],
+  { columns, colors }: TerminalStyle,
+): string[] {
+  const lines = faultLines(reports).flatMap((line) =>
+    wrap(printable(line.trimStart()), columns, /^ */.exec(line)?.[0]),
+  );
+  return lines.length === 0 ? [] : ['', ...lines.map(colors.red)];
 }
 
 /**

@@ -15,7 +15,7 @@ import { gradePage, runPage } from './page.js';
 import { classroom50Results, classroomResults, gradescopeResults } from './platform-results.js';
 
 /** The page for people; the other files are for programs. */
-const pageName = 'report.html';
+export const pageName = 'report.html';
 
 /** Writes the report of a grade. Returns the path of the page, or why it could not be written. */
 export function writeGrade(view: GradeView, folder: string): Result<string, string> {

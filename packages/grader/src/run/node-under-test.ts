@@ -31,7 +31,8 @@ import { machineFaultIn, memoryKills, reportsPortInUse } from '../program/sandbo
 import type { OutputLine } from '../program/sandbox/output-recorder.js';
 import { SandboxedProgram } from '../program/sandbox/sandboxed-program.js';
 import type { NodeFolders, ProgramRun } from '../program/submission/node-folders.js';
-import { CrashMessage } from './crash-message.js';
+import { type ProjectFiles, readProject } from '../program/submission/project-text.js';
+import { ErrorReader } from './error-reader.js';
 import type { EventRecorder } from './event-recorder.js';
 import type { SharedFiles } from './guests/shared-files.js';
 import { sharesFiles } from './startup-addresses.js';
@@ -66,11 +67,20 @@ export interface NodeSpec {
   readonly onListening: (at: readonly Address[] | undefined) => Promise<void>;
 }
 
+const sourcesByRun = new WeakMap<RunContext, ProjectFiles>();
+
+/** A run reads the source once, and only if a program prints a stack trace. */
+function sourcesOf(context: RunContext): ProjectFiles {
+  const sources = sourcesByRun.get(context) ?? readProject(context.submission);
+  sourcesByRun.set(context, sources);
+  return sources;
+}
+
 export class NodeUnderTest {
   private program: SandboxedProgram | undefined;
   private logFollower: LogFollower | undefined;
   private hasListened = false;
-  private crashMessage = new CrashMessage();
+  private errors: ErrorReader | undefined;
   private startCount = 0;
   /** How long the current process has waited for a processor. */
   private waitedMs = 0;
@@ -198,7 +208,7 @@ export class NodeUnderTest {
 
   private get exitDetails(): string {
     if (this.program?.exceededLimit) return `; it used ${this.program.exceededLimit}`;
-    const { text } = this.crashMessage;
+    const text = this.errors?.lastWords;
     return text === undefined ? ', without any output' : `; it had printed: ${text}`;
   }
 
@@ -217,7 +227,7 @@ export class NodeUnderTest {
     if (ready.kind !== 'silent') return undefined;
     const expected = ports.length === 0 ? 'somewhere' : `on port ${ports.join(', ')}`;
     const found = ready.at.map(({ port }) => port);
-    const { text = '' } = this.crashMessage;
+    const text = this.errors?.lastWords ?? '';
     if (reportsPortInUse(text))
       return `${name} could not listen ${expected}, and went on without it: ${text}`;
     const taken = ports.find((port) => !found.includes(port) && connectionPorts().has(port));
@@ -245,10 +255,17 @@ export class NodeUnderTest {
     this.startCount += 1;
     this.hasListened = false;
     this.waitedMs = 0;
-    this.crashMessage = new CrashMessage();
     this.memoryKillsBefore = memoryKills();
     const startSuffix = this.startCount === 1 ? '' : `-${this.startCount}`;
     const output = `${node.replace(' ', '-')}.output${startSuffix}.txt`;
+    this.errors = new ErrorReader(
+      output,
+      () => sourcesOf(this.context),
+      (error) => {
+        // The lab's shutdown interrupts the programs, and breaks their connections.
+        if (!this.isOver) recorder.add({ kind: 'errored', node, ...error });
+      },
+    );
 
     const brake = this.context.maySpin ? '' : brakeLibrary();
     const options = {
@@ -261,7 +278,7 @@ export class NodeUnderTest {
     };
     return new SandboxedProgram(options, supervisor, {
       onLine: (line) => {
-        this.crashMessage.addLine(line.text);
+        this.errors?.addLine(line);
         if (logsToStdout) this.readLine(node, output, line);
       },
       isUp: () => this.hasListened,
@@ -309,6 +326,7 @@ export class NodeUnderTest {
 
   private async handleExit(program: SandboxedProgram): Promise<void> {
     const { code, signal } = await program.exited;
+    this.errors?.finish(signal);
     const asked = this.wasEndedByLab;
     const how = (signal ?? `exit code ${code}`) + (asked ? '' : this.exitDetails);
     if (program.skippedBytes > 0) this.hasSkippedOutput = true;
@@ -316,7 +334,7 @@ export class NodeUnderTest {
       const wasKilled = signal === 'SIGKILL' && memoryKills() > this.memoryKillsBefore;
       const fault = wasKilled
         ? 'the memory was full'
-        : machineFaultIn(this.crashMessage.text ?? '');
+        : machineFaultIn(this.errors?.lastWords ?? '');
       this.machineFault ??= fault && `${this.spec.name} ended because ${fault}`;
     }
     const { names, onListening } = this.spec;

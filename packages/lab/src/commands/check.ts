@@ -12,6 +12,7 @@ import { trialFor, trialMsMax } from '@hearsay/grader/adapt/trial';
 import { linesBelow } from '@hearsay/grader/adapt/written';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
 import { ownAdapterFile } from '@hearsay/grader/program/submission/program-folder';
+import { programFaultLines } from '@hearsay/grader/report/scenario-lines';
 import { isSkipped, type ScenarioReport } from '@hearsay/grader/run/outcome';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import type { NamedScenario } from '@hearsay/grader/run/scenario/load-scenarios';
@@ -71,6 +72,7 @@ export const checkCommand = labCommand(program, async (values, cli) => {
   const findings = findingsOf(adapter, report.events, written);
   const startProblems = startProblemsOf(trial, report);
   const { style } = cli;
+  cli.print(programFaultLines([report], style));
   cli.print([...startLines(report.events, style), ...startProblems]);
   if (startProblems.length === 0) cli.print(findingLines(findings, style));
   const file = relative('', adapterFile);

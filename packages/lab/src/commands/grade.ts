@@ -15,7 +15,11 @@ import { adapterMisfit } from '@hearsay/grader/program/submission/program-folder
 import { asDraft, gradeAndWrite, loadGradingSetup } from '@hearsay/grader/report/grading-setup';
 import { writeJobSummary } from '@hearsay/grader/report/job-summary';
 import { pointsTable } from '@hearsay/grader/report/points-table';
-import { failureLines, scenarioLines } from '@hearsay/grader/report/scenario-lines';
+import {
+  failureLines,
+  programFaultLines,
+  scenarioLines,
+} from '@hearsay/grader/report/scenario-lines';
 import { recordingsFolder } from '@hearsay/grader/run/recording';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import { runSuite } from '@hearsay/grader/run/suite-run';
@@ -107,6 +111,7 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
   // After Ctrl-C the finished scenarios are graded, if there are any, and all else stays open.
   if (isFit && reports.length === 0) return 2;
   const { grade, view, page } = gradeAndWrite(name, setup, opened, reports, folder);
+  cli.print(programFaultLines(reports, cli.style));
   // If the program does not start, each failed expectation would only repeat the reason.
   if (grade.notGraded === undefined) cli.print(failureLines(reports, cli.style));
   if (!page.ok) cli.tell(page.error);

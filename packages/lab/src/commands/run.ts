@@ -9,7 +9,12 @@ import {
 } from '@hearsay/grader/program/submission/program-folder';
 import { formatEvent } from '@hearsay/grader/report/event-text';
 import { warningsOf } from '@hearsay/grader/report/grade-view';
-import { failureLines, scenarioLines, summaryLines } from '@hearsay/grader/report/scenario-lines';
+import {
+  failureLines,
+  programFaultLines,
+  scenarioLines,
+  summaryLines,
+} from '@hearsay/grader/report/scenario-lines';
 import { writeRun } from '@hearsay/grader/report/write-report';
 import { exitCodeOf, type ScenarioReport, verdictOfTested } from '@hearsay/grader/run/outcome';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
@@ -63,6 +68,7 @@ export const runCommand = labCommand(program, async (values, cli) => {
         cli.print([`${id}: the machine was busy; the scenario will be repeated alone`]),
     },
   });
+  cli.print(programFaultLines(reports, cli.style));
   cli.print(failureLines(reports, cli.style));
   cli.print(summaryLines(reports, performance.now() - beganMs, cli.style));
   cli.note(warningsOf(reports));
@@ -81,8 +87,9 @@ async function defaultAdapter(submission: string): Promise<string> {
 
 /** A report for other programs: the verdicts without the recorded events. */
 function summaryOf(reports: readonly ScenarioReport[]): unknown {
-  return reports.map(({ events: _, ...report }) => ({
+  return reports.map(({ events, ...report }) => ({
     ...report,
+    errors: events.filter(({ kind }) => kind === 'errored'),
     outcomes: report.outcomes.map((outcome) => ({
       ...outcome,
       evidence: outcome.evidence.map(formatEvent),

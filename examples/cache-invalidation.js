@@ -37,6 +37,9 @@ async function startWebServer(name, place) {
   }
 
   const server = createServer((request, response) => {
+    if (request.method === 'PUT' && !(Number(request.headers['content-length']) <= 65_536)) {
+      return response.writeHead(413).end('send at most 64 KiB, with a Content-Length');
+    }
     handle(request).then(
       (body) => response.end(body),
       (error) => response.writeHead(500).end(error.message),

@@ -85,6 +85,18 @@ describe.skipIf(!hasBrowser)('the review page', { timeout: 120_000 }, () => {
     await textOf(page, '#status').toContain('Is `lab review` still running?');
   });
 
+  test('a confirmed failure can be overruled, but not with a reason that is too long', async () => {
+    const { page, text } = await openSample('');
+    await page.getByText('Ann · Seeds remove dead peers').click();
+    await textOf(page, '#selected').toBe('Ann · Seeds remove dead peers');
+    await page.locator('#take [name=because]').fill('x'.repeat(10_001));
+    await page.keyboard.press('Enter');
+    await textOf(page, '#status').toContain('shorten the reason');
+    await page.keyboard.press('g');
+    await textOf(page, '#status').toContain('Saved');
+    expect(parse(text())).toMatchObject({ Ann: { removes: { points: 3 } } });
+  });
+
   test.each(['light', 'dark'] as const)('is accessible in %s colors', async (colorScheme) => {
     const { page } = await openSample(byStaff, { colorScheme, bypassCSP: true });
     await page.evaluate(axe.source);

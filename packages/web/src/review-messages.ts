@@ -17,6 +17,8 @@ export interface DecisionChange {
 export interface ReviewAnswer {
   /** What the file of corrections says about each question; missing if that is not known. */
   readonly decisions?: readonly (Decision | null)[];
+  /** The ruling for the course that counts for each question unless it has a decision. */
+  readonly rulings?: readonly (Decision | null)[];
   /** Why nothing was changed. */
   readonly problem?: string | undefined;
 }

@@ -53,8 +53,8 @@ export function correctionsOf(all: Corrections, student: string): ReadonlyMap<st
 export function rulingHint(items: readonly RubricItem[]): string[] {
   if (items.length === 0) return [];
   return [
-    'To decide once for all students to whom an item does not apply, add this to the',
-    `file of corrections (${defaultCorrectionsFile}), with your own points and reason:`,
+    '# To decide once for all students to whom an item does not apply, add this to',
+    `# the file of corrections (${defaultCorrectionsFile}), with your own points and reason:`,
     `${rulingsKey}:`,
     ...items.flatMap((item) => [
       `  ${escapeControlCharacters(stringify(stableName(item), { lineWidth: 0 }).trim())}:`,

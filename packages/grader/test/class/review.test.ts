@@ -1,5 +1,6 @@
 /** What `lab review` asks staff, and whose changes its server accepts. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { type IncomingMessage, request } from 'node:http';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -7,6 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { CorrectionsFile } from '../../src/class/review/corrections-file.js';
 import { readQuestions } from '../../src/class/review/questions.js';
 import { serveReview } from '../../src/class/review/review-server.js';
+import { sourceSearch } from '../../src/class/review/source-lines.js';
 import { hostileName, sampleRubric, writeSampleResults } from './sample-results.js';
 import { folderWith } from './temporary-folder.js';
 
@@ -18,11 +20,12 @@ async function sampleQuestions() {
   return { out, ...read.value };
 }
 
-test('open and doubtful items are asked, with causes that students share', async () => {
+test('open, doubtful and failed items are asked, with causes that students share', async () => {
   const { questions, isDraft } = await sampleQuestions();
   const busy = 'Open: the machine was too busy to tell';
   expect(questions.map(({ student, item, cause }) => [student, item.id, cause])).toEqual([
     ['Ann', 'lists', busy],
+    ['Ann', 'removes', 'Failed: a seed still lists a peer'],
     ['Bob', 'removes', 'Passed, but doubtful: the first run saw "…"'],
     ['Cho', 'removes', 'Failed in a draft grade: a seed still lists a peer'],
     [hostileName, 'lists', busy],
@@ -54,8 +57,8 @@ async function startServer(name = 'corrections.yaml') {
   const server = await serveReview(questions, file, { title: 'class', command: 'update' }, 0);
   onTestFinished(server.close);
   const { hostname, port, origin, search } = new URL(server.url);
-  const ask = async (options: object, points = 5, index = 0) => {
-    const body = JSON.stringify([{ index, after: { points, because: 'Seen.' } }]);
+  const ask = async (options: object, points = 5, index = 0, because = 'Seen.') => {
+    const body = JSON.stringify([{ index, after: { points, because } }]);
     const own = { host: hostname, port, path: `/${search}`, method: 'POST', headers: { origin } };
     const all = { ...own, ...options };
     const response = await new Promise<IncomingMessage>((resolve, reject) =>
@@ -65,7 +68,7 @@ async function startServer(name = 'corrections.yaml') {
     );
     return { status: response.statusCode, body: await text(response) };
   };
-  return { ask, hostname, path: file.path };
+  return { ask, hostname, out, path: file.path };
 }
 
 test('only a request with the token, from the own origin and for the own host counts', async () => {
@@ -92,4 +95,48 @@ test('a decision that cannot be saved is answered with the reason', async () => 
   expect((await ask({}, 6)).body).toContain('is worth 5 points at most');
   expect((await ask({}, 5)).body).toContain('cannot be changed: ENOENT');
   expect([(await ask({}, -1)).status, (await ask({}, 1, 99)).status]).toEqual([400, 400]);
+});
+
+test('a request or a reason that is too large is refused, and the server goes on', async () => {
+  const { ask, path } = await startServer();
+  expect((await ask({}, 5, 0, 'x'.repeat(3e6))).status).toBe(413);
+  expect((await ask({}, 5, 0, 'x'.repeat(2e4))).body).toContain('shorten the reason');
+  expect(existsSync(path)).toBe(false);
+  await ask({});
+  expect(existsSync(path)).toBe(true);
+});
+
+test("the links lead to a student's report and logs, and no path leaves their folder", async () => {
+  const { ask, out } = await startServer();
+  const folder = join(out, 'reports/Ann');
+  mkdirSync(join(folder, 'one/seed-1'), { recursive: true });
+  writeFileSync(join(folder, 'one/seed-1/log.txt'), 'the log');
+  writeFileSync(join(folder, 'report.html'), 'the report');
+  symlinkSync(join(out, 'marks.csv'), join(folder, 'one/link'));
+  const get = (path: string) => ask({ method: 'GET', path });
+  const links = (await ask({ method: 'GET' })).body.match(/\/reports\/\w+\/Ann\/[^"]*/g) ?? [];
+  const answers = await Promise.all([...new Set(links)].map(get));
+  expect(answers.map(({ body }) => body)).toEqual([
+    expect.stringContaining('./seed-1/'),
+    'the log',
+    'the report',
+  ]);
+  for (const rest of ['link', '../../../marks.csv', '..%2f..%2f..%2fmarks.csv', '%', '%00'])
+    expect((await get(links[0] + rest)).status, rest).toBe(404);
+  expect((await get(`/reports/${'0'.repeat(32)}/Ann/report.html`)).status).toBe(403);
+});
+
+test.each([
+  'log(f"Received gossip {message} from {sender}")',
+  'printf("Received gossip %s from %-5d\\n", message, port);',
+  'out.println("Received gossip " + message + " from " + sender);',
+])('the source line of a logged text is found: %s', (code) => {
+  const others = '# "Received gossip"\nlog(f"Received {n} lists")\nline.split(":")';
+  const files = new Map([
+    ['peer', `${others}\n  ${code}`],
+    ['README.md', code],
+  ]);
+  expect(sourceSearch(files)(['[12:00] Received gossip 1:a from 6001'])).toEqual([
+    { place: 'peer:4', code },
+  ]);
 });

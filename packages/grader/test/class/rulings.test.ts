@@ -1,9 +1,13 @@
 /** Staff decides once for a course about items that do not apply. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { type ClassShard, mergeClass } from '../../src/class/class-shard.js';
 import { classRulingHint } from '../../src/class/marks-table.js';
+import { CorrectionsFile } from '../../src/class/review/corrections-file.js';
+import { readQuestions } from '../../src/class/review/questions.js';
+import { serveReview } from '../../src/class/review/review-server.js';
 import { type FoundShards, readShards } from '../../src/class/shard-file.js';
 import { correctionsOf, rulingsKey } from '../../src/grade/corrections.js';
 import { gradeOf } from '../../src/grade/grade.js';
@@ -54,7 +58,7 @@ test('JUnit skips a failure that the grade leaves open', () => {
 });
 
 test(
-  'the ruling that the lab suggests counts without another run, also after a merge',
+  'the ruling that the lab suggests counts without another run, also in a merge and a review',
   async () => {
     const fixture = new ClassFixture();
     fixture.addSubmission('student-a');
@@ -72,7 +76,7 @@ steps:
     const rows = [...(await fixture.grade()).values()];
     expect(rows).toMatchObject([{ open: 10 }]);
     const hint = classRulingHint(rows, fixture.setup().rubric.items).join('\n');
-    const setup = fixture.setup(hint.slice(hint.indexOf(rulingsKey)));
+    const setup = fixture.setup(hint);
     const part = { shard: { number: 1, count: 1 }, students: ['student-a'] };
     const ruled = await fixture.grade({ setup, part });
     expect([fixture.gradedStudents, ruled.get('student-a')?.earned]).toEqual([[], 10]);
@@ -83,6 +87,31 @@ steps:
       join(fixture.folder, 'all'),
     );
     expect(merged).toMatchObject({ value: [{ earned: 10, open: 0 }] });
+
+    const read = await readQuestions(fixture.out, setup.rubric);
+    if (!read.ok) throw new Error(read.error);
+    const file = new CorrectionsFile(
+      join(fixture.folder, 'corrections.yaml'),
+      setup.rubric,
+      part.students,
+    );
+    const { url, close } = await serveReview(
+      read.value.questions,
+      file,
+      { title: '', command: '' },
+      0,
+    );
+    onTestFinished(close);
+    const body = JSON.stringify([{ index: 0, after: { points: 1, because: 'Seen.' } }]);
+    const answer = await fetch(url, {
+      method: 'POST',
+      body,
+      headers: { origin: new URL(url).origin },
+    });
+    expect(await answer.json()).toMatchObject({
+      decisions: [{ points: 1 }],
+      rulings: [{ points: 10 }],
+    });
   },
   timeoutMs,
 );

@@ -1,7 +1,8 @@
-/** `lab review`: lets staff decide the open and doubtful items of a class in the browser. */
+/** `lab review`: lets staff decide the open, doubtful and failed items of a class. */
 
 import { existsSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
+import { attempt } from '@hearsay/common/result';
 import { classFiles } from '@hearsay/grader/class/class-overview';
 import {
   lastClassFolder,
@@ -11,6 +12,7 @@ import {
 import { CorrectionsFile } from '@hearsay/grader/class/review/corrections-file';
 import { readQuestions } from '@hearsay/grader/class/review/questions';
 import { serveReview } from '@hearsay/grader/class/review/review-server';
+import { findSubmissions } from '@hearsay/grader/class/uploads/find-submissions';
 import { defaultCorrectionsFile } from '@hearsay/grader/grade/corrections';
 import { loadRubric } from '@hearsay/grader/grade/rubric';
 import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
@@ -23,7 +25,7 @@ import { labCommand, loaded } from './lab-command.js';
 
 const program = {
   name: 'lab review',
-  summary: 'Shows the open and doubtful items of a class in the browser, and saves your decisions.',
+  summary: 'Shows the open and failed items of a class in the browser, and saves your decisions.',
   examples: {
     'lab review ../class': 'after `lab grade-all ../class`',
     'lab review results': 'after `lab grade-all ../class --out results`',
@@ -49,7 +51,12 @@ export const reviewCommand = labCommand(program, async (values, cli) => {
   }
   const files = withLastSettings({ ...values, adapter: undefined }, out);
   const rubric = loaded(loadRubric(files.rubric ?? rubricOption.fallback));
-  const read = await readQuestions(out, rubric, (done, all) =>
+  const submissions = isResult ? lastClassFolder(out) : given;
+  // If the submissions have moved, the page says that it lacks their source.
+  const sources = submissions
+    ? attempt(() => findSubmissions(resolve(submissions), resolve(out)))
+    : [];
+  const read = await readQuestions(out, rubric, sources, (done, all) =>
     cli.progress.show(`read ${done} of ${all} reports`),
   );
   cli.progress.clear();
@@ -58,10 +65,9 @@ export const reviewCommand = labCommand(program, async (values, cli) => {
   const file = new CorrectionsFile(path, rubric, students, readFirstMarks(out));
   orThrow(file.read());
   if (questions.length === 0) {
-    cli.print(['no item is open or doubtful']);
+    cli.print(['no item is open, doubtful or failed']);
     return 0;
   }
-  const submissions = isResult ? lastClassFolder(out) : given;
   const isUsual = submissions && relative(out, classFolder(basename(resolve(submissions)))) === '';
   const words = [
     submissions ?? 'FOLDER-OF-SUBMISSIONS',

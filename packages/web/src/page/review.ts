@@ -13,6 +13,7 @@ const reasonField = (kind: Kind) => find<HTMLInputElement>('[name=because]', for
 type Kind = keyof typeof forms;
 
 let decisions: readonly (Decision | null)[] = [];
+let rulings: typeof decisions = [];
 let selected = questions[0] as HTMLDetailsElement;
 /** The changes of this page, which `u` undoes from the last one on. */
 const made: DecisionChange[][] = [];
@@ -22,6 +23,9 @@ let queue: Promise<unknown> = Promise.resolve();
 const indexOf = (question: HTMLElement) => Number(question.dataset.index);
 const pointsOf = (question: HTMLElement) => Number(question.dataset.points);
 const decisionOf = (question: HTMLElement) => decisions[indexOf(question)] ?? undefined;
+const inForceOf = (question: HTMLElement) => decisionOf(question) ?? rulings[indexOf(question)];
+/** A confirmed failure needs no decision. */
+const isLeft = (question: HTMLElement) => !inForceOf(question) && question.dataset.tone !== 'fail';
 
 function enqueue(action: () => unknown): void {
   queue = queue.then(action).catch((error: Error) => {
@@ -51,7 +55,7 @@ function select(question = selected): void {
 
 function selectNextUndecided(): void {
   const at = questions.indexOf(selected);
-  select([...questions.slice(at), ...questions].find((one) => decisionOf(one) === undefined));
+  select([...questions.slice(at), ...questions].find(isLeft));
 }
 
 /** Sends changes and shows the answer. Returns whether they were saved. */
@@ -61,16 +65,18 @@ async function post(changes: readonly DecisionChange[]): Promise<boolean> {
     ? await response.json()
     : { problem: await response.text() };
   decisions = answer.decisions ?? decisions;
+  rulings = answer.rulings ?? rulings;
   for (const question of questions) {
-    const decision = decisionOf(question);
+    const decision = inForceOf(question);
     const tone = decision?.points === pointsOf(question) ? 'pass' : 'fail';
-    question.className = decision ? tone : 'unknown';
+    question.className = decision ? tone : (question.dataset.tone ?? '');
     find('.sign', question).textContent = decision
       ? `${decision.points} of ${pointsOf(question)}`
       : (question.dataset.state ?? '');
-    find('small', question).textContent = decision?.because ?? '';
+    const scope = decisionOf(question) ? '' : 'Ruling for the course: ';
+    find('small', question).textContent = decision ? scope + decision.because : '';
   }
-  find('#left').textContent = String(questions.filter((one) => !decisionOf(one)).length);
+  find('#left').textContent = String(questions.filter(isLeft).length);
   const count = changes.length === 1 ? '1 change' : `${changes.length} changes`;
   if (answer.problem === undefined) tell(changes.length > 0 ? `Saved ${count}.` : '', 'pass');
   else tell(answer.problem, 'fail');
@@ -99,7 +105,7 @@ async function decide(kind: Kind, isForGroup: boolean): Promise<void> {
   if (!forms[kind].reportValidity()) return;
   const [points, because] = [pointsField.valueAsNumber, reasonField(kind).value.trim()];
   const group = questions.filter(
-    (one) => one.parentNode === selected.parentNode && !decisionOf(one),
+    (one) => one.parentNode === selected.parentNode && !inForceOf(one),
   );
   if (isForGroup && group.length === 0) return tell('This group is decided already.', 'fail');
   const isSaved = await change(isForGroup ? group : [selected], (one) => ({

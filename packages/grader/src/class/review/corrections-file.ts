@@ -19,6 +19,7 @@ import {
   type CorrectableSubmissions,
   type Corrections,
   loadCorrections,
+  rulingsKey,
 } from '../../grade/corrections.js';
 import type { Correction } from '../../grade/grade.js';
 import type { Rubric } from '../../grade/rubric.js';
@@ -82,9 +83,11 @@ export class CorrectionsFile {
     }
   }
 
-  /** A copy that has every student. */
+  /** A copy that has every student, and the rulings. */
   private byStudent(corrections: Corrections): Map<string, Map<string, Correction>> {
-    return new Map(this.students.map((student) => [student, new Map(corrections.get(student))]));
+    return new Map(
+      [...this.students, rulingsKey].map((student) => [student, new Map(corrections.get(student))]),
+    );
   }
 
   /** Staff may call a student by the name of a submitted file. */

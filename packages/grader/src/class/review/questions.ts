@@ -1,20 +1,24 @@
 /**
  * Finds what staff has to decide in the results of a class: the open items, and those whose verdict
- * is doubtful. It reads only the folder of the results, as any version of the lab wrote it.
+ * is doubtful. It also offers the confirmed failures. It reads the results of any version of the lab.
  */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import { parse } from 'csv-parse/sync';
-import { type GradedItem, gradeOf, type ItemOutcome } from '../../grade/grade.js';
+import { type GradedItem, gradeOf, type ItemOutcome, isInapplicable } from '../../grade/grade.js';
 import { isNamed, type Rubric, wasNamed } from '../../grade/rubric.js';
 import { normalizeName } from '../../grade/student-lookup.js';
+import { readProject } from '../../program/submission/project-text.js';
 import { truncate } from '../../report/event-text.js';
+import { errorGroups } from '../../report/program-faults.js';
 import type { ScenarioReport } from '../../run/outcome.js';
 import { classFiles } from '../class-overview.js';
 import { allOpenNote } from '../marks-table.js';
 import { loadReports, readSavedGrading } from '../saved-grading.js';
+import type { StudentSubmission } from '../uploads/find-submissions.js';
+import { type SourceLine, sourceSearch } from './source-lines.js';
 
 /** An item of one student that staff should decide. */
 export interface Question {
@@ -27,7 +31,23 @@ export interface Question {
   readonly doubts: readonly string[];
   /** The folder of the student's report, if there is one. */
   readonly folder: string | undefined;
+  /** The outcomes that the question is about. */
+  readonly findings: readonly Finding[];
+  /** Whether a ruling for the course would decide the item. */
+  readonly takesRuling: boolean;
 }
+
+export interface Finding extends ItemOutcome {
+  /** The name of the scenario's folder beside the report. */
+  readonly logs: string;
+  /** The errors that the program printed in the scenario. */
+  readonly errors: readonly string[];
+  /** The lines that have the words of the evidence; undefined if the submission was not found. */
+  readonly source: readonly SourceLine[] | undefined;
+}
+
+/** How the cause of a failure begins that stands unless staff overrules it. */
+export const confirmedCause = 'Failed: ';
 
 /** How the cause begins if the submission has no grade. */
 export const noGradeCause = 'No grade: ';
@@ -43,6 +63,7 @@ export interface ClassQuestions {
 export async function readQuestions(
   out: string,
   rubric: Rubric,
+  submissions: readonly StudentSubmission[] = [],
   onProgress?: (done: number, all: number) => void,
 ): Promise<Result<ClassQuestions, string>> {
   const table = join(out, classFiles.table);
@@ -74,16 +95,50 @@ export async function readQuestions(
     const why =
       found === undefined ? note : isUnjudged && whyUngraded !== allOpenNote && whyUngraded;
     const grade = gradeOf(student, rubric, reports, undefined, why ? [why] : []);
+    const submission = submissions.find((one) => one.student === student);
+    const search = found && searchOf(join(out, 'submissions', basename(found.folder)), submission);
     for (const item of grade.items.filter(({ points }) => points > 0)) {
       const doubts = why ? [why] : item.outcomes.flatMap((one) => doubtsOf(one, reports));
       const cause = why ? noGradeCause + generalized(why) : causeOf(item, doubts, found?.isDraft);
-      if (cause) questions.push({ student, item, cause, doubts, folder: found?.folder });
+      if (!cause) continue;
+      const findings = findingsOf(item, reports, search);
+      const takesRuling = !why && isInapplicable(item);
+      questions.push({
+        student,
+        item,
+        cause,
+        doubts,
+        folder: found?.folder,
+        findings,
+        takesRuling,
+      });
     }
     students.push(student);
     onProgress?.(students.length, marks.length);
     isDraft ||= found?.isDraft === true;
   }
   return success({ students, questions, isDraft });
+}
+
+/** An archive was unpacked beside the reports, but a folder was graded where it is. */
+function searchOf(unpacked: string, submission: StudentSubmission | undefined) {
+  const uploaded = submission?.uploads.find(({ kind }) => kind === 'folder')?.path;
+  const folder = existsSync(unpacked) ? unpacked : uploaded;
+  return folder === undefined ? undefined : sourceSearch(readProject(folder));
+}
+
+function findingsOf(
+  { outcomes }: GradedItem,
+  reports: readonly ScenarioReport[],
+  search: ReturnType<typeof searchOf>,
+): Finding[] {
+  const unmet = outcomes.filter(({ verdict }) => verdict !== 'pass');
+  return (unmet.length > 0 ? unmet : outcomes).map((outcome) => {
+    const own = reports.filter(({ id }) => id === outcome.scenario);
+    const texts = outcome.evidence.flatMap((event) => ('text' in event ? event.text : []));
+    const errors = errorGroups(own).groups.map(({ head }) => head);
+    return { ...outcome, logs: basename(own[0]?.folder ?? ''), errors, source: search?.(texts) };
+  });
 }
 
 /** The saved grades by the names of their students. */
@@ -104,13 +159,16 @@ function doubtsOf({ scenario, name }: ItemOutcome, reports: readonly ScenarioRep
   return notes.filter((note) => note.startsWith(`\`${name}\` costs no points`));
 }
 
-/** Undefined if the verdict needs no decision. */
-function causeOf({ verdict, outcomes }: GradedItem, doubts: readonly string[], isDraft = false) {
-  const first = outcomes.find((outcome) => outcome.verdict === verdict);
+/** Undefined if the item has passed without a doubt. */
+function causeOf(item: GradedItem, doubts: readonly string[], isDraft = false) {
+  const { verdict, outcomes } = item;
+  const alike = outcomes.filter((outcome) => outcome.verdict === verdict);
+  const first = alike.find(({ isNotApplicable }) => !isNotApplicable) ?? alike[0];
   const saw = generalized(first?.saw ?? 'the scenario did not run');
-  if (verdict === 'unknown') return `${first?.isNotApplicable ? 'Not applicable' : 'Open'}: ${saw}`;
+  if (verdict === 'unknown') return `${isInapplicable(item) ? 'Not applicable' : 'Open'}: ${saw}`;
   if (verdict === 'fail' && isDraft) return `Failed in a draft grade: ${saw}`;
   const [doubt] = doubts;
+  if (verdict === 'fail' && doubt === undefined) return confirmedCause + saw;
   const word = verdict === 'pass' ? 'Passed' : 'Failed';
   return (
     doubt && `${word}, but doubtful: ${generalized(doubt.replace(/^`\S+` costs no points: /, ''))}`

@@ -3,15 +3,17 @@
  * decides the selected one. Its script is web/src/page/review.ts, which shows the decisions.
  */
 
-import { relative } from 'node:path';
+import { basename } from 'node:path';
 import { groupBy } from '@hearsay/common/group-by';
 import { html, Markup } from '@hearsay/common/html';
 import { pluralize } from '@hearsay/common/pluralize';
+import { rulingHint } from '../../grade/corrections.js';
 import { stableName } from '../../grade/rubric.js';
-import { sawCharactersMax, truncate } from '../../report/event-text.js';
+import { linesOf, sawCharactersMax, truncate } from '../../report/event-text.js';
 import { verdictWords } from '../../report/grade-view.js';
 import { findingRows, pageOf } from '../../report/page-parts.js';
-import { noGradeCause, type Question } from './questions.js';
+import { pageName } from '../../report/write-report.js';
+import { confirmedCause, type Finding, noGradeCause, type Question } from './questions.js';
 
 /** What the page says besides the questions. */
 export interface ReviewTexts {
@@ -57,22 +59,28 @@ const panel = html`<aside aria-label="Decision"><b id="selected"></b>
 <span class="soft"><kbd>j</kbd> next · <kbd>k</kbd> previous · <kbd>e</kbd>, <kbd>r</kbd> edit
 the reasons, which the student reads</span></div><p id="status" role="status"></p></aside>`;
 
-/** The whole page. Each question is known by its index. */
+/** The whole page. Each question is known by its index. The reports are served below `files`. */
 export function reviewPage(
   questions: readonly Question[],
   { title, command }: ReviewTexts,
-  active: { readonly script: string; readonly policy: string },
+  active: { readonly script: string; readonly policy: string; readonly files: string },
 ): string {
   const groups = groupBy(questions.entries(), ([, { cause }]) => cause);
   // A submission without a grade has all items open and no evidence, so it would bury the others.
-  const isLast = (cause: string) => Number(cause.startsWith(noGradeCause));
+  const rankOf = (cause: string) =>
+    [noGradeCause, confirmedCause].findIndex((start) => cause.startsWith(start));
   const sections = [...groups]
-    .sort(([one, a], [other, b]) => isLast(one) - isLast(other) || b.length - a.length)
-    .map(
-      ([cause, group]) => html`<section><h2>${cause}</h2>
-<p class="soft">${pluralize(group.length, 'item')}</p>${group.map(questionBlock)}</section>`,
-    );
-  const total = html`<b id="left"></b> of ${pluralize(questions.length, 'item')} left`;
+    .sort(([one, a], [other, b]) => rankOf(one) - rankOf(other) || b.length - a.length)
+    .map(([cause, group]) => {
+      const ruled = group.flatMap(([, { item, takesRuling }]) => (takesRuling ? item : []));
+      const hint = rulingHint([...new Map(ruled.map((one) => [one.item, one])).values()]);
+      const note = cause.startsWith(confirmedCause) && ' · A confirmed failure needs no decision.';
+      return html`<section><h2>${cause}</h2><p class="soft">${pluralize(group.length, 'item')}${note}</p>
+${hint.length > 0 && html`<pre>${linesOf(hint)}</pre>`}
+${group.map((entry) => questionBlock(entry, active.files))}</section>`;
+    });
+  const needed = questions.filter(({ cause }) => !cause.startsWith(confirmedCause));
+  const total = html`<b id="left"></b> of ${pluralize(needed.length, 'item')} left`;
   const body = html`
 <p class="soft">Each decision is saved at once. Afterwards, update the marks and reports with:</p>
 <pre>${command}</pre><noscript>This page needs JavaScript.</noscript>
@@ -80,24 +88,36 @@ ${sections}${panel}<script>${new Markup(active.script)}</script>`;
   return pageOf({ kind: 'Review', title, total }, body, reviewStyle, active.policy);
 }
 
-function questionBlock([index, { student, item, doubts, folder }]: [number, Question]): Markup {
-  const doubtful = item.outcomes.filter(({ verdict }) => verdict !== 'pass');
-  const shown = doubtful.length > 0 ? doubtful : item.outcomes;
-  const expected = shown[0] && ` Expected: ${shown[0].expected}`;
+function questionBlock([index, question]: [number, Question], files: string): Markup {
+  const { student, item, cause, doubts, folder, findings } = question;
+  const expected = findings[0] && ` Expected: ${findings[0].expected}`;
   const state = verdictWords[item.verdict];
-  const findings = shown.map(
-    (one) => html`<dl class="outcome"><dt>scenario</dt><dd>${one.scenario}</dd>
-${findingRows(one)}</dl>`,
-  );
+  const linkTo = (path: string, text: string) => {
+    const parts = [basename(folder ?? ''), ...path.split('/')].map(encodeURIComponent);
+    return html` · <a href="${files}${parts.join('/')}" target="_blank" rel="noreferrer">${text}</a>`;
+  };
   return html`<details data-index="${index}" data-points="${item.points}" data-state="${state}"
+ data-tone="${cause.startsWith(confirmedCause) ? 'fail' : 'unknown'}"
  data-give="Staff reviewed this item and found it met."
  data-take="Staff reviewed this item and found it not met.${expected}">
 <summary><span class="sign"></span><h3><span><b><bdi>${student}</bdi></b> · ${item.item}</span
 ><small></small></h3><span>${pluralize(item.points, 'point')}</span></summary><div class="body">
 ${doubts.map((doubt) => html`<p class="outcome">${truncate(doubt, sawCharactersMax)}</p>`)}
-${findings}
-<p class="soft">Item <code>${stableName(item)}</code>${
-    folder && html` · report and logs in <code>${relative('', folder)}</code>`
-  }</p></div></details>
+${findings.map((finding) => findingBlock(finding, linkTo))}
+<p class="soft">Item <code>${stableName(item)}</code>${folder && linkTo(pageName, 'report')}</p>
+</div></details>
 `;
+}
+
+function findingBlock(finding: Finding, linkTo: (path: string, text: string) => Markup): Markup {
+  const { scenario, logs, errors, evidence, source } = finding;
+  const quoted = new Set(evidence.flatMap((event) => (event.kind === 'logged' ? event.file : [])));
+  const links = [...quoted].map((file) => linkTo(`${logs}/${file}`, file));
+  const lines = source?.map(({ place, code }) => html`<li><i>${place}:</i> ${code}</li>`) ?? [
+    html`<li>The lab did not find the submission's files.</li>`,
+  ];
+  return html`<dl class="outcome">
+<dt>scenario</dt><dd>${scenario}${linkTo(`${logs}/`, 'all logs')}${links}</dd>
+${errors.map((error) => html`<dt>error</dt><dd class="saw">${error}</dd>`)}${findingRows(finding)}
+${lines.length > 0 && html`<dt>source</dt><dd><ol class="log">${lines}</ol></dd>`}</dl>`;
 }

@@ -5,14 +5,22 @@
  */
 
 import { randomBytes, timingSafeEqual } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { Readable } from 'node:stream';
 import { json } from 'node:stream/consumers';
 import { hashOf, pageFile } from '@hearsay/web/page-document';
 import type { ReviewAnswer } from '@hearsay/web/review-messages';
 import { listen, send, type WebServer } from '@hearsay/web/server';
 import { z } from 'zod';
+import { rulingsKey } from '../../grade/corrections.js';
 import type { CorrectionsFile } from './corrections-file.js';
 import type { Question } from './questions.js';
+import { sendReportFile } from './report-files.js';
 import { type ReviewTexts, reviewPage } from './review-page.js';
+
+/** This is enough to decide a group of several thousand items at once. */
+const requestMegabytesMax = 2;
+const reasonCharactersMax = 10_000;
 
 const decision = z.object({ points: z.number().min(0), because: z.string().min(1) }).optional();
 const changesSchema = z.array(z.object({ index: z.int(), before: decision, after: decision }));
@@ -28,8 +36,12 @@ export async function serveReview(
   const policy =
     `default-src 'none'; script-src ${hashOf(script)}; style-src 'unsafe-inline'; img-src data:; ` +
     "connect-src 'self'; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'";
-  const page = reviewPage(questions, texts, { script, policy });
-  const path = Buffer.from(`/?token=${randomBytes(16).toString('hex')}`);
+  const newToken = () => randomBytes(16).toString('hex');
+  const path = `/?token=${newToken()}`;
+  // The address of a report must not give the right to change corrections.
+  const files = `/reports/${newToken()}/`;
+  const folders = questions.flatMap(({ folder }) => folder ?? []);
+  const page = reviewPage(questions, texts, { script, policy, files });
   const server = await listen(
     policy,
     { webHost: '127.0.0.1', webPort },
@@ -37,19 +49,44 @@ export async function serveReview(
       const refuse = (status: number, text: string) =>
         send(response, status, 'text/plain', `${text}\n`);
       const { method, headers, url = '' } = request;
-      const asked = Buffer.from(url);
-      if (asked.length !== path.length || !timingSafeEqual(asked, path))
+      if (method === 'GET' && isSecret(url.slice(0, files.length), files))
+        return sendReportFile(response, folders, url.slice(files.length));
+      if (!isSecret(url, path))
         return refuse(403, 'Open the whole address that `lab review` has printed.');
       if (method === 'GET') return send(response, 200, 'text/html', page);
       if (method !== 'POST' || headers.origin !== `http://${headers.host}`)
         return refuse(403, 'Only the review page may change corrections.');
-      const changes = changesSchema.safeParse(await json(request).catch(() => undefined)).data;
+      const body = await bodyOf(request);
+      if (body === undefined) {
+        const fix = 'Shorten the reason, or decide fewer items at once.';
+        return refuse(
+          413,
+          `Nothing was saved: the request is over ${requestMegabytesMax} MB. ${fix}`,
+        );
+      }
+      const changes = changesSchema.safeParse(await json(body).catch(() => undefined)).data;
       if (changes === undefined || changes.some(({ index }) => questions[index] === undefined))
         return refuse(400, 'This is not a list of decisions.');
       send(response, 200, 'application/json', JSON.stringify(decide(changes, questions, file)));
     },
   );
-  return { ...server, url: new URL(String(path), server.url).href };
+  return { ...server, url: new URL(path, server.url).href };
+}
+
+function isSecret(given: string, secret: string): boolean {
+  const [one, other] = [Buffer.from(given), Buffer.from(secret)];
+  return one.length === other.length && timingSafeEqual(one, other);
+}
+
+/** Undefined if it is too large. The excess is read and dropped, so that the answer arrives. */
+async function bodyOf(request: IncomingMessage): Promise<Readable | undefined> {
+  const pieces: Buffer[] = [];
+  let room = requestMegabytesMax * 1_000_000;
+  for await (const piece of request) {
+    room -= piece.length;
+    if (room >= 0) pieces.push(piece);
+  }
+  return room >= 0 ? Readable.from(pieces) : undefined;
 }
 
 /** Writes the changes, and answers with what the file says then. */
@@ -63,6 +100,10 @@ function decide(
   });
   const excess = wanted.find(({ item, after }) => after && after.points > item.points)?.item;
   if (excess) return { problem: `"${excess.item}" is worth ${excess.points} points at most.` };
+  if (wanted.some(({ after }) => after && after.because.length > reasonCharactersMax))
+    return {
+      problem: `Nothing was saved: shorten the reason to ${reasonCharactersMax} characters.`,
+    };
   try {
     const problem = wanted.length > 0 ? file.write(wanted) : undefined;
     const read = file.read();
@@ -70,7 +111,11 @@ function decide(
     const decisions = questions.map(
       ({ student, item }) => read.value.get(student)?.get(item.item) ?? null,
     );
-    return { decisions, problem };
+    const rulings = questions.map(
+      ({ item, takesRuling }) =>
+        (takesRuling && read.value.get(rulingsKey)?.get(item.item)) || null,
+    );
+    return { decisions, rulings, problem };
   } catch (error) {
     return { problem: `${file.path} cannot be changed: ${(error as Error).message}` };
   }

@@ -1,5 +1,4 @@
 /** Shows a scenario on the report's page: its expectations, with their evidence. */
-import { basename } from 'node:path';
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -7,6 +6,7 @@ import type { PointsVerdict } from '../grade/grade.js';
 import type { Rule } from '../judge/check.js';
 import { isOverloaded } from '../run/host-load.js';
 import {
+  logsPathOf,
   type Outcome,
   type ScenarioReport,
   verdictOfAll,
@@ -51,11 +51,13 @@ export function gradedScenarioBlock(report: ScenarioReport, { costs, replay }: G
 }
 
 function scenarioFrame(
-  { id, title, about, notes, tookMs, folder, strain, events }: ScenarioReport,
+  report: ScenarioReport,
   verdict: PointsVerdict,
   isOpen: boolean,
   content: Content,
 ): Markup {
+  const { id, title, about, notes, tookMs, strain, events } = report;
+  const logs = logsPathOf(report);
   const busy = `The machine was busy: timers fired up to ${formatSeconds(strain.lagMs)} late.`;
   const texts = [
     about?.trim().replace(/\s+/g, ' '),
@@ -63,7 +65,7 @@ function scenarioFrame(
     isOverloaded(strain) && busy,
   ];
   const links = html`<p class="soft"><a href="${networkLink({ run: id })}">Replay this scenario</a>.
-Its logs are in <a href="./${encodeURIComponent(basename(folder))}/">${basename(folder)}</a>.</p>`;
+Its logs are in <a href="./${logs.split('/').map(encodeURIComponent).join('/')}/">${logs}</a>.</p>`;
   return html`<details class="${verdict}"${isOpen && html` open`}>
 <summary><span class="sign ${verdict}">${verdictWords[verdict]}</span><h3>${title}</h3><span
 class="soft">${formatSeconds(tookMs)}</span></summary>

@@ -69,7 +69,7 @@ function testOf(item: ItemView) {
   };
 }
 
-/** Where a format has only tests, the first one that is not met begins with the program's errors. */
+/** Where a format has only tests, the first unmet one begins with the program's errors. */
 function withFaults({ scored, reports }: Pick<GradeView, 'scored' | 'reports'>): ItemView[] {
   const first = scored.find(({ verdict }) => verdict !== 'pass') ?? scored[0];
   const explanation = [...faultLines(reports), '', first?.explanation].join('\n').trim();

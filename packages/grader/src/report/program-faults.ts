@@ -3,7 +3,6 @@
  * program printed, and the parts of the protocol that it never showed.
  */
 
-import { basename } from 'node:path';
 import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { groupBy } from '@hearsay/common/group-by';
 import { pluralize } from '@hearsay/common/pluralize';
@@ -11,7 +10,7 @@ import type { RunEvent } from '../history/run-event.js';
 import { formatNames } from '../judge/check-helpers.js';
 import type { CheckName } from '../judge/check-registry.js';
 import { repeatsMax } from '../run/error-reader.js';
-import { isSkipped, type ScenarioReport, wasNeverChecked } from '../run/outcome.js';
+import { isSkipped, logsPathOf, type ScenarioReport, wasNeverChecked } from '../run/outcome.js';
 
 export const errorsTitle = 'Your program printed errors';
 
@@ -33,8 +32,8 @@ function largestFirst<T>(all: readonly T[], keyOf: (one: T) => string): T[][] {
 
 /** The most frequent errors, and a sentence about the others if there are any. */
 export function errorGroups(reports: readonly ScenarioReport[]) {
-  const errors = reports.flatMap(({ events, folder }) =>
-    events.flatMap((event) => (event.kind === 'errored' ? { ...event, folder } : [])),
+  const errors = reports.flatMap((report) =>
+    report.events.flatMap((event) => (event.kind === 'errored' ? { ...event, report } : [])),
   );
   const all = largestFirst(errors, ({ place, text }) =>
     place ? `${place} ${text.split(':')[0]}` : text.replace(/\d+/g, ''),
@@ -43,10 +42,10 @@ export function errorGroups(reports: readonly ScenarioReport[]) {
     // Threads can garble a message, so the most frequent text stands for the group.
     const typical = largestFirst(group, ({ text }) => text)[0]?.[0];
     if (typical === undefined) return [];
-    const { place, text, code, folder, printedAt } = typical;
-    const times = `${group.length >= repeatsMax ? 'at least ' : ''}${pluralize(group.length, 'time')}`;
+    const { place, text, code, report, printedAt } = typical;
+    const times = (group.length >= repeatsMax ? 'at least ' : '') + pluralize(group.length, 'time');
     const nodes = formatNames([...new Set(group.map(({ node }) => node))].sort());
-    const origin = `${times}, in ${nodes}; see ${basename(folder)}/${printedAt}`;
+    const origin = `${times}, in ${nodes}; see ${logsPathOf(report)}/${printedAt}`;
     return [{ head: place ? `${place}: ${text}` : text, code, origin }];
   });
   const others = pluralize(all.length - groupsMax, 'other error');

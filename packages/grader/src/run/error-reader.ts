@@ -196,8 +196,8 @@ export class ErrorReader {
   }
 
   /**
-   * The line that best explains an exit; undefined if there is no output. That is the last one about
-   * an error, except for a wrong option or a compiler's error, which other lines explain afterwards.
+   * The line that best explains an exit; undefined if there is no output. That is the last one
+   * about an error, except for a wrong option or a compiler's error, which later lines explain.
    */
   get lastWords(): string | undefined {
     const { lines } = this;

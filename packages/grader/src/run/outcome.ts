@@ -1,5 +1,6 @@
 /** The result of a scenario: a verdict for each expectation, with its evidence. */
 
+import { basename, posix } from 'node:path';
 import type { NodeName, RunEvent } from '../history/run-event.js';
 import type { Check, CheckResult, Rule, Verdict } from '../judge/check.js';
 import { type CheckName, checks } from '../judge/check-registry.js';
@@ -55,6 +56,11 @@ export interface ScenarioReport {
   readonly beganWallMs: number;
   /** Contains the logs of the programs. */
   readonly folder: string;
+}
+
+/** The path from the report's page to the logs. An id can have a folder, like `2026/forged`. */
+export function logsPathOf({ id, folder }: ScenarioReport): string {
+  return posix.join(posix.dirname(id), basename(folder));
 }
 
 /** The beginning of a note about a fault of the machine or of a guest. */

@@ -1,4 +1,4 @@
-/** Recognizes the frames of stack traces, and finds those that are in the submission's own files. */
+/** Recognizes the frames of stack traces, and finds those in the submission's own files. */
 
 import type { ProjectFiles } from '../program/submission/project-text.js';
 

@@ -72,3 +72,8 @@ test('the report of a program without gossip says so, unless another scenario sa
   expect(missingLines([silent, report('two', { outcomes })])).toEqual([]);
   expect(missingLines([{ ...silent, factsLeftOut: 1 }])).toEqual([]);
 });
+
+test('the report links to the logs of a scenario whose id has a folder', () => {
+  const nested = report('2026/forged', { folder: 'runs/one/2026/forged-again' });
+  expect(runPage('mine', [nested])).toContain('href="./2026/forged-again/"');
+});

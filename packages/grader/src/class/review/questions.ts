@@ -1,6 +1,6 @@
 /**
  * Finds what staff has to decide in the results of a class: the open items, and those whose verdict
- * is doubtful. It also offers the confirmed failures. It reads the results of any version of the lab.
+ * is doubtful. It also offers the confirmed failures. It reads the results of any version.
  */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { normalizeName } from '../../grade/student-lookup.js';
 import { readProject } from '../../program/submission/project-text.js';
 import { truncate } from '../../report/event-text.js';
 import { errorGroups } from '../../report/program-faults.js';
-import type { ScenarioReport } from '../../run/outcome.js';
+import { logsPathOf, type ScenarioReport } from '../../run/outcome.js';
 import { classFiles } from '../class-overview.js';
 import { allOpenNote } from '../marks-table.js';
 import { loadReports, readSavedGrading } from '../saved-grading.js';
@@ -38,7 +38,7 @@ export interface Question {
 }
 
 export interface Finding extends ItemOutcome {
-  /** The name of the scenario's folder beside the report. */
+  /** The path from the report to the scenario's folder. */
   readonly logs: string;
   /** The errors that the program printed in the scenario. */
   readonly errors: readonly string[];
@@ -137,7 +137,7 @@ function findingsOf(
     const own = reports.filter(({ id }) => id === outcome.scenario);
     const texts = outcome.evidence.flatMap((event) => ('text' in event ? event.text : []));
     const errors = errorGroups(own).groups.map(({ head }) => head);
-    return { ...outcome, logs: basename(own[0]?.folder ?? ''), errors, source: search?.(texts) };
+    return { ...outcome, logs: own[0] ? logsPathOf(own[0]) : '', errors, source: search?.(texts) };
   });
 }
 

@@ -46,7 +46,8 @@ export async function sendReportFile(
 function listing(folder: string, title: string): string {
   const links = readdirSync(folder, { withFileTypes: true }).map((entry) => {
     const slash = entry.isDirectory() ? '/' : '';
-    return html`<li><a href="./${encodeURIComponent(entry.name)}${slash}">${entry.name}${slash}</a></li>`;
+    const target = encodeURIComponent(entry.name) + slash;
+    return html`<li><a href="./${target}">${entry.name}${slash}</a></li>`;
   });
   return pageOf({ kind: 'Logs', title, total: '' }, html`<ul>${links}</ul>`);
 }

@@ -75,7 +75,8 @@ export function reviewPage(
       const ruled = group.flatMap(([, { item, takesRuling }]) => (takesRuling ? item : []));
       const hint = rulingHint([...new Map(ruled.map((one) => [one.item, one])).values()]);
       const note = cause.startsWith(confirmedCause) && ' · A confirmed failure needs no decision.';
-      return html`<section><h2>${cause}</h2><p class="soft">${pluralize(group.length, 'item')}${note}</p>
+      return html`<section><h2>${cause}</h2>
+<p class="soft">${pluralize(group.length, 'item')}${note}</p>
 ${hint.length > 0 && html`<pre>${linesOf(hint)}</pre>`}
 ${group.map((entry) => questionBlock(entry, active.files))}</section>`;
     });
@@ -94,7 +95,8 @@ function questionBlock([index, question]: [number, Question], files: string): Ma
   const state = verdictWords[item.verdict];
   const linkTo = (path: string, text: string) => {
     const parts = [basename(folder ?? ''), ...path.split('/')].map(encodeURIComponent);
-    return html` · <a href="${files}${parts.join('/')}" target="_blank" rel="noreferrer">${text}</a>`;
+    return html` · <a href="${files}${parts.join('/')}"
+ target="_blank" rel="noreferrer">${text}</a>`;
   };
   return html`<details data-index="${index}" data-points="${item.points}" data-state="${state}"
  data-tone="${cause.startsWith(confirmedCause) ? 'fail' : 'unknown'}"

@@ -108,19 +108,21 @@ describe.skipIf(!hasBrowser)('the review page', { timeout: 120_000 }, () => {
     'decides a class that %s graded, and says how to update its marks',
     async (release) => {
       const course = copyOf(release, 'course');
+      const marks = () => readLines(course, 'runs/class-class/marks.csv').slice(1);
+      const [first, second, third] = marks().map((line) => line.split(',')[0]);
       const review = new Command('lab review class --rubric ours.yaml --web-port 0', course);
       await expect.poll(() => review.lines, patiently).toHaveLength(1);
       const page = await open(review.lines[0] ?? '');
-      await textOf(page, '#selected').toBe('Garcia Maria · Peers log their lists');
+      await textOf(page, '#selected').toBe(`${first} · Peers log their lists`);
       await page.keyboard.type('gT');
       await textOf(page, '#left').toBe('0');
       const [, command = ''] = `${await page.locator('pre').textContent()}`.split('hearsay ');
       expect(command).toBe('lab grade-all class --rubric ours.yaml');
       await run(command, course);
-      expect(readLines(course, 'runs/class-class/marks.csv').slice(1)).toEqual([
-        'Garcia Maria,7,2,1,10,0,1,',
-        'Kim Jun,2.5,2,0,4.5,0,2,',
-        expect.stringMatching(/^Okafor Ada,0,0,0,0,0,3,/),
+      expect(marks()).toEqual([
+        `${first},7,2,1,10,0,1,`,
+        `${second},2.5,2,0,4.5,0,2,`,
+        expect.stringMatching(`^${third},0,0,0,0,0,3,`),
       ]);
       expect(await review.end('SIGINT')).toBe(0);
       expect(review.stderr).toContain(command);

@@ -13,6 +13,7 @@ peer:
     --gossip-count {gossip-count} --liveness-interval {liveness-seconds} --strikes {strikes}
   log: peerlog_{port}.txt
 starts-apart: 20ms
+compares-hashes: true
 dialect:
   register: ["{ip}:{port}", "{ip}:{port}:Hearsay/1"]
   connect:

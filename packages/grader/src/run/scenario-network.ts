@@ -249,6 +249,7 @@ export class ScenarioNetwork {
 
   async signal(names: NodeNameList, action: 'kill' | 'suspend' | 'resume'): Promise<void> {
     await Promise.all(this.nodesNamed(names).map((node) => node[action]()));
+    for (const name of names) this.proxy.frozen[action === 'suspend' ? 'add' : 'delete'](name);
     this.updatePing();
   }
 

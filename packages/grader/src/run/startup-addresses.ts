@@ -19,6 +19,7 @@ export function proxyModeFor(adapter: Adapter) {
     isOpaque,
     // The lab cannot translate addresses that it cannot read, or that the program signs or hashes.
     hasSharedEndpoints: isOpaque || usesPlaceholder(adapter, 'advertised'),
+    keepsGossip: adapter['compares-hashes'] ?? false,
     hasDatagrams: adapter.transport === 'udp' || sharesFiles(adapter),
     isBypassed: !adapter.relayed,
   } satisfies Partial<ProxyOptions>;

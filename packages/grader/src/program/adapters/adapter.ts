@@ -124,6 +124,13 @@ export const adapterSchema = z.strictObject({
     .boolean()
     .default(false)
     .describe('whether connections are encrypted. If so, only logs are judged'),
+  'compares-hashes': z
+    .boolean()
+    .optional()
+    .describe(
+      'whether peers send each other hashes of gossip. If so, the lab leaves the addresses in ' +
+        'gossip unchanged',
+    ),
   'port-digits': z
     .union([z.literal(4), z.literal(5)])
     .default(5)

@@ -22,6 +22,7 @@ import {
   type StreamHandler,
   type Translated,
 } from './proxy-stream.js';
+import { type Part, partsKeepingGossip } from './translated-parts.js';
 
 /** Events that wait until the dialer is identified. */
 type UnattributedReport = (from: NodeName) => void;
@@ -82,17 +83,24 @@ export class ProxyConnection {
     const translatedEarly = canSendEarly ? await this.translateEarly(early) : undefined;
     const isSentEarly = translatedEarly !== undefined && early !== undefined;
     let port: number | undefined;
+    let isRecorded = false;
+    const recordDial = (): void => {
+      if (isRecorded || this.isClosed) return;
+      isRecorded = true;
+      this.report(true, { kind: 'dialed' });
+      if (!isSentEarly) return;
+      handler.holdMs(early);
+      void handler.transform(early);
+    };
+    // A frozen node accepts nothing once its backlog is full, but the judge counts each request.
+    if (proxy.frozen.has(this.target)) recordDial();
     // What a message leads to must not be recorded before the message.
     const onConnect = ({ localPort = 0 }: Socket): void => {
       const isFirst = port === undefined;
       port = localPort;
       if (isFirst || this.isIdentified)
         this.whenIdentified((from) => proxy.addSocket(port ?? 0, from));
-      if (!isFirst || this.isClosed) return;
-      this.report(true, { kind: 'dialed' });
-      if (!isSentEarly) return;
-      handler.holdMs(early);
-      void handler.transform(early);
+      recordDial();
     };
     const { dialer, target } = this;
     if (dialer !== undefined) await proxy.assumeListening(dialer);
@@ -131,8 +139,9 @@ export class ProxyConnection {
     if (splitter === undefined) return piece;
     const text = this.ownText(true, piece);
     // Only this message may tell which port the dialer has chosen.
-    for (const { parsed } of splitter.split(text)) this.identifyDialer(parsed);
-    return this.translateFor(true, piece, text);
+    const messages = splitter.split(text);
+    for (const { parsed } of messages) this.identifyDialer(parsed);
+    return this.translateFor(true, piece, text, messages);
   }
 
   /** Resets the connection on both sides. */
@@ -189,13 +198,14 @@ export class ProxyConnection {
         if (splitter === undefined) return piece;
         if (isFromDialer) this.identifyByValues(piece.toString('latin1'));
         const writer = isFromDialer ? this.dialer : this.target;
-        if (writer !== undefined) proxy.watchAddresses(writer, piece.toString('latin1'));
+        if (writer !== undefined && !this.keepsGossip)
+          proxy.watchAddresses(writer, piece.toString('latin1'));
         const text = this.ownText(isFromDialer, piece);
         this.reportPiece(isFromDialer, text);
         const messages = splitter.split(text);
         for (const message of messages) this.handleMessage(isFromDialer, message);
         if (roleOf(from) === 'seed' && roleOf(to) === 'peer') this.watchLists(messages);
-        return this.translateFor(isFromDialer, piece, text);
+        return this.translateFor(isFromDialer, piece, text, messages);
       },
       onEnd: () => {
         if (splitter !== undefined) this.reportPiece(isFromDialer, '');
@@ -261,6 +271,10 @@ export class ProxyConnection {
     });
   }
 
+  private get keepsGossip(): boolean {
+    return this.proxy.options.keepsGossip === true && roleOf(this.target) === 'peer';
+  }
+
   private inOrder(isFromDialer: boolean, dialer: NodeName): [NodeName, NodeName] {
     return isFromDialer ? [dialer, this.target] : [this.target, dialer];
   }
@@ -310,17 +324,27 @@ export class ProxyConnection {
    *
    * @param text is the piece with the nodes' own addresses.
    */
-  private translateFor(isFromDialer: boolean, piece: Buffer, text: string): Translated {
+  private translateFor(
+    isFromDialer: boolean,
+    piece: Buffer,
+    text: string,
+    messages: readonly CompleteMessage[],
+  ): Translated {
     const { proxy } = this;
     if (proxy.options.hasSharedEndpoints) return piece;
-    const mentioned = proxy.nodesIn(text);
+    const parts: Part[] = this.keepsGossip
+      ? partsKeepingGossip(text, messages)
+      : [{ kept: '', translated: text }];
+    const mentioned = parts.flatMap(({ translated }) => proxy.nodesIn(translated));
     if (mentioned.length === 0) return Buffer.from(text, 'latin1');
     const reader = isFromDialer ? this.target : this.dialer;
     const translate = async (): Promise<Buffer> => {
       const addresses = new Map<NodeName, Address>();
       for (const node of mentioned) addresses.set(node, await proxy.addressFor(reader, node));
-      const translated = proxy.withAddresses(text, (node) => addresses.get(node));
-      return Buffer.from(translated, 'latin1');
+      const translated = parts.map(
+        (part) => part.kept + proxy.withAddresses(part.translated, (node) => addresses.get(node)),
+      );
+      return Buffer.from(translated.join(''), 'latin1');
     };
     return translate();
   }

@@ -65,6 +65,11 @@ export interface ProxyOptions {
   readonly hasDatagrams?: boolean;
   /** Gives each node one endpoint, and forwards messages unchanged. Each must have its own IP. */
   readonly hasSharedEndpoints?: boolean;
+  /**
+   * Whether gossip keeps its author's own address. With translated addresses, one message has
+   * another hash at each peer, and peers that compare hashes would send it to each other again.
+   */
+  readonly keepsGossip?: boolean;
   /** Whether connections are forwarded without being read. This needs shared endpoints. */
   readonly isOpaque?: boolean;
   /** Whether nodes are told each other's own addresses, so that they connect directly. */
@@ -88,6 +93,8 @@ export class ProxyNetwork extends NodeDirectory {
   private readonly connections = new Set<ProxyConnection>();
 
   readonly notListening = new Set<NodeName>();
+  /** The nodes that the lab has suspended. */
+  readonly frozen = new Set<NodeName>();
   /** Whether the lab still assumes that a node listens, since it has begun to dial. */
   private readonly isAssumed = new Map<NodeName, boolean>();
   /** Nodes that only the seeds can connect to. */

@@ -15,13 +15,14 @@ interface CheckHead extends Omit<Check, 'holds' | 'judge'> {
 
 /** Every result is reviewed, so a check need not consider crashes or misread messages. */
 function checkOf(head: CheckHead & Pick<Check, 'holds'>, judge: (run: Run) => CheckResult): Check {
-  return {
+  const check: Check = {
     ...head,
     judge(history, parameters) {
       const run = runOf(history, parameters);
-      return reviewed(run, head, head.needs?.(run) ?? judge(run));
+      return reviewed(run, check, head.needs?.(run) ?? judge(run));
     },
   };
+  return check;
 }
 
 /** A check that something happens before its deadline. */

@@ -70,6 +70,11 @@ export interface Check {
   /** Whether it asks about the network as a whole, which a crashed peer must not help to pass. */
   readonly needsAllPeers?: boolean;
   /**
+   * Whether it asks how the program does something that it does again and again. What the program
+   * did before a crash then earns the pass.
+   */
+  readonly showsHabit?: boolean;
+  /**
    * Judges the history so far. It is a pure function with a result for any history. A `once` check
    * returns `fail` or `unknown` until its condition holds; the caller knows the deadline.
    */

@@ -9,7 +9,7 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { LogEventName, NodeName } from '../history/run-event.js';
 import type { CheckResult } from './check.js';
-import { formatNames, omitted } from './check-helpers.js';
+import { failed, formatNames, omitted } from './check-helpers.js';
 import { deadNodesOf, deathClaimsIn, latestReportMs } from './projections/deaths.js';
 import type { Run } from './run.js';
 
@@ -94,4 +94,29 @@ export function missingReport(run: Run): CheckResult | undefined {
     return undefined;
   const ago = formatSeconds(run.nowMs - diedMs);
   return omitted(`${formatNames(dead)} had been dead for ${ago}, and no peer reported it`);
+}
+
+/** A peer that has had no answer for this long will not get one. */
+const answerMs = 3_000;
+
+/**
+ * A peer never began to listen, because it still waits for the answer of another node. It has
+ * talked to that node, so neither its command nor a slow start explains this.
+ */
+export function hangingStart(run: Run, peer: NodeName): CheckResult | undefined {
+  if (run.availability.currentDowntime(peer)?.event.kind !== 'started' || !run.isRunning(peer))
+    return undefined;
+  const [request] = [...run.allPeers, ...run.seeds]
+    .flatMap((other) => run.dials.of(peer, other))
+    .flatMap(({ lastMessage, end }) => (end === undefined && lastMessage) || [])
+    .sort((a, b) => b.atMs - a.atMs);
+  if (request?.from !== peer || request.atMs + answerMs > run.nowMs) return undefined;
+  const { to, atMs, message } = request;
+  const awaitsAnswer =
+    message.kind === 'connect'
+      ? run.refusals.areRequestsConfirmed
+      : run.lists.unansweredBy(to).includes(request);
+  if (!awaitsAnswer || run.guests.includes(to) || !run.wasUp(to, atMs)) return undefined;
+  const waited = formatSeconds(run.nowMs - atMs);
+  return failed(`${peer} waited ${waited} for an answer of ${to}, and never listened`, request);
 }

@@ -1,28 +1,25 @@
 /**
  * Reviews the result of every check. A failure needs two witnesses: it becomes `unknown` if events
  * were omitted, if the logs contradict the wire, or if the run shows that the adapter misreads the
- * program. A result that a crash has caused is reported as that crash.
+ * program. `crashes.ts` says what becomes of a result that a crash has caused.
  */
 
-import { pluralize } from '@hearsay/common/pluralize';
 import type { RunEvent } from '../history/run-event.js';
 import { type Check, type CheckResult, evidenceMax, type Rule } from './check.js';
 import { unsure } from './check-helpers.js';
+import { resultAfterCrash } from './crashes.js';
 import { deadNodesOf, earliestReportMs } from './projections/deaths.js';
 import type { LoggedLine } from './projections/log-lines.js';
 import type { SentPeerList } from './projections/peer-lists.js';
 import type { Run } from './run.js';
 
-type CheckHead = Omit<Check, 'judge'>;
-
-export function reviewed(run: Run, check: CheckHead, result: CheckResult): CheckResult {
+export function reviewed(run: Run, check: Check, result: CheckResult): CheckResult {
   const { verdict, saw, evidence } = result;
   const isSilence = verdict === 'pass' && check.holds === 'always';
   if (run.omittedEvents > 0 && (isSilence || (verdict === 'fail' && !check.isConclusive)))
     return unsure(`${saw}, but ${run.omittedEvents} events were not recorded`, ...evidence);
   if (run.isUnfit && verdict === 'fail') return doubted(result, 'the adapter is marked `not-fit`');
-  const isObserved = verdict === 'fail' && (result.isLoadIndependent || check.isLoadIndependent);
-  const crash = isObserved && !result.isOmission ? undefined : crashBehind(run, check, result);
+  const crash = resultAfterCrash(run, check, result);
   if (crash !== undefined || verdict !== 'fail') return crash ?? result;
   const [rule = 'A1'] = check.rules;
   for (const { rules, object } of objections) {
@@ -35,27 +32,6 @@ export function reviewed(run: Run, check: CheckHead, result: CheckResult): Check
 function doubted({ saw, evidence }: CheckResult, doubt: string, ...more: RunEvent[]): CheckResult {
   const shown = [...more, ...evidence].slice(0, evidenceMax);
   return { ...unsure(`${doubt}, so this is not certain: ${saw}`, ...shown), doubt };
-}
-
-/** The crash that kept the check from passing, or that helped it to pass. */
-function crashBehind(run: Run, check: CheckHead, result: CheckResult): CheckResult | undefined {
-  const crashes = run.crashes.filter(({ node }) => !run.guests.includes(node));
-  const crashed = new Set(crashes.map(({ node }) => node));
-  const peers = run.peers.filter((peer) => run.availability.wasStarted(peer));
-  const lost = peers.filter((peer) => crashed.has(peer)).length;
-  const isNetworkLost = lost > 0 && (check.needsAllPeers || peers.length - lost < 2);
-  const isNeeded = [...crashed].some(
-    (node) => run.seeds.includes(node) || run.about?.includes(node),
-  );
-  const isCause =
-    result.verdict === 'pass'
-      ? isNetworkLost && (check.needsAllPeers || check.holds === 'always')
-      : isNetworkLost || isNeeded;
-  // The checks of the processes themselves belong to all rules, and report crashes in their way.
-  if (!isCause || check.rules.includes('A1')) return undefined;
-  const others = crashed.size > 1 ? ` and ${pluralize(crashed.size - 1, 'other node')}` : '';
-  const saw = `${crashes[0]?.node}${others} exited without being told to`;
-  return { verdict: 'fail', saw, evidence: crashes.slice(0, evidenceMax), isCrash: true };
 }
 
 /** A reason to doubt a failure, and the event that shows it. */

@@ -7,6 +7,7 @@ import type { NodeRole } from '@hearsay/common/address';
 import type { NodeName } from '../history/run-event.js';
 import type { HistoryNode, RunHistory } from '../history/run-history.js';
 import type { CheckParameters } from './check.js';
+import { exitsOf } from './projections/exits.js';
 import type { LoggedLine } from './projections/log-lines.js';
 import { projectionsOf } from './projections/projections.js';
 import { mayBeMissed, type UnreadMessage } from './projections/unread-messages.js';
@@ -17,7 +18,8 @@ export function runOf(history: RunHistory, parameters: CheckParameters) {
   const facts = { ...history, ...parameters, ...projectionsOf(history) };
   const nodes = nodesOf(facts);
   const reports = facts.index.messages('dead-node');
-  return { ...facts, ...nodes, reports, ...disturbancesOf(facts), ...sightOf(facts, nodes.peers) };
+  const disturbances = { ...disturbancesOf(facts), ...exitsOf(history) };
+  return { ...facts, ...nodes, reports, ...disturbances, ...sightOf(facts, nodes.peers) };
 }
 
 type Facts = RunHistory & CheckParameters & ReturnType<typeof projectionsOf>;
@@ -53,9 +55,6 @@ function nodesOf({ nodes, about, availability }: Facts) {
   };
 }
 
-/** The time in which a program exits after a typed command. */
-const exitAfterCommandMs = 5_000;
-
 function disturbancesOf({ availability, cuts, index, nowMs }: Facts) {
   const linesTypedAt = (node: NodeName, fromMs: number, toMs = Number.POSITIVE_INFINITY): number =>
     index.of('typed').filter((one) => one.node === node && one.atMs >= fromMs && one.atMs <= toMs)
@@ -65,10 +64,6 @@ function disturbancesOf({ availability, cuts, index, nowMs }: Facts) {
   return {
     /** A typed command may make a program do anything, even exit. */
     linesTypedAt,
-    /** Exits that neither the lab nor a typed command asked for, and exceeded limits. */
-    crashes: [...index.of('exceeded'), ...index.of('ended').filter(({ asked }) => !asked)]
-      .filter(({ node, atMs }) => linesTypedAt(node, atMs - exitAfterCommandMs, atMs) === 0)
-      .sort((a, b) => a.atMs - b.atMs),
     /** When the node's current process was started. */
     startMs: (node: NodeName) => availability.runStartMs(node, nowMs),
     /** Whether a node listened, and was neither suspended nor ended, in all this time. */

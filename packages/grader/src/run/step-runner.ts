@@ -11,6 +11,7 @@ import type { NodeName } from '../history/run-event.js';
 import type { RunHistory, Timing } from '../history/run-history.js';
 import type { Check, CheckParameters, CheckResult } from '../judge/check.js';
 import { type CheckName, checks } from '../judge/check-registry.js';
+import { exitsOf } from '../judge/projections/exits.js';
 import { defaultDeadline, durationMs } from '../program/adapters/duration.js';
 import type { EventRecorder } from './event-recorder.js';
 import { type Outcome, outcomesOf, type ScenarioReport } from './outcome.js';
@@ -101,6 +102,7 @@ export class StepRunner {
       this.notes.push(`the scenario reached its time limit of ${seconds} s`);
     }
     if (this.stepError === undefined) await this.judgePermanentExpectations();
+    else if (this.stepError.kind === 'program') this.judgeHabits();
     const unreached = this.judgementIfNotReached();
     const outcomes = outcomesOf(this.scenario, (step) => this.judgements.get(step) ?? unreached);
     return { outcomes: withSkippedChecks(outcomes), notes: this.notes, wasCutShort };
@@ -171,6 +173,26 @@ export class StepRunner {
     }
   }
 
+  /** Programs that crash while the network starts may already have done some things right. */
+  private judgeHabits(): void {
+    const history = this.recorder.history(this.network, true);
+    for (const step of this.scenario.steps) {
+      const one = step.expect && this.expectationOf(step, step.expect);
+      if (!one || !checkOf(one).showsHabit || this.judgements.has(one.step)) continue;
+      // The run was too short to show that something always holds.
+      if (isPermanent(one)) continue;
+      const judgement = checkOf(one).judge(history, one.question);
+      if (judgement.verdict === 'pass') this.judgements.set(one.step, judgement);
+    }
+  }
+
+  /** Peers that have given up after a refusal did start, so their scenario goes on. */
+  private endsScenario({ kind }: StepError): boolean {
+    if (kind !== 'program') return kind !== 'few';
+    const { orderlyExits, crashes } = exitsOf(this.recorder.history(this.network));
+    return orderlyExits.length === 0 || crashes.length > 0;
+  }
+
   /** The result of an expectation that was never reached. */
   private judgementIfNotReached(): CheckResult & Pick<Outcome, 'isUnseen'> {
     const { stepError } = this;
@@ -189,7 +211,7 @@ export class StepRunner {
     } catch (error) {
       if (!(error instanceof StepError)) throw error;
       this.notes.push(error.message);
-      if (error.kind !== 'few') this.stepError = error;
+      if (this.endsScenario(error)) this.stepError = error;
     }
     this.lastActionMs = this.recorder.nowMs;
   }

@@ -65,13 +65,13 @@ const once = (lineFor: (one: Arrival) => string) => (one: Arrival) =>
   one.isFirst ? lineFor(one) : '';
 const whole = ({ clock, message }: Arrival) => `[${clock}] got ${message} from 127.0.0.1:6001`;
 
-test('the whole second of a bare message may be the local time of a peer that forwards it', () => {
+test('the whole second of a message is no local time, with or without words around it', () => {
   const coarse = (number: number) => `${clockOf(number)}:127.0.0.1:6003:M${number}`;
   const [bare, worded] = [
     ({ message }: Arrival) => message,
     (one: Arrival) => `got ${one.message}`,
   ];
-  expect(verdictsOf(receive(once(bare), coarse))).toBe('pass pass unknown fail');
+  expect(verdictsOf(receive(once(bare), coarse))).toBe('pass pass fail fail');
   expect(verdictsOf(receive(once(worded), coarse))).toBe('pass pass fail fail');
 });
 
@@ -135,7 +135,15 @@ describe('receipts without a template', () => {
     ],
     'announces a message without its contents': [
       once(() => 'Received a gossip message'),
-      'unknown unknown unknown unknown',
+      'fail unknown fail fail',
+    ],
+    'logs the time and the sender, but not the message': [
+      once(({ clock }) => `${clock} Received a gossip message from 127.0.0.1:6001`),
+      'fail unknown pass pass',
+    ],
+    'logs a hash and the sender, but no time': [
+      once(({ number }) => `New message ${number}fa0b1c2d3 from 127.0.0.1:6001`),
+      'unknown unknown fail pass',
     ],
     'logs only connections': [
       ({ clock }) => `${clock} connection from 127.0.0.1:6003`,
@@ -191,6 +199,7 @@ describe('membership without a template', () => {
     ['pass', 'Added 127.0.0.1:6001'],
     ['pass', 'Registered a peer at 127.0.0.1'],
     ['unknown', 'Hello, Alice'],
+    ['fail', '3'],
     ['fail', ''],
   ])('a registration is a %s with the line "%s"', (verdict, line) => {
     const logs = new Logs();

@@ -207,6 +207,18 @@ describe('A6: the overlay', () => {
       builder.gossip('peer 1', `peer ${arm}`, '1.5 ip 1 1');
   };
   expectVerdict(few, 'pass', 'a peer has four neighbors', (builder) => star(builder, 4));
+  expectVerdict(
+    few,
+    'pass',
+    'it has accepted a fifth, whose request crossed its own',
+    (builder) => {
+      star(builder, 4);
+      const own = builder.dial('peer 1', 'peer 6');
+      builder.connect('peer 6', 'peer 1');
+      builder.send('peer 6', 'peer 1', { kind: 'refused' }, own);
+      for (const arm of [2, 3, 4, 5, 6]) builder.gossip('peer 1', `peer ${arm}`, '2.5 ip 1 2');
+    },
+  );
   expectVerdict(few, 'fail', 'a peer has five neighbors', (builder) => star(builder, 5));
   expectVerdict(few, 'pass', 'five others have connected to a peer', (builder) => {
     builder.withFrame({ nodes: new HistoryBuilder({ peers: 6 }).frame.nodes }).start();

@@ -59,8 +59,34 @@ expectVerdict(newcomers, 'unknown', 'two of three seeds list a new peer', (build
 expectVerdict(newcomers, 'unknown', 'the peer had registered before the seeds died', (builder) =>
   joins(joins(without(builder)).kill('seed 2').kill('seed 3')).requestList('seed 1', 'peer 3'),
 );
-expectVerdict(newcomers, 'unknown', 'the seed lists no peer at all', (builder) =>
-  joins(alone(builder)).requestList('seed 1'),
+expectVerdict(newcomers, 'pass', 'a lone seed lists no peer at all', (builder) =>
+  joins(alone(builder)).requestList('seed 1').wait(4_000),
+);
+expectVerdict(newcomers, 'unknown', 'the seed has never listed any peer', (builder) =>
+  joins(builder.start().kill('seed 2').kill('seed 3')).requestList('seed 1').wait(4_000),
+);
+for (const [answer, verdict] of [
+  ['timeout', 'pass'],
+  ['{"status": "no quorum", "ts": 1798514744.2914}', 'pass'],
+  [undefined, 'pass'],
+  ['pending 6001 6002 6003', 'unknown'],
+] as const) {
+  expectVerdict(newcomers, verdict, `a lone seed answers ${answer ?? 'nothing'}`, (builder) => {
+    alone(builder);
+    for (const peer of ['peer 3', 'lab']) {
+      builder.send(peer, 'seed 1', { kind: 'register', peer });
+      if (answer) builder.send('seed 1', peer, { kind: 'other' }, undefined, answer);
+      builder.wait(4_000);
+    }
+  });
+}
+expectVerdict(removals, 'pass', 'only a list after the minority still has the peer', (builder) =>
+  dies(alone(builder))
+    .start('seed 2')
+    .requestList('seed 1', ...old),
+);
+expectVerdict(removals, 'pass', 'only the log shows a removal after the minority', (builder) =>
+  dies(alone(builder)).start('seed 2').log('seed 1', 'removed', { about: 'peer 1' }),
 );
 expectVerdict(newcomers, 'unknown', 'the seed has had no time to list the peer', (builder) => {
   alone(builder).register('peer 3', 'seed 1');

@@ -47,8 +47,23 @@ describe('a receipt without a known line (A14)', () => {
       .wait(2_000)
       .log('peer 2', 'neighbor', { about: 'peer 1' });
   for (const check of ['receipts-name-sender', 'receipts-have-time'] as const) {
-    expectVerdict(check, 'unknown', 'the only line is unknown', (b) => silent(b, `<${id}>`), about);
+    const whole = `10:00:00 <${id}> from 127.0.0.1`;
+    expectVerdict(check, 'pass', 'an unknown line has all fields', (b) => silent(b, whole), about);
     expectVerdict(check, 'fail', 'no line has the message', (b) => silent(b, '10:00'), about);
+  }
+  const timed = 'receipts-have-time';
+  expectVerdict(timed, 'fail', 'an unknown line has no time', (b) => silent(b, `<${id}>`), about);
+  const clocked = '10:00:00 127.0.0.1 6001 1';
+  for (const [verdict, text] of [
+    ['fail', `got ${clocked}`],
+    ['unknown', `10:00:00 got ${clocked}`],
+  ] as const) {
+    const build = (builder: HistoryBuilder) =>
+      builder
+        .start()
+        .gossip('peer 1', 'peer 2', clocked)
+        .log('peer 2', 'received', { id: clocked, text });
+    expectVerdict(timed, verdict, `a template without a time matches "${text}"`, build, about);
   }
 });
 

@@ -4,6 +4,7 @@
 
 import { groupBy } from '@hearsay/common/group-by';
 import { formatSeconds } from '@hearsay/common/number-format';
+import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
 import { failed, formatNames, passed, unsure } from '../check-helpers.js';
@@ -13,11 +14,12 @@ import type { Downtime } from '../projections/availability.js';
 import {
   type DeadNode,
   type DeathClaim,
+  deadNodesOf,
   deathClaimsIn,
-  earliestReportMs,
   isSuspicionJustified,
   latestReportMs,
 } from '../projections/deaths.js';
+import { missesOf } from '../projections/misses.js';
 import type { Run } from '../run.js';
 import { notObservable, unlessUnread } from '../unseen.js';
 
@@ -86,6 +88,7 @@ function liveNeighbors(run: Run, { node, atMs }: DeadNode): NodeName[] {
 const reportsToAllItsSeeds = deathCheck({
   rules: ['A11'],
   expected: 'A peer that reports a dead node reports it to every seed that it is registered with.',
+  showsHabit: true,
   judge(run, death) {
     const reports = deathClaimsIn(run, death.atMs).filter(({ dead }) => dead === death.node);
     if (reports.length === 0) return missingReport(run) ?? unsure(noReport);
@@ -122,12 +125,17 @@ function judgeReporter(
   return unlessUnread(run.unreadReports([by], event.atMs), gap, ...events);
 }
 
-/** The reports about the dead nodes of the check, each with the death that it follows. */
-function reportedDeaths(run: Run): (DeathClaim & { readonly death: Downtime })[] {
-  return deathClaimsIn(run, run.sinceMs).flatMap((claim) => {
+type ReportedDeath = DeathClaim & { readonly death: Downtime };
+
+/**
+ * The reports about the dead nodes of the check, each with the death that it follows. A report may
+ * come before the step that kills the node is over.
+ */
+function reportedDeaths(run: Run): ReportedDeath[] {
+  return deathClaimsIn(run, 0).flatMap((claim) => {
     const { dead, event } = claim;
     const downtimes = run.availability.downtimesIn(dead, event.atMs, event.atMs);
-    const death = downtimes.find((one) => one.event.kind !== 'started');
+    const death = downtimes.find((one) => one.event.kind !== 'started' && one.toMs > run.sinceMs);
     return death === undefined || run.about?.includes(dead) === false ? [] : { ...claim, death };
   });
 }
@@ -161,6 +169,7 @@ const reportsWellFormed = invariantCheck({
   rules: ['A11'],
   expected:
     'A dead-node message has the dead node as the seeds list it, the time, and the reporter.',
+  showsHabit: true,
   reads: 'seed',
   takes: {},
   isLoadIndependent: true,
@@ -189,32 +198,47 @@ const reportsWellFormed = invariantCheck({
 
 const threeMissesFirst = invariantCheck({
   rules: ['A11'],
-  expected: 'A node is reported dead after three missed liveness requests in a row, not earlier.',
+  expected:
+    'A node is reported dead after three missed liveness requests in a row, not fewer or more.',
   reads: 'seed',
   takes: { about: 'the dead nodes (default: all)' },
   inspect(run) {
     const { timing, expectedTiming } = run;
-    // A wrong number in the adapter must not make a correct report look early.
-    const livenessMs = Math.min(timing.livenessMs, run.probes.medianGapMs ?? timing.livenessMs);
-    const strikes = Math.min(timing.strikes, expectedTiming.strikes);
     const reports = reportedDeaths(run);
-    const delaysMs = reports.map(({ event, death }) => event.atMs - death.fromMs);
-    const violations = reports.flatMap(({ by, dead, event, death }) => {
-      const afterMs = event.atMs - death.fromMs;
-      if (afterMs >= earliestReportMs({ ...timing, livenessMs, strikes })) return [];
-      const saw = `${by} reported ${dead} only ${formatSeconds(afterMs)} after its death`;
-      return failed(saw, event, death.event);
-    });
-    const firstMs = Math.min(...delaysMs);
-    const saw = `the first report came ${formatSeconds(firstMs)} after the death`;
+    // Later reporters may have heard of the death from the first.
+    const firsts = new Map(reports.toReversed().map((report) => [report.death, report]));
+    const results = [...firsts.values()].map((report) => judgeMisses(run, report));
+    const violations = results.filter(({ verdict }) => verdict === 'fail');
     if (timing.strikes !== expectedTiming.strikes && reports.length > 0) {
       const wrong = `the program allows ${timing.strikes} misses, not ${expectedTiming.strikes}`;
       violations.push(failed(wrong, ...reports.map(({ event }) => event)));
     }
-    const passMessage = reports.length > 0 ? saw : undefined;
+    // A program that never notices a frozen node loses other points for that.
+    const frozen = deadNodesOf(run).find(
+      ({ node }) => run.availability.currentDowntime(node)?.hasEnded === false,
+    );
+    const passMessage = results[0]?.saw ?? (frozen && `no peer reported ${frozen.node} too early`);
     return { violations, passMessage, unknownMessage: noReport, missing: missingReport(run) };
   },
 });
+
+function judgeMisses(run: Run, { by, dead, event, death }: ReportedDeath): CheckResult {
+  const { strikes } = run.expectedTiming;
+  const { atLeast, atMost, requests } = missesOf(run, by, dead, death, event.atMs);
+  const after = formatSeconds(event.atMs - death.fromMs);
+  const saw = `${by} reported ${dead} ${after} after its death`;
+  const wrong = (count: string): CheckResult =>
+    failed(`${saw}, after ${count} instead of ${strikes}`, event, ...requests, death.event);
+  const misses = (count: number): string => pluralize(count, 'unanswered request');
+  if (atMost < strikes)
+    return wrong(`${atMost > requests.length ? 'at most ' : ''}${misses(atMost)}`);
+  // In the edition of 2026, a peer asks others before it reports, and may go on probing meanwhile.
+  const suspectedMs = requests[strikes - 1]?.atMs ?? event.atMs;
+  const hasAskedOthers = [...run.index.messages('chatter'), ...run.index.messages('other')].some(
+    ({ from, atMs }) => from === by && atMs > suspectedMs && atMs < event.atMs,
+  );
+  return atLeast > strikes && !hasAskedOthers ? wrong(misses(atLeast)) : passed(saw);
+}
 
 const notReported = invariantCheck({
   rules: ['A11'],
@@ -230,10 +254,30 @@ const notReported = invariantCheck({
           nodes.includes(dead) && !isSuspicionJustified(run, dead, event.atMs, by),
       )
       .map(({ dead, by, event }) => failed(`${by} reported ${dead} as dead`, event));
+    for (const report of run.about === undefined ? run.reports : []) {
+      if (report.atMs >= run.sinceMs && isFalseWithoutPort(run, report))
+        violations.push(
+          failed(`${report.from} reported a death while all peers were alive`, report),
+        );
+    }
     const passMessage = nodes.length > 0 ? `no peer reported ${formatNames(nodes)}` : undefined;
     return { violations, passMessage, unknownMessage: 'no peer runs' };
   },
 });
+
+/** A report that names only an IP is false if its sender could suspect no peer at all. */
+function isFalseWithoutPort(
+  run: Run,
+  { from, atMs, message, byValue }: Run['reports'][number],
+): boolean {
+  if (message.dead !== undefined || byValue || !run.peers.includes(from)) return false;
+  // A guest may be silent on purpose, and a typed command may make a peer report itself.
+  const mayBeMeant = (node: NodeName): boolean =>
+    run.guests.includes(node)
+      ? run.registrations.of(node, 0).some(({ event }) => event.atMs < atMs)
+      : isSuspicionJustified(run, node, atMs, from);
+  return !run.allPeers.some(mayBeMeant) && run.linesTypedAt(from, 0, atMs) === 0;
+}
 
 export const deathReportChecks = {
   'reports-dead': reportsDead,

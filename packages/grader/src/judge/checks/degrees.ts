@@ -18,7 +18,7 @@ import { Random } from '@hearsay/common/random';
 import type { Check } from '../check.js';
 import { failed, passed, unsure } from '../check-helpers.js';
 import { eventualCheck } from '../check-kinds.js';
-import { missingNeighbors } from '../inactivity.js';
+import { hangingStart, missingNeighbors } from '../inactivity.js';
 import { overlayGraphOf } from '../projections/overlay-graph.js';
 import { wireUnreadable } from '../unseen.js';
 
@@ -75,8 +75,9 @@ const degreesUnequal = eventualCheck({
   judge(run) {
     const graph = overlayGraphOf(run);
     const peers = run.live('peer');
+    const [hanging] = peers.flatMap((peer) => hangingStart(run, peer) ?? []);
     if (peers.length < peersMin)
-      return unsure(`${pluralize(peers.length, 'peer')} are too few for a result`);
+      return hanging ?? unsure(`${pluralize(peers.length, 'peer')} are too few for a result`);
     const connected = peers.filter((peer) => graph.get(peer)?.size);
     const isComplete = connected.length >= connectedShareMin * peers.length;
     const neighbors = (isComplete ? connected : peers)
@@ -87,7 +88,7 @@ const degreesUnequal = eventualCheck({
     const saw = `the peers have ${degrees.join(', ')} neighbors`;
     const youngestMs = Math.max(...neighbors.flat().map(({ atMs }) => atMs));
     if (degrees.at(-1) === 0 || run.nowMs < youngestMs + settledMs)
-      return missingNeighbors(run) ?? unsure(`the network is still growing: ${saw}`);
+      return hanging ?? missingNeighbors(run) ?? unsure(`the network is still growing: ${saw}`);
     if (most.length === degrees.at(-1)) return failed(`${saw}: all have equally many`, ...most);
     const hasHubs = most.length >= 2 * (medianOf(degrees) ?? 0);
     const share = hasHubs ? shareAsUnequal(degrees) : 1;

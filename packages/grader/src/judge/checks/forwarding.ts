@@ -80,6 +80,7 @@ function missingForwarding(run: Run): CheckResult | undefined {
 const forwardsToNeighbors = invariantCheck({
   rules: ['A8'],
   expected: 'A peer forwards each new message to all its other neighbors.',
+  showsHabit: true,
   reads: 'peer',
   inspect: (run) => inspectMessages(run, (trace, peer) => missingForwards(run, trace, peer)),
 });
@@ -118,6 +119,7 @@ function missingForwards(run: Run, trace: MessageTrace, peer: NodeName): CheckRe
 const notBackToSender = invariantCheck({
   rules: ['A8'],
   expected: 'A peer does not send a message back to the neighbor that it came from.',
+  showsHabit: true,
   reads: 'peer',
   isLoadIndependent: true,
   inspect(run) {
@@ -184,6 +186,7 @@ function isFirstForwarding(
 const oncePerLink = invariantCheck({
   rules: ['A9'],
   expected: 'A message crosses a connection at most once in each direction.',
+  showsHabit: true,
   reads: 'peer',
   takes: { about: 'the peers that send (default: all)' },
   isLoadIndependent: true,
@@ -213,6 +216,7 @@ const oncePerLink = invariantCheck({
 const forwardsUnchanged = invariantCheck({
   rules: ['A8'],
   expected: 'A peer forwards a message as it came, with the time of its author.',
+  showsHabit: true,
   reads: 'peer',
   isLoadIndependent: true,
   inspect(run) {

@@ -9,7 +9,7 @@ import type { NodeName } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
 import { allMustPass, failed, formatNames, passed, unsure } from '../check-helpers.js';
 import { eventualCheck } from '../check-kinds.js';
-import { missingGossip } from '../inactivity.js';
+import { hangingStart, missingGossip } from '../inactivity.js';
 import { receiptLogsOf } from '../projections/logged-receipts.js';
 import {
   deliveryOf,
@@ -45,7 +45,8 @@ const gossipReachesEveryone = eventualCheck({
   },
   needs: deliveryUnobservable,
   judge(run) {
-    const peers = run.live('peer');
+    // A peer that hangs while it joins costs the points of the overlay. The others show the gossip.
+    const peers = run.live('peer').filter((peer) => run.about || !hangingStart(run, peer));
     const allPeers = run.peers.filter((peer) => run.availability.wasStarted(peer));
     const deliveries = run.traces.all
       .filter(

@@ -22,10 +22,10 @@ import type { Run } from '../run.js';
 import { notObservable, unlessUnread } from '../unseen.js';
 
 /**
- * How much the median interval may differ. Many programs sleep for the interval and then work; the
- * minimum is for short intervals on slow machines.
+ * How much the median interval may differ, which is less than one second in five. Many programs
+ * sleep for the interval and then work; the minimum is for short intervals on slow machines.
  */
-const gossipToleranceShare = 0.25;
+const gossipToleranceShare = 0.16;
 const gossipToleranceMs = 150;
 /** Messages that are needed to judge the interval. */
 const intervalMessages = 4;
@@ -53,6 +53,7 @@ export function generatedMessages(run: Run, peer: NodeName): RunEvent[] {
 const gossipOnTime = livePeerCheck({
   rules: ['A7'],
   expected: 'Each peer generates a message of its own at each gossip interval.',
+  showsHabit: true,
   combine: onePassSuffices,
   needs: messagesIndistinct,
   judge(run, peer) {
@@ -140,6 +141,7 @@ function mayHaveUnseenMessages(run: Run, peer: NodeName, missing: number): boole
 const gossipAfterConnecting = invariantCheck({
   rules: ['A7'],
   expected: 'A peer that knows other peers connects to one before it generates its first message.',
+  showsHabit: true,
   inspect(run) {
     const firsts = run.checked('peer').flatMap((peer) => {
       const lines = run.lines.of(peer, 'made');
@@ -197,6 +199,7 @@ function judgeFirstLine(run: Run, peer: NodeName): CheckResult | undefined {
 const messagesDistinct = invariantCheck({
   rules: ['A7', 'A8'],
   expected: 'No two peers generate the same message: it would be dropped as a duplicate.',
+  showsHabit: true,
   reads: 'peer',
   takes: {},
   isLoadIndependent: true,

@@ -1,5 +1,6 @@
 /** Neighbors send each other liveness requests and answer them (A10). */
 
+import { medianOf } from '@hearsay/common/averages';
 import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import type { NodeName } from '../../history/run-event.js';
@@ -7,12 +8,23 @@ import type { Check, CheckResult } from '../check.js';
 import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
 import { eventualCheck, livePeerCheck } from '../check-kinds.js';
 import { missingLiveness } from '../inactivity.js';
-import type { ObservedLivenessRequest } from '../projections/liveness-requests.js';
+import {
+  gapsBetween,
+  type ObservedLivenessRequest,
+  roundsOf,
+} from '../projections/liveness-requests.js';
+import { roundShareMin } from '../projections/misses.js';
 import type { Run } from '../run.js';
 import { unlessUnread, wireUnreadable } from '../unseen.js';
 
-/** How much a program's interval may differ from that of the assignment. */
-const intervalToleranceShare = 0.2;
+/**
+ * How much a program's interval may differ from that of the assignment, which is less than one
+ * second in 13. The minimum is for short intervals on slow machines.
+ */
+const intervalToleranceShare = 0.06;
+const intervalToleranceMs = 150;
+/** If the wire shows too few requests within so many intervals, the adapter's interval counts. */
+const measuringIntervals = 3;
 /** How late a request may be: a share of the interval, but at least this many milliseconds. */
 const delayToleranceShare = 0.25;
 const delayToleranceMs = 400;
@@ -26,6 +38,7 @@ const answerMsMax = 2_000;
 const asksNeighbors = livePeerCheck({
   rules: ['A10'],
   expected: 'Each peer sends each neighbor one liveness request per interval.',
+  showsHabit: true,
   takes: { about: 'the peers that ask (default: all)' },
   none: 'no two peers have been neighbors for two intervals',
   needs(run) {
@@ -41,11 +54,20 @@ const asksNeighbors = livePeerCheck({
 const livenessInterval = eventualCheck({
   rules: ['A10'],
   expected: 'Peers send liveness requests at the interval of the assignment.',
-  takes: {},
+  takes: {
+    count: "the number of intervals to measure (default: none, so the adapter's interval counts)",
+  },
   judge(run) {
-    const [ownMs, wantedMs] = [run.timing.livenessMs, run.expectedTiming.livenessMs];
+    const { count, timing } = run;
+    const gapsMs = count ? run.probes.gapsOf(run.peers, roundShareMin * timing.livenessMs) : [];
+    const isEarly = run.nowMs < run.sinceMs + measuringIntervals * timing.livenessMs;
+    if (isEarly && gapsMs.length < (count ?? 0))
+      return unsure('the peers have sent too few liveness requests to show their interval');
+    const ownMs = medianOf(gapsMs) ?? timing.livenessMs;
+    const wantedMs = run.expectedTiming.livenessMs;
     const saw = `the interval is ${formatSeconds(ownMs)}`;
-    if (Math.abs(ownMs - wantedMs) <= intervalToleranceShare * wantedMs) return passed(saw);
+    const toleranceMs = Math.max(intervalToleranceMs, intervalToleranceShare * wantedMs);
+    if (Math.abs(ownMs - wantedMs) <= toleranceMs) return passed(saw);
     return failed(`${saw} in this program, and ${formatSeconds(wantedMs)} in the assignment`);
   },
 });
@@ -73,7 +95,7 @@ function judgeSender(run: Run, peer: NodeName, other: NodeName): CheckResult | u
     const unread = run.unread.between([peer], [other], period.fromMs);
     return unlessUnread(unread, `${peer} never sent ${other} a liveness request`, period.event);
   }
-  const gapsMs = intervalsBetween(requests, livenessMs * duplicateShareMax);
+  const gapsMs = gapsBetween(roundsOf(requests, livenessMs * duplicateShareMax));
   const sinceLastMs = run.nowMs - (events.at(-1)?.atMs ?? 0);
   const longestMs = Math.max(sinceLastMs, ...gapsMs);
   const last = events.slice(-2);
@@ -89,23 +111,10 @@ function judgeSender(run: Run, peer: NodeName, other: NodeName): CheckResult | u
   return passed(`${saw}, once per interval`, ...last);
 }
 
-function intervalsBetween(
-  requests: readonly ObservedLivenessRequest[],
-  duplicateMsMax: number,
-): number[] {
-  const gapsMs: number[] = [];
-  let lastMs: number | undefined;
-  for (const { event } of requests) {
-    if (lastMs !== undefined && event.atMs - lastMs < duplicateMsMax) continue;
-    if (lastMs !== undefined) gapsMs.push(event.atMs - lastMs);
-    lastMs = event.atMs;
-  }
-  return gapsMs;
-}
-
 const answersLiveness = livePeerCheck({
   rules: ['A10'],
   expected: 'A peer answers every liveness request.',
+  showsHabit: true,
   takes: { about: 'the peers that answer (default: all)' },
   // Some programs only ask peers that they dialed, so the newest peer is never asked.
   combine: onePassSuffices,

@@ -62,6 +62,11 @@ function namesPeer({ node, peers = [] }: LoggedLine): boolean {
   return peers.some((one) => one !== node && roleOf(one) === 'peer');
 }
 
+/** A line with neither a word nor an address, such as a debug counter, records no event. */
+function mayRecord(line: LoggedLine, event: RunEvent): boolean {
+  return isAt(line, event) && !namesPeer(line) && /\p{L}|[\d.]{4}/u.test(line.text);
+}
+
 function notYet(node: NodeName, ...evidence: readonly RunEvent[]): CheckResult {
   return unsure(`${node} has logged nothing yet; it may write its log later`, ...evidence);
 }
@@ -69,6 +74,7 @@ function notYet(node: NodeName, ...evidence: readonly RunEvent[]): CheckResult {
 const registrationsLogged = liveSeedCheck({
   rules: ['A13'],
   expected: 'Each seed logs every registration.',
+  showsHabit: true,
   // With few peers a seed may have no registration.
   combine: onePassSuffices,
   needs: (run) => lineUnfindable(run, 'seed', 'registered'),
@@ -103,9 +109,9 @@ function judgeRegistration(run: Run, { seed, peer, event }: Registration): Check
   const lines = linesOf(run, seed, 'other');
   const line =
     lines.find(names(peer, run.startMs(peer))) ??
-    lines.find((one) => isAt(one, event) && !namesPeer(one) && registrationWords.test(one.text));
+    lines.find((one) => mayRecord(one, event) && registrationWords.test(one.text));
   if (line !== undefined) return passed(`${seed} logged its registrations`, line);
-  const possible = lines.find((one) => isAt(one, event) && !namesPeer(one));
+  const possible = lines.find((one) => mayRecord(one, event));
   const saw = `${seed} did not log the registration of ${peer}`;
   return noLineFound(run, 'seed', saw, possible, event);
 }
@@ -114,6 +120,7 @@ const deadMessagesLogged = deathCheck({
   rules: ['A13', 'A14'],
   expected:
     'A dead-node message is logged by the peer that sends it and by the seed that receives it.',
+  showsHabit: true,
   none: 'no peer has reported a dead node',
   // A program that reports no death loses the points for reports, not those for its log.
   judge: (run, death) =>
@@ -168,8 +175,7 @@ function deathLinesOf(run: Run, writer: NodeName, { node, atMs }: DeadNode, repo
   const usual = new Set(lines.filter(isEarlier).map(wordsIn));
   const later = lines.filter((line) => !isEarlier(line));
   const isNamed = ({ about, peers = [] }: LoggedLine) => about === node || peers.includes(node);
-  const isPossible = (line: LoggedLine) =>
-    isNamed(line) || (isAt(line, report) && !namesPeer(line));
+  const isPossible = (line: LoggedLine) => isNamed(line) || mayRecord(line, report);
   // A peer reports what it has just noticed, whatever it calls that.
   const isNotice = (line: LoggedLine) =>
     roleOf(writer) === 'peer' && isNamed(line) && isAt(line, report) && !usual.has(wordsIn(line));
@@ -182,6 +188,7 @@ function deathLinesOf(run: Run, writer: NodeName, { node, atMs }: DeadNode, repo
 const listsLogged = livePeerCheck({
   rules: ['A14'],
   expected: 'Each peer logs the list of each of its seeds.',
+  showsHabit: true,
   none: 'no peer got a list',
   judge(run, peer) {
     const lines = run.currentLines(peer, 'list');

@@ -44,6 +44,9 @@ const listed = livePeerCheck({
         `${pluralize(unknown, 'seed')} sent no list after ${peer} had registered`,
         ...events,
       );
+    const mistake = mistakenReport(run, peer, run.nowMs);
+    if (mistake !== undefined && !isSuspicionJustified(run, peer, mistake.atMs))
+      return passed(`the seeds may obey ${mistake.from}, which reported ${peer} as dead`, mistake);
     // A neighbor may notice the death of the earlier process only after the restart.
     const late = deathClaimsIn(run, run.startMs(peer)).find(
       ({ dead, event }) => dead === peer && isSuspicionJustified(run, peer, event.atMs),
@@ -133,7 +136,7 @@ function judgeRemoval(
 
 const livingStayListed = invariantCheck({
   rules: ['A12', 'A15', 'A16'],
-  expected: 'No live peer is removed from a list.',
+  expected: "No live peer is removed from a list, unless the program's own peers have reported it.",
   needsSeedLists: true,
   inspect(run) {
     const peers = run.checked('peer');
@@ -147,21 +150,41 @@ const livingStayListed = invariantCheck({
     const kept = peers.filter((peer) =>
       lists.some((list) => list.requester !== peer && list.peers.includes(peer)),
     );
+    const areAllReported =
+      peers.length > 0 && peers.every((peer) => mistakenReport(run, peer, run.nowMs));
+    const obeyed = areAllReported ? 'the seeds removed only peers that were reported' : undefined;
     return {
       violations,
-      passMessage: kept.length > 0 ? `${formatNames(kept)} stayed on the lists` : undefined,
+      passMessage: kept.length > 0 ? `${formatNames(kept)} stayed on the lists` : obeyed,
       unknownMessage: 'no seed has sent a list since',
       missing: missingRegistrations(run),
     };
   },
 });
 
+/**
+ * A report of the program's own peers about a live peer. A12 tells a seed to obey it, so only the
+ * reporter is at fault. That excuse ends where the lab's guests accuse the same peer, since such a
+ * scenario asks whether the seeds resist false reports.
+ */
+function mistakenReport(run: Run, peer: NodeName, untilMs: number) {
+  const reports = run.reports.filter(({ message: { dead }, atMs }) => {
+    if (atMs > untilMs || !run.wasUp(peer, atMs, atMs)) return false;
+    // While no peer is dead, a report with an IP alone may mean any of them.
+    return dead ? dead === peer : !run.peers.some((one) => run.wasInterrupted(one, atMs, atMs));
+  });
+  const isForged = reports.some(({ from }) => run.guests.includes(from));
+  return isForged ? undefined : reports.find(({ from }) => run.peers.includes(from));
+}
+
 /** A seed that no longer answers has no live peer on a list that anyone can see. */
 function silence(run: Run, seed: NodeName): CheckResult[] {
   // The answer for an empty list may be empty.
   const hasToList = ({ from, atMs }: RunEventOf<'said'>): boolean =>
     run.peers
-      .flatMap((peer) => (peer === from ? [] : run.registrations.of(peer, 0)))
+      .flatMap((peer) =>
+        peer === from || mistakenReport(run, peer, atMs) ? [] : run.registrations.of(peer, 0),
+      )
       .some(
         ({ peer, event, isAnswered }) =>
           event.to === seed && isAnswered && event.atMs < atMs && run.wasUp(peer, event.atMs),
@@ -182,6 +205,7 @@ function wrongfulRemoval(run: Run, peer: NodeName, seed: NodeName): CheckResult 
   const counts = ({ atMs }: RunEvent): boolean =>
     atMs >= run.sinceMs &&
     !isSuspicionJustified(run, peer, atMs, seed) &&
+    mistakenReport(run, peer, atMs) === undefined &&
     // A typed command may have made the peer leave.
     run.linesTypedAt(peer, 0, atMs) === 0 &&
     !run.reports.some(({ from, message }) => from === peer && message.dead === peer);
@@ -208,6 +232,7 @@ function wrongfulRemoval(run: Run, peer: NodeName, seed: NodeName): CheckResult 
 const seedsDoNotGossip = invariantCheck({
   rules: ['A2'],
   expected: 'Seeds keep lists and do not gossip.',
+  showsHabit: true,
   takes: { about: 'the seeds (default: all)' },
   isLoadIndependent: true,
   isConclusive: true,

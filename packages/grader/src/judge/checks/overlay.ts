@@ -5,7 +5,7 @@ import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Check, CheckResult } from '../check.js';
 import { failed, formatNames, notApplicable, passed, unsure } from '../check-helpers.js';
 import { eventualCheck, invariantCheck, livePeerCheck } from '../check-kinds.js';
-import { missingNeighbors } from '../inactivity.js';
+import { hangingStart, missingNeighbors } from '../inactivity.js';
 import type { LoggedLine } from '../projections/log-lines.js';
 import { componentsOf, overlayGraphOf } from '../projections/overlay-graph.js';
 import type { Run } from '../run.js';
@@ -22,6 +22,8 @@ function missingNeighborResult(run: Run, saw: string, ...evidence: RunEvent[]): 
 }
 
 function notListeningResult(run: Run, peer: NodeName): CheckResult {
+  const exit = run.orderlyExits.find(({ node }) => node === peer);
+  if (exit !== undefined) return failed(`${peer} was refused, and exited without a neighbor`, exit);
   const event = run.availability.currentDowntime(peer)?.event;
   if (event?.kind !== 'started') return unsure(`${peer} did not run`);
   // All peers run the same program, so this one may be slow or may have been started wrongly.
@@ -40,12 +42,13 @@ function shortestJoinMs(run: Run): number {
 const hasNeighbors = livePeerCheck({
   rules: ['A5'],
   expected: 'Each peer connects to other peers.',
+  showsHabit: true,
   takes: { count: 'the least number of neighbors (default: 1)' },
   judge(run, peer) {
     const { count = 1 } = run;
     const graph = overlayGraphOf(run);
     const neighbors = graph.get(peer);
-    if (neighbors === undefined) return notListeningResult(run, peer);
+    if (neighbors === undefined) return hangingStart(run, peer) ?? notListeningResult(run, peer);
     if (graph.size === 1) return unsure(`${peer} is the only live peer`);
     const saw = `${peer} is connected to ${formatNames([...neighbors.keys()])}`;
     if (neighbors.size >= count) return passed(saw, ...neighbors.values());
@@ -58,6 +61,7 @@ const hasNeighbors = livePeerCheck({
 const noSelfNeighbor = invariantCheck({
   rules: ['A5'],
   expected: 'No peer has itself as a neighbor.',
+  showsHabit: true,
   isLoadIndependent: true,
   isConclusive: true,
   inspect(run) {
@@ -134,6 +138,8 @@ const overlayConnected = eventualCheck({
     const components = componentsOf(graph)
       .map((component) => component.filter((name) => peers.includes(name)))
       .filter((component) => component.length > 0);
+    const [hanging] = peers.flatMap((peer) => hangingStart(run, peer) ?? []);
+    if (hanging !== undefined) return hanging;
     const absent = peers.find((peer) => !graph.has(peer));
     // A peer that never listened has no neighbor, which costs other points.
     if (absent !== undefined) return { ...notListeningResult(run, absent), verdict: 'unknown' };
@@ -179,9 +185,13 @@ const fewNeighbors = invariantCheck({
  * the choice, and not how many others may connect to a peer.
  */
 function mostNeighbors(run: Run, peer: NodeName): CheckResult {
+  // If two requests cross, one is refused, and the link is the choice of the other peer.
+  const wasChosen = (other: NodeName, start: RunEvent): boolean =>
+    run.dials.firstFrom(peer, other) !== undefined &&
+    !(start.kind === 'said' && start.message.kind === 'accepted' && start.from === peer);
   const periods = [...run.neighbors.allOf(peer)].flatMap(([other, all]) =>
-    all.flatMap(({ fromMs, lastMessage }) =>
-      lastMessage !== undefined && run.allPeers.includes(other) && run.dials.firstFrom(peer, other)
+    all.flatMap(({ fromMs, lastMessage, event }) =>
+      lastMessage !== undefined && run.allPeers.includes(other) && wasChosen(other, event)
         ? [{ fromMs, lastMessage }]
         : [],
     ),

@@ -55,6 +55,7 @@ const takesTheUnion = livePeerCheck({
   rules: ['A4'],
   expected:
     'A peer merges the lists of all its seeds: it knows peers that only one of them listed.',
+  showsHabit: true,
   // A peer dials only a random few of the union, so not every peer shows it.
   combine: onePassSuffices,
   judge: (run, peer) =>

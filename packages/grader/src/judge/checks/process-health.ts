@@ -40,7 +40,7 @@ const listens = eachCheck(
 
 const keepsRunning = invariantCheck({
   rules: allRules,
-  expected: 'No program exits by itself or exceeds a resource limit.',
+  expected: 'No program exits by itself, except after a refusal, or exceeds a resource limit.',
   takes: { about: 'the nodes (default: all)' },
   isConclusive: true,
   inspect(run) {

@@ -11,11 +11,16 @@ import type { Check, CheckResult } from '../check.js';
 import { failed, onePassSuffices, passed, unsure } from '../check-helpers.js';
 import { invariantCheck, livePeerCheck } from '../check-kinds.js';
 import { missingGossip } from '../inactivity.js';
-import { type LoggedLine, logDelayMs, wordsIn } from '../projections/log-lines.js';
+import {
+  announcedLogsOf,
+  hasHash,
+  hasUnknownValue,
+  mayBeReceipt,
+} from '../projections/announced-receipts.js';
+import { type LoggedLine, logDelayMs } from '../projections/log-lines.js';
 import { type Receipt, receiptLogsOf } from '../projections/logged-receipts.js';
 import { messagesIndistinct } from '../projections/message-delivery.js';
 import { type MessageCopy, mayContain } from '../projections/message-traces.js';
-import { tokensOf } from '../projections/text-tokens.js';
 import type { Run } from '../run.js';
 import { isByValue, lineUnfindable, logUnavailable, missingLine, noLineFound } from '../unseen.js';
 
@@ -26,7 +31,13 @@ const wrongSendersMin = 2;
 /** Fewer messages show no habit of a peer. */
 const messagesMin = 2;
 /** A time of day anywhere in a line. */
-const clockPattern = /\b\d{1,2}:\d{2}:\d{2}\b/;
+const clockPattern = /\b\d{1,2}:\d{2}:\d{2}\b/g;
+
+/** A template that matches no line may demand a field that the program does not log. */
+function readsByValue(run: Run): boolean {
+  const isUnmatched = run.peers.every((peer) => run.lines.of(peer, 'received').length === 0);
+  return run.showsSenders && isUnmatched && !run.logs.never.has('received');
+}
 
 /**
  * A peer's logs that have at least half of the messages. What a program prints may be less, or more
@@ -35,7 +46,7 @@ const clockPattern = /\b\d{1,2}:\d{2}:\d{2}\b/;
  * @param lines those that a template has found.
  */
 function logsOf(run: Run, peer: NodeName, lines: readonly LoggedLine[]): Receipt[][] {
-  const logs = isByValue(run, 'peer', 'received')
+  const logs = readsByValue(run)
     ? receiptLogsOf(run, peer)
     : [...groupBy(lines, ({ file }) => file).values()];
   const countIn = (some: readonly LoggedLine[]): number => new Set(some.map(({ id }) => id)).size;
@@ -44,7 +55,7 @@ function logsOf(run: Run, peer: NodeName, lines: readonly LoggedLine[]): Receipt
 
 /** Without a template single lines may be misread, so only a habit is a fault. */
 function isFault(run: Run, faulty: readonly unknown[], occasions: number): boolean {
-  return faulty.length > (isByValue(run, 'peer', 'received') ? occasions / 3 : 0);
+  return faulty.length > (readsByValue(run) ? occasions / 3 : 0);
 }
 
 /** Checks the lines that each peer has logged about received messages. */
@@ -56,6 +67,7 @@ function receiptCheck({
 }): Check {
   return livePeerCheck({
     ...check,
+    showsHabit: true,
     none: 'no peer received enough messages',
     needs: (run) => lineUnfindable(run, 'peer', 'received'),
     judge(run, peer) {
@@ -63,6 +75,8 @@ function receiptCheck({
       const logs = logsOf(run, peer, lines);
       // The lines of a template may be spread over several files.
       const all = lines.length > 0 ? [...logs, lines] : logs;
+      const due = all.length === 0 && readsByValue(run) ? firstReceipts(run, peer) : [];
+      if (due.length >= messagesMin) all.push(...announcedLogsOf(run, peer, due));
       if (all.length === 0) return judgeNoLines(run, peer);
       const results = all.map((log) => judge(peer, log, run));
       const [unknown] = results.filter(({ verdict }) => verdict === 'unknown');
@@ -90,6 +104,8 @@ const receiptsLogged = receiptCheck({
     );
     const saw = `${peer} logged ${due.length - missing.length} of ${due.length} messages`;
     if (!isFault(run, missing, due.length)) return passed(saw, ...lines);
+    if (readsByValue(run) && lines.every((line) => line.id === undefined && !hasUnknownValue(line)))
+      return failed(`${peer} logs that a message has arrived, but not the message`, ...lines);
     // If no line has a message that was sent, the adapter misreads the lines.
     if (missing.length === due.length) return unsure(saw, ...missing);
     const certain = missing.filter((copy) => isOverdue(run, copy, lines));
@@ -140,19 +156,6 @@ function judgeNoLines(run: Run, peer: NodeName): CheckResult | [] {
   return missingGossip(run) ?? unsure(`${peer} logged no message`);
 }
 
-/** Whether a line may tell of a message in another form, such as its hash. */
-function mayBeReceipt(line: LoggedLine, due: readonly MessageCopy[]): boolean {
-  const isAnnounced = /(?:rec[ei]|recv|got|new).*(?:gossip|message|msg)|gossip.*from/i;
-  return (
-    due.some(({ atMs }) => line.atMs >= atMs && line.atMs < atMs + logDelayMs) &&
-    (hasHash(line) || isAnnounced.test(wordsIn(line)))
-  );
-}
-
-function hasHash(line: LoggedLine): boolean {
-  return tokensOf(line).some(({ kind }) => kind === 'hash');
-}
-
 /** The messages that a peer got from other peers, long enough ago to be logged. */
 function firstReceipts(run: Run, peer: NodeName): MessageCopy[] {
   const sinceMs = run.startMs(peer);
@@ -174,13 +177,14 @@ function firstReceipts(run: Run, peer: NodeName): MessageCopy[] {
 const receiptsLoggedOnce = invariantCheck({
   rules: ['A8'],
   expected: 'A peer logs a message only once and ignores duplicates.',
+  showsHabit: true,
   isLoadIndependent: true,
   isConclusive: true,
   inspect(run) {
     const messages = new Set<string>();
     const violations = run.checked('peer').flatMap((peer) => {
       // A habit shows only in the whole log.
-      if (isByValue(run, 'peer', 'received') && !run.isComplete) return [];
+      if (readsByValue(run) && !run.isComplete) return [];
       const logs = logsOf(run, peer, run.lines.of(peer, 'received'));
       for (const { id } of logs.flat()) if (id !== undefined) messages.add(`${peer} ${id}`);
       const repeats = logs.map((log) => repeatedReceipts(run, log));
@@ -270,18 +274,25 @@ const receiptsHaveTime = receiptCheck({
     const withoutTime = lines.filter(({ time }) => time === undefined);
     if (!isFault(run, withoutTime, lines.length))
       return passed(`${peer} logs the time of each message`, ...lines);
-    const mayHaveTime = withoutTime.some(
-      (line) => line.mayHaveTime ?? clockPattern.test(line.text),
-    );
+    const mayHaveTime = withoutTime.some((line) => line.mayHaveTime ?? hasOwnClock(run, line));
     return mayHaveTime
       ? unsure(`the lab cannot tell whether the lines of ${peer} have a local time`, ...withoutTime)
       : failed(`${peer} does not log the time of a message`, ...withoutTime);
   },
 });
 
+/** Whether a line has a time of day besides that of its message. */
+function hasOwnClock(run: Run, { id = '', text }: LoggedLine): boolean {
+  const countIn = (some: string): number => some.match(clockPattern)?.length ?? 0;
+  const [copy] = run.traces.of(id)?.copies ?? [];
+  const isQuoted = copy?.text.match(clockPattern)?.every((clock) => text.includes(clock));
+  return countIn(text) > (copy && isQuoted ? countIn(copy.text) : 0);
+}
+
 const messagesInList = livePeerCheck({
   rules: ['A14'],
   expected: 'Each peer keeps a message list: it logs its entries, or it recognizes duplicates.',
+  showsHabit: true,
   none: 'no peer received a duplicate or logged a hash, so no message list showed',
   takes: { count: 'the least number of entries (default: 1)' },
   judge(run, peer) {

@@ -51,6 +51,7 @@ function majorityOf(run: Run): { readonly all: number; readonly needed: number }
 const registersWithMajority = livePeerCheck({
   rules: ['A3'],
   expected: 'Each peer registers with a majority of the seeds: at least ⌊n/2⌋ + 1 of n.',
+  showsHabit: true,
   judge(run, peer) {
     const { all, needed } = majorityOf(run);
     const seeds = seedsOf(run, peer);
@@ -74,6 +75,7 @@ const registersWithMajority = livePeerCheck({
 const keepsSeedConnections = invariantCheck({
   rules: ['A3'],
   expected: 'A peer keeps its connections to the seeds open after it has registered.',
+  showsHabit: true,
   inspect(run) {
     const all = run.checked('peer').flatMap((peer) => run.registrations.of(peer, 0));
     const violations = all.flatMap((one) => {
@@ -95,6 +97,7 @@ const keepsSeedConnections = invariantCheck({
 const seedsKeepConnections = invariantCheck({
   rules: ['A3'],
   expected: 'A seed keeps the connections of its registered peers open.',
+  showsHabit: true,
   takes: { about: 'the seeds (default: all)' },
   inspect(run) {
     const seeds = run.checked('seed');
@@ -162,6 +165,7 @@ function wasReported(run: Run, peer: NodeName, seed: NodeName, untilMs: number):
 const choosesSeedsAtRandom = eventualCheck({
   rules: ['A3'],
   expected: 'Each peer chooses its seeds at random, so that not all choose the same.',
+  showsHabit: true,
   takes: { about: 'the peers (default: all)' },
   isLoadIndependent: true,
   judge(run) {

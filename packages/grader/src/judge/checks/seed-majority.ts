@@ -14,6 +14,8 @@ import type { Run } from '../run.js';
 
 /** The time in which a seed changes its list. An earlier list does not show that it refused. */
 const decisionMs = 3_000;
+/** A text with a port, or with binary data, may be a list that the lab cannot read. */
+const addressPattern = /(?<![\d.])\d{4,5}(?![\d.])|\\u\{/;
 
 /** What the seeds did about one peer. */
 interface Finding {
@@ -86,14 +88,34 @@ function inspectNewcomer(run: Run, peer: NodeName): Finding | undefined {
     .map(({ seed, event }) =>
       failed(`${seed} listed ${peer}, though ${minorityAt(event)} could reach it`, event, first),
     );
-  const isRefused = lists.some(
-    (list) =>
-      hasOthers(list) &&
-      registrations.some(
-        ({ seed, event }) => seed === list.seed && event.atMs + decisionMs <= list.event.atMs,
-      ),
-  );
+  const isRefused = registrations.some(({ seed, event }) => {
+    const isInTime = (one: RunEvent): boolean =>
+      one.atMs >= event.atMs + decisionMs && minorityAt(one) !== undefined;
+    const isLeftOut = lists.some(
+      (one) => one.seed === seed && hasOthers(one) && isInTime(one.event),
+    );
+    return isLeftOut || requestsTurnedDown(run, seed).some(isInTime);
+  });
   return { peer, violations, isRefused: isRefused && isListable(run, peer) };
+}
+
+/**
+ * The requests for its list that a seed has answered with no peer: with an error, an empty list,
+ * or not at all. They count only if the seed has sent the same requester a list at another time,
+ * which shows that it understands the request.
+ */
+function requestsTurnedDown(run: Run, seed: NodeName): RunEvent[] {
+  const lists = run.lists.all.filter((list) => list.seed === seed && hasOthers(list));
+  const requests = [...run.index.messages('register'), ...run.index.messages('list-request')];
+  return requests.filter(({ from, to, atMs }) => {
+    const served = lists.flatMap(({ requester, event }) => (requester === from ? event : []));
+    if (to !== seed || served.length === 0 || !run.couldTalk(from, seed, atMs)) return false;
+    const unread = run.unread
+      .between([seed], [from])
+      .filter(({ text }) => addressPattern.test(text));
+    const isAnswer = (one: RunEvent): boolean => one.atMs >= atMs && one.atMs <= atMs + decisionMs;
+    return atMs + decisionMs <= run.nowMs && ![...served, ...unread].some(isAnswer);
+  });
 }
 
 /** Seeds that never list a guest may not understand its messages. */
@@ -152,12 +174,18 @@ function inspectRemoval(
   const line = run.lines.of(seed, 'removed').find((one) => one.about === peer && counts(one));
   const listedMs = listing?.event.atMs ?? Number.NEGATIVE_INFINITY;
   if (line !== undefined && line.atMs > listedMs) return removal(line);
+  // A seed may send no list without a majority. What it does later shows that it kept the peer.
+  const keptMs = Math.max(
+    ...lists.flatMap(({ peers, event }) => (peers.includes(peer) ? event.atMs : [])),
+    ...run.lines.of(seed, 'removed').flatMap(({ about, atMs }) => (about === peer ? atMs : [])),
+  );
   const isRefused = run.reports.some(
     (one) =>
       one.to === seed &&
       one.message.dead === peer &&
       counts(one) &&
-      one.atMs + decisionMs <= listedMs,
+      minorityOf(run, diedMs, one.atMs + decisionMs) !== undefined &&
+      one.atMs + decisionMs <= keptMs,
   );
   return { violations: [], isRefused };
 }

@@ -1,7 +1,11 @@
 /**
  * When each node was able to act. It was not before it listened, while it was suspended, and after
  * it had exited. Guests are always able to act.
+ *
+ * The connections of a process end before the lab learns of its exit. If a peer reports the death
+ * in between, the downtime begins with the end of the connections, so that the report follows it.
  */
+import { append } from '@hearsay/common/group-by';
 import type { NodeName, RunEvent } from '../../history/run-event.js';
 
 /** A time during which a node could not act. */
@@ -15,19 +19,33 @@ export interface Downtime {
   hasEnded: boolean;
 }
 
+/** On a busy machine, the lab may learn of an exit this late. */
+const exitDelayMsMax = 5_000;
+
 export class Availability {
+  /** When connections of each node ended or failed, since it last sent a message. */
+  private readonly disconnects = new Map<NodeName, number[]>();
+  /** The latest report about each node. The key is undefined for reports that name only an IP. */
+  private readonly reportedMs = new Map<NodeName | undefined, number>();
   private readonly downtimes = new Map<NodeName, Downtime[]>();
   private readonly listened = new Set<NodeName>();
   private readonly starts = new Map<NodeName, number[]>();
 
   apply(event: RunEvent): void {
-    if (event.kind === 'started') {
+    if (event.kind === 'said') {
+      this.disconnects.delete(event.from);
+      if (event.message.kind === 'dead-node') this.reportedMs.set(event.message.dead, event.atMs);
+    } else if (event.kind === 'hung-up' || event.kind === 'unreachable') {
+      append(this.disconnects, event.kind === 'hung-up' ? event.from : event.to, event.atMs);
+    } else if (event.kind === 'started') {
+      this.disconnects.delete(event.node);
       const starts = this.starts.get(event.node) ?? [];
       this.starts.set(event.node, [...starts, event.atMs]);
       // Before its first start a node was down as well.
       if (starts.length === 0 && !this.downtimes.has(event.node)) this.beginDowntime(event, 0);
     } else if (event.kind === 'stopped' || event.kind === 'ended') {
-      const downtime = this.currentDowntime(event.node) ?? this.beginDowntime(event, event.atMs);
+      const fromMs = event.kind === 'ended' ? this.exitMs(event.node, event.atMs) : event.atMs;
+      const downtime = this.currentDowntime(event.node) ?? this.beginDowntime(event, fromMs);
       downtime.hasEnded ||= event.kind === 'ended';
     } else if (event.kind === 'listening') {
       this.listened.add(event.node);
@@ -65,6 +83,12 @@ export class Availability {
   /** When the process that ran at a time was started; 0 for guests. */
   runStartMs(node: NodeName, atMs: number): number {
     return this.starts.get(node)?.findLast((startMs) => startMs <= atMs) ?? 0;
+  }
+
+  private exitMs(node: NodeName, noticedMs: number): number {
+    const reportedMs = Math.max(...[node, undefined].map((one) => this.reportedMs.get(one) ?? 0));
+    const isCause = (atMs: number) => atMs >= noticedMs - exitDelayMsMax && atMs <= reportedMs;
+    return this.disconnects.get(node)?.find(isCause) ?? noticedMs;
   }
 
   private beginDowntime(event: RunEvent & { readonly node: NodeName }, fromMs: number): Downtime {

@@ -4,6 +4,7 @@ import type { NodeName, RunEvent } from '../../history/run-event.js';
 import type { Timing } from '../../history/run-history.js';
 import type { Run } from '../run.js';
 import type { Downtime } from './availability.js';
+import { missesOf } from './misses.js';
 
 /** A node that has ended or is suspended. */
 export interface DeadNode {
@@ -84,9 +85,10 @@ export function latestReportMs({ strikes, livenessMs }: Timing): number {
 }
 
 /**
- * Whether peers could rightly suspect a live node at a time: it had been down for as long as the
- * strikes take, or its connections had been cut. @param reporter the peer that suspects it, if
- * known.
+ * Whether peers could rightly suspect a live node at a time: it had missed enough requests, or
+ * its connections had been cut. If the requests of a peer cannot be counted, the time decides.
+ *
+ * @param reporter the node that suspects it, if known.
  */
 export function isSuspicionJustified(
   run: Run,
@@ -95,12 +97,14 @@ export function isSuspicionJustified(
   reporter?: NodeName,
 ): boolean {
   const sinceMs = atMs - latestReportMs(run.timing);
-  const wasDown = run.availability
-    .downtimesIn(node, sinceMs, atMs)
-    .some(({ toMs, hasEnded, event }) => {
-      const durationMs = Math.min(toMs, atMs) - detectableSinceMs(run, node, event);
-      return hasEnded || durationMs >= earliestReportMs(run.timing);
-    });
+  const wasDown = run.availability.downtimesIn(node, sinceMs, atMs).some((downtime) => {
+    const { toMs, hasEnded, event } = downtime;
+    if (hasEnded) return true;
+    if (event.kind === 'stopped' && reporter !== undefined && run.peers.includes(reporter))
+      return missesOf(run, reporter, node, downtime, atMs).atMost >= run.timing.strikes;
+    const durationMs = Math.min(toMs, atMs) - detectableSinceMs(run, node, event);
+    return durationMs >= earliestReportMs(run.timing);
+  });
   const cuts = run.cuts;
   const wasCut =
     reporter === undefined

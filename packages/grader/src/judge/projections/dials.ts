@@ -6,6 +6,7 @@ import { PairMap } from './pair-map.js';
 interface Connection {
   readonly dial: RunEventOf<'dialed'>;
   messageCount: number;
+  lastMessage?: RunEventOf<'said'>;
   /** Undefined while it is open. */
   end?: RunEventOf<'hung-up'> | RunEventOf<'unreachable'>;
 }
@@ -23,7 +24,9 @@ export class Dials {
     const connection = 'connection' in event ? this.byNumber.get(event.connection) : undefined;
     if (connection === undefined) return;
     if (event.kind === 'hung-up' || event.kind === 'unreachable') connection.end ??= event;
-    if (event.kind === 'said') connection.messageCount += 1;
+    if (event.kind !== 'said') return;
+    connection.messageCount += 1;
+    connection.lastMessage = event;
   }
 
   /** The connections that a node has opened to another, in order of time. */

@@ -3,7 +3,6 @@
  * unreadable message, which may have been the answer.
  */
 
-import { medianOf } from '@hearsay/common/averages';
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
 import { PairMap } from './pair-map.js';
 
@@ -11,6 +10,26 @@ import { PairMap } from './pair-map.js';
 export interface ObservedLivenessRequest {
   readonly event: RunEventOf<'said'> | RunEventOf<'pinged'>;
   answer: 'none' | 'given' | 'unclear';
+  /** When the first answer came, clear or not. */
+  answeredMs?: number;
+}
+
+/** The first request of each round. A request that follows it sooner than this only repeats it. */
+export function roundsOf(
+  requests: readonly ObservedLivenessRequest[],
+  apartMsMin: number,
+): ObservedLivenessRequest[] {
+  let lastMs = Number.NEGATIVE_INFINITY;
+  return requests.filter(({ event: { atMs } }) => {
+    if (atMs - lastMs < apartMsMin) return false;
+    lastMs = atMs;
+    return true;
+  });
+}
+
+/** The time from each request to the next. */
+export function gapsBetween(requests: readonly ObservedLivenessRequest[]): number[] {
+  return requests.slice(1).map(({ event }, at) => event.atMs - (requests[at]?.event.atMs ?? 0));
 }
 
 export class LivenessRequests {
@@ -18,42 +37,43 @@ export class LivenessRequests {
 
   apply(event: RunEvent): void {
     if (event.kind === 'pinged') {
-      const answer = event.answered ? 'given' : 'none';
-      this.requests.getOrCreate(event.node, event.whom).push({ event, answer });
+      const request: ObservedLivenessRequest = event.answered
+        ? { event, answer: 'given', answeredMs: event.atMs }
+        : { event, answer: 'none' };
+      this.requests.getOrCreate(event.node, event.whom).push(request);
     }
     if (event.kind !== 'said') return;
     const { from, to, message } = event;
     if (message.kind === 'liveness-request') {
       this.requests.getOrCreate(from, to).push({ event, answer: 'none' });
-    } else if (message.kind === 'liveness-reply') this.recordAnswer(to, from, 'given');
-    else if (message.kind === 'other') this.recordAnswer(to, from, 'unclear');
+    } else if (message.kind === 'liveness-reply') this.recordAnswer(event, 'given');
+    else if (message.kind === 'other') this.recordAnswer(event, 'unclear');
   }
 
   of(sender: NodeName, receiver: NodeName): readonly ObservedLivenessRequest[] {
     return this.requests.get(sender, receiver) ?? [];
   }
 
-  /** The usual time between two requests to a neighbor that has answered the first. */
-  get medianGapMs(): number | null {
-    const gapsMs = this.requests.values.flatMap((all) =>
-      all.flatMap(({ event, answer }, index) => {
-        const gapMs = (all[index + 1]?.event.atMs ?? 0) - event.atMs;
-        return gapMs > 0 && answer === 'given' ? gapMs : [];
-      }),
-    );
-    return medianOf(gapsMs);
+  /** The times from each answered round of these peers to their next round on the same link. */
+  gapsOf(senders: readonly NodeName[], apartMsMin: number): number[] {
+    const links = senders.flatMap((sender) => [...this.requests.allFrom(sender).values()]);
+    return links.flatMap((requests) => {
+      const rounds = roundsOf(requests, apartMsMin);
+      return gapsBetween(rounds).filter((_, at) => rounds[at]?.answer !== 'none');
+    });
   }
 
   get senders(): ReadonlySet<NodeName> {
     return new Set(this.requests.keys);
   }
 
-  private recordAnswer(sender: NodeName, receiver: NodeName, answer: 'given' | 'unclear'): void {
-    const requests = this.requests.get(sender, receiver) ?? [];
+  private recordAnswer({ from, to, atMs }: RunEventOf<'said'>, answer: 'given' | 'unclear'): void {
+    const requests = this.of(to, from);
     for (let index = requests.length - 1; index >= 0; index -= 1) {
       const request = requests[index] as ObservedLivenessRequest;
       if (request.answer === 'given' || request.answer === answer) break;
       request.answer = answer;
+      request.answeredMs ??= atMs;
     }
   }
 }

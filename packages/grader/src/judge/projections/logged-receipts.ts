@@ -9,7 +9,7 @@ import { type NodeName, roleOf } from '../../history/run-event.js';
 import { findAddress } from '../../program/adapters/partial-address.js';
 import type { Run } from '../run.js';
 import type { LoggedLine } from './log-lines.js';
-import { hasSubsecondTime, type MessageCopy, type MessageTrace } from './message-traces.js';
+import type { MessageCopy, MessageTrace } from './message-traces.js';
 import { type Token, tokensOf, wordingOf } from './text-tokens.js';
 
 /** `mayHaveTime`: a part of the line may be a local time that the lab cannot read. */
@@ -47,7 +47,8 @@ const forwardingRank = 2;
 
 const senderWord = /^(?:from|sender|via|by|source|src)$/i;
 /** A record may go on in lines of its own, such as `From: 127.0.0.1`. */
-const labelPattern = /^\W*(?:local |received )?(?:from|at|sender|source|time)[\w ]{0,12}[:=]/i;
+export const labelPattern =
+  /^\W*(?:local |received )?(?:from|at|sender|source|time)[\w ]{0,12}[:=]/i;
 /** A time that no two lines have by chance. */
 const exactTimePattern = /\.\d{4}|\d{13}/;
 /** A peer may log its own message this long before it sends it. */
@@ -178,10 +179,7 @@ function receiptsAmong(
       senderIn([line, ...beside], others, message.trace) ??
       (isForwarded ? undefined : authorIn(line, message.copy));
     const time = others.find(({ kind }) => kind === 'time')?.text;
-    // A bare message may be the one that the peer forwards, with its own time in the same second.
-    const mayBeRestamped = isForwarded && rest.length === 0 && !hasSubsecondTime(message.trace.id);
-    const mayHaveTime =
-      hasCounter || mayBeRestamped || run.restamping.areNamed || isTimeDetached(line, message.copy);
+    const mayHaveTime = hasCounter || run.restamping.areNamed || isTimeDetached(line, message.copy);
     const found = { ...(from !== undefined && { from }), ...(time !== undefined && { time }) };
     return { ...line, ...found, id: message.trace.id, mayHaveTime };
   });

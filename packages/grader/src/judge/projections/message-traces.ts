@@ -33,7 +33,7 @@ export function isAmbiguous(id: MessageId): boolean {
   return !namesAuthor(id) && !isText && !hasSubsecondTime(id);
 }
 
-export function hasSubsecondTime(id: MessageId): boolean {
+function hasSubsecondTime(id: MessageId): boolean {
   const [time = ''] = id.split(' ');
   const fraction = /(?:^\d+|:\d\d)[.,](\d+)/.exec(time)?.[1];
   // Some programs print zeros after whole seconds.

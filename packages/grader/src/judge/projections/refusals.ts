@@ -1,8 +1,9 @@
 /**
  * Peers that were refused as neighbors and still send gossip or liveness requests. They may do so
  * after either side has accepted the other, or after the refusing peer has sent such a message
- * itself. In a program that confirms connect requests, hanging up without an answer is a refusal,
- * if its own peers do that too.
+ * itself. In a program that confirms connect requests, hanging up without an answer is a refusal.
+ * A peer that respects it has shown the right behavior. A peer that ignores it is blamed only if
+ * the program's own peers refuse in this way.
  */
 
 import type { NodeName, RunEvent, RunEventOf } from '../../history/run-event.js';
@@ -36,7 +37,13 @@ export class Refusals {
   }
 
   wasRefused(peer: NodeName): boolean {
-    return this.refusals.some((refusal) => refusal.to === peer && this.counts(refusal));
+    const areAllRespected = this.areRequestsConfirmed && this.allIgnored.length === 0;
+    return this.of(peer).some((one) => areAllRespected || this.counts(one));
+  }
+
+  /** All refusals that a peer has got, in words or by a closed connection. */
+  of(peer: NodeName): Refusal[] {
+    return this.refusals.filter(({ to }) => to === peer);
   }
 
   /** The refusals that a peer has to respect, since it was not accepted later. */

@@ -110,7 +110,11 @@ items:
     item: A peer reports a neighbor as dead only after three missed liveness replies in a row
     formerly: [It calls nobody dead before three misses in a row]
     points: 4
-    shown-by: [two-misses/not-reported, killed-peer/three-misses-first, quiet/not-reported]
+    shown-by:
+      - two-misses/not-reported
+      - killed-peer/three-misses-first
+      - quiet/not-reported
+      - stopped-peer/three-misses-first
   - id: reports-to-all-seeds
     item: A peer sends a complete dead-node message to every seed that it is registered with
     formerly:

@@ -131,7 +131,11 @@ items:
     item: A peer reports a neighbor as dead only after three missed liveness replies in a row
     formerly: [It calls nobody dead before three misses in a row]
     points: 4
-    shown-by: [two-misses/not-reported, killed-peer/three-misses-first, quiet/not-reported]
+    shown-by:
+      - two-misses/not-reported
+      - killed-peer/three-misses-first
+      - quiet/not-reported
+      - stopped-peer/three-misses-first
   - id: reports-to-all-seeds
     item: A peer sends a complete dead-node message to every seed that it is registered with
     formerly:
@@ -201,7 +205,10 @@ advice:
   - id: seed-returns
     item: The network keeps working while a seed is down, and after the seed restarts
     formerly: ["The network goes on when a seed dies, and when it returns"]
-    shown-by: [seed-returns/registers-with-majority, seed-returns/gossip-reaches-everyone]
+    shown-by:
+      - seed-returns/registers-with-majority
+      - seed-returns/gossip-reaches-everyone
+      - seed-returns/listed
   - id: partition-heals
     item: The peers reconnect after a network partition heals
     formerly: [A network that was split becomes one again]

@@ -23,6 +23,11 @@ steps:
     rule: A5
     within: 10s
     points: 1
+  - expect: listed
+    about: peer 4
+    rule: A2
+    within: 5s
+    points: 1
   - restart: seed 1
   - start: peer 5
   - expect: gossip-reaches-everyone

@@ -9,6 +9,11 @@ steps:
   - wait-for: overlay-connected
     within: 5s + 2 gossip
   - stop: peer 1
+  # The lab sees every request to a frozen peer, so it can count the misses exactly.
+  - expect: three-misses-first
+    about: peer 1
+    rule: A11
+    points: 2
   - expect: reports-dead
     about: peer 1
     rule: A11

@@ -11,7 +11,9 @@ steps:
     rule: A6
     points: 4
   - expect: liveness-interval
+    count: 3
     rule: A10
+    within: 4 liveness
   - wait-for: has-neighbors
     within: 5s
   - wait: 2 gossip

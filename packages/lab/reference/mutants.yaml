@@ -98,6 +98,67 @@ mutants:
         find: self.gossip_rounds < self.options.gossip_count
         with: self.gossip_rounds <= self.options.gossip_count
 
+  - name: nine-messages
+    defect: It sends one message too few.
+    loses: [gossips-on-time]
+    replace:
+      - in: peer.py
+        find: self.gossip_rounds < self.options.gossip_count
+        with: self.gossip_rounds < self.options.gossip_count - 1
+
+  - name: gossip-every-4-seconds
+    defect: Its gossip interval is one second too short.
+    loses: [gossips-on-time]
+    replace:
+      # Without these options, the program runs at its own intervals.
+      - &own-gossip { in: adapter.yaml, find: " --gossip-interval {gossip-seconds}", with: "" }
+      - &own-liveness {
+          in: adapter.yaml,
+          find: " --liveness-interval {liveness-seconds}",
+          with: "",
+        }
+      - { in: peer.py, find: default=5, with: default=4 }
+
+  - name: gossip-every-6-seconds
+    defect: Its gossip interval is one second too long.
+    loses: [gossips-on-time]
+    replace: [*own-gossip, *own-liveness, { in: peer.py, find: default=5, with: default=6 }]
+
+  - name: liveness-every-12-seconds
+    rubric: 2024.yaml
+    defect: Its liveness interval is one second too short.
+    loses: [probes-and-answers]
+    replace: [*own-gossip, *own-liveness, { in: peer.py, find: default=13, with: default=12 }]
+
+  - name: liveness-every-14-seconds
+    rubric: 2024.yaml
+    defect: Its liveness interval is one second too long.
+    loses: [probes-and-answers]
+    replace: [*own-gossip, *own-liveness, { in: peer.py, find: default=13, with: default=14 }]
+
+  - name: five-neighbors
+    rubric: 2024.yaml
+    defect: It connects to five peers, one too many.
+    loses: [four-neighbors]
+    replace:
+      - { in: peer.py, find: PICKS = 3, with: PICKS = 5 }
+
+  - name: dead-after-two-misses
+    defect: It reports a neighbor after two unanswered liveness requests, one too few.
+    loses: [three-misses-first]
+    replace:
+      - in: peer.py
+        find: neighbor.misses >= self.options.strikes
+        with: neighbor.misses >= self.options.strikes - 1
+
+  - name: dead-after-four-misses
+    defect: It reports a neighbor after four unanswered liveness requests, one too many.
+    loses: [three-misses-first]
+    replace:
+      - in: peer.py
+        find: neighbor.misses >= self.options.strikes
+        with: neighbor.misses > self.options.strikes
+
   - name: dead-after-one-miss
     defect: It reports a neighbor after a single unanswered liveness request.
     loses: [three-misses-first]
@@ -324,6 +385,15 @@ mutants:
         find: (len(self.other_seeds) + 1) // 2 + 1
         with: len(self.other_seeds) // 2 + 1
 
+  - name: majority-is-not-enough
+    rubric: 2026.yaml
+    defect: The seeds need one vote more than a majority, so two of three list no new peer.
+    loses: [seed-returns]
+    replace:
+      - in: voter.py
+        find: (len(self.other_seeds) + 1) // 2 + 1
+        with: (len(self.other_seeds) + 1) // 2 + 2
+
   - name: seeds-obey
     rubric: 2026.yaml
     defect: The seeds vote as the proposer does, and remove a peer when another seed has removed it.
@@ -388,6 +458,13 @@ controls:
       - in: peer.py
         find: "{time.time():.3f}:{self.address}:GOSSIP"
         with: "{int(time.time())}:{self.address}:GOSSIP"
+
+  - name: one-seed-more
+    difference: It registers with one seed more than a majority, which the assignment allows.
+    replace:
+      - in: peer.py
+        find: random.sample(seeds, self.majority)
+        with: random.sample(seeds, min(len(seeds), self.majority + 1))
 
   - name: no-last-newline
     difference: The last line of its config.txt has no newline.

@@ -12,6 +12,7 @@ import type { GradedProgram } from '../grade/start-problem.js';
 import { loadAdapter } from '../program/adapters/load-adapter.js';
 import { findProgramFolder, ownAdapterFile } from '../program/submission/program-folder.js';
 import { contentHash, removeFolder } from '../program/submission/submission-files.js';
+import { asReleased } from '../run/scenario/added-expectations.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { formatProblem } from '../yaml/problem.js';
 import { judgeHash } from './judge-hash.js';
@@ -177,7 +178,9 @@ async function makeRunnable(
     // The adapters of the first version had no `examples`.
     const { examples, ...formerAdapter } = adapter;
     const adapters = Object.keys(examples).length === 0 ? [adapter, formerAdapter] : [adapter];
-    const hashes = [scenarios, ...withFormerTexts(scenarios)].flatMap((hashed) =>
+    const released = scenarios.map(asReleased);
+    const forms = [scenarios, released, released.map(withoutTexts), ...withFormerTexts(released)];
+    const hashes = forms.flatMap((hashed) =>
       adapters.map((described) => hashOf(hashed, described)),
     );
     const earlierRunHashes = [...new Set(hashes)];

@@ -11,6 +11,7 @@ import type { Shard } from '@hearsay/runtime/cli/shard';
 import { z } from 'zod';
 import { type Rubric, stableName } from '../grade/rubric.js';
 import { withShippedNames } from '../grade/shipped-names.js';
+import { asReleased, isAddedExpectation } from '../run/scenario/added-expectations.js';
 import { replaceFile, withoutTexts } from './saved-grading.js';
 
 const fileName = 'shard.json';
@@ -89,12 +90,16 @@ function readShardFile(folder: string): Result<FoundShard, string> {
   }
 }
 
-/** A rubric stays the same when its items and scenarios are reworded. */
+/** A rubric stays the same when its items and scenarios are reworded or made more exact. */
 function withoutWording({ title, items, scenarios }: Rubric): unknown {
   return {
     title,
-    items: items.map((item) => [stableName(item), item.points, item.shownBy]),
-    scenarios: scenarios.map(withoutTexts),
+    items: items.map((item) => [
+      stableName(item),
+      item.points,
+      item.shownBy.filter((one) => !isAddedExpectation(one)),
+    ]),
+    scenarios: scenarios.map(asReleased).map(withoutTexts),
   };
 }
 

@@ -5,6 +5,7 @@
  */
 import type { Verdict } from '../judge/check.js';
 import { type Outcome, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
+import { isAddedExpectation } from '../run/scenario/added-expectations.js';
 import { type Rubric, type RubricItem, scoredExpectations } from './rubric.js';
 
 /** An expectation together with its scenario. */
@@ -72,9 +73,13 @@ export function gradeOf(
     outcomesByReference.set(`${one.scenario}/${one.name}`, outcome);
   }
   chargeCrashesOnce(rubric, outcomesByReference);
+  const isNewerThanRun = (reference: string): boolean =>
+    isAddedExpectation(reference) && reports.some(({ id }) => reference.startsWith(`${id}/`));
   const items = rubric.items.map((item): GradedItem => {
     const outcomes = item.shownBy.flatMap((reference) => outcomesByReference.get(reference) ?? []);
-    const isWhole = outcomes.length === item.shownBy.length;
+    const isWhole = item.shownBy.every(
+      (one) => outcomesByReference.has(one) || isNewerThanRun(one),
+    );
     const verdict = verdictOfAll(isWhole ? outcomes : [...outcomes, { verdict: 'unknown' }]);
     const decision = corrections.get(item.item);
     const takesRuling = notGraded.length === 0 && isInapplicable({ ...item, outcomes });

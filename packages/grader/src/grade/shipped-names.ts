@@ -5,7 +5,6 @@
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { isDeepStrictEqual } from 'node:util';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { readYamlFile } from '../yaml/yaml-file.js';
 import {
@@ -36,10 +35,11 @@ export function withShippedNames(stored: Rubric): Rubric {
     const items = shipped.flatMap((today, index) => {
       const copy = stored.items[index];
       if (copy === undefined || !isCopyOf(today, copy)) return [];
-      if (copy.points !== today.points || !isDeepStrictEqual(copy.shownBy, today.shownBy))
-        return [];
-      const added = copy.item === today.item ? [] : [today.item];
-      return { ...today, item: copy.item, formerly: [...(today.formerly ?? []), ...added] };
+      // Today's item may have more expectations than the stored reports have.
+      const { item, points, shownBy } = copy;
+      if (points !== today.points || shownBy.some((one) => !today.shownBy.includes(one))) return [];
+      const added = item === today.item ? [] : [today.item];
+      return { ...today, item, shownBy, formerly: [...(today.formerly ?? []), ...added] };
     });
     if (items.length === shipped.length && items.length === stored.items.length)
       return { ...stored, items };

@@ -1,0 +1,36 @@
+/** A class that a release has graded keeps its marks, though the scenarios have gained checks. */
+import { expect, test } from 'vitest';
+import { jsonHash, withoutTexts } from '../../src/class/saved-grading.js';
+import { gradeOf } from '../../src/grade/grade.js';
+import { loadRubric } from '../../src/grade/rubric.js';
+import { asReleased, isAddedExpectation } from '../../src/run/scenario/added-expectations.js';
+import { outcome, report } from '../report/sample-reports.js';
+
+// The release 29134f90 has computed these hashes from its own files.
+test.each([
+  ['2024', '2ec4a5415c0c5873'],
+  ['2025', 'e7029664ca2eb552'],
+  ['2026', '2766318940992883'],
+  ['files', '13f654655ebdf4f1'],
+  ['graph', '680f38a0b943dd79'],
+])(
+  'the lab knows every change of rubrics/%s.yaml and its scenarios since the release',
+  (name, hash) => {
+    const rubric = loadRubric(`rubrics/${name}.yaml`);
+    if (!rubric.ok) throw new Error(JSON.stringify(rubric.error));
+    const { scenarios, items } = rubric.value;
+    const shown = items.map(({ shownBy }) => shownBy.filter((one) => !isAddedExpectation(one)));
+    expect(jsonHash([scenarios.map(asReleased).map(withoutTexts), shown]).slice(0, 16)).toBe(hash);
+  },
+);
+
+test('an added expectation may be missing from an old report, but its scenario must have run', () => {
+  const shownBy = ['quiet/not-reported', 'stopped-peer/three-misses-first'];
+  const rubric = { title: 'Ours', items: [{ item: 'misses', points: 4, shownBy }], scenarios: [] };
+  const quiet = report('quiet', { outcomes: [outcome('not-reported', { verdict: 'pass' })] });
+  const stopped = report('stopped-peer', {
+    outcomes: [outcome('reports-dead', { verdict: 'pass' })],
+  });
+  expect(gradeOf('student-a', rubric, [quiet, stopped])).toMatchObject({ earned: 4, open: 0 });
+  expect(gradeOf('student-a', rubric, [quiet])).toMatchObject({ earned: 0, open: 4 });
+});

@@ -15,6 +15,7 @@ import type { GradedProgram } from '../grade/start-problem.js';
 import { adapterMisfit } from '../program/submission/program-folder.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import { asDraft, type GradingSetup, gradeAndWrite } from '../report/grading-setup.js';
+import { withoutAdded } from '../run/scenario/added-expectations.js';
 import type { ScheduleCallbacks } from '../run/schedule.js';
 import { runSuite, type ScheduleOptions } from '../run/suite-run.js';
 import type { OverviewOptions } from './class-overview.js';
@@ -134,7 +135,11 @@ export async function updateGrade(
   const setup = isDraft ? asDraft(given) : given;
   const weightHash = gradingHashOf(student, setup);
   if (graded.weightHash === weightHash) return saved;
-  const hasSamePoints = [setup, withFormerTitles(setup)].some((worded) =>
+  const released = {
+    ...setup,
+    rubric: { ...setup.rubric, items: setup.rubric.items.map(withoutAdded) },
+  };
+  const hasSamePoints = [setup, released, withFormerTitles(released)].some((worded) =>
     samePointsVersions.some(
       (version) => graded.weightHash === gradingHashOf(student, worded, version),
     ),

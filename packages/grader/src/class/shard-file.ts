@@ -11,7 +11,7 @@ import type { Shard } from '@hearsay/runtime/cli/shard';
 import { z } from 'zod';
 import { type Rubric, stableName } from '../grade/rubric.js';
 import { withShippedNames } from '../grade/shipped-names.js';
-import { asReleased, isAddedExpectation } from '../run/scenario/added-expectations.js';
+import { asReleased, withoutAdded } from '../run/scenario/added-expectations.js';
 import { replaceFile, withoutTexts } from './saved-grading.js';
 
 const fileName = 'shard.json';
@@ -94,11 +94,7 @@ function readShardFile(folder: string): Result<FoundShard, string> {
 function withoutWording({ title, items, scenarios }: Rubric): unknown {
   return {
     title,
-    items: items.map((item) => [
-      stableName(item),
-      item.points,
-      item.shownBy.filter((one) => !isAddedExpectation(one)),
-    ]),
+    items: items.map((item) => [stableName(item), item.points, withoutAdded(item).shownBy]),
     scenarios: scenarios.map(asReleased).map(withoutTexts),
   };
 }

@@ -47,7 +47,7 @@ function noGradeLines(notGraded: readonly string[]): string[] {
   ];
 }
 
-/** No platform has a status for an open item, so the name says it. */
+/** Where a platform knows only passed and failed, the name says that an item is open. */
 function testName({ title, verdict, label, points }: ItemView): string {
   if (label === 'inapplicable') return `OPEN, not applicable: ${title}`;
   if (verdict === 'unknown') return `OPEN: ${title}`;
@@ -91,7 +91,7 @@ const statuses = { pass: 'pass', fail: 'fail', unknown: 'error' } as const;
 export function classroomResults(view: GradeView) {
   const { scored, score, possible, notGraded } = view;
   const tests = withFaults(view).map((item) => ({
-    name: testName(item),
+    name: item.title,
     status: statuses[item.verdict],
     message: [...(item.open > 0 ? notGraded : []), item.explanation].join('\n\n') || null,
     test_code: item.shownBy.join(' '),

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { jsonHash, withoutTexts } from '../../src/class/saved-grading.js';
 import { gradeOf } from '../../src/grade/grade.js';
 import { loadRubric } from '../../src/grade/rubric.js';
-import { asReleased, isAddedExpectation } from '../../src/run/scenario/added-expectations.js';
+import { asReleased, withoutAdded } from '../../src/run/scenario/added-expectations.js';
 import { outcome, report } from '../report/sample-reports.js';
 
 // The release 29134f90 has computed these hashes from its own files.
@@ -19,7 +19,7 @@ test.each([
     const rubric = loadRubric(`rubrics/${name}.yaml`);
     if (!rubric.ok) throw new Error(JSON.stringify(rubric.error));
     const { scenarios, items } = rubric.value;
-    const shown = items.map(({ shownBy }) => shownBy.filter((one) => !isAddedExpectation(one)));
+    const shown = items.map((item) => withoutAdded(item).shownBy);
     expect(jsonHash([scenarios.map(asReleased).map(withoutTexts), shown]).slice(0, 16)).toBe(hash);
   },
 );

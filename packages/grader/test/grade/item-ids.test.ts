@@ -14,6 +14,7 @@ import { type FoundShards, readShards } from '../../src/class/shard-file.js';
 import { loadCorrections } from '../../src/grade/corrections.js';
 import { gradeOf } from '../../src/grade/grade.js';
 import { loadRubric, type Rubric, withoutIds } from '../../src/grade/rubric.js';
+import { asReleased, withoutAdded } from '../../src/run/scenario/added-expectations.js';
 import { loadVariations } from '../../src/selftest/selftest.js';
 import { folderWith } from '../class/temporary-folder.js';
 import { outcome, report, samplePlayed } from '../report/sample-reports.js';
@@ -172,10 +173,10 @@ test.each([
 function releasedRubric(): Rubric {
   const titles = Object.keys(released['2025.yaml'] ?? {});
   const items = withoutIds(rubric.items).map((one, index) => ({
-    ...one,
+    ...withoutAdded(one),
     item: `${titles[index]}`,
   }));
-  const scenarios = rubric.scenarios.map((one) => ({
+  const scenarios = rubric.scenarios.map(asReleased).map((one) => ({
     ...one,
     scenario: { ...one.scenario, title: 'Other words' },
   }));

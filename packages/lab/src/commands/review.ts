@@ -25,7 +25,7 @@ import { labCommand, loaded } from './lab-command.js';
 
 const program = {
   name: 'lab review',
-  summary: 'Shows the open and doubtful items of a class in the browser, and saves your decisions.',
+  summary: 'Shows the open and failed items of a class in the browser, and saves your decisions.',
   examples: {
     'lab review ../class': 'after `lab grade-all ../class`',
     'lab review results': 'after `lab grade-all ../class --out results`',

@@ -13,6 +13,13 @@ export function isAddedExpectation(reference: string): boolean {
   return added.some((one) => `/${reference}`.endsWith(`/${one}`));
 }
 
+/** An item of a rubric with the expectations that it had in the releases. */
+export function withoutAdded<Item extends { readonly shownBy: readonly string[] }>(
+  item: Item,
+): Item {
+  return { ...item, shownBy: item.shownBy.filter((one) => !isAddedExpectation(one)) };
+}
+
 /** A scenario with the steps that it had in the releases. */
 export function asReleased({ id, scenario }: NamedScenario): NamedScenario {
   const steps = scenario.steps.flatMap((step) => {

@@ -77,6 +77,7 @@ const protocolPassages = [
   `a sample of up to ${LIMITS.sampledPeersMax} peers`,
   `answer there within ${time(LIMITS.dialBackMs)}`,
   `waits ${time(LIMITS.connectAnswerMs)} for the answer`,
+  `a seed is silent for ${time(LIMITS.silentSeedMs)}, or a peer for ${time(LIMITS.silentPeerMs)}`,
   `the lost neighbor for ${time(LIMITS.lostNeighborMs)}`,
   `more than ${time(LIMITS.messageWindowMs)} old`,
   `more than ${time(LIMITS.clockSkewMs)} in the future`,

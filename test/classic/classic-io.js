@@ -68,14 +68,15 @@ const ips = /\d+\.\d+\.\d+\.\d+/g;
 
 /**
  * Prints GARBLED if a read holds more than one message. It is known by a second title, by one IP
- * more than the message has, or by a line end, which no classic message contains.
+ * more than the message has, or by a line end, which no classic message contains. The one after
+ * Hearsay's marker is part of a field that classic programs ignore.
  */
 export function checkForGlue(text) {
   const ipsOfOne = /^(?:Dead Node|Liveness Reply)/.test(text) ? 2 : 1;
   const many =
     (text.match(titles) ?? []).length > 1 ||
     (text.match(ips) ?? []).length > ipsOfOne ||
-    /[\r\n]/.test(text);
+    /[\r\n]/.test(text.replace(/:Hearsay\/1\n$/, ''));
   if (many) print('GARBLED', text);
 }
 

@@ -313,5 +313,8 @@ describe('neighbors of both kinds', () => {
     const slow = await joinClassic(seeds, '--listen-after-ms', '6000');
     expect(neighbor.records('strike').length).toBeGreaterThan(0);
     await expectGossipToReach([slow, neighbor], [slow, neighbor]);
+    expect([...slow.fieldsOf('CONNECTED'), ...slow.fieldsOf('ACCEPTED')]).toEqual([
+      neighbor.address,
+    ]);
   });
 });

@@ -116,6 +116,18 @@ test('with --transport tls all connections are encrypted, and the network forms'
   }
 });
 
+test('with --format literal the messages have no port, and each peer has an IP', async () => {
+  const run = startLab('--format', 'literal', '--peers', '2', '--json');
+  await expect.poll(() => run.stderr, { timeout: 60_000 }).toMatch(/ 2 peers · messages [1-9]/);
+  run.child.kill('SIGINT');
+  expect(await run.ended).toBe(0);
+  const lastLog = readFileSync(join(folder, JSON.parse(run.stdout).logs.at(-1)), 'utf8');
+  const senders = lastLog.match(/(?<="Liveness Request:[\d.]+:)[^"]+/g) ?? [];
+  expect(senders.join()).not.toContain(':');
+  // The seeds keep their IP, and macOS has no other.
+  expect(new Set(senders).size).toBe(process.platform === 'darwin' ? 1 : 3);
+});
+
 test('in a mesh all notice a killed peer, and the mesh is complete again with a new one', async () => {
   const run = startLab('--overlay', 'mesh', '--peers', '4', '--kill-one', '--json');
   const formed = () => run.stderr.match(/the mesh is complete: all 4 peers are connected/g)?.length;

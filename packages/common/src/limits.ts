@@ -316,6 +316,15 @@ export const LIMITS = {
   /** Milliseconds for the answer to a connect request; a full classic peer never answers. */
   connectAnswerMs: 1_500,
   /**
+   * Milliseconds of silence after which an unknown seed gets the registration without the tag. A
+   * slower seed gets both, so this leaves room for a program that sleeps two seconds.
+   */
+  silentSeedMs: 2_100,
+  /** Milliseconds of such silence after a connect request. They count toward `connectAnswerMs`. */
+  silentPeerMs: 1_200,
+  /** Milliseconds for the next reaction of a program that has just reacted to the tag. */
+  reactionMs: 300,
+  /**
    * Milliseconds for that answer after a TLS handshake. Only Hearsay peers use TLS, and they always
    * answer, so giving up on a slow one would only waste the handshake.
    */

@@ -11,7 +11,6 @@ import {
   type Address,
   formatAddress,
   formatEndpoint,
-  isWildcardIp,
   type NodeId,
   sameAddress,
 } from '@hearsay/common/address';
@@ -208,7 +207,7 @@ export class Seed extends BaseNode {
     const fingerprint = isClosed ? undefined : connection.fingerprint;
     if (existing?.listRate.take(this.runtime.monotonicMs()) === false)
       return this.log.recordDropped('too many requests', text, from);
-    const address = addressOfSender(connection, message.peer);
+    const address = connection.addressOfSender(message.peer);
     const id = formatAddress(address);
     // All registrations are logged (A13), including refused ones.
     const refuse = (reason: string) =>
@@ -317,12 +316,3 @@ export class Seed extends BaseNode {
 }
 
 type RegisterMessage = Message & { kind: 'register' };
-
-/**
- * A Hearsay peer, or a user with `nc`, announces its own address. A classic program does not know
- * its own IP, so the seed takes that of the socket, as it does for a wildcard.
- */
-function addressOfSender({ isLineFramed, remote }: Connection, announced: Address): Address {
-  if (isLineFramed && !isWildcardIp(announced.ip)) return announced;
-  return { ip: remote.ip, port: announced.port };
-}

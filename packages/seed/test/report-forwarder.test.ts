@@ -25,7 +25,7 @@ class ScriptedSeed {
     this.server = harness.simulator.listen(toAddress(address), {
       onData: (client, text) => {
         this.received.push({ atMs: harness.simulator.nowMs, text, client });
-        if (answer !== undefined && text.endsWith(':Hearsay/1')) client.send(answer);
+        if (answer !== undefined && text.endsWith(':Hearsay/1\n')) client.send(answer);
       },
     });
   }
@@ -58,7 +58,7 @@ describe('Membership: an accepted report is forwarded to the other seeds of the 
     harness.run(5_000);
     for (const otherSeed of otherSeeds) {
       expect(otherSeed.texts.join('')).toBe(
-        `Dead Node:${a}:Hearsay/1Dead Node Forwarded:${b}\nDead Node Forwarded:${c}\n`,
+        `Dead Node:${a}:Hearsay/1\nDead Node Forwarded:${b}\nDead Node Forwarded:${c}\n`,
       );
       expect(otherSeed.server.accepted).toHaveLength(1);
       expect(otherSeed.server.accepted[0]?.ended).toBe(false);
@@ -88,7 +88,7 @@ describe('Membership: an accepted report is forwarded to the other seeds of the 
     for (let n = 0; n < 5; n += 1) harness.report('127.0.0.1:6002');
     harness.run(3_000);
     expect(otherSeed.texts).toEqual([
-      `Dead Node:127.0.0.1:6002:1700000000.5:${reporter}:Hearsay/1`,
+      `Dead Node:127.0.0.1:6002:1700000000.5:${reporter}:Hearsay/1\n`,
     ]);
   });
 
@@ -100,7 +100,7 @@ describe('Membership: an accepted report is forwarded to the other seeds of the 
     harness.report('127.0.0.1');
     harness.run(3_000);
     expect(harness.removals).toHaveLength(3);
-    expect(otherSeed.texts).toEqual([`Dead Node:127.0.0.1:1700000000.5:${reporter}:Hearsay/1`]);
+    expect(otherSeed.texts).toEqual([`Dead Node:127.0.0.1:1700000000.5:${reporter}:Hearsay/1\n`]);
   });
 
   test('--trust-reports: an accepted report is forwarded too', () => {
@@ -159,7 +159,9 @@ describe('Membership: a report that another seed forwarded', () => {
     harness.run(10);
     harness.report('127.0.0.1:6001', '127.0.0.1:6098');
     harness.run(2_000);
-    expect(third.texts).toEqual(['Dead Node:127.0.0.1:6001:1700000000.5:127.0.0.1:6098:Hearsay/1']);
+    expect(third.texts).toEqual([
+      'Dead Node:127.0.0.1:6001:1700000000.5:127.0.0.1:6098:Hearsay/1\n',
+    ]);
   });
 });
 
@@ -169,11 +171,11 @@ describe('To classic seeds', () => {
     const otherSeed = classicSeed(harness, '127.0.0.1:5002');
     const [first, ...reports] = reportDeadPeers(harness, 6);
     harness.run(1_000);
-    expect(otherSeed.texts).toEqual([`Dead Node:${first}:Hearsay/1`]);
+    expect(otherSeed.texts).toEqual([`Dead Node:${first}:Hearsay/1\n`]);
     harness.run(2_000);
     const later = reportDeadPeers(harness, 2, 6_101);
     harness.run(60_000);
-    const marked = [first, ...reports, ...later].map((report) => `Dead Node:${report}:Hearsay/1`);
+    const marked = [first, ...reports, ...later].map((report) => `Dead Node:${report}:Hearsay/1\n`);
     expect(otherSeed.texts).toEqual(marked);
     const times = otherSeed.received.map(({ atMs }) => atMs);
     for (const [n, atMs] of times.slice(1).entries()) {
@@ -204,14 +206,14 @@ describe('To classic seeds', () => {
       const reports = reportDeadPeers(harness, 2);
       harness.runUntil(() => otherSeed.received.length === 1);
       harness.run(harness.limits.seedAnswerMs + moreMs);
-      const marked = reports.map((report) => `Dead Node:${report}:Hearsay/1`);
+      const marked = reports.map((report) => `Dead Node:${report}:Hearsay/1\n`);
       expect(otherSeed.texts).toEqual(marked.slice(0, count));
     },
   );
 
   test.each([
     ['below', -1, 'Dead Node Forwarded:', '\n'],
-    ['above', 1, 'Dead Node:', ':Hearsay/1'],
+    ['above', 1, 'Dead Node:', ':Hearsay/1\n'],
   ])(
     'seedAnswerMs: an answer %s the limit shows the kind in time or not',
     (_, moreMs, before, after) => {
@@ -266,7 +268,7 @@ describe('Membership: another seed that is unavailable does no harm', () => {
     const second = hearsaySeed(harness, '127.0.0.1:5002');
     const [later] = reportDeadPeers(harness, 1, 6_101);
     harness.run(5_000);
-    expect(second.texts).toEqual([`Dead Node:${later}:Hearsay/1`]);
+    expect(second.texts).toEqual([`Dead Node:${later}:Hearsay/1\n`]);
   });
 
   test('a closed connection is opened again for the next report, with the tag', () => {
@@ -279,7 +281,7 @@ describe('Membership: another seed that is unavailable does no harm', () => {
     const [later] = reportDeadPeers(harness, 1, 6_101);
     harness.run(2_000);
     expect(otherSeed.server.accepted).toHaveLength(2);
-    expect(otherSeed.texts.at(-1)).toBe(`Dead Node:${later}:Hearsay/1`);
+    expect(otherSeed.texts.at(-1)).toBe(`Dead Node:${later}:Hearsay/1\n`);
   });
 
   test('a classic seed that has replaced it is detected', () => {
@@ -294,8 +296,8 @@ describe('Membership: another seed that is unavailable does no harm', () => {
     const [first, second] = reportDeadPeers(harness, 2, 6_101);
     harness.run(5_000);
     expect(classic.texts).toEqual([
-      `Dead Node:${first}:Hearsay/1`,
-      `Dead Node:${second}:Hearsay/1`,
+      `Dead Node:${first}:Hearsay/1\n`,
+      `Dead Node:${second}:Hearsay/1\n`,
     ]);
   });
 
@@ -310,7 +312,7 @@ describe('Membership: another seed that is unavailable does no harm', () => {
     harness.run(20);
     const reports = reportDeadPeers(harness, waiting, 6_101);
     harness.run(5_000);
-    const marked = reports.slice(0, 4).map((each) => `Dead Node:${each}:Hearsay/1`);
+    const marked = reports.slice(0, 4).map((each) => `Dead Node:${each}:Hearsay/1\n`);
     expect(otherSeed.texts.slice(1)).toEqual(marked);
   });
 });

@@ -156,10 +156,10 @@ export type AnswerScript = (text: string, ownAddress: Address) => string | undef
  * Reply:ts:ip:port:ip:port`.
  */
 export const livenessAnswer: AnswerScript = (text, ownAddress) => {
-  const request = /^Liveness Request:([\d.]+):(\[.*\]|[\d.]+):(\d+)$/.exec(text);
+  const request = /^Liveness Request:([\d.]+):(\[.*\]|[\d.]+)(:\d+)?$/.exec(text);
   if (request === null) return undefined;
-  const [, timestamp, ip, port] = request;
-  return `Liveness Reply:${timestamp}:${ip}:${port}:${formatAddress(ownAddress)}`;
+  const [, timestamp, ip, port = ''] = request;
+  return `Liveness Reply:${timestamp}:${ip}${port}:${formatAddress(ownAddress)}`;
 };
 
 /** A listener that answers liveness requests in the format in which they arrive. */

@@ -345,10 +345,9 @@ class LiveNetwork {
 function defaultSeedLines({ isDefault, config }: PreflightResult, options: StartOptions) {
   if (!isDefault) return [];
   const tls = transportOf(options) === 'tls' ? ' --transport tls' : '';
-  const literal = options.format === 'literal' ? ' --format literal' : '';
   return [
     'no config.txt here: using the three default seeds, 127.0.0.1:5001 to 5003',
-    `to join: ${typedCommand('peer')} --config ${typedPath(displayPath(config))}${tls}${literal}`,
+    `to join: ${typedCommand('peer')} --config ${typedPath(displayPath(config))}${tls}`,
   ];
 }
 

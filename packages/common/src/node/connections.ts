@@ -8,7 +8,7 @@
  * are bounded.
  */
 
-import { type Address, addressOf, formatAddress, type NodeId } from '../address.js';
+import { type Address, addressOf, formatAddress, isWildcardIp, type NodeId } from '../address.js';
 import type { Fingerprint } from '../fingerprint.js';
 import type { Limits } from '../limits.js';
 import { decode, encode } from '../protocol/codec.js';
@@ -40,6 +40,8 @@ export interface ConnectionHandler {
    * Whether an unterminated text is complete without waiting for a pause, such as an expected list.
    */
   isComplete?(connection: Connection, text: string): boolean;
+  /** Only an empty line has arrived, which is no message but may stand for an empty list. */
+  emptyLineReceived?(connection: Connection): void;
   /** The other side sends no more but still reads. Without this method the connection is closed. */
   ended?(connection: Connection): void;
   /** The connection is closed, or the dial has failed. */
@@ -58,11 +60,11 @@ export class Connection {
   /** Monotonic milliseconds when the other side last sent bytes, or when the connection opened. */
   lastActiveMs: number;
   isClosed = false;
+  hasReceived = false;
   /** @internal */ readonly decoder: FrameDecoder;
   /** @internal */ evictionClass: EvictionClass = 'retained';
   /** @internal */ readonly sendQueue = new SendQueue();
   /** @internal */ onBinary: ((payload: Buffer) => void) | undefined;
-  /** @internal */ hasReceived = false;
   /** @internal */ isFull = false;
   /** @internal */ messageEndTimer: Timer | undefined;
 
@@ -79,9 +81,20 @@ export class Connection {
     this.lastActiveMs = nowMs;
   }
 
-  /** Only Hearsay nodes, and users with `nc`, end their messages with a line feed. */
+  /** A program that ends its messages with a line feed is treated like a Hearsay node. */
   get kind(): 'hearsay' | 'classic' {
     return this.isLineFramed ? 'hearsay' : 'classic';
+  }
+
+  /**
+   * The address of a node that has announced one. A classic program may not know its own IP, so
+   * that of the socket counts, as it does for a wildcard. But a program that listens at 127.0.0.2
+   * usually still connects from 127.0.0.1.
+   */
+  addressOfSender(announced: Address): Address {
+    const isOtherLoopback = this.remote.ip === '127.0.0.1' && announced.ip.startsWith('127.0.0.');
+    const knowsIp = isOtherLoopback || (this.isLineFramed && !isWildcardIp(announced.ip));
+    return knowsIp ? announced : { ip: this.remote.ip, port: announced.port };
   }
 
   /** The other side's address as it appears in the log. */
@@ -165,8 +178,8 @@ export class Connections {
   }
 
   /** Sends a message. Returns false if the connection is closed or its queue is full. */
-  send(connection: Connection, text: string): boolean {
-    const isSent = this.sendBytes(connection, encodeFrame(text, connection.isLineFramed), false);
+  send(connection: Connection, text: string, isLine = connection.isLineFramed): boolean {
+    const isSent = this.sendBytes(connection, encodeFrame(text, isLine), false);
     if (isSent) this.observer?.('sent', connection, text);
     return isSent;
   }
@@ -262,6 +275,8 @@ export class Connections {
         );
     if (connection.decoder.isLineFramed) connection.isLineFramed = true;
     for (const event of events) this.deliver(connection, event);
+    if (events.length === 0 && connection.isLineFramed && connection.decoder.pendingBytes === 0)
+      connection.handler.emptyLineReceived?.(connection);
     this.awaitMessageEnd(connection, nowMs + this.limits.stillnessMs);
   }
 

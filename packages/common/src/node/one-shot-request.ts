@@ -36,6 +36,8 @@ export interface OneShotRequestOptions {
   readonly text: string;
   /** Whether messages end with a line feed. */
   readonly isLineFramed: boolean;
+  /** For a node of unknown framing: a line end follows a bare text after half of the timeout. */
+  readonly endsLineLate?: boolean;
   /** Milliseconds, counted from when the connection opens. */
   readonly answerTimeoutMs: number;
   /** Milliseconds; `answerTimeoutMs` by default. */
@@ -49,6 +51,7 @@ export class OneShotRequest implements ConnectionHandler {
   private openedAtMs = 0;
   private readonly connection: Connection;
   private readonly timeout: Timer;
+  private lineEndTimer: Timer | undefined;
 
   constructor(
     private readonly context: Pick<NodeContext, 'connections' | 'timers'>,
@@ -67,6 +70,10 @@ export class OneShotRequest implements ConnectionHandler {
     if (this.options.isAnswer === undefined) return this.end({ kind: 'sent' });
     // Counted from now: if this process was paused, the other side must still get its full time.
     this.timeout.set(connection.lastActiveMs + this.options.answerTimeoutMs);
+    if (!this.options.endsLineLate) return;
+    const { timers, connections } = this.context;
+    this.lineEndTimer = timers.create(() => connections.send(connection, '', true));
+    this.lineEndTimer.after(this.options.answerTimeoutMs / 2);
   }
 
   /** An unterminated answer must not wait for a pause, or it could miss the timeout. */
@@ -87,6 +94,7 @@ export class OneShotRequest implements ConnectionHandler {
   /** Closes the connection without calling `onDone`. */
   cancel(): void {
     this.timeout.clear();
+    this.lineEndTimer?.clear();
     this.context.connections.close(this.connection);
   }
 

@@ -2,8 +2,11 @@
  * Accepts other spellings of the same messages: lists as Python prints them, a missing IP, spaces
  * around colons, a number after an address. A text that does not decode is normalized and decoded
  * again. Ambiguous texts are refused. Gossip is forwarded unchanged.
+ *
+ * Some programs take the Hearsay tag for a part of the address, and repeat it in lists and reports.
  */
 import { parseAddress } from '../address.js';
+import { hearsayTag } from './message.js';
 
 const ipPattern = '\\d{1,3}(?:\\.\\d{1,3}){3}';
 /**
@@ -59,6 +62,7 @@ export function toNumberedList(list: string): string {
 export function normalizeList(text: string): string | undefined {
   const addresses: string[] = [];
   const rest = text
+    .replaceAll(`:${hearsayTag}`, '')
     .replace(wrapperPattern, '')
     .replace(listItemPattern, (_, host: string, port: string) => {
       addresses.push(`${host}:${port}`);
@@ -78,6 +82,7 @@ function normalizeMessage(text: string): string {
     .replace(/ +/g, ' ')
     .replace(/^ | $/g, '')
     .replace(/ ?: ?/g, ':')
+    .replace(`:${hearsayTag}:`, ':')
     .replace(/^New Connection (?=Request From:|Accepted$)/, 'New Connect ')
     .replace(/^(?=:)/, '0.0.0.0')
     .replace(/:(?=:|$)/g, ':0.0.0.0')

@@ -139,7 +139,7 @@ export class MemberDiscovery implements Discovery {
     const request = {
       to: addressOf(id),
       text: encode({ kind: 'register', peer: self, isTagged: true }),
-      isLineFramed: false,
+      isLineFramed: true,
       answerTimeoutMs: limits.registerAnswerMs,
       isAnswer: (text: string) => parseNodeIds(text) !== undefined,
     };

@@ -34,8 +34,12 @@ export class ReceivedPeerList {
     this.startedAtMs = runtime.monotonicMs();
     this.pieces = 1;
     if (text === this.text) return true;
-    const ids =
-      this.idsIn(text, limits.peersMax) ?? this.idsIn(normalizeList(text) ?? '', limits.peersMax);
+    // A seed that does not name the receiver has no address for the first peer.
+    const isEmpty = text === '' || text === '[]';
+    const ids = isEmpty
+      ? []
+      : (this.idsIn(text, limits.peersMax) ??
+        this.idsIn(normalizeList(text) ?? '', limits.peersMax));
     if (ids === undefined) return false;
     this.text = text;
     this.store(ids);
@@ -51,6 +55,11 @@ export class ReceivedPeerList {
     this.text = undefined;
     this.store([...this.rawIds, ...ids]);
     return true;
+  }
+
+  get namesSelfTwice(): boolean {
+    const { selfId } = this.context;
+    return this.ids !== this.rawIds && this.rawIds.filter((id) => id === selfId).length > 1;
   }
 
   get isExtensible(): boolean {

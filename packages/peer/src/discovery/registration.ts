@@ -1,8 +1,8 @@
 /**
- * The registration with one seed, over one connection that stays open (A3). The first message has
- * no line end, but the Hearsay tag. If the answer is a line, it is a Hearsay seed, which can be
- * asked for its list again. A classic seed would register the peer twice, so it is asked only once;
- * and messages to it are spaced, because it would read two close ones as one.
+ * The registration with one seed, over one connection that stays open (A3). A seed that answers
+ * with a line counts as a Hearsay seed, which can be asked for its list again, until it behaves
+ * otherwise. A classic seed would register the peer twice, so it is asked only once; and messages
+ * to it are spaced, because it would read two close ones as one.
  *
  * Lists are accepted only as answers to a request.
  */
@@ -11,11 +11,16 @@ import { Backoff } from '@hearsay/common/backoff';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
 import type { SeedAddress } from '@hearsay/common/node/seed-address';
 import type { Timer } from '@hearsay/common/node/timers';
-import { decode, encode } from '@hearsay/common/protocol/codec';
-import { majorityExtension, noSeedExtension } from '@hearsay/common/protocol/message';
+import { decode } from '@hearsay/common/protocol/codec';
+import {
+  endsWithTag,
+  hearsayTag,
+  majorityExtension,
+  noSeedExtension,
+} from '@hearsay/common/protocol/message';
 import type { CloseReason, SeedLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
-import { checkHangUp } from '../neighbors/probe.js';
+import { FirstContact } from '../neighbors/first-contact.js';
 import { looksLikeList, ReceivedPeerList } from './peer-lists.js';
 import type { SeedDiscovery } from './seed-discovery.js';
 
@@ -29,12 +34,16 @@ export class Registration implements ConnectionHandler {
   hasProbed = false;
   /** The seed's last list. */
   readonly peerList: ReceivedPeerList;
+  /** Whether the seed has answered only a line without the tag. */
+  readsPlainLines = false;
+  /** This exists until the first list has come, and `connection` from then on. */
+  private contact: FirstContact | undefined;
   private connection: Connection | undefined;
   private readonly backoff: Backoff;
   /** Whether the registration was lost, and no list has arrived since. */
   private hasFailed = false;
-  /** Times that the seed closed the connection because of the text. */
-  private hangUps = 0;
+  /** Whether the seed has ever answered a request for a new list. Undefined before the first. */
+  private answersRefreshes: boolean | undefined;
   private registeredAtMs = 0;
   private pendingReports: string[] = [];
   private lastSentMs = 0;
@@ -53,7 +62,7 @@ export class Registration implements ConnectionHandler {
     this.sendTimer = context.timers.create(() => this.sendPending());
     this.peerList = new ReceivedPeerList(context, location);
     location.onMoved = () => {
-      if (this.connection !== undefined) this.handleLoss('closed');
+      if ((this.contact ?? this.connection) !== undefined) this.handleLoss('closed');
     };
   }
 
@@ -84,6 +93,12 @@ export class Registration implements ConnectionHandler {
     this.retryTimer.set(Math.min(this.retryTimer.atMs ?? soonMs, soonMs));
   }
 
+  /** Classic seeds send no probes, so a seed that writes lines was only slow if it seemed one. */
+  probed(): void {
+    this.hasProbed = true;
+    if (this.connection?.isLineFramed && !this.peerList.namesSelfTwice) this.kind = 'hearsay';
+  }
+
   /** Requests a new list from a Hearsay seed. */
   refresh(): void {
     const { connections, limits } = this.context;
@@ -106,9 +121,9 @@ export class Registration implements ConnectionHandler {
 
   opened(connection: Connection): void {
     const { runtime, connections, limits } = this.context;
-    this.state = 'registering';
     connections.setMessageBytesMax(connection, limits.listBytesMax);
-    connections.send(connection, this.registerText(connection));
+    if (this.state === 'registering') return;
+    this.state = 'registering';
     this.lastSentMs = runtime.monotonicMs();
     this.answerTimer.set(this.lastSentMs + limits.registerAnswerMs);
   }
@@ -118,10 +133,18 @@ export class Registration implements ConnectionHandler {
     return text === selfId || text.endsWith(`,${selfId}`);
   }
 
+  emptyLineReceived(connection: Connection): void {
+    if (this.answerTimer.isSet) this.messageReceived(connection, '');
+  }
+
   messageReceived(connection: Connection, text: string): void {
+    // The seed has listed the tag as a part of the address, which its other peers cannot dial.
+    const isMislisted =
+      this.contact?.isTagged(connection) && text.includes(`${this.context.selfId}:${hearsayTag}`);
+    if (isMislisted) return this.contact?.rejected(connection);
     const isAnswer = this.answerTimer.isSet;
     // A classic seed may send its list in pieces.
-    const isRest = !isAnswer && this.kind === 'classic' && this.peerList.isExtensible;
+    const isRest = !isAnswer && !connection.isLineFramed && this.peerList.isExtensible;
     if (!isAnswer && !isRest && looksLikeList(text)) {
       return this.context.log.recordDropped('unrequested peer list', text, connection.from);
     }
@@ -131,6 +154,8 @@ export class Registration implements ConnectionHandler {
     this.answerTimer.clear();
     const isFirst = this.state !== 'registered';
     if (isFirst) this.markRegistered(connection);
+    else this.answersRefreshes = true;
+    if (this.peerList.namesSelfTwice) this.kind = 'classic';
     this.peerList.write(isFirst);
     this.discovery.listReceived(isFirst);
     this.sendPending();
@@ -138,7 +163,7 @@ export class Registration implements ConnectionHandler {
 
   /** Some classic seeds close their side after the list, but still read reports. */
   ended(connection: Connection): void {
-    if (this.state === 'registered' && this.kind === 'classic') return;
+    if (!connection.isLineFramed) return;
     this.context.connections.close(connection);
     this.closed(connection, 'closed');
   }
@@ -152,25 +177,15 @@ export class Registration implements ConnectionHandler {
     const { runtime } = this.context;
     this.state = 'registered';
     this.hasFailed = false;
-    this.kind = connection.kind;
+    const message = (this.contact as FirstContact).keep(connection);
+    this.contact = undefined;
+    this.connection = connection;
+    this.readsPlainLines = connection.isLineFramed && !endsWithTag(message);
+    const seemsClassic = this.readsPlainLines || this.answersRefreshes === false;
+    this.kind = seemsClassic && !this.hasProbed ? 'classic' : connection.kind;
     this.registeredAtMs = runtime.monotonicMs();
     const { seed, kind } = this;
-    const message = this.registerText(connection);
     runtime.record({ event: 'registered', seed, kind, message, from: seed });
-    // Another program may run at this address next time, so the tagged form is tried first again.
-    this.hangUps = 0;
-  }
-
-  /**
-   * Some classic seeds accept only two fields, or three of which the last is a number, and close
-   * the connection otherwise. After two such hang-ups these forms are tried too. With TLS the seed
-   * is a Hearsay seed.
-   */
-  private registerText({ fingerprint }: Connection): string {
-    const { self, selfId } = this.context;
-    const tagged = encode({ kind: 'register', peer: self, isTagged: true });
-    const forms = [tagged, tagged, selfId, `${selfId}:0`] as const;
-    return fingerprint === undefined ? (forms[this.hangUps % forms.length] as string) : tagged;
   }
 
   private handleOther(connection: Connection, text: string): void {
@@ -183,25 +198,35 @@ export class Registration implements ConnectionHandler {
     }
     const reason = message.ok ? `${message.value.kind} from a seed` : message.error;
     this.context.log.recordDropped(reason, text, connection.from);
+    this.contact?.rejected(connection);
   }
 
   private dial(): void {
     this.state = 'connecting';
     this.location.locate((address) => {
-      if (address === undefined) this.handleLoss(undefined);
-      else this.connection = this.context.connections.dial(address, this);
+      if (address === undefined) return this.handleLoss(undefined);
+      const expectedForm =
+        this.kind === 'hearsay' && this.hasProbed && !this.readsPlainLines
+          ? 'taggedLine'
+          : undefined;
+      const options = {
+        to: address,
+        role: 'seed',
+        text: this.context.selfId,
+        expectedForm,
+      } as const;
+      this.contact = new FirstContact(this.context, options, this);
     });
   }
 
   private handleLoss(reason: SeedLoss | undefined): void {
     const { runtime, random, limits, connections } = this.context;
     const nowMs = runtime.monotonicMs();
-    const { address } = this.location;
-    if (this.state === 'registering' && reason === 'closed' && address !== undefined) {
-      checkHangUp(this.context, address, () => {
-        this.hangUps += 1;
-      });
-    }
+    if (this.state === 'registered' && reason === 'unanswered') this.answersRefreshes ??= false;
+    // Another program may run at this address next time.
+    if (reason === 'refused') this.hasProbed = false;
+    this.contact?.cancel();
+    this.contact = undefined;
     if (this.connection !== undefined) connections.close(this.connection);
     this.connection = undefined;
     this.answerTimer.clear();

@@ -81,6 +81,10 @@ export class SeedDiscovery implements Discovery {
     return this.registrations.some(({ kind }) => kind === 'hearsay');
   }
 
+  get rejectsTag(): boolean {
+    return !this.canRefresh && this.registrations.some(({ readsPlainLines }) => readsPlainLines);
+  }
+
   get isJoining(): boolean {
     return this.hasMajority === undefined;
   }
@@ -118,7 +122,7 @@ export class SeedDiscovery implements Discovery {
     const named = this.registrations.filter(({ seed }) =>
       port === undefined ? seed.startsWith(`${name}:`) : seed === name,
     );
-    for (const registration of named) registration.hasProbed = true;
+    for (const registration of named) registration.probed();
     return named.filter(({ state }) => state === 'registered').map(({ seed }) => seed);
   }
 
@@ -270,7 +274,7 @@ export class SeedDiscovery implements Discovery {
     // Only the ports tell a peer that leaves from a peer that reports another one at its IP.
     if (isIpShared && deadPeer === selfId) return report;
     // A seed that does not probe would remove live peers at a shared IP, so it needs the port.
-    const needsPort = isIpShared && !seeds.every(({ hasProbed }) => hasProbed);
+    const needsPort = isIpShared && !seeds.every((one) => one.kind === 'hearsay' && one.hasProbed);
     return { ...report, port: needsPort ? dead.port : undefined, reporterPort: undefined };
   }
 

@@ -155,7 +155,8 @@ export class Suspicions extends IndirectProbes implements ProtocolExtension {
     const { settings, limits } = this.context;
     // The answer is due within the requester's interval, and the suspect may be a classic peer.
     const answerTimeoutMs = Math.max(settings.livenessIntervalMs / 2, limits.probeMs);
-    this.probeFor(requester, inquiry, { answerTimeoutMs, isLineFramed: false }, () => {
+    const options = { answerTimeoutMs, isLineFramed: false, endsLineLate: true };
+    this.probeFor(requester, inquiry, options, () => {
       if (!this.witnesses.has(requester)) return;
       requester.send(encode({ kind: 'liveness-silence', of: inquiry.of }));
     });

@@ -5,7 +5,7 @@
  * - attempts have a rate limit, so that a list of dead addresses costs little;
  * - dead neighbors are tried again in turn, regardless of backoff: a partition may separate them.
  */
-import { addressOf, type NodeId } from '@hearsay/common/address';
+import type { NodeId } from '@hearsay/common/address';
 import { backoffMs } from '@hearsay/common/backoff';
 import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Limits } from '@hearsay/common/limits';
@@ -16,7 +16,6 @@ import type { PeerContext } from '../context.js';
 import { confirmedIds, type Discovery } from './discovery.js';
 import type { Neighbor } from './neighbor.js';
 import { selectByRank } from './neighbor-selector.js';
-import { checkHangUp } from './probe.js';
 
 /** What the pool remembers of a peer that it leaves alone for a while. */
 interface Rest {
@@ -24,8 +23,6 @@ interface Rest {
   untilMs: number;
   /** Failures in a row. */
   readonly failures: number;
-  /** Times that the peer closed the connection without an answer. */
-  hangUps: number;
 }
 
 export class CandidatePool {
@@ -109,28 +106,11 @@ export class CandidatePool {
     // The other peer is not to blame if this machine has run out of sockets.
     if (reason === 'no-resources') return this.pause(id);
     this.backOff(id, isAlone ? limits.refreshFewMs : limits.candidateRestMs);
-    if (reason === 'closed') this.recordHangUp(id);
   }
 
-  /** After the second hang-up the tag is omitted, so make sure that the tag is the reason. */
-  private recordHangUp(id: NodeId): void {
-    const hangUps = this.rests.get(id)?.hangUps ?? 0;
-    const count = (): void => {
-      const rest = this.rests.get(id);
-      if (rest !== undefined) rest.hangUps = hangUps + 1;
-    };
-    if (hangUps % 3 !== 1) return count();
-    // The check opens another connection, so it counts against the rate limit.
-    const mayConnect = this.requestRate.take(this.context.runtime.monotonicMs());
-    if (mayConnect) checkHangUp(this.context, addressOf(id), count);
-  }
-
-  /**
-   * Whether to omit the Hearsay tag. Some classic programs accept exactly three fields, and close
-   * the connection otherwise. After two hang-ups, every third request omits the tag.
-   */
-  omitsTag(id: NodeId): boolean {
-    return (this.rests.get(id)?.hangUps ?? 0) % 3 === 2;
+  /** Counts a further connection of an attempt. @returns whether the rate limit allows it. */
+  takeDial(): boolean {
+    return this.requestRate.take(this.context.runtime.monotonicMs());
   }
 
   /** These peers are known to be alive, so the first, short backoff is enough for them. */
@@ -173,10 +153,10 @@ export class CandidatePool {
 
   private startRest(id: NodeId, pauseMs: number, failures: number): void {
     const { runtime, random } = this.context;
-    const { untilMs: beforeMs = 0, hangUps = 0 } = this.rests.get(id) ?? {};
+    const { untilMs: beforeMs = 0 } = this.rests.get(id) ?? {};
     const sinceMs = runtime.monotonicMs();
     const untilMs = Math.max(beforeMs, sinceMs + random.jitter(pauseMs));
-    this.rests.setNewest(id, { sinceMs, untilMs, failures, hangUps });
+    this.rests.setNewest(id, { sinceMs, untilMs, failures });
   }
 }
 

@@ -10,6 +10,8 @@ export class ClassicSender {
   /** The peer's own messages are sent before forwarded ones, and dropped after them. */
   private readonly ownMessages: string[] = [];
   private readonly forwardedMessages: string[] = [];
+  /** Whether the neighbor reads a line from each connection. */
+  isLineFramed = false;
   private inFlight = 0;
   private readonly requests = new Set<OneShotRequest>();
 
@@ -34,7 +36,7 @@ export class ClassicSender {
     options: Pick<OneShotRequestOptions, 'text' | 'answerTimeoutMs' | 'isAnswer'>,
     done: (isAnswered: boolean) => void,
   ): void {
-    const toNeighbor = { to: this.to, isLineFramed: false, ...options };
+    const toNeighbor = { to: this.to, isLineFramed: this.isLineFramed, ...options };
     const request = new OneShotRequest(this.context, toNeighbor, ({ kind }) => {
       this.requests.delete(request);
       done(kind === 'answered');

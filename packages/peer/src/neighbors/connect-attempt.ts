@@ -1,8 +1,7 @@
 /**
- * An attempt to connect to a peer whose kind is not known. The request is sent without a line end,
- * but with the Hearsay tag. A Hearsay peer answers with a line, and the connection stays open. A
- * classic peer answers without a line end, and expects the next message over another connection. A
- * full classic peer does not answer at all.
+ * An attempt to connect to a peer whose kind is not known. A peer that answers with a line keeps
+ * the connection open. A classic peer answers without a line end, and expects the next message over
+ * another connection. A full classic peer does not answer at all.
  */
 import type { Address } from '@hearsay/common/address';
 import type { Connection, ConnectionHandler } from '@hearsay/common/node/connections';
@@ -10,32 +9,55 @@ import type { Timer } from '@hearsay/common/node/timers';
 import { decode, encode } from '@hearsay/common/protocol/codec';
 import type { CloseReason, ConnectRefusal } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
+import { FirstContact, type FirstContactOptions } from './first-contact.js';
+import { probeAddress } from './probe.js';
 
 export type ConnectOutcome =
   /** It has accepted. A classic peer does not keep the connection, so there is none. */
-  | { readonly kind: 'accepted'; readonly connection?: Connection }
+  | { readonly kind: 'accepted'; readonly connection?: Connection; readonly isTagged?: boolean }
   /** It is alive but refused. `duplicate`: there is already a connection. */
   | { readonly kind: 'refused'; readonly reason: ConnectRefusal }
   /** It could not be reached, or did not answer in time. */
   | { readonly kind: 'failed'; readonly reason: CloseReason | 'unanswered' };
 
-export class ConnectAttempt implements ConnectionHandler {
+export interface Attempt {
+  readonly hasSentRequest: boolean;
+  cancel(): void;
+}
+
+/** How other programs word the refusal of a request that they cannot read. */
+const unreadablePattern = /invalid|malformed|bad|format|error/i;
+
+/** A classic peer that lists this peer already must only show that it listens. */
+export function confirmClassic(
+  context: PeerContext,
+  address: Address,
+  done: (outcome: ConnectOutcome) => void,
+): Attempt {
+  const probe = probeAddress(
+    context,
+    address,
+    (outcome) => done(outcome.kind === 'failed' ? outcome : { kind: 'accepted' }),
+    { answerTimeoutMs: context.limits.connectAnswerMs, isLineFramed: false },
+  );
+  return { hasSentRequest: false, cancel: () => probe.cancel() };
+}
+
+export class ConnectAttempt implements Attempt, ConnectionHandler {
   hasSentRequest = false;
-  private readonly connection: Connection;
+  private readonly contact: FirstContact;
   private readonly answerTimer: Timer;
 
-  /**
-   * @param isTagged whether to add the Hearsay tag. With TLS it is always added, because only
-   * Hearsay peers use TLS.
-   * @param done called once, unless the attempt is cancelled.
-   */
+  /** @param done called once, unless the attempt is cancelled. */
   constructor(
     private readonly context: PeerContext,
     address: Address,
-    private readonly isTagged: boolean,
+    forms: Pick<FirstContactOptions, 'expectedForm' | 'mayDialAgain'>,
     private readonly done: (outcome: ConnectOutcome) => void,
   ) {
-    this.connection = context.connections.dial(address, this);
+    const text = encode({ kind: 'connect-request', from: context.self, isTagged: false });
+    const options = { to: address, role: 'peer', text, ...forms } as const;
+    this.contact = new FirstContact(context, options, this);
     this.answerTimer = context.timers.create(() => {
       this.cancel();
       this.done({ kind: 'failed', reason: 'unanswered' });
@@ -45,9 +67,6 @@ export class ConnectAttempt implements ConnectionHandler {
 
   opened(connection: Connection): void {
     const { context } = this;
-    const isTagged = this.isTagged || connection.fingerprint !== undefined;
-    const request = { kind: 'connect-request', from: context.self, isTagged } as const;
-    context.connections.send(connection, encode(request));
     if (connection.fingerprint !== undefined) this.answerTimer.after(context.limits.tlsAnswerMs);
     this.hasSentRequest = true;
   }
@@ -56,15 +75,18 @@ export class ConnectAttempt implements ConnectionHandler {
     const message = decode(text);
     if (message.ok && message.value.kind === 'connect-accepted') {
       this.answerTimer.clear();
-      if (connection.isLineFramed) return this.done({ kind: 'accepted', connection });
+      const isTagged = this.contact.isTagged(connection);
+      this.contact.keep(connection);
+      if (connection.isLineFramed) return this.done({ kind: 'accepted', connection, isTagged });
       this.context.connections.close(connection);
       return this.done({ kind: 'accepted' });
     }
-    if (message.ok && message.value.kind === 'connect-refused') {
+    if (message.ok && message.value.kind === 'connect-refused' && !unreadablePattern.test(text)) {
       this.cancel();
       return this.done({ kind: 'refused', reason: message.value.reason });
     }
     this.context.log.recordDropped('unexpected answer to a connect request', text, connection.from);
+    this.contact.rejected(connection);
   }
 
   closed(_connection: Connection, reason: CloseReason): void {
@@ -74,6 +96,6 @@ export class ConnectAttempt implements ConnectionHandler {
 
   cancel(): void {
     this.answerTimer.clear();
-    this.context.connections.close(this.connection);
+    this.contact.cancel();
   }
 }

@@ -23,6 +23,8 @@ export interface Discovery {
   readonly listsToCompare?: readonly (readonly NodeId[])[];
   /** Whether a newer list can be requested. */
   readonly canRefresh: boolean;
+  /** Whether the seeds read only lines without the Hearsay tag. Their peers then do so too. */
+  readonly rejectsTag?: boolean;
   /** Whether the peer waits for its first lists. */
   readonly isJoining?: boolean;
   /** Whether the known peers are those that seeds have listed. */

@@ -17,13 +17,8 @@
  *   those that this peer picks. A peer that was listed once counts as listed from then on, because
  *   a restarted seed has a short list at first.
  */
-import {
-  type Address,
-  addressOf,
-  formatAddress,
-  isWildcardIp,
-  type NodeId,
-} from '@hearsay/common/address';
+import { type Address, addressOf, formatAddress, type NodeId } from '@hearsay/common/address';
+import { BoundedMap } from '@hearsay/common/bounded-map';
 import type { Fingerprint } from '@hearsay/common/fingerprint';
 import type { LogRecord } from '@hearsay/common/log/records';
 import type { Connection } from '@hearsay/common/node/connections';
@@ -33,8 +28,14 @@ import type { ConnectRefusal, NeighborLoss } from '@hearsay/common/reasons';
 import type { PeerContext } from '../context.js';
 import { banKeyOf } from '../trust/ban-list.js';
 import { CandidatePool } from './candidate-pool.js';
-import { ConnectAttempt, type ConnectOutcome } from './connect-attempt.js';
+import {
+  type Attempt,
+  ConnectAttempt,
+  type ConnectOutcome,
+  confirmClassic,
+} from './connect-attempt.js';
 import type { Discovery } from './discovery.js';
+import type { FirstContactOptions } from './first-contact.js';
 import { type ConnectionSource, Neighbor } from './neighbor.js';
 
 export interface NeighborEvents {
@@ -53,8 +54,15 @@ type Offender = Pick<Neighbor, 'id' | 'banKey'>;
 
 export class Neighbors {
   private readonly all = new Map<NodeId, Neighbor>();
-  private readonly attempts = new Map<NodeId, ConnectAttempt>();
+  private readonly attempts = new Map<NodeId, Attempt>();
   private readonly candidates: CandidatePool;
+  /**
+   * Classic peers that have sent a connect request, and no liveness reply since. They list this
+   * peer whatever became of the request, and would list it twice after a request of its own.
+   */
+  private readonly classicRequesters: BoundedMap<NodeId, true>;
+  /** Peers whose last connection began with a line without the Hearsay tag. */
+  private readonly untagged: BoundedMap<NodeId, true>;
   /**
    * The connections that this peer still has to open: those that it picks when it joins, and one
    * for each that it opened and lost. So the number of connections in the network stays the same.
@@ -70,6 +78,8 @@ export class Neighbors {
     private readonly events: NeighborEvents,
   ) {
     this.candidates = new CandidatePool(context, discovery, () => this.connectMore());
+    this.classicRequesters = new BoundedMap(context.limits.candidatesRestingMax);
+    this.untagged = new BoundedMap(context.limits.candidatesRestingMax);
   }
 
   get size(): number {
@@ -196,6 +206,7 @@ export class Neighbors {
   /** The neighbor answered a liveness request. */
   answered(neighbor: Neighbor): void {
     neighbor.answered();
+    this.classicRequesters.delete(neighbor.id);
     if (neighbor.isProven) this.candidates.clearBackoff(neighbor.id);
   }
 
@@ -291,14 +302,16 @@ export class Neighbors {
     const { banList, knownKeys, connections } = this.context;
     const { fingerprint, kind } = connection;
     const socketIp = connection.remote.ip;
-    // A classic program does not know its own IP.
-    const hasUnknownIp = kind === 'classic' || isWildcardIp(request.from.ip);
-    const address = { ip: hasUnknownIp ? socketIp : request.from.ip, port: request.from.port };
+    const address = connection.addressOfSender(request.from);
     const id = formatAddress(address);
     const isBanned = banList.isBanned(banKeyOf(socketIp, id, fingerprint));
     knownKeys.recordClaim(id, fingerprint);
     const refusal = this.refusalReason(id, connection, isBanned);
+    if (kind === 'hearsay') this.classicRequesters.delete(id);
+    else if (refusal === undefined || refusal === 'full')
+      this.classicRequesters.setNewest(id, true);
     if (refusal !== undefined) return this.refuseRequest(connection, id, refusal);
+    this.recordForm(id, kind === 'hearsay' && !request.isTagged);
     connections.send(connection, encode({ kind: 'connect-accepted' }));
     this.addOrReconnect(
       address,
@@ -326,7 +339,8 @@ export class Neighbors {
     // `lan`, a dial counts only once it has opened, since a firewall may drop all of them.
     const attempt = this.attempts.get(id);
     const hasDialed = settings.preset === 'lan' ? attempt?.hasSentRequest : attempt !== undefined;
-    if (hasDialed === true && selfId < id) return 'duplicate';
+    // A classic peer knows no such rule, so its request always stays.
+    if (hasDialed === true && selfId < id && kind === 'hearsay') return 'duplicate';
     return neighbor !== undefined || this.hasRoomFor(id) ? undefined : 'full';
   }
 
@@ -369,13 +383,32 @@ export class Neighbors {
   }
 
   private startAttempt(id: NodeId): void {
-    const hasTag = !this.candidates.omitsTag(id);
-    const attempt = new ConnectAttempt(this.context, addressOf(id), hasTag, (outcome) => {
+    const done = (outcome: ConnectOutcome): void => {
       this.attempts.delete(id);
+      // After any outcome but a refused dial, the classic peer is past its start.
+      if (outcome.kind !== 'failed' || outcome.reason !== 'refused')
+        this.classicRequesters.delete(id);
       this.handleOutcome(id, outcome);
       this.connectMore();
-    });
+    };
+    const mayDialAgain = () => !this.context.settings.refusesClassic && this.candidates.takeDial();
+    const forms = { expectedForm: this.expectedFormAt(id), mayDialAgain };
+    const attempt = this.classicRequesters.has(id)
+      ? confirmClassic(this.context, addressOf(id), done)
+      : new ConnectAttempt(this.context, addressOf(id), forms, done);
     this.attempts.set(id, attempt);
+  }
+
+  private expectedFormAt(id: NodeId): FirstContactOptions['expectedForm'] {
+    const { refusesClassic, overlay } = this.context.settings;
+    if (refusesClassic || overlay === 'mesh') return 'taggedLine';
+    if (this.untagged.has(id) || this.discovery.rejectsTag) return 'plainLine';
+    return this.all.has(id) || this.candidates.lost.has(id) ? 'taggedLine' : undefined;
+  }
+
+  private recordForm(id: NodeId, isPlainLine: boolean): void {
+    if (isPlainLine) this.untagged.setNewest(id, true);
+    else this.untagged.delete(id);
   }
 
   private cancelAttempt(id: NodeId): void {
@@ -392,6 +425,7 @@ export class Neighbors {
         if (isClassic && known?.kind === 'classic') return;
         if (isClassic && this.context.settings.refusesClassic)
           return this.candidates.recordFailure(id, 'classic');
+        this.recordForm(id, outcome.isTagged === false);
         return this.addOrReconnect(addressOf(id), true, outcome.connection, id);
       }
       case 'refused':
@@ -454,19 +488,41 @@ export class Neighbors {
   private attach(neighbor: Neighbor, connection: Connection): void {
     const source = { from: neighbor.id, neighbor, connection };
     neighbor.connected(connection);
+    const offer = () => neighbor.offer(this.events.extensionsFor(neighbor));
+    // A program that rejects the tag may fail on an offer too, so it has to make the first one.
+    let awaitsOffer = neighbor.isDialedByUs && this.untagged.has(neighbor.id);
+    let hasSpoken = false;
     connection.handler = {
       nodeId: neighbor.id,
-      messageReceived: (_, text) => this.events.received(text, source),
-      closed: () => this.connectionClosed(neighbor, connection),
+      messageReceived: (_, text) => {
+        if (awaitsOffer && text.startsWith('Extensions:')) offer();
+        awaitsOffer = false;
+        hasSpoken = true;
+        this.events.received(text, source);
+      },
+      closed: () => this.connectionClosed(neighbor, connection, hasSpoken),
     };
     this.context.connections.retain(connection);
-    neighbor.offer(this.events.extensionsFor(neighbor));
+    if (!awaitsOffer) offer();
+  }
+
+  /**
+   * A program that does without the tag, and closes the connection without a word, uses one
+   * connection for each line. It lists this peer all the same.
+   */
+  private continueAsClassic({ id, address, isDialedByUs }: Neighbor, from: string): void {
+    this.addOrReconnect(address, isDialedByUs, undefined, from);
+    const sender = this.all.get(id)?.classicSender;
+    if (sender !== undefined) sender.isLineFramed = true;
   }
 
   /** A closed connection does not mean a dead neighbor (A11): it is dialed again. */
-  private connectionClosed(neighbor: Neighbor, connection: Connection): void {
+  private connectionClosed(neighbor: Neighbor, connection: Connection, hasSpoken: boolean): void {
     if (neighbor.connection !== connection) return;
     const hasHeld = neighbor.disconnected();
+    const mayBeClassic = !this.context.settings.refusesClassic && this.untagged.has(neighbor.id);
+    if (mayBeClassic && !hasSpoken && !hasHeld && !neighbor.hasAnswered)
+      return this.continueAsClassic(neighbor, connection.from);
     if (!neighbor.hasAnswered) return this.remove(neighbor, 'closed before it answered');
     if (neighbor.shortConnections >= this.context.limits.brokenLinksMax) {
       return this.remove(neighbor, 'connection breaks again and again');

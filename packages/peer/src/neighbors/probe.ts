@@ -21,7 +21,10 @@ export function isLivenessReply(text: string): boolean {
 }
 
 export type ProbeOptions = Partial<
-  Pick<OneShotRequestOptions, 'answerTimeoutMs' | 'connectTimeoutMs' | 'isLineFramed'>
+  Pick<
+    OneShotRequestOptions,
+    'answerTimeoutMs' | 'connectTimeoutMs' | 'isLineFramed' | 'endsLineLate'
+  >
 >;
 
 /** Sends a liveness request: by default as to a Hearsay peer, with a timeout of one interval. */
@@ -35,22 +38,6 @@ export function probeAddress(
   const answerTimeoutMs = context.settings.livenessIntervalMs;
   const usual = { to, text, isLineFramed: true, answerTimeoutMs, isAnswer: isLivenessReply };
   return new OneShotRequest(context, { ...usual, ...options }, done);
-}
-
-/**
- * Finds out why a node closed the connection without an answer. Some classic programs do so because
- * of the Hearsay tag. But a port proxy (`ssh -L`, `kubectl port-forward`, Docker) also accepts and
- * closes connections while the node behind it is down. A second, silent connection tells: only a
- * running node keeps it open.
- * @param textRejected called if the node is running.
- */
-export function checkHangUp(context: PeerContext, to: Address, textRejected: () => void): void {
-  const { limits } = context;
-  const answerTimeoutMs = limits.connectAnswerMs;
-  const request = { to, text: '', isLineFramed: false, answerTimeoutMs, isAnswer: () => false };
-  new OneShotRequest(context, request, (outcome) => {
-    if (outcome.kind === 'failed' && outcome.reason === 'unanswered') textRejected();
-  });
 }
 
 /** With TLS, learns the key at an address that a peer has only announced, by dialing it. */

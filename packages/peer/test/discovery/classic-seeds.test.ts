@@ -292,7 +292,7 @@ test('over TLS every registration and connect request has the Hearsay tag', () =
   cluster.startPeer();
   cluster.simulator.run({ forMs: 60_000 });
   expect(new Set(texts)).toEqual(
-    new Set(['127.0.0.1:6001:Hearsay/1', 'New Connect Request From:127.0.0.1:6001:Hearsay/1']),
+    new Set(['127.0.0.1:6001:Hearsay/1\n', 'New Connect Request From:127.0.0.1:6001:Hearsay/1\n']),
   );
 });
 

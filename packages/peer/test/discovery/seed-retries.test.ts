@@ -84,5 +84,8 @@ test('a seed that accepts connections and closes them at once is not retried fas
   });
   cluster.startPeer();
   simulator.run({ forMs: 60_000 });
-  expect(seeds[0]?.received.length).toBeLessThan(9);
+  const attempts = seeds[0]?.received.filter(({ text }) => text.endsWith('\n')) ?? [];
+  expect(attempts.length).toBeLessThan(9);
+  // Each attempt goes through the three bare forms too.
+  expect(seeds[0]?.received).toHaveLength(4 * attempts.length);
 });

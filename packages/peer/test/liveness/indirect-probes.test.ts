@@ -1,8 +1,10 @@
 /** Indirect probes over TCP (A16): a peer asks other neighbors before it reports one. */
+
 import { LIMITS } from '@hearsay/common/limits';
 import { Random } from '@hearsay/common/random';
 import { Peer } from '@hearsay/peer/peer';
 import type { PeerSettings } from '@hearsay/peer/settings/options';
+import type { RawClient } from '@hearsay/simulator/network/raw-client';
 import type { SimulatedProcess } from '@hearsay/simulator/network/simulated-process';
 import { Simulator } from '@hearsay/simulator/simulator';
 import {
@@ -183,16 +185,29 @@ describe('a witness', () => {
   test.each([
     ['a live peer', acceptingPeer(id), alive(id)],
     ['a live classic peer', acceptingClassicPeer(id), alive(id)],
+    [
+      'a live reader of lines',
+      (_: string, client: RawClient) =>
+        client.received.endsWith('\n')
+          ? acceptingPeer(id)(client.received.trim(), client)
+          : undefined,
+      alive(id),
+    ],
     ['a stopped peer', () => undefined, silent(id)],
     ['a closed port', undefined, silent(id)],
-  ])('A16: probes %s without a line end, and answers within an interval', (_, script, answer) => {
-    const { simulator, dialers } = peerWithDialers(1, { peer: on });
-    const suspect = script && new ScriptedListener(simulator, id, script);
-    dialers[0].sendLine(`Extensions:suspicion\nLiveness Inquiry:${id}`);
-    simulator.run({ forMs: 900 });
-    expect(dialers[0].texts().filter((text) => text.endsWith(id))).toEqual([answer]);
-    expect(suspect?.received.some(({ text }) => text.includes('\n')) ?? false).toBe(false);
-  });
+  ])(
+    'A16: probes %s, first without a line end, and answers within an interval',
+    (what, script, answer) => {
+      const { simulator, dialers } = peerWithDialers(1, { peer: on });
+      const suspect = script && new ScriptedListener(simulator, id, script);
+      dialers[0].sendLine(`Extensions:suspicion\nLiveness Inquiry:${id}`);
+      simulator.run({ forMs: 900 });
+      expect(dialers[0].texts().filter((text) => text.endsWith(id))).toEqual([answer]);
+      const [first, ...later] = suspect?.received.map(({ text }) => text) ?? [''];
+      expect(first).not.toContain('\n');
+      expect(later).toEqual(/lines|stopped/.test(what) ? ['\n'] : []);
+    },
+  );
 
   test('A16: says silent only to a neighbor that has offered the extension', () => {
     const { simulator, dialers } = peerWithDialers(1, { peer: on });

@@ -73,7 +73,9 @@ describe('the rate of connect requests', () => {
     'connectRequestsMax: %s the limit: of %i candidates so many are asked at once',
     (_, count, asked) => {
       const limits = { connectRequestsMax: 8, connectRequestsPerSecondMax: 1 };
-      const { cluster, simulator, dialedAtMs } = peerWithDeadCandidates(count, [], { limits });
+      // Such a peer tries no other forms, so each dial is a candidate.
+      const options = { limits, peer: { refusesClassic: true } };
+      const { cluster, simulator, dialedAtMs } = peerWithDeadCandidates(count, [], options);
       cluster.runUntil(() => dialedAtMs.length > 0, 1_000);
       simulator.run({ forMs: 999 });
       expect(dialedAtMs).toHaveLength(asked);

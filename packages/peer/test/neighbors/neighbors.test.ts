@@ -63,7 +63,7 @@ describe('the first connect requests', () => {
     expect(recordsOf(peer, 'neighbor')).toMatchObject([{ kind: 'classic', dialedBy: 'us' }]);
     expect(others[0]?.clients[0]?.ended).toBe(true);
     expect(others[0]?.clients[0]?.received).toBe(
-      'New Connect Request From:127.0.0.1:6001:Hearsay/1',
+      'New Connect Request From:127.0.0.1:6001:Hearsay/1\n',
     );
   });
 

@@ -89,7 +89,8 @@ export class ReportForwarder implements ConnectionHandler {
   private send(report: DeadNodeMessage): void {
     if (this.connection === undefined) return;
     const message = encode(report);
-    this.context.connections.send(this.connection, message);
+    // A seed that reads bare messages ignores the line end together with the tag.
+    this.context.connections.send(this.connection, message, true);
     const peer = formatEndpoint(report.ip, report.port);
     const seed = this.seed.id;
     this.context.log.writeRequired({ event: 'report-forwarded', peer, seed, message });

@@ -76,8 +76,9 @@ test('a grading stays valid when the texts of its scenarios are reworded', async
   const first = await prepareAgain();
   if (!first?.runnable.ok) throw new Error('it cannot be run');
   const { earlierRunHashes } = first.runnable.value;
-  // Two wordings of the scenarios, each with the adapter as both earlier versions parsed it.
-  expect(new Set(earlierRunHashes).size).toBe(4);
+  // Today's scenarios, and the released ones with today's texts, the former texts and no texts.
+  // Each form goes with the adapter as both earlier versions parsed it.
+  expect(new Set(earlierRunHashes).size).toBe(4 * 2);
   for (const runHash of earlierRunHashes) {
     saveGrading(first.reportFolder, { runHash, trouble: null });
     expect((await prepareAgain())?.saved).toMatchObject({ trouble: null });

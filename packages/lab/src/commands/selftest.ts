@@ -3,7 +3,6 @@ import { join, relative, resolve } from 'node:path';
 import { count, file, flag, unset, type Values } from '@hearsay/common/options/builders';
 import { loadRubric } from '@hearsay/grader/grade/rubric';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
-import { processLimitFor } from '@hearsay/grader/run/capacity-limiter';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
 import {
   loadVariations,
@@ -28,7 +27,7 @@ import { projectFolder } from '@hearsay/runtime/project-folder';
 import { processesOption, rubricOption, runsOption, shippedOption } from './grading.js';
 import { labCommand, loaded, rngOption } from './lab-command.js';
 
-/** Scenarios between two lines of progress in a log, about one a minute. */
+/** Scenarios between two lines of progress in a log. */
 const scenariosPerLine = 50;
 
 const program = {
@@ -37,7 +36,7 @@ const program = {
     'Grades a correct submission and its mutants, each with one defect, and checks that each ' +
     'loses exactly the points of its defect.',
   examples: {
-    'lab selftest': 'all of them (about 25 minutes)',
+    'lab selftest': 'all of them (about 40 minutes)',
     'lab selftest --only no-forwarding': 'one mutant',
     'lab selftest --submissions':
       'programs like those of students, with drafted adapters (about 20 minutes)',
@@ -75,7 +74,8 @@ export const selftestCommand = labCommand(program, async (values, cli) => {
   const { reference, only, repeat } = values;
   const rubric = loaded(loadRubric(values.rubric));
   const allVariations = loaded(loadVariations(join(reference, 'mutants.yaml'), rubric));
-  const adapter = loaded(loadAdapter(join(reference, 'adapter.yaml')));
+  // A fault in the adapter is reported once and with its line, before it is copied.
+  loaded(loadAdapter(join(reference, 'adapter.yaml')));
   const variations = chosenBy(only, allVariations);
   const folder = createRunFolder(values.runs, 'selftest', Date.now());
   const signal = cli.catchInterrupt();
@@ -89,7 +89,7 @@ export const selftestCommand = labCommand(program, async (values, cli) => {
       signal,
       rng: values.rng + time,
       folder: repeat === 1 ? folder : `${folder}/${time}`,
-      processesMax: values.processesMax ?? processLimitFor(adapter),
+      processesMax: values.processesMax,
       callbacks: {
         onFinish: (_, { id }) => {
           done += 1;

@@ -74,18 +74,19 @@ export function gradeOf(
   }
   chargeCrashesOnce(rubric, outcomesByReference);
   const isNewerThanRun = (reference: string): boolean =>
-    isAddedExpectation(reference) && reports.some(({ id }) => reference.startsWith(`${id}/`));
+    isAddedExpectation(reference) &&
+    !outcomesByReference.has(reference) &&
+    reports.some(({ id }) => reference.startsWith(`${id}/`));
   const items = rubric.items.map((item): GradedItem => {
-    const outcomes = item.shownBy.flatMap((reference) => outcomesByReference.get(reference) ?? []);
-    const isWhole = item.shownBy.every(
-      (one) => outcomesByReference.has(one) || isNewerThanRun(one),
-    );
+    const shownBy = item.shownBy.filter((reference) => !isNewerThanRun(reference));
+    const outcomes = shownBy.flatMap((reference) => outcomesByReference.get(reference) ?? []);
+    const isWhole = outcomes.length === shownBy.length;
     const verdict = verdictOfAll(isWhole ? outcomes : [...outcomes, { verdict: 'unknown' }]);
     const decision = corrections.get(item.item);
-    const takesRuling = notGraded.length === 0 && isInapplicable({ ...item, outcomes });
+    const takesRuling = notGraded.length === 0 && isInapplicable({ shownBy, outcomes });
     const correction = decision?.isRuling && !takesRuling ? undefined : decision;
     const earned = correction?.points ?? (verdict === 'pass' ? item.points : 0);
-    return { ...item, verdict, outcomes, earned, ...(correction && { correction }) };
+    return { ...item, shownBy, verdict, outcomes, earned, ...(correction && { correction }) };
   });
   const open = sumOf(items, ({ verdict, correction, points }) =>
     verdict === 'unknown' && correction === undefined ? points : 0,

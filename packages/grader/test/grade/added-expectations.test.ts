@@ -31,6 +31,9 @@ test('an added expectation may be missing from an old report, but its scenario m
   const stopped = report('stopped-peer', {
     outcomes: [outcome('reports-dead', { verdict: 'pass' })],
   });
-  expect(gradeOf('student-a', rubric, [quiet, stopped])).toMatchObject({ earned: 4, open: 0 });
+  // The report must not say that the added expectation's scenario did not run.
+  const items = [{ shownBy: ['quiet/not-reported'] }];
+  const grade = gradeOf('student-a', rubric, [quiet, stopped]);
+  expect(grade).toMatchObject({ earned: 4, open: 0, items });
   expect(gradeOf('student-a', rubric, [quiet])).toMatchObject({ earned: 0, open: 4 });
 });

@@ -155,6 +155,26 @@ describe('A11: dead nodes', () => {
       .report('peer 1', 'seed 1', 'peer 2')
       .report('peer 1', 'seed 2', 'peer 2'),
   );
+  const reportWithoutLists = (builder: HistoryBuilder): HistoryBuilder => {
+    builder.start().connect('peer 1', 'peer 2');
+    for (const seed of ['seed 1', 'seed 2'] as const)
+      builder.send(
+        'peer 1',
+        seed,
+        { kind: 'register', peer: 'peer 1' },
+        builder.dial('peer 1', seed),
+      );
+    return builder.kill('peer 2').wait(6_000).report('peer 1', 'seed 1', 'peer 2');
+  };
+  expectVerdict(all, 'pass', 'no list was read, but each seed that was asked is told', (builder) =>
+    reportWithoutLists(builder).report('peer 1', 'seed 2', 'peer 2'),
+  );
+  expectVerdict(
+    all,
+    'unknown',
+    'no list was read, so the seed that is not told may have refused',
+    (builder) => reportWithoutLists(builder).wait(3_000),
+  );
   expectVerdict(all, 'fail', 'one of two seeds gets the report', (builder) =>
     killPeer2(builder).wait(6_000).report('peer 1', 'seed 1', 'peer 2').wait(3_000),
   );

@@ -109,7 +109,10 @@ function judgeReporter(
   const untilMs = event.atMs + reportingMsMax;
   if (!run.wasUp(by, event.atMs, untilMs)) return undefined;
   const all = run.registrations.of(by, run.availability.runStartMs(by, event.atMs));
-  const before = all.filter((one) => one.isAnswered && one.event.atMs <= event.atMs);
+  const sent = all.filter((one) => one.event.atMs <= event.atMs);
+  const answered = sent.filter(({ isAnswered }) => isAnswered);
+  // The lab may have read no answer. A peer that tells every seed that it has asked is still right.
+  const before = answered.length > 0 ? answered : sent;
   const stillOpen = before.filter(({ end }) => end === undefined || end.atMs > event.atMs);
   // Programs that close their connections to the seeds are still registered.
   const registered = new Set((stillOpen.length > 0 ? stillOpen : before).map(({ seed }) => seed));
@@ -121,7 +124,8 @@ function judgeReporter(
   const events = own.map((report) => report.event);
   if (told.length === seeds.length) return passed(saw, ...events);
   const gap = `${saw}, but not to ${formatNames(seeds.filter((seed) => !told.includes(seed)))}`;
-  if (run.nowMs < untilMs || !run.wireComplete) return unsure(gap, ...events);
+  if (run.nowMs < untilMs || !run.wireComplete || answered.length === 0)
+    return unsure(gap, ...events);
   return unlessUnread(run.unreadReports([by], event.atMs), gap, ...events);
 }
 

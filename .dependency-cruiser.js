@@ -20,7 +20,8 @@ export const layers = {
   'cluster/src': '* ports state processes start',
   'studies/src': 'statistics *',
   'grader/src':
-    '* history yaml program values judge run grade report class adapt selftest isolated-process',
+    '* history yaml program values judge run grade report course class adapt selftest ' +
+    'isolated-process',
   'grader/src/class': 'marks-table start-check uploads saved-grading platforms *',
   'grader/src/judge': 'check * checks check-registry',
   'grader/src/program': 'adapters sandbox submission',

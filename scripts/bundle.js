@@ -29,6 +29,7 @@ const bundles = [
   modules(join(dist, 'tools'), {
     hearsay: 'lab/hearsay-command',
     lab: 'lab/main',
+    course: 'lab/course-main',
     worker: 'simulator/threads/worker',
     'isolated-process': 'grader/isolated-process',
     'peer-control': 'peer/cli/control-main',
@@ -36,6 +37,13 @@ const bundles = [
     'peer-search': 'peer/cli/search',
     'peer-keygen': 'peer/cli/keygen',
   }),
+  // A kit leaves the hidden stages out, and staff read the others as examples.
+  {
+    entryPoints: filesBelow(join(root, 'packages/grader/src/course/stages')),
+    outdir: join(dist, 'stages'),
+    format: 'esm',
+    minifySyntax: false,
+  },
   // Runs in the browser, and is part of every saved page.
   {
     entryPoints: [
@@ -127,6 +135,7 @@ const files = [
   ...publicTypes.map(declarationOf),
   { path: join(dist, 'library', 'flag-options.d.ts'), contents: shippedDeclaration() },
   { path: join(dist, 'THIRD-PARTY-LICENSES.txt'), contents: licenses() },
+  { path: join(dist, 'solution-fingerprints.json'), contents: await solutionFingerprints() },
   // Last, so that an interrupted build is repeated.
   { path: join(root, bundleStamp), contents: '' },
 ];
@@ -260,6 +269,15 @@ function loadersIn(source) {
   const loaders = {};
   nodes.compile(source).runInThisContext()(loaders, createRequire(import.meta.url));
   return loaders;
+}
+
+async function solutionFingerprints() {
+  const { fingerprintsOf } = await loadSource('grader/course/fingerprints');
+  const paths = ['course/solution', 'packages/lab/reference'].flatMap((folder) => [
+    `${folder}/seed.py`,
+    `${folder}/peer.py`,
+  ]);
+  return JSON.stringify(Object.fromEntries(paths.map((one) => [one, fingerprintsOf(read(one))])));
 }
 
 function licenses() {

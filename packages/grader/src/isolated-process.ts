@@ -15,6 +15,7 @@ import { connectTo } from './program/sandbox/remote-calls.js';
 /** Only the task that runs is loaded, so that this process starts quickly. */
 const tasks = {
   runScenario: async () => (await import('./run/run-scenario.js')).runScenario,
+  runStages: async () => (await import('./course/run-stages.js')).runStages,
   findStart: async () => (await import('./adapt/find-start.js')).findStart,
   watchProgram: async () => (await import('./adapt/watch.js')).watchProgram,
 };

@@ -31,6 +31,7 @@ const program = {
     mesh: 'runs a member of an encrypted full mesh',
     secret: 'prints a new secret for a closed network',
     ...controlCommands,
+    course: 'starts and tests your own program, stage by stage',
     lab: 'tests, grades and simulates networks',
   },
   options: {},
@@ -43,6 +44,9 @@ const args = typed[0] === 'help' ? [...typed.slice(1), '--help'] : typed;
 if (Object.hasOwn(controlCommands, args[0] ?? '')) {
   process.argv.splice(2, typed.length, ...args);
   await import(pathToFileURL(join(projectFolder, 'dist/tools/peer-control.js')).href);
+} else if (args[0] === 'course') {
+  process.argv.splice(2, typed.length, ...args.slice(1));
+  await import(pathToFileURL(join(projectFolder, 'dist/tools/course.js')).href);
 } else if (args[0] === 'secret') {
   const { secretCommand } = await import('./secret-command.js');
   process.exitCode = await secretCommand.run(args.slice(1));

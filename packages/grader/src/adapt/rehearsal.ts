@@ -64,7 +64,7 @@ function openChecks(report: ScenarioReport): Misfit[] {
   return report.outcomes.flatMap(({ check, verdict, saw, isCrash, isNotApplicable, isUnseen }) => {
     const isOpen = isCrash || isUnseen || (verdict === 'unknown' && !isNotApplicable);
     const line = `A trial run left checks open: ${faultIn(report) ?? saw.split('; ')[0]}.`;
-    return isOpen && !saw.includes(tooBusy)
+    return isOpen && check !== 'stage' && !saw.includes(tooBusy)
       ? { part: isCrash ? 'keeps-running' : check, line }
       : [];
   });

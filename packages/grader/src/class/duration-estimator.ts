@@ -10,17 +10,21 @@ import { atOwnIntervals } from '../run/own-intervals.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { estimateScenarioMs } from '../run/scenario-duration.js';
 
+/** About how long the stages of a course take, whose submissions have no adapter. */
+const courseMs = 15_000;
+
 /**
  * Milliseconds that the scenarios of a rubric will take with a program, without repetitions.
  *
  * @param areFailing estimates their repetitions instead, which wait for each deadline.
  */
 export function estimateDurationMs(
-  adapter: Adapter,
+  adapter: Adapter | undefined,
   scenarios: readonly NamedScenario[],
   processesMax?: number,
   areFailing = false,
 ): number {
+  if (adapter === undefined) return areFailing ? 0 : courseMs;
   const parts = scenarios.map(({ scenario }) => {
     const run = areFailing ? atOwnIntervals(adapter, scenario) : { adapter, scenario };
     const ms = estimateScenarioMs(run.adapter, run.scenario, areFailing);
@@ -34,7 +38,7 @@ export function estimateDurationMs(
 
 /** Milliseconds that it takes to confirm failures in all scenarios that can cost points. */
 export function estimateConfirmationMs(
-  adapter: Adapter,
+  adapter: Adapter | undefined,
   rubric: Rubric,
   processesMax?: number,
 ): number {

@@ -52,8 +52,8 @@ type ReadySubmission = PreparedSubmission & {
 /** Grades all submissions. Returns their rows, sorted by name. */
 export async function gradeClass(options: ClassOptions): Promise<readonly ClassRow[]> {
   const { out, setup, signal, progress, processesMax, mustRunAgain, isDraft, part } = options;
-  const { scenarios } = setup.rubric;
-  const prepareOptions = { ...options, scenarios };
+  const { scenarios, course } = setup.rubric;
+  const prepareOptions = { ...options, scenarios, course };
   const runningFolder = runningFolderOf(out);
   const crashed = new Set(existsSync(runningFolder) ? readdirSync(runningFolder) : []);
   await removeFolder(runningFolder);
@@ -95,7 +95,7 @@ export async function gradeClass(options: ClassOptions): Promise<readonly ClassR
     const estimateMs = left.shift() ?? 0;
     let done = 0;
     const reportProgress = () => {
-      const share = done / scenarios.length;
+      const share = done / (course?.stages ?? scenarios).length;
       const rest = [estimateMs * (1 - share), ...left];
       progress.onProgress(one, share, estimator.remainingMs(rest));
       done += 1;
@@ -173,6 +173,8 @@ async function tryAndSave(
   { submission, adapter, runHash }: RunnableSubmission,
   { out, rng, signal }: GradingOptions,
 ): Promise<SavedGrading | undefined> {
+  // Without an adapter, staff has nothing to correct before the grading.
+  if (adapter === undefined) return undefined;
   const folder = join(runningFolderOf(out), folderName);
   let trouble: StartFailure | undefined;
   try {

@@ -8,16 +8,17 @@ import { lstat, mkdir, readdir, rmdir, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { removePath, renamePath } from '@hearsay/runtime/system/files';
+import { runRubric } from '../course/run-rubric.js';
 import { correctionsOf } from '../grade/corrections.js';
 import { durationOf } from '../grade/grade.js';
-import { scoredExpectations, withoutIds } from '../grade/rubric.js';
+import { withoutIds } from '../grade/rubric.js';
 import type { GradedProgram } from '../grade/start-problem.js';
 import { adapterMisfit } from '../program/submission/program-folder.js';
 import { removeFolder } from '../program/submission/submission-files.js';
 import { asDraft, type GradingSetup, gradeAndWrite } from '../report/grading-setup.js';
 import { withoutAdded } from '../run/scenario/added-expectations.js';
 import type { ScheduleCallbacks } from '../run/schedule.js';
-import { runSuite, type ScheduleOptions } from '../run/suite-run.js';
+import type { ScheduleOptions } from '../run/suite-run.js';
 import type { OverviewOptions } from './class-overview.js';
 import { rowOf } from './marks-table.js';
 import type { PreparedSubmission } from './prepared-submission.js';
@@ -64,22 +65,20 @@ export async function gradeSubmission(
   const setup = isDraft ? asDraft(given) : given;
   const folder = join(runningFolderOf(out), folderName);
   // The nodes' folders are copies of the built program, if there is a build step.
-  const original = adapter.build === undefined ? submission : join(folder, 'build');
+  const original = adapter?.build === undefined ? submission : join(folder, 'build');
   const cleanups: Promise<void>[] = [];
   try {
     await removeFolder(folder);
     await mkdir(folder, { recursive: true });
-    const isFit = adapterMisfit(submission, adapter) === undefined;
+    const isFit = adapter === undefined || adapterMisfit(submission, adapter) === undefined;
     const run = () =>
-      runSuite({
+      runRubric(setup.rubric, {
         ...options,
         adapter,
         submission,
         folder,
-        scenarios: setup.rubric.scenarios,
-        isRecorded: true,
+        isDraft,
         earlier: mustRunAgain(student) ? undefined : reportFolder,
-        scored: isDraft ? new Set() : scoredExpectations(setup.rubric),
         callbacks: {
           onRepeat: (job, ...repetition) => {
             // Not awaited: the repetition has a folder of its own.

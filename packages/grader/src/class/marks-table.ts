@@ -11,6 +11,7 @@ import { formatPoints, type Grade, hasGrade, type Points, roundPoints } from '..
 import type { RubricItem } from '../grade/rubric.js';
 import { sawCharactersMax, truncate } from '../report/event-text.js';
 import { gradeView } from '../report/grade-view.js';
+import { copyWarningsOf } from '../run/outcome.js';
 
 /** The whole file. The columns are the rubric's items with their points. */
 export function marksTable(rows: readonly ClassRow[]): string {
@@ -65,8 +66,8 @@ export const allOpenNote = 'not graded: no item could be judged; the report says
 /** The row of a grade. */
 export function rowOf(grade: Grade): ClassRow {
   const { submission, scored, score, earned, open, possible } = gradeView(grade);
-  const why = score === undefined && allOpenNote;
-  const note = grade.notGraded?.join(' · ') ?? why;
+  const why = score === undefined ? [allOpenNote] : [];
+  const note = [...(grade.notGraded ?? why), ...copyWarningsOf(grade.reports)].join(' · ');
   const items = scored.map(({ earned, lost, open, item, points, correction, label }) => {
     const { outcomes = [] } = grade.items.find((one) => one.item === item) ?? {};
     const unknown =

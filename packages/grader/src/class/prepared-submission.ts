@@ -8,6 +8,8 @@ import { basename, dirname, join, posix } from 'node:path';
 import { failure, type Result, success } from '@hearsay/common/result';
 import { projectFolder } from '@hearsay/runtime/project-folder';
 import { renamePath } from '@hearsay/runtime/system/files';
+import { findCourseFolder, followsContract, loadProgramFile } from '../course/program-file.js';
+import { type Course, runPartOf } from '../grade/course-file.js';
 import type { GradedProgram } from '../grade/start-problem.js';
 import { loadAdapter } from '../program/adapters/load-adapter.js';
 import { findProgramFolder, ownAdapterFile } from '../program/submission/program-folder.js';
@@ -82,6 +84,7 @@ export interface PrepareOptions {
   /** The adapter file for submissions that have none. */
   readonly adapterFile: string | undefined;
   readonly scenarios: readonly NamedScenario[];
+  readonly course?: Course | undefined;
 }
 
 /** Unpacks a submission and finds its adapter. */
@@ -156,15 +159,24 @@ async function unpackAgain(
 async function makeRunnable(
   submitted: StudentSubmission,
   unpacked: Result<string, string>,
-  { folder, adapterFile, scenarios }: PrepareOptions,
+  { folder, adapterFile, scenarios, course }: PrepareOptions,
 ): Promise<Result<RunnableSubmission, NotRunnable>> {
   const unreadable = (why: string) => failure<NotRunnable>({ kind: 'unreadable', why });
   if (!unpacked.ok) return unreadable(unpacked.error);
   try {
+    if (course !== undefined) {
+      const submission = await findCourseFolder(unpacked.value);
+      const program = loadProgramFile(submission);
+      if (!program.ok) return unreadable(program.error.map(formatProblem).join('\n'));
+      const runHash = jsonHash([await contentHash(submission), runPartOf(course)]);
+      return success({ submission, adapter: undefined, runHash, earlierRunHashes: [], judgeHash });
+    }
     const staffAdapter = staffAdapterFor(submitted, folder);
     const ownAdapter =
       staffAdapter === undefined ? await ownAdapterFile(unpacked.value) : undefined;
     const file = staffAdapter ?? ownAdapter ?? adapterFile;
+    if (file === undefined && (await followsContract(unpacked.value)))
+      return unreadable("it follows the course's contract: name your course file with --rubric");
     if (file === undefined) return failure({ kind: 'no-adapter', why: 'it has no adapter' });
     const loaded = loadAdapter(file);
     if (!loaded.ok) return unreadable(loaded.error.map(formatProblem).join('\n'));

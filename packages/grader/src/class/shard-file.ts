@@ -2,6 +2,7 @@
  * The file that each part of a job writes into its folder, from which `lab merge` puts the parts
  * together. It says which part of which job it is, and has the part's results.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -9,6 +10,7 @@ import { escapeControlCharacters } from '@hearsay/common/control-characters';
 import { attempt, failure, type Result, success } from '@hearsay/common/result';
 import type { Shard } from '@hearsay/runtime/cli/shard';
 import { z } from 'zod';
+import { runPartOf } from '../grade/course-file.js';
 import { type Rubric, stableName } from '../grade/rubric.js';
 import { withShippedNames } from '../grade/shipped-names.js';
 import { asReleased, withoutAdded } from '../run/scenario/added-expectations.js';
@@ -91,9 +93,10 @@ function readShardFile(folder: string): Result<FoundShard, string> {
 }
 
 /** A rubric stays the same when its items and scenarios are reworded or made more exact. */
-function withoutWording({ title, items, scenarios }: Rubric): unknown {
+function withoutWording({ title, items, scenarios, course }: Rubric): unknown {
   return {
     title,
+    course: course && runPartOf(course),
     items: items.map((item) => [stableName(item), item.points, withoutAdded(item).shownBy]),
     scenarios: scenarios.map(asReleased).map(withoutTexts),
   };

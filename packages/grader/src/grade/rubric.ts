@@ -11,6 +11,7 @@ import { loadScenario, type NamedScenario } from '../run/scenario/load-scenarios
 import { pointsMax } from '../run/scenario/scenario.js';
 import type { Checked, Problem } from '../yaml/problem.js';
 import { readYamlFile } from '../yaml/yaml-file.js';
+import { type Course, isCourseFile, loadCourse } from './course-file.js';
 import { normalizeName } from './student-lookup.js';
 
 const text = z.string().min(1);
@@ -80,10 +81,13 @@ export interface Rubric {
   readonly title: string;
   readonly items: readonly RubricItem[];
   readonly scenarios: readonly NamedScenario[];
+  /** The rubric of a course has an item for each stage, and no scenarios. */
+  readonly course?: Course;
 }
 
-/** Reads a rubric and its scenarios. */
+/** Reads a rubric and its scenarios, or a course file. */
 export function loadRubric(file: string): Checked<Rubric> {
+  if (isCourseFile(file)) return loadCourseRubric(file);
   const document = readYamlFile(file, rubricSchema);
   if (!document.ok) return document;
   const { value, problemAt } = document.value;
@@ -110,6 +114,24 @@ export function loadRubric(file: string): Checked<Rubric> {
   return problems.length > 0
     ? failure(problems)
     : success({ title: value.title, items, scenarios });
+}
+
+function loadCourseRubric(file: string): Checked<Rubric> {
+  const loaded = loadCourse(file);
+  if (!loaded.ok) return loaded;
+  const course = loaded.value;
+  const items = course.stages.map(({ id, title, points }) => ({
+    id,
+    item: title,
+    points,
+    shownBy: [`${id}/passes`],
+  }));
+  return success({
+    title: `${course.title}, edition ${course.edition}`,
+    items,
+    scenarios: [],
+    course,
+  });
 }
 
 function scenarioIdsOf(items: readonly RubricItem[]): Set<string> {

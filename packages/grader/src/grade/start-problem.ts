@@ -5,14 +5,18 @@
 
 import type { NodeRole } from '@hearsay/common/address';
 import { roleOf } from '../history/run-event.js';
-import type { ProgramRun } from '../program/submission/node-folders.js';
+import type { Adapter } from '../program/adapters/adapter.js';
 import { adapterMisfit, filesBelow } from '../program/submission/program-folder.js';
 import { nodesWith, type ScenarioReport } from '../run/outcome.js';
 import type { NamedScenario } from '../run/scenario/load-scenarios.js';
 import { nodeNamesOf } from '../run/scenario/node-selection.js';
 
 /** How a submission was run. */
-export type GradedProgram = Pick<ProgramRun, 'adapter' | 'submission'>;
+export interface GradedProgram {
+  readonly submission: string;
+  /** A submission that follows the course's contract needs none. */
+  readonly adapter: Adapter | undefined;
+}
 
 /** Files of a submission that are listed. */
 const filesMax = 12;
@@ -27,6 +31,7 @@ export function startProblem(
   scenarios: readonly NamedScenario[],
   { adapter, submission }: GradedProgram,
 ): string[] {
+  if (adapter === undefined) return [];
   const misfit = reports.length === 0 ? adapterMisfit(submission, adapter) : undefined;
   if (misfit !== undefined) return [`not graded: ${misfit}`];
   const starts = reports.flatMap((report) => nodeStartsOf(report, scenarios));

@@ -129,9 +129,13 @@ function loadText({ node, share, overMs }: RunEventOf<'load'>): string {
 }
 
 /** The lines about a verdict. @param done what the lab had done before, if the reader needs it. */
-export function findingLines({ expected, saw }: Outcome, done: string | undefined): string[] {
+export function findingLines(
+  { expected, saw, conversation = [], hint }: Outcome,
+  done: string | undefined,
+): string[] {
   const before = done === undefined ? [] : [`done: ${done}`];
-  return [...before, `expected: ${expected}`, `saw: ${saw}`].map(escapeControlCharacters);
+  const after = [...conversation.map((line) => `  ${line}`), ...(hint ? [`hint: ${hint}`] : [])];
+  return [...before, `expected: ${expected}`, `saw: ${saw}`, ...after].map(escapeControlCharacters);
 }
 
 /** Lines of text as markup. A line end inside one of them is escaped. */

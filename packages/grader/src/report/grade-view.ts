@@ -108,17 +108,21 @@ export function warningsOf(reports: readonly ScenarioReport[]): string[] {
   return [...warnings].map((warning) => `Warning: ${warning}`);
 }
 
-/** The sentence about the weakest protection that a scenario had; none if no program ran. */
-export function protectionOf(reports: readonly ScenarioReport[]): string[] {
+/** The sentences about the weakest protection that a run had, and about the stages' random seed. */
+export function conditionsOf(reports: readonly ScenarioReport[]): string[] {
   const used = (['none', 'limits', 'namespace'] as const).filter((one) =>
     reports.some(({ protection }) => protection === one),
   );
-  return used.slice(0, 1).map((one) => protectionTexts[one]);
+  const rng = reports[0]?.rng;
+  return [
+    ...used.slice(0, 1).map((one) => protectionTexts[one]),
+    ...(rng === undefined ? [] : [`The stages ran with --rng ${rng}.`]),
+  ];
 }
 
 /** What each format says about the conditions of the run. */
 export function runNotes(reports: readonly ScenarioReport[]): string[] {
-  return [...warningsOf(reports), ...protectionOf(reports)];
+  return [...warningsOf(reports), ...conditionsOf(reports)];
 }
 
 /** The sentence about open points; none if there are none. */

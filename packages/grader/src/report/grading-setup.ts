@@ -54,8 +54,8 @@ export function gradeAndWrite(
   program: GradedProgram,
   reports: readonly ScenarioReport[],
   folder: string,
+  notGraded = startProblem(reports, rubric.scenarios, program),
 ) {
-  const notGraded = startProblem(reports, rubric.scenarios, program);
   const grade = gradeOf(name, rubric, reports, correctionsOf(corrections, name), notGraded);
   const view = gradeView(grade, { adapter: program.adapter, scenarios: rubric.scenarios });
   return { grade, view, page: writeGrade(view, folder) };

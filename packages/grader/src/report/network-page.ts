@@ -10,7 +10,7 @@ import {
 } from '@hearsay/web/read/events-file';
 import { singleFile } from '@hearsay/web/single-file';
 import type { RunEvent } from '../history/run-event.js';
-import type { ScenarioReport } from '../run/outcome.js';
+import { hasReplay, type ScenarioReport } from '../run/outcome.js';
 import { evidenceOf, sampleEvenly, selectEvents } from './event-selection.js';
 import { sawCharactersMax, truncate } from './event-text.js';
 import type { GradeView, ItemView } from './grade-view.js';
@@ -27,7 +27,8 @@ export type ReportedRun = Pick<GradeView, 'submission' | 'reports'> & Partial<Gr
 
 /** Throws if a file cannot be written. */
 export function writeNetworkPage(view: ReportedRun, folder: string): void {
-  const { submission, reports } = view;
+  const { submission } = view;
+  const reports = view.reports.filter(hasReplay);
   if (reports.length === 0) return;
   const file = join(folder, eventsFileName);
   writeFileSync(file, '');

@@ -9,7 +9,7 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import { formatPoints } from '../grade/grade.js';
 import type { RunEvent } from '../history/run-event.js';
 import type { Outcome, ScenarioReport } from '../run/outcome.js';
-import { eventTextOf, sawCharactersMax, truncate } from './event-text.js';
+import { eventTextOf, linesOf, sawCharactersMax, truncate } from './event-text.js';
 import type { Totals } from './grade-view.js';
 import { style } from './page-style.js';
 import { errorGroups, errorsTitle, missingLines } from './program-faults.js';
@@ -70,12 +70,14 @@ export function fold(title: string, content: Content): Markup {
 
 /** What was expected and seen, and the evidence. @param linkOf where an event's time leads. */
 export function findingRows(
-  { expected, saw, evidence }: Outcome,
+  { expected, saw, evidence, conversation, hint }: Outcome,
   linkOf?: (index: number) => string,
 ): Markup {
   const lines = evidence.map((event, index) => eventBlock(event, linkOf?.(index)));
   return html`<dt>expected</dt><dd>${expected}</dd>
 <dt>saw</dt><dd class="saw">${truncate(saw, sawCharactersMax)}</dd>
+${conversation && html`<dt>evidence</dt><dd><pre>${linesOf(conversation)}</pre></dd>`}
+${hint && html`<dt>hint</dt><dd>${hint}</dd>`}
 ${lines.length > 0 && html`<dt>evidence</dt><dd><ol class="log">${lines}</ol></dd>`}`;
 }
 

@@ -21,7 +21,7 @@ import { studentText } from './student-text.js';
 
 /** The program and the scenarios of a report. */
 export interface PlayedProgram {
-  readonly adapter: Adapter;
+  readonly adapter: Adapter | undefined;
   readonly scenarios: readonly NamedScenario[];
 }
 

@@ -6,6 +6,8 @@ import type { PointsVerdict } from '../grade/grade.js';
 import type { Rule } from '../judge/check.js';
 import { isOverloaded } from '../run/host-load.js';
 import {
+  hasReplay,
+  isStage,
   logsPathOf,
   type Outcome,
   type ScenarioReport,
@@ -64,13 +66,14 @@ function scenarioFrame(
     ...notes.map((note) => `Note: ${note}`),
     isOverloaded(strain) && busy,
   ];
-  const links = html`<p class="soft"><a href="${networkLink({ run: id })}">Replay this scenario</a>.
+  const replay = html`<a href="${networkLink({ run: id })}">Replay this scenario</a>.`;
+  const links = html`<p class="soft">${hasReplay(report) && replay}
 Its logs are in <a href="./${logs.split('/').map(encodeURIComponent).join('/')}/">${logs}</a>.</p>`;
   return html`<details class="${verdict}"${isOpen && html` open`}>
 <summary><span class="sign ${verdict}">${verdictWords[verdict]}</span><h3>${title}</h3><span
 class="soft">${formatSeconds(tookMs)}</span></summary>
 <div class="body" id="${id}">${texts.map((text) => text && html`<p class="soft">${text}</p>`)}
-${content}${events.length > 0 && links}</div></details>
+${content}${(events.length > 0 || isStage(report)) && links}</div></details>
 `;
 }
 

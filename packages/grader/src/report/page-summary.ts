@@ -2,7 +2,7 @@
 
 import { type Content, html, type Markup } from '@hearsay/common/html';
 import { formatPoints, sumOf } from '../grade/grade.js';
-import type { CheckName } from '../judge/check-registry.js';
+import type { Outcome } from '../run/outcome.js';
 import { truncate } from './event-text.js';
 import type { GradeView, ItemView } from './grade-view.js';
 
@@ -20,7 +20,7 @@ const countMisses =
   'reply, and report at three.';
 
 /** What usually helps if a check fails. */
-const hints: Readonly<Partial<Record<CheckName, string>>> = {
+const hints: Readonly<Partial<Record<Outcome['check'], string>>> = {
   'keeps-running': 'Catch the errors of each socket, so that one broken connection ends no node.',
   'registers-with-majority': 'Read all n seeds from the config file, and register with n / 2 + 1.',
   'chooses-seeds-at-random': 'Shuffle the list of seeds before you take the first ones.',
@@ -60,7 +60,8 @@ export function summaryOf(view: GradeView, linkOf: (item: ItemView) => Markup): 
   };
   const tries = fails.flatMap((item) => {
     const failure = failureOf(item);
-    return failure ? (hints[failure.check] ?? `Make sure of this: ${failure.expected}`) : [];
+    if (failure === undefined) return [];
+    return failure.hint ?? hints[failure.check] ?? `Make sure of this: ${failure.expected}`;
   });
   const hinted = [...new Set(tries)].slice(0, listedMax.hints);
   const unconfirmed = scored

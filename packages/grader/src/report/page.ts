@@ -8,12 +8,12 @@ import { formatSeconds } from '@hearsay/common/number-format';
 import { pluralize } from '@hearsay/common/pluralize';
 import { durationOf, type ItemOutcome } from '../grade/grade.js';
 import type { Verdict } from '../judge/check.js';
-import { countOf, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
+import { countOf, isStage, type ScenarioReport, verdictOfAll } from '../run/outcome.js';
 import { sawCharactersMax, truncate } from './event-text.js';
 import {
+  conditionsOf,
   type GradeView,
   type ItemView,
-  protectionOf,
   verdictWords,
   warningsOf,
 } from './grade-view.js';
@@ -81,7 +81,7 @@ staff decides.</span>`;
       ? html`<ol class="log">${notGraded.map((line) => html`<li>${line}</li>`)}</ol>`
       : summaryOf(view, linkOf),
     sectionsOf(byCost, sectionOf, blockOf),
-    html`<h2>What happened</h2>${readingNotes}`,
+    html`<h2>What happened</h2>${!reports.some(isStage) && readingNotes}`,
     reports.map((report) => gradedScenarioBlock(report, view)),
   ]);
 }
@@ -122,9 +122,10 @@ function segmentOf(verdict: Verdict, style: string, id: string, title: string): 
 function overviewOf(segments: Content, sums: Content, reports: readonly ScenarioReport[]): Markup {
   const began = new Date(Math.min(...reports.map(({ beganWallMs }) => beganWallMs)));
   const time = reports.length > 0 && `${began.toISOString().slice(0, 16).replace('T', ' ')} UTC, `;
-  const text = `${pluralize(reports.length, 'scenario')} in ${formatSeconds(durationOf(reports))}`;
+  const count = pluralize(reports.length, reports.some(isStage) ? 'stage' : 'scenario');
+  const text = `${count} in ${formatSeconds(durationOf(reports))}`;
   return html`<nav class="bar" aria-label="All parts">${segments}</nav>
-<p class="sums">${sums} <span class="soft">${time}${text}. ${protectionOf(reports)}</span></p>
+<p class="sums">${sums} <span class="soft">${time}${text}. ${conditionsOf(reports).join(' ')}</span></p>
 ${warningsOf(reports).map((warning) => html`<p class="sums unknown"><b>${warning}</b></p>`)}
 ${faultBoxes(reports)}`;
 }

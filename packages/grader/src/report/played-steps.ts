@@ -79,7 +79,7 @@ function judgedAfter({ name, check }: Outcome, steps: readonly Step[]): number {
   const at = steps.findIndex(
     (step) => step.expect !== undefined && (step.name ?? step.expect) === name,
   );
-  const isAwaited = checks[check].holds === 'once';
+  const isAwaited = check !== 'stage' && checks[check].holds === 'once';
   return isAwaited && at >= 0 ? at : steps.length;
 }
 

@@ -89,7 +89,7 @@ export function missingLines(reports: readonly ScenarioReport[]): string[] {
     .flatMap((report) => report.outcomes.filter((one) => !wasNeverChecked(report, one)))
     .filter((one) => !one.isUnseen && !isSkipped(one));
   const missing = parts.flatMap(({ name, checks, signs }) => {
-    const own = tested.filter(({ check }) => checks.includes(check));
+    const own = tested.filter(({ check }) => checks.some((one) => one === check));
     const isUnmet = own.length > 0 && own.every(({ verdict }) => verdict !== 'pass');
     return isUnmet && !signs.some((sign) => seen.has(sign)) ? `no ${name}` : [];
   });

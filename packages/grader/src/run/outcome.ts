@@ -10,7 +10,8 @@ import type { Scenario } from './scenario/scenario.js';
 export interface Outcome extends CheckResult {
   /** Used in rubrics; unique in its scenario. */
   readonly name: string;
-  readonly check: CheckName;
+  /** `stage` is the only outcome of a stage of the course. */
+  readonly check: CheckName | 'stage';
   /** Undefined if the assignment has no such rule. */
   readonly rule: Rule | undefined;
   /** Default value if no rubric assigns points. */
@@ -19,6 +20,9 @@ export interface Outcome extends CheckResult {
   readonly expected: string;
   /** The scenario ended before this expectation, because the program did not start in time. */
   readonly isUnseen?: boolean;
+  /** The lines that have led to the failure of a stage. The last has the mark. */
+  readonly conversation?: readonly string[];
+  readonly hint?: string;
 }
 
 /** What protected the machine from the programs, as a sentence. */
@@ -50,6 +54,8 @@ export interface ScenarioReport {
   readonly isReplayed?: boolean;
   /** Undefined if no program ran, and in reports of earlier versions. */
   readonly protection?: Protection;
+  /** The value of `--rng` for a stage of the course. A scenario has none. */
+  readonly rng?: number;
   readonly strain: HostLoad;
   readonly tookMs: number;
   /** Milliseconds since the epoch. */
@@ -61,6 +67,24 @@ export interface ScenarioReport {
 /** The path from the report's page to the logs. An id can have a folder, like `2026/forged`. */
 export function logsPathOf({ id, folder }: ScenarioReport): string {
   return posix.join(posix.dirname(id), basename(folder));
+}
+
+export function isStage({ rng }: ScenarioReport): boolean {
+  return rng !== undefined;
+}
+
+/** Whether the network's page shows this run. Most stages have only one program. */
+export function hasReplay(report: ScenarioReport): boolean {
+  return !isStage(report) || nodesWith(report, 'started').length > 0;
+}
+
+/** The beginning of a warning about a copy. */
+export const notOwnWork = "this may not be the student's own work";
+
+/** These warnings, each once. */
+export function copyWarningsOf(reports: readonly ScenarioReport[]): string[] {
+  const all = reports.flatMap(({ warnings = [] }) => warnings);
+  return [...new Set(all.filter((warning) => warning.startsWith(notOwnWork)))];
 }
 
 /** The beginning of a note about a fault of the machine or of a guest. */

@@ -184,7 +184,8 @@ export function withoutBlame(
   const fault = machineFault ?? guestProblem;
   if (fault === undefined) return results;
   const outcomes = results.outcomes.map((outcome): Outcome => {
-    const isSilence = checks[outcome.check].holds === 'always' && guestProblem !== undefined;
+    const isAlways = outcome.check !== 'stage' && checks[outcome.check].holds === 'always';
+    const isSilence = isAlways && guestProblem !== undefined;
     const isOpen = outcome.verdict === 'fail' || (outcome.verdict === 'pass' && isSilence);
     return isOpen ? { ...outcome, verdict: 'unknown' } : outcome;
   });

@@ -144,7 +144,7 @@ function wasDisturbed({ strain, wasCutShort = false, notes, protection }: Scenar
 }
 
 function dependsOnTiming({ verdict, check, isUnseen, isLoadIndependent }: Outcome): boolean {
-  const ofCheck: Check = checks[check];
+  const ofCheck: Partial<Check> = check === 'stage' ? {} : checks[check];
   return verdict === 'fail' && (isUnseen || !(isLoadIndependent || ofCheck.isLoadIndependent));
 }
 

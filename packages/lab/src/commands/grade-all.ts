@@ -1,8 +1,8 @@
 /** `lab grade-all`: grades a class, from a folder of archives to a table of marks. */
 
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
-import { file, option, unset } from '@hearsay/common/options/builders';
+import { file, unset } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
 import {
   keepFirstMarks,
@@ -35,10 +35,13 @@ import { orThrow, UsageError } from '@hearsay/runtime/cli/usage-error';
 import {
   adapterOption,
   correctionsOption,
+  impliedCourse,
   isFolder,
   processesOption,
   quickOption,
+  refuseAdapter,
   rubricOption,
+  rubricOrCourseOption,
 } from './grading.js';
 import { labCommand, loaded, rngOption } from './lab-command.js';
 
@@ -55,14 +58,7 @@ const asLastTime = (otherwise: string) => `that of the last time, or ${otherwise
 
 /** The files that a class is graded by. */
 export const classOptions = {
-  rubric: option(
-    '--rubric FILE',
-    unset(asLastTime(rubricOption.fallbackText)),
-    rubricOption.parse,
-    {
-      help: rubricOption.help,
-    },
-  ),
+  rubric: rubricOrCourseOption(asLastTime),
   corrections: correctionsOption(asLastTime('corrections.yaml, if it exists')),
 };
 
@@ -72,6 +68,7 @@ const program = {
     'Grades a class: every folder and archive (.zip, .tar, .tar.gz) in a folder. Started again, ' +
     'it continues where it stopped.',
   examples: {
+    'lab grade-all ../class --rubric course.yaml': 'by the stages of a course',
     'lab grade-all ../class': 'each has its own adapter.yaml',
     'lab grade-all ../class --adapter ours.yaml': 'with an adapter for those that have none',
     'lab grade-all ../class --again "Garcia Maria"': 'runs one submission once more',
@@ -121,8 +118,14 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     throw new UsageError(`${given} cannot be read: ${(error as Error).message}`);
   }
   const correctable = { submissions, areAll: true, firstMarks: readFirstMarks(out) };
-  const rubric = files.rubric ?? rubricOption.fallback;
+  const uploads = submissions.flatMap((one) => one.uploads.map(({ path }) => path));
+  // A class that has been graded by the default rubric keeps it.
+  const isSettled = files.rubric !== undefined || existsSync(join(out, 'reports'));
+  const course = isSettled ? undefined : await impliedCourse(files.adapter, uploads);
+  const rubric = files.rubric ?? course ?? rubricOption.fallback;
   const setup = loaded(loadGradingSetup(rubric, files.corrections, correctable));
+  refuseAdapter(setup.rubric, values.adapter);
+  if (course !== undefined) cli.print([`grading by the course "${setup.rubric.title}"`]);
   cli.note(setup.warnings.map(formatProblem));
   const corrections = [...setup.corrections.values()].flatMap((one) => [...one]);
   if (corrections.length > 0) {
@@ -151,14 +154,14 @@ export const gradeAllCommand = labCommand(program, async (values, cli) => {
     }
     cli.atEnd(lock.value);
     keepFirstMarks(out);
-    saveSettings(files, out, folder);
+    saveSettings({ ...files, rubric: files.rubric ?? course }, out, folder);
 
     const rows = await gradeClass({
       folder,
       out,
       title,
       setup,
-      isDraft: values.quick,
+      isDraft: values.quick && setup.rubric.course === undefined,
       part: shard && { shard, students: submissions.map(({ student }) => student) },
       adapterFile: files.adapter && resolve(files.adapter),
       processesMax,

@@ -1,7 +1,7 @@
 /** `lab grade`: grades one submission by a rubric. */
 
 import { existsSync, realpathSync } from 'node:fs';
-import { relative } from 'node:path';
+import { basename, relative } from 'node:path';
 import { file, unset } from '@hearsay/common/options/builders';
 import {
   durationText,
@@ -10,7 +10,9 @@ import {
   formatRoughly,
 } from '@hearsay/grader/class/duration-estimator';
 import { parseFileName } from '@hearsay/grader/class/uploads/student-names';
-import { scoredExpectations } from '@hearsay/grader/grade/rubric';
+import { findCourseFolder } from '@hearsay/grader/course/program-file';
+import { runRubric } from '@hearsay/grader/course/run-rubric';
+import { stageLines } from '@hearsay/grader/course/stage-lines';
 import { adapterMisfit } from '@hearsay/grader/program/submission/program-folder';
 import { asDraft, gradeAndWrite, loadGradingSetup } from '@hearsay/grader/report/grading-setup';
 import { writeJobSummary } from '@hearsay/grader/report/job-summary';
@@ -22,18 +24,21 @@ import {
 } from '@hearsay/grader/report/scenario-lines';
 import { recordingsFolder } from '@hearsay/grader/run/recording';
 import { createRunFolder } from '@hearsay/grader/run/run-folder';
-import { runSuite } from '@hearsay/grader/run/suite-run';
 import { formatProblem } from '@hearsay/grader/yaml/problem';
 import { jsonOption } from '@hearsay/runtime/cli/command';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import {
   adapterOption,
   correctionsOption,
+  impliedCourse,
   loadSubmission,
   processesOption,
   quickOption,
+  refuseAdapter,
   rubricOption,
+  rubricOrCourseOption,
   runsOption,
+  submissionFolder,
 } from './grading.js';
 import { labCommand, loaded, rngOption } from './lab-command.js';
 
@@ -41,6 +46,7 @@ const program = {
   name: 'lab grade',
   summary: 'Grades one submission: runs the scenarios of a rubric and adds up the points.',
   examples: {
+    'lab grade ../submission --rubric course.yaml': 'by the stages of a course',
     'lab grade ../submission': 'it has its own adapter.yaml',
     'lab grade ../submission --adapter my.yaml': 'with an adapter of yours',
     'lab grade ../submission --from runs/latest': 'after a correction',
@@ -49,7 +55,7 @@ const program = {
   args: { usage: 'PATH', help: "the submission's folder" },
   options: {
     adapter: adapterOption(),
-    rubric: rubricOption,
+    rubric: rubricOrCourseOption(),
     corrections: correctionsOption('corrections.yaml, if it exists'),
     quick: quickOption,
     from: file('--from DIR', unset('none'), {
@@ -65,14 +71,23 @@ const program = {
 /** Exits with 0 if there is a grade, whatever it is, and with 1 if not. */
 export const gradeCommand = labCommand(program, async (values, cli) => {
   const { quick, processesMax, rng } = values;
-  const opened = await loadSubmission(cli.args[0] ?? '', values.adapter);
-  const { name, submission, adapter } = opened;
+  const [given = ''] = cli.args;
+  const root = submissionFolder(given);
+  const name = basename(root);
+  const rubricFile =
+    values.rubric ?? (await impliedCourse(values.adapter, [root])) ?? rubricOption.fallback;
   // In the corrections of a class, a student can have the platform's name.
   const submissions = [{ student: name, aliases: [parseFileName(name).student] }];
   const correctable = { submissions, areAll: false };
-  const fullSetup = loaded(loadGradingSetup(values.rubric, values.corrections, correctable));
+  const fullSetup = loaded(loadGradingSetup(rubricFile, values.corrections, correctable));
   cli.note(fullSetup.warnings.map(formatProblem));
-  const setup = quick ? asDraft(fullSetup) : fullSetup;
+  const { course } = fullSetup.rubric;
+  refuseAdapter(fullSetup.rubric, values.adapter);
+  const opened = course
+    ? { submission: await findCourseFolder(root), adapter: undefined }
+    : await loadSubmission(given, values.adapter);
+  const { submission, adapter } = opened;
+  const setup = quick && !course ? asDraft(fullSetup) : fullSetup;
   const { rubric } = setup;
   const earlier = values.from && earlierGrading(values.from);
   const folder = createRunFolder(values.runs, name, Date.now());
@@ -82,20 +97,22 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
     const duration = quick
       ? `takes about ${formatRoughly(firstMs)}, without confirming failures`
       : durationText(firstMs, estimateConfirmationMs(adapter, rubric, processesMax));
-    cli.print([earlier ? 'judging the recordings, and running only what needs it' : duration]);
-    return runSuite({
+    const plan = earlier ? 'judging the recordings, and running only what needs it' : duration;
+    cli.print([course ? `grading by the course "${rubric.title}"` : plan]);
+    return runRubric(rubric, {
       adapter,
       submission,
       folder,
       signal,
       processesMax,
       rng,
-      scenarios: rubric.scenarios,
-      isRecorded: true,
+      isDraft: quick,
       earlier,
-      scored: quick ? new Set() : scoredExpectations(rubric),
       callbacks: {
-        onFinish: (report) => cli.print(scenarioLines(report, cli.style)),
+        onFinish: (report) =>
+          cli.print(
+            course ? stageLines(report, course, cli.style) : scenarioLines(report, cli.style),
+          ),
         onRetry: ({ id }, _, doubts) =>
           cli.print([`${id}: not confirmed yet: ${doubts.join(', ')}; it will be repeated`]),
         onRepeat: ({ id }, doubts, left) =>
@@ -103,17 +120,24 @@ export const gradeCommand = labCommand(program, async (values, cli) => {
       },
     });
   };
-  const isFit = adapterMisfit(submission, adapter) === undefined;
-  const reports = isFit ? await run() : [];
+  const isFit = adapter === undefined || adapterMisfit(submission, adapter) === undefined;
+  // If the course's tester cannot run, the platform's files still have to say why.
+  let notGraded: string[] | undefined;
+  const withoutGrade = (error: Error): [] => {
+    if (!course) throw error;
+    notGraded = `not graded: ${error.message}`.split('\n');
+    return [];
+  };
+  const reports = isFit ? await run().catch(withoutGrade) : [];
   const replayed = reports.filter(({ isReplayed }) => isReplayed).length;
   if (earlier)
     cli.print([`${replayed} of ${reports.length} scenarios were judged from recordings`]);
   // After Ctrl-C the finished scenarios are graded, if there are any, and all else stays open.
-  if (isFit && reports.length === 0) return 2;
-  const { grade, view, page } = gradeAndWrite(name, setup, opened, reports, folder);
-  cli.print(programFaultLines(reports, cli.style));
+  if (isFit && !notGraded && reports.length === 0) return 2;
+  const { grade, view, page } = gradeAndWrite(name, setup, opened, reports, folder, notGraded);
+  if (!course) cli.print(programFaultLines(reports, cli.style));
   // If the program does not start, each failed expectation would only repeat the reason.
-  if (grade.notGraded === undefined) cli.print(failureLines(reports, cli.style));
+  if (!course && grade.notGraded === undefined) cli.print(failureLines(reports, cli.style));
   if (!page.ok) cli.tell(page.error);
 
   const summaryError = writeJobSummary(view, process.env);

@@ -6,16 +6,23 @@ import { file, list } from '@hearsay/common/options/builders';
 import { pluralize } from '@hearsay/common/pluralize';
 import { failure, success } from '@hearsay/common/result';
 import {
-  type ArchiveFile,
   autograderFiles,
   scenariosWithClassic,
 } from '@hearsay/grader/class/platforms/gradescope-archive';
+import type { ArchiveFile } from '@hearsay/grader/class/platforms/package-parts';
 import { rulingsKey } from '@hearsay/grader/grade/corrections';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
 import { loadGradingSetup } from '@hearsay/grader/report/grading-setup';
 import { UsageError } from '@hearsay/runtime/cli/usage-error';
 import { ZipFile } from 'yazl';
-import { adapterOption, correctionsOption, rubricOption } from './grading.js';
+import {
+  adapterOption,
+  correctionsOption,
+  impliedCourse,
+  refuseAdapter,
+  rubricOption,
+  rubricOrCourseOption,
+} from './grading.js';
 import { labCommand, loaded } from './lab-command.js';
 
 const packagesPattern = /^[a-z\d][a-z\d+.-]*(?: +[a-z\d][a-z\d+.-]*)*$/;
@@ -34,7 +41,7 @@ const program = {
       'each submission has its own adapter.yaml, and uses a library',
   },
   options: {
-    rubricFile: rubricOption,
+    rubricFile: rubricOrCourseOption(),
     adapterFile: adapterOption("each submission's own adapter.yaml", 'adapter for all submissions'),
     corrections: correctionsOption('corrections.yaml, if it exists; only `N/A` is included'),
     packages: list('--packages NAMES', "those that the adapter's commands need", parsePackages, {
@@ -45,11 +52,14 @@ const program = {
 };
 
 export const gradescopeCommand = labCommand(program, async (values, cli) => {
-  const { rubricFile, adapterFile, packages, out } = values;
+  const { adapterFile, packages, out } = values;
+  const rubricFile =
+    values.rubricFile ?? (await impliedCourse(adapterFile, [])) ?? rubricOption.fallback;
   const noStudents = { submissions: [], areAll: false };
   const { rubric, corrections } = loaded(
     loadGradingSetup(rubricFile, values.corrections, noStudents),
   );
+  refuseAdapter(rubric, adapterFile);
   const rulings = corrections.get(rulingsKey);
   const adapter = adapterFile
     ? { file: adapterFile, value: loaded(loadAdapter(adapterFile)) }
@@ -63,6 +73,8 @@ export const gradescopeCommand = labCommand(program, async (values, cli) => {
   if (rulings)
     cli.print([`it has ${pluralize(rulings.size, 'ruling')} on items that do not apply`]);
   cli.note(contentsWarning(scenariosWithClassic(rubric)));
+  if (rubric.course?.stages.some(({ isHidden }) => isHidden))
+    cli.note(['It also has the hidden stages, and its results show them to the student.']);
   return 0;
 });
 

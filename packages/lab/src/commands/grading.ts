@@ -4,6 +4,9 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { count, described, file, flag, option, unset } from '@hearsay/common/options/builders';
 import { path } from '@hearsay/common/options/parsers';
+import { followsContract } from '@hearsay/grader/course/program-file';
+import { courseFileName, defaultCourseFile, isCourseFile } from '@hearsay/grader/grade/course-file';
+import type { Rubric } from '@hearsay/grader/grade/rubric';
 import { loadAdapter } from '@hearsay/grader/program/adapters/load-adapter';
 import {
   findProgramFolder,
@@ -15,7 +18,7 @@ import { projectFolder } from '@hearsay/runtime/project-folder';
 import { typedPath } from '@hearsay/runtime/system/command-line';
 import { loaded } from './lab-command.js';
 
-const shippedPattern = /^(scenarios|adapters|rubrics|packages[/\\]lab)([/\\]|$)/;
+const shippedPattern = /^(scenarios|adapters|rubrics|course|packages[/\\]lab)([/\\]|$)/;
 
 /**
  * Finds the scenarios, adapters and rubrics that come with Hearsay, so that `scenarios/gossip.yaml`
@@ -47,6 +50,35 @@ export const rubricOption = shippedOption(
   'rubric with the requirements and their points',
 );
 
+export function rubricOrCourseOption(describe = (text: string) => text) {
+  const defaultText = describe(`${courseFileName} if it exists, or ${rubricOption.fallbackText}`);
+  return option('--rubric FILE', unset(defaultText), parseShipped, {
+    help: 'course file, or rubric with the requirements and their points',
+  });
+}
+
+/**
+ * The course file that is meant if neither a rubric nor an adapter is named: that of the current
+ * folder, or else the default one if a submission follows the contract and none has an adapter.
+ */
+export async function impliedCourse(
+  adapter: string | undefined,
+  submissions: readonly string[],
+): Promise<string | undefined> {
+  if (adapter !== undefined) return undefined;
+  const some = async (test: (folder: string) => Promise<unknown>) =>
+    (await Promise.all(submissions.map(test))).some(Boolean);
+  const [hasAdapter, hasContract] = [await some(ownAdapterFile), await some(followsContract)];
+  if (hasContract ? existsSync(courseFileName) : !hasAdapter && isCourseFile(courseFileName))
+    return courseFileName;
+  return hasContract && !hasAdapter ? defaultCourseFile : undefined;
+}
+
+export function refuseAdapter({ course }: Rubric, adapter: string | undefined): void {
+  if (course !== undefined && adapter !== undefined)
+    throw new UsageError('the stages of a course need no adapter: leave out --adapter');
+}
+
 export function correctionsOption(defaultText: string) {
   return file('--corrections FILE', unset(defaultText), { help: 'corrections by staff' });
 }
@@ -72,12 +104,15 @@ export function isFolder(given: string): boolean {
   return existsSync(given) && statSync(given).isDirectory();
 }
 
+/** The absolute path of a submission. Throws a {@link UsageError}. */
+export function submissionFolder(given: string): string {
+  if (isFolder(resolve(given))) return resolve(given);
+  throw new UsageError(`${given} is not a folder: name the folder of the submission`);
+}
+
 /** Finds the program and the adapter of a submission. Throws a {@link UsageError}. */
 export async function loadSubmission(given: string, adapterGiven: string | undefined) {
-  const folder = resolve(given);
-  if (!isFolder(folder)) {
-    throw new UsageError(`${given} is not a folder: name the folder of the submission`);
-  }
+  const folder = submissionFolder(given);
   const adapterFile = adapterGiven ?? (await ownAdapterFile(folder));
   if (adapterFile === undefined) {
     const fix = `use --adapter, or draft one: ${typedCommand('lab adapt')} ${typedPath(given)}`;

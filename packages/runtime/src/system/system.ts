@@ -24,6 +24,8 @@ export const system = {
   otherPythons: isWindows ? ['python', 'py'] : [],
   /** Without them, Python would write a legacy encoding to pipes and files on Windows. */
   pythonVariables: isWindows ? { PYTHONUTF8: '1' } : undefined,
+  /** What a C compiler has to link, so that a program can use sockets. */
+  socketLibraries: isWindows ? ['-lws2_32'] : [],
   /** Whether the mode of a file says who may read or run it. */
   hasFileModes: !isWindows,
   /** Whether `statfs` may count in other blocks than those whose size it reports. */

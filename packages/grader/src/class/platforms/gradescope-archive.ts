@@ -4,23 +4,24 @@
  * grading needs. Hearsay's own seed and peer and the reference programs would be solutions.
  */
 
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { projectFolder } from '@hearsay/runtime/project-folder';
-import { version } from '@hearsay/runtime/version';
 import { parseDocument, stringify } from 'yaml';
+import { fingerprintsFile } from '../../course/copies.js';
 import { defaultCorrectionsFile, rulingsKey } from '../../grade/corrections.js';
 import type { Correction } from '../../grade/grade.js';
 import { type Rubric, stableName } from '../../grade/rubric.js';
 import { type Adapter, programConfigsOf } from '../../program/adapters/adapter.js';
-
-/** A file of the archive. */
-export interface ArchiveFile {
-  /** The path in the archive, with slashes on every system. */
-  readonly path: string;
-  readonly content: string | Buffer;
-  readonly isProgram: boolean;
-}
+import {
+  type ArchiveFile,
+  filesAt,
+  manifestFile,
+  modulePaths,
+  runnerPaths,
+  stageFiles,
+  textFile,
+} from './package-parts.js';
 
 /** What the autograder is made of. */
 export interface AutograderParts {
@@ -36,13 +37,10 @@ export interface AutograderParts {
 
 /** What `lab grade` needs besides its modules. */
 const projectFiles = [
-  'dist/page',
-  'dist/THIRD-PARTY-LICENSES.txt',
-  'packages/runtime/bin/launch.cjs',
+  ...runnerPaths,
+  fingerprintsFile,
   'packages/lab/former-scenario-texts.json',
-  ...['brake.c', 'lab.js', 'namespace.sh', 'ping.sh', 'watchdog.sh'].map(
-    (name) => `packages/lab/bin/${name}`,
-  ),
+  ...['brake.c', 'lab.js', 'namespace.sh', 'ping.sh'].map((name) => `packages/lab/bin/${name}`),
 ];
 /** The classic program for graphs is also the reference solution for them. */
 const classicFiles = ['classic.yaml', 'node.py'].map(
@@ -56,6 +54,7 @@ export function autograderFiles(parts: AutograderParts): ArchiveFile[] {
   const needed = [
     ...(adapter === undefined ? [] : packagesFor(adapter.value)),
     ...(needsClassic ? ['python3'] : []),
+    ...(rubric.course ? ['python3', 'build-essential', 'default-jdk'] : []),
   ];
   // A report tells how to repeat a scenario only if the project has it under that name.
   const shippedScenarios = rubric.scenarios
@@ -63,7 +62,7 @@ export function autograderFiles(parts: AutograderParts): ArchiveFile[] {
     .filter((path) => !path.includes('../') && existsSync(join(projectFolder, path)));
   const paths = [
     ...projectFiles,
-    ...gradingModules(),
+    ...modulePaths(['lab.js', 'isolated-process.js'], /^grade-\w+\.js$/),
     ...shippedScenarios,
     ...(needsClassic ? classicFiles : []),
   ];
@@ -85,47 +84,24 @@ export function scenariosWithClassic({ scenarios }: Rubric): string[] {
   return scenarios.filter(({ scenario }) => scenario.network.classic?.length).map(({ id }) => id);
 }
 
-/** The modules that `lab grade` loads: the entry points, and the imports of that command. */
-function gradingModules(): string[] {
-  const names = new Set(['lab.js', 'isolated-process.js']);
-  for (const name of names) {
-    const code = readFileSync(join(projectFolder, 'dist/tools', name), 'utf8');
-    for (const [, call, imported = ''] of code.matchAll(
-      /(?:from |import |(import\())"\.\/(.+?)"/g,
-    )) {
-      const isCommand = name === 'lab.js' && call !== undefined;
-      if (!isCommand || /^grade-\w+\.js$/.test(imported)) names.add(imported);
-    }
-  }
-  return [...names].map((name) => `dist/tools/${name}`);
-}
-
-/** The package offers no script that the archive lacks. The help says `npx hearsay lab grade`. */
+/** The help says `npx hearsay lab grade`. */
 function packageFiles(): ArchiveFile[] {
   const bin = { hearsay: 'packages/lab/bin/hearsay.js', lab: 'packages/lab/bin/lab.js' };
-  const manifest = { name: 'hearsay', version, private: true, type: 'module', bin };
   const launcher = `#!/usr/bin/env node
 if (process.argv[2] === 'lab') process.argv.splice(2, 1);
 await import('./lab.js');
 `;
-  return [
-    { path: 'package.json', content: JSON.stringify(manifest, undefined, 2), isProgram: false },
-    { path: bin.hearsay, content: launcher, isProgram: true },
-  ];
-}
-
-/** The files at a path of the project. */
-function filesAt(path: string): ArchiveFile[] {
-  const place = join(projectFolder, path);
-  const status = statSync(place);
-  if (status.isDirectory()) {
-    return readdirSync(place).flatMap((name) => filesAt(`${path}/${name}`));
-  }
-  return [{ path, content: readFileSync(place), isProgram: (status.mode & 0o111) !== 0 }];
+  return [manifestFile(bin), textFile(bin.hearsay, launcher)];
 }
 
 /** The rubric may lie anywhere, so it is stored together with its scenarios. */
 function courseFiles({ rubricFile, rubric, adapter }: AutograderParts): ArchiveFile[] {
+  if (rubric.course !== undefined) {
+    const { title, edition, stages } = rubric.course;
+    const hidden = stages.flatMap(({ id, isHidden }) => (isHidden ? id : []));
+    const file = textFile(`${courseFolder}/rubric.yaml`, stringify({ title, edition, hidden }));
+    return [file, ...stageFiles(stages)];
+  }
   const document = parseDocument(readFileSync(rubricFile, 'utf8'));
   const given = document.get('scenarios') ?? '../scenarios';
   const folder = resolve(dirname(rubricFile), String(given));

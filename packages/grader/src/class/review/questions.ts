@@ -13,7 +13,7 @@ import { normalizeName } from '../../grade/student-lookup.js';
 import { readProject } from '../../program/submission/project-text.js';
 import { truncate } from '../../report/event-text.js';
 import { errorGroups } from '../../report/program-faults.js';
-import { logsPathOf, type ScenarioReport } from '../../run/outcome.js';
+import { copyWarningsOf, logsPathOf, type ScenarioReport } from '../../run/outcome.js';
 import { classFiles } from '../class-overview.js';
 import { allOpenNote } from '../marks-table.js';
 import { loadReports, readSavedGrading } from '../saved-grading.js';
@@ -92,13 +92,16 @@ export async function readQuestions(
       return failure(`${found?.folder} is damaged: grade this student again with --again`);
     }
     const isUnjudged = items.every(({ open, isCorrected }) => open > 0 || isCorrected);
-    const why =
-      found === undefined ? note : isUnjudged && whyUngraded !== allOpenNote && whyUngraded;
+    const copies = copyWarningsOf(reports);
+    const isReason = ![allOpenNote, ...copies].some((other) => whyUngraded?.startsWith(other));
+    const why = found === undefined ? note : isUnjudged && isReason && whyUngraded;
     const grade = gradeOf(student, rubric, reports, undefined, why ? [why] : []);
     const submission = submissions.find((one) => one.student === student);
     const search = found && searchOf(join(out, 'submissions', basename(found.folder)), submission);
     for (const item of grade.items.filter(({ points }) => points > 0)) {
-      const doubts = why ? [why] : item.outcomes.flatMap((one) => doubtsOf(one, reports));
+      const doubts = why
+        ? [why]
+        : [...item.outcomes.flatMap((one) => doubtsOf(one, reports)), ...copies];
       const cause = why ? noGradeCause + generalized(why) : causeOf(item, doubts, found?.isDraft);
       if (!cause) continue;
       const findings = findingsOf(item, reports, search);
@@ -137,7 +140,12 @@ function findingsOf(
     const own = reports.filter(({ id }) => id === outcome.scenario);
     const texts = outcome.evidence.flatMap((event) => ('text' in event ? event.text : []));
     const errors = errorGroups(own).groups.map(({ head }) => head);
-    return { ...outcome, logs: own[0] ? logsPathOf(own[0]) : '', errors, source: search?.(texts) };
+    return {
+      ...outcome,
+      logs: own[0] ? logsPathOf(own[0]) : '',
+      errors,
+      source: search?.([...texts, ...(outcome.conversation?.slice(-1) ?? [])]),
+    };
   });
 }
 

@@ -82,6 +82,14 @@ function eventTemplates(role: NodeRole) {
   return z.strictObject(Object.fromEntries(shape) as Shape).prefault({});
 }
 
+export const limitsSchema = z.strictObject({
+  memory: z.int().min(16).max(8_192).default(1_024).describe('memory per node, in MiB'),
+  disk: z.int().min(1).max(4_096).default(256).describe('disk space per node, in MiB'),
+  'open-files': z.int().min(16).max(65_536).default(1_024).describe('open files per process'),
+  processes: z.int().min(1).max(512).default(32).describe('processes per node'),
+  'cpu-seconds': z.int().min(1).max(7_200).default(600).describe('CPU time per process'),
+});
+
 export const adapterSchema = z.strictObject({
   name: text.describe("the program's name in reports"),
   'not-fit': z
@@ -199,15 +207,7 @@ export const adapterSchema = z.strictObject({
   'ready-after': fixedDurationText
     .optional()
     .describe('pause after starting peers, for a program that waits before it contacts others'),
-  limits: z
-    .strictObject({
-      memory: z.int().min(16).max(8_192).default(1_024).describe('memory per node, in MiB'),
-      disk: z.int().min(1).max(4_096).default(256).describe('disk space per node, in MiB'),
-      'open-files': z.int().min(16).max(65_536).default(1_024).describe('open files per process'),
-      processes: z.int().min(1).max(512).default(32).describe('processes per node'),
-      'cpu-seconds': z.int().min(1).max(7_200).default(600).describe('CPU time per process'),
-    })
-    .prefault({}),
+  limits: limitsSchema.prefault({}),
   dialect: dialectSchema,
   examples: z
     .partialRecord(z.enum(messageKinds), text)

@@ -19,7 +19,7 @@ import { connectTo } from './remote-calls.js';
 import { type OneShotCommand, runOneShotCommand } from './sandboxed-program.js';
 
 /** The functions that run a submission's programs. isolated-process.ts loads them. */
-export type TaskName = 'runScenario' | 'findStart' | 'watchProgram';
+export type TaskName = 'runScenario' | 'runStages' | 'findStart' | 'watchProgram';
 
 /** The other options of a task are plain data or callbacks, and its result is plain data. */
 interface TaskOptions {

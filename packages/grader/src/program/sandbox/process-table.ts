@@ -41,6 +41,14 @@ export function readSchedulingTimes(pid: number): Map<number, SchedulingTimes> {
   return times;
 }
 
+/** Whether a thread of the process runs, or waits for a processor or the disk. */
+export function isRunnable(pid: number): boolean {
+  return threadsOf(pid).some((thread) => {
+    const text = attempt(() => readFileSync(`/proc/${pid}/task/${thread}/stat`, 'utf8')) ?? '';
+    return /^\) [RD]/.test(text.slice(text.lastIndexOf(')')));
+  });
+}
+
 function threadsOf(pid: number): number[] {
   // The folder is gone if the process has exited.
   return attempt(() => readdirSync(`/proc/${pid}/task`).map(Number)) ?? [];

@@ -71,7 +71,10 @@ function fileWordsIn(command: string): string[] {
  * The topmost folder that contains all these files. Undefined if there is none, or if several on
  * one level differ. Links are not followed.
  */
-async function findFolderWith(root: string, files: readonly string[]): Promise<string | undefined> {
+export async function findFolderWith(
+  root: string,
+  files: readonly string[],
+): Promise<string | undefined> {
   let folders = [root];
   for (let level = 0; level <= levelsMax; level += 1) {
     const matching = folders.filter((folder) => files.every((file) => isFile(join(folder, file))));

@@ -27,8 +27,10 @@ export const copiedBytesMax = 268_435_456;
 
 /** Installed libraries are large and only read, so the copy links to them. */
 export const libraryFolderNames: ReadonlySet<string> = new Set(['node_modules', '.venv', 'venv']);
-/** The history of a version control system is not needed to run a program. */
-const excludedNames = new Set(['.git', '.hg', '.svn']);
+/** Where `course test` leaves its logs in a student's folder. */
+export const testReportFolder = 'hearsay-report';
+/** Neither that nor the history of a version control system is needed to run a program. */
+const excludedNames = new Set(['.git', '.hg', '.svn', testReportFolder]);
 
 /** These errors are the fault of the machine, not of the submission. */
 const resourceErrorCodes = new Set(['ENOSPC', 'EDQUOT', 'EMFILE', 'ENFILE', 'ENOMEM']);

@@ -1,0 +1,2 @@
+title: A gossip network
+edition: 2025

@@ -1,0 +1,5 @@
+# How the tester builds and starts your programs. It adds the flags, such as --port.
+seed:
+  run: node seed.mjs
+peer:
+  run: node peer.mjs

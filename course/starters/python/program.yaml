@@ -1,0 +1,5 @@
+# How the tester builds and starts your programs. It adds the flags, such as --port.
+seed:
+  run: python3 seed.py
+peer:
+  run: python3 peer.py

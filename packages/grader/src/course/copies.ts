@@ -1,0 +1,42 @@
+/**
+ * Recognizes a submission that copies one of Hearsay's solutions, or that only starts Hearsay. It
+ * keeps its points, and gets a warning that staff decides about.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { readProject } from '../program/submission/project-text.js';
+import { notOwnWork } from '../run/outcome.js';
+import { fingerprintsOf } from './fingerprints.js';
+import type { Entry } from './tester/transcript.js';
+
+export const fingerprintsFile = 'dist/solution-fingerprints.json';
+
+/** The share of a solution's file that a copy has. Independent programs stay below a tenth. */
+const copiedShare = 0.35;
+
+export function copyWarnings(submission: string): string[] {
+  const solutions: Record<string, string[]> = JSON.parse(
+    readFileSync(join(projectFolder, fingerprintsFile), 'utf8'),
+  );
+  const sources = [...readProject(submission)].filter(([path]) => /\.py$/i.test(path));
+  const own = new Set(sources.flatMap(([, text]) => fingerprintsOf(text)));
+  const copied = Object.entries(solutions).flatMap(([file, prints]) => {
+    const share = prints.filter((print) => own.has(print)).length / prints.length;
+    return share < copiedShare ? [] : `${Math.round(100 * share)} % of ${file}`;
+  });
+  if (copied.length === 0) return [];
+  return [`${notOwnWork}: it is a copy of a solution of Hearsay, with ${copied.join(' and ')}`];
+}
+
+/**
+ * However a program starts Hearsay, a Hearsay node shows itself by its first log record or by its
+ * offer of extensions. A program that only passes the tester's own line on is not meant.
+ */
+export function hearsayWarnings(screen: readonly string[], entries: readonly Entry[]): string[] {
+  const offer = entries.find(({ kind }) => kind === 'extensions');
+  const isHearsay =
+    screen.some((line) => /\[(seed|peer) \S+\] \1-started /.test(line)) ||
+    /^(your|peer) /.test(offer?.from ?? '');
+  return isHearsay ? [`${notOwnWork}: it starts Hearsay's own seed or peer`] : [];
+}

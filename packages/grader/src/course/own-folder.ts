@@ -1,0 +1,59 @@
+/** Tests a program in the student's own folder, and notices when the student saves a file. */
+import { statSync } from 'node:fs';
+import { cp, mkdtemp } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, join, resolve } from 'node:path';
+import { setTimeout as elapsed } from 'node:timers/promises';
+import { attempt, failure, type Result, success } from '@hearsay/common/result';
+import { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import { filesBelow } from '../program/submission/program-folder.js';
+import { removeFolder, testReportFolder } from '../program/submission/submission-files.js';
+import { writeNetworkPage } from '../report/network-page.js';
+import type { ScenarioReport } from '../run/outcome.js';
+import { runStages, type StagesRun } from './run-stages.js';
+
+/**
+ * Runs the stages, and leaves their logs and the replay in the folder. These are written elsewhere
+ * first, since a student may test in two terminals at once.
+ */
+export async function testFolder(
+  run: Omit<StagesRun, 'folder' | 'supervisor'>,
+): Promise<Result<ScenarioReport[], string>> {
+  const supervisor = new ProcessSupervisor();
+  let folder: string | undefined;
+  try {
+    folder = await mkdtemp(join(tmpdir(), 'hearsay-report-'));
+    const reports = await runStages({ ...run, folder, supervisor });
+    if (run.signal.aborted) return success(reports);
+    writeNetworkPage({ submission: basename(resolve(run.submission)), reports }, folder);
+    const kept = join(run.submission, testReportFolder);
+    await removeFolder(kept);
+    await cp(folder, kept, { recursive: true });
+    return success(reports);
+  } catch (error) {
+    return failure((error as Error).message);
+  } finally {
+    await supervisor.close();
+    if (folder !== undefined) await removeFolder(folder);
+  }
+}
+
+/** Editors, programs and redirected output write these, and they are no source code. */
+const unwatchedPattern =
+  /(^|\/)(\.|__pycache__\/)|(~|(?<!CMakeLists)\.txt|\.(log|out|\w*json\w*))$/;
+/** Polling also works on network drives and across WSL, where change events do not. */
+const pollMs = 150;
+
+/** A text that changes whenever a source file does. */
+function folderState(folder: string): string {
+  return filesBelow(folder)
+    .filter((path) => !path.startsWith(`${testReportFolder}/`) && !unwatchedPattern.test(path))
+    .map((path) => `${path} ${attempt(() => statSync(join(folder, path)).mtimeMs)}`)
+    .join('\n');
+}
+
+/** Resolves when a source file has changed, or the signal has aborted. */
+export async function nextSave(folder: string, signal: AbortSignal): Promise<void> {
+  const state = folderState(folder);
+  while (!signal.aborted && folderState(folder) === state) await elapsed(pollMs);
+}

@@ -1,0 +1,188 @@
+/**
+ * Runs stages against a submission. Each becomes a report with one outcome, as a scenario does, so
+ * that grades, pages and class tools need no second format. A stage passes or fails. If the tester
+ * itself cannot work, there is an error and no report.
+ */
+import { setMaxListeners } from 'node:events';
+import { mkdir, mkdtemp, realpath } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { NodeRole } from '@hearsay/common/address';
+import { escapeControlCharacters } from '@hearsay/common/control-characters';
+import { system } from '@hearsay/runtime/system/system';
+import type { Edition, Stage } from '../grade/course-file.js';
+import type { ProcessSupervisor } from '../program/sandbox/process-supervisor.js';
+import { removeFolder } from '../program/submission/submission-files.js';
+import type { Outcome, ScenarioReport } from '../run/outcome.js';
+import { formatProblem } from '../yaml/problem.js';
+import { BuildFailure, type BuiltProgram, BuiltPrograms } from './built-programs.js';
+import { hearsayWarnings } from './copies.js';
+import { loadProgramFile } from './program-file.js';
+import { Tester } from './tester/tester.js';
+import { type Entry, excerpt, StageFailure } from './tester/transcript.js';
+
+export interface StagesRun {
+  readonly submission: string;
+  readonly edition: Edition;
+  readonly stages: readonly Stage[];
+  /** Each stage gets a subfolder for the logs. */
+  readonly folder: string;
+  readonly rng: number;
+  readonly stopsAtFailure?: boolean;
+  readonly supervisor: ProcessSupervisor;
+  readonly signal: AbortSignal;
+  /** It is called in the order of the stages. */
+  readonly onFinish: (report: ScenarioReport) => void;
+}
+
+/** A stage mostly waits, so several run at once. */
+const laneCount = 3;
+/** How many times longer the short intervals are when a delay may have caused a failure. */
+const slowPace = 4;
+
+/** Returns the reports of the stages that have finished. Throws if the tester cannot run. */
+export async function runStages(run: StagesRun): Promise<ScenarioReport[]> {
+  const { stages, supervisor } = run;
+  const submission = await realpath(run.submission);
+  const file = loadProgramFile(submission);
+  if (!file.ok) throw new Error(file.error.map(formatProblem).join('\n'));
+  const ending = new AbortController();
+  const signal = AbortSignal.any([run.signal, ending.signal]);
+  setMaxListeners(0, signal);
+  const workFolder = await realpath(await mkdtemp(join(tmpdir(), 'hearsay-course-')));
+  const programs = new BuiltPrograms(submission, file.value, workFolder, supervisor, signal);
+  const waiting = [...stages];
+  const started: Promise<ScenarioReport>[] = [];
+  const startNext = (): void => {
+    const stage = waiting.shift();
+    if (stage === undefined || signal.aborted) return;
+    const report = runStage(stage, { ...run, signal }, programs);
+    started.push(report);
+    report.then(startNext, () => {}); // The loop below throws the error.
+  };
+  for (let lane = 0; lane < laneCount; lane += 1) startNext();
+  const reports: ScenarioReport[] = [];
+  try {
+    // The loop also visits the stages that start meanwhile.
+    for (const running of started) {
+      const report = await running;
+      reports.push(report);
+      run.onFinish(report);
+      if (run.stopsAtFailure && !hasPassed(report)) break;
+    }
+  } catch (error) {
+    if (!run.signal.aborted) throw error;
+  } finally {
+    ending.abort();
+    await Promise.allSettled(started);
+    await removeFolder(workFolder);
+  }
+  return reports;
+}
+
+export function hasPassed({ outcomes }: ScenarioReport): boolean {
+  return outcomes.every(({ verdict }) => verdict === 'pass');
+}
+
+async function runStage(
+  stage: Stage,
+  run: StagesRun,
+  programs: BuiltPrograms,
+): Promise<ScenarioReport> {
+  const { id, number, title, about, points, isHidden } = stage;
+  const beganWallMs = Date.now();
+  const folder = join(run.folder, id);
+  let { tester, finding } = await playStage(stage, run, programs, 1);
+  // A reply that the machine has delayed is a real miss, which the program must count.
+  if (finding !== undefined && tester.clock.delayMs > tester.shortestMs / 2) {
+    ({ tester, finding } = await playStage(stage, run, programs, slowPace));
+    if (finding !== undefined && tester.clock.lagMs > tester.shortestMs)
+      throw new Error(
+        `the machine was too busy for stage ${number}: end other programs, and try again`,
+      );
+  }
+  const outcome: Outcome = {
+    name: 'passes',
+    check: 'stage',
+    rule: undefined,
+    points,
+    expected: `${title}.`,
+    verdict: finding === undefined ? 'pass' : 'fail',
+    saw: `stage ${number} passes with --rng ${run.rng}`,
+    evidence: [],
+    ...finding,
+  };
+  const repetition = `hearsay course test --stage ${number} --rng ${run.rng} repeats this stage.`;
+  const limited = system.hasUnixTools ? 'limits' : 'none';
+  return {
+    id,
+    title,
+    about,
+    outcomes: [outcome],
+    notes: [isHidden ? `This hidden stage ran with --rng ${run.rng}.` : repetition],
+    warnings: hearsayWarnings(
+      tester.programs.flatMap(({ screen }) => screen),
+      tester.entries,
+    ),
+    events: [...tester.events],
+    factsLeftOut: 0,
+    rng: run.rng,
+    protection: run.supervisor.runOutside ? 'namespace' : limited,
+    strain: { lagMs: 0, busy: 0, heldUp: 0 },
+    tookMs: Date.now() - beganWallMs,
+    beganWallMs,
+    folder,
+  };
+}
+
+async function playStage(stage: Stage, run: StagesRun, programs: BuiltPrograms, pace: number) {
+  const play = await loadStage(stage);
+  const logsFolder = join(run.folder, stage.id);
+  await removeFolder(logsFolder);
+  await mkdir(logsFolder, { recursive: true });
+  const copies: Partial<Record<NodeRole, BuiltProgram>> = {};
+  const programOf = async (role: NodeRole) => {
+    copies[role] ??= await programs.copy(role, `${stage.id}-${pace}`);
+    return copies[role];
+  };
+  // A stage gets the same values alone as among the others.
+  const rng = [...stage.id].reduce((sum, one) => Math.imul(sum, 31) + one.charCodeAt(0), run.rng);
+  const tester = new Tester({ ...run, rng: rng | 0, pace, logsFolder, programOf });
+  let failure: unknown;
+  try {
+    await play(tester);
+    await tester.idle();
+  } catch (error) {
+    failure = error ?? 'it threw no error object';
+  }
+  const entries = await tester.close();
+  for (const { folder } of Object.values(copies)) await removeFolder(folder);
+  return {
+    tester,
+    finding: failure === undefined ? undefined : findingOf(failure, entries, stage),
+  };
+}
+
+/** Throws if the code is no stage. */
+export async function loadStage({ id, code }: Stage): Promise<(tester: Tester) => Promise<void>> {
+  const url = `data:text/javascript,${encodeURIComponent(code)}`;
+  const fix = 'it must export a default function, and import no other file';
+  const loaded = await import(url).catch((error: Error) => {
+    const reason = error.message.replace(url, 'its file');
+    throw new Error(`the stage \`${id}\` cannot be loaded (${reason}): ${fix}`);
+  });
+  if (typeof loaded.default === 'function') return loaded.default;
+  throw new Error(`the stage \`${id}\` cannot be loaded: ${fix}`);
+}
+
+function findingOf(failure: unknown, entries: readonly Entry[], { id }: Stage): Partial<Outcome> {
+  if (failure instanceof StageFailure) {
+    const { rule, hint } = failure.demand;
+    return { saw: failure.message, rule, hint, conversation: excerpt(entries, failure) };
+  }
+  if (failure instanceof BuildFailure) {
+    const conversation = [...failure.printed, `← ${failure.message}`].map(escapeControlCharacters);
+    return { saw: failure.message, hint: 'Correct the first error.', conversation };
+  }
+  throw new Error(`the stage \`${id}\` cannot run: ${(failure as Error).message ?? failure}`);
+}

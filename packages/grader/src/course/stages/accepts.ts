@@ -1,0 +1,48 @@
+/** The peer accepts eight neighbors, and passes over peers that refuse or are down. */
+import type { Tester } from '../tester/tester.js';
+
+export default async function (t: Tester): Promise<void> {
+  t.rule('A5', 'Accept connections all the time. A request may end with ":Hearsay/1".');
+  await t.startPeer(await t.seeds(3));
+  for (const [index, peer] of (await t.peers(8)).entries()) {
+    await peer.say(`New Connect Request From:${peer.address}${index === 1 ? ':Hearsay/1' : ''}`);
+    t.never(() => peer.got('refused')[0], 'the peer has fewer than eight neighbors');
+    await peer.expect('New Connect Accepted', 'the peer must accept this request');
+    t.never(() => peer.hangUp, 'the connection must stay open');
+  }
+  await t.stop();
+
+  // Whichever peers are drawn first refuse.
+  t.rule('A5', 'Read the answer to your request. After a refusal, draw another peer.');
+  const peers = await t.peers(9);
+  const refusing = new Set<unknown>();
+  for (const peer of peers) {
+    peer.answers.connect = () => {
+      if (refusing.size < 5) refusing.add(peer);
+      return refusing.has(peer) ? 'New Connect Refused:full' : 'New Connect Accepted';
+    };
+  }
+  await t.startPeer(await t.seeds(3, peers));
+  const neighbor = await t.until(() => peers.find(({ link }) => link), 'other peers would accept');
+  await neighbor.say(t.gossip());
+  for (const peer of peers.filter((one) => refusing.has(one)))
+    t.never(
+      () => peer.got('gossip')[0] ?? peer.got('liveness-request')[0],
+      `${peer.name} has refused`,
+    );
+  await t.idle(100);
+  await t.stop();
+
+  t.rule('A5', 'A list may name dead peers. If a connection fails, draw another peer.');
+  const [dead, live] = [await t.peers(t.downNodesMax), await t.peer()];
+  const seeds = await t.seeds(3, [...dead, live]);
+  // A peer that gives up may still draw the live peer first, but not three times.
+  for (let start = 0; start < 3; start += 1) {
+    for (const peer of dead) peer.die();
+    const { address } = await t.startPeer(seeds);
+    const saw = `only ${live.name} is up, at ${live.address}`;
+    const find = () => live.got('connect')[0];
+    await live.expect(`New Connect Request From:${address}`, saw, find, dead.length * t.refusalMs);
+    await t.stop();
+  }
+}

@@ -1,0 +1,57 @@
+/** Copies of a message are not forwarded, but messages that only look alike are. */
+import type { PlayedNode } from '../tester/played-node.js';
+import type { Tester } from '../tester/tester.js';
+
+export default async function (t: Tester): Promise<void> {
+  const gossipMs = t.interval(100);
+  t.rule('A8', 'The peer must first forward messages.');
+  const { peer, a, b } = await t.startLinkedPeer({ gossipMs });
+  const c = await t.peer();
+  await t.join(c);
+  await t.warmUp(a, b);
+  const forbidCopies = (message: string) => {
+    for (const one of [a, b, c])
+      t.never(() => one.copies(message)[1], `${one.name} has got this message already`);
+  };
+  const pass = async (message: string, from: PlayedNode, to: PlayedNode) => {
+    from.sayNow([message]);
+    await to.expect(message, 'this message is new');
+  };
+
+  t.rule('A9', 'Keep one Message List for all connections, and never drop an entry.');
+  const first = t.gossip();
+  forbidCopies(first);
+  await pass(first, a, b);
+  for (const sender of [a, b, c]) await sender.say(first);
+  await t.idle();
+  for (let count = 0; count < 300; count += 1) await pass(t.gossip(), a, b);
+  await a.say(first);
+  await t.idle();
+
+  t.rule('A8', 'Hash the whole line, because two messages may differ in any one field.');
+  await pass(first.replace(':', '1:'), a, b);
+  await pass(first.replace(':7', ':8'), a, b);
+  await pass(`${first}0`, a, b);
+  await pass(`${first}:one`, a, b);
+  await pass(`${first}:two`, a, b);
+
+  t.rule('A9', 'Look a hash up and add it under one lock, before you log or forward.');
+  for (let count = 0; count < 10; count += 1) {
+    const message = t.gossip();
+    forbidCopies(message);
+    await c.say(message);
+    await pass(message, a, b);
+  }
+
+  t.rule('A9', 'Add your own messages to the Message List too.');
+  const isOwn = ({ text }: { text: string }) =>
+    text.includes(peer.address) || text.split(':').length === 3;
+  const own = await t.happens(() => b.got('gossip').find(isOwn), 3 * gossipMs);
+  if (own !== undefined) {
+    forbidCopies(own.text);
+    await a.say(own.text);
+  }
+  // When this message arrives, the peer has read all earlier ones.
+  await t.idle();
+  await pass(t.gossip(), a, b);
+}

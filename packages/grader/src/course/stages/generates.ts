@@ -1,0 +1,51 @@
+/** A lone peer waits. With neighbors, it sends them ten numbered messages. */
+import type { PlayedNode } from '../tester/played-node.js';
+import type { Tester } from '../tester/tester.js';
+
+export default async function (t: Tester): Promise<void> {
+  const gossipMs = t.interval(100);
+  const expectMessage = (peer: PlayedNode, number: number) =>
+    peer.expect(
+      `TIME:${t.program.address}:GOSSIP${number}`,
+      `the peer must send its message ${number}`,
+      () => peer.got('gossip')[number - 1],
+    );
+
+  t.rule('A7', 'Send all neighbors a message in each --gossip-interval, which is in seconds.');
+  const { a, b } = await t.startLinkedPeer({ gossipMs });
+  // The first messages may have gone only to the first neighbor.
+  await expectMessage(a, 1);
+  await expectMessage(b, 1);
+  const isShared = () => a.got('gossip').some(({ text }) => b.copies(text).length > 0);
+  await t.until(isShared, `${a.name} and ${b.name} must get the same line`);
+
+  t.rule(
+    'A7',
+    'Wait for the first neighbor, also one that connects to you. Then count from 1 to 10.',
+  );
+  await t.startPeer(await t.seeds(3), { gossipMs });
+  await t.idle(2.5 * gossipMs);
+  const c = await t.peer();
+  const joinedMs = performance.now();
+  await t.join(c);
+  const times = new Set<string>();
+  for (let number = 1; number <= 10; number += 1) {
+    const line = await expectMessage(c, number);
+    t.checkForm(line, 'gossip');
+    t.check(/\d+$/.exec(line.text)?.[0] === `${number}`, `this must be message ${number}`, line);
+    times.add(line.text.slice(0, line.text.indexOf(':')));
+  }
+  const last = c.got('gossip')[9];
+  t.never(() => c.got('gossip')[10], 'a peer generates only ten messages');
+
+  // No delay can make messages come too early.
+  t.rule('A7', 'Wait for one --gossip-interval between two messages. It can be a fraction.');
+  t.check(
+    performance.now() - joinedMs > 7 * gossipMs,
+    'ten messages must take nine intervals',
+    last,
+  );
+  t.rule('A7', 'Read the clock for each message, and print the seconds with decimals.');
+  t.check(times.size > 3, 'each message must have the current time, with decimals', last);
+  await t.idle(2.5 * gossipMs);
+}

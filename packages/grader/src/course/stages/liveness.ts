@@ -1,0 +1,60 @@
+/** The peer answers liveness requests, and sends its own to every neighbor. */
+import type { PlayedNode } from '../tester/played-node.js';
+import type { Tester } from '../tester/tester.js';
+
+export default async function (t: Tester): Promise<void> {
+  t.rule('A5', 'The peer must first connect to neighbors.');
+  const { a, b } = await t.startLinkedPeer();
+  const ask = async (asker: PlayedNode, request: string) => {
+    const count = asker.got('liveness-reply').length;
+    await asker.say(request);
+    const [, time, ...sender] = request.split(':');
+    const right = [sender.join(':'), t.ip].flatMap((echo) =>
+      [t.program.address, t.ip].map((me) => `Liveness Reply:${time}:${echo}:${me}`),
+    );
+    const find = () => asker.got('liveness-reply')[count];
+    const reply = await asker.expect(`${right[0]}`, 'the peer must answer', find);
+    t.check(right.includes(reply.text), `the reply must be ${right[0]}`, reply);
+    t.check(reply.link === asker.link, 'the reply must use the connection of the request', reply);
+    t.never(() => b.copies(request)[0], 'a liveness request is not gossip');
+  };
+  t.rule('A10', 'Repeat the text after "Liveness Request:" as it is, and add your address.', a);
+  await ask(a, a.request().replace(/\.\d+/, `.${t.random.below(10_000)}00`));
+  await ask(a, a.request(t.ip));
+  const stranger = await t.peer();
+  t.rule(
+    'A10',
+    'Answer on every connection. A seed probes you without a connect request.',
+    stranger,
+  );
+  await ask(stranger, stranger.request());
+  await t.stop();
+
+  const livenessMs = t.interval(150);
+  const linked = await t.startLinkedPeer({ livenessMs });
+  const guest = await t.peer();
+  const joinedMs = performance.now();
+  await t.join(guest, ':Hearsay/1');
+  for (const one of [guest, linked.a, linked.b]) {
+    t.rule(
+      'A10',
+      'In each --liveness-interval, send a request on the link to every neighbor.',
+      one,
+    );
+    const request = `Liveness Request:TIME:${t.program.address}`;
+    for (let count = 0; count < 3; count += 1) {
+      const line = await one.expect(
+        request,
+        `${one.name} is a neighbor`,
+        () => one.requests[count],
+      );
+      t.checkForm(line, 'liveness-request');
+    }
+  }
+  // No delay can make requests come too often.
+  t.rule('A10', 'Wait for one --liveness-interval between requests. It can be a fraction.', guest);
+  await t.idle(4 * livenessMs);
+  const dueCount = Math.ceil((performance.now() - joinedMs) / livenessMs) + 2;
+  const surplus = guest.requests[dueCount];
+  t.check(!surplus, 'a neighbor gets only one request in each interval', surplus);
+}

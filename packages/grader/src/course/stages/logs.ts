@@ -1,0 +1,79 @@
+/** Both programs write the demanded lines to the screen and to their files. */
+import type { Tester } from '../tester/tester.js';
+
+const hint = 'Print the line, append it to the log file, and flush both.';
+
+export default async function (t: Tester): Promise<void> {
+  t.rule('A13', hint);
+  await t.startSeed();
+  const [reporter, dead] = [await t.peer(), await t.peer()];
+  for (const peer of [reporter, dead]) await t.register(peer);
+  for (const peer of [reporter, dead]) await expectLogged(t, `Registered ${peer.address}`);
+  dead.die();
+  const sent = reporter.report(dead);
+  if (reporter.hangUp) await reporter.dial();
+  await reporter.say(sent);
+  await expectLogged(t, sent);
+  await t.stop();
+
+  t.rule('A14', hint);
+  const { peer, a, b, seeds } = await t.startLinkedPeer();
+  const lists = seeds.filter(({ link }) => link).length;
+  await expectLogged(t, `Peer List ${a.address},${b.address},${peer.address}`, '', lists);
+
+  t.rule('A14', 'Log the address at which the sending neighbor listens, and the hash of the line.');
+  const c = await t.peer();
+  const senders = (await t.join(c)) ? [a, c] : [a, b];
+  const hashes = new Set<string>();
+  for (const sender of senders) {
+    const message = t.gossip();
+    await sender.say(message);
+    hashes.add(await expectLogged(t, `Received ${message} from ${sender.address} hash `, 'HASH'));
+  }
+  t.check(hashes.size === 2 && !hashes.has(''), 'different messages must have different hashes');
+
+  t.rule('A14', 'Log a message only if it is not yet in the Message List.');
+  const [twice, later] = [t.gossip(), t.gossip()];
+  for (const message of [twice, twice, later]) await a.say(message);
+  await expectLogged(t, `Received ${later} `, '…');
+  // A peer that also forwards the copy loses the points of another stage.
+  const count = peer.log.filter((line) => line.includes(` Received ${twice} `)).length;
+  t.check(count === 1 || b.copies(twice)[1], `the peer has logged ${twice} ${count} times`);
+  await t.stop();
+
+  t.rule('A14', hint);
+  const livenessMs = t.interval(100);
+  const second = await t.startLinkedPeer({ livenessMs });
+  second.a.freeze();
+  const reports = () => second.seeds.flatMap((seed) => seed.got('dead-node'));
+  const report = await t.happens(() => reports()[0], 10 * livenessMs + t.checkMs);
+  if (report !== undefined) await expectLogged(t, report.text);
+}
+
+/**
+ * Waits for a line in the file and on the screen, and returns what follows the text in it.
+ *
+ * @param rest names what must follow the text, if anything does.
+ */
+async function expectLogged(t: Tester, text: string, rest = '', count = 1): Promise<string> {
+  const { program } = t;
+  const places = { [program.logName]: () => program.log, screen: () => program.screen };
+  const isMeant = (line: string) => (rest ? line.includes(text) : line.trimEnd().endsWith(text));
+  let after = '';
+  for (const [to, linesOf] of Object.entries(places)) {
+    const entryOf = (line: string) => ({ from: program.name, to, text: line });
+    const line = await t.happens(() => linesOf().filter(isMeant)[Math.max(1, count) - 1]);
+    if (line === undefined) {
+      for (const other of linesOf().slice(-4)) t.record(entryOf(other));
+      const times = count > 1 ? `, once for each of ${count} seeds` : '';
+      return t.fail(`the contract demands this line${times}`, entryOf(`TIME ${text}${rest}`));
+    }
+    const entry = entryOf(line);
+    t.record(entry);
+    const isNow = (one: string) => Math.abs(Number(one.split(' ')[0]) - Date.now() / 1_000) < 300;
+    const hasTime = linesOf().filter(isMeant).some(isNow);
+    t.check(hasTime, 'the line must begin with the time in seconds since 1970', entry);
+    after = line.slice(line.indexOf(text) + text.length).trim();
+  }
+  return after;
+}

@@ -1,0 +1,96 @@
+/** Seeds and neighbors are drawn at random. In 2025, old peers are preferred. */
+import type { PlayedNode } from '../tester/played-node.js';
+import type { Tester } from '../tester/tester.js';
+
+/** The list stays below 1,024 bytes, so that it does not test the program's buffer. */
+const listLength = 60;
+const drawsPerStart = 24;
+/**
+ * The likeliest right choice is that of the two oldest peers with α = 1.5, about 0.2. So many equal
+ * choices have a chance below 1 in a million. With their pauses they span three clock seconds, so
+ * that a generator that is seeded with the time passes too.
+ */
+const equalChoicesMax = 10;
+const pauseMs = 120;
+/**
+ * Wald's sequential test compares the weakest allowed preference with none, and stops at odds of
+ * 100,000 to 1. By Ville's inequality, the chance of a false accusation is at most the inverse.
+ */
+const decisiveLogOdds = Math.log(100_000);
+const weakestAlpha = 0.5;
+const startsMax = 80;
+
+export default async function (t: Tester): Promise<void> {
+  const peers = await t.peers(listLength);
+  const seeds = await t.seeds(11, peers);
+  let drawn: PlayedNode[] = [];
+  // Refusals make one process draw many times.
+  for (const peer of peers) {
+    peer.answers.connect = () => {
+      if (!drawn.includes(peer)) drawn.push(peer);
+      return drawn.length > drawsPerStart ? 'New Connect Accepted' : 'New Connect Refused:full';
+    };
+  }
+  const seedChoices: PlayedNode[][] = [];
+  const peerChoices: PlayedNode[][] = [];
+  let logOdds = 0;
+
+  for (let starts = 1; starts <= startsMax; starts += 1) {
+    await t.stop();
+    drawn = [];
+    t.rule('A5', 'The peer must first connect to listed peers.');
+    await t.startPeer(seeds);
+    await t.until(() => drawn[0], 'the peer has sent no connect request');
+    for (let count = 1; count < drawsPerStart; count += 1)
+      if (!(await t.happens(() => drawn[count], 60))) break;
+    await t.idle();
+    const draws = drawn.slice(0, drawsPerStart);
+    const isRepeated = peerChoices.slice(-1).some((last) => !differ([last, draws]));
+    seedChoices.push(seeds.filter(({ link }) => link));
+    peerChoices.push(draws);
+    // Many equal draws come from the same random numbers, and are no new evidence.
+    const isEvidence = !isRepeated || draws.length <= 4;
+    if (isEvidence && logOdds < decisiveLogOdds)
+      logOdds += logOddsOf(draws.map((peer) => peers.indexOf(peer) + 1));
+
+    // The single requests would explain nothing, so a failure shows only a summary.
+    await t.stop();
+    const positions = draws.slice(0, 12).map((peer) => peers.indexOf(peer) + 1);
+    t.record({
+      from: 'your peer',
+      text: `last drew the positions ${positions.join(', ')} of ${listLength}`,
+    });
+    const areSeedsRandom = differ(seedChoices) || seedChoices.at(-1)?.length === seeds.length;
+    const mayGoOn = starts < equalChoicesMax;
+    t.rule('A3', 'Shuffle the seeds, with a generator that starts differently in each process.');
+    t.check(areSeedsRandom || mayGoOn, `the peer has chosen the same seeds ${starts} times`);
+    t.rule('A5', 'Draw peers with a generator that starts differently in each process.');
+    t.check(differ(peerChoices) || mayGoOn, `the peer has drawn the same peers ${starts} times`);
+    t.rule('A6', 'Keep the order of the list, and give position j the weight 1/j in every draw.');
+    const needsPreference = t.edition === 2025 && logOdds < decisiveLogOdds;
+    t.check(!needsPreference || logOdds > -decisiveLogOdds, 'the draws do not prefer old peers');
+    t.entries.length = 0;
+    if (!areSeedsRandom || !differ(peerChoices) || !isEvidence) await t.idle(pauseMs);
+    else if (!needsPreference) return;
+  }
+}
+
+/** Whether two of the choices each have a node that the other lacks. */
+function differ(choices: readonly PlayedNode[][]): boolean {
+  const exceeds = (a: PlayedNode[], b: PlayedNode[]) => a.some((node) => !b.includes(node));
+  return choices.some((a) => choices.some((b) => exceeds(a, b) && exceeds(b, a)));
+}
+
+/** How much likelier these draws without replacement are with the preference, as a logarithm. */
+function logOddsOf(positions: readonly number[]): number {
+  let weightLeft = 0;
+  for (let position = 1; position <= listLength; position += 1)
+    weightLeft += position ** -weakestAlpha;
+  let logOdds = 0;
+  for (const [count, position] of positions.entries()) {
+    const weight = position ** -weakestAlpha;
+    logOdds += Math.log((weight / weightLeft) * (listLength - count));
+    weightLeft -= weight;
+  }
+  return logOdds;
+}

@@ -1,0 +1,32 @@
+/** The peer registers with a majority of an odd and of an even number of seeds. */
+import type { Tester } from '../tester/tester.js';
+
+export default async function (t: Tester): Promise<void> {
+  for (const count of [3 + 2 * t.random.below(3), 4 + 2 * t.random.below(2), 2]) {
+    const majority = Math.floor(count / 2) + 1;
+    const seeds = await t.seeds(count);
+    const asked = () => seeds.filter(({ received }) => received.length > 0);
+    // The answers wait, because a real seed may first probe the peer.
+    for (const seed of seeds) seed.answers.addresses = () => undefined;
+
+    t.rule('A3', 'Read the file that follows --config. Send a seed your address and a newline.');
+    const peer = await t.startPeer(seeds);
+    const missing = { from: peer.name, to: 'a seed', text: peer.address };
+    t.check(asked().length > 0, 'the peer must register', missing);
+    t.rule('A3', 'Listen at your port before you register.');
+    await (await t.peer()).dial();
+
+    t.rule('A3', 'Keep the connections to the seeds, because the reports will need them.');
+    t.never(() => seeds.find(({ hangUp }) => hangUp)?.hangUp, 'the connection must stay open');
+    t.rule('A3', 'Register with n / 2 + 1 different seeds, where the division rounds down.');
+    for (let done = 0; done < majority; done += 1) {
+      const saw = `the peer has registered with ${done} of ${count} seeds, and needs ${majority}`;
+      const seed = await t.until(() => asked().find(({ link }) => !link), saw, missing);
+      for (const line of seed.received) t.checkForm(line, 'registration');
+      seed.link = seed.received[0]?.link;
+      await seed.say(peer.address);
+    }
+    await t.idle(100);
+    await t.stop();
+  }
+}

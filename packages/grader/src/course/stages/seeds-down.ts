@@ -1,0 +1,66 @@
+/** The peer replaces seeds that are down, waits for a majority, and outlives a seed. */
+import type { Tester } from '../tester/tester.js';
+
+export default async function (t: Tester): Promise<void> {
+  await withMinorityDown(t);
+  await t.stop();
+
+  t.rule('A3', 'Without a majority, try the other seeds again in each liveness interval.');
+  const livenessMs = t.interval(100);
+  const seeds = await t.seeds(5);
+  const [first, ...late] = seeds;
+  for (const seed of late) seed.die();
+  const peer = await t.startPeer(seeds, { livenessMs });
+  await t.idle(3.5 * livenessMs);
+  for (const seed of late) await seed.listen();
+  const missing = { from: peer.name, to: 'a seed', text: peer.address };
+  await t.until(
+    () => late.some(({ link }) => link),
+    'the peer lacks a majority',
+    missing,
+    t.refusalMs,
+  );
+
+  // Only the seeds that get a report while all are up must get the next one.
+  const [a, b] = [await t.peer(), await t.peer()];
+  const dueMs = 5 * livenessMs + t.checkMs;
+  await t.join(a);
+  a.freeze();
+  const informed = () => late.filter((seed) => seed.reportsOf(a)[0]);
+  await t.happens(() => informed()[0], dueMs + 500);
+  t.rule('A3', 'Catch the errors on the connection to a seed, and go on with the other seeds.');
+  first?.link?.reset();
+  first?.die();
+  await t.join(b);
+  b.freeze();
+  for (const seed of informed()) {
+    const text = `Dead Node:${b.address}:TIME:${peer.address}`;
+    await seed.expect(
+      text,
+      `${seed.name} is still connected`,
+      () => seed.reportsOf(b)[0],
+      dueMs + t.refusalMs,
+    );
+  }
+}
+
+async function withMinorityDown(t: Tester): Promise<void> {
+  t.rule('A3', 'If the connection to a seed fails, take another seed at once.');
+  // Of 17 seeds, a peer that gives up draws only the 9 live ones once in 24,310 runs.
+  const downCount = Math.min(8, t.downNodesMax);
+  const seeds = await t.seeds(2 * downCount + 1);
+  const registered = () => seeds.filter(({ link }) => link);
+  await t.startPeer(seeds);
+  await t.happens(() => registered()[downCount], 500);
+  // A peer that always registers with too few seeds loses the points of another stage.
+  const usual = registered().slice(0, downCount + 1);
+  await t.stop();
+  const down = usual.slice(0, downCount);
+  for (const seed of down) seed.die();
+  const { name, address } = await t.startPeer(seeds);
+  const saw = `the peer needs ${downCount + 1} of ${seeds.length} seeds, and enough are up`;
+  for (let count = 0; count < Math.max(1, usual.length); count += 1) {
+    const missing = { from: name, to: 'a seed', text: address };
+    await t.until(() => registered()[count], saw, missing, down.length * t.refusalMs);
+  }
+}

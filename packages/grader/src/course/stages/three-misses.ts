@@ -1,0 +1,68 @@
+/** A neighbor is reported after exactly three misses in a row, and only once. */
+import type { PlayedNode } from '../tester/played-node.js';
+import type { Tester } from '../tester/tester.js';
+
+export default async function (t: Tester): Promise<void> {
+  const livenessMs = t.interval(150);
+  t.rule('A10', 'The peer must first send liveness requests.');
+  const { peer, a, b, seeds } = await t.startLinkedPeer({ livenessMs });
+  const c = await t.peer();
+  await t.join(c, ':Hearsay/1');
+  const expectRequests = (count: number) => {
+    const index = b.requests.length + count - 1;
+    const [text, saw] = [`Liveness Request:TIME:${peer.address}`, `${b.name} is still a neighbor`];
+    return b.expect(text, saw, () => b.requests[index], count * livenessMs);
+  };
+  const reportOf = (one: PlayedNode) => seeds.flatMap((seed) => seed.reportsOf(one))[0];
+  const checkOf = ({ address }: PlayedNode) =>
+    [a, b, c].flatMap((one) => one.copies(`Check Request:${address}`))[0];
+
+  t.rule(
+    'A11',
+    'Count misses for each neighbor, when the next request is due. A reply clears them.',
+    b,
+  );
+  let asked = 0;
+  b.remark('answers only every third request');
+  b.answers['liveness-request'] = (line) =>
+    line.link !== b.link || ++asked % 3 === 0 ? b.replyTo(line) : undefined;
+  t.never(() => reportOf(b) ?? checkOf(b) ?? b.hangUp, `${b.name} has never missed three in a row`);
+
+  const expectDeath = async (dead: PlayedNode) => {
+    const answered = dead.requests.length;
+    t.never(() => dead.requests[answered + 3], `${dead.name} has missed three requests already`);
+    const text = `Dead Node:${dead.address}:TIME:${peer.address}`;
+    const missing = { from: peer.name, to: 'its seeds', text };
+    const saw = `${dead.name} does not answer`;
+    const first = await t.until(() => reportOf(dead), saw, missing, 5 * livenessMs + t.checkMs);
+    const missed = dead.requests.length - answered;
+    t.check(missed >= 3, `${dead.name} has missed only ${missed} of three requests`, first);
+    t.rule('A11', 'Send one report to each of your seeds. Then close and forget the neighbor.');
+    for (const seed of seeds.filter(({ link }) => link?.isOpen)) {
+      const find = () => seed.reportsOf(dead)[0];
+      t.checkForm(
+        await seed.expect(text, 'each connected seed needs the report', find),
+        'dead-node',
+      );
+      t.never(() => seed.reportsOf(dead)[1], `${seed.name} has this report already`);
+    }
+    await t.until(() => dead.hangUp, `the link to ${dead.name} is still open`);
+  };
+  t.rule('A11', 'Do not wait for a reply or an error. Count the requests that have no reply.', a);
+  a.freeze();
+  await expectDeath(a);
+
+  // A peer that asks only the neighbors that it has chosen loses the points of another stage.
+  if (c.requests.length > 0) {
+    t.rule(
+      'A11',
+      'Only a reply clears the misses. Report the address from the connect request.',
+      c,
+    );
+    c.freeze('sends messages, but no replies');
+    c.onLine = ({ kind }) => kind === 'liveness-request' && c.sayNow([t.gossip(), c.request()]);
+    await expectDeath(c);
+  }
+  t.rule('A11', 'Go on with the other neighbors after a report.', b);
+  await expectRequests(4);
+}

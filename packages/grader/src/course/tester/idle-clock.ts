@@ -1,0 +1,60 @@
+/**
+ * The clock by which the tester waits. It runs while the programs under test have nothing to do,
+ * and almost stands still while they compute or wait for a processor. A busy machine therefore
+ * makes a stage slower, but does not change its verdict. Only Linux shows the state of threads;
+ * elsewhere, the clock leaves out only the delays of the tester itself.
+ */
+import { EventEmitter, once } from 'node:events';
+import { isRunnable, readProcess } from '../../program/sandbox/process-table.js';
+
+const tickMs = 10;
+/** Busy time counts a little, so that every wait ends. */
+const busyShare = 0.1;
+/** A process that has computed for so long is spinning, and the clock no longer waits for it. */
+const spinningCpuSeconds = 3;
+
+export class IdleClock {
+  nowMs = 0;
+  /** The longest delay of the tester itself. */
+  lagMs = 0;
+  /** The longest time for which the programs or the tester could not react. */
+  delayMs = 0;
+  private busyMs = 0;
+  private lastTickMs = performance.now();
+  private readonly events = new EventEmitter().setMaxListeners(0);
+  private readonly timer = setInterval(() => this.tick(), tickMs);
+
+  constructor(private readonly processIds: () => number[]) {}
+
+  /** Resolves at the next tick or `wake`. */
+  async changed(): Promise<void> {
+    await once(this.events, 'change');
+  }
+
+  wake(): void {
+    this.events.emit('change');
+  }
+
+  /** The time that a program needs for its start delays no reply. */
+  forgetDelays(): void {
+    [this.busyMs, this.delayMs, this.lagMs] = [0, 0, 0];
+  }
+
+  stop(): void {
+    clearInterval(this.timer);
+  }
+
+  private tick(): void {
+    const elapsedMs = performance.now() - this.lastTickMs;
+    this.lastTickMs += elapsedMs;
+    const isBusy = this.processIds().some(
+      (pid) => isRunnable(pid) && (readProcess(pid)?.cpuSeconds ?? 0) < spinningCpuSeconds,
+    );
+    this.nowMs += Math.min(elapsedMs, 2 * tickMs) * (isBusy ? busyShare : 1);
+    this.lagMs = Math.max(this.lagMs, elapsedMs);
+    this.delayMs = Math.max(this.delayMs, this.busyMs + elapsedMs);
+    this.busyMs = isBusy ? this.busyMs + elapsedMs : 0;
+    // What the programs have sent meanwhile is read first.
+    setImmediate(() => this.wake());
+  }
+}

@@ -1,0 +1,182 @@
+/**
+ * A seed or a peer that the tester plays. It listens at an address of its own, and gives the usual
+ * answers until the stage changes them. It says nothing else by itself.
+ */
+import type { Server } from 'node:net';
+import { Link } from './link.js';
+import { addressesIn, ip, type Kind, kindOf, lacksDeadPort, timestamp } from './messages.js';
+import type { Tester } from './tester.js';
+import type { Entry } from './transcript.js';
+
+/** A line that the program has sent to a played node. */
+export interface Line extends Entry {
+  readonly kind: Kind;
+  readonly link: Link;
+  /** The addresses in the line. In a report, the first is that of the dead peer. */
+  readonly addresses: readonly string[];
+}
+
+export class PlayedNode {
+  readonly address: string;
+  /** The connection of the registration, or that between neighbors. */
+  link: Link | undefined;
+  /** The Peer List of a seed, without the asker. */
+  list: readonly PlayedNode[] = [];
+  /** The answer to each kind of message. For undefined, the node stays silent. */
+  answers: Partial<Record<Kind, (line: Line) => string | undefined>> = {};
+  /** It is called with each line, even while the node is frozen. */
+  onLine: (line: Line) => void = () => {};
+  isAlive = true;
+  received: Line[] = [];
+  /** The remark that the program has closed `link`, if it has. */
+  hangUp: Entry | undefined;
+  private links: Link[] = [];
+  private server: Server | undefined;
+
+  constructor(
+    readonly name: string,
+    readonly port: number,
+    private readonly tester: Tester,
+  ) {
+    this.address = `${ip}:${port}`;
+  }
+
+  /** The received lines of one kind. */
+  got(kind: Kind): Line[] {
+    return this.received.filter((line) => line.kind === kind);
+  }
+
+  /** The received lines with exactly this text. */
+  copies(text: string): Line[] {
+    return this.received.filter((line) => line.text === text);
+  }
+
+  /** The received reports about a peer. */
+  reportsOf({ address }: PlayedNode): Line[] {
+    return this.got('dead-node').filter(({ addresses }) => addresses[0] === address);
+  }
+
+  /** The liveness requests on `link`. Probes over other connections do not count. */
+  get requests(): Line[] {
+    return this.got('liveness-request').filter(({ link }) => link === this.link);
+  }
+
+  /** Waits for a line with this text, or for what `find` returns, which the text then describes. */
+  expect(text: string, otherwise: string, find = () => this.copies(text)[0], dueMs = 0) {
+    const missing = { from: this.tester.program.name, to: this.name, text };
+    return this.tester.until(find, otherwise, missing, dueMs);
+  }
+
+  /** Sends lines in one piece, after the program has read all earlier ones. */
+  async say(...texts: string[]): Promise<void> {
+    if (this.link === undefined) await this.dial();
+    else await this.tester.idle();
+    this.sayNow(texts);
+  }
+
+  sayNow(texts: readonly string[], link = this.link): void {
+    for (const [index, text] of texts.entries())
+      this.recordOwn(text, index > 0 ? 'in one piece with the line above' : '');
+    link?.write(texts.map((text) => `${text}\n`).join(''));
+  }
+
+  /** Sends some bytes of a line. */
+  async sayPiece(piece: string | Buffer): Promise<void> {
+    if (this.link === undefined) await this.dial();
+    await this.tester.idle();
+    const text = String(piece);
+    this.recordOwn(text.replaceAll('\n', '\\n'), 'a piece');
+    this.link?.write(piece);
+  }
+
+  /** Opens a new connection to the program, which becomes `link`. */
+  async dial(): Promise<void> {
+    this.link = this.adopt(await this.tester.dial(this.tester.program));
+    this.hangUp = undefined;
+  }
+
+  request(sender = this.address): string {
+    return `Liveness Request:${timestamp(Date.now())}:${sender}`;
+  }
+
+  replyTo({ text }: { text: string }): string {
+    return `Liveness Reply:${text.slice(text.indexOf(':') + 1)}:${this.address}`;
+  }
+
+  report(dead: { address: string }, sender = this.address): string {
+    return `Dead Node:${dead.address}:${timestamp(Date.now())}:${sender}`;
+  }
+
+  remark(text: string): void {
+    this.tester.record({ from: this.name, text });
+  }
+
+  /** Stops answering, but leaves the connections open. */
+  freeze(remark = 'is frozen'): void {
+    this.remark(remark);
+    this.isAlive = false;
+    this.tester.lastVictim = this;
+  }
+
+  /** Stops listening and closes all connections, as a killed process does. */
+  die(): void {
+    this.freeze('is down');
+    this.server?.close();
+    for (const link of this.links) link.close();
+  }
+
+  /** Starts listening, or comes back after its death. */
+  async listen(): Promise<void> {
+    if (!this.isAlive) this.remark('is up again');
+    this.isAlive = true;
+    this.server = await this.tester.ports.listen(this.port, (socket) => {
+      this.adopt(new Link(socket));
+    });
+  }
+
+  /** Forgets the program, which has been stopped. */
+  forget(): void {
+    for (const link of this.links) link.reset();
+    [this.links, this.received, this.link, this.hangUp] = [[], [], undefined, undefined];
+  }
+
+  /** Records what the program has sent without a line end, which is a common mistake. */
+  recordUnfinished(): void {
+    for (const { unfinished: text } of this.links.filter(({ unfinished }) => unfinished !== '')) {
+      const from = this.tester.program.name;
+      this.tester.record({ from, to: this.name, text, note: 'no \\n at the end' });
+    }
+  }
+
+  private recordOwn(text: string, note: string): void {
+    const to = this.tester.program.name;
+    this.tester.record({ from: this.name, to, text, kind: kindOf(text), note });
+  }
+
+  private adopt(link: Link): Link {
+    this.links.push(link);
+    link.onLine = (text) => this.receive(text, link);
+    link.onHangUp = () => {
+      if (link !== this.link) return;
+      this.hangUp = { from: this.tester.program.name, text: `closes its link to ${this.name}` };
+      this.tester.record(this.hangUp);
+    };
+    return link;
+  }
+
+  private receive(text: string, link: Link): void {
+    const { tester } = this;
+    const kind = kindOf(text);
+    // All peers share one IP, so a report without a port is taken to mean the latest death.
+    const isVague = kind === 'dead-node' && lacksDeadPort(text);
+    const addresses = isVague ? [tester.lastVictim?.address ?? ip] : addressesIn(text);
+    const line = { from: tester.program.name, to: this.name, text, kind, link, addresses };
+    if (!tester.record(line)) return link.close();
+    this.received.push(line);
+    this.onLine(line);
+    const answer = this.isAlive ? this.answers[kind]?.(line) : undefined;
+    if (answer === undefined) return;
+    if (kind === 'addresses' || kindOf(answer) === 'accepted') this.link = link;
+    this.sayNow([answer], link);
+  }
+}

@@ -1,0 +1,110 @@
+/** One running seed or peer of a student, with its output and its log file. */
+
+import { lstatSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { NodeRole } from '@hearsay/common/address';
+import { attempt } from '@hearsay/common/result';
+import { decodeText, readUpTo } from '@hearsay/runtime/files/text-file';
+import { removePath } from '@hearsay/runtime/system/files';
+import { listSockets } from '@hearsay/runtime/system/socket-table';
+import type { LabEvent } from '../../history/run-event.js';
+import { programEnvironment } from '../../program/sandbox/environment.js';
+import type { ProcessSupervisor } from '../../program/sandbox/process-supervisor.js';
+import { SandboxedProgram } from '../../program/sandbox/sandboxed-program.js';
+import { readProject } from '../../program/submission/project-text.js';
+import { ErrorReader } from '../../run/error-reader.js';
+import { type BuiltProgram, courseLimits } from '../built-programs.js';
+import { ip } from './messages.js';
+
+export interface NodeStart {
+  readonly name: string;
+  readonly role: NodeRole;
+  readonly port: number;
+  /** The addresses for its config file. */
+  readonly seeds: readonly string[];
+  readonly flags: readonly string[];
+}
+
+const logBytesMax = 1_048_576;
+
+export class StudentNode {
+  readonly name: string;
+  readonly port: number;
+  readonly address: string;
+  readonly logName: string;
+  /** The lines of its standard output and standard error. */
+  readonly screen: string[] = [];
+  isStopped = false;
+  readonly process: SandboxedProgram;
+  private readonly errors: ErrorReader;
+  private readonly logPath: string;
+
+  /** @param logsFolder receives its output, and a copy of its log file. */
+  constructor(
+    { name, role, port, seeds, flags }: NodeStart,
+    { folder, command }: BuiltProgram,
+    private readonly logsFolder: string,
+    supervisor: ProcessSupervisor,
+    onEvent: (event: LabEvent) => void,
+  ) {
+    this.name = name;
+    this.port = port;
+    this.address = `${ip}:${port}`;
+    this.logName = `${role}log_${port}.txt`;
+    this.logPath = join(folder, this.logName);
+    const [config, output] = [`config_${port}.txt`, `${role}_${port}.output.txt`];
+    for (const old of [this.logPath, join(folder, config)]) removePath(old);
+    writeFileSync(join(folder, config), seeds.map((seed) => `${seed}\n`).join(''));
+    this.errors = new ErrorReader(
+      output,
+      () => readProject(folder),
+      (error) => onEvent({ kind: 'errored', node: name, ...error }),
+    );
+    const options = {
+      command: [...command, '--port', String(port), '--config', config, ...flags],
+      folder,
+      environment: programEnvironment(),
+      answers: [],
+      limits: courseLimits,
+      output: join(logsFolder, output),
+    };
+    this.process = new SandboxedProgram(options, supervisor, {
+      onLine: (line) => {
+        this.screen.push(line.text);
+        this.errors.addLine(line);
+      },
+    });
+  }
+
+  /** The lines of its log file so far. Reading anything but a regular file could block. */
+  get log(): string[] {
+    const path = this.logPath;
+    const bytes = attempt(() => lstatSync(path).isFile() && readUpTo(path, logBytesMax));
+    return bytes ? decodeText(bytes).text.split(/\r?\n/).filter(Boolean) : [];
+  }
+
+  /** Says how it has ended by itself, if it has. */
+  get ending(): string | undefined {
+    const { exit, exceededLimit } = this.process;
+    if (exit === undefined || this.isStopped) return undefined;
+    if (exceededLimit !== undefined) return `${this.name} used ${exceededLimit}`;
+    const { lastWords } = this.errors;
+    const how = exit.signal ?? `exit code ${exit.code}`;
+    return `${this.name} has ended with ${how}${lastWords ? `, after printing: ${lastWords}` : ''}`;
+  }
+
+  /** Whether a connection to its port has been made, if the system lists its sockets. */
+  async wasDialed(): Promise<boolean> {
+    const connections = (await listSockets('tcp')).filter(({ remotePort }) => remotePort !== 0);
+    return connections.some(({ port, remotePort }) => [port, remotePort].includes(this.port));
+  }
+
+  async stop(): Promise<void> {
+    if (this.isStopped) return;
+    this.isStopped = true;
+    this.process.kill();
+    this.errors.finish((await this.process.exited).signal);
+    const { log } = this;
+    if (log.length > 0) writeFileSync(join(this.logsFolder, this.logName), `${log.join('\n')}\n`);
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * A network of the student's own seeds and peers. The others know each node by a public address,
+ * where the tester relays and records its lines. Like a NAT, the relay exchanges a node's own
+ * address for its public one in what the node sends, and does the reverse in what it receives.
+ */
+import type { Server, Socket } from 'node:net';
+import type { WireMessage } from '../../history/run-event.js';
+import { Link } from './link.js';
+import { addressesIn, addressPattern, ip, type Kind, kindOf, lacksDeadPort } from './messages.js';
+import type { StudentNode } from './student-node.js';
+import type { Intervals, Tester } from './tester.js';
+import { type Entry, visible } from './transcript.js';
+
+interface Place {
+  readonly name: string;
+  readonly port: number;
+  readonly ownAddress: string;
+  readonly publicAddress: string;
+  readonly relay: Server;
+}
+
+/** The tester's own peer, which brings messages into the network. */
+const guest = 'guest 1';
+/** The sender of a connection that has not named itself. */
+const unknown = 'a node';
+
+export class WholeNetwork {
+  readonly seeds: StudentNode[] = [];
+  readonly peers: StudentNode[] = [];
+  private readonly places: Place[] = [];
+  private connectionCount = 0;
+
+  constructor(
+    private readonly tester: Tester,
+    private readonly intervals: Intervals,
+  ) {}
+
+  /** The relayed lines of one kind, with each node's own address in them. */
+  lines(kind: Kind): Entry[] {
+    return this.tester.entries.filter((entry) => entry.kind === kind);
+  }
+
+  /** The names of the nodes that a peer has become a neighbor of. */
+  neighborsOf({ name }: StudentNode): string[] {
+    const links = this.lines('accepted').map(({ from, to = '' }) => [from, to]);
+    const own = links.filter((ends) => ends.includes(name)).flat();
+    return [...new Set(own)].filter((other) => other !== name);
+  }
+
+  /** Seeds talk to each other directly, because each must find itself in its config file. */
+  async startSeeds(count: number): Promise<void> {
+    while (this.places.length < count) await this.addPlace(`seed ${this.places.length + 1}`);
+    const seeds = this.places.map(({ ownAddress }) => ownAddress);
+    for (const { name, port } of this.places) {
+      this.seeds.push(await this.tester.launch({ name, role: 'seed', port, seeds }));
+      this.tester.emit({ kind: 'started', node: name });
+    }
+    for (const seed of this.seeds) (await this.tester.dial(seed)).close();
+  }
+
+  async startPeer(): Promise<StudentNode> {
+    const { name, port } = await this.addPlace(`peer ${this.peers.length + 1}`);
+    const seeds = this.places.slice(0, this.seeds.length).map((one) => one.publicAddress);
+    const peer = await this.tester.launch({ name, role: 'peer', port, seeds }, this.intervals);
+    this.tester.emit({ kind: 'started', node: name });
+    this.peers.push(peer);
+    await this.tester.started(() => this.lines('addresses').some(({ from }) => from === name));
+    return peer;
+  }
+
+  async kill(node: StudentNode): Promise<void> {
+    this.tester.record({ from: node.name, text: 'is killed' });
+    this.tester.emit({ kind: 'ended', node: node.name, asked: true, how: 'SIGKILL' });
+    this.places.find(({ name }) => name === node.name)?.relay.close();
+    await node.stop();
+  }
+
+  /** Makes the tester a neighbor of a peer. The result sends that peer a line. */
+  async visit(peer: StudentNode): Promise<(text: string) => void> {
+    const played = await this.tester.peer();
+    const link = await this.tester.dial(peer);
+    const connection = ++this.connectionCount;
+    const send = (text: string): void => {
+      this.record(connection, guest, peer.name, text);
+      link.write(`${text}\n`);
+    };
+    link.onLine = (text) => {
+      this.record(connection, peer.name, guest, text);
+      if (kindOf(text) === 'liveness-request') send(played.replyTo({ text }));
+    };
+    this.tester.emit({ kind: 'started', node: guest });
+    send(`New Connect Request From:${played.address}`);
+    await this.tester.happens(() => this.neighborsOf(peer).includes(guest));
+    return send;
+  }
+
+  private async addPlace(name: string): Promise<Place> {
+    const { ports } = this.tester;
+    const [port, publicPort] = [await ports.take(), await ports.take()];
+    const relay = await ports.listen(publicPort, (socket) => void this.relay(socket, place));
+    const [ownAddress, publicAddress] = [`${ip}:${port}`, `${ip}:${publicPort}`];
+    const place = { name, port, ownAddress, publicAddress, relay };
+    this.places.push(place);
+    return place;
+  }
+
+  /** The connections end with the programs, since one end of each belongs to a program. */
+  private async relay(socket: Socket, target: Place): Promise<void> {
+    socket.on('error', () => {}); // `close` follows.
+    const inner = await Link.dial(target.port).catch(() => undefined);
+    if (inner === undefined) return void socket.destroy();
+    if (socket.destroyed) return inner.close();
+    const outer = new Link(socket);
+    const connection = ++this.connectionCount;
+    let dialer: Place | undefined;
+    const pass = (text: string, from: Place | undefined, to: Place | undefined, link: Link) => {
+      const translated = this.translate(text, (one) => one === to);
+      if (this.record(connection, from?.name ?? unknown, to?.name ?? unknown, text))
+        link.write(`${translated}\n`);
+    };
+    outer.onLine = (text) => {
+      // Only a node itself knows its own address.
+      dialer ??= this.places.find(({ ownAddress }) => addressesIn(text).includes(ownAddress));
+      pass(text, dialer, target, inner);
+    };
+    inner.onLine = (text) => pass(text, target, dialer, outer);
+    const hangUp = (from = unknown, to = unknown): void => {
+      for (const link of [inner, outer]) link.close();
+      const isOver = this.peers.every(({ isStopped }) => isStopped);
+      if (!isOver) this.tester.emit({ kind: 'hung-up', connection, from, to });
+    };
+    outer.onHangUp = () => hangUp(dialer?.name, target.name);
+    inner.onHangUp = () => hangUp(target.name, dialer?.name);
+  }
+
+  private placeOf(address: string | undefined): Place | undefined {
+    return this.places.find((one) => one.ownAddress === address || one.publicAddress === address);
+  }
+
+  private translate(text: string, isOwn: (place: Place) => boolean): string {
+    return text.replace(addressPattern, (address) => {
+      const place = this.placeOf(address);
+      return place?.[isOwn(place) ? 'ownAddress' : 'publicAddress'] ?? address;
+    });
+  }
+
+  /** Returns false if the transcript is full. */
+  private record(connection: number, from: string, to: string, sent: string): boolean {
+    const text = this.translate(sent, () => true);
+    if (!this.tester.record({ from, to, text, kind: kindOf(text) })) return false;
+    const message = this.messageOf(text, from);
+    this.tester.emit({ kind: 'said', connection, from, to, message, text: visible(text) });
+    return true;
+  }
+
+  /** What the replay needs to know of a line. */
+  private messageOf(text: string, from: string): WireMessage {
+    const kind = kindOf(text);
+    const peers = addressesIn(text).map((address) => this.placeOf(address)?.name ?? address);
+    switch (kind) {
+      case 'addresses':
+        return from.startsWith('seed') ? { kind: 'list', peers } : { kind: 'register', peer: from };
+      case 'connect':
+        return { kind, peer: from };
+      case 'gossip':
+        return { kind, id: text };
+      case 'dead-node':
+        return { kind, dead: lacksDeadPort(text) ? ip : peers[0], by: from, lacks: undefined };
+      case 'accepted':
+      case 'refused':
+      case 'liveness-request':
+      case 'liveness-reply':
+        return { kind };
+      default:
+        return { kind: 'chatter' };
+    }
+  }
+}

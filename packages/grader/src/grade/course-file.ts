@@ -1,0 +1,127 @@
+/**
+ * Reads a course file, which chooses the edition, the points and the hidden stages, and may add
+ * stages of its own. A course file can stand wherever a rubric can.
+ */
+import { readFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { attempt, failure, success } from '@hearsay/common/result';
+import { suggestNames } from '@hearsay/common/suggest-names';
+import { decodeText } from '@hearsay/runtime/files/text-file';
+import { projectFolder } from '@hearsay/runtime/project-folder';
+import { z } from 'zod';
+import { pointsMax } from '../run/scenario/scenario.js';
+import type { Checked, Problem } from '../yaml/problem.js';
+import { readYamlFile } from '../yaml/yaml-file.js';
+
+export const editions = [2024, 2025, 2026] as const;
+export type Edition = (typeof editions)[number];
+
+export const courseFileName = 'course.yaml';
+/** The folder with the handout, the starters, the list of stages and the default course file. */
+export const courseFolder = join(projectFolder, 'course');
+export const defaultCourseFile = join(courseFolder, courseFileName);
+
+/** Each stage is a module of its own, so that a kit can leave the hidden ones out. */
+export function stageModule(id: string): string {
+  return `dist/stages/${id}.js`;
+}
+
+const text = z.string().min(1);
+const points = z.number().min(0).max(pointsMax);
+const editionFix = `write \`edition:\` with one of ${editions.join(', ')}`;
+const edition = z.preprocess(Number, z.literal(editions, editionFix));
+const stageKeys = {
+  id: z.string().regex(/^[a-z][a-z\d-]*$/, 'use small letters, digits and hyphens'),
+  title: text,
+  points,
+  about: text,
+};
+const catalogSchema = z.array(z.strictObject({ ...stageKeys, edition: edition.optional() }));
+const courseSchema = z.strictObject({
+  version: z.literal(1, 'this Hearsay reads only version 1: install a newer one').default(1),
+  title: text.default('A gossip network'),
+  edition,
+  points: z.record(z.string(), points).nullish(),
+  hidden: z.array(text).nullish(),
+  stages: z.array(z.strictObject({ ...stageKeys, file: text })).nullish(),
+});
+
+export interface Stage {
+  readonly id: string;
+  /** Hidden stages come last, so that students and staff see the same numbers. */
+  readonly number: number;
+  readonly title: string;
+  readonly about: string;
+  readonly points: number;
+  readonly isHidden: boolean;
+  /** A JavaScript module, whose default export plays the stage. */
+  readonly code: string;
+}
+
+export interface Course {
+  readonly title: string;
+  readonly edition: Edition;
+  readonly stages: readonly Stage[];
+}
+
+/** Whether a file is meant as a course file, even if it has mistakes. A rubric has `items`. */
+export function isCourseFile(file: string): boolean {
+  const read = readYamlFile(file, z.looseObject({}));
+  const keys = read.ok ? Object.keys(read.value.value) : [];
+  const ownKeys = ['edition', 'hidden', 'points', 'stages'];
+  return !keys.includes('items') && ownKeys.some((key) => keys.includes(key));
+}
+
+/** @param otherEdition replaces that of the file. */
+export function loadCourse(file: string, otherEdition?: Edition): Checked<Course> {
+  const document = readYamlFile(file, courseSchema);
+  if (!document.ok) return document;
+  const catalog = readYamlFile(join(courseFolder, 'stages.yaml'), catalogSchema);
+  if (!catalog.ok) return catalog;
+  const { value, problemAt } = document.value;
+  const year = otherEdition ?? value.edition;
+  const problems: Problem[] = [];
+  const all = catalog.value.value
+    .filter((stage) => (stage.edition ?? year) === year)
+    .map((stage) => ({ ...stage, code: textOf(join(projectFolder, stageModule(stage.id))) }));
+  for (const [index, stage] of (value.stages ?? []).entries()) {
+    const code = attempt(() => textOf(resolve(dirname(file), stage.file)));
+    if (code === undefined) {
+      const fix = `${stage.file} cannot be read: write its path from the folder of this file`;
+      problems.push(problemAt(['stages', index, 'file'], fix));
+    }
+    if (all.some(({ id, title }) => id === stage.id || title === stage.title))
+      problems.push(problemAt(['stages', index], 'another stage has this id or title: rename it'));
+    all.push({ ...stage, code: code ?? '' });
+  }
+  const ids = all.map(({ id }) => id);
+  const [hidden, chosenPoints] = [value.hidden ?? [], new Map(Object.entries(value.points ?? {}))];
+  const checkId = (id: string, path: readonly PropertyKey[]): void => {
+    if (ids.includes(id)) return;
+    const [similar] = suggestNames(id, ids);
+    const fix = similar ? `did you mean \`${similar}\`?` : `use one of ${ids.join(', ')}`;
+    problems.push(problemAt(path, `the edition ${year} has no stage \`${id}\`: ${fix}`));
+  };
+  for (const id of chosenPoints.keys()) checkId(id, ['points', id]);
+  for (const [index, id] of hidden.entries()) checkId(id, ['hidden', index]);
+  if (ids.every((id) => hidden.includes(id)))
+    problems.push(problemAt(['hidden'], 'all stages are hidden: leave the students at least one'));
+  const stages = all
+    .map(({ id, title, about, code, ...stage }) => {
+      const points = chosenPoints.get(id) ?? stage.points;
+      return { id, title, about, code, points, isHidden: hidden.includes(id) };
+    })
+    .sort((a, b) => Number(a.isHidden) - Number(b.isHidden))
+    .map((stage, index) => ({ ...stage, number: index + 1 }));
+  if (problems.length > 0) return failure(problems);
+  return success({ title: value.title, edition: year, stages });
+}
+
+/** What determines how the stages run. Points, titles and the order do not. */
+export function runPartOf({ edition, stages }: Course): unknown {
+  return { edition, stages: stages.map(({ id, code }) => `${id}\n${code}`).sort() };
+}
+
+function textOf(file: string): string {
+  return decodeText(readFileSync(file)).text;
+}
